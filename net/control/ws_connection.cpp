@@ -5,8 +5,8 @@
 #include <boost/asio/ssl/error.hpp>
 #include <utility>
 
+#include "engine/core/plain_words.h"
 #include "net/websocket/upgrade.h"
-#include "net/wire/plain_words.h"
 
 namespace rondo::net {
 

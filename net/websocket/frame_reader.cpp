@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/core/plain_words.h"
 #include "net/websocket/masking.h"
-#include "net/wire/plain_words.h"
 
 namespace rondo::net {
 

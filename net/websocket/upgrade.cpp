@@ -12,8 +12,8 @@
 #include <boost/beast/websocket/rfc6455.hpp>
 #include <optional>
 
+#include "engine/core/plain_words.h"
 #include "net/websocket/websocket.h"
-#include "net/wire/plain_words.h"
 
 namespace rondo::net {
 

@@ -8,8 +8,8 @@
 #include <type_traits>
 
 #include "engine/config/read_json.h"
+#include "engine/core/plain_words.h"
 #include "engine/settings/run_spec_json.h"
-#include "net/wire/plain_words.h"
 
 namespace rondo::net {
 

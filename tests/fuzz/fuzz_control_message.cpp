@@ -1,5 +1,5 @@
+#include "engine/core/plain_words.h"
 #include "net/wire/control_message.h"
-#include "net/wire/plain_words.h"
 #include "tests/fuzz/targets.h"
 #include "tests/support/samples/control_messages.h"
 

@@ -5,9 +5,9 @@
 #include <limits>
 #include <set>
 
+#include "engine/core/plain_words.h"
 #include "net/wire/control_message.h"
 #include "net/wire/frame.h"
-#include "net/wire/plain_words.h"
 #include "tests/support/samples/control_messages.h"
 #include "tests/support/test_main.h"
 

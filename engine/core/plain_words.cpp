@@ -1,10 +1,10 @@
-#include "net/wire/plain_words.h"
+#include "engine/core/plain_words.h"
 
 #include <limits>
 
 #include "engine/core/text.h"
 
-namespace rondo::net {
+namespace rondo {
 
 namespace {
 
@@ -52,4 +52,4 @@ bool isUtf8(std::string_view text) {
     return true;
 }
 
-}  // namespace rondo::net
+}  // namespace rondo

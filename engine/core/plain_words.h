@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-namespace rondo::net {
+namespace rondo {
 
 /// Text that may travel and be shown in one line of a log or roster: UTF-8, at most `mostBytes`, cut between
 /// characters. A byte that isn't UTF-8 becomes "?"; control characters and those that turn the direction of
@@ -15,4 +15,4 @@ bool arePlainWords(std::string_view text);
 
 bool isUtf8(std::string_view text);
 
-}  // namespace rondo::net
+}  // namespace rondo
