@@ -77,6 +77,8 @@ Result<Glossary> Glossary::parse(std::string_view text) {
         }
         const std::array heads{std::pair{std::string_view("Formula: "), &entry.formula},
                                std::pair{std::string_view("Paper: "), &entry.paper},
+                               std::pair{std::string_view("Picture: "), &entry.picture},
+                               std::pair{std::string_view("Caption: "), &entry.caption},
                                std::pair{std::string_view("Lesson: "), &entry.lesson}};
         const auto head =
             std::ranges::find_if(heads, [&](const auto& one) { return now.starts_with(one.first); });

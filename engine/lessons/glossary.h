@@ -13,6 +13,7 @@ namespace rondo {
 struct GlossaryEntry {
     std::string name, section;
     std::string formula, paper, lesson;
+    std::string picture, caption;  ///< what to draw, as the head of the file says, and its words
     std::string text;
 
     /// Without marks of Markdown, for a tool tip.

@@ -1,5 +1,6 @@
 // Every term that the window shows has an entry in the glossary, and F1 finds it.
 #include <QComboBox>
+#include <QDir>
 #include <QHeaderView>
 #include <QListWidget>
 #include <QTabBar>
@@ -16,6 +17,7 @@
 #include "ui/lessons/glossary_window.h"
 #include "ui/lessons/lesson_list.h"
 #include "ui/lessons/word_finder.h"
+#include "ui/lessons/word_picture.h"
 #include "ui/panels/client_panel.h"
 #include "ui/panels/comparison_panel.h"
 #include "ui/setup/setup_form.h"
@@ -73,6 +75,22 @@ class TestWords final : public QObject {
         for (const GlossaryEntry& entry : glossary_.entries())
             QVERIFY2(entry.lesson.empty() || lessons.contains(QString::fromStdString(entry.lesson)),
                      entry.lesson.c_str());
+    }
+
+    void picturesOfWords_areDrawn() {
+        QVERIFY(QDir().mkpath(RONDO_BINARIES "/../tests/screenshots"));
+        int drawn = 0;
+        for (const GlossaryEntry& entry : glossary_.entries()) {
+            QCOMPARE(entry.picture.empty(), entry.caption.empty());
+            if (entry.picture.empty()) continue;
+            const QImage picture = wordPicture(QString::fromStdString(entry.picture), Theme::light(), 440);
+            QVERIFY2(!picture.isNull() && !picture.allGray(), entry.name.c_str());
+            QVERIFY(picture.save(QString(RONDO_BINARIES "/../tests/screenshots/word-%1.png").arg(++drawn)));
+        }
+        QVERIFY(drawn > 0);
+        for (const char* wrong :
+             {"", "photo", "links workers=-1", "schedule gpipe", "lanes a=X", "values a=b"})
+            QVERIFY2(wordPicture(wrong, Theme::light(), 440).isNull(), wrong);
     }
 
     void lessons_knowEveryPanel() {

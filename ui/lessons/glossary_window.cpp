@@ -8,8 +8,13 @@
 #include <QVBoxLayout>
 
 #include "ui/lessons/markdown.h"
+#include "ui/lessons/word_picture.h"
 
 namespace rondo::ui {
+
+namespace {
+constexpr int kPictureLetters = 34;  ///< its width, in heights of a letter
+}  // namespace
 
 QString wordTip(const GlossaryEntry& entry) {
     return QString::fromStdString(entry.name) + GlossaryWindow::tr(": ") +
@@ -46,6 +51,7 @@ GlossaryWindow::GlossaryWindow(const Glossary& glossary, QWidget* parent)
 
 void GlossaryWindow::setTheme(const Theme& theme) {
     theme_ = theme;
+    text_->setMinimumWidth(theme.fontPixels * (kPictureLetters + 3));
     resize(theme.fontPixels * 58, theme.fontPixels * 36);
     show(glossary_.find(current().toStdString()));
 }
@@ -90,12 +96,19 @@ void GlossaryWindow::show(const GlossaryEntry* entry) {
     if (!entry) return text_->clear();
     QString page = QStringLiteral("## %1\n\n%2\n\n")
                        .arg(QString::fromStdString(entry->name), QString::fromStdString(entry->text));
+    const QImage picture = wordPicture(QString::fromStdString(entry->picture), theme_,
+                                       theme_.fontPixels * kPictureLetters, devicePixelRatioF());
+    if (!picture.isNull())
+        page += QStringLiteral("![picture](picture)\n\n*%1*\n\n").arg(QString::fromStdString(entry->caption));
     if (!entry->formula.empty())
         page += tr("**Formula**  \n") + QString::fromStdString(entry->formula).replace('*', "\\*") + "\n\n";
     if (!entry->paper.empty()) page += tr("**Paper**  \n") + QString::fromStdString(entry->paper) + "\n\n";
     if (!entry->lesson.empty())
         page += tr("[Open the lesson](lesson:%1)").arg(QString::fromStdString(entry->lesson)) + "\n";
     showMarkdown(*text_, page, theme_);
+    QTextDocument& shown = *text_->document();
+    shown.addResource(QTextDocument::ImageResource, QUrl(QStringLiteral("picture")), picture);
+    shown.markContentsDirty(0, shown.characterCount());
 }
 
 }  // namespace rondo::ui
