@@ -105,6 +105,7 @@ int carryOut(const Command& command) {
                           [](const LessonOptions& options) { return lessonCommand(options); },
                           [](const ScheduleOptions& options) { return scheduleCommand(options); },
                           [](const WatchOptions& options) { return watchCommand(options); },
+                          [](const AnswerOptions& options) { return answerCommand(options); },
                           [](const BenchOptions&) -> int { handOverTo("rondo-bench"); },
                           [](const auto&) -> int { handOverTo("rondo-trainer"); },
                       },

@@ -5,6 +5,7 @@
 namespace rondo::cli {
 
 // The commands of rondo-cli itself, which need no LibTorch. Each returns an exit code.
+int answerCommand(const AnswerOptions& options);
 int compareCommand(const CompareOptions& options);
 int lessonCommand(const LessonOptions& options);
 int predictCommand(const PredictOptions& options);

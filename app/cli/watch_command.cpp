@@ -10,6 +10,7 @@
 #include "app/cli/commands.h"
 #include "app/command_line/interrupt.h"
 #include "app/command_line/joining.h"
+#include "app/command_line/poll_console.h"
 #include "app/command_line/program.h"
 #include "app/command_line/terminal_progress.h"
 #include "engine/core/text.h"
@@ -120,11 +121,12 @@ int watchCommand(const WatchOptions& options) {
     BlockQueue blocks;
     const auto leave = [&] { blocks.end({.why = "left", .joined = true}); };
     const Interrupt interrupt(leave);
-    std::optional<InputEnd> parent;
+    std::optional<InputReader> parent;
     if (options.parent.leaveOnEof) parent.emplace(leave);
     const JoinReport report("rondo-cli watch", options.parent, true);
     report.tell({.kind = JoinStatus::Kind::Dialling});
 
+    PollConsole polls({.host = host, .name = options.name});
     net::IoThread io;
     net::MemberOptions joining;
     joining.url = host.url;
@@ -139,6 +141,7 @@ int watchCommand(const WatchOptions& options) {
             .joined =
                 [&](const net::Welcome& welcome) {
                     report.tell({.kind = JoinStatus::Kind::Joined, .name = welcome.name});
+                    if (!options.quiet && !options.stream && isAttended(options.parent)) polls.start();
                     blocks.put({});  // for which the loop below gives the first credit
                 },
             .binaryMessage =

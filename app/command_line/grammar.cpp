@@ -118,6 +118,18 @@ void addWatch(CLI::App& app, WatchOptions& options, std::optional<Command>& chos
     command->callback([&] { chosen = options; });
 }
 
+void addAnswer(CLI::App& app, AnswerOptions& options, std::optional<Command>& chosen) {
+    CLI::App* command =
+        app.add_subcommand("answer", "Answer the questions of a host's lesson without training");
+    command->add_option("--join", options.join, "The host: ws://HOST:PORT or wss://HOST:PORT")->required();
+    command->add_option("--code", options.code, kCodeHelp)->required();
+    command->add_option("--fingerprint", options.fingerprint, kFingerprintHelp);
+    command->add_option("--name", options.name,
+                        "Sent only if a question asks for names; by default that of this computer");
+    addParent(*command, options.parent);
+    command->callback([&] { chosen = options; });
+}
+
 void addGlooRank(CLI::App& command, GlooRankOptions& options) {
     const std::string group = "This process is one rank (run_on gloo; every rank has the same settings)";
     command.add_option("--rank", options.rank, "Its rank; 0 leads the run and makes the report [RANK]")
@@ -361,6 +373,7 @@ Parsed parseCommandLine(int argc, char** argv) {
     HostOptions host;
     WorkerOptions worker;
     WatchOptions watch;
+    AnswerOptions answer;
     ReplayOptions replay;
     CompareOptions compare;
     ExportOptions exported;
@@ -379,6 +392,7 @@ Parsed parseCommandLine(int argc, char** argv) {
     addWorker(app, worker, chosen);
     addForkServer(app, chosen);
     addWatch(app, watch, chosen);
+    addAnswer(app, answer, chosen);
     addReplay(app, replay, chosen);
     addCompare(app, compare, chosen);
     addExport(app, exported, exportModel, chosen);

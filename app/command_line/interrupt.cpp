@@ -7,8 +7,10 @@
 
 #include <atomic>
 #include <cerrno>
+#include <string_view>
 #include <system_error>
 #include <thread>
+#include <utility>
 
 namespace rondo::cli {
 
@@ -89,31 +91,51 @@ Interrupt::~Interrupt() {
     impl_->thread.join();
 }
 
-struct InputEnd::Impl {
+struct InputReader::Impl {
+    static constexpr std::size_t kLongestLine = 4096;
     std::function<void()> onEnd;
+    std::function<void(const std::string&)> onLine;
+    std::string line;
     WakePipe closing;
     std::thread thread;
 
-    void serve() const {
+    static bool inBackground() {
+        const pid_t front = ::tcgetpgrp(STDIN_FILENO);
+        return front > 0 && front != ::getpgrp();
+    }
+    void take(std::string_view bytes) {
+        for (const char c : bytes) {
+            if (c == '\n')
+                onLine(std::exchange(line, {}));
+            else if (c != '\r' && line.size() < kLongestLine)
+                line += c;
+        }
+    }
+    void serve() {
+        constexpr int kLookAgainMs = 250;  // no signal says that a running job has come to the front
         for (;;) {
-            pollfd both[] = {{STDIN_FILENO, POLLIN, 0}, {closing.reads, POLLIN, 0}};
-            if (::poll(both, 2, -1) < 0 && errno != EINTR) return;
+            const bool waits = inBackground();
+            pollfd both[] = {{waits ? -1 : STDIN_FILENO, POLLIN, 0}, {closing.reads, POLLIN, 0}};
+            if (::poll(both, 2, waits ? kLookAgainMs : -1) < 0 && errno != EINTR) return;
             if (both[1].revents != 0) return;
-            if (both[0].revents == 0) continue;
-            char dropped[4096];
-            const ssize_t count = ::read(STDIN_FILENO, dropped, sizeof dropped);
+            if (both[0].revents == 0 || inBackground()) continue;
+            char bytes[4096];
+            const ssize_t count = ::read(STDIN_FILENO, bytes, sizeof bytes);
+            if (count > 0 && onLine) take({bytes, static_cast<std::size_t>(count)});
             if (count > 0 || (count < 0 && (errno == EINTR || errno == EAGAIN))) continue;
             return onEnd();
         }
     }
 };
 
-InputEnd::InputEnd(std::function<void()> onEnd) : impl_(std::make_unique<Impl>()) {
+InputReader::InputReader(std::function<void()> onEnd, std::function<void(const std::string&)> onLine)
+    : impl_(std::make_unique<Impl>()) {
+    impl_->onLine = std::move(onLine);
     impl_->onEnd = std::move(onEnd);
     impl_->thread = std::thread([impl = impl_.get()] { impl->serve(); });
 }
 
-InputEnd::~InputEnd() {
+InputReader::~InputReader() {
     impl_->closing.wake();
     impl_->thread.join();
 }

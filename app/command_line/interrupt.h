@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <memory>
+#include <string>
 
 namespace rondo::cli {
 
@@ -21,13 +22,14 @@ class Interrupt {
 
 /// While it lives, the end of standard input calls `onEnd` once, on a thread of its own. A program that
 /// starts this one holds the other end of that pipe, which the kernel closes when that program ends, even if
-/// it is killed. Input is dropped.
-class InputEnd {
+/// it is killed. `onLine` gets each line before that, cut to 4 KiB. A job in the background leaves its
+/// terminal alone, since reading would stop it.
+class InputReader {
   public:
-    explicit InputEnd(std::function<void()> onEnd);
-    ~InputEnd();
-    InputEnd(const InputEnd&) = delete;
-    InputEnd& operator=(const InputEnd&) = delete;
+    explicit InputReader(std::function<void()> onEnd, std::function<void(const std::string&)> onLine = {});
+    ~InputReader();
+    InputReader(const InputReader&) = delete;
+    InputReader& operator=(const InputReader&) = delete;
 
   private:
     struct Impl;

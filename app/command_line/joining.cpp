@@ -54,6 +54,13 @@ std::string codeGiven(const std::string& option) {
     return line;
 }
 
+std::string nameOrComputer(const std::string& option) {
+    if (!option.empty()) return option;
+    char name[256] = "";
+    ::gethostname(name, sizeof name - 1);
+    return *name ? name : "worker";
+}
+
 HostToJoin hostToJoin(const std::string& join, const std::string& code, const std::string& fingerprint) {
     HostToJoin host;
     const auto url = net::readUrl(join);

@@ -15,6 +15,9 @@ namespace rondo::cli {
 /// a program's arguments. Throws BadInput if that line is empty or longer than any code.
 std::string codeGiven(const std::string& option);
 
+/// The value of --name; where it is empty, the name of this computer.
+std::string nameOrComputer(const std::string& option);
+
 /// The host that --join, --code and --fingerprint name.
 struct HostToJoin {
     net::Url url;

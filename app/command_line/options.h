@@ -75,6 +75,10 @@ struct WatchOptions {
     bool quiet = false;
     ParentOptions parent = {};
 };
+struct AnswerOptions {
+    std::string join, code, fingerprint, name;
+    ParentOptions parent = {};
+};
 struct ReplayOptions {
     std::string file;
     bool json = false;
@@ -157,8 +161,8 @@ struct BenchOptions {
 struct EngineOptions {};
 
 using Command = std::variant<RunOptions, HostOptions, WorkerOptions, ForkServerOptions, WatchOptions,
-                             ReplayOptions, CompareOptions, ExportOptions, ExportModelOptions, ShrinkOptions,
-                             AskOptions, ReconstructOptions, LessonOptions, PredictOptions, ScheduleOptions,
-                             MeasureOptions, BenchOptions, EngineOptions>;
+                             AnswerOptions, ReplayOptions, CompareOptions, ExportOptions, ExportModelOptions,
+                             ShrinkOptions, AskOptions, ReconstructOptions, LessonOptions, PredictOptions,
+                             ScheduleOptions, MeasureOptions, BenchOptions, EngineOptions>;
 
 }  // namespace rondo::cli

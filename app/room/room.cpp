@@ -45,6 +45,14 @@ Room::Room(Options options, EventSink& events) : options_(std::move(options)) {
             [this](const std::string& line) {
                 if (options_.log) options_.log(line);
             },
+        .respondentsChanged =
+            [this](int present) {
+                if (options_.votes) options_.votes->publish(RespondentsChanged{{}, present});
+            },
+        .voted =
+            [this](const Vote& vote) {
+                if (options_.votes) options_.votes->publish(VoteCast{{}, toLine(vote)});
+            },
     };
     host_ = std::make_unique<net::Host>(io_, options_.host, handlers);
     relay_.emplace(io_, net::Relay::Options{}, [host = host_.get()](Rank rank, const net::Relayed& relayed) {

@@ -22,6 +22,8 @@ class Room {
         std::shared_ptr<const GlooStore> gloo;        ///< ranks connect by this store; null: over WebSockets
         bool viewers = false;                         ///< viewers may join with the same code
         std::function<void(const std::string&)> log;  ///< any thread
+        /// Gets RespondentsChanged and VoteCast, which neither viewers nor recordings may have. May be null.
+        EventSink* votes = nullptr;
     };
     /// `events` gets the events of members and runs; it must outlive the room.
     Room(Options options, EventSink& events);

@@ -63,6 +63,7 @@ void EngineRoom::openNow(const OpenRoom& command) {
     Room::Options options;
     const auto listen = net::readListenAddress(command.listen);
     if (!listen) return report(notOpen(listen.error()));
+    options.votes = &window_;
     options.host.address = listen->host;
     options.host.port = listen->port;
     options.host.secure = command.secure;
@@ -111,6 +112,10 @@ void EngineRoom::rename(const RenameMember& command) {
 
 void EngineRoom::remove(const RemoveMember& command) {
     if (Room* here = room()) here->host().remove(command.member, command.why);
+}
+
+void EngineRoom::showPoll(const Poll& poll) {
+    if (Room* here = room()) here->host().showPoll(poll);
 }
 
 std::optional<int> EngineRoom::ready() {

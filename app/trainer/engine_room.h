@@ -27,6 +27,7 @@ class EngineRoom {
     void close();
     void rename(const RenameMember& command);
     void remove(const RemoveMember& command);
+    void showPoll(const Poll& poll);  ///< a valid one
 
     /// The number of members that can train; none if no room is open.
     std::optional<int> ready();

@@ -69,6 +69,7 @@ bool EngineService::carryOut(const ControlCommand& command) {
             [&](const CloseRoom&) { return endRunInRoom(), room_.close(), true; },
             [&](const RenameMember& command) { return room_.rename(command), true; },
             [&](const RemoveMember& command) { return room_.remove(command), true; },
+            [&](const ShowPoll& command) { return showPoll(command.poll), true; },
             [&](const Quit&) { return endRun(), room_.close(), false; },
         },
         command);
@@ -78,6 +79,12 @@ void EngineService::inject(const FaultSpec& fault) {
     if (!control_) return;
     for (const Problem& problem : validate(running_, fault, "fault")) return warn(problem.text());
     control_->inject(fault);
+}
+
+void EngineService::showPoll(const Poll& poll) {
+    if (const std::string why = whyInvalid(poll); !why.empty())
+        return warn("The class can't be asked: " + why);
+    room_.showPoll(poll);
 }
 
 void EngineService::save(const std::string& file) {

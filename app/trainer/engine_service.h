@@ -44,6 +44,7 @@ class EngineService {
 
     void begin(const StartRun& start);
     void inject(const FaultSpec& fault);
+    void showPoll(const Poll& poll);
     void save(const std::string& file);
     /// Measures its activations, which may take seconds: so on a thread of its own.
     void saveModel(const std::string& file);

@@ -1,9 +1,8 @@
-#include <unistd.h>
-
 #include <optional>
 
 #include "app/command_line/interrupt.h"
 #include "app/command_line/joining.h"
+#include "app/command_line/poll_console.h"
 #include "app/command_line/program.h"
 #include "app/room/worker_session.h"
 #include "app/trainer/commands.h"
@@ -11,12 +10,6 @@
 namespace rondo::cli {
 
 namespace {
-
-std::string ownName() {
-    char name[256] = "";
-    ::gethostname(name, sizeof name - 1);
-    return *name ? name : "worker";
-}
 
 std::shared_ptr<const Dataset> ownData(const std::string& folder) {
     if (folder.empty()) return nullptr;
@@ -32,15 +25,21 @@ std::shared_ptr<const Dataset> ownData(const std::string& folder) {
 int workerCommand(const WorkerOptions& options) {
     const HostToJoin host = hostToJoin(options.join, codeGiven(options.code), options.fingerprint);
     const JoinReport report("rondo-cli worker", options.parent, options.quiet);
+    PollConsole polls({.host = host, .name = options.name});
+    const auto onStatus = [&](const JoinStatus& status) {
+        report.tell(status);
+        if (status.kind == JoinStatus::Kind::Joined && !options.quiet && isAttended(options.parent))
+            polls.start();
+    };
     WorkerSession session({.url = host.url,
                            .code = host.code,
                            .fingerprint = host.fingerprint,
-                           .name = options.name.empty() ? ownName() : options.name,
+                           .name = nameOrComputer(options.name),
                            .byRelayOnly = options.relay,
                            .returns = !options.once,
                            .ownData = ownData(options.data),
-                           .onStatus = [&](const JoinStatus& status) { report.tell(status); }});
-    std::optional<InputEnd> parent;
+                           .onStatus = onStatus});
+    std::optional<InputReader> parent;
     if (options.parent.leaveOnEof) parent.emplace([&] { session.leave(); });
     const net::MemberEnd end = session.run();
     return report.over(end.why, end.joined && end.code == net::CloseCode::Normal, end.mayRetry);

@@ -529,13 +529,29 @@ struct PictureGuessed {
     }
     bool operator==(const PictureGuessed&) const = default;
 };
+/// How many machines of the room can answer a poll now. Only for the host's window; never recorded.
+struct RespondentsChanged {
+    static constexpr EventFacts facts{.is = EventClass::Transition};
+    Stamp stamp;
+    std::int32_t present = 0;
+    static void fields(auto& io, auto& e) { io(e.stamp, e.present); }
+    bool operator==(const RespondentsChanged&) const = default;
+};
+/// One of them has answered. Only for the host's window; never recorded.
+struct VoteCast {
+    static constexpr EventFacts facts{.is = EventClass::Transition};
+    Stamp stamp;
+    std::string vote;  ///< JSON text (lessons/poll.h)
+    static void fields(auto& io, auto& e) { io(e.stamp, e.vote); }
+    bool operator==(const VoteCast&) const = default;
+};
 
 using AnyEvent =
     std::variant<RunStarted, RunStateChanged, RunEnded, Notice, Evaluated, DecisionBoundary, DataPreview,
                  Span, Message, StepCompleted, EventsDropped, Throughput, ConsensusMeasured, GradientApplied,
                  CompressionMeasured, FaultHappened, MemberChanged, WorldChanged, RouteChosen, RoomChanged,
                  ClientsDescribed, ClientReturned, ServingMeasured, ModelAnswered, ModelExamined,
-                 LiarsDescribed, UpdatesJudged, TrustMeasured, PictureGuessed>;
+                 LiarsDescribed, UpdatesJudged, TrustMeasured, PictureGuessed, RespondentsChanged, VoteCast>;
 inline constexpr std::size_t kEventTypes = std::variant_size_v<AnyEvent>;
 
 /// One event of any type. Copies, moves and comparisons are compiled once, in event.cpp, not in every source

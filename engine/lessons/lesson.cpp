@@ -6,9 +6,12 @@
 #include <filesystem>
 #include <iterator>
 #include <map>
+#include <numeric>
 
+#include "engine/core/plain_words.h"
 #include "engine/core/text_file.h"
 #include "engine/core/typed_input.h"
+#include "engine/lessons/poll.h"
 #include "engine/lessons/trimmed.h"
 #include "engine/settings/form.h"
 #include "engine/settings/run_spec_json.h"
@@ -202,8 +205,13 @@ class LessonReader {
         if (question.ask.empty()) refuse(block.line, "expected ask: and the question");
         if (choice && rightOnes != 1)
             refuse(block.line, "expected one right: among the choices, or number:, curve: or then:");
-        if ((choice || order) && question.options.size() < 2)
-            refuse(block.line, "expected two or more answers");
+        const bool badRange = !question.hasOptions() && !(question.low < question.high);  // refused already
+        if (std::string why = whyUnaskable(question); !why.empty() && !badRange)
+            refuse(block.line, std::move(why));
+        if (question.kind == Kind::Curve && !question.figure.empty() && question.figure != "test_accuracy" &&
+            question.figure != "train_loss")
+            refuse(block.line,
+                   "a curve of \"" + question.figure + "\", expected test_accuracy or train_loss");
         if (!choice && !order && question.figure.empty())
             refuse(block.line, "expected figure: and where the runs show the answer");
         if (lesson_.pages.back().question) refuse(block.line, "a second question, expected one a page");
@@ -218,7 +226,7 @@ class LessonReader {
         if (!(question.low < question.high))
             return refuse(line.number,
                           "\"" + line.value + "\", expected a range and its unit, such as 0 to 4 MB");
-        const auto unit = line.value.find(words[2]) + words[2].size();
+        const auto unit = line.value.find(words[2], line.value.find("to")) + words[2].size();
         question.unit = trimmed(std::string_view(line.value).substr(unit));
     }
 
@@ -303,6 +311,32 @@ bool isSetting(const RunSpec& spec, std::string_view path) {
 }
 
 }  // namespace
+
+std::vector<std::size_t> LessonQuestion::offered() const {
+    std::vector<std::size_t> places(options.size());
+    std::iota(places.begin(), places.end(), 0);
+    if (kind != Kind::Order) return places;
+    std::ranges::stable_sort(places, {}, [this](std::size_t place) { return options[place]; });
+    if (std::ranges::is_sorted(places)) std::rotate(places.begin(), places.end() - 1, places.end());
+    return places;
+}
+
+Question LessonQuestion::forClass() const {
+    Question shown{kind, plainWords(ask, kMostPollTextBytes), {}, plainWords(unit, kMostPollTextBytes), low,
+                   high};
+    for (const std::size_t place : offered())
+        shown.options.push_back(plainWords(options[place], kMostPollTextBytes));
+    return shown;
+}
+
+AnswerValues LessonQuestion::solutionForClass() const {
+    if (kind == Kind::Choice) return {static_cast<double>(right)};
+    if (kind != Kind::Order) return {};
+    const std::vector<std::size_t> places = offered();
+    AnswerValues solution(places.size());
+    for (std::size_t i = 0; i < places.size(); ++i) solution[places[i]] = static_cast<double>(i);
+    return solution;
+}
 
 const LessonQuestion* Lesson::question(std::string_view wanted) const {
     for (const LessonPage& page : pages)

@@ -8,6 +8,7 @@
 #include "engine/config/run_spec.h"
 #include "engine/core/result.h"
 #include "engine/lessons/figure.h"
+#include "engine/lessons/question.h"
 
 namespace rondo {
 
@@ -21,25 +22,22 @@ struct LessonSettings {
     std::vector<std::string> changes;  ///< "workers=8"
 };
 
-/// Asked before a run, which answers it.
-struct LessonQuestion {
-    enum class Kind {
-        Choice,  ///< one of `options`
-        Number,  ///< from `low` to `high`, in `unit`
-        Order,   ///< `options` in their order
-        Curve    ///< drawn over the steps of the next run, from `low` to `high`
-    };
+/// Asked before a run, which answers it. The options of an order stand as they are right.
+struct LessonQuestion : Question {
     int line = 0;
     std::string name;  ///< by which another page shows its outcome
-    std::string ask;
-    Kind kind = Kind::Choice;
-    std::vector<std::string> options;  ///< of an order as they are right
-    int right = 0;                     ///< the place in `options` of the right choice
-    std::string unit;
-    double low = 0, high = 0;
-    std::string
-        figure;  ///< of a number: what the runs show (figure.h); of a curve "train_loss" or "test_accuracy"
+    int right = 0;     ///< the place in `options` of the right choice
+    /// Of a number: what the runs show (figure.h); of a curve "train_loss" or "test_accuracy".
+    std::string figure;
     std::string theory;  ///< the same by a formula, as a figure; may be empty
+
+    /// The places of its options as they are offered. An order is offered by the alphabet, and turned by one
+    /// if that would be right.
+    std::vector<std::size_t> offered() const;
+    /// As other machines get it: in plain words, with its options as they are offered.
+    Question forClass() const;
+    /// The right answer to forClass(); empty for numbers and curves, which the runs answer.
+    AnswerValues solutionForClass() const;
 };
 
 /// What a page waits for, besides a question.

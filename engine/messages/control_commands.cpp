@@ -33,7 +33,7 @@ std::string toLine(const ControlCommand& command) {
 Result<ControlCommand> parseCommand(std::string_view line) {
     if (line.size() > kMostControlBytes)
         return wrongLine("longer than " + std::to_string(kMostControlBytes) + " bytes");
-    const JsonText read = readJson(line, 4);  // a command is flat; settings travel as text inside of it
+    const JsonText read = readJson(line, 5);  // a poll is the deepest; settings travel as text
     if (!read) return wrongLine("not JSON: " + read.error.message());
     const json::object* object = read.value.if_object();
     if (!object) return wrongLine("expected a JSON object");

@@ -9,6 +9,7 @@
 
 #include "engine/config/run_spec.h"
 #include "engine/core/result.h"
+#include "engine/lessons/poll.h"
 
 namespace rondo {
 
@@ -31,6 +32,7 @@ namespace rondo {
 //     {"do":"open_room","listen":":7077","secure":true,"code":"K7M-Q2X"}    secure and code may be left out
 //     {"do":"close_room"}  {"do":"rename","member":3,"name":"desk 7"}
 //     {"do":"remove","member":3,"why":"…"}
+//     {"do":"poll","poll":{"id":7,…}}                                       as in net/PROTOCOL.md
 
 inline constexpr std::size_t kMostControlBytes = 4u << 20;  ///< of one line; longer ones are refused
 
@@ -178,6 +180,13 @@ struct RemoveMember {
     }
     bool operator==(const RemoveMember&) const = default;
 };
+/// Replaces what the machines of the room are asked. Their answers come as VoteCast events.
+struct ShowPoll {
+    static constexpr std::string_view kind = "poll";
+    Poll poll;
+    static void fields(auto& io, auto& c) { io("poll", c.poll); }
+    bool operator==(const ShowPoll&) const = default;
+};
 struct Quit {
     static constexpr std::string_view kind = "quit";
     bool operator==(const Quit&) const = default;
@@ -185,7 +194,7 @@ struct Quit {
 
 using ControlCommand = std::variant<StartRun, PauseRun, ResumeRun, StepRun, StopRun, SetSpeed, InjectFault,
                                     WriteCheckpoint, WriteModel, AskModel, ExamineModel, ReconstructPicture,
-                                    OpenRoom, CloseRoom, RenameMember, RemoveMember, Quit>;
+                                    OpenRoom, CloseRoom, RenameMember, RemoveMember, ShowPoll, Quit>;
 
 /// Without the line end; no line end is inside.
 std::string toLine(const ControlCommand& command);

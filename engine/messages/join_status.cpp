@@ -1,29 +1,15 @@
 #include "engine/messages/join_status.h"
 
-#include <boost/json/serialize.hpp>
-
-#include "engine/config/json_fields.h"
+#include "engine/config/json_line.h"
 
 namespace rondo {
 
 std::string toLine(const JoinStatus& status) {
-    boost::json::object line;
-    JsonFieldWriter writer(line);
-    JoinStatus::fields(writer, status);
-    return boost::json::serialize(line);
+    return jsonLineOf(status);
 }
 
 Result<JoinStatus> parseJoinStatus(std::string_view line) {
-    const JsonText read = readJson(line);
-    const boost::json::object* object = read ? read.value.if_object() : nullptr;
-    if (!object) return Problem{"status line", "not a JSON object"};
-    JoinStatus status;
-    Problems problems;
-    JsonFieldReader reader(*object, "status line", problems);
-    JoinStatus::fields(reader, status);
-    reader.refuseOthers();
-    if (!problems.empty()) return problems;
-    return status;
+    return parseJsonLine<JoinStatus>(line, "status line");
 }
 
 std::string textOf(const JoinStatus& status) {

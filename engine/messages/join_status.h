@@ -9,7 +9,7 @@
 
 namespace rondo {
 
-// `rondo-cli worker --json` and `rondo-cli watch --json` write their status to standard error, one JSON
+// With --json, `rondo-cli worker`, `watch` and `answer` write their status to standard error, one JSON
 // object a line, for the program that has started them. A line there that isn't JSON is an error message.
 //
 //     {"news":"dialling"}                     connects to the host, for the first time or again

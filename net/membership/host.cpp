@@ -7,6 +7,7 @@
 #include "net/control/rate_limited_log.h"
 #include "net/membership/authenticator.h"
 #include "net/membership/member_registry.h"
+#include "net/membership/respondent_sessions.h"
 #include "net/membership/viewer_sessions.h"
 #include "net/membership/worker_sessions.h"
 
@@ -31,6 +32,9 @@ struct Host::Impl : std::enable_shared_from_this<Impl> {
               {options.mostViewers, options.viewer, options.viewersGetSamples, options.heartbeat,
                options.silence, options.feedInterval, options.software},
               log)),
+          respondents(std::make_shared<RespondentSessions>(
+              RespondentSessions::Options{options.heartbeat, options.silence, options.software,
+                                          handlers.respondentsChanged, handlers.voted})),
           heartbeat(io) {}
 
     // Start and end.
@@ -77,6 +81,7 @@ struct Host::Impl : std::enable_shared_from_this<Impl> {
         const auto [code, why] = dismissed ? std::pair(CloseCode::Normal, "the class is over")
                                            : std::pair(CloseCode::GoingAway, "the host has ended");
         viewers->close(code, why);
+        respondents->close(code, why);
         over = true;
         heartbeat.cancel();
         if (listener) listener->close();
@@ -100,6 +105,10 @@ struct Host::Impl : std::enable_shared_from_this<Impl> {
                 if (handlers.viewerJoined) handlers.viewerJoined(viewer);
                 return;
             }
+            case Role::Respondent:
+                if (respondents->full()) return refuseMore(connection, kMostVotes, "respondents");
+                listener->trust(connection);
+                return respondents->enter(connection, hello, proof);
             case Role::Relay:
                 return enterRelay(std::move(connection), hello, proof);
         }
@@ -150,6 +159,7 @@ struct Host::Impl : std::enable_shared_from_this<Impl> {
     MemberDirectory directory;
     const std::shared_ptr<WorkerSessions> workers;
     const std::shared_ptr<ViewerSessions> viewers;
+    const std::shared_ptr<RespondentSessions> respondents;
     std::shared_ptr<const Identity> identity;  ///< null: not encrypted
     std::unique_ptr<Authenticator> authenticator;
     std::unique_ptr<Listener> listener;
@@ -253,6 +263,10 @@ bool Host::secure() const {
 
 const std::string& Host::listensAt() const {
     return impl_->options.address;
+}
+
+void Host::showPoll(Poll poll) {
+    impl_->io.post([in = impl_, poll = std::move(poll)] { in->respondents->show(poll); });
 }
 
 EventSink& Host::viewers() {

@@ -79,6 +79,8 @@ struct HostHandlers {
     std::function<void(RelayRequest)> relay;
     std::function<void(ViewerId)> viewerJoined;
     std::function<void(const std::string&)> log;
+    std::function<void(int)> respondentsChanged;  ///< how many there are now
+    std::function<void(const Vote&)> voted;       ///< a valid one for the present poll
 };
 
 /// The host of a room: accepts members and viewers, keeps the roster, and sends and receives messages. Any
@@ -119,6 +121,9 @@ class Host {
     RelayAccess relayFor(MemberId member, Rank rank);
     bool secure() const;
     const std::string& listensAt() const;  ///< HostOptions::address
+
+    /// Replaces the poll that respondents see. It must be valid (whyInvalid).
+    void showPoll(Poll poll);
 
     /// Events published here go to the viewers. Exists as long as the host.
     EventSink& viewers();

@@ -87,6 +87,8 @@ struct Member::Impl : std::enable_shared_from_this<Impl> {
                        [&](const Relayed&) { pass(*message); },
                        [&](const BlobComes&) { pass(*message); },
                        [&](const NoBlob&) { pass(*message); },
+                       [&](const Poll&) { passToRespondent(*message); },
+                       [&](const Vote&) { passToRespondent(*message); },
                        [&](const auto&) { close(CloseCode::OutOfTurn, outOfTurn(*message)); },
                    },
                    *message);
@@ -98,6 +100,11 @@ struct Member::Impl : std::enable_shared_from_this<Impl> {
 
     void pass(const ControlMessage& message) {
         if (handlers.controlMessage && !over) handlers.controlMessage(message);
+    }
+
+    void passToRespondent(const ControlMessage& message) {
+        if (options.role != Role::Respondent) return close(CloseCode::OutOfTurn, outOfTurn(message));
+        pass(message);
     }
 
     void answer(const Challenge& challenge) {

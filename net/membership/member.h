@@ -22,7 +22,7 @@ struct MemberOptions {
     Url url;
     JoinCode code;
     std::optional<Fingerprint> fingerprint;  ///< of a wss host's certificate, unless the code contains it
-    Role role = Role::Worker;                ///< or Viewer
+    Role role = Role::Worker;                ///< or Viewer, Respondent
     std::string name;
     std::optional<Bytes16> token;  ///< of the last welcome, to return as the same member
     std::string software = "rondo";
@@ -50,7 +50,7 @@ struct MemberHandlers {
     std::function<void(const Welcome&)> joined;
     /// Rank messages, events and blobs. The body is valid during the call.
     std::function<void(const FrameHeader&, std::span<const std::byte>)> binaryMessage;
-    /// Roster, Rename, Relayed, BlobComes, NoBlob.
+    /// Roster, Rename, Relayed, BlobComes, NoBlob; for a respondent Poll and Vote.
     std::function<void(const ControlMessage&)> controlMessage;
     std::function<void(const MemberEnd&)> closed;  ///< once; no other handler after it
 };

@@ -7,6 +7,7 @@
 #include <span>
 #include <type_traits>
 
+#include "engine/config/json_fields.h"
 #include "engine/config/read_json.h"
 #include "engine/core/plain_words.h"
 #include "engine/settings/run_spec_json.h"
@@ -20,12 +21,13 @@ namespace {
 constexpr std::uint32_t kMostDepth = 8;
 
 // In the order of the variant.
-constexpr std::string_view kTypes[] = {
-    "challenge", "hello", "welcome",      "refused", "ready", "rename",     "leave",   "removed",
-    "roster",    "clock", "clock_answer", "credit",  "want",  "blob_comes", "no_blob", "relayed"};
+constexpr std::string_view kTypes[] = {"challenge",    "hello",  "welcome", "refused",    "ready",
+                                       "rename",       "leave",  "removed", "roster",     "clock",
+                                       "clock_answer", "credit", "want",    "blob_comes", "no_blob",
+                                       "relayed",      "poll",   "vote"};
 static_assert(std::size(kTypes) == std::variant_size_v<ControlMessage>);
 
-constexpr std::string_view kRoles[] = {"worker", "viewer", "relay"};
+constexpr std::string_view kRoles[] = {"worker", "viewer", "relay", "respondent"};
 constexpr std::string_view kLanes[] = {"compute", "communication"};
 
 constexpr CloseCode kCodes[] = {
@@ -83,6 +85,11 @@ class Writer {
             array.push_back(std::move(inner.object_));
         }
         object_[key] = std::move(array);
+    }
+    template <class T>
+    void whole(const T& value) {
+        JsonFieldWriter writer(object_);
+        T::fields(writer, value);
     }
     json::object take() { return std::move(object_); }
 
@@ -191,10 +198,28 @@ class Reader {
             if (wrong_) return;
         }
     }
+    /// All of a message that lists its fields itself (engine/config/json_fields.h).
+    template <class T>
+    void whole(T& value) {
+        Problems problems;
+        JsonFieldReader reader(object_, path_, problems);
+        std::string type;
+        reader("type", type);
+        T::fields(reader, value);
+        reader.refuseOthers();
+        if constexpr (std::is_same_v<T, Poll>) {
+            if (std::string why = whyInvalid(value); !why.empty())
+                problems.push_back({path_, std::move(why)});
+        }
+        constexpr std::size_t kLongest = 200;  // an unknown key is part of the words
+        if (!problems.empty())
+            wrong_ = Problem{problems.front().where, plainWords(problems.front().what, kLongest)};
+        readWhole_ = true;
+    }
     void known(json::string_view key) { known_.push_back(key); }
     /// Refuses fields of the object that weren't read.
     void end() {
-        if (wrong_ || known_.size() == object_.size()) return;
+        if (wrong_ || readWhole_ || known_.size() == object_.size()) return;
         for (const auto& field : object_)
             if (std::ranges::find(known_, field.key()) == known_.end()) {
                 wrong_ = Problem{path_, "unknown field " + shown(json::value(field.key()))};
@@ -244,6 +269,7 @@ class Reader {
     std::optional<Problem>& wrong_;
     std::vector<json::string_view> known_;
     std::string text_;
+    bool readWhole_ = false;
 };
 
 /// The parameter of `fields`: a constant message when writing, a mutable one when reading.
@@ -366,6 +392,14 @@ void fields(Io& io, In<Io, Relayed>& m) {
     io.integer("generation", m.generation);
     io.integer("peer", m.peer.value, 0);
     io.choice("lane", m.lane, kLanes);
+}
+template <class Io>
+void fields(Io& io, In<Io, Poll>& m) {
+    io.whole(m);
+}
+template <class Io>
+void fields(Io& io, In<Io, Vote>& m) {
+    io.whole(m);
 }
 template <std::size_t Type = 0>
 ControlMessage emptyMessage(std::size_t type) {

@@ -11,6 +11,7 @@
 
 #include "engine/core/result.h"
 #include "engine/events/event.h"
+#include "engine/lessons/poll.h"
 #include "net/wire/websocket_frame.h"
 
 namespace rondo::net {
@@ -29,7 +30,7 @@ inline constexpr int kMostIterations = 1'000'000;  ///< a false host could ask f
 using Bytes16 = std::array<std::uint8_t, 16>;
 using Bytes32 = std::array<std::uint8_t, 32>;
 
-enum class Role : std::uint8_t { Worker, Viewer, Relay };
+enum class Role : std::uint8_t { Worker, Viewer, Relay, Respondent };
 std::string_view nameOf(Role role);  ///< "worker": in messages and in proofs
 
 // Joining.
@@ -60,7 +61,7 @@ struct Hello {
 };
 struct Welcome {
     Bytes32 proof{};
-    std::uint32_t member = 0;  ///< 0: a viewer
+    std::uint32_t member = 0;  ///< 0: a viewer or respondent
     std::string name;          ///< the member's name from now on
     std::optional<Bytes16> token;
     std::string software;
@@ -163,8 +164,9 @@ struct Relayed {
     bool operator==(const Relayed&) const = default;
 };
 
-using ControlMessage = std::variant<Challenge, Hello, Welcome, Refused, Ready, Rename, Leave, Removed, Roster,
-                                    ClockAsked, ClockAnswered, Credit, Want, BlobComes, NoBlob, Relayed>;
+using ControlMessage =
+    std::variant<Challenge, Hello, Welcome, Refused, Ready, Rename, Leave, Removed, Roster, ClockAsked,
+                 ClockAnswered, Credit, Want, BlobComes, NoBlob, Relayed, Poll, Vote>;
 
 /// The value of "type", such as "clock_answer".
 std::string_view nameOf(const ControlMessage& message);

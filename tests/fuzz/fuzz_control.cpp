@@ -15,14 +15,16 @@ static void check(Input input) {
 }
 
 static std::vector<std::string> seeds() {
-    return {toLine(StartRun{"{\"workers\": 4}", "run.rondo"}),
-            toLine(SetSpeed{0.01}),
-            toLine(OpenRoom{":0", true, "K7MQ2X"}),
-            toLine(RenameMember{3, "a"}),
-            toLine(WriteCheckpoint{"a"}),
-            toLine(PauseRun{}),
-            toLine(Quit{}),
-            R"({"do":"start","spec":"\u00fc\n\"","record":""})"};
+    return {
+        toLine(StartRun{"{\"workers\": 4}", "run.rondo"}),
+        toLine(SetSpeed{0.01}),
+        toLine(OpenRoom{":0", true, "K7MQ2X"}),
+        toLine(RenameMember{3, "a"}),
+        toLine(WriteCheckpoint{"a"}),
+        toLine(PauseRun{}),
+        toLine(ShowPoll{{1, "", {Question::Kind::Choice, "?", {"a", "b"}}, false, true, {{{1}, ""}}, {0}}}),
+        toLine(Quit{}),
+        R"({"do":"start","spec":"\u00fc\n\"","record":""})"};
 }
 
 RONDO_FUZZ_TARGET

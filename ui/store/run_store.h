@@ -242,6 +242,8 @@ class RunStore final : public QObject {
     void take(const Throughput&, Changes&) {}
     void take(const MemberChanged&, Changes&) {}  // RoomStore has these two
     void take(const RoomChanged&, Changes&) {}
+    void take(const RespondentsChanged&, Changes&) {}  // RoomKeeper has these two
+    void take(const VoteCast&, Changes&) {}
 
     template <class Kind>
     std::vector<Kind>& listOf() {

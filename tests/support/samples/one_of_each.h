@@ -69,6 +69,8 @@ inline std::vector<Event> oneOfEach() {
         UpdatesJudged{stamp(4, 18, 36), 9, {0, 3}, {1.5f, 15}, {0.75f, -0.5f}, {0, 1}},
         TrustMeasured{stamp(-1, 19, 37), 50, 0.5, infinity},
         PictureGuessed{stamp(-1, 20, 38), most, 3, 20, 300, 2, 1, {0, 255}, {1, 254}, 7, 7, 0.25, "Ü"},
+        RespondentsChanged{stamp(-1, 0, 39), 1024},
+        VoteCast{stamp(-1, 0, 40), R"({"poll":1,"voter":2,"answer":[0]})"},
         RunEnded{stamp(-1, 10, 14), RunState::Stopped, std::string(70000, 'r')},
     };
 }

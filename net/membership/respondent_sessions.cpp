@@ -1,0 +1,72 @@
+#include "net/membership/respondent_sessions.h"
+
+#include <utility>
+
+namespace rondo::net {
+
+void RespondentSessions::enter(const std::shared_ptr<Connection>& connection, const Hello& hello,
+                               const Bytes32& proof) {
+    const Connection* const key = connection.get();
+    sessions_.emplace(key, Session{connection});
+    connection->setLimits({kMostTextBytesBefore, 0, 4 * kMostTextBytesAfter});
+    connection->keepAlive(options_.heartbeat, options_.silence);
+    Connection::Handlers own;
+    own.text = [self = shared_from_this(), key](std::string_view text) {
+        if (const auto found = self->sessions_.find(key); found != self->sessions_.end())
+            self->received(found->second, text);
+    };
+    own.closed = [self = shared_from_this(), key](const Connection::Closed&) {
+        if (self->sessions_.erase(key) > 0) self->tellPresent();
+    };
+    connection->setHandlers(std::move(own));
+    send(*connection, Outgoing(toText(Welcome{proof, 0, hello.name, std::nullopt, options_.software})));
+    send(*connection, pollMessage_);
+    tellPresent();
+}
+
+void RespondentSessions::show(Poll poll) {
+    const bool another = poll.id != poll_.id;
+    poll_ = std::move(poll);
+    pollMessage_ = Outgoing(toText(poll_));
+    for (auto& [key, session] : sessions_) {
+        if (another) session = Session{session.connection};
+        send(*session.connection, pollMessage_);
+    }
+}
+
+void RespondentSessions::close(CloseCode code, const std::string& why) {
+    for (const auto& [key, session] : std::exchange(sessions_, {})) session.connection->close(code, why);
+}
+
+void RespondentSessions::received(Session& session, std::string_view text) {
+    Connection& connection = *session.connection;
+    const auto message = readControlMessage(text, kMostTextBytesBefore);
+    if (!message) return connection.close(CloseCode::Unreadable, message.error());
+    if (std::holds_alternative<Leave>(*message)) return connection.close(CloseCode::Normal, "left");
+    const Vote* vote = std::get_if<Vote>(&*message);
+    if (!vote)
+        return connection.close(CloseCode::OutOfTurn,
+                                "a respondent can't say " + std::string(nameOf(*message)));
+    if (vote->poll != poll_.id || !poll_.takesVotes()) return;  // it was on its way when the poll ended
+    if (const std::string why = whyInvalid(poll_, vote->ballot); !why.empty())
+        return connection.close(CloseCode::Unreadable, "vote: " + why);
+    if (session.voter != 0 && session.voter != vote->voter)
+        return connection.close(CloseCode::OutOfTurn, "votes under a second number");
+    if (++session.votes > kMostChanges)
+        return connection.close(CloseCode::OutOfTurn,
+                                "has answered more than " + std::to_string(kMostChanges) + " times");
+    session.voter = vote->voter;
+    if (options_.voted) options_.voted(*vote);
+    send(connection, Outgoing(toText(*vote)));
+}
+
+void RespondentSessions::tellPresent() const {
+    if (options_.presentChanged) options_.presentChanged(static_cast<int>(sessions_.size()));
+}
+
+void RespondentSessions::send(Connection& connection, Outgoing message) {
+    if (connection.send(std::move(message)) == Connection::Sent::Full)
+        connection.close(CloseCode::Overflow, "doesn't read what is sent to it");
+}
+
+}  // namespace rondo::net

@@ -1,0 +1,52 @@
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "net/control/connection.h"
+#include "net/wire/control_message.h"
+
+namespace rondo::net {
+
+/// The respondents of a host: each gets the present poll, and its votes are checked and passed on. Nothing is
+/// logged and no answer is kept, so no vote is ever stored beside an address. On the io thread.
+class RespondentSessions : public std::enable_shared_from_this<RespondentSessions> {
+  public:
+    static constexpr int kMostChanges = 100;  ///< votes of one connection in one poll
+    struct Options {
+        std::chrono::steady_clock::duration heartbeat{}, silence{};
+        std::string software;
+        std::function<void(int)> presentChanged;  ///< may be empty, like the next
+        std::function<void(const Vote&)> voted;
+    };
+    explicit RespondentSessions(Options options) : options_(std::move(options)) {}
+
+    bool full() const { return sessions_.size() >= kMostVotes; }
+    /// Takes in a connection that has proved that it knows the code. `proof`: the host's own.
+    void enter(const std::shared_ptr<Connection>& connection, const Hello& hello, const Bytes32& proof);
+    /// `poll` must be valid.
+    void show(Poll poll);
+    /// No handler is called afterwards.
+    void close(CloseCode code, const std::string& why);
+
+  private:
+    struct Session {
+        std::shared_ptr<Connection> connection;
+        std::int64_t voter = 0;  ///< in the present poll, once it has voted
+        int votes = 0;
+    };
+    void received(Session& session, std::string_view text);
+    void tellPresent() const;
+    static void send(Connection& connection, Outgoing message);
+
+    const Options options_;
+    Poll poll_;
+    Outgoing pollMessage_{toText(poll_)};
+    std::map<const Connection*, Session> sessions_;
+};
+
+}  // namespace rondo::net
