@@ -78,7 +78,7 @@ class TestLessons final : public QObject {
                      question.name.c_str());
         }
         QVERIFY(predictions >= 2);
-        QVERIFY2(built >= 1 || lesson.name == "device", "a lesson has something to build");
+        QVERIFY2(built >= 1, "a lesson has something to build");
     }
 
     /// Small ones aside, each is one of the settings or of a claim.
