@@ -1,22 +1,32 @@
 // Lessons as a student goes through them: every button by mouse, real runs, up to the last page.
+#include <QCheckBox>
+#include <QComboBox>
+#include <QContextMenuEvent>
 #include <QDir>
 #include <QDoubleSpinBox>
 #include <QLabel>
+#include <QLineEdit>
 #include <QListWidget>
 #include <QMenu>
 #include <QPlainTextEdit>
 #include <QPushButton>
 #include <QRadioButton>
 #include <QTest>
+#include <QTimer>
 #include <QToolButton>
 
 #include "engine/lessons/lesson.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/on_screen.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/lessons/curve_sketch.h"
 #include "ui/lessons/lesson_pane.h"
+#include "ui/lessons/outcome_view.h"
 #include "ui/lessons/question_edit.h"
+#include "ui/panels/message_bar.h"
 #include "ui/setup/setup_form.h"
+#include "ui/topology/topology_view.h"
+#include "ui/window/lesson_guide.h"
 
 namespace tst_lesson_played {
 
@@ -58,16 +68,48 @@ class TestLessonPlayed final : public QObject {
         QVERIFY(next()->isEnabled());
         click(next());
     }
+    void setInForm(const LessonTask& task) {
+        QWidget* field = window_->setup().editor(task.path)->field();
+        QTRY_VERIFY(!field->visibleRegion().isEmpty());
+        if (qobject_cast<QCheckBox*>(field))
+            return QTest::mouseClick(field, Qt::LeftButton, {}, {8, field->height() / 2});
+        if (auto* list = qobject_cast<QComboBox*>(field)) {
+            click(list);
+            QTest::keyClicks(list->view(), task.value.c_str());
+            return QTest::keyClick(list->view(), Qt::Key_Return);
+        }
+        click(field);
+        QTest::keyClick(field, Qt::Key_A, Qt::ControlModifier);
+        QTest::keyClicks(field, task.value.c_str());
+    }
+    void killWorker() {
+        click(window_->topBar().runButton());
+        QTRY_VERIFY_WITH_TIMEOUT(!window_->store().steps().empty(), 60'000);
+        auto* view = window_->findChild<TopologyView*>();
+        QPoint place(view->width() / 2, view->height());
+        while (place.y() > 0 && !view->rankAt(place)) place.ry() -= 4;
+        QContextMenuEvent rightClick(QContextMenuEvent::Mouse, place, view->mapToGlobal(place));
+        QTimer::singleShot(0, this, [] {  // the menu has an event loop of its own
+            auto* menu = qobject_cast<QMenu*>(QApplication::activePopupWidget());
+            QVERIFY(menu);
+            for (QAction* entry : menu->actions())
+                if (entry->text().remove('&').startsWith("Kill"))
+                    QTest::mouseClick(menu, Qt::LeftButton, {}, menu->actionGeometry(entry).center());
+            menu->close();
+        });
+        QApplication::sendEvent(view, &rightClick);
+    }
     void carryOut(const LessonTask& task) {
         if (task.kind == LessonTask::Kind::Run) {
             QVERIFY(!next()->isEnabled());
             click(window_->topBar().runButton());
         } else if (task.kind == LessonTask::Kind::Setting) {
-            window_->document().change(task.path, boost::json::value(task.value), false);
+            setInForm(task);
         } else if (task.kind == LessonTask::Kind::Explain) {
             QTest::keyClicks(pane_->findChild<QPlainTextEdit*>(), "Since others wait");
+            QCOMPARE(pane_->findChild<QPlainTextEdit*>()->toPlainText(), QString("Since others wait"));
         } else {
-            click(skip());
+            killWorker();
         }
         QTRY_VERIFY_WITH_TIMEOUT(next()->isEnabled(), 60'000);
     }
@@ -99,6 +141,8 @@ class TestLessonPlayed final : public QObject {
         open(file);
         for (const LessonPage& page : lesson->pages) {
             QVERIFY(pane_->isVisible());
+            for (const OutcomeView* outcome : pane_->findChildren<OutcomeView*>())
+                QVERIFY2(!outcome->words().contains("don't show"), page.title.c_str());
             if (page.question) answer(*page.question);
             if (page.task) carryOut(*page.task);
             if (QTest::currentTestFailed()) return;
@@ -121,6 +165,77 @@ class TestLessonPlayed final : public QObject {
         click(skip());
         click(window_->topBar().runButton());
         QTRY_VERIFY_WITH_TIMEOUT(next()->isEnabled(), 60'000);
+    }
+
+    void runOfYesterday_isComparedWithThatOfToday() {
+        open("workers");
+        carryOut({.kind = LessonTask::Kind::Run});
+        click(next());
+        window_->openFile(RONDO_ROOT "/resources/runs/spirals.json");
+        window_->close();
+        window_ = folder_->open(false);
+        window_->show();
+        open("workers");
+        click(skip());
+        carryOut({.kind = LessonTask::Kind::Run});
+        click(next());
+        QVERIFY(pane_->findChild<OutcomeView*>()->words().contains("The runs show 0.22 times"));
+    }
+
+    void goingBack_bringsTheSettingsOfThatPage_andLosesNoChange() {
+        open("workers");
+        click(skip());
+        click(next());
+        window_->document().change("batch", 17, false);
+        QVERIFY(test::clickOn(*pane_, "Back"));
+        QCOMPARE(window_->document().validSpec().workers, 1);
+        click(next());
+        QCOMPARE(window_->document().validSpec().batch, 17);
+        window_->findChild<LessonGuide*>()->beginAnew();
+        QVERIFY(!next()->isEnabled() && window_->document().validSpec().workers == 1);
+        QVERIFY(test::clickOn(window_->messages(), "Undo"));
+        QCOMPARE(window_->document().validSpec().batch, 17);
+    }
+
+    void lesson_isPlayedByKeyboardAlone() {
+        QVERIFY(QTest::qWaitForWindowActive(window_.get()));
+        open("server");
+        const auto type = [this](std::initializer_list<Qt::Key> keys, Qt::KeyboardModifiers with = {}) {
+            for (const Qt::Key key : keys) QTest::keyClick(window_->windowHandle(), key, with);
+        };
+        const auto predictAndRun = [&](Qt::Key answer) {
+            type({answer, Qt::Key_Return, Qt::Key_Space});
+            QTRY_VERIFY_WITH_TIMEOUT(next()->isEnabled(), 60'000);
+            type({Qt::Key_Return, Qt::Key_Return});
+        };
+        predictAndRun(Qt::Key_Up);
+        QTRY_VERIFY(window_->setup().editor("algorithm.servers")->field()->hasFocus());
+        type({Qt::Key_Up, Qt::Key_Up, Qt::Key_Up});
+        type({Qt::Key_L}, Qt::ControlModifier);
+        type({Qt::Key_Return});
+        predictAndRun(Qt::Key_Up);
+        predictAndRun(Qt::Key_Down);
+        QVERIFY(test::comesToShow(*pane_, "and so it is"));
+        QTest::keyClicks(window_->focusWidget(), "If workers come and go");
+        type({Qt::Key_Tab, Qt::Key_Return});
+        QVERIFY(!window_->inLesson());
+    }
+
+    void skippedSetting_isMadeForTheStudent() {
+        open("server");
+        for (const char* button : {"Skip", "Skip", "Next", "Next", "Skip"})
+            QVERIFY(test::clickOn(*pane_, button));
+        QCOMPARE(serversOf(window_->document().validSpec()), 4);
+    }
+
+    void stoppedRun_isNoOutcome() {
+        open("workers");
+        window_->document().change("stop.steps", 1'000'000, false);
+        click(window_->topBar().runButton());
+        QTRY_VERIFY_WITH_TIMEOUT(!window_->store().steps().empty(), 60'000);
+        window_->controller().stop();
+        QVERIFY(test::comesToShow(*pane_, "The run was stopped"));
+        QVERIFY(!next()->isEnabled());
     }
 
     void lessonThatWasLeft_goesOnWhereItWas() {

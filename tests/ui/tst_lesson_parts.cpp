@@ -34,7 +34,7 @@ class TestLessonParts final : public QObject {
     void progress_isTheSameAfterwards() {
         LessonProgress progress;
         progress.page = 3;
-        progress.opened = {0, 2};
+        progress.settings[2] = "{}";
         progress.done = {1};
         progress.sentences[2] = "Since \"others\" wait";
         progress.answers["speed"] = {"2.5", false, 4.0, 1.9, {}};
@@ -50,6 +50,7 @@ class TestLessonParts final : public QObject {
 
     void order_isChangedByKeyboardToo() {
         QuestionEdit edit(order());
+        edit.setAnswer("2 1 0");
         edit.show();
         const QString first = edit.answer();
         QCOMPARE(first, QString("2 1 0"));
@@ -94,6 +95,20 @@ class TestLessonParts final : public QObject {
         question.unit = "times";
         QCOMPARE(outcomeWords(question, {"3", false, 4.0, 1.9, {}}),
                  QString("You said 3.00 times. Theory says 4.00 times. The runs show 1.90 times."));
+    }
+
+    void worksheet_drawsCurves_andGivesNothingAway() {
+        const auto lesson = parseLesson(
+            "# T\nGroup: servers\nMinutes: 2\nLearn: x\n## A\n```predict c\nask: Draw\ncurve: 0 to "
+            "1\nfigure: train_loss\n```\n## B\n```predict q\nask: Which?\nchoice: a\nright: secret\n```\n",
+            "t.md");
+        LessonProgress progress;
+        progress.answers["c"] = {"0 1", false, {}, {}, {1, 0}};
+        const QTemporaryDir folder;
+        QCOMPARE(writeWorksheet(folder.filePath("w.md"), *lesson, progress, {}), QString());
+        QVERIFY(!QImage(folder.filePath("w-pictures/page-1-answers.png")).allGray());
+        const QString text = worksheetText(*lesson, progress, {}, {});
+        QVERIFY2(text.contains("(page-1-answers.png)") && !text.contains("secret"), qPrintable(text));
     }
 
     void worksheet_hasWhatWasSaidAndSeen() {

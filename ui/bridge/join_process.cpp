@@ -60,6 +60,10 @@ void JoinProcess::giveUp(const QString& why) {
     endUp(why, false);
 }
 
+void JoinProcess::writeLine(const std::string& line) {
+    if (process_) process_->write(QByteArray::fromStdString(line + '\n'));
+}
+
 void JoinProcess::dialNow() {
     if (state_ == State::Lost && again_.isActive()) start();
 }
@@ -86,12 +90,9 @@ void JoinProcess::start() {
     connect(process_, &QProcess::errorOccurred, this, [this](QProcess::ProcessError error) {
         if (error == QProcess::FailedToStart) onExit();
     });
-    QStringList arguments{role_ == Role::Worker ? QStringLiteral("worker") : QStringLiteral("watch"),
-                          QStringLiteral("--join"),
-                          place_.address,
-                          QStringLiteral("--code"),
-                          QStringLiteral("-"),
-                          QStringLiteral("--json"),
+    const char* command = role_ == Role::Worker ? "worker" : role_ == Role::Viewer ? "watch" : "answer";
+    QStringList arguments{QLatin1String(command),          QStringLiteral("--join"), place_.address,
+                          QStringLiteral("--code"),        QStringLiteral("-"),      QStringLiteral("--json"),
                           QStringLiteral("--leave-on-eof")};
     if (role_ == Role::Viewer) arguments << QStringLiteral("--stream") << QStringLiteral("--quiet");
     if (!place_.name.isEmpty()) arguments << QStringLiteral("--name") << place_.name;

@@ -21,14 +21,15 @@ struct JoinPlace {
 };
 
 /// The child process that has joined the class of another computer: `rondo-cli worker`, which trains there,
-/// or `rondo-cli watch`, which passes on the events. The code travels on its standard input, where `ps`
-/// doesn't show it. The child leaves the class when this input closes, also when this program dies. A worker
-/// connects again by itself when its connection breaks; a viewer is started again, because its output is a
-/// new stream then. No call here waits for the child. Thread: GUI only.
+/// `rondo-cli watch`, which passes on the events, or `rondo-cli answer`, which passes on polls and votes. The
+/// code travels on its standard input, where `ps` doesn't show it. The child leaves the class when this input
+/// closes, also when this program dies. A worker or respondent connects again by itself when its connection
+/// breaks; a viewer is started again, because its output is a new stream then. No call here waits for the
+/// child. Thread: GUI only.
 class JoinProcess final : public QObject {
     Q_OBJECT
   public:
-    enum class Role { Worker, Viewer };
+    enum class Role { Worker, Viewer, Respondent };
     enum class State {
         Away,      ///< not in a class; whyAway() gives the reason if it was or tried to join
         Dialling,  ///< the host has not accepted it yet
@@ -52,6 +53,8 @@ class JoinProcess final : public QObject {
     void dialNow();
     /// Ends the process because of its output, for instance when that can't be decoded.
     void giveUp(const QString& why);
+    /// To its standard input.
+    void writeLine(const std::string& line);
 
     Role role() const { return role_; }
     State state() const { return state_; }

@@ -39,10 +39,24 @@ void CurveSketch::setMeasured(std::vector<double> values) {
     update();
 }
 
+void CurveSketch::setClass(std::vector<AnswerValues> curves) {
+    class_ = std::move(curves);
+    update();
+}
+
+QString CurveSketch::legend() const {
+    QStringList parts;
+    if (!class_.empty()) parts << tr("thin: the class");
+    if (!open_ && !drawn_.empty()) parts << tr("dashed: you");
+    if (!measured_.empty()) parts << tr("thick: the run");
+    return parts.isEmpty() ? unit_ : QStringLiteral("%1 (%2)").arg(unit_, parts.join(QStringLiteral(", ")));
+}
+
 PlotFrame CurveSketch::frame() const {
     const QFontMetricsF metrics(captionFont(theme_));
+    const double above = metrics.boundingRect(rect(), Qt::TextWordWrap, legend()).height();
     PlotFrame frame;
-    frame.area = PlotFrame::areaWithin(QRectF(rect()).adjusted(0, metrics.height() + 2, -8, 0), theme_,
+    frame.area = PlotFrame::areaWithin(QRectF(rect()).adjusted(0, above + 2, -8, 0), theme_,
                                        metrics.horizontalAdvance(QStringLiteral("0.00")) + 12);
     frame.yLow = low_;
     frame.yHigh = high_;
@@ -123,14 +137,15 @@ void CurveSketch::paintEvent(QPaintEvent*) {
                                                        : QString(); },
         [](double value, double step) { return numberText(value, step); });
     painter.setPen(theme_.mutedText);
-    const QString words = measured_.empty() ? unit_ : tr("%1: dashed yours, solid the run's").arg(unit_);
-    painter.drawText(QRectF(0, 0, width(), plot.area.top()), Qt::AlignLeft | Qt::AlignTop, words);
+    painter.drawText(QRectF(0, 0, width(), plot.area.top()), Qt::AlignTop | Qt::TextWordWrap, legend());
     if (drawn_.empty() && open_)
         painter.drawText(plot.area, Qt::AlignCenter | Qt::TextWordWrap, tr("Draw the curve that you expect"));
-    painter.setPen(
-        QPen(theme_.accent, theme_.lineWidth + 1, measured_.empty() ? Qt::SolidLine : Qt::DashLine));
+    painter.setPen(QPen(faded(theme_.mutedText, 150), 1));
+    for (const AnswerValues& curve : class_) paintCurve(painter, plot, curve);
+    painter.setPen(QPen(open_ ? theme_.accent : theme_.text, theme_.lineWidth + 0.5,
+                        open_ ? Qt::SolidLine : Qt::DashLine));
     paintCurve(painter, plot, drawn_);
-    painter.setPen(QPen(theme_.forward, theme_.lineWidth + 1));
+    painter.setPen(QPen(theme_.accent, theme_.lineWidth + 2));
     paintCurve(painter, plot, measured_);
     if (!hasFocus()) return;
     painter.setPen(QPen(theme_.accent, 1, Qt::DotLine));

@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "engine/lessons/question.h"
 #include "ui/draw/plot_frame.h"
 #include "ui/draw/theme.h"
 
@@ -16,7 +17,7 @@ namespace rondo::ui {
 class CurveSketch final : public QWidget {
     Q_OBJECT
   public:
-    static constexpr int kPlaces = 24;  ///< over the whole run
+    static constexpr int kPlaces = Question::kCurvePlaces;
     CurveSketch(double low, double high, QString unit, QWidget* parent = nullptr);
     void setTheme(const Theme& theme);
     /// Whether it can be drawn on.
@@ -25,8 +26,10 @@ class CurveSketch final : public QWidget {
     const std::vector<double>& drawn() const { return drawn_; }
     void setDrawn(std::vector<double> values);
     void setMeasured(std::vector<double> values);
+    /// The curves of a class, drawn thinly below the other two.
+    void setClass(std::vector<AnswerValues> curves);
     QSize sizeHint() const override { return {22 * theme_.fontPixels, 12 * theme_.fontPixels}; }
-    QSize minimumSizeHint() const override { return {14 * theme_.fontPixels, 9 * theme_.fontPixels}; }
+    QSize minimumSizeHint() const override { return {10 * theme_.fontPixels, 11 * theme_.fontPixels}; }
 
   Q_SIGNALS:
     void changed();
@@ -39,6 +42,7 @@ class CurveSketch final : public QWidget {
 
   private:
     PlotFrame frame() const;
+    QString legend() const;
     int placeAt(double x) const;
     void begin(double height);
     void drawTo(QPointF point);
@@ -49,6 +53,7 @@ class CurveSketch final : public QWidget {
     Theme theme_ = Theme::light();
     bool open_ = true;
     std::vector<double> drawn_, measured_;
+    std::vector<AnswerValues> class_;
     int place_ = 0;                 ///< of the keyboard
     std::optional<int> lastDrawn_;  ///< by the mouse, while it is pressed
 };

@@ -1,68 +1,46 @@
 #include "ui/lessons/lesson_pane.h"
 
 #include <QHBoxLayout>
-#include <QKeyEvent>
 #include <QLabel>
 #include <QPlainTextEdit>
 #include <QPushButton>
-#include <QScreen>
 #include <QTextBrowser>
 #include <QToolButton>
 #include <QVBoxLayout>
 #include <algorithm>
 #include <cmath>
+#include <tuple>
 
 #include "ui/draw/controls.h"
 #include "ui/lessons/markdown.h"
 #include "ui/lessons/outcome_view.h"
+#include "ui/lessons/poll_view.h"
 #include "ui/lessons/question_edit.h"
 
 namespace rondo::ui {
 
-namespace {
-
-constexpr int kMargin = 12;
-constexpr int kLeastWidth = 292;
-
-QLabel* wrappedLabel(QWidget* parent, const char* property = nullptr) {
-    auto* label = new QLabel(parent);
-    label->setTextFormat(Qt::PlainText);
-    label->setWordWrap(true);
-    if (property) label->setProperty(property, true);
-    return label;
-}
-
-}  // namespace
-
-LessonPane::LessonPane(QWidget* parent) : QFrame(parent) {
-    setObjectName(QStringLiteral("lessonPane"));
-    setAttribute(Qt::WA_StyledBackground);
+LessonPane::LessonPane(QWidget* parent) : SidePane(parent) {
     setAccessibleName(tr("Lesson"));
-    auto* column = new QVBoxLayout(this);
-    column->setContentsMargins(kMargin, 8, kMargin, 10);
-    column->setSpacing(6);
-    makeHead(*column);
+    makeHead();
     heading_ = wrappedLabel(this, "title");
-    column->addWidget(heading_);
+    body().addWidget(heading_);
     text_ = new QTextBrowser(this);
     text_->setObjectName(QStringLiteral("lessonText"));
     text_->setOpenLinks(false);
     text_->setFrameShape(QFrame::NoFrame);
+    text_->setVerticalScrollBarPolicy(Qt::ScrollBarAlwaysOff);
     text_->setAccessibleName(tr("Text of the page"));
-    constexpr int kBeforeRest = 100;  // as high as its text, before what is left stays empty
-    column->addWidget(text_, kBeforeRest);
-    belowPlace_ = new QVBoxLayout;
-    column->addLayout(belowPlace_);
+    body().addWidget(text_);
+    auto* holder = new QWidget(this);
+    belowPlace_ = new QVBoxLayout(holder);
+    belowPlace_->setContentsMargins(0, 0, 0, 0);
     task_ = wrappedLabel(this, "title");
     hint_ = wrappedLabel(this, "problem");
-    column->addWidget(task_);
-    column->addWidget(hint_);
-    column->addStretch(1);
-    makeButtons(*column);
+    for (QWidget* one : std::initializer_list<QWidget*>{holder, task_, hint_}) body().addWidget(one);
+    makeButtons();
 }
 
-void LessonPane::makeHead(QVBoxLayout& column) {
-    auto* head = new QHBoxLayout;
+void LessonPane::makeHead() {
     title_ = wrappedLabel(this, "muted");
     again_ = textButton(this, {}, tr("Open the settings of this page once more"));
     again_->setAccessibleName(again_->toolTip());
@@ -76,71 +54,107 @@ void LessonPane::makeHead(QVBoxLayout& column) {
     close->setToolTip(tr("Leave the lesson. It goes on here when it is opened again"));
     close->setAccessibleName(tr("Leave the lesson"));
     close->setFocusPolicy(Qt::TabFocus);
-    head->addWidget(title_, 1);
-    head->addWidget(again_);
-    head->addWidget(form_);
-    head->addWidget(close);
-    column.addLayout(head);
+    head().addWidget(title_, 1);
+    head().addWidget(again_);
+    head().addWidget(form_);
+    head().addWidget(close);
     connect(close, &QToolButton::clicked, this, &LessonPane::closeWanted);
     connect(form_, &QToolButton::toggled, this, &LessonPane::formWanted);
 }
 
-void LessonPane::makeButtons(QVBoxLayout& column) {
-    auto* row = new QHBoxLayout;
+void LessonPane::makeButtons() {
     back_ = textButton(this, tr("Back"), tr("The page before. What you wrote stays"));
-    skip_ = textButton(this, tr("Skip"), tr("Go on without it"));
+    skip_ = textButton(this, tr("Skip"),
+                       tr("Go on without it. A setting that the page asks for is made for you"));
     place_ = new QLabel(this);
     place_->setProperty("muted", true);
-    next_ = new QPushButton(this);
-    next_->setProperty("accent", "true");
-    for (QToolButton* button : {back_, skip_}) {
+    poll_ = textButton(this, {}, tr("The class answers this question anew"));
+    body().addWidget(poll_, 0, Qt::AlignLeft);
+    for (QToolButton* button : {back_, skip_, poll_}) {
         button->setProperty("framed", true);
         button->setFocusPolicy(Qt::StrongFocus);
     }
-    row->addWidget(back_);
-    row->addWidget(place_);
-    row->addStretch(1);
-    row->addWidget(skip_);
-    row->addWidget(next_);
-    column.addLayout(row);
+    buttons().addWidget(back_);
+    buttons().addWidget(place_);
+    buttons().addStretch(1);
+    buttons().addWidget(skip_);
+    connect(poll_, &QToolButton::clicked, this, &LessonPane::pollWanted);
     connect(back_, &QToolButton::clicked, this, [this] { Q_EMIT pageWanted(progress_.page - 1); });
     connect(again_, &QToolButton::clicked, this, &LessonPane::settingsWanted);
     connect(skip_, &QToolButton::clicked, this, &LessonPane::skipped);
-    connect(next_, &QPushButton::clicked, this, &LessonPane::goOn);
+    connect(mainButton(), &QPushButton::clicked, this, &LessonPane::goOn);
 }
 
 void LessonPane::setTheme(const Theme& theme) {
     theme_ = theme;
-    // Leaves room for the form and the panels, also on a small screen with large letters.
-    setFixedWidth(
-        std::min(theme.fontPixels * 45 / 2, std::max(kLeastWidth, screen()->size().width() * 26 / 100)));
+    fitWidth(theme);
     if (shown_ >= 0) showMarkdown(*text_, QString::fromStdString(page().text), theme);
     fitText();
     again_->setIcon(icon(QStringLiteral("reset"), theme.text));
     if (question_) question_->setTheme(theme);
     for (OutcomeView* outcome : outcomes_) outcome->setTheme(theme);
+    for (PollView* poll : polls_) poll->setTheme(theme);
     if (sentence_) sentence_->setFixedHeight(theme.fontPixels * 5);
 }
 
 /// No higher than its text, so that questions stand right below.
 void LessonPane::fitText() {
     text_->ensurePolished();  // the style sheet's letters may be larger
-    text_->document()->setTextWidth(maximumWidth() - 2 * kMargin);
-    text_->setMaximumHeight(static_cast<int>(std::ceil(text_->document()->size().height())) + 2);
+    text_->document()->setTextWidth(bodyWidth());
+    text_->setFixedHeight(static_cast<int>(std::ceil(text_->document()->size().height())) + 2);
     text_->setVisible(!text_->document()->isEmpty());
 }
 
-void LessonPane::present(const Lesson& lesson, const LessonProgress& progress) {
-    const bool same = lesson.name == lesson_.name && progress.page == shown_ &&
-                      progress.done == progress_.done && progress.answers.size() == progress_.answers.size();
-    if (lesson.name != lesson_.name) lesson_ = lesson;
-    progress_ = progress;
-    if (!same) rebuild(lesson, progress);
-    refresh();
+void LessonPane::setLesson(const Lesson& lesson) {
+    lesson_ = lesson;
+    shown_ = -1;
 }
 
-void LessonPane::rebuild(const Lesson& lesson, const LessonProgress& progress) {
-    shown_ = progress.page;
+void LessonPane::present(const LessonProgress& progress, std::optional<int> respondents) {
+    // Votes come at any time, and must not take away what is being entered.
+    const auto formOf = [this] {
+        const LessonProgress::Answer now = answer();
+        return std::tuple(now.settled(), now.asked.has_value(), progress_.done);
+    };
+    const bool samePage = progress.page == shown_;
+    const auto before = samePage ? std::optional(formOf()) : std::nullopt;
+    progress_ = progress;
+    respondents_ = respondents;
+    if (before == formOf()) return refresh();
+    rebuild();
+    refresh();
+    if (!samePage) return scrollToTop();
+    QWidget* chart = polls_.isEmpty() ? nullptr : polls_.first()->chart();
+    scrollTo(chart ? chart : task_->isHidden() ? below_ : task_);
+}
+
+LessonProgress::Answer LessonPane::answer() const {
+    return page().question ? progress_.answers[QString::fromStdString(page().question->name)]
+                           : LessonProgress::Answer();
+}
+
+void LessonPane::addPoll(QVBoxLayout& column, const std::string& name) {
+    column.addWidget(polls_[QString::fromStdString(name)] = new PollView(below_));
+}
+
+void LessonPane::addQuestion(QVBoxLayout& column) {
+    const LessonQuestion& question = *page().question;
+    const LessonProgress::Answer said = answer();
+    if (said.asked) return addPoll(column, question.name);
+    question_ = new QuestionEdit(question, below_);
+    if (question.kind == Question::Kind::Order) {
+        const std::vector<std::size_t> places = question.offered();
+        question_->setAnswer(spacedText(AnswerValues(places.begin(), places.end())));
+    }
+    question_->setAnswer(said.given);
+    question_->setEnabled(!said.settled());
+    column.addWidget(question_);
+    connect(question_, &QuestionEdit::changed, this, &LessonPane::refresh);
+}
+
+void LessonPane::rebuild() {
+    shown_ = progress_.page;
+    polls_.clear();
     delete below_;
     question_ = nullptr;
     sentence_ = nullptr;
@@ -149,27 +163,22 @@ void LessonPane::rebuild(const Lesson& lesson, const LessonProgress& progress) {
     auto* column = new QVBoxLayout(below_);
     column->setContentsMargins(0, 0, 0, 0);
     column->setSpacing(8);
-    title_->setText(QString::fromStdString(lesson.title));
+    title_->setText(QString::fromStdString(lesson_.title));
     heading_->setText(QString::fromStdString(page().title));
     for (const std::string& name : page().outcomes) {
-        const LessonQuestion* question = lesson.question(name);
+        const LessonQuestion* question = lesson_.question(name);
         if (!question) continue;
-        outcomes_.push_back(
-            new OutcomeView(*question, progress.answers[QString::fromStdString(name)], below_));
-        column->addWidget(outcomes_.back());
+        const LessonProgress::Answer said = progress_.answers.value(QString::fromStdString(name));
+        if (said.asked)
+            addPoll(*column, name);
+        else
+            column->addWidget(outcomes_.emplace_back(new OutcomeView(*question, said, below_)));
     }
-    if (const auto& question = page().question) {
-        question_ = new QuestionEdit(*question, below_);
-        const LessonProgress::Answer answer = progress.answers[QString::fromStdString(question->name)];
-        question_->setAnswer(answer.given);
-        question_->setEnabled(!answer.settled());
-        column->addWidget(question_);
-        connect(question_, &QuestionEdit::changed, this, &LessonPane::refresh);
-    }
+    if (page().question) addQuestion(*column);
     if (const auto& task = page().task; task && task->kind == LessonTask::Kind::Explain) {
         QLabel* ask = wrappedLabel(below_, "title");
         ask->setText(QString::fromStdString(task->ask));
-        sentence_ = new QPlainTextEdit(progress.sentences[progress.page], below_);
+        sentence_ = new QPlainTextEdit(progress_.sentences[progress_.page], below_);
         sentence_->setPlaceholderText(tr("In your words"));
         sentence_->setAccessibleName(ask->text());
         sentence_->setTabChangesFocus(true);
@@ -181,14 +190,14 @@ void LessonPane::rebuild(const Lesson& lesson, const LessonProgress& progress) {
             refresh();
         });
     }
-    below_->setSizePolicy(QSizePolicy::Preferred, QSizePolicy::Maximum);
-    below_->setVisible(column->count() > 0);
     belowPlace_->addWidget(below_);
+    below_->show();
     setTheme(theme_);
+    Q_EMIT rebuilt();
 }
 
 bool LessonPane::awaitsAnswer() const {
-    return page().question && !progress_.answers[QString::fromStdString(page().question->name)].settled();
+    return page().question && !answer().settled();
 }
 
 bool LessonPane::awaitsTask() const {
@@ -198,23 +207,33 @@ bool LessonPane::awaitsTask() const {
 }
 
 void LessonPane::refresh() {
-    const bool answer = awaitsAnswer(), task = awaitsTask(),
+    const bool open = awaitsAnswer(), task = awaitsTask(),
                last = progress_.page + 1 == std::ssize(lesson_.pages);
     hint_->hide();
-    const bool toDo = page().task && page().task->kind != LessonTask::Kind::Explain;
+    const bool toDo = !open && page().task && page().task->kind != LessonTask::Kind::Explain;
     task_->setVisible(toDo);
     if (toDo)
         task_->setText((task ? QStringLiteral("▸ ") : QStringLiteral("✓ ")) +
                        QString::fromStdString(page().task->ask));
     back_->setEnabled(progress_.page > 0);
     place_->setText(tr("%1/%2").arg(progress_.page + 1).arg(lesson_.pages.size()));
-    again_->setVisible(page().open.has_value() && progress_.opened.contains(progress_.page));
-    skip_->setVisible(answer || task);
-    next_->setText(answer ? tr("Predict") : last ? tr("Finish") : tr("Next"));
-    next_->setEnabled(answer ? !question_->answer().isEmpty() : !task);
+    again_->setVisible(page().open.has_value());
+    for (auto view = polls_.begin(); view != polls_.end(); ++view)
+        if (const auto& asked = progress_.answers[view.key()].asked) {
+            view.value()->present(asked->shown());
+            view.value()->setCount(static_cast<int>(asked->votes.size()), respondents_.value_or(0));
+        }
+    const std::optional<PollRecord> asked = answer().asked;
+    const bool votes = asked && !asked->votes.empty();
+    poll_->setVisible(respondents_ && page().question && (votes || !asked));
+    poll_->setText(asked ? tr("Ask again") : tr("Ask the class"));
+    skip_->setVisible(open ? !votes : task);
+    mainButton()->setText(open ? (asked ? tr("Reveal") : tr("Predict")) : last ? tr("Finish") : tr("Next"));
+    mainButton()->setEnabled(!open ? !task : asked ? votes : !question_->answer().isEmpty());
 }
 
 void LessonPane::goOn() {
+    if (awaitsAnswer() && !question_) return Q_EMIT revealWanted();
     if (awaitsAnswer()) return Q_EMIT answered(question_->answer());
     Q_EMIT pageWanted(progress_.page + 1);
 }
@@ -224,24 +243,27 @@ void LessonPane::showForm(bool on) {
 }
 
 void LessonPane::focusTask() {
-    if (awaitsAnswer())
-        question_->setFocus(Qt::OtherFocusReason);
+    // As if by a key: a number is selected, so that typing replaces it, and Space picks a choice.
+    if (awaitsAnswer() && question_)
+        question_->setFocus(Qt::ShortcutFocusReason);
     else if (sentence_)
         sentence_->setFocus(Qt::OtherFocusReason);
+    else if (mainButton()->isEnabled())
+        mainButton()->setFocus(Qt::OtherFocusReason);
     else
-        next_->setFocus(Qt::OtherFocusReason);
+        setFocus(Qt::OtherFocusReason);  // Return leads on as soon as it can
 }
 
 void LessonPane::askForAnswer() {
-    hint_->setText(tr("First say what you expect, or skip the question. Then run."));
-    hint_->show();
+    showHint(question_ ? tr("First say what you expect, or skip the question. Then run.")
+                       : tr("First let the class answer, and press Reveal. Then run."));
     focusTask();
 }
 
-void LessonPane::keyPressEvent(QKeyEvent* event) {
-    const bool enter = event->key() == Qt::Key_Return || event->key() == Qt::Key_Enter;
-    if (enter && next_->isEnabled()) return next_->click();
-    QFrame::keyPressEvent(event);
+void LessonPane::showHint(const QString& text) {
+    hint_->setText(text);
+    hint_->show();
+    scrollTo(hint_);
 }
 
 }  // namespace rondo::ui

@@ -11,10 +11,10 @@ namespace {
 
 const QString kPage = QStringLiteral("page"), kFinished = QStringLiteral("finished"),
               kAnswers = QStringLiteral("answers"), kSentences = QStringLiteral("sentences"),
-              kOpened = QStringLiteral("opened"), kDone = QStringLiteral("done"),
-              kGiven = QStringLiteral("given"), kSkipped = QStringLiteral("skipped"),
-              kTheory = QStringLiteral("theory"), kOutcome = QStringLiteral("outcome"),
-              kCurve = QStringLiteral("curve");
+              kSettingsLeft = QStringLiteral("settings"), kAsked = QStringLiteral("asked"),
+              kDone = QStringLiteral("done"), kGiven = QStringLiteral("given"),
+              kSkipped = QStringLiteral("skipped"), kTheory = QStringLiteral("theory"),
+              kOutcome = QStringLiteral("outcome"), kCurve = QStringLiteral("curve");
 
 QJsonArray listOf(const QSet<int>& pages) {
     QList<int> sorted(pages.begin(), pages.end());
@@ -28,6 +28,16 @@ QSet<int> pagesIn(const QJsonValue& value) {
     for (const auto& page : value.toArray()) pages.insert(page.toInt());
     return pages;
 }
+QJsonObject objectOf(const QMap<int, QString>& texts) {
+    QJsonObject object;
+    for (auto one = texts.begin(); one != texts.end(); ++one) object[QString::number(one.key())] = *one;
+    return object;
+}
+QMap<int, QString> textsIn(const QJsonObject& object) {
+    QMap<int, QString> texts;
+    for (const QString& page : object.keys()) texts[page.toInt()] = object[page].toString();
+    return texts;
+}
 std::optional<double> numberIn(const QJsonValue& value) {
     return value.isDouble() ? std::optional(value.toDouble()) : std::nullopt;
 }
@@ -35,8 +45,8 @@ std::optional<double> numberIn(const QJsonValue& value) {
 }  // namespace
 
 QString LessonProgress::text() const {
-    QJsonObject all{{kPage, page}, {kFinished, finished}, {kOpened, listOf(opened)}, {kDone, listOf(done)}};
-    QJsonObject given, written;
+    QJsonObject all{{kPage, page}, {kFinished, finished}, {kDone, listOf(done)}};
+    QJsonObject given;
     for (auto one = answers.begin(); one != answers.end(); ++one) {
         QJsonObject answer{{kGiven, one->given}, {kSkipped, one->skipped}};
         if (one->theory) answer[kTheory] = *one->theory;
@@ -44,12 +54,12 @@ QString LessonProgress::text() const {
         QJsonArray curve;
         for (const double value : one->curve) curve.append(value);
         if (!curve.isEmpty()) answer[kCurve] = curve;
+        if (one->asked) answer[kAsked] = QString::fromStdString(toLine(*one->asked));
         given[one.key()] = answer;
     }
-    for (auto one = sentences.begin(); one != sentences.end(); ++one)
-        written[QString::number(one.key())] = *one;
     all[kAnswers] = given;
-    all[kSentences] = written;
+    all[kSentences] = objectOf(sentences);
+    all[kSettingsLeft] = objectOf(settings);
     return QString::fromUtf8(QJsonDocument(all).toJson(QJsonDocument::Compact));
 }
 
@@ -58,19 +68,20 @@ LessonProgress LessonProgress::from(const QString& text) {
     LessonProgress progress;
     progress.page = all[kPage].toInt();
     progress.finished = all[kFinished].toBool();
-    progress.opened = pagesIn(all[kOpened]);
+    progress.sentences = textsIn(all[kSentences].toObject());
+    progress.settings = textsIn(all[kSettingsLeft].toObject());
     progress.done = pagesIn(all[kDone]);
-    const QJsonObject given = all[kAnswers].toObject(), written = all[kSentences].toObject();
+    const QJsonObject given = all[kAnswers].toObject();
     for (const QString& name : given.keys()) {
         const QJsonObject answer = given[name].toObject();
         Answer& one = progress.answers[name];
         one.given = answer[kGiven].toString();
         one.skipped = answer[kSkipped].toBool();
+        if (const auto asked = parsePollRecord(answer[kAsked].toString().toStdString())) one.asked = *asked;
         one.theory = numberIn(answer[kTheory]);
         one.outcome = numberIn(answer[kOutcome]);
         for (const auto& value : answer[kCurve].toArray()) one.curve.push_back(value.toDouble());
     }
-    for (const QString& page : written.keys()) progress.sentences[page.toInt()] = written[page].toString();
     return progress;
 }
 

@@ -6,6 +6,8 @@
 #include <optional>
 #include <vector>
 
+#include "engine/lessons/poll.h"
+
 namespace rondo::ui {
 
 /// What a student has done in a lesson so far. It is stored as text, so that a lesson can be left and taken
@@ -16,13 +18,15 @@ struct LessonProgress {
         bool skipped = false;
         std::optional<double> theory, outcome;  ///< of a number, once the runs show them
         std::vector<double> curve;              ///< of a drawn one: what the run showed
-        bool settled() const { return skipped || !given.isEmpty(); }
+        std::optional<PollRecord> asked;        ///< where a class answers instead
+        bool settled() const { return asked ? asked->poll.revealed : skipped || !given.isEmpty(); }
     };
     int page = 0;
     bool finished = false;
     QMap<QString, Answer> answers;  ///< by the name of the question
     QMap<int, QString> sentences;   ///< by page
-    QSet<int> opened, done;         ///< pages whose settings were opened, whose task is done or skipped
+    QMap<int, QString> settings;    ///< as they were left, by the page that opened them
+    QSet<int> done;                 ///< pages whose task is done or skipped
 
     QString text() const;
     /// Empty for a text that can't be read.

@@ -4,6 +4,7 @@
 #include <QDoubleSpinBox>
 #include <QHBoxLayout>
 #include <QLabel>
+#include <QLineEdit>
 #include <QListWidget>
 #include <QRadioButton>
 #include <QSignalBlocker>
@@ -16,6 +17,7 @@
 #include "ui/draw/controls.h"
 #include "ui/draw/number_text.h"
 #include "ui/lessons/curve_sketch.h"
+#include "ui/lessons/side_pane.h"
 
 namespace rondo::ui {
 
@@ -28,6 +30,47 @@ int digitsOver(double range) {
     return std::clamp(static_cast<int>(std::ceil(1.5 - std::log10(range))), 0, 6);
 }
 
+/// Takes a decimal point and a decimal comma alike.
+class PointOrComma final : public QDoubleSpinBox {
+  public:
+    using QDoubleSpinBox::QDoubleSpinBox;
+
+  protected:
+    void keyPressEvent(QKeyEvent* event) override {
+        if (event->key() != Qt::Key_Comma && event->key() != Qt::Key_Period)
+            return QDoubleSpinBox::keyPressEvent(event);
+        lineEdit()->insert(locale().decimalPoint());
+    }
+    void focusInEvent(QFocusEvent* event) override {
+        QDoubleSpinBox::focusInEvent(event);
+        if (event->reason() == Qt::ShortcutFocusReason) selectAll();
+    }
+};
+
+/// A radio button whose text takes as many lines as it needs.
+class WrappedChoice final : public QRadioButton {
+  public:
+    WrappedChoice(const QString& text, QWidget* parent) : QRadioButton(parent) {
+        constexpr int kIndicator = 24;
+        QLabel* words = wrappedLabel(this);
+        words->setText(text);
+        words->setAttribute(Qt::WA_TransparentForMouseEvents);
+        setAccessibleName(text);
+        setSizePolicy(QSizePolicy::Preferred, QSizePolicy::Preferred);
+        auto* row = new QHBoxLayout(this);
+        row->setContentsMargins(kIndicator, 3, 3, 3);
+        row->addWidget(words);
+    }
+
+  protected:
+    bool hitButton(const QPoint& place) const override { return rect().contains(place); }
+    /// Qt's arrow keys only move a choice that has been made.
+    void keyPressEvent(QKeyEvent* event) override {
+        if (event->key() == Qt::Key_Up || event->key() == Qt::Key_Down) setChecked(true);
+        QRadioButton::keyPressEvent(event);
+    }
+};
+
 }  // namespace
 
 std::vector<double> numbersIn(const QString& answer) {
@@ -36,32 +79,31 @@ std::vector<double> numbersIn(const QString& answer) {
     return numbers;
 }
 
-QString answerWords(const LessonQuestion& question, const QString& answer) {
-    using Kind = LessonQuestion::Kind;
+QString spacedText(const AnswerValues& numbers) {
+    QStringList all;
+    for (const double number : numbers) all << QString::number(number);
+    return all.join(' ');
+}
+
+QString answerWords(const Question& question, const QString& answer) {
+    using Kind = Question::Kind;
     const std::vector<double> numbers = numbersIn(answer);
     if (numbers.empty() || question.kind == Kind::Curve) return {};
     if (question.kind == Kind::Number) {
         const QString number = numberText(numbers.front(), (question.high - question.low) / 100);
         return question.unit.empty() ? number : number + ' ' + QString::fromStdString(question.unit);
     }
-    QStringList words;
-    for (const double place : numbers)
-        if (const auto at = static_cast<std::size_t>(place); at < question.options.size())
-            words << QString::fromStdString(question.options[at]);
-    return words.join(QStringLiteral(", "));
+    return QString::fromStdString(answerText(question, numbers));
 }
 
-QuestionEdit::QuestionEdit(const LessonQuestion& question, QWidget* parent)
-    : QWidget(parent), question_(question) {
+QuestionEdit::QuestionEdit(const Question& question, QWidget* parent) : QWidget(parent), question_(question) {
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins(0, 0, 0, 0);
     column->setSpacing(5);
-    auto* ask = new QLabel(QString::fromStdString(question.ask), this);
-    ask->setTextFormat(Qt::PlainText);
-    ask->setWordWrap(true);
-    ask->setProperty("title", true);
+    QLabel* ask = wrappedLabel(this, "title");
+    ask->setText(QString::fromStdString(question.ask));
     column->addWidget(ask);
-    using Kind = LessonQuestion::Kind;
+    using Kind = Question::Kind;
     QWidget* field = question.kind == Kind::Choice   ? makeChoice()
                      : question.kind == Kind::Number ? makeNumber()
                      : question.kind == Kind::Order  ? makeOrder()
@@ -77,14 +119,12 @@ QWidget* QuestionEdit::makeChoice() {
     column->setSpacing(3);
     choice_ = new QButtonGroup(this);
     for (std::size_t i = 0; i < question_.options.size(); ++i) {
-        // An & in it is no key.
-        auto* button = new QRadioButton(
-            QString::fromStdString(question_.options[i]).replace('&', QLatin1String("&&")), box);
+        auto* button = new WrappedChoice(QString::fromStdString(question_.options[i]), box);
         choice_->addButton(button, static_cast<int>(i));
         column->addWidget(button);
         if (i == 0) box->setFocusProxy(button);
     }
-    connect(choice_, &QButtonGroup::idClicked, this, &QuestionEdit::changed);
+    connect(choice_, &QButtonGroup::idToggled, this, &QuestionEdit::changed);
     return box;
 }
 
@@ -96,7 +136,7 @@ QWidget* QuestionEdit::makeNumber() {
     slider->setRange(0, kSliderSteps);
     slider->setAccessibleName(QString::fromStdString(question_.ask));
     slider->installEventFilter(new WheelGuard(slider));
-    number_ = new QDoubleSpinBox(box);
+    number_ = new PointOrComma(box);
     number_->setDecimals(digitsOver(question_.high - question_.low));
     number_->setRange(question_.low, question_.high);
     number_->setSingleStep((question_.high - question_.low) / 20);
@@ -114,6 +154,13 @@ QWidget* QuestionEdit::makeNumber() {
         touched_ = true;
         Q_EMIT changed();
     });
+    // The lowest value is an answer too, though choosing it changes nothing.
+    const auto touch = [this] {
+        touched_ = true;
+        Q_EMIT changed();
+    };
+    connect(slider, &QSlider::sliderPressed, this, touch);
+    connect(number_->findChild<QLineEdit*>(), &QLineEdit::textEdited, this, touch);
     box->setFocusProxy(number_);
     return box;
 }
@@ -125,8 +172,7 @@ QWidget* QuestionEdit::makeOrder() {
     order_ = new QListWidget(box);
     order_->setDragDropMode(QAbstractItemView::InternalMove);
     order_->setAccessibleName(QString::fromStdString(question_.ask));
-    // The last first: never the right order.
-    for (std::size_t i = question_.options.size(); i-- > 0;) {
+    for (std::size_t i = 0; i < question_.options.size(); ++i) {
         auto* item = new QListWidgetItem(QString::fromStdString(question_.options[i]), order_);
         item->setData(Qt::UserRole, static_cast<int>(i));
     }
@@ -193,6 +239,7 @@ void QuestionEdit::setAnswer(const QString& answer) {
         for (int row = static_cast<int>(i); row < order_->count(); ++row)
             if (order_->item(row)->data(Qt::UserRole).toInt() == static_cast<int>(numbers[i]))
                 order_->insertItem(static_cast<int>(i), order_->takeItem(row));
+    if (order_) order_->setCurrentRow(0);
 }
 
 }  // namespace rondo::ui

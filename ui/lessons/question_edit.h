@@ -2,7 +2,7 @@
 
 #include <QWidget>
 
-#include "engine/lessons/lesson.h"
+#include "engine/lessons/question.h"
 #include "ui/draw/theme.h"
 
 class QButtonGroup;
@@ -18,7 +18,7 @@ class CurveSketch;
 class QuestionEdit final : public QWidget {
     Q_OBJECT
   public:
-    explicit QuestionEdit(const LessonQuestion& question, QWidget* parent = nullptr);
+    explicit QuestionEdit(const Question& question, QWidget* parent = nullptr);
     void setTheme(const Theme& theme);
     /// Places of the options, a number, or the heights of a curve, with spaces; empty as long as there is
     /// none.
@@ -35,7 +35,7 @@ class QuestionEdit final : public QWidget {
     QWidget* makeCurve();
     void moveOption(int by);
 
-    const LessonQuestion question_;
+    const Question question_;
     QButtonGroup* choice_ = nullptr;
     QDoubleSpinBox* number_ = nullptr;
     bool touched_ = false;  ///< the number is an answer
@@ -44,8 +44,10 @@ class QuestionEdit final : public QWidget {
 };
 
 /// An answer in words, "3.5 MB"; of a curve none.
-QString answerWords(const LessonQuestion& question, const QString& answer);
+QString answerWords(const Question& question, const QString& answer);
 /// The numbers in an answer.
 std::vector<double> numbersIn(const QString& answer);
+/// The other way round.
+QString spacedText(const AnswerValues& numbers);
 
 }  // namespace rondo::ui

@@ -30,12 +30,14 @@ void Spotlight::end() {
 
 bool Spotlight::eventFilter(QObject* watched, QEvent* event) {
     if (event->type() == QEvent::KeyPress && static_cast<QKeyEvent*>(event)->key() == Qt::Key_Escape) end();
+    if (event->type() == QEvent::Shortcut) end();  // it may bring something else to the front
     if (event->type() == QEvent::MouseButtonPress && watched->isWidgetType()) {
         const auto* pressed = static_cast<QWidget*>(watched);
         bool aside = pressed->window() == window();
         for (const QWidget* one : bright_) aside = aside && one != pressed && !one->isAncestorOf(pressed);
         if (aside) end();
     }
+    if (watched == target_ && (event->type() == QEvent::Resize || event->type() == QEvent::Move)) update();
     if (event->type() == QEvent::Resize && watched == parentWidget()) setGeometry(parentWidget()->rect());
     return false;
 }

@@ -9,7 +9,7 @@
 namespace rondo::ui {
 
 /// Dims the window except for what a lesson speaks of. It takes no clicks, and is gone with the first one
-/// beside the lesson, with Esc, and when a run starts. Thread: GUI only.
+/// beside the lesson, with Esc or a shortcut, and when a run starts. Thread: GUI only.
 class Spotlight final : public QWidget {
     Q_OBJECT
   public:

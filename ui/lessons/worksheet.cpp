@@ -5,10 +5,14 @@
 #include <QPageSize>
 #include <QPdfWriter>
 #include <QSaveFile>
+#include <QTextBlock>
+#include <QTextCursor>
 #include <QTextDocument>
 #include <QUrl>
+#include <memory>
 
 #include "ui/lessons/outcome_view.h"
+#include "ui/lessons/poll_chart.h"
 #include "ui/lessons/question_edit.h"
 #include "ui/tr.h"
 
@@ -16,7 +20,7 @@ namespace rondo::ui {
 
 namespace {
 
-constexpr int kPictureWidth = 480;  ///< on the page, in its pixels
+constexpr int kPrintedWidth = 380;  ///< on the page, in its pixels
 
 /// Text that Markdown shows as it was written.
 QString escaped(const QString& text) {
@@ -32,6 +36,68 @@ QString nameOf(int page) {
     return QStringLiteral("page-%1.png").arg(page + 1);
 }
 
+QString answersNameOf(int page) {
+    return QStringLiteral("page-%1-answers.png").arg(page + 1);
+}
+
+/// Words can't tell a drawn curve, or all that a class has said.
+bool needsPicture(const LessonQuestion& question, const LessonProgress::Answer& answer) {
+    return answer.settled() && (answer.asked || question.kind == Question::Kind::Curve);
+}
+
+QImage answersPicture(const LessonQuestion& question, const LessonProgress::Answer& answer) {
+    constexpr int kSharpness = 3;
+    const Poll poll =
+        answer.asked ? answer.asked->shown() : Poll{.question = question, .outcome = answer.curve};
+    const std::unique_ptr<QWidget> chart(
+        makePollChart(poll, numbersIn(answer.given), Theme::light(), nullptr));
+    chart->resize(kPrintedWidth,
+                  chart->hasHeightForWidth() ? chart->heightForWidth(kPrintedWidth) : kPrintedWidth / 2);
+    QImage picture(chart->size() * kSharpness, QImage::Format_RGB32);
+    picture.fill(Theme::light().panel);
+    picture.setDevicePixelRatio(kSharpness);
+    chart->render(&picture, {}, {}, QWidget::DrawChildren);
+    picture.setDevicePixelRatio(1);
+    return picture;
+}
+
+QString predictionWords(const LessonQuestion& question, const LessonProgress::Answer& answer) {
+    if (!answer.settled()) return tr("Not answered yet.");
+    if (!answer.asked)
+        return (answer.skipped ? tr("No prediction. ") : QString()) + outcomeWords(question, answer);
+    const Poll poll = answer.asked->shown();
+    return tr("The class gave %1\n%2").arg(pollWords(poll), pollNames(poll)).trimmed();
+}
+
+/// By the names that the text has for them.
+std::map<QString, QImage> allPictures(const Lesson& lesson, const LessonProgress& progress,
+                                      const std::map<int, QImage>& ofRuns) {
+    std::map<QString, QImage> all;
+    for (const auto& [page, picture] : ofRuns) all[nameOf(page)] = picture;
+    for (int page = 0; page < std::ssize(lesson.pages); ++page) {
+        const auto& question = lesson.pages[static_cast<std::size_t>(page)].question;
+        if (!question) continue;
+        const LessonProgress::Answer answer = progress.answers[QString::fromStdString(question->name)];
+        if (needsPicture(*question, answer)) all[answersNameOf(page)] = answersPicture(*question, answer);
+    }
+    return all;
+}
+
+/// Makes pictures small on the page without taking pixels from them, and parts the sections.
+void layOutForPrint(QTextDocument& page) {
+    for (QTextBlock block = page.begin(); block.isValid(); block = block.next()) {
+        QTextCursor cursor(block);
+        QTextBlockFormat spacing = block.blockFormat();
+        spacing.setTopMargin(spacing.headingLevel() == 2 ? 20 : 6);
+        cursor.setBlockFormat(spacing);
+        cursor.movePosition(QTextCursor::NextCharacter, QTextCursor::KeepAnchor);
+        if (!cursor.charFormat().isImageFormat()) continue;
+        QTextImageFormat format = cursor.charFormat().toImageFormat();
+        format.setWidth(kPrintedWidth);
+        cursor.setCharFormat(format);
+    }
+}
+
 }  // namespace
 
 QString worksheetText(const Lesson& lesson, const LessonProgress& progress,
@@ -44,14 +110,15 @@ QString worksheetText(const Lesson& lesson, const LessonProgress& progress,
             const LessonProgress::Answer answer =
                 progress.answers[QString::fromStdString(page.question->name)];
             body += QStringLiteral("**%1**\n\n").arg(escaped(QString::fromStdString(page.question->ask)));
-            body += (answer.skipped ? tr("No prediction. ") : QString()) +
-                    escaped(outcomeWords(*page.question, answer)) + QStringLiteral("\n\n");
+            body += escaped(predictionWords(*page.question, answer)) + QStringLiteral("\n\n");
+            if (needsPicture(*page.question, answer))
+                body += QStringLiteral("![Prediction and outcome](%1%2)\n\n").arg(folder, answersNameOf(i));
         }
         if (page.task && page.task->kind == LessonTask::Kind::Explain)
             body += QStringLiteral("**%1**\n\n%2\n\n")
                         .arg(escaped(QString::fromStdString(page.task->ask)),
                              escaped(progress.sentences[i].trimmed()));
-        if (pictures.contains(i)) body += QStringLiteral("![](%1%2)\n\n").arg(folder, nameOf(i));
+        if (pictures.contains(i)) body += QStringLiteral("![The run](%1%2)\n\n").arg(folder, nameOf(i));
         if (!body.isEmpty())
             text += QStringLiteral("## %1\n\n").arg(escaped(QString::fromStdString(page.title))) + body;
     }
@@ -61,14 +128,15 @@ QString worksheetText(const Lesson& lesson, const LessonProgress& progress,
 QString writeWorksheet(const QString& file, const Lesson& lesson, const LessonProgress& progress,
                        const std::map<int, QImage>& pictures) {
     const QFileInfo info(file);
+    const std::map<QString, QImage> named = allPictures(lesson, progress, pictures);
     QSaveFile out(file);
     if (!out.open(QIODevice::WriteOnly)) return out.errorString();
     if (info.suffix().compare(QLatin1String("pdf"), Qt::CaseInsensitive) == 0) {
         QTextDocument page;
-        for (const auto& [number, picture] : pictures)
-            page.addResource(QTextDocument::ImageResource, QUrl(nameOf(number)),
-                             picture.scaledToWidth(kPictureWidth, Qt::SmoothTransformation));
         page.setMarkdown(worksheetText(lesson, progress, pictures, {}));
+        for (const auto& [name, picture] : named)
+            page.addResource(QTextDocument::ImageResource, QUrl(name), picture);
+        layOutForPrint(page);
         QPdfWriter writer(&out);
         writer.setPageSize(QPageSize(QPageSize::A4));
         writer.setTitle(QString::fromStdString(lesson.title));
@@ -76,10 +144,10 @@ QString writeWorksheet(const QString& file, const Lesson& lesson, const LessonPr
     } else {
         const QString folder = info.completeBaseName() + QStringLiteral("-pictures/");
         const QDir beside = info.dir();
-        if (!pictures.empty() && !beside.mkpath(folder)) return tr("the folder %1 can't be made").arg(folder);
-        for (const auto& [number, picture] : pictures)
-            if (!picture.save(beside.filePath(folder + nameOf(number))))
-                return tr("%1 can't be written").arg(folder + nameOf(number));
+        if (!named.empty() && !beside.mkpath(folder)) return tr("the folder %1 can't be made").arg(folder);
+        for (const auto& [name, picture] : named)
+            if (!picture.save(beside.filePath(folder + name)))
+                return tr("%1 can't be written").arg(folder + name);
         // A blank would end the name of a picture.
         out.write(worksheetText(lesson, progress, pictures,
                                 QString::fromLatin1(QUrl::toPercentEncoding(folder, "/")))

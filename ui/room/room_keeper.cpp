@@ -36,6 +36,7 @@ void RoomKeeper::open(const QString& listen, bool secure) {
     if (store_.state() == RoomStore::State::Lost) wanted.code = store_.place().code;
     wanted_ = wanted;
     again_ = false;
+    respondents_ = 0;
     store_.setOpening();
     engine_.send(wanted);
 }
@@ -65,8 +66,20 @@ void RoomKeeper::remove(int row, const QString& why) {
         store_.forget(row);
 }
 
+void RoomKeeper::showPoll(const Poll& poll) {
+    if (poll == poll_) return;
+    poll_ = poll;
+    if (store_.open()) engine_.send(ShowPoll{poll_});
+}
+
 void RoomKeeper::take(const std::vector<Event>& events) {
     for (const Event& event : events) {
+        if (const auto* counted = std::get_if<RespondentsChanged>(&event)) {
+            respondents_ = counted->present;
+            Q_EMIT respondentsChanged();
+        }
+        if (const auto* cast = std::get_if<VoteCast>(&event))
+            if (const auto vote = parseVote(cast->vote)) Q_EMIT voted(*vote);
         const auto* room = std::get_if<RoomChanged>(&event);
         if (!room || !wanted_) continue;
         if (!room->open) {
@@ -75,6 +88,7 @@ void RoomKeeper::take(const std::vector<Event>& events) {
         }
         wanted_->listen = withPortOf(wanted_->listen, room->url);
         wanted_->code = room->code;
+        if (poll_.id != 0) engine_.send(ShowPoll{poll_});
     }
     store_.apply(events);
 }
@@ -82,6 +96,7 @@ void RoomKeeper::take(const std::vector<Event>& events) {
 void RoomKeeper::onEnded(const QString& why) {
     if (!wanted_) return;
     again_ = true;
+    respondents_ = 0;
     store_.setLost(why);
 }
 

@@ -21,11 +21,18 @@ class RoomKeeper final : public QObject {
     void close();
     void rename(int row, const QString& name);
     void remove(int row, const QString& why);
+    /// What the class is asked from now on, also in a room that opens later.
+    void showPoll(const Poll& poll);
+    int respondents() const { return store_.open() ? respondents_ : 0; }  ///< machines that can answer
     /// Events of the training process.
     void take(const std::vector<Event>& events);
 
     RoomStore& store() { return store_; }
     const RoomStore& store() const { return store_; }
+
+  Q_SIGNALS:
+    void respondentsChanged();
+    void voted(const rondo::Vote& vote);
 
   private:
     void onStream();
@@ -33,6 +40,8 @@ class RoomKeeper final : public QObject {
 
     EngineProcess& engine_;
     RoomStore store_;
+    Poll poll_;
+    int respondents_ = 0;
     std::optional<OpenRoom> wanted_;  ///< the room that should be open, as it was opened first
     bool again_ = false;              ///< the room has to be opened again
 };

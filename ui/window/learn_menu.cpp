@@ -5,6 +5,7 @@
 #include "ui/draw/controls.h"
 #include "ui/lessons/glossary_window.h"
 #include "ui/lessons/lesson_list.h"
+#include "ui/lessons/lesson_pane.h"
 #include "ui/lessons/word_finder.h"
 #include "ui/window/lesson_guide.h"
 
@@ -17,10 +18,16 @@ LearnMenu::LearnMenu(LessonGuide& lessons, const Glossary& glossary, QString fol
       words_(new GlossaryWindow(glossary, window)),
       start_(windowAction(*window, tr("&Start page"), {QKeySequence(Qt::CTRL | Qt::Key_Home)},
                           tr("Lessons and examples to choose from"))),
-      worksheet_(windowAction(*window, tr("Save &worksheet…"), {},
+      worksheet_(windowAction(*window, tr("Save wor&ksheet…"), {},
                               tr("Predictions, outcomes and sentences of the latest lesson"))),
       explain_(windowAction(*window, tr("&Words…"), {Qt::Key_F1}, tr("What the words on the screen mean"))) {
     setToolTipsVisible(true);
+    back_ = windowAction(*window, tr("Keyboard to the &lesson"), {QKeySequence(Qt::CTRL | Qt::Key_L)},
+                         tr("From a setting or panel back to the page, where Return leads on"));
+    back_->setEnabled(false);
+    connect(back_, &QAction::triggered, lessons_.pane(), &LessonPane::focusTask);
+    for (const auto change : {&LessonGuide::opened, &LessonGuide::closed})
+        connect(&lessons_, change, this, [this] { back_->setEnabled(lessons_.isOpen()); });
     connect(this, &QMenu::aboutToShow, this, &LearnMenu::fill);
     connect(explain_, &QAction::triggered, this, &LearnMenu::explain);
     connect(worksheet_, &QAction::triggered, &lessons_, &LessonGuide::saveWorksheet);
@@ -45,6 +52,9 @@ void LearnMenu::fill() {
         connect(entry, &QAction::triggered, this, [this, file = lesson.file] { lessons_.open(file); });
     }
     addSeparator();
+    addAction(back_);
+    addAction(tr("Begin the lesson &anew"), &lessons_, &LessonGuide::beginAnew)
+        ->setEnabled(lessons_.isOpen());
     worksheet_->setEnabled(lessons_.hasWorksheet());
     addActions({worksheet_, explain_});
 }

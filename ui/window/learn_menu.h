@@ -29,7 +29,7 @@ class LearnMenu final : public QMenu {
     LessonGuide& lessons_;
     const QString folder_;
     GlossaryWindow* words_;
-    QAction *start_, *worksheet_, *explain_;
+    QAction *start_, *worksheet_, *explain_, *back_;
 };
 
 }  // namespace rondo::ui

@@ -3,13 +3,16 @@
 #include <QDir>
 #include <QFileInfo>
 #include <QTimer>
-#include <boost/json/parse.hpp>
+#include <cmath>
+#include <utility>
 
 #include "engine/core/typed_input.h"
+#include "engine/settings/run_spec_json.h"
 #include "ui/draw/save_file.h"
 #include "ui/lessons/curve_sketch.h"
 #include "ui/lessons/lesson_list.h"
 #include "ui/lessons/lesson_pane.h"
+#include "ui/lessons/lesson_polls.h"
 #include "ui/lessons/spotlight.h"
 #include "ui/lessons/worksheet.h"
 #include "ui/panels/message_bar.h"
@@ -46,47 +49,76 @@ std::vector<double> curveOf(const RunStore& store, const std::string& figure) {
         const double step = points.back().first * place / (CurveSketch::kPlaces - 1);
         const auto next = std::find_if(points.begin(), points.end() - 1,
                                        [step](const auto& point) { return point.first >= step; });
-        curve.push_back(next->second);
+        const auto before = next == points.begin() ? next : next - 1;
+        const double apart = next->first - before->first;
+        curve.push_back(apart > 0 ? std::lerp(before->second, next->second, (step - before->first) / apart)
+                                  : next->second);
     }
     return curve;
 }
 
 }  // namespace
 
-LessonGuide::LessonGuide(const Parts& parts, QString resources, QObject* parent)
-    : QObject(parent), parts_(parts), resources_(std::move(resources)), pane_(new LessonPane) {
+LessonGuide::LessonGuide(const Parts& parts, QString resources, QString folder, QObject* parent)
+    : QObject(parent),
+      parts_(parts),
+      resources_(std::move(resources)),
+      folder_(std::move(folder)),
+      pane_(new LessonPane),
+      named_(tr("Ask with &names")) {
     pane_->hide();
-    connect(pane_, &LessonPane::pageWanted, this, &LessonGuide::goTo);
-    connect(pane_, &LessonPane::closeWanted, this, &LessonGuide::close);
-    connect(pane_, &LessonPane::formWanted, this, &LessonGuide::formWanted);
-    connect(pane_, &LessonPane::settingsWanted, this, &LessonGuide::openSettings);
-    connect(pane_, &LessonPane::answered, this, [this](const QString& answer) {
-        LessonProgress::Answer& given = progress_.answers[QString::fromStdString(page().question->name)];
-        given.given = answer;
-        // Else the next run shows the outcome.
-        const bool awaitsRun = page().task && page().task->kind == LessonTask::Kind::Run;
-        if (!awaitsRun) settle(*page().question, given);
+    connectPane();
+    named_.setCheckable(true);
+    connect(&named_, &QAction::toggled, this, [this] {
         present();
-        pane_->focusTask();
-    });
-    connect(pane_, &LessonPane::sentenceChanged, this, [this](const QString& text) {
-        progress_.sentences[progress_.page] = text;
-        keep();
-    });
-    connect(pane_, &LessonPane::skipped, this, [this] {
-        if (page().question && !progress_.answers[QString::fromStdString(page().question->name)].settled())
-            progress_.answers[QString::fromStdString(page().question->name)].skipped = true;
-        else
-            progress_.done.insert(progress_.page);
-        present();
+        if (!open_ || !page().question) return;
+        if (const auto& asked = answerTo(*page().question).asked;
+            asked && asked->poll.named != named_.isChecked())
+            pane_->showHint(
+                tr("This question has answers already. The change holds from the next one on, or if you ask "
+                   "again."));
     });
     connect(&parts_.controller, &RunController::runEnded, this, &LessonGuide::onRunEnded);
     connect(&parts_.document, &SettingsDocument::changed, this, &LessonGuide::onSettings);
     connect(&parts_.store, &RunStore::changed, this, &LessonGuide::onStore);
+    connect(&parts_.room.store(), &RoomStore::roomChanged, this, &LessonGuide::present);
+    connect(&parts_.room, &RoomKeeper::respondentsChanged, this, &LessonGuide::present);
+    connect(&parts_.room, &RoomKeeper::voted, this, &LessonGuide::onVote);
 }
 
-void LessonGuide::setStage(QWidget* stage, QWidget* bar) {
-    spotlight_ = new Spotlight(stage, {pane_, bar});
+void LessonGuide::connectPane() {
+    connect(pane_, &LessonPane::pageWanted, this, &LessonGuide::goTo);
+    connect(pane_, &LessonPane::closeWanted, this, [this] {
+        noteSettings();
+        close();
+    });
+    connect(pane_, &LessonPane::formWanted, this, &LessonGuide::formWanted);
+    connect(pane_, &LessonPane::settingsWanted, this, [this] {
+        progress_.settings.remove(setup_);
+        openSettings();
+    });
+    connect(pane_, &LessonPane::answered, this, [this](const QString& answer) {
+        answerTo(*page().question).given = answer;
+        onSettled();
+    });
+    connect(pane_, &LessonPane::revealWanted, this, [this] {
+        answerTo(*page().question).asked->poll.revealed = true;
+        onSettled();
+    });
+    connect(pane_, &LessonPane::pollWanted, this, &LessonGuide::askAgain);
+    connect(pane_, &LessonPane::sentenceChanged, this, [this](const QString& text) {
+        progress_.sentences[progress_.page] = text;
+        keep();
+    });
+    connect(pane_, &LessonPane::skipped, this, &LessonGuide::skip);
+}
+
+LessonProgress::Answer& LessonGuide::answerTo(const LessonQuestion& question) {
+    return progress_.answers[QString::fromStdString(question.name)];
+}
+
+void LessonGuide::setStage(QWidget* stage, std::vector<QWidget*> bright) {
+    spotlight_ = new Spotlight(stage, std::move(bright));
 }
 
 void LessonGuide::setTheme(const Theme& theme) {
@@ -94,39 +126,88 @@ void LessonGuide::setTheme(const Theme& theme) {
     if (spotlight_) spotlight_->setTheme(theme);
 }
 
-void LessonGuide::open(const QString& lesson) {
-    const QString file =
-        QFileInfo::exists(lesson) ? lesson : fileOf(resources_ + QStringLiteral("/lessons"), lesson);
-    if (file.isEmpty())
-        return parts_.messages.show(Severity::Error, tr("There is no lesson \"%1\".").arg(lesson));
+bool LessonGuide::read(const QString& lesson) {
+    const QString file = QFileInfo(lesson).isFile() ? QFileInfo(lesson).absoluteFilePath()
+                                                    : fileOf(resources_ + QStringLiteral("/lessons"), lesson);
     auto read = readLesson(file.toStdString(), (resources_ + QStringLiteral("/runs")).toStdString());
-    if (!read) return parts_.messages.show(Severity::Error, QString::fromStdString(read.error()));
+    if (!read) {
+        parts_.messages.show(Severity::Error, file.isEmpty() ? tr("There is no lesson \"%1\".").arg(lesson)
+                                                             : QString::fromStdString(read.error()));
+        return false;
+    }
+    if (open_) noteSettings();
     lesson_ = std::move(read).value();
-    const QString name = QString::fromStdString(lesson_->name);
+    const QString name = QString::fromStdString(lesson_.name);
+    const int pages = static_cast<int>(lesson_.pages.size());
     progress_ = progressOf(name);
-    if (progress_.finished) progress_ = {};
-    if (progress_.page < 0 || progress_.page >= std::ssize(lesson_->pages)) progress_.page = 0;
-    runs_.clear();
-    pictures_.clear();
-    latest_ = *lesson_;
+    if (progress_.page < 0 || progress_.page >= pages) progress_.page = 0;
+    runs_ =
+        LessonRuns(parts_.session.keeps() ? folder_ + QStringLiteral("/lesson-") + name : QString(), pages);
+    setup_ = kNone;
     parts_.session.keep(kOpenLesson, file);
-    pane_->show();
+    return true;
+}
+
+void LessonGuide::begin() {
+    open_ = true;
+    runPage_ = kNone;
+    pane_->setLesson(lesson_);
+    pane_->showForm(false);
     Q_EMIT opened();
+    pane_->show();
     enter();
-    pane_->focusTask();
+}
+
+void LessonGuide::open(const QString& lesson) {
+    if (!read(lesson)) return;
+    begin();
+    if (progress_.finished)
+        parts_.messages.offer(
+            tr("You have been through this lesson, and your answers are still there."), tr("Begin anew"),
+            [this, name = lesson_.name] {
+                if (name == lesson_.name) beginAnew();
+            },
+            Severity::Information);
+}
+
+void LessonGuide::restore() {
+    if (const QString file = parts_.session.text(kOpenLesson); !QFileInfo::exists(file) || !read(file))
+        return;
+    setup_ = setupPageOf(lesson_, progress_.page);  // the session has brought its settings back
+    begin();
 }
 
 void LessonGuide::close() {
-    if (!lesson_) return;
-    lesson_.reset();
+    if (!std::exchange(open_, false)) return;
     if (spotlight_) spotlight_->end();
+    parts_.room.showPoll({});
     parts_.session.keep(kOpenLesson, QString());
     pane_->hide();
     Q_EMIT closed();
 }
 
-void LessonGuide::restore() {
-    if (const QString file = parts_.session.text(kOpenLesson); QFileInfo::exists(file)) open(file);
+void LessonGuide::beginAnew() {
+    if (!open_) return;
+    offerUndo(tr("The lesson begins anew, without your answers."));
+    progress_ = {};
+    runs_.clear();
+    setup_ = kNone;
+    begin();
+}
+
+void LessonGuide::offerUndo(const QString& text) {
+    const auto undo = [this, lesson = lesson_, progress = progress_, runs = runs_] {
+        if (!open_ || lesson.name != lesson_.name) return;
+        lesson_ = lesson;
+        progress_ = progress;
+        runs_ = runs;
+        if (const QString problem = runs_.store(); !problem.isEmpty())
+            parts_.messages.show(Severity::Warning, problem);
+        setup_ = kNone;
+        begin();
+    };
+    parts_.messages.withdraw(text);
+    parts_.messages.offer(text, tr("Undo"), undo, Severity::Information);
 }
 
 LessonProgress LessonGuide::progressOf(const QString& lesson) const {
@@ -134,39 +215,68 @@ LessonProgress LessonGuide::progressOf(const QString& lesson) const {
 }
 
 void LessonGuide::keep() {
-    parts_.session.keep(keyOf(QString::fromStdString(lesson_->name)).c_str(), progress_.text());
+    parts_.session.keep(keyOf(QString::fromStdString(lesson_.name)).c_str(), progress_.text());
 }
 
 void LessonGuide::saveWorksheet() {
-    const QString name = fileNameFor(QString::fromStdString(latest_.title), tr("worksheet"));
+    const QString name = fileNameFor(QString::fromStdString(lesson_.title), tr("worksheet"));
     const QString file =
         askWhereToSave(pane_->window(), tr("Save worksheet"),
                        QDir(parts_.session.folder()).filePath(name + QStringLiteral(".pdf")),
                        {{tr("PDF"), QStringLiteral("pdf")}, {tr("Markdown"), QStringLiteral("md")}});
     if (file.isEmpty()) return;
     parts_.session.keepFolderOf(file);
-    const QString problem = writeWorksheet(file, latest_, progress_, pictures_);
+    const QString problem = writeWorksheet(file, lesson_, progress_, runs_.pictures());
     if (!problem.isEmpty()) parts_.messages.show(Severity::Error, file + QStringLiteral(": ") + problem);
 }
 
-void LessonGuide::takePicture() {
+QByteArray LessonGuide::pictureFor(const LessonPage& page) const {
     const Panel* shown = nullptr;
     for (const Panel& panel : parts_.panels.table())
-        if (page().show == panel.name || (!shown && std::string_view("curves") == panel.name)) shown = &panel;
-    if (shown)
-        pictures_[progress_.page] =
-            ViewPicture(*shown, parts_.focus, PictureUse::Column, QString::fromStdString(page().title))
-                .image();
+        if (page.show == panel.name || (!shown && std::string_view("curves") == panel.name)) shown = &panel;
+    if (!shown) return {};
+    return ViewPicture(*shown, parts_.focus, PictureUse::Column, QString::fromStdString(page.title))
+        .file(PictureFormat::Png);
 }
 
 void LessonGuide::present() {
+    if (!open_) return;
+    updatePoll();
     keep();
-    pane_->present(*lesson_, progress_);
+    pane_->present(progress_, hosted() ? std::optional(parts_.room.respondents()) : std::nullopt);
+    parts_.room.showPoll(pollOfPage(lesson_, progress_));
+}
+
+/// A poll without votes follows the room and the wish for names; one with votes stays as it is.
+void LessonGuide::updatePoll() {
+    if (!page().question) return;
+    LessonProgress::Answer& answer = answerTo(*page().question);
+    if (answer.settled() || (answer.asked && !answer.asked->votes.empty())) return;
+    if (!hosted())
+        answer.asked.reset();
+    else if (!answer.asked || answer.asked->poll.named != named_.isChecked())
+        answer.asked = newPoll(page(), named_.isChecked());
+}
+
+void LessonGuide::askAgain() {
+    offerUndo(tr("The question is asked anew, without its earlier answers."));
+    answerTo(*page().question) = {};
+    progress_.done.remove(runPageOf(lesson_, progress_.page));
+    present();
+    pane_->focusTask();
+}
+
+void LessonGuide::onVote(const Vote& vote) {
+    // Also for another page: the vote may have been on its way when the teacher turned it.
+    for (LessonProgress::Answer& answer : progress_.answers)
+        if (answer.asked && answer.asked->count(vote)) return open_ ? present() : keep();
 }
 
 void LessonGuide::goTo(int page) {
-    if (page >= std::ssize(lesson_->pages)) {
+    noteSettings();
+    if (page >= std::ssize(lesson_.pages)) {
         progress_.finished = true;
+        progress_.page = 0;
         keep();
         close();
         return parts_.messages.offer(
@@ -176,42 +286,57 @@ void LessonGuide::goTo(int page) {
     }
     progress_.page = std::max(0, page);
     enter();
-    pane_->focusTask();
 }
 
 void LessonGuide::enter() {
-    if (page().open && !progress_.opened.contains(progress_.page)) openSettings();
+    if (setup_ != setupPageOf(lesson_, progress_.page)) openSettings();
+    for (const std::string& name : page().outcomes)
+        addOutcome(*lesson_.question(name), answerTo(*lesson_.question(name)));
     onSettings();
     present();
     pane_->showForm(needsForm());
+    pane_->focusTask();
     QTimer::singleShot(0, this, &LessonGuide::point);  // the window may not have been shown yet
 }
 
 void LessonGuide::openSettings() {
-    if (!page().open) return;
+    setup_ = setupPageOf(lesson_, progress_.page);
+    const auto& open = lesson_.pages[static_cast<std::size_t>(setup_)].open;
+    if (!open) return;
+    // The run on the screen stays while pages are turned back and forth.
+    if (const auto left = parseRunSpec(progress_.settings.value(setup_).toStdString()))
+        return parts_.document.load(*left);
     try {
-        parts_.document.load(settingsOf(*page().open, (resources_ + QStringLiteral("/runs")).toStdString()));
+        parts_.document.load(settingsOf(*open, (resources_ + QStringLiteral("/runs")).toStdString()));
         parts_.controller.clear();
+        noteSettings();
     } catch (const BadInput& error) {
-        return parts_.messages.show(Severity::Error, QString::fromStdString(error.what()));
+        parts_.messages.show(Severity::Error, QString::fromStdString(error.what()));
     }
-    progress_.opened.insert(progress_.page);
-    present();
+}
+
+/// Not with each change: a file that is opened changes the settings before it closes the lesson.
+void LessonGuide::noteSettings() {
+    progress_.settings[setup_] = QString::fromStdString(toText(parts_.document.validSpec()));
+    keep();
 }
 
 void LessonGuide::point() {
-    if (!lesson_ || !spotlight_) return;
+    if (!open_ || !spotlight_) return;
     spotlight_->end();
-    if (page().show.empty()) return;
-    const QString name = QString::fromStdString(page().show);
+    Q_EMIT chartWanted(false);
+    const bool toSet = awaitsSetting();
+    const std::string& show = toSet ? page().task->path : page().show;
+    if (show.empty()) return;
+    const QString name = QString::fromStdString(show);
     for (const Panel& panel : parts_.panels.table()) {
         if (name != QLatin1String(panel.name)) continue;
         parts_.panels.show({name});
-        if (panel.place == PanelPlace::Charts) Q_EMIT chartWanted();
+        if (panel.place == PanelPlace::Charts) Q_EMIT chartWanted(true);
         return spotlight_->pointAt(panel.widget);
     }
-    parts_.form.reveal(name);
-    spotlight_->pointAt(parts_.form.editor(page().show));
+    toSet ? parts_.form.goTo(name) : parts_.form.reveal(name);
+    spotlight_->pointAt(parts_.form.editor(show));
 }
 
 /// The form is needed where a setting has to be changed.
@@ -222,68 +347,98 @@ bool LessonGuide::needsForm() const {
 }
 
 bool LessonGuide::holdsRun() {
-    if (!lesson_ || !page().question) return false;
-    if (progress_.answers[QString::fromStdString(page().question->name)].settled()) return false;
+    if (!open_ || !page().question) return false;
+    if (answerTo(*page().question).settled()) return false;
     pane_->askForAnswer();
     return true;
 }
 
-std::vector<boost::json::value> LessonGuide::reports() const {
-    std::vector<boost::json::value> all;
-    for (const auto& [page, report] : runs_)
-        if (page <= progress_.page) all.push_back(report);
-    return all;
-}
-
 void LessonGuide::onRunEnded() {
-    if (!lesson_) return;
-    boost::system::error_code error;
-    const QByteArray& text = parts_.store.report();
-    boost::json::value report = boost::json::parse(
-        boost::json::string_view(text.data(), static_cast<std::size_t>(text.size())), error);
-    if (error || !report.is_object()) return;
-    int setup = progress_.page;
-    while (setup > 0 && !lesson_->pages[static_cast<std::size_t>(setup)].open) --setup;
-    runs_[setup] = std::move(report);
-    for (const LessonPage& one : lesson_->pages)
-        if (one.question)
-            settle(*one.question, progress_.answers[QString::fromStdString(one.question->name)]);
-    takePicture();
-    const bool wanted = page().task && page().task->kind == LessonTask::Kind::Run;
-    if (wanted) progress_.done.insert(progress_.page);
-    present();
-    if (wanted) pane_->focusTask();  // so that Return leads on
-}
-
-/// Takes what the runs show as the outcome, if they do and the question has been asked.
-void LessonGuide::settle(const LessonQuestion& question, LessonProgress::Answer& answer) const {
-    if (!answer.settled()) return;
-    if (question.kind == LessonQuestion::Kind::Curve) {
-        if (answer.curve.empty()) answer.curve = curveOf(parts_.store, question.figure);
+    const int began = std::exchange(runPage_, kNone);
+    if (!open_ || began == kNone || runPageOf(lesson_, began) != began) return;
+    if (parts_.controller.source() != RunController::Source::Live || parts_.store.report().isEmpty()) return;
+    if (parts_.store.state() == RunState::Stopped) {
+        if (!progress_.done.contains(began))
+            pane_->showHint(tr("The run was stopped. Let it reach its end, or skip it."));
         return;
     }
-    if (question.kind != LessonQuestion::Kind::Number || answer.outcome) return;
-    const std::vector<boost::json::value> runs = reports();
-    if (const auto figure = figureOf(question.figure, runs)) answer.outcome = *figure;
-    if (question.theory.empty()) return;
-    if (const auto theory = figureOf(question.theory, runs)) answer.theory = *theory;
+    const QString problem =
+        runs_.add(began, parts_.store.report(), pictureFor(lesson_.pages[static_cast<std::size_t>(began)]));
+    if (!problem.isEmpty()) parts_.messages.show(Severity::Warning, problem);
+    progress_.done.insert(began);
+    // Later questions too: they may have lacked this run as the previous one.
+    for (int at = 0; at < std::ssize(lesson_.pages); ++at)
+        if (const int run = runPageOf(lesson_, at); run == kNone || progress_.done.contains(run))
+            takeOutcome(at, run == began);
+    present();
+    if (began == progress_.page) pane_->focusTask();  // so that Return leads on
+}
+
+void LessonGuide::skip() {
+    if (page().question && !answerTo(*page().question).settled()) {
+        answerTo(*page().question) = {.skipped = true};
+        return onSettled();
+    }
+    if (awaitsSetting()) {  // the next pages speak of a run that has it
+        const LessonTask& task = *page().task;
+        if (const auto changed = withAssignment(parts_.document.json(), task.path + "=" + task.value))
+            parts_.document.change(task.path, valueAt(*changed, task.path), false);
+    }
+    finishTask();
+    pane_->focusTask();
+}
+
+bool LessonGuide::awaitsSetting() {
+    return page().task && page().task->kind == LessonTask::Kind::Setting &&
+           !progress_.done.contains(progress_.page) &&
+           (!page().question || answerTo(*page().question).settled());
+}
+
+void LessonGuide::onSettled() {
+    if (runPageOf(lesson_, progress_.page) == kNone) takeOutcome(progress_.page, true);
+    present();
+    pane_->focusTask();
+    if (awaitsSetting()) point();
+}
+
+/// For the question of that page, if it is settled. The first outcome stays, whatever is tried afterwards.
+/// `onScreen`: the run that is shown is the one that it asks about.
+void LessonGuide::takeOutcome(int page, bool onScreen) {
+    const auto& question = lesson_.pages[static_cast<std::size_t>(page)].question;
+    if (!question || !answerTo(*question).settled()) return;
+    LessonProgress::Answer& answer = answerTo(*question);
+    const int run = runPageOf(lesson_, page);
+    if (question->kind == Question::Kind::Curve && answer.curve.empty() && onScreen)
+        answer.curve = curveOf(parts_.store, question->figure);
+    if (question->kind == Question::Kind::Number && !answer.outcome) {
+        const std::vector<boost::json::value> reports = runs_.reports(lesson_, std::max(page, run));
+        const auto valueOf = [&](const std::string& expression) {
+            const auto figure = figureOf(expression, reports);
+            return figure && std::isfinite(*figure) ? std::optional(*figure) : std::nullopt;
+        };
+        answer.outcome = valueOf(question->figure);
+        answer.theory = valueOf(question->theory);
+    }
+    if (run != kNone) addOutcome(*question, answer);  // else on the page that shows it
 }
 
 void LessonGuide::finishTask() {
     if (progress_.done.contains(progress_.page)) return;
     progress_.done.insert(progress_.page);
+    noteSettings();
     present();
 }
 
 void LessonGuide::onSettings() {
-    if (!lesson_ || !page().task || page().task->kind != LessonTask::Kind::Setting) return;
+    if (!open_ || !page().task || page().task->kind != LessonTask::Kind::Setting) return;
     const QString now = fieldText(valueAt(parts_.document.json(), page().task->path));
     if (sameName(now.toStdString(), page().task->value)) finishTask();
 }
 
 void LessonGuide::onStore(const RunStore::Changes& changes) {
+    if (changes.reset) runPage_ = progress_.page;
     if (changes.reset && spotlight_) spotlight_->end();
-    if (!lesson_ || !changes.has<FaultHappened>() || !page().task) return;
+    if (!open_ || !changes.has<FaultHappened>() || !page().task) return;
     if (page().task->kind != LessonTask::Kind::Fault) return;
     for (const FaultHappened& fault : parts_.store.faults())
         if (nameOf(fault.kind) == page().task->value) return finishTask();

@@ -1,14 +1,14 @@
 #pragma once
 
-#include <QImage>
+#include <QAction>
 #include <QObject>
-#include <boost/json/value.hpp>
-#include <map>
 #include <optional>
 
 #include "engine/lessons/lesson.h"
 #include "ui/bridge/run_controller.h"
 #include "ui/lessons/lesson_progress.h"
+#include "ui/lessons/lesson_runs.h"
+#include "ui/room/room_keeper.h"
 #include "ui/setup/settings_document.h"
 #include "ui/store/focus.h"
 #include "ui/window/session.h"
@@ -22,7 +22,7 @@ class SetupForm;
 class Spotlight;
 
 /// Leads through a lesson: opens the settings of its pages, waits for what the student does, and keeps what
-/// they wrote in the session. Thread: GUI only.
+/// they wrote in the session. While a class is hosted, the class answers its questions. Thread: GUI only.
 class LessonGuide final : public QObject {
     Q_OBJECT
   public:
@@ -35,19 +35,24 @@ class LessonGuide final : public QObject {
         const Focus& focus;
         Session& session;
         MessageBar& messages;
+        RoomKeeper& room;
     };
-    /// `resources`: the folder with lessons and presets.
-    LessonGuide(const Parts& parts, QString resources, QObject* parent);
+    /// `resources`: the folder with lessons and presets. `folder`: where the runs of lessons are kept.
+    LessonGuide(const Parts& parts, QString resources, QString folder, QObject* parent);
     LessonPane* pane() const { return pane_; }
     void setTheme(const Theme& theme);
-    /// Over which the window is dimmed. To be called once.
-    void setStage(QWidget* stage, QWidget* bar);
+    /// Over which the window is dimmed, and what never is. To be called once.
+    void setStage(QWidget* stage, std::vector<QWidget*> bright);
 
     /// A lesson by its name ("ring") or file, at the page at which it was left. A message says why it can't
     /// be opened.
     void open(const QString& lesson);
     void close();
-    bool isOpen() const { return lesson_.has_value(); }
+    /// Forgets answers and runs of the open lesson; a message offers them back.
+    void beginAnew();
+    /// Checked: questions that nobody has answered yet ask for names. Never stored.
+    QAction* namesAction() { return &named_; }
+    bool isOpen() const { return open_; }
     /// The lesson that was open at the end of the last session goes on.
     void restore();
     /// Asks where to save what the student predicted, saw and wrote, as PDF or Markdown.
@@ -56,44 +61,61 @@ class LessonGuide final : public QObject {
     bool holdsRun();
     LessonProgress progressOf(const QString& lesson) const;
 
-    bool hasWorksheet() const { return !latest_.pages.empty(); }
+    bool hasWorksheet() const { return !lesson_.pages.empty(); }
 
   Q_SIGNALS:
     void opened();
     void closed();
     /// Whether all settings are shown beside the lesson.
     void formWanted(bool on);
-    /// One of those below the curves.
-    void chartWanted();
+    /// Whether the page speaks of one of those below the curves.
+    void chartWanted(bool on);
 
   private:
-    const LessonPage& page() const { return lesson_->pages[static_cast<std::size_t>(progress_.page)]; }
+    const LessonPage& page() const { return lesson_.pages[static_cast<std::size_t>(progress_.page)]; }
+    LessonProgress::Answer& answerTo(const LessonQuestion& question);
+    void connectPane();
+    bool read(const QString& lesson);
+    void begin();
     void goTo(int page);
     void enter();
+    /// Those that hold on the present page, as they were left.
     void openSettings();
+    void noteSettings();
     void point();
     bool needsForm() const;
     void present();
     void keep();
-    /// Of the panel that the page speaks of, else of the curves.
-    void takePicture();
+    void offerUndo(const QString& text);
+    /// PNG of the panel that the page speaks of, else of the curves.
+    QByteArray pictureFor(const LessonPage& page) const;
     void onRunEnded();
     void onSettings();
     void onStore(const RunStore::Changes& changes);
     void finishTask();
-    void settle(const LessonQuestion& question, LessonProgress::Answer& answer) const;
-    /// The latest report of each setup up to this page.
-    std::vector<boost::json::value> reports() const;
+    void skip();
+    bool awaitsSetting();
+    /// The question of the present page is answered, skipped or revealed.
+    void onSettled();
+    void takeOutcome(int page, bool onScreen);
+
+    bool hosted() const { return parts_.room.store().state() != RoomStore::State::Closed; }
+    void updatePoll();
+    void askAgain();
+    void onVote(const Vote& vote);
 
     const Parts parts_;
-    const QString resources_;
+    const QString resources_, folder_;
     LessonPane* pane_;
     Spotlight* spotlight_ = nullptr;
-    std::optional<Lesson> lesson_;
+    QAction named_;
+    bool open_ = false;
+    // These three stay when the lesson is closed, for its worksheet.
+    Lesson lesson_;
     LessonProgress progress_;
-    std::map<int, boost::json::value> runs_;  ///< reports, by the page that opened their settings
-    Lesson latest_;                           ///< also after it was closed
-    std::map<int, QImage> pictures_;          ///< of its runs, by page
+    LessonRuns runs_;
+    int setup_ = kNone;    ///< the page whose settings are in the form
+    int runPage_ = kNone;  ///< on which the latest run began
 };
 
 }  // namespace rondo::ui

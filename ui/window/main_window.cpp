@@ -9,6 +9,8 @@
 #include <QStatusBar>
 
 #include "ui/curves/curve_plot.h"
+#include "ui/lessons/answer_pane.h"
+#include "ui/lessons/lesson_pane.h"
 #include "ui/lessons/start_page.h"
 #include "ui/lessons/word_finder.h"
 #include "ui/panels/comparison_panel.h"
@@ -24,6 +26,7 @@
 #include "ui/timeline/timeline_view.h"
 #include "ui/topology/topology_view.h"
 #include "ui/window/canvas_menu.h"
+#include "ui/window/class_questions.h"
 #include "ui/window/comparison.h"
 #include "ui/window/comparison_files.h"
 #include "ui/window/fault_menu.h"
@@ -67,9 +70,9 @@ MainWindow::MainWindow(Places places, QWidget* parent)
 MainWindow::~MainWindow() {
     keys_.reset();
     // The members are destroyed before the parts, which must not receive signals from their destructors.
-    for (QObject* member :
-         std::initializer_list<QObject*>{&store_, &kept_, &classes_, &controller_, &controller_.watcher(),
-                                         &worker_, &room_.store(), &document_, &document_.undoStack()})
+    for (QObject* member : std::initializer_list<QObject*>{
+             &store_, &kept_, &classes_, &controller_, &controller_.watcher(), &worker_, &room_,
+             &room_.store(), &document_, &document_.undoStack()})
         member->disconnect();
 }
 
@@ -91,14 +94,15 @@ void MainWindow::makeParts() {
     panels_ = new PanelTabs(panelTable(store_, focus_, kept_, classes_, room_, places_.engine.file,
                                        {*compare.keep, *compare.baseline, *compare.knee}),
                             document_, store_, controller_, this);
-    lessons_ =
-        new LessonGuide({document_, controller_, store_, *panels_, *form_, focus_, session_, *messages_},
-                        places_.resources, this);
+    lessons_ = new LessonGuide(
+        {document_, controller_, store_, *panels_, *form_, focus_, session_, *messages_, room_},
+        places_.resources, places_.recordings, this);
     pictures_ = new PictureMenu(*this, *panels_, store_, focus_, session_, *messages_);
     guess_ = new GuessPanel(this);
     guessKeeper_ = new GuessKeeper(*guess_, panels_->get<CurvePlot>(), store_, controller_, session_, this);
     hosted_ = new HostedClass(*this, room_, panels_->get<ClassPanel>(), document_, session_);
     joined_ = new JoinedClass(*this, controller_, worker_, session_);
+    questions_ = new ClassQuestions(places_.engine.file, worker_, controller_.watcher(), session_, this);
     new RunNotices(store_, controller_, *messages_, this);
 }
 
@@ -108,7 +112,7 @@ void MainWindow::makePanes() {
     transport_ = new Transport(*this, controller_, store_, document_, *series_, *topologies_, *presetsMenu_);
     panes_ =
         new Panes({.bar = &transport_->bar(),
-                   .lesson = lessons_->pane(),
+                   .beside = {questions_->pane(), lessons_->pane()},
                    .guess = guess_,
                    .form = form_,
                    .belowForm = {starter_->note(), hosted_->machines()},
@@ -116,7 +120,7 @@ void MainWindow::makePanes() {
                    .panels = panels_},
                   session_);
     setCentralWidget(panes_);
-    lessons_->setStage(panes_, &topBar());
+    lessons_->setStage(panes_, {lessons_->pane(), questions_->pane(), &topBar(), messages_});
     statusBar()->setSizeGripEnabled(false);
     statusBar()->addPermanentWidget(hosted_->roster());
     figures_ = new StatusFigures(*statusBar(), store_, this);
@@ -150,6 +154,7 @@ void MainWindow::makeMenus() {
     QMenu* room = menuBar()->addMenu(tr("&Class"));
     room->setObjectName(QStringLiteral("classMenu"));
     hosted_->fillMenu(*room);
+    room->addAction(lessons_->namesAction());
     room->addSeparator();
     joined_->fillMenu(*room);
     QMenu* view = menuBar()->addMenu(tr("&View"));
@@ -181,7 +186,13 @@ void MainWindow::connectParts() {
     connect(transport_, &Transport::stepWanted, this, [this] {
         if (!lessons_->holdsRun()) starter_->step();
     });
-    connect(lessons_, &LessonGuide::opened, this, [this] { panes_->showSide(false); });
+    const auto makeRoom = [this] {
+        showStart(false);
+        panes_->showSide(false);
+    };
+    connect(questions_, &ClassQuestions::asked, this, makeRoom);
+    connect(questions_, &ClassQuestions::paneHidden, panes_, &Panes::showUsualSide);
+    connect(lessons_, &LessonGuide::opened, this, makeRoom);
     connect(lessons_, &LessonGuide::closed, this, [this] { panes_->showUsualSide(); });
     connect(lessons_, &LessonGuide::formWanted, panes_, &Panes::showSide);
     connect(lessons_, &LessonGuide::chartWanted, panes_, &Panes::showCharts);
@@ -365,8 +376,7 @@ void MainWindow::setTheme(const Theme& chosen) {
     // To be read from the last row: a letter is at least a fiftieth of the picture.
     constexpr int kLettersHigh = 50;
     if (theme.name == Theme::projector().name)
-        theme.fontPixels =
-            std::max(theme.fontPixels, (screen()->size().height() + kLettersHigh - 1) / kLettersHigh);
+        while (captionFont(theme).pixelSize() * kLettersHigh < screen()->size().height()) ++theme.fontPixels;
     theme_ = theme;
     if (start_) start_->setTheme(theme);
     setPalette(paletteOf(theme));
@@ -377,6 +387,7 @@ void MainWindow::setTheme(const Theme& chosen) {
     presets_->hint()->setTheme(theme);
     panels_->setTheme(theme);
     lessons_->setTheme(theme);
+    questions_->pane()->setTheme(theme);
     learn_->setTheme(theme);
     joined_->setTheme(theme);
     transport_->setTheme(theme);

@@ -16,6 +16,7 @@
 
 namespace rondo::ui {
 
+class ClassQuestions;
 class Comparison;
 class ComparisonFiles;
 class EditMenu;
@@ -137,6 +138,7 @@ class MainWindow final : public QMainWindow {
     GuessKeeper* guessKeeper_ = nullptr;
     HostedClass* hosted_ = nullptr;
     JoinedClass* joined_ = nullptr;
+    ClassQuestions* questions_ = nullptr;
     TopologyMenu* topologies_ = nullptr;
     LearnMenu* learn_ = nullptr;
     PresetsMenu* presetsMenu_ = nullptr;

@@ -5,8 +5,10 @@
 #include <QSplitter>
 #include <QTabBar>
 #include <QVBoxLayout>
+#include <algorithm>
 #include <utility>
 
+#include "ui/lessons/side_pane.h"
 #include "ui/panels/guess_panel.h"
 #include "ui/setup/setup_form.h"
 #include "ui/window/top_bar.h"
@@ -104,7 +106,10 @@ Panes::Panes(Parts parts, Session& session)
     column->addWidget(parts_.bar);
     auto* below = new QHBoxLayout;
     below->setSpacing(0);
-    below->addWidget(parts_.lesson);
+    for (SidePane* pane : parts_.beside) {
+        below->addWidget(pane);
+        connect(pane, &SidePane::rebuilt, this, &Panes::orderTab);
+    }
     below->addWidget(rows_, 1);
     column->addLayout(below, 1);
     connect(parts_.panels->tabs(PanelPlace::Charts), &QTabWidget::currentChanged, this,
@@ -135,7 +140,7 @@ QWidget* Panes::makeSide() {
 void Panes::orderTab() {
     std::vector<QWidget*> order;
     addTabStops(parts_.bar, order);
-    addTabStops(parts_.lesson, order);
+    for (SidePane* pane : parts_.beside) addTabStops(pane, order);
     for (QWidget* one : parts_.abovePicture) addTabStops(one, order);
     addTabStops(parts_.guess, order);
     order.insert(order.end(), parts_.form->tabOrder().begin(), parts_.form->tabOrder().end());
@@ -155,13 +160,17 @@ void Panes::setTheme(const Theme& theme) {
     if (projected == usual_.has_value()) return;
     const Sizes before = usual_.value_or(sizes());
     chartsShown_.setChecked(!projected);
-    if (parts_.lesson->isHidden()) showSide(!projected);
+    if (std::ranges::all_of(parts_.beside, &QWidget::isHidden)) showSide(!projected);
     if (projected) {
         usual_ = before;
         return sizeForProjector();
     }
     usual_.reset();
     for (std::size_t i = 0; i < splitters_.size(); ++i) splitters_[i]->restoreState(before[i]);
+}
+
+void Panes::showUsualSide() {
+    if (std::ranges::all_of(parts_.beside, &QWidget::isHidden)) showSide(!usual_);
 }
 
 Panes::Sizes Panes::sizes() const {

@@ -17,6 +17,7 @@ namespace rondo::ui {
 
 class GuessPanel;
 class SetupForm;
+class SidePane;
 class TopBar;
 
 /// The layout of the window: the form at the left, topology and charts beside it, panels below. Its sizes are
@@ -26,7 +27,8 @@ class Panes final : public QWidget {
   public:
     struct Parts {
         TopBar* bar;
-        QWidget* lesson;  ///< at the left, over the whole height; comes and goes
+        std::vector<SidePane*>
+            beside;  ///< a lesson, a question: at the left, over the whole height; come and go
         GuessPanel* guess;
         SetupForm* form;
         std::vector<QWidget*> belowForm;     ///< come and go without moving the form's rows
@@ -47,9 +49,12 @@ class Panes final : public QWidget {
     void fitScreen();
     /// The guess and the form.
     void showSide(bool on) { sideShown_.setChecked(on); }
-    /// As the theme has it.
-    void showUsualSide() { showSide(!usual_); }
-    void showCharts() { chartsShown_.setChecked(true); }
+    /// As the theme has it, unless a lesson or question needs the room.
+    void showUsualSide();
+    /// False: on a projector the curves get their room back.
+    void showCharts(bool needed = true) {
+        if (needed || usual_) chartsShown_.setChecked(needed);
+    }
     /// Lies over everything below the bar.
     void setCover(QWidget* cover);
     /// Shows the panels of one place only, over the whole window; without one all again. A double click on a

@@ -10,6 +10,7 @@
 #include <QLineEdit>
 #include <QMainWindow>
 #include <QMenuBar>
+#include <QPlainTextEdit>
 
 namespace rondo::ui {
 
@@ -54,8 +55,8 @@ bool TransportKeys::eventFilter(QObject* watched, QEvent* event) {
 
 bool TransportKeys::needsSpace(const QWidget* widget) const {
     if (qobject_cast<const QAbstractButton*>(widget)) return reachedByKeys_ && widget != &runButton_;
-    return qobject_cast<const QLineEdit*>(widget) || qobject_cast<const QMenuBar*>(widget) ||
-           qobject_cast<const QAbstractItemView*>(widget);
+    return qobject_cast<const QLineEdit*>(widget) || qobject_cast<const QPlainTextEdit*>(widget) ||
+           qobject_cast<const QMenuBar*>(widget) || qobject_cast<const QAbstractItemView*>(widget);
 }
 
 void TransportKeys::onFocus(QWidget* old) {

@@ -37,7 +37,8 @@ class FakeRondoCli {
   public:
     /// Whether the program was started with such arguments; then `main` returns what play() returns.
     static bool called(int argc, char** argv) {
-        return argc > 2 && (std::string(argv[1]) == "worker" || std::string(argv[1]) == "watch");
+        return argc > 2 && (std::string(argv[1]) == "worker" || std::string(argv[1]) == "watch" ||
+                            std::string(argv[1]) == "answer");
     }
     static int play(int argc, char** argv) {
         const std::vector<std::string> arguments(argv + 1, argv + argc);
@@ -50,6 +51,7 @@ class FakeRondoCli {
         std::getline(std::cin, code);
 
         using Kind = JoinStatus::Kind;
+        if (arguments[0] == "answer") return over("the host asks no questions", false, false);
         if (mode == "bad") {
             std::cerr << "rondo-cli: --join: bad: no machine named; expected ws://HOST:PORT\n";
             return 2;

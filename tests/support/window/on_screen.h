@@ -1,0 +1,39 @@
+#pragma once
+
+#include <QAbstractButton>
+#include <QLabel>
+#include <QTest>
+
+namespace rondo::test {
+
+/// The texts of all visible labels, a line each.
+inline QString labelsOf(const QWidget& widget) {
+    QStringList all;
+    for (const QLabel* label : widget.findChildren<QLabel*>())
+        if (label->isVisible()) all << label->text();
+    return all.join('\n');
+}
+
+/// Waits for a label with these words, and logs what there is if none comes.
+inline bool comesToShow(const QWidget& widget, const QString& words) {
+    if (QTest::qWaitFor([&] { return labelsOf(widget).contains(words); }, 60'000)) return true;
+    qWarning("%s", qPrintable(labelsOf(widget)));
+    return false;
+}
+
+/// Clicks the button with this text or accessible name, once it can be clicked. False if it never can.
+inline bool clickOn(const QWidget& widget, const QString& name) {
+    QAbstractButton* found = nullptr;
+    const auto isThere = [&] {
+        for (QAbstractButton* one : widget.findChildren<QAbstractButton*>())
+            if ((one->text() == name || one->accessibleName() == name) && one->isVisible() &&
+                one->isEnabled())
+                found = one;
+        return found != nullptr;
+    };
+    if (!QTest::qWaitFor(isThere, 60'000)) return false;
+    QTest::mouseClick(found, Qt::LeftButton);
+    return true;
+}
+
+}  // namespace rondo::test
