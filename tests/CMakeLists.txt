@@ -81,6 +81,8 @@ if(RONDO_UI)
     rondo_tests(ui LIBRARIES rondo_ui HEADERS_OF rondo_ui)
     rondo_tests(e2e LIBRARIES rondo_ui HEADERS_OF rondo_ui)
     rondo_tests(hints LIBRARIES rondo_ui $<LINK_ONLY:rondo_training> HEADERS_OF rondo_ui QUARTERED tst_hints)
+    # Each makes all runs of all lessons.
+    set_tests_properties(e2e/tst_lesson_played training/tst_lessons PROPERTIES TIMEOUT 600 COST 100)
     add_dependencies(e2e_tests rondo rondo-cli)
     # Measures, judges nothing: built by name, run by hand.
     add_executable(bench_timeline EXCLUDE_FROM_ALL bench/bench_timeline.cpp)

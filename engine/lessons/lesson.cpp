@@ -9,6 +9,7 @@
 #include <numeric>
 
 #include "engine/core/plain_words.h"
+#include "engine/core/text.h"
 #include "engine/core/text_file.h"
 #include "engine/core/typed_input.h"
 #include "engine/lessons/poll.h"
@@ -305,6 +306,16 @@ std::string nameIn(const std::string& file) {
     return letters == std::string::npos ? name : name.substr(letters);
 }
 
+/// Text that was copied from a web page has no-break spaces, also behind "##" and "ask:".
+std::string withPlainBlanks(std::string_view text) {
+    std::string plain;
+    while (!text.empty()) {
+        const char32_t character = takeCharacter(text);
+        appendCharacter(plain, character == 0xA0 ? U' ' : character);
+    }
+    return plain;
+}
+
 bool isSetting(const RunSpec& spec, std::string_view path) {
     const auto rows = formRows(spec);
     return std::ranges::any_of(rows, [&](const FormRow& row) { return row.path == path; });
@@ -345,7 +356,8 @@ const LessonQuestion* Lesson::question(std::string_view wanted) const {
 }
 
 Result<Lesson> parseLesson(std::string_view text, const std::string& file) {
-    auto read = LessonReader(text).read();
+    const std::string plain = withPlainBlanks(text);
+    auto read = LessonReader(plain).read();
     if (!read) {
         Problems problems = read.problems();
         for (Problem& problem : problems) problem.where = file + ", " + problem.where;

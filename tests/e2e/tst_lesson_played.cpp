@@ -82,18 +82,18 @@ class TestLessonPlayed final : public QObject {
         QTest::keyClick(field, Qt::Key_A, Qt::ControlModifier);
         QTest::keyClicks(field, task.value.c_str());
     }
-    void killWorker() {
+    void killWorker(const QString& ask) {
         click(window_->topBar().runButton());
         QTRY_VERIFY_WITH_TIMEOUT(!window_->store().steps().empty(), 60'000);
         auto* view = window_->findChild<TopologyView*>();
         QPoint place(view->width() / 2, view->height());
         while (place.y() > 0 && !view->rankAt(place)) place.ry() -= 4;
         QContextMenuEvent rightClick(QContextMenuEvent::Mouse, place, view->mapToGlobal(place));
-        QTimer::singleShot(0, this, [] {  // the menu has an event loop of its own
+        QTimer::singleShot(0, this, [ask] {  // the menu has an event loop of its own
             auto* menu = qobject_cast<QMenu*>(QApplication::activePopupWidget());
             QVERIFY(menu);
             for (QAction* entry : menu->actions())
-                if (entry->text().remove('&').startsWith("Kill"))
+                if (ask.endsWith("choose " + entry->text()))
                     QTest::mouseClick(menu, Qt::LeftButton, {}, menu->actionGeometry(entry).center());
             menu->close();
         });
@@ -109,7 +109,7 @@ class TestLessonPlayed final : public QObject {
             QTest::keyClicks(pane_->findChild<QPlainTextEdit*>(), "Since others wait");
             QCOMPARE(pane_->findChild<QPlainTextEdit*>()->toPlainText(), QString("Since others wait"));
         } else {
-            killWorker();
+            killWorker(QString::fromStdString(task.ask));
         }
         QTRY_VERIFY_WITH_TIMEOUT(next()->isEnabled(), 60'000);
     }
@@ -194,7 +194,7 @@ class TestLessonPlayed final : public QObject {
         window_->findChild<LessonGuide*>()->beginAnew();
         QVERIFY(!next()->isEnabled() && window_->document().validSpec().workers == 1);
         QVERIFY(test::clickOn(window_->messages(), "Undo"));
-        QCOMPARE(window_->document().validSpec().batch, 17);
+        QTRY_COMPARE(window_->document().validSpec().batch, 17);
     }
 
     void lesson_isPlayedByKeyboardAlone() {

@@ -93,7 +93,7 @@ class TestPoll final : public QObject {
     }
 
     void questionOfALesson_isCheckedByItsLine() {
-        QCOMPARE(lessonAsking("number: 0.1 to 1 s\nfigure: seconds\n")->question("q")->unit,
+        QCOMPARE(lessonAsking("number:\u00A00.1 to 1 s\nfigure: seconds\n")->question("q")->unit,
                  std::string("s"));
         QVERIFY(lessonAsking("number: 0 to 1e300\nfigure: seconds\n")
                     .error()

@@ -238,7 +238,7 @@ class TestWire : public QObject {
         QVERIFY(problemOf(toText(hello)) == "hello.name: \"\", expected a name");
     }
     void everyFieldOfEveryMessage_isRequiredAndChecked() {
-        // Without a field, or with a value of the wrong type, a message is refused. Two fields are optional.
+        // Without a field, or with a value of the wrong type, a message is refused. A few are optional.
         for (const ControlMessage& message : rondo::test::controlMessages()) {
             const std::string line = toText(message);
             const QByteArray name(nameOf(message).data(), static_cast<int>(nameOf(message).size()));
@@ -250,7 +250,8 @@ class TestWire : public QObject {
                 QVERIFY2(!readControlMessage(other).ok(), (name + "." + key.toUtf8()).constData());
                 changed.remove(key);
                 const bool mayBeLeftOut =
-                    key == "token" && object["role"] != "relay" && (name == "hello" || name == "welcome");
+                    (key == "token" && object["role"] != "relay" && (name == "hello" || name == "welcome")) ||
+                    (name == "poll" && (key == "context" || key == "outcome" || key == "theory"));
                 const auto less = QJsonDocument(changed).toJson(QJsonDocument::Compact).toStdString();
                 QVERIFY2(readControlMessage(less).ok() == mayBeLeftOut,
                          (name + "." + key.toUtf8()).constData());

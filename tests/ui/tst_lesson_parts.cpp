@@ -130,7 +130,7 @@ class TestLessonParts final : public QObject {
         const QString text = QString::fromUtf8(file.readAll());
         QVERIFY2(text.contains("You said b, a\\. It is: a, b\\."), qPrintable(text));
         QVERIFY2(text.contains("\\<b\\>It\\</b\\> waits  \n\\# not a title"), qPrintable(text));
-        QVERIFY2(text.contains("![](my%20work-pictures/page-1.png)"), qPrintable(text));
+        QVERIFY2(text.contains("![The run](my%20work-pictures/page-1.png)"), qPrintable(text));
         QVERIFY(QFile::exists(folder.filePath("my work-pictures/page-1.png")));
         QCOMPARE(writeWorksheet(pdf, *lesson, progress, {{0, picture}}), QString());
         QFile made(pdf);

@@ -13,6 +13,7 @@
 #include "engine/lessons/lesson.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/window_folder.h"
+#include "ui/curves/curve_plot.h"
 #include "ui/draw/phases.h"
 #include "ui/lessons/glossary_window.h"
 #include "ui/lessons/lesson_list.h"
@@ -65,6 +66,18 @@ class TestWords final : public QObject {
                     look(name.remove(QRegularExpression(" [0-9.]+ %$")));
                 }
             }
+        QVERIFY2(missing_.isEmpty(), qPrintable(missing_.join(", ")));
+    }
+
+    void axesOfTheCurves_areExplained() {
+        const test::WindowFolder folder;
+        const auto window = folder.open(false);
+        auto* axes = window->findChild<CurvePlot*>()->findChild<QComboBox*>();
+        for (int i = 0; i < axes->count(); ++i) {
+            axes->setCurrentIndex(i);
+            QVERIFY(!wordAt(*axes).isEmpty());
+            look(wordAt(*axes));
+        }
         QVERIFY2(missing_.isEmpty(), qPrintable(missing_.join(", ")));
     }
 

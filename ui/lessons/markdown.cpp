@@ -22,6 +22,16 @@ void showMarkdown(QTextEdit& view, const QString& text, const Theme& theme) {
         cursor.setPosition(block.position());
         cursor.setBlockFormat(format);
     }
+    // Qt gives links the application's blue, which can't be read on a dark ground.
+    QTextCharFormat link;
+    link.setForeground(theme.accent);
+    for (QTextBlock block = page.begin(); block.isValid(); block = block.next())
+        for (const auto& part : block.textFormats()) {
+            if (!part.format.isAnchor()) continue;
+            cursor.setPosition(block.position() + part.start);
+            cursor.setPosition(cursor.position() + part.length, QTextCursor::KeepAnchor);
+            cursor.mergeCharFormat(link);
+        }
     view.moveCursor(QTextCursor::Start);
 }
 

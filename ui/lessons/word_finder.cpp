@@ -33,7 +33,8 @@ const SettingEditor* editorAround(const QWidget* widget) {
 
 QString optionIn(const QComboBox& box, int index) {
     const SettingEditor* editor = editorAround(&box);
-    return editor ? QString::fromStdString(editor->path()) + '=' + box.itemData(index).toString() : QString();
+    return editor ? QString::fromStdString(editor->path()) + '=' + box.itemData(index).toString()
+                  : plainWord(box.itemText(index));
 }
 
 QString headAt(const QHeaderView& head, int section) {

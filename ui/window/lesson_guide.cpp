@@ -188,6 +188,7 @@ void LessonGuide::close() {
 
 void LessonGuide::beginAnew() {
     if (!open_) return;
+    noteSettings();
     offerUndo(tr("The lesson begins anew, without your answers."));
     progress_ = {};
     runs_.clear();

@@ -262,6 +262,7 @@ void showShortcuts(QWidget& window) {
         {tr("Timeline: comma, full stop"), tr("Previous, next step")},
         {tr("Double click on a tab, or on topology and curves"), tr("Enlarge the panel, and back")},
         {tr("Esc"), tr("Close a message, clear the selection, show all panels again")},
+        {tr("Lesson: Ctrl+L, Return"), tr("Keyboard to the page; predict, reveal or go on")},
         {tr("F1"), tr("What the word means that has the keyboard")},
         {tr("F11"), tr("Full screen")},
     };
