@@ -1,8 +1,9 @@
 cmake_minimum_required(VERSION 3.25)
-project(rondo VERSION 0.1.0 LANGUAGES CXX DESCRIPTION "A desktop lab for distributed machine learning")
+project(rondo VERSION 0.2.0 LANGUAGES CXX DESCRIPTION "A desktop lab for distributed machine learning")
 
 option(RONDO_UI "Build the desktop (needs Qt Widgets and QCustomPlot)" ON)
 option(RONDO_TESTS "Build the tests" ON)
+option(RONDO_GLOO "Support `run_on: gloo` if LibTorch comes with Gloo's headers and library" ON)
 set(RONDO_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize= takes them: address,undefined or thread")
 
 set(CMAKE_CXX_STANDARD 20)
@@ -42,8 +43,21 @@ if(RONDO_SANITIZE)
     add_link_options(-fsanitize=${RONDO_SANITIZE})
 endif()
 
+# Programs find libraries outside the system's folders by their RPATH, also once installed. Linking with the final RPATH avoids
+# the empty entries that CMake otherwise reserves for it, which the loader would read as the current folder.
+set(CMAKE_INSTALL_RPATH_USE_LINK_PATH ON)
+set(CMAKE_BUILD_WITH_INSTALL_RPATH ON)
+
 find_package(Threads REQUIRED)
-find_package(Boost 1.81 REQUIRED COMPONENTS context json)
+# Unless the system has a recent Boost, app/prepare unpacks one into build/deps. Linking that one statically keeps the programs
+# independent of the folder.
+set(RONDO_UNPACKED_BOOST ${PROJECT_SOURCE_DIR}/build/deps/boost/usr)
+find_package(Boost 1.81 CONFIG REQUIRED PATHS ${RONDO_UNPACKED_BOOST})
+cmake_path(IS_PREFIX RONDO_UNPACKED_BOOST ${Boost_DIR} RONDO_BOOST_IS_UNPACKED)
+if(RONDO_BOOST_IS_UNPACKED)
+    set(Boost_USE_STATIC_LIBS ON)
+endif()
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS context json)
 find_package(ZLIB REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(CLI11 REQUIRED)

@@ -1,5 +1,5 @@
 # What `cmake --install` puts where, in two parts: `worker` trains and needs no window, `desktop` needs the worker. app/package
-# makes a Debian package of each. The programs find each other and their resources by their places in this tree, so it can be
+# makes a Debian package and an archive of each. The programs find each other and their resources by their places in this tree, so it can be
 # moved as a whole (engine/core/resources.h).
 set(RONDO_INSTALLED ${PROJECT_SOURCE_DIR}/resources/install)
 
@@ -24,8 +24,9 @@ function(rondo_install program part package)
 endfunction()
 
 rondo_install(rondo-cli worker rondo-worker)
-install(TARGETS rondo-trainer DESTINATION libexec/rondo COMPONENT worker)
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/resources/runs DESTINATION share/rondo COMPONENT worker)
+install(TARGETS rondo-trainer rondo-bench DESTINATION libexec/rondo COMPONENT worker)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/resources/runs ${PROJECT_SOURCE_DIR}/resources/bench
+        DESTINATION share/rondo COMPONENT worker PATTERN __pycache__ EXCLUDE)
 if(RONDO_UI)
     rondo_install(rondo desktop rondo)
     install(DIRECTORY ${PROJECT_SOURCE_DIR}/resources/recordings ${PROJECT_SOURCE_DIR}/resources/lessons
@@ -42,6 +43,9 @@ endif()
 # Shared libraries that the programs are linked with become dependencies by themselves. Named here is what they load at run
 # time: LibTorch's fast BLAS, and Qt's plugin for Wayland.
 set(CPACK_GENERATOR DEB)
+# The packages depend on the libraries of the release that they are built on, so their version names it: 0.2.0+debian12.
+cmake_host_system_information(RESULT RONDO_SYSTEM QUERY DISTRIB_INFO)
+set(CPACK_DEBIAN_PACKAGE_VERSION ${PROJECT_VERSION}+${RONDO_SYSTEM_ID}${RONDO_SYSTEM_VERSION_ID})
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
@@ -56,7 +60,10 @@ set(CPACK_COMPONENT_WORKER_DESCRIPTION "distributed machine learning in a termin
 rondo-cli trains a model with many workers, on this computer or for the class
 of another one, and replays, predicts and measures such runs.")
 set(CPACK_DEBIAN_DESKTOP_PACKAGE_NAME rondo)
-set(CPACK_DEBIAN_DESKTOP_PACKAGE_DEPENDS "rondo-worker (= ${PROJECT_VERSION}), qt6-wayland, fonts-dejavu-core")
+set(CPACK_DEBIAN_DESKTOP_PACKAGE_DEPENDS "rondo-worker (= ${CPACK_DEBIAN_PACKAGE_VERSION}), qt6-wayland, fonts-dejavu-core")
+if(Qt6_VERSION VERSION_GREATER_EQUAL 6.8)
+    string(APPEND CPACK_DEBIAN_DESKTOP_PACKAGE_DEPENDS ", qt6-svg-plugins")
+endif()
 set(CPACK_COMPONENT_DESKTOP_DESCRIPTION "desktop lab for distributed machine learning
 Choose how workers share what they learn, press Run, and watch loss, bytes on
 every link and the timeline of each worker live, beside what theory predicts.")

@@ -9,6 +9,17 @@ foreach(folder ${RONDO_FOLDERS_WITH_TORCH})
 endforeach()
 list(REMOVE_ITEM RONDO_ENGINE_SOURCES ${RONDO_TRAINING_SOURCES})
 
+# Gloo must be the one that this LibTorch was built with, so it is looked for beside LibTorch only.
+find_path(GLOO_INCLUDE_DIR gloo/context.h PATHS ${TORCH_INSTALL_PREFIX}/include NO_DEFAULT_PATH)
+find_library(GLOO_LIBRARY gloo PATHS ${TORCH_INSTALL_PREFIX} PATH_SUFFIXES lib/${CMAKE_LIBRARY_ARCHITECTURE} lib NO_DEFAULT_PATH)
+if(RONDO_GLOO AND GLOO_INCLUDE_DIR AND GLOO_LIBRARY)
+    list(FILTER RONDO_TRAINING_SOURCES EXCLUDE REGEX "/gloo_absent.cpp$")
+    set(RONDO_GLOO_LIBRARIES ${GLOO_LIBRARY})
+else()
+    message(STATUS "Building without Gloo: `run_on: gloo` will not be available")
+    list(FILTER RONDO_TRAINING_SOURCES EXCLUDE REGEX "/(cancellable_wait|gloo_(lane|network|peers|rendezvous)).cpp$")
+endif()
+
 find_library(ZIP_LIBRARY zip REQUIRED)  # libzip's own package for CMake needs programs of another Debian package
 add_library(rondo_engine STATIC ${RONDO_ENGINE_SOURCES})
 target_include_directories(rondo_engine PUBLIC ${PROJECT_SOURCE_DIR})
@@ -23,11 +34,13 @@ target_precompile_headers(rondo_engine PRIVATE <boost/json.hpp> <engine/events/e
 
 # Headers of LibTorch that nothing else needs.
 set_source_files_properties(tensors/torch_script.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-find_library(GLOO_LIBRARY gloo REQUIRED)
 add_library(rondo_training STATIC ${RONDO_TRAINING_SOURCES})
-target_link_libraries(rondo_training PUBLIC rondo_engine ${TORCH_LIBRARIES} PRIVATE ${GLOO_LIBRARY} ${CMAKE_DL_LIBS})
+target_link_libraries(rondo_training PUBLIC rondo_engine ${TORCH_LIBRARIES} PRIVATE ${RONDO_GLOO_LIBRARIES} ${CMAKE_DL_LIBS})
 target_include_directories(rondo_training SYSTEM PUBLIC ${TORCH_INCLUDE_DIRS})
 # Its tests use Qt, which wants -fPIC, and a precompiled header serves only sources with the same option.
 set_target_properties(rondo_training PROPERTIES POSITION_INDEPENDENT_CODE ON)
 target_compile_options(rondo_training PRIVATE -fno-semantic-interposition)
+# Its rounding must be that of LibTorch's own operations.
+set_source_files_properties(tensors/fused_sgd.cpp PROPERTIES COMPILE_OPTIONS "-ffp-contract=off;-fno-trapping-math"
+    SKIP_PRECOMPILE_HEADERS ON)
 target_precompile_headers(rondo_training PRIVATE <engine/tensors/torch.h> <boost/json.hpp> <engine/events/event.h>)

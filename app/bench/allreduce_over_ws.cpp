@@ -94,6 +94,7 @@ class World {
 }  // namespace
 
 static boost::json::object run() {
+    requireGloo();
     boost::json::array results;
     for (const int ranks : {2, 4}) {
         LoopbackWorld loopback(ranks);

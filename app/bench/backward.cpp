@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "app/bench/bench.h"
+#include "engine/platform/memory.h"
 #include "engine/tensors/batch.h"
 #include "engine/tensors/machine.h"
 #include "engine/tensors/replica.h"
@@ -103,7 +104,7 @@ boost::json::object measure(const Subject& subject) {
 
 static boost::json::object run() {
     useOneTorchThread();
-    keepFreedMemory();
+    platform::keepFreedMemory();
     const SampleShape pictures{{1, 28, 28}, 10}, sequences{{64}, 40, 64};
     boost::json::array results;
     for (const Subject& subject :

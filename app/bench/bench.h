@@ -4,12 +4,17 @@
 #include <string>
 #include <vector>
 
+#include "engine/core/functions.h"
+
 namespace rondo::cli {
 
 /// What a benchmark consists of. Each has a source and a namespace of its own.
 struct Measurement {
     boost::json::object (*run)();
     std::string (*describe)(const boost::json::object& result);  ///< for the terminal
+    /// Replaces `run` in a long benchmark, which passes each line of its table to `printRow` as soon as it is
+    /// measured. `describe` then returns only what follows the table.
+    boost::json::object (*runByRows)(FunctionRef<void(const std::string&)> printRow) = nullptr;
 };
 namespace allreduce_bench {
 extern const Measurement measurement;

@@ -42,6 +42,7 @@ static boost::json::object run() {
                     plain[static_cast<std::size_t>(i * kSize + j)] += x[i * kSize + k] * y[k * kSize + j];
     });
     return {{"openblas", info.openblas},
+            {"optimised", info.optimised},
             {"description", info.description},
             {"threads", torch::get_num_threads()},
             {"matrix", kSize},
@@ -57,7 +58,7 @@ static std::string describe(const boost::json::object& r) {
                   r.at("description").as_string().c_str(), kSize, kSize, r.at("gflops").to_number<double>(),
                   r.at("ratio_to_plain_loops").to_number<double>(),
                   r.at("plain_loops_gflops").to_number<double>(),
-                  r.at("openblas").as_bool()
+                  r.at("optimised").as_bool()
                       ? ""
                       : "\nWARNING: the slow reference BLAS is in use; install libopenblas0-pthread");
     return text;

@@ -1,6 +1,7 @@
 // What rondo-bench carries out: the benchmarks that the command line offers (app/command_line/benchmarks.h).
 #include <algorithm>
 #include <array>
+#include <cstdio>
 #include <cstdlib>
 #include <string_view>
 
@@ -50,7 +51,12 @@ static_assert(std::all_of(kBenchmarks.begin(), kBenchmarks.end(), [](const Bench
 int measure(const BenchOptions& options) {
     const Measurement& measurement =
         *kMeasurements[static_cast<std::size_t>(find(options.name, options.over))].measurement;
-    const boost::json::object result = measurement.run();
+    const auto printRow = [&](const std::string& row) {
+        std::FILE* const stream = options.json ? stderr : stdout;
+        std::fprintf(stream, "%s\n", row.c_str());
+        std::fflush(stream);
+    };
+    const boost::json::object result = measurement.run ? measurement.run() : measurement.runByRows(printRow);
     return print((options.json ? prettyPrint(result) : measurement.describe(result)) + "\n") ? kDone
                                                                                              : kRunFailed;
 }

@@ -4,15 +4,14 @@
 
 #include <chrono>
 #include <cstdio>
-#include <filesystem>
-#include <fstream>
 #include <optional>
-#include <sstream>
 #include <stdexcept>
 
 #include "app/bench/bench.h"
 #include "app/room/room.h"
 #include "engine/events/event_sink.h"
+#include "engine/platform/memory.h"
+#include "engine/platform/process.h"
 
 namespace rondo::cli::join_bench {
 
@@ -29,7 +28,7 @@ double secondsSince(Clock::time_point begin) {
 
 /// To compare with: as many processes, all at once, that load LibTorch and end.
 double secondsToStart(int count) {
-    const std::string program = std::filesystem::read_symlink("/proc/self/exe").string();
+    const std::string program = platform::executablePath();
     const auto begin = Clock::now();
     std::vector<pid_t> processes;
     for (int i = 0; i < count; ++i) {
@@ -53,14 +52,8 @@ double secondsToStart(int count) {
 
 /// The memory of a process in MB, with its share of pages that it has in common with others.
 std::optional<double> megabytesOf(pid_t process) {
-    std::ifstream rollup("/proc/" + std::to_string(process) + "/smaps_rollup");
-    for (std::string line; std::getline(rollup, line);) {
-        if (!line.starts_with("Pss:")) continue;
-        double kilobytes = 0;
-        std::istringstream(line.substr(4)) >> kilobytes;
-        return kilobytes * 1024 / 1e6;
-    }
-    return std::nullopt;
+    const auto bytes = platform::proportionalBytes(process);
+    return bytes ? std::optional(*bytes / 1e6) : std::nullopt;
 }
 
 struct Joined {

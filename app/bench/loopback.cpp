@@ -11,6 +11,7 @@
 #include <string>
 
 #include "engine/core/clock.h"
+#include "engine/platform/descriptors.h"
 #include "net/rendezvous/connect_world.h"
 
 namespace rondo::cli {
@@ -63,7 +64,7 @@ PlainTcp::PlainTcp() {
         throw std::runtime_error(std::string("no TCP on loopback: ") + std::strerror(errno));
     ::close(listener);
     // The same congestion control as the data connections, so that only their own cost makes the difference.
-    for (const int end : ends_) ::setsockopt(end, IPPROTO_TCP, TCP_CONGESTION, "reno", 4);
+    for (const int end : ends_) platform::disablePacing(end);
 }
 
 PlainTcp::~PlainTcp() {

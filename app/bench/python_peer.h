@@ -1,5 +1,7 @@
 #pragma once
 
+#include <sys/types.h>
+
 #include <string>
 #include <vector>
 
@@ -33,7 +35,23 @@ RunSpec specOf(const BenchModel& model, int workers, std::int64_t steps);
 std::string ddpScript();
 /// For the report: what was compared with.
 std::string ddpWords(const std::string& script);
-/// Samples a second of all workers together, after some steps to warm up; 0 if it fails.
-double ddpRate(const std::string& script, const BenchModel& model, int workers, std::int64_t steps);
+
+/// The processes of ddp_gloo.py, which stay alive and idle between measurements.
+class DdpPeer {
+  public:
+    /// Starts nothing if `script` is empty.
+    DdpPeer(const std::string& script, int workers);
+    ~DdpPeer();
+    DdpPeer(const DdpPeer&) = delete;
+    DdpPeer& operator=(const DdpPeer&) = delete;
+
+    /// The throughput of all workers together, after some warm-up steps. Returns 0 if there is no peer or it
+    /// has failed.
+    double samplesPerSecond(const BenchModel& model, std::int64_t steps);
+
+  private:
+    pid_t process_ = 0;
+    int socket_ = -1;  ///< its standard input and output
+};
 
 }  // namespace rondo::cli

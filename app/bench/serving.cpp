@@ -13,6 +13,7 @@
 #include "app/bench/python_peer.h"
 #include "engine/coordinator/serving_run.h"
 #include "engine/events/event_sink.h"
+#include "engine/platform/memory.h"
 #include "engine/tensors/batch.h"
 #include "engine/tensors/machine.h"
 
@@ -136,7 +137,7 @@ boost::json::object measure(const Subject& subject, int workers, const std::shar
 
 static boost::json::object run() {
     useOneTorchThread();
-    keepFreedMemory();
+    platform::keepFreedMemory();
     const auto data = std::make_shared<const Dataset>(loadDataset(DigitsData{32, kSamples}, 1, 2));
     const int cores = static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
     boost::json::array results;

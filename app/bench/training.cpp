@@ -1,10 +1,12 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include <array>
+#include <algorithm>
+#include <cmath>
 #include <cstdio>
 #include <memory>
 #include <thread>
+#include <utility>
 
 #include "app/bench/bench.h"
 #include "app/bench/python_peer.h"
@@ -17,7 +19,17 @@ namespace rondo::cli::training_bench {
 
 namespace {
 
-constexpr int kRounds = 5;
+int rounds() {
+    return isBrief() ? 1 : 5;
+}
+
+/// The steps that take a fixed time at this throughput, so that the benchmark takes about equally long on
+/// every processor. Two workers, the case that the documentation quotes, get the longest runs.
+std::int64_t stepsFor(double samplesPerSecond, int workers) {
+    const double seconds = isBrief() ? 0 : workers == 2 ? 0.5 : 0.15;
+    const double steps = seconds * samplesPerSecond / static_cast<double>(workers * kBenchBatch);
+    return std::max<std::int64_t>(3, std::llround(steps));
+}
 
 double rateOf(const RunSpec& spec, const std::shared_ptr<const Dataset>& data, EventSink& sink) {
     RunControl control(static_cast<int>(spec.workers), false);
@@ -54,23 +66,24 @@ double watchedRate(const RunSpec& spec, const std::shared_ptr<const Dataset>& da
 }
 
 boost::json::object measure(const BenchModel& model, int workers, const std::shared_ptr<const Dataset>& data,
-                            const std::string& script) {
-    std::vector<double> rates, ratios, watchedRatios, peers, peerRatios;
+                            DdpPeer& ddp) {
     NullSink nullSink;
-    rateOf(specOf(model, workers, model.steps / 5), data, nullSink);
-    for (int round = 0; round < kRounds; ++round) {
-        const std::int64_t steps = workers > 2 ? model.steps / 2 : model.steps;
+    const std::int64_t warmUp = std::max<std::int64_t>(3, model.steps / 10);
+    const std::int64_t steps = stepsFor(rateOf(specOf(model, workers, warmUp), data, nullSink), workers);
+    const double firstPeer = ddp.samplesPerSecond(model, std::max<std::int64_t>(3, warmUp / 4));
+    const RunSpec spec = specOf(model, workers, steps);
+    std::vector<double> rates, ratios, watchedRatios, peers, peerRatios;
+    double before = rateOf(spec, data, nullSink);
+    for (int round = 0; round < rounds(); ++round) {
+        // The comparisons run between two plain runs, so a computer that slows down affects both sides.
         const double ceiling = independentRate(model, workers, steps, data);
-        const RunSpec spec = specOf(model, workers, steps);
-        // Without events, with, with, without: if the computer becomes slower meanwhile, both lose the same.
-        const double rate = rateOf(spec, data, nullSink);
-        const double watched = watchedRate(spec, data) + watchedRate(spec, data);
-        const double again = rateOf(spec, data, nullSink);
+        const double watched = watchedRate(spec, data);
+        const double peer = firstPeer > 0 ? ddp.samplesPerSecond(model, stepsFor(firstPeer, workers)) : 0;
+        const double after = rateOf(spec, data, nullSink);
+        const double rate = (std::exchange(before, after) + after) / 2;
         rates.push_back(rate);
         ratios.push_back(rate / ceiling);
-        watchedRatios.push_back(watched / (rate + again));
-        if (script.empty() || workers == 1) continue;
-        const double peer = ddpRate(script, model, workers, std::max<std::int64_t>(steps / 4, 10));
+        watchedRatios.push_back(watched / rate);
         if (peer <= 0) continue;
         peers.push_back(peer);
         peerRatios.push_back(rate / peer);
@@ -88,42 +101,46 @@ boost::json::object measure(const BenchModel& model, int workers, const std::sha
     return result;
 }
 
-}  // namespace
+std::string rowOf(const boost::json::object& result) {
+    char line[160], peer[32] = "-";
+    if (const auto* ratio = result.if_contains("ratio_to_ddp_gloo"))
+        std::snprintf(peer, sizeof peer, "%.2f", ratio->to_number<double>());
+    std::snprintf(line, sizeof line, "%-5s %7d %11.0f %16.3f %9.3f %13s",
+                  result.at("model").as_string().c_str(), result.at("workers").to_number<int>(),
+                  result.at("samples_per_second").to_number<double>(),
+                  result.at("ratio_to_independent").to_number<double>(),
+                  result.at("watched_ratio").to_number<double>(), peer);
+    return line;
+}
 
-static boost::json::object run() {
+boost::json::object runByRows(FunctionRef<void(const std::string&)> printRow) {
     useOneTorchThread();
     const auto data = std::make_shared<const Dataset>(loadDataset(DigitsData{4096, 32}, 1, 2));
     const std::string script = ddpScript();
+    DdpPeer alone("", 1), two(script, 2), four(script, 4);
     boost::json::array results;
+    printRow("model workers   samples/s   of independent   watched   of DDP/Gloo");
+    // Both peers load PyTorch now, not during a measurement.
+    for (DdpPeer* peer : {&two, &four}) peer->samplesPerSecond(benchModels().front(), 1);
     for (const BenchModel& model : benchModels())
-        for (const int workers : {1, 2, 4}) {
-            std::fprintf(stderr, "%s, %d %s …\n", model.name, workers, workers == 1 ? "worker" : "workers");
-            results.push_back(measure(model, workers, data, script));
+        for (const auto& [workers, peer] : {std::pair{1, &alone}, {2, &two}, {4, &four}}) {
+            results.push_back(measure(model, workers, data, *peer));
+            printRow(rowOf(results.back().as_object()));
         }
     return {{"cores", std::thread::hardware_concurrency()},
             {"openblas", blasInfo().openblas},
-            {"rounds", kRounds},
+            {"rounds", rounds()},
             {"peer", ddpWords(script)},
             {"results", std::move(results)}};
 }
 
-static std::string describe(const boost::json::object& r) {
-    std::string text = "model workers   samples/s   of independent   watched   of DDP/Gloo\n";
-    for (const auto& entry : r.at("results").as_array()) {
-        const auto& o = entry.as_object();
-        char line[160], peer[32] = "-";
-        if (const auto* ratio = o.if_contains("ratio_to_ddp_gloo"))
-            std::snprintf(peer, sizeof peer, "%.2f", ratio->to_number<double>());
-        std::snprintf(line, sizeof line, "%-5s %7lld %11.0f %16.3f %9.3f %13s\n",
-                      o.at("model").as_string().c_str(), static_cast<long long>(o.at("workers").as_int64()),
-                      o.at("samples_per_second").to_number<double>(),
-                      o.at("ratio_to_independent").to_number<double>(),
-                      o.at("watched_ratio").to_number<double>(), peer);
-        text += line;
-    }
-    return text + "Medians of five; peer: " + std::string(r.at("peer").as_string());
+std::string describe(const boost::json::object& result) {
+    return "Medians of " + std::to_string(rounds()) +
+           " alternating rounds. Peer: " + std::string(result.at("peer").as_string());
 }
 
-const Measurement measurement{run, describe};
+}  // namespace
+
+const Measurement measurement{.describe = describe, .runByRows = runByRows};
 
 }  // namespace rondo::cli::training_bench

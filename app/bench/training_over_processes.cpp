@@ -43,15 +43,13 @@ class Processes {
     std::uint32_t run_ = 0;
 };
 
-boost::json::object measure(Processes& processes, const BenchModel& model, const std::string& script) {
+boost::json::object measure(Processes& processes, const BenchModel& model, DdpPeer& ddp) {
     processes.samplesPerSecond(model, model.steps / 5);
     std::vector<double> rates, peers, ratios;
     for (int round = 0; round < kRounds; ++round) {
         // PyTorch between two of our runs: if the computer becomes slower meanwhile, both lose the same.
         double rate = processes.samplesPerSecond(model, model.steps);
-        const double peer =
-            script.empty() ? 0
-                           : ddpRate(script, model, kWorkers, std::max<std::int64_t>(model.steps / 3, 10));
+        const double peer = ddp.samplesPerSecond(model, std::max<std::int64_t>(model.steps / 3, 10));
         rate = (rate + processes.samplesPerSecond(model, model.steps)) / 2;
         rates.push_back(rate);
         if (peer <= 0) continue;
@@ -74,10 +72,11 @@ boost::json::object measure(Processes& processes, const BenchModel& model, const
 static boost::json::object run() {
     const std::string script = ddpScript();
     Processes processes;
+    DdpPeer ddp(script, kWorkers);
     boost::json::array results;
     for (const BenchModel& model : benchModels()) {
         std::fprintf(stderr, "%s, %d processes …\n", model.name, kWorkers);
-        results.push_back(measure(processes, model, script));
+        results.push_back(measure(processes, model, ddp));
     }
     return {{"over", "processes"},
             {"cores", std::thread::hardware_concurrency()},

@@ -7,27 +7,19 @@
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <stdexcept>
 #include <system_error>
 
 #include "app/command_line/program.h"
 #include "engine/core/functions.h"
 #include "engine/core/resources.h"
+#include "engine/platform/process.h"
 
 namespace rondo::cli {
 
 namespace {
 
 namespace fs = std::filesystem;
-
-/// The arguments as the kernel has them: the parser keeps only what they mean.
-std::vector<std::string> ownArguments() {
-    std::ifstream stream("/proc/self/cmdline", std::ios::binary);
-    std::vector<std::string> arguments;
-    for (std::string argument; std::getline(stream, argument, '\0');) arguments.push_back(argument);
-    return arguments;
-}
 
 /// Replaces this process. Returns only if that fails.
 void execute(const std::string& program, std::vector<std::string> arguments) {
@@ -66,23 +58,20 @@ void build(const std::string& program, const fs::path& folder) {
 
 /// Replaces this process by that program, with the same arguments and process id. In a build folder both lie
 /// in one folder, and rondo-bench is built first if it isn't there yet, which takes minutes. An installed
-/// program finds the trainer in libexec/rondo. Returns only by an exception, which says what to do.
+/// program finds both in libexec/rondo. Returns only by an exception, which says what to do.
 [[noreturn]] void handOverTo(const std::string& program) {
     const fs::path here = programFolder();
     const std::string sources = sourceFolder();
     fs::path file = here / program;
     std::error_code failed;
     if (sources.empty() && !fs::exists(file, failed)) {
-        if (program == "rondo-bench")
-            throw std::runtime_error(
-                "bench: an installed Rondo has no benchmarks; rondo-cli builds them where its sources are");
         file = (here / "../libexec/rondo" / program).lexically_normal();
         if (!fs::exists(file, failed))
             throw std::runtime_error(
                 file.string() + ": missing; install Rondo again, or use a link to rondo-cli, not a copy");
     }
     if (program == "rondo-bench" && !fs::exists(file, failed)) build(program, here.parent_path());
-    execute(file.string(), ownArguments());
+    execute(file.string(), platform::commandLine());
     const int error = errno;
     throw std::runtime_error(file.string() + ": " + std::strerror(error) +
                              (sources.empty() ? "" : howToBuild(sources, program)));

@@ -12,6 +12,8 @@
 #include <thread>
 #include <utility>
 
+#include "engine/platform/descriptors.h"
+
 namespace rondo::cli {
 
 namespace {
@@ -21,7 +23,7 @@ struct WakePipe {
     int reads = -1, writes = -1;
     WakePipe() {
         int ends[2];
-        if (::pipe2(ends, O_CLOEXEC) != 0) throw std::system_error(errno, std::generic_category(), "pipe");
+        if (!platform::openPipe(ends)) throw std::system_error(errno, std::generic_category(), "pipe");
         reads = ends[0];
         writes = ends[1];
     }

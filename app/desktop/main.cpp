@@ -1,6 +1,3 @@
-#include <time.h>
-#include <unistd.h>
-
 #include <QApplication>
 #include <QDir>
 #include <QFile>
@@ -12,22 +9,18 @@
 #include "app/desktop/command_line.h"
 #include "app/desktop/display.h"
 #include "engine/core/resources.h"
+#include "engine/platform/process.h"
 #include "ui/window/main_window.h"
 #include "ui/window/plain_numbers.h"
 
 namespace {
 
-/// Seconds since this process was started, with the kernel's resolution of 10 ms.
-double secondsSinceExec() {
-    QFile stat(QStringLiteral("/proc/self/stat"));
-    if (!stat.open(QIODevice::ReadOnly)) return 0;
-    const QByteArray text = stat.readAll();
-    const QList<QByteArray> fields = text.mid(text.lastIndexOf(')') + 2).split(' ');
-    if (fields.size() < 20) return 0;
-    timespec now{};
-    clock_gettime(CLOCK_BOOTTIME, &now);
-    const double started = fields[19].toDouble() / static_cast<double>(sysconf(_SC_CLK_TCK));
-    return static_cast<double>(now.tv_sec) + static_cast<double>(now.tv_nsec) * 1e-9 - started;
+/// The portable archive brings fonts for systems that have none (app/setup/bundle.py).
+void useBundledFontsIfNeeded(const QString& resources) {
+    const QString bundled = resources + QStringLiteral("/fonts/fonts.conf");
+    if (qEnvironmentVariableIsEmpty("FONTCONFIG_FILE") && QFile::exists(bundled) &&
+        !QFile::exists(QStringLiteral("/etc/fonts/fonts.conf")))
+        qputenv("FONTCONFIG_FILE", QFile::encodeName(bundled));
 }
 
 bool takePicture(rondo::ui::MainWindow& window, const QString& folder, const QString& name) {
@@ -63,6 +56,7 @@ int main(int argc, char** argv) {
 
     const bool pictures = !request->screenshots.isEmpty();
     if (pictures) rondo::desktop::needNoDisplay();
+    useBundledFontsIfNeeded(resources);
     rondo::desktop::explainMissingDisplay(true);
     QApplication application(argc, argv);
     rondo::desktop::explainMissingDisplay(false);
@@ -98,7 +92,8 @@ int main(int argc, char** argv) {
     if (!asked && !window.inLesson()) window.showStart();
 
     QObject::connect(&window, &rondo::ui::MainWindow::firstFramePainted, &window, [&] {
-        if (request->startupTime) std::cerr << "first frame after " << secondsSinceExec() << " s\n";
+        if (request->startupTime)
+            std::cerr << "first frame after " << rondo::platform::secondsSinceStart() << " s\n";
         if (request->start && !recording) window.startRun();
         if (request->join) window.join(*request->join);
         if (request->watch) window.watch(*request->watch);

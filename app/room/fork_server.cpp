@@ -3,8 +3,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/prctl.h>
-#include <sys/signalfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -14,13 +12,13 @@
 #include <cstdlib>
 #include <cstring>
 #include <exception>
-#include <filesystem>
 #include <set>
 #include <stdexcept>
-#include <system_error>
 #include <thread>
 
 #include "app/room/worker_session.h"
+#include "engine/platform/descriptors.h"
+#include "engine/platform/process.h"
 
 namespace rondo::cli {
 
@@ -44,24 +42,17 @@ std::optional<std::string> takeLine(std::string& unread) {
 
 class ForkServer {
   public:
-    ForkServer() {
-        ::sigemptyset(&children_);
-        ::sigaddset(&children_, SIGCHLD);
-        ::sigprocmask(SIG_BLOCK, &children_, &before_);
-        signals_ = ::signalfd(-1, &children_, SFD_CLOEXEC | SFD_NONBLOCK);
-        if (signals_ < 0) throw std::system_error(errno, std::generic_category(), "signalfd");
-    }
+    ForkServer() = default;
     ~ForkServer() {
         for (const pid_t process : workers_) ::kill(process, SIGTERM);
         for (const pid_t process : workers_) ::waitpid(process, nullptr, 0);
-        ::close(signals_);
     }
     ForkServer(const ForkServer&) = delete;
     ForkServer& operator=(const ForkServer&) = delete;
 
     void run() {
         for (;;) {
-            pollfd ready[] = {{STDIN_FILENO, POLLIN, 0}, {signals_, POLLIN, 0}};
+            pollfd ready[] = {{STDIN_FILENO, POLLIN, 0}, {exits_.descriptor(), POLLIN, 0}};
             if (::poll(ready, 2, -1) < 0 && errno != EINTR) return;
             if (ready[1].revents) reportEnded();
             if (!ready[0].revents) continue;
@@ -101,11 +92,9 @@ class ForkServer {
     }
 
     [[noreturn]] void becomeWorker(const std::string& name, pid_t parent) const {
-        ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-        if (::getppid() != parent) ::_exit(1);  // it ended before the line above
-        ::prctl(PR_SET_NAME, name.c_str());
-        ::sigprocmask(SIG_SETMASK, &before_, nullptr);
-        ::close(signals_);
+        if (!platform::exitWithParent(parent)) ::_exit(1);
+        platform::setProcessName(name);
+        exits_.releaseInChild();
         const int null = ::open("/dev/null", O_RDWR | O_CLOEXEC);
         ::dup2(null, STDIN_FILENO);
         ::dup2(null, STDOUT_FILENO);
@@ -136,9 +125,7 @@ class ForkServer {
     }
 
     void reportEnded() {
-        signalfd_siginfo info;
-        while (::read(signals_, &info, sizeof info) > 0) {
-        }
+        exits_.clear();
         int status = 0;
         for (pid_t process; (process = ::waitpid(-1, &status, WNOHANG)) > 0;) {
             workers_.erase(process);
@@ -149,8 +136,7 @@ class ForkServer {
         }
     }
 
-    sigset_t children_, before_;
-    int signals_ = -1;
+    platform::ChildExits exits_;
     std::set<pid_t> workers_;
     std::string unread_, url_, code_;
 };
@@ -203,10 +189,10 @@ void LocalWorkers::startServer(const net::HostPlace& host) {
     std::vector<std::string> arguments{"rondo-trainer", "fork-server"};
     std::vector<std::string> environment = environmentOfServer();
     const std::vector<char*> argumentPointers = pointersTo(arguments), variables = pointersTo(environment);
-    const std::string program = std::filesystem::read_symlink("/proc/self/exe").string();
+    const std::string program = platform::executablePath();
     int input[2], output[2];
-    if (::pipe2(input, O_CLOEXEC) != 0) throwFailed(std::strerror(errno));
-    if (::pipe2(output, O_CLOEXEC) != 0) {
+    if (!platform::openPipe(input)) throwFailed(std::strerror(errno));
+    if (!platform::openPipe(output)) {
         const int error = errno;
         for (const int end : input) ::close(end);
         throwFailed(std::strerror(error));

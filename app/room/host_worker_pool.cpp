@@ -10,6 +10,7 @@
 #include "engine/events/event.h"
 #include "engine/messages/control_commands.h"
 #include "engine/messages/message_validation.h"
+#include "engine/settings/capabilities.h"
 
 namespace rondo::cli {
 
@@ -33,6 +34,10 @@ std::string freshKey() {
 /// Where servers of this process listen: on the loopback if the host does; else empty, all addresses.
 std::string serverAddress(const net::Host& host) {
     return isLoopback(host.listensAt()) ? host.listensAt() : std::string();
+}
+
+bool isReady(const net::MemberInfo& member) {
+    return member.state == net::MemberState::Ready || member.state == net::MemberState::Training;
 }
 
 }  // namespace
@@ -179,6 +184,8 @@ std::optional<std::string> HostWorkerPool::takeReport(MemberId member, std::uint
     auto report = decodeRankReport(body);
     if (!report) return "sends a message that can't be read: " + report.error();
     if (const auto wrong = whyImpossible(*report, bounds)) return "reports " + *wrong;
+    if (const auto* failure = std::get_if<RankFailed>(&*report); failure && !failure->lost)
+        if (auto why = explainRefusal(member, *failure)) return why;
     {
         const std::lock_guard lock(mutex_);
         if (!translate(world, *report)) return {};
@@ -203,9 +210,53 @@ void HostWorkerPool::gone(const net::MemberInfo& member) {
         inbox_.post({member.member, MemberLost{member.detail.empty() ? "it has gone" : member.detail}});
 }
 
-void HostWorkerPool::ready(const net::MemberInfo& member) {
+std::vector<std::string> HostWorkerPool::expect(const RunSpec& spec) {
+    {
+        const std::lock_guard lock(mutex_);
+        expected_ = spec;
+    }
+    std::vector<std::string> reasons;
+    for (const net::MemberInfo& member : host_.roster()) {
+        if (!isReady(member)) continue;
+        if (auto why = leaveOutIfUnfit(member))
+            reasons.push_back(*std::move(why));
+        else if (member.state == net::MemberState::Ready && !member.detail.empty())
+            host_.setRank(member.member, std::nullopt);  // clears the reason of an earlier run
+    }
+    return reasons;
+}
+
+std::optional<std::string> HostWorkerPool::whyUnfit(const net::MemberInfo& member) {
+    const std::lock_guard lock(mutex_);
+    return Announcement(member.software).whyUnfit(expected_);
+}
+
+std::optional<std::string> HostWorkerPool::leaveOutIfUnfit(const net::MemberInfo& member) {
+    const auto why = whyUnfit(member);
+    if (!why) return std::nullopt;
+    std::string sentence = member.name + " " + *why;
+    host_.setRank(member.member, std::nullopt, *why);
+    host_.send(member.member, rankFrame(RankCommand(EndWorld{0, false, sentence}), 0));
+    return sentence;
+}
+
+std::optional<std::string> HostWorkerPool::explainRefusal(MemberId member, const RankFailed& failure) {
+    const auto roster = host_.roster();
+    const auto info = std::ranges::find(roster, member, &net::MemberInfo::member);
+    if (info == roster.end()) return std::nullopt;
+    const std::lock_guard lock(mutex_);
+    const auto why = Announcement(info->software).whyRefused(expected_, failure.why);
+    if (!why || !present_) return std::nullopt;
+    inbox_.post({member, MemberLost{*why}});
+    // Removal is the only reason that the first release of 0.1 shows to its user.
+    return info->name + " " + *why + "; update it to Rondo " RONDO_VERSION;
+}
+
+std::optional<std::string> HostWorkerPool::ready(const net::MemberInfo& member) {
+    if (auto why = leaveOutIfUnfit(member)) return why;
     const std::lock_guard lock(mutex_);
     if (present_) inbox_.post({member.member, MemberJoined{}});
+    return std::nullopt;
 }
 
 void HostWorkerPool::setDetail(MemberId member, const std::string& detail) {
@@ -218,8 +269,7 @@ void HostWorkerPool::setDetail(MemberId member, const std::string& detail) {
 std::vector<MemberId> HostWorkerPool::workers() {
     std::vector<MemberId> ids;
     for (const net::MemberInfo& member : host_.roster())
-        if (member.state == net::MemberState::Ready || member.state == net::MemberState::Training)
-            ids.push_back(member.member);
+        if (isReady(member) && isFit(member)) ids.push_back(member.member);
     return ids;
 }
 

@@ -30,6 +30,13 @@ class HostWorkerPool final : public WorkerPool {
     /// Ends the servers' threads.
     void endServers();
 
+    /// Sets the run that members must have the capabilities for, from now on. A member that has announced too
+    /// few is not among workers(); it and the host's roster get the reason. Returns a sentence for each such
+    /// member that is present.
+    std::vector<std::string> expect(const RunSpec& spec);
+    /// Whether the member can work in the expected run, as far as its announcement tells. Any thread.
+    bool isFit(const net::MemberInfo& member) { return !whyUnfit(member); }
+
     /// The scope of a run: while it lives, messages of members are taken to be about this run. One at a time.
     class [[nodiscard]] Run {
       public:
@@ -45,7 +52,8 @@ class HostWorkerPool final : public WorkerPool {
     // Called by the host's handlers, on its thread.
     void received(net::MemberId member, const net::FrameHeader& header, std::span<const std::byte> body);
     void gone(const net::MemberInfo& member);
-    void ready(const net::MemberInfo& member);
+    /// Returns the reason if the member is left out of the expected run.
+    std::optional<std::string> ready(const net::MemberInfo& member);
     void wanted(net::MemberId member, const net::Want& want) { samples_.wanted(member, want); }
     void drained(net::MemberId member) { samples_.drained(member); }
 
@@ -70,6 +78,12 @@ class HostWorkerPool final : public WorkerPool {
                                           std::span<const std::byte> body);
     /// Numbers the report's world as the coordinator does; false: it is over.
     bool translate(std::uint32_t world, RankReport& report) const;  // mutex held
+    std::optional<std::string> whyUnfit(const net::MemberInfo& member);
+    /// Tells a member that lacks a capability, and the roster, why it waits. Returns that sentence.
+    std::optional<std::string> leaveOutIfUnfit(const net::MemberInfo& member);
+    /// If a member of Rondo 0.1 has failed because it lacks a capability, reports that as the reason for its
+    /// loss and returns the sentence to remove it with.
+    std::optional<std::string> explainRefusal(MemberId member, const RankFailed& failure);
     void setDetail(MemberId member, const std::string& detail);
     enum class Verdict { Take, Drop, NotItsOwn };
     Verdict judge(MemberId member, const Event& event);  // mutex held
@@ -91,6 +105,7 @@ class HostWorkerPool final : public WorkerPool {
 
     std::mutex mutex_;
     WorldNumbers numbers_;
+    RunSpec expected_;
     /// The present run and its present world.
     struct Present {
         explicit Present(std::uint32_t number) : run(number) {}

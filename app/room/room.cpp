@@ -16,19 +16,22 @@ Room::Room(Options options, EventSink& events) : options_(std::move(options)) {
                 bool isNew = false;
                 {
                     const std::lock_guard lock(mutex_);
-                    auto& state = states_.try_emplace(member.member, net::MemberState::Joining).first->second;
-                    isNew = member.state == net::MemberState::Ready && state == net::MemberState::Joining;
-                    state = member.state;
+                    net::MemberInfo& known = members_[member.member];
+                    isNew =
+                        member.state == net::MemberState::Ready && known.state == net::MemberState::Joining;
+                    known = member;
                 }
                 changed_.notify_all();
                 events_->publish(eventOf(member));
-                if (isNew) pool_->ready(member);
+                if (!isNew) return;
+                const auto leftOut = pool_->ready(member);
+                if (leftOut && options_.log) options_.log(*leftOut);
             },
         .memberGone =
             [this](const net::MemberInfo& member) {
                 {
                     const std::lock_guard lock(mutex_);
-                    states_[member.member] = net::MemberState::Joining;
+                    members_[member.member].state = net::MemberState::Joining;
                 }
                 changed_.notify_all();
                 events_->publish(eventOf(member));
@@ -80,8 +83,8 @@ const net::HostPlace& Room::open() {
 }
 
 int Room::readyNow() const {
-    return static_cast<int>(std::count_if(states_.begin(), states_.end(), [](const auto& state) {
-        return state.second == net::MemberState::Ready;
+    return static_cast<int>(std::ranges::count_if(members_, [this](const auto& entry) {
+        return entry.second.state == net::MemberState::Ready && pool_->isFit(entry.second);
     }));
 }
 
@@ -122,6 +125,7 @@ std::vector<pid_t> Room::localProcesses() const {
 }
 
 TrainingResult Room::train(const RunSpec& spec, RunControl& control, const TrainingOptions& options) {
+    expect(spec);
     TrainingResult result = [&] {
         const HostWorkerPool::Run scope(*pool_, options.run);
         const auto replicas = [&](const ServingInputs& inputs) {
@@ -170,7 +174,10 @@ TrainingResult trainAsSet(const RunSpec& spec, RunControl& control, EventSink& s
                                    "to join and carries the run out on them"});
         Room::Options here;
         here.host.address = "127.0.0.1";
-        if (spec.runOn == RunOn::Gloo) here.gloo = std::make_shared<GlooStore>();
+        if (spec.runOn == RunOn::Gloo) {
+            requireGloo();
+            here.gloo = std::make_shared<GlooStore>();
+        }
         room.emplace(std::move(here), sink);
         room->open();
         room->dismiss();

@@ -122,6 +122,7 @@ class WorkerSession::Session {
         member.code = options.code;
         member.fingerprint = options.fingerprint;
         member.name = identity.name;
+        member.software = options.software;
         member.token = identity.token;
         member.joinWithin = options.joinWithin;
         const net::MemberHandlers handlers{
@@ -231,7 +232,7 @@ class WorkerSession::Session {
         ready.cores = std::clamp(std::thread::hardware_concurrency(), 1u, 65535u);
         ready.gflops = *identity_.gflops;
         ready.peerPort = options_.byRelayOnly ? 0 : listener_.port();
-        ready.software = "rondo " RONDO_VERSION;
+        ready.software = options_.software;
         member_->send(ready);
     }
 

@@ -29,6 +29,7 @@ class WorkerSession {
         /// How long one attempt to join may take.
         std::chrono::steady_clock::duration joinWithin = std::chrono::seconds(20);
         std::function<void(const JoinStatus&)> onStatus;  ///< any thread
+        std::string software = Announcement::own();
     };
     explicit WorkerSession(Options options) : options_(std::move(options)) {}
     /// Blocks until the worker has left for good. Returns how that came about.

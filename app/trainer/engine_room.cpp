@@ -68,7 +68,6 @@ void EngineRoom::openNow(const OpenRoom& command) {
     options.host.port = listen->port;
     options.host.secure = command.secure;
     options.host.calledOff = calledOff_.get_token();
-    options.host.software = "rondo " RONDO_VERSION;
     if (!command.code.empty()) {
         auto code = net::readJoinCode(command.code);
         if (!code) return report(notOpen(code.error()));
@@ -134,11 +133,13 @@ void EngineRoom::require(const RunSpec& spec) {
         throw BadInput(Problem{"run_on",
                                "lab, but no room is open: Host in the window's Class tab opens one for the "
                                "machines that are to train"});
-    if (*here < spec.workers)
-        throw BadInput(Problem{"workers", std::to_string(spec.workers) + ", but only " +
-                                              countText(*here, "machine of the room is ready",
-                                                        "machines of the room are ready") +
-                                              "; wait until more have joined, or ask for fewer workers"});
+    const std::vector<std::string> leftOut = room_->expect(spec);
+    const int fit = *here - static_cast<int>(leftOut.size());
+    if (fit >= spec.workers) return;
+    std::string why = std::to_string(spec.workers) + ", but only " +
+                      countText(fit, "machine of the room is ready", "machines of the room are ready");
+    for (const std::string& reason : leftOut) why += "; " + reason;
+    throw BadInput(Problem{"workers", why + "; wait until more have joined, or ask for fewer workers"});
 }
 
 TrainingResult EngineRoom::train(const RunSpec& spec, RunControl& control, EventSink& events,

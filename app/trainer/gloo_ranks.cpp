@@ -215,6 +215,7 @@ std::optional<GlooRank> glooRankOf(const GlooRankOptions& options, const RunSpec
                         "given, expected only with run_on gloo: other runs start their workers themselves"});
         return std::nullopt;
     }
+    requireGloo();
     const auto rank = numberOf(options.rank, "RANK"), world = numberOf(options.world, "WORLD_SIZE");
     if (!asked && !rank && !world) return std::nullopt;
     if (!rank)

@@ -97,6 +97,7 @@ int hostCommand(const HostOptions& options) {
         opening.viewers = true;
         opening.log = [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); };
         Room room(std::move(opening), outputs.events());
+        room.expect(spec);
         const net::HostPlace& place = room.open();
         kept.keep(own);
         if (!options.fingerprint.empty() &&

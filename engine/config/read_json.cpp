@@ -28,7 +28,7 @@ struct AnyJsonSize {
     static constexpr std::size_t max_array_size = static_cast<std::size_t>(-1);
     static constexpr std::size_t max_key_size = static_cast<std::size_t>(-1);
     static constexpr std::size_t max_string_size = static_cast<std::size_t>(-1);
-    using Error = boost::json::error_code;
+    using Error = boost::system::error_code;
     using Text = boost::json::string_view;
 };
 
@@ -131,7 +131,7 @@ struct KeyWatch : AnyJsonSize {
 
 std::optional<std::string> repeatedKey(std::string_view json) {
     boost::json::basic_parser<KeyWatch> parser{boost::json::parse_options()};
-    boost::json::error_code error;
+    boost::system::error_code error;
     parser.write_some(false, json.data(), json.size(), error);
     return parser.handler().repeated;
 }

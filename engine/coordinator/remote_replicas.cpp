@@ -387,9 +387,7 @@ void RemoteReplicas::failed(std::size_t index, const RankFailed& report) {
             throw CommError(*report.lost, pool_.nameOf(*places_[index].member) + ": " + report.why);
         return disband(replica, report.why);
     }
-    // Version 0.1 refuses a setting that it doesn't know, and says so at length.
-    const bool old = report.why.starts_with("task: unknown setting");
-    lose(index, old ? "has an older version of Rondo, which can't serve" : "can't serve: " + report.why);
+    lose(index, "can't serve: " + report.why);
     fill();
 }
 

@@ -9,7 +9,7 @@ namespace rondo {
 
 /// Replicas that are members of a pool: processes of this computer, or the machines of a class. Each gets the
 /// settings and the weights once, then batches of samples. The place of a member that is lost goes to one
-/// that waits or joins. A member that can't serve, such as one with version 0.1, is left out with a notice.
+/// that waits or joins. A member that can't serve is left out with a notice.
 ///
 /// Members may also have a part of the model each, and be one replica together: the first stage gets the
 /// samples, the last one answers. If one is lost, the replica vanishes with its requests, and begins anew

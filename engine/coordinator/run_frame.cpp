@@ -20,6 +20,7 @@
 #include "engine/core/text.h"
 #include "engine/data/batch_plan.h"
 #include "engine/data/dataset.h"
+#include "engine/platform/memory.h"
 #include "engine/ranks/client_registry.h"
 #include "engine/ranks/shared_run.h"
 #include "engine/report/memory_need.h"
@@ -98,7 +99,7 @@ double RunFrame::wallSeconds() const {
 
 TrainingResult RunFrame::execute(const DataSource& source) {
     useOneTorchThread();
-    keepFreedMemory();
+    platform::keepFreedMemory();
     result_.report.spec = spec_;
     try {
         prepare(source);
@@ -326,7 +327,7 @@ void RunFrame::publishStart() {
     for (const std::string& note : data_->notes) notes += (notes.empty() ? "" : " ") + note + ".";
     if (!notes.empty()) notice(Notice::Kind::Information, notes);
     const BlasInfo blas = blasInfo();
-    if (!blas.openblas) notice(Notice::Kind::Warning, "LibTorch computes on the slow " + blas.description);
+    if (!blas.optimised) notice(Notice::Kind::Warning, "LibTorch computes on the slow " + blas.description);
 }
 
 bool RunFrame::beginSaving(std::function<void(Rank, const Save&)> give) {

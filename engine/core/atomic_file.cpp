@@ -7,10 +7,13 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <charconv>
 #include <cstdio>
 #include <filesystem>
-#include <fstream>
 #include <system_error>
+
+#include "engine/platform/descriptors.h"
+#include "engine/platform/process.h"
 
 namespace rondo {
 
@@ -38,9 +41,9 @@ std::string behindLinks(std::string file) {
 /// Whether a process is writing this .part file: it then holds a lock. Earlier versions didn't lock, so for
 /// them it counts that the process still runs.
 bool isWritten(const std::string& part, const std::string& process) {
-    std::string program;
-    std::getline(std::ifstream("/proc/" + process + "/comm"), program);
-    if (process != std::to_string(getpid()) && program.starts_with("rondo")) return true;
+    pid_t writer = 0;
+    std::from_chars(process.data(), process.data() + process.size(), writer);
+    if (writer != getpid() && platform::processName(writer).starts_with("rondo")) return true;
     const int descriptor = open(part.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
     const bool locked = descriptor >= 0 && flock(descriptor, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
     if (descriptor >= 0) close(descriptor);
@@ -73,7 +76,7 @@ AtomicFile::AtomicFile(const std::string& file)
         descriptor_ = ::open(file_.c_str(), O_WRONLY | O_CLOEXEC);
     } else {
         removeLeftovers(file_);
-        descriptor_ = ::open(folderOf(file_).c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0666);
+        descriptor_ = platform::openUnnamedFile(folderOf(file_));
         if (descriptor_ < 0) {
             name_ = Name::Temporary;
             descriptor_ = ::open(temporary_.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
@@ -112,9 +115,7 @@ void AtomicFile::write(std::span<const std::byte> bytes) {
 /// rename() needs a name, so a file without one gets a temporary name first.
 void AtomicFile::putInPlace() {
     if (name_ == Name::None) {
-        const std::string own = "/proc/self/fd/" + std::to_string(descriptor_);
-        if (linkat(AT_FDCWD, own.c_str(), AT_FDCWD, temporary_.c_str(), AT_SYMLINK_FOLLOW) != 0)
-            return fail();
+        if (!platform::linkUnnamedFile(descriptor_, temporary_)) return fail();
         name_ = Name::Temporary;
     }
     if (std::rename(temporary_.c_str(), file_.c_str()) != 0) return fail();

@@ -14,6 +14,8 @@
 #include <thread>
 #include <utility>
 
+#include "engine/platform/descriptors.h"
+
 namespace rondo {
 
 /// Shared by the thread that looks up and the one that waits.
@@ -47,7 +49,7 @@ struct NameLookup::Shared {
 
 NameLookup::NameLookup(const std::string& host, std::uint16_t port) : shared_(std::make_shared<Shared>()) {
     int ends[2];
-    if (::pipe2(ends, O_CLOEXEC) != 0) throw std::system_error(errno, std::generic_category(), "pipe");
+    if (!platform::openPipe(ends)) throw std::system_error(errno, std::generic_category(), "pipe");
     heard_ = ends[0];
     shared_->tells = ends[1];
     if (isNumericAddress(host))

@@ -6,14 +6,14 @@
 #include <string_view>
 
 #include "engine/core/typed_input.h"
+#include "engine/platform/process.h"
 
 namespace rondo {
 
 namespace fs = std::filesystem;
 
 std::string programFolder() {
-    std::error_code error;
-    return fs::read_symlink("/proc/self/exe", error).parent_path().string();
+    return fs::path(platform::executablePath()).parent_path().string();
 }
 
 std::string sourceFolder() {

@@ -10,6 +10,7 @@
 #include "engine/core/functions.h"
 #include "engine/core/shape_words.h"
 #include "engine/messages/control_commands.h"
+#include "engine/platform/memory.h"
 #include "engine/ranks/local_ranks.h"
 #include "engine/ranks/process_runtime.h"
 #include "engine/ranks/remote_step_reporter.h"
@@ -419,7 +420,7 @@ void RemoteRank::begin(BeginWorld order) {
 
 void RemoteRank::run() {
     useOneTorchThread();
-    keepFreedMemory();
+    platform::keepFreedMemory();
     while (auto order = nextOrder()) {
         if (auto* world = std::get_if<BeginWorld>(&*order)) {
             begin(std::move(*world));

@@ -110,8 +110,9 @@ void TorchClients::backward(std::span<const std::int64_t> samples, ClientWork& w
     timed(Phase::Load, [&] { batch = batchOf(*trainedWith_, samples); });
     torch::Tensor loss;
     timed(Phase::Forward, [&] {
-        loss = trainingLossSum(spec_.distill, replica_.plan().loss, replica_.forward(batch.inputs),
-                               batch.targets, batch.answers);
+        loss = trainingLossSum(spec_.distill, replica_.plan().loss,
+                               replica_.forward(batch.inputs, Differentiation::BackwardOnly), batch.targets,
+                               batch.answers);
         work.lossSum += loss.item<double>();
     });
     timed(

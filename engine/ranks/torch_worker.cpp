@@ -19,7 +19,8 @@ namespace rondo {
 /// about reverse order; a hook after the accumulation is the first moment when a gradient is final.
 struct TorchWorker::BucketWatch {
     std::vector<int> tensors, missing;
-    std::vector<std::shared_ptr<torch::autograd::Node>> accumulators;  // keeps the hooks alive
+    /// Keeps the hooks alive. The type of the pointer depends on the version of LibTorch.
+    std::vector<decltype(torch::autograd::impl::grad_accumulator(torch::Tensor()))> accumulators;
     FunctionRef<void(Bucket)>* ready = nullptr;
 
     void begin(FunctionRef<void(Bucket)>& listener) {
@@ -191,7 +192,8 @@ double TorchWorker::forwardPass() {
         if (replica_ && samples > 0) {
             const NoSwitchSection section;
             const torch::Tensor sum =
-                trainingLossSum(shared_.spec.distill, shared_.model.loss, replica_->forward(batch_.inputs),
+                trainingLossSum(shared_.spec.distill, shared_.model.loss,
+                                replica_->forward(batch_.inputs, Differentiation::BackwardOnly),
                                 batch_.targets, batch_.answers);
             lossSum = sum.item<float>();
             // Divided by the global batch: the sum of all gradients is then the mean over the batch.

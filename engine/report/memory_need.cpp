@@ -1,21 +1,14 @@
 #include "engine/report/memory_need.h"
 
-#include <fcntl.h>
-#include <sys/resource.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <cstdio>
-#include <cstdlib>
-#include <filesystem>
-#include <fstream>
-#include <limits>
 #include <new>
 #include <optional>
 
 #include "engine/algorithms/graph.h"
 #include "engine/algorithms/trust_theory.h"
 #include "engine/core/text.h"
+#include "engine/platform/memory.h"
 #include "engine/report/report.h"
 
 namespace rondo {
@@ -36,51 +29,6 @@ int rememberedBy(const OptimizerSpec& optimizer) {
     const auto* sgd = std::get_if<SgdOptimizer>(&optimizer);
     if (sgd) return sgd->momentum > 0 ? 1 : 0;
     return std::holds_alternative<AdamOptimizer>(optimizer) ? 2 : 1;
-}
-
-/// Reads a value such as "MemAvailable:  123 kB" of /proc/meminfo, or "inactive_file 123" of a container, in
-/// its own unit.
-double valueIn(const std::string& file, const std::string& name) {
-    std::ifstream in(file);
-    std::string word;
-    for (double value = 0; in >> word; in.ignore(std::numeric_limits<std::streamsize>::max(), '\n'))
-        if (word == name && in >> value) return value;
-    return 0;
-}
-
-std::optional<double> numberIn(const std::filesystem::path& file) {
-    std::ifstream in(file);
-    double value = 0;
-    if (in >> value) return value;
-    return std::nullopt;  // no such file, or "max"
-}
-
-/// Memory that this process's containers (cgroups) still allow. Cached files count as free.
-double freeInContainers() {
-    double free = std::numeric_limits<double>::infinity();
-    std::string line;  // "0::/system.slice/x", or of an older kernel "4:memory:/x"
-    for (std::ifstream in("/proc/self/cgroup"); std::getline(in, line);) {
-        const bool older = line.find(":memory:/") != std::string::npos;
-        if (!older && !line.starts_with("0::/")) continue;
-        const std::filesystem::path root = older ? "/sys/fs/cgroup/memory" : "/sys/fs/cgroup";
-        for (auto group = root / line.substr(line.find('/') + 1);; group = group.parent_path()) {
-            const auto most = numberIn(group / (older ? "memory.limit_in_bytes" : "memory.max"));
-            const auto taken = numberIn(group / (older ? "memory.usage_in_bytes" : "memory.current"));
-            if (most && taken)
-                free = std::min(free, *most - *taken + valueIn(group / "memory.stat", "inactive_file"));
-            if (group == root || !group.has_relative_path()) break;
-        }
-    }
-    return free;
-}
-
-double freeAddresses() {
-    rlimit limit{};
-    if (getrlimit(RLIMIT_AS, &limit) != 0 || limit.rlim_cur == RLIM_INFINITY)
-        return std::numeric_limits<double>::infinity();
-    const double taken =
-        numberIn("/proc/self/statm").value_or(0) * static_cast<double>(sysconf(_SC_PAGESIZE));
-    return static_cast<double>(limit.rlim_cur) - taken;
 }
 
 }  // namespace
@@ -157,10 +105,7 @@ MemoryNeed memoryForHistory(const RunSpec& spec, std::int64_t steps) {
 }
 
 double freeMemory() {
-    const double computer =
-        1024 * (valueIn("/proc/meminfo", "MemAvailable:") + valueIn("/proc/meminfo", "SwapFree:"));
-    return std::min({computer > 0 ? computer : std::numeric_limits<double>::infinity(), freeInContainers(),
-                     freeAddresses()});
+    return platform::availableBytes();
 }
 
 void requireMemory(const std::vector<MemoryNeed>& needs, double free) {
@@ -209,12 +154,7 @@ struct MemoryIsFull final : std::bad_alloc {
 };
 
 void tellFullMemory() {
-    char pages[32] = {};
-    const int statm = open("/proc/self/statm", O_RDONLY | O_CLOEXEC);
-    const ssize_t read = statm < 0 ? 0 : ::read(statm, pages, sizeof pages - 1);
-    if (statm >= 0) close(statm);
-    const double taken =
-        read > 0 ? std::strtod(pages, nullptr) * static_cast<double>(sysconf(_SC_PAGESIZE)) : 0;
+    const double taken = platform::addressSpaceBytes();
     std::snprintf(
         fullMemory, sizeof fullMemory,
         "There is no memory left: this process has %.3g GB. Use fewer workers, a smaller model, a smaller "

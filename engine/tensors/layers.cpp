@@ -10,6 +10,7 @@
 #include <mutex>
 
 #include "engine/core/functions.h"
+#include "engine/tensors/accumulating_linear.h"
 
 namespace rondo {
 
@@ -62,17 +63,31 @@ torch::Tensor batchNorm(const OpPlan& op, const torch::Tensor& x, std::span<cons
     return torch::batch_norm(x, p[0], p[1], p[2], p[3], training, 0.1, 1e-5, false);
 }
 
-torch::Tensor apply(const OpPlan& op, std::span<const torch::Tensor> p, const torch::Tensor& x) {
+/// Convolutions run channels-last, and pooling inherits that layout. oneDNN then needs no reordering, and max
+/// pooling is vectorised over the channels. The weights keep their layout.
+torch::Tensor channelsLast(const torch::Tensor& images) {
+    return images.to(images.options(), false, false, torch::MemoryFormat::ChannelsLast);
+}
+
+torch::Tensor apply(const OpPlan& op, std::span<const torch::Tensor> p, const torch::Tensor& x,
+                    Differentiation differentiation) {
     const auto bias = [&p](bool wanted) { return wanted ? p[1] : torch::Tensor(); };
     return std::visit(
         Overloaded{
             [&](const PassPlan&) { return x; },
-            [&](const LinearPlan& plan) { return torch::linear(x, p[0], bias(plan.bias)); },
+            [&](const LinearPlan& plan) {
+                if (differentiation == Differentiation::BackwardOnly && x.dim() == 2 && p[0].requires_grad())
+                    return accumulatingLinear(x, p[0], bias(plan.bias));
+                return torch::linear(x, p[0], bias(plan.bias));
+            },
             [&](const ConvPlan& plan) {
-                return torch::conv2d(x, p[0], bias(plan.bias), plan.stride, plan.padding);
+                return torch::conv2d(channelsLast(x), p[0], bias(plan.bias), plan.stride, plan.padding);
             },
             [&](const LayerNormPlan& plan) { return torch::layer_norm(x, {plan.width}, p[0], p[1]); },
-            [&](const GroupNormPlan& plan) { return torch::group_norm(x, plan.groups, p[0], p[1]); },
+            [&](const GroupNormPlan& plan) {
+                // LibTorch 1.13 has no backward pass of group normalisation for channels-last images.
+                return torch::group_norm(x.contiguous(), plan.groups, p[0], p[1]);
+            },
             [&](const BatchNormPlan&) { return batchNorm(op, x, p); },
             [&](const EmbeddingPlan&) {
                 return torch::embedding(p[0], x.to(torch::kLong)) + p[1].narrow(0, 0, x.size(1));
@@ -100,10 +115,11 @@ std::mutex& generatorLock() {
 
 }  // namespace
 
-Flow apply(const OpPlan& op, std::span<const torch::Tensor> parameters, const Flow& in) {
+Flow apply(const OpPlan& op, std::span<const torch::Tensor> parameters, const Flow& in,
+           Differentiation differentiation) {
     torch::Tensor x = in.back();
     for (const FixedPlan& fixed : op.before) x = apply(fixed, op, x);
-    const torch::Tensor y = apply(op, parameters, x);
+    const torch::Tensor y = apply(op, parameters, x, differentiation);
     if (op.opensBranch) return {x, y};
     if (op.closesBranch) return {y + shortcut(in.front(), op.shortcutStride, y)};
     if (in.size() == 2) return {in.front(), y};

@@ -11,9 +11,15 @@ namespace rondo {
 /// The tensors passed between operations: the stream [B, …], and perhaps a branch beside it.
 using Flow = std::vector<torch::Tensor>;
 
+/// How the gradients of a forward pass will be taken. With `BackwardOnly` it must be by a plain backward(),
+/// which is then faster (accumulating_linear.h).
+enum class Differentiation { Any, BackwardOnly };
+
 /// Applies one operation to its input. `parameters` are its tensors in the plan's order. Doesn't sum over
-/// ranks: if the plan asks for a sum, the caller does it.
-Flow apply(const OpPlan& op, std::span<const torch::Tensor> parameters, const Flow& in);
+/// ranks: if the plan asks for a sum, the caller does it. Images in the result have the shape [B, C, H, W]
+/// but may be stored channels-last, so call contiguous() before reading their memory.
+Flow apply(const OpPlan& op, std::span<const torch::Tensor> parameters, const Flow& in,
+           Differentiation differentiation = Differentiation::Any);
 
 /// The initial tensors of an operation, as for LibTorch's own layers, drawn from its global generator;
 /// without gradients.

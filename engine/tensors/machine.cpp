@@ -1,20 +1,27 @@
 #include "engine/tensors/machine.h"
 
 #include <dlfcn.h>
-#include <malloc.h>
 #include <time.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "engine/tensors/torch.h"
 
 namespace rondo {
 
 BlasInfo blasInfo() {
+    if (at::hasMKL()) return {.optimised = true, .description = "MKL"};
     using GetConfig = char* (*)();
     if (auto config = reinterpret_cast<GetConfig>(dlsym(RTLD_DEFAULT, "openblas_get_config")))
-        return {true, config()};
-    return {false, "reference BLAS (install libopenblas0-pthread for about twenty times the speed)"};
+        return {.optimised = true, .openblas = true, .description = config()};
+    // Other libraries that a system may provide as libblas.so.3, each with a symbol that only it exports.
+    for (const auto& [symbol, name] : {std::pair{"mkl_get_version", "MKL"},
+                                       {"bli_info_get_version_str", "BLIS"},
+                                       {"flexiblas_get_version", "FlexiBLAS"},
+                                       {"ATL_buildinfo", "ATLAS"}})
+        if (dlsym(RTLD_DEFAULT, symbol)) return {.optimised = true, .description = name};
+    return {.description = "reference BLAS (install libopenblas0-pthread for about twenty times the speed)"};
 }
 
 void useOneTorchThread() {
@@ -56,12 +63,6 @@ double coreGflops(std::chrono::milliseconds budget) {
         if (seconds > 0) best = std::max(best, kOperations / seconds / 1e9);
     } while (Clock::now() - begin < budget);
     return best;
-}
-
-void keepFreedMemory() {
-    ::mallopt(M_TRIM_THRESHOLD, 256 << 20);
-    ::mallopt(M_MMAP_THRESHOLD,
-              32 << 20);  // the largest value accepted; larger blocks are always mapped separately
 }
 
 }  // namespace rondo

@@ -7,7 +7,8 @@ namespace rondo {
 
 /// The BLAS library that LibTorch uses in this process.
 struct BlasInfo {
-    bool openblas = false;  ///< false: the reference BLAS, about twenty times slower
+    bool optimised = false;  ///< false for the reference BLAS, which is about twenty times slower
+    bool openblas = false;
     std::string description;
 };
 BlasInfo blasInfo();
@@ -21,11 +22,5 @@ void useOneTorchThread();
 /// thread. Measured in processor time, so that forty workers starting on one machine don't measure each
 /// other's load. Takes about `budget` and one more product.
 double coreGflops(std::chrono::milliseconds budget = std::chrono::milliseconds(25));
-
-/// Lets the process keep up to 256 MB of freed memory, since each training step frees what the next one
-/// allocates. By default it is returned to the system, which then has to clear its pages again in every step;
-/// a backward pass in two halves, which holds memory longer, took up to 1.3 times as long. May be called
-/// repeatedly.
-void keepFreedMemory();
 
 }  // namespace rondo

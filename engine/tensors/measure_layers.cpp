@@ -6,6 +6,7 @@
 
 #include "engine/core/result.h"
 #include "engine/data/dataset.h"
+#include "engine/platform/memory.h"
 #include "engine/tensors/batch.h"
 #include "engine/tensors/machine.h"
 #include "engine/tensors/split_backward.h"
@@ -60,7 +61,7 @@ MeasuredLayers measureLayers(const RunSpec& spec) {
     if (spec.weights.modelled)
         throw BadInput(Problem{"model.weights", "modelled, expected real: there is nothing to measure"});
     useOneTorchThread();
-    keepFreedMemory();
+    platform::keepFreedMemory();
     MeasuredLayers measured;
     const StagesSpec* stages = stagesOf(spec);
     measured.samples = std::max<std::int64_t>(1, spec.batch / (stages ? stages->microBatches : 1));

@@ -4,6 +4,7 @@
 
 #include "engine/core/functions.h"
 #include "engine/core/result.h"
+#include "engine/tensors/fused_sgd.h"
 
 namespace rondo {
 
@@ -23,6 +24,10 @@ torch::Tensor tensorOf(std::optional<std::span<const float>> values) {
     return tensor;
 }
 
+std::span<float> flatValues(const torch::Tensor& flat) {
+    return {flat.data_ptr<float>(), static_cast<std::size_t>(flat.numel())};
+}
+
 /// v ← μv + g, w ← w − ηv (Sutskever et al. 2013 in LibTorch's form: no dampening, no Nesterov).
 class Sgd final : public Optimizer {
   public:
@@ -31,14 +36,14 @@ class Sgd final : public Optimizer {
         const torch::NoGradGuard noGrad;
         torch::Tensor step = gradients;
         if (spec_.weightDecay > 0) step = step.add(weights, spec_.weightDecay);
-        if (spec_.momentum > 0) {
-            if (!velocity_.defined())
-                velocity_ = step.clone();
-            else
-                velocity_.mul_(spec_.momentum).add_(step);
-            step = velocity_;
+        const double learningRate = rate * spec_.learningRate;
+        if (spec_.momentum <= 0) {
+            weights.sub_(step, learningRate);
+            return;
         }
-        weights.sub_(step, rate * spec_.learningRate);
+        if (!velocity_.defined()) velocity_ = torch::zeros_like(weights);
+        sgdMomentumStep(flatValues(weights), flatValues(velocity_), flatValues(step),
+                        static_cast<float>(spec_.momentum), static_cast<float>(learningRate));
     }
     void save(RankState& into, const std::string& name) const override {
         rondo::save(velocity_, name + ".velocity", into);

@@ -32,12 +32,12 @@ Replica::Replica(const ModelPlan& plan, torch::Tensor weights)
     }
 }
 
-torch::Tensor Replica::forward(const torch::Tensor& x) const {
+torch::Tensor Replica::forward(const torch::Tensor& x, Differentiation differentiation) const {
     Flow flow{x};
     std::span<const torch::Tensor> tensors(tensors_);
     for (const LayerPlan& layer : plan_.layers)
         for (const OpPlan& op : layer.ops) {
-            flow = apply(op, tensors.first(op.tensors.size()), flow);
+            flow = apply(op, tensors.first(op.tensors.size()), flow, differentiation);
             tensors = tensors.subspan(op.tensors.size());
         }
     return flow.front();

@@ -102,6 +102,7 @@ void WsConnection::accept(TlsContext tls) {
 }
 
 void WsConnection::dial(const DialOptions& options) {
+    ws_.userAgent = options.userAgent;
     setDeadline(options.within, CloseCode::TooSlow, "no answer from " + textOf(options.url));
     spawn(io_.context(), [self = shared_from_this(), options] { return self->openAsClient(options); });
 }

@@ -53,6 +53,7 @@ class WsConnection final : public Connection, public std::enable_shared_from_thi
     std::span<const std::uint8_t> fingerprint() const override;
     const std::string& remoteAddress() const override { return remote_; }
     const std::string& localAddress() const override { return local_; }
+    const std::string& userAgent() const override { return ws_.userAgent; }
     std::size_t waitingBytes() const override { return outbox_.bytes(); }
 
   private:

@@ -1,12 +1,12 @@
 #include "net/data/peer_connection.h"
 
-#include <linux/sockios.h>
-#include <sys/ioctl.h>
 #include <sys/socket.h>
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
 #include <utility>
+
+#include "engine/platform/descriptors.h"
 
 namespace rondo::net {
 
@@ -292,8 +292,7 @@ void PeerConnection::withdraw(PendingSend& message) {
 
 bool PeerConnection::drained() const {
     if (!open_) return true;
-    int waiting = 0;
-    return ::ioctl(connection_->socket.socket().native_handle(), SIOCOUTQ, &waiting) != 0 || waiting == 0;
+    return platform::unacknowledgedBytes(connection_->socket.socket().native_handle()).value_or(0) == 0;
 }
 
 // Closing.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <functional>
 #include <map>
 #include <memory>
@@ -25,10 +26,14 @@ class EventFeed final : public EventSink {
 
     // One thread:
 
-    /// The events since the last call. `watched`: there are viewers; else nothing is packed.
-    std::vector<std::shared_ptr<const EventBlocks>> take(bool watched);
+    /// Viewers that have announced no version get a stream of their own (legacy_events.h).
+    enum Stream : std::size_t { Current, Legacy, kStreams };
+    using Blocks = std::vector<std::shared_ptr<const EventBlocks>>;
+
+    /// The events since the last call, by stream. Only streams that are `watched` are packed.
+    std::array<Blocks, kStreams> take(std::array<bool, kStreams> watched);
     /// For a new viewer: the stream's beginning, then the events it must know.
-    const std::vector<EventMessage>& greeting();
+    const std::vector<EventMessage>& greeting(Stream stream);
 
   private:
     void remember(const Event& event);
@@ -42,7 +47,7 @@ class EventFeed final : public EventSink {
     std::vector<Event> known_;
     std::size_t evaluations_ = 0;  ///< in known_
     std::map<std::uint32_t, MemberChanged> members_;
-    std::vector<EventMessage> greeting_;  ///< empty: must be packed again
+    std::array<std::vector<EventMessage>, kStreams> greetings_;  ///< an empty one must be packed again
 };
 
 }  // namespace rondo::net

@@ -54,7 +54,7 @@ struct Member::Impl : std::enable_shared_from_this<Impl> {
             self->connection->setDeadline(self->options.joinWithin, CloseCode::TooSlow,
                                           "no answer from the host");
         };
-        const DialOptions where{options.url, std::move(certificate), options.joinWithin};
+        const DialOptions where{options.url, std::move(certificate), options.joinWithin, options.software};
         auto made = dial(io, where, std::move(own), {kMostTextBytesBefore, 0, options.outbox});
         const std::lock_guard lock(mutex);
         connection = std::move(made);

@@ -3,6 +3,7 @@
 #include <utility>
 #include <variant>
 
+#include "engine/settings/capabilities.h"
 #include "net/security/authentication.h"
 
 namespace rondo::net {
@@ -33,7 +34,9 @@ ViewerId ViewerSessions::enter(const std::shared_ptr<Connection>& connection, co
         {kMostTextBytesBefore, 0, options_.flow.outbox + options_.flow.waiting + kSpareOutbox});
     connection->keepAlive(options_.heartbeat, options_.silence);
     const std::string name = tidyName(hello.name);
-    viewers_.emplace(id, Viewer{connection, name, flowTo(id, connection)});
+    const bool legacy = !Announcement(connection->userAgent()).announced();
+    const auto stream = legacy ? EventFeed::Legacy : EventFeed::Current;
+    viewers_.emplace(id, Viewer{connection, name, flowTo(id, connection), stream});
     Connection::Handlers own;
     own.text = [self = shared_from_this(), id](std::string_view text) { self->received(id, text); };
     own.drained = [self = shared_from_this(), id] {
@@ -45,9 +48,12 @@ ViewerId ViewerSessions::enter(const std::shared_ptr<Connection>& connection, co
     };
     connection->setHandlers(std::move(own));
     connection->send(Outgoing(toText(Welcome{proof, 0, name, std::nullopt, options_.software})));
-    log_.say("viewer", connection->remoteAddress() + ": " + name + " watches");
+    log_.say(
+        "viewer",
+        connection->remoteAddress() + ": " + name + " watches" +
+            (legacy ? " with an older Rondo, which gets no metrics of serving, attacks or privacy" : ""));
     ViewerFlow& flow = viewers_.at(id).flow;
-    for (const EventMessage& message : feed_->greeting()) flow.must(message, 0);
+    for (const EventMessage& message : feed_->greeting(stream)) flow.must(message, 0);
     return id;
 }
 
@@ -109,8 +115,11 @@ void ViewerSessions::armFeed() {
 
 void ViewerSessions::feed() {
     try {
-        for (const auto& blocks : feed_->take(!viewers_.empty()))
-            for (auto& [id, viewer] : viewers_) {
+        std::array<bool, EventFeed::kStreams> watched{};
+        for (const auto& [id, viewer] : viewers_) watched[viewer.stream] = true;
+        const auto streams = feed_->take(watched);
+        for (auto& [id, viewer] : viewers_)
+            for (const auto& blocks : streams[viewer.stream]) {
                 viewer.flow.offer(blocks, viewer.connection->waitingBytes());
                 if (viewer.flow.tooSlow()) tooSlow(id);
             }

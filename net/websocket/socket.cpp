@@ -21,6 +21,7 @@
 #include <string_view>
 #include <utility>
 
+#include "engine/platform/descriptors.h"
 #include "net/websocket/tls.h"
 
 namespace rondo::net {
@@ -125,18 +126,7 @@ void StreamSocket::whenItCan(SocketOutcome::Wants wants, std::function<void(cons
 }
 
 std::optional<std::uint64_t> StreamSocket::receivedBytes() {
-    // The beginning of the kernel's struct tcp_info. Its header, linux/tcp.h, can't be included beside that
-    // of the C library, whose struct of the same name ends before this field.
-    struct {
-        std::uint8_t states[8];
-        std::uint32_t counters[24];
-        std::uint64_t pacingRate, mostPacingRate, bytesAcked, bytesReceived;
-    } info{};
-    static_assert(offsetof(decltype(info), bytesReceived) == 128);
-    socklen_t size = sizeof info;
-    if (::getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0 || size < sizeof info)
-        return std::nullopt;
-    return info.bytesReceived;
+    return platform::receivedBytes(socket_.native_handle());
 }
 
 bool StreamSocket::withinComputer() const {
@@ -150,9 +140,7 @@ void StreamSocket::sendAtOnce() {
     socket_.set_option(tcp::no_delay(true), ignored);
     // Where the system uses BBR, it spreads bursts over time, which takes up to half the speed of ranks that
     // send in turns. Within a computer there is no network to protect from bursts.
-    constexpr std::string_view kPlain = "reno";
-    if (withinComputer())
-        ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_CONGESTION, kPlain.data(), kPlain.size());
+    if (withinComputer()) platform::disablePacing(socket_.native_handle());
 }
 
 void StreamSocket::endSending() {

@@ -14,7 +14,8 @@ struct WebSocket;
 inline constexpr std::string_view kEndpoint = "/rondo/1";  ///< of a host
 inline constexpr std::string_view kSubprotocol = "rondo.1";
 
-/// The side that has dialled. `host`: the value of HTTP's field Host (see hostField).
+/// The side that has dialled. `host`: the value of HTTP's field Host (see hostField). It sends
+/// the connection's `userAgent`, unless that is empty.
 boost::asio::awaitable<void> upgrade(WebSocket& connection, std::string host, std::string_view target);
 
 /// What to do with frames that follow the request before it was answered.

@@ -36,6 +36,7 @@ struct WebSocket {
     ReadAhead ahead;
     FrameReader reader;
     FrameWriter writer;
+    std::string userAgent;  ///< HTTP's User-Agent field of the side that has dialled
 
     /// The HTTP upgrade is over: from now on the connection carries frames.
     void isUpgraded() { open_ = true; }

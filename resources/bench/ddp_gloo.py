@@ -1,57 +1,85 @@
-"""The peer of `rondo-cli bench training`: PyTorch DistributedDataParallel over Gloo, one process and one thread a worker.
+"""The peer of `rondo-cli bench training`: PyTorch DistributedDataParallel over Gloo, with one process and one thread per worker.
 
-Usage: ddp_gloo.py MODEL WORKERS BATCH STEPS   prints samples per second of all workers together
+Usage: ddp_gloo.py WORKERS BATCH
+
+For each line "MODEL STEPS" on standard input it trains that many steps and prints the samples per second of all workers together.
+The processes stay alive in between, because starting them takes longer than a measurement.
 """
+import multiprocessing
 import os
 import sys
+import tempfile
 import time
+from multiprocessing.connection import Connection
 
 os.environ["OMP_NUM_THREADS"] = os.environ["OPENBLAS_NUM_THREADS"] = "1"
+os.environ["GLOO_SOCKET_IFNAME"] = "lo"
 
-import torch
-import torch.distributed as dist
-import torch.multiprocessing as mp
-from torch import nn
+import torch  # noqa: E402 (the thread counts must be set first)
+import torch.distributed as dist  # noqa: E402
+from torch import nn  # noqa: E402
+
+SAMPLES = 4096
 
 
-def model_of(kind):
+def model_of(kind: str) -> nn.Module:
     if kind == "mlp":
         return nn.Sequential(nn.Flatten(), nn.Linear(784, 200), nn.ReLU(), nn.Linear(200, 200), nn.ReLU(), nn.Linear(200, 10))
+    if kind == "lenet":
+        return nn.Sequential(
+            nn.Conv2d(1, 6, 5, padding=2), nn.MaxPool2d(2), nn.ReLU(),
+            nn.Conv2d(6, 16, 5), nn.MaxPool2d(2), nn.ReLU(),
+            nn.Flatten(), nn.Linear(400, 120), nn.ReLU(), nn.Linear(120, 84), nn.ReLU(), nn.Linear(84, 10))
     return nn.Sequential(
         nn.Conv2d(1, 32, 5, padding=2), nn.MaxPool2d(2), nn.ReLU(),
         nn.Conv2d(32, 64, 5, padding=2), nn.MaxPool2d(2), nn.ReLU(),
         nn.Flatten(), nn.Linear(3136, 512), nn.ReLU(), nn.Linear(512, 10))
 
 
-def work(rank, kind, workers, batch, steps, port, results):
-    torch.set_num_threads(1)
-    os.environ["GLOO_SOCKET_IFNAME"] = "lo"
-    dist.init_process_group("gloo", init_method=f"tcp://127.0.0.1:{port}", rank=rank, world_size=workers)
+def seconds_to_train(kind: str, steps: int, batch: int, inputs: torch.Tensor, targets: torch.Tensor) -> float:
     model = nn.parallel.DistributedDataParallel(model_of(kind))
-    optimizer = torch.optim.SGD(model.parameters(), lr=0.1, momentum=0.9)
-    inputs, targets = torch.rand(4096, 1, 28, 28), torch.randint(0, 10, (4096,))
+    optimizer = torch.optim.SGD(model.parameters(), lr=0.03, momentum=0.9)
 
-    def train(count):
+    def train(count: int) -> None:
         for _ in range(count):
-            chosen = torch.randint(0, 4096, (batch,))
+            chosen = torch.randint(0, SAMPLES, (batch,))
             optimizer.zero_grad()
             nn.functional.cross_entropy(model(inputs[chosen]), targets[chosen]).backward()
             optimizer.step()
+        dist.barrier()
 
-    train(max(3, steps // 10))
-    dist.barrier()
+    train(max(2, steps // 10))  # DDP rebuilds its buckets in the second step.
     begin = time.perf_counter()
     train(steps)
-    dist.barrier()
-    if rank == 0:
-        results.put(workers * batch * steps / (time.perf_counter() - begin))
-    dist.destroy_process_group()
+    return time.perf_counter() - begin
+
+
+def work(rank: int, workers: int, batch: int, store: str, parent: Connection) -> None:
+    torch.set_num_threads(1)
+    dist.init_process_group("gloo", init_method=f"file://{store}", rank=rank, world_size=workers)
+    inputs, targets = torch.rand(SAMPLES, 1, 28, 28), torch.randint(0, 10, (SAMPLES,))
+    while True:
+        kind, steps = parent.recv()
+        parent.send(seconds_to_train(kind, steps, batch, inputs, targets))
+
+
+def main() -> None:
+    workers, batch = int(sys.argv[1]), int(sys.argv[2])
+    context = multiprocessing.get_context("fork")
+    with tempfile.TemporaryDirectory() as folder:
+        ranks = []
+        for rank in range(workers):
+            ours, theirs = context.Pipe()
+            context.Process(target=work, args=(rank, workers, batch, f"{folder}/store", theirs), daemon=True).start()
+            theirs.close()
+            ranks.append(ours)
+        for line in sys.stdin:
+            kind, steps = line.split()
+            for connection in ranks:
+                connection.send((kind, int(steps)))
+            seconds = [connection.recv() for connection in ranks]
+            print(workers * batch * int(steps) / seconds[0], flush=True)
 
 
 if __name__ == "__main__":
-    kind, workers, batch, steps = sys.argv[1], int(sys.argv[2]), int(sys.argv[3]), int(sys.argv[4])
-    context = mp.get_context("spawn")
-    results = context.SimpleQueue()
-    port = 20000 + os.getpid() % 20000
-    mp.spawn(work, (kind, workers, batch, steps, port, results), nprocs=workers)
-    print(results.get())
+    main()

@@ -11,6 +11,9 @@
   </description>
   <launchable type="desktop-id">rondo.desktop</launchable>
   <categories><category>Education</category><category>Science</category></categories>
-  <releases><release version="0.1.0" date="2026-12-24"/></releases>
+  <releases>
+    <release version="0.2.0" date="2026-12-25"/>
+    <release version="0.1.0" date="2026-12-24"/>
+  </releases>
   <content_rating type="oars-1.1"/>
 </component>

@@ -2,6 +2,7 @@
 #include <QJsonArray>
 #include <QJsonValue>
 #include <QProcess>
+#include <QRegularExpression>
 #include <QTest>
 #include <set>
 #include <tuple>
@@ -141,6 +142,20 @@ class TestBench : public QObject {
         QVERIFY2(outcome.json()["seconds_per_round"].toDouble() > 0 &&
                      outcome.json()["masks_to_round"].toDouble() > 0,
                  qPrintable(outcome.out));
+    }
+
+    void trainingBench_printsEachRowAndComparesWithDdp() {
+        const Outcome outcome = call({"bench", "training", "--json"});
+        QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
+        const QJsonArray results = outcome.json()["results"].toArray();
+        QCOMPARE(results.size(), 9);
+        QCOMPARE(outcome.err.count(QRegularExpression("\n(lenet|mlp|cnn) +[124] ")), 9);
+        const bool hasPeer = outcome.json()["peer"].toString().contains("DDP");
+        for (const auto& entry : results) {
+            const QJsonObject row = entry.toObject();
+            QVERIFY(row["ratio_to_independent"].toDouble() > 0);
+            QCOMPARE(row["ratio_to_ddp_gloo"].toDouble() > 0, hasPeer && row["workers"].toInt() > 1);
+        }
     }
 
     void blasBench_findsOpenBlas() {

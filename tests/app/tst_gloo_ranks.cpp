@@ -3,6 +3,7 @@
 #include <QProcessEnvironment>
 #include <QTest>
 
+#include "engine/comm/gloo/gloo_network.h"
 #include "engine/comm/gloo/store_server.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
@@ -56,6 +57,9 @@ struct RankProcess : Program {
 class TestGlooRanks : public QObject {
     Q_OBJECT
   private Q_SLOTS:
+    void initTestCase() {
+        if (!rondo::hasGloo()) QSKIP("this build has no Gloo");
+    }
     void threeRanksStartedByHand_giveTheReportOfThreads_data() { algorithmRows(); }
     void threeRanksStartedByHand_giveTheReportOfThreads() {
         QFETCH(QString, algorithm);

@@ -43,7 +43,7 @@ class TestInstalled final : public QObject {
         QVERIFY(QDir().rename(folder_.filePath("first"), tree_));
     }
 
-    void tree_hasThreePrograms_andNothingPointsToTheSources() {
+    void tree_hasFourPrograms_andNothingPointsToTheSources() {
         QStringList programs;
         QDirIterator files(tree_, QDir::Files, QDirIterator::Subdirectories);
         while (files.hasNext()) {
@@ -53,7 +53,8 @@ class TestInstalled final : public QObject {
             QVERIFY2(!file.readAll().contains(RONDO_ROOT), qPrintable(file.fileName()));
         }
         programs.sort();
-        QCOMPARE(programs, (QStringList{"bin/rondo", "bin/rondo-cli", "libexec/rondo/rondo-trainer"}));
+        QCOMPARE(programs, (QStringList{"bin/rondo", "bin/rondo-cli", "libexec/rondo/rondo-bench",
+                                        "libexec/rondo/rondo-trainer"}));
         QCOMPARE(QDir(tree_).entryList(QDir::AllEntries | QDir::NoDotAndDotDot),
                  (QStringList{"bin", "libexec", "share"}));
     }
@@ -77,11 +78,14 @@ class TestInstalled final : public QObject {
         QVERIFY2(window.code == 0, qPrintable(window.err));
     }
 
+    void benchmarks_areInstalledWithTheirPeers() {
+        const Outcome bench = start("bin/rondo-cli", {"bench", "blas", "--json"});
+        QVERIFY2(bench.code == 0, qPrintable(bench.err));
+        QVERIFY(bench.json()["gflops"].toDouble() > 0);
+        QVERIFY(read("rondo/bench/ddp_gloo.py").contains("DistributedDataParallel"));
+    }
+
     void whatIsMissing_isSaidInOneSentence() {
-        const Outcome bench = start("bin/rondo-cli", {"bench", "blas"});
-        QCOMPARE(bench.code, 1);
-        QVERIFY2(bench.err.contains("an installed Rondo has no benchmarks") && bench.err.count('\n') == 1,
-                 qPrintable(bench.err));
         const QString copy = folder_.filePath("rondo-cli");
         QVERIFY(QFile::copy(tree_ + "/bin/rondo-cli", copy));
         const Outcome run = start(copy, {"run", "welcome"});

@@ -66,6 +66,28 @@ class TestLayers : public QObject {
         }
         QVERIFY(looked > 0 || folder == "net");
     }
+
+    void linuxOnlyCalls_stayInThePlatformFolder() {
+        const QRegularExpression linuxOnly(
+            R"re("/proc/|"/sys/|<linux/|<malloc\.h>|\b(prctl|signalfd|eventfd|timerfd_\w+|epoll_\w+|inotify_\w+|)re"
+            R"re(pipe2|accept4|dup3|memfd_create|mallopt|sched_[gs]etaffinity|O_TMPFILE|SOCK_CLOEXEC|)re"
+            R"re(SOCK_NONBLOCK|TCP_INFO|TCP_CONGESTION|SIOCOUTQ|CLOCK_BOOTTIME)\b)re");
+        const QDir root(RONDO_ROOT);
+        int inPlatform = 0;
+        for (const char* folder : {"engine", "net", "ui", "app"})
+            for (QDirIterator files(root.filePath(folder), {"*.h", "*.cpp"}, QDir::Files,
+                                    QDirIterator::Subdirectories);
+                 files.hasNext();) {
+                QFile source(files.next());
+                QVERIFY(source.open(QIODevice::ReadOnly));
+                const auto found = linuxOnly.match(QString::fromUtf8(source.readAll()));
+                if (!found.hasMatch()) continue;
+                const QString name = root.relativeFilePath(source.fileName());
+                QVERIFY2(name.startsWith("engine/platform/"), qPrintable(name + " uses " + found.captured()));
+                ++inPlatform;
+            }
+        QVERIFY(inPlatform > 0);
+    }
 };
 
 RONDO_TEST(TestLayers)

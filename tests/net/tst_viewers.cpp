@@ -5,6 +5,7 @@
 #include "engine/core/random.h"
 #include "engine/events/event_blocks.h"
 #include "engine/events/recording.h"
+#include "engine/settings/run_spec_json.h"
 #include "tests/places.h"
 #include "tests/support/net/test_room.h"
 #include "tests/support/samples/made_events.h"
@@ -30,8 +31,9 @@ MemberOptions viewerOf(TestRoom& room) {
 
 /// A viewer that reads the stream.
 struct Watcher {
-    explicit Watcher(TestRoom& room, std::int64_t credit = 1 << 20) {
+    explicit Watcher(TestRoom& room, std::int64_t credit = 1 << 20, bool announces = true) {
         MemberOptions options = viewerOf(room);
+        if (!announces) options.software.clear();
         options.credit = credit;
         MemberHandlers handlers;
         handlers.joined = [this](const Welcome&) { notes.note([&] { joined = true; }); };
@@ -99,6 +101,31 @@ void publishAll(Host& host, std::vector<Event> events) {
 class TestViewers : public QObject {
     Q_OBJECT
   private Q_SLOTS:
+    void viewerOfRondo01_getsOnlyEventsThatItCanRead() {
+        TestRoom room(quickViewers());
+        Watcher current(room), early(room, 1 << 20, false);
+        QVERIFY(current.untilJoined() && early.untilJoined());
+        QVERIFY(room.untilLogged("older Rondo"));
+        RunSpec spec;
+        spec.algorithm = FederatedAlgorithm{};
+        spec.stop.rounds = 1;
+        spec.defence = MedianDefence{};
+        const std::vector<Event> run{RunStarted{.spec = toText(spec)}, LiarsDescribed{},
+                                     ClientReturned{.outcome = ClientReturned::Outcome::LeftOut},
+                                     TrustMeasured{}, RunEnded{}};
+        publishAll(*room.host, run);
+        QVERIFY(current.untilEndOfRun() && early.untilEndOfRun());
+        Watcher late(room, 1 << 20, false);
+        QVERIFY(late.untilEndOfRun());
+
+        QCOMPARE(current.events.size(), run.size());
+        for (const Watcher* old : {&early, &late}) {
+            for (const Event& event : old->events) QVERIFY(event.index() < 22);
+            QVERIFY(std::get<Notice>(old->events.at(1)).text.find("robust aggregation") != std::string::npos);
+        }
+        QCOMPARE(std::get<ClientReturned>(early.events.at(2)).outcome, ClientReturned::Outcome::Refused);
+    }
+
     void viewer_getsTheRunAsItWas() {
         TestRoom room(quickViewers());
         Watcher watcher(room);

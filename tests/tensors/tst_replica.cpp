@@ -123,7 +123,7 @@ class TestReplica : public QObject {
     void worker_usesOneThread() {
         useOneTorchThread();
         QCOMPARE(torch::get_num_threads(), 1);
-        QVERIFY2(blasInfo().openblas, "libopenblas0-pthread is not the BLAS of this process");
+        QVERIFY2(blasInfo().optimised, blasInfo().description.c_str());
     }
 };
 

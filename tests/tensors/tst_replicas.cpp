@@ -321,7 +321,6 @@ class TestReplicas : public QObject {
         QCOMPARE(sent(real).payloadBytes, sent(modelled).payloadBytes);
         QCOMPARE(sent(real).messages, sent(modelled).messages);
     }
-    /// As version 0.1 does, which doesn't know the settings of a run that serves.
     void memberThatCannotServe_isLeftOut_inWords() {
         Served run(servingSpec(RunOn::Processes, ReplicaServing{}, 2));
         WorkerInbox inbox;
@@ -329,27 +328,27 @@ class TestReplicas : public QObject {
         const MemberId old = pool.add();
         pool.add();
         pool.onReport = [&](MemberId member, RankReport& report) {
-            if (member == old) report = RankFailed{{}, "task: unknown setting", {}};
+            if (member == old) report = RankFailed{{}, "its memory is full", {}};
             return true;
         };
         const auto replicas = makeRemoteReplicas(run.inputs, pool, inbox, 0);
-        QVERIFY(run.sink.hasNotice("member 1 has an older version of Rondo, which can't serve."));
+        QVERIFY(run.sink.hasNotice("member 1 can't serve: its memory is full."));
         const auto news = replicas->next(kEver);
         QVERIFY(news && news->what == ReplicaNews::What::Vanished && news->replica == 0);
     }
 
-    void oldMember_givesItsPartToAnother() {
+    void memberThatCannotServe_givesItsPartToAnother() {
         Served run(servingSpec(RunOn::Processes, PipelineServing{}, 2));
         WorkerInbox inbox;
         ThreadWorkerPool pool(inbox, run.sink);
         const MemberId old = pool.add();
         for (int i = 0; i < 2; ++i) pool.add();
         pool.onReport = [&](MemberId member, RankReport& report) {
-            if (member == old) report = RankFailed{{}, "task: unknown setting", {}};
+            if (member == old) report = RankFailed{{}, "its memory is full", {}};
             return true;
         };
         const auto replicas = makeRemoteReplicas(run.inputs, pool, inbox, 0);
-        QVERIFY(run.sink.hasNotice("member 1 has an older version of Rondo, which can't serve."));
+        QVERIFY(run.sink.hasNotice("member 1 can't serve: its memory is full."));
         QCOMPARE(askAll(run, *replicas), 0);
     }
 

@@ -104,6 +104,9 @@ class TestGloo : public test::CommunicatorConformance {
     TestGloo() : CommunicatorConformance({{"gloo"}, makeWorld, true}) {}
 
   private Q_SLOTS:
+    void initTestCase() {
+        if (!hasGloo()) QSKIP("this build has no Gloo");
+    }
     void everySize_arrivesWhole_data() {
         QTest::addColumn<int>("size");
         // Around what fits beside the header, and around what a socket takes at once.

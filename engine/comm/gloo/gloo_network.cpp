@@ -53,6 +53,10 @@ class GlooNetwork final : public RankNetwork {
 
 }  // namespace
 
+bool hasGloo() {
+    return true;
+}
+
 std::unique_ptr<RankNetwork> makeGlooNetwork(const GlooPlace& place, std::function<Nanoseconds()> now,
                                              const std::stop_token& stop) {
     auto groups = connectOverGloo(place, stop);

@@ -10,8 +10,21 @@
 #include "engine/comm/gloo/store_server.h"
 #include "engine/comm/rank_network.h"
 #include "engine/core/clock.h"
+#include "engine/core/result.h"
 
 namespace rondo {
+
+/// False if Rondo was built against a LibTorch that comes without Gloo's headers.
+bool hasGloo();
+
+/// Throws BadInput, which explains the alternatives, unless hasGloo().
+inline void requireGloo() {
+    if (!hasGloo())
+        throw BadInput(
+            Problem{"run_on",
+                    "gloo is not available, because this Rondo was built against a LibTorch without "
+                    "Gloo's headers. Use processes or lab, or build with app/run on Debian"});
+}
 
 /// The key-value store over TCP through which ranks of Gloo worlds find each other. It must live until all
 /// have connected. Every machine that reaches the port can write to it: Gloo is for networks whose machines

@@ -9,6 +9,7 @@
 
 #include "engine/comm/communicator.h"
 #include "engine/comm/gloo/sockets.h"
+#include "engine/comm/gloo/store_options.h"
 
 namespace rondo {
 
@@ -109,9 +110,7 @@ std::string wordsOf(const std::exception& error) {
 
 StorePtr storeAt(const std::string& host, std::uint16_t port, const std::string& prefix,
                  std::chrono::milliseconds timeout) {
-    c10d::TCPStoreOptions options;
-    options.port = port;
-    options.waitWorkers = false;
+    c10d::TCPStoreOptions options = storeOptions(port);
     options.timeout = std::max(timeout, kStoreAnswers);
     try {
         return c10::make_intrusive<c10d::PrefixStore>(prefix,

@@ -15,6 +15,7 @@
 
 #include "engine/comm/communicator.h"
 #include "engine/core/name_lookup.h"
+#include "engine/platform/descriptors.h"
 
 namespace rondo {
 
@@ -30,7 +31,7 @@ NameLookup::Answer lookUp(const std::string& host, std::uint16_t port, const std
 /// Calls `use` with a UDP socket of the address's family. Nothing is sent with it.
 template <class Use>
 auto withSocketFor(const SocketAddress& address, Use use) {
-    const int socket = ::socket(address.get()->sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    const int socket = platform::openSocket(address.get()->sa_family, SOCK_DGRAM);
     auto outcome = use(socket);
     if (socket >= 0) close(socket);
     return outcome;
@@ -78,7 +79,7 @@ constexpr milliseconds kOneTry{1'000}, kMostPause{200};
 
 /// A connected socket, or a negative error number.
 int connectOnce(const SocketAddress& address) {
-    const int socket = ::socket(address.get()->sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    const int socket = platform::openSocket(address.get()->sa_family, SOCK_STREAM);
     if (socket < 0) return -errno;
     int error = 0;
     if (connect(socket, address.get(), address.size) != 0) {

@@ -29,7 +29,7 @@ constexpr std::size_t kMostRead = std::size_t{16} << 20;
 struct StoreClient::Impl {
     std::string place, prefix;
     int socket = -1;
-    bool newer = false;  ///< the store is LibTorch 2.2 or later
+    StoreDialect dialect = StoreDialect::Legacy;
     std::string received;
 
     ~Impl() { disconnect(); }
@@ -41,7 +41,7 @@ struct StoreClient::Impl {
         throw CommError(CommError::Kind::PeerGone, "the Gloo store at " + place + " has ended (" + why + ")");
     }
 
-    std::string request(StoreRequest what) const { return std::string(1, byteOf(what, newer)); }
+    std::string request(StoreRequest what) const { return std::string(1, byteOf(what, dialect)); }
     void put(std::string& request, const std::string& key) const {
         putText(request, "/" + prefix + "/" + key);
     }
@@ -86,14 +86,14 @@ struct StoreClient::Impl {
     /// Tries the older protocol first: an older store answers at once, a newer one disconnects. In the other
     /// order an older store would wait for the rest of a name, and all its clients with it.
     void recogniseStore(const std::function<int()>& connect) {
-        for (const bool isNewer : {false, true}) {
+        for (const bool newer : {false, true}) {
             disconnect();
             socket = connect();
             const int yes = 1;
             ::setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
-            newer = isNewer;
+            dialect = newer ? StoreDialect::Current : StoreDialect::Legacy;
             try {
-                if (newer) send(newerGreeting());
+                if (newer) send(storeGreeting());
                 send(request(StoreRequest::CountKeys));
                 number();
                 return;
@@ -128,7 +128,7 @@ std::optional<std::string> StoreClient::read(const std::string& key) {
     putNumber(request, 1);  // number of keys
     impl_->put(request, key);
     impl_->send(request);
-    if (static_cast<std::uint8_t>(impl_->take(1)[0]) != kStoreHasAll) return std::nullopt;
+    if (impl_->take(1)[0] != kStoreHasAll) return std::nullopt;
     request = impl_->request(StoreRequest::Get);
     impl_->put(request, key);
     impl_->send(request);

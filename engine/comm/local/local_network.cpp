@@ -14,7 +14,8 @@ namespace rondo {
 namespace {
 
 /// Lets a thread wait until another one changes something and calls ring(). If there is a core for every
-/// thread, it spins for 50 µs first, since waking a sleeping thread takes longer than most waits last.
+/// thread, it spins for up to 1 ms first. A thread that has slept starts its next step late and with cold
+/// caches, which makes its peers wait and sleep in turn.
 class Doorbell {
   public:
     explicit Doorbell(bool spin) : spin_(spin) {}
@@ -35,7 +36,7 @@ class Doorbell {
         std::uint32_t seen = rings_.load(std::memory_order_acquire);
         if (ready()) return true;
         if (spin_) {
-            const auto until = std::chrono::steady_clock::now() + std::chrono::microseconds(50);
+            const auto until = std::chrono::steady_clock::now() + std::chrono::milliseconds(1);
             do {
                 for (int i = 0; i < 64; ++i) {
                     pauseCpu();

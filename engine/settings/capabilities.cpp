@@ -1,0 +1,98 @@
+#include "engine/settings/capabilities.h"
+
+#include <algorithm>
+#include <array>
+#include <sstream>
+
+namespace rondo {
+
+namespace {
+
+template <class... Kinds>
+bool isKind(const auto& choice) {
+    return (std::holds_alternative<Kinds>(choice) || ...);
+}
+
+constexpr std::array kCapabilities{
+    Capability{"serving", "inference serving", "task", [](const RunSpec& run) { return serves(run); }},
+    Capability{"secure_aggregation", "secure aggregation", "privacy",
+               [](const RunSpec& run) { return isKind<MasksPrivacy>(run.privacy); }},
+    Capability{"differential_privacy", "differential privacy", "privacy",
+               [](const RunSpec& run) { return isKind<NoisePrivacy>(run.privacy); }},
+    Capability{"attacks", "Byzantine attacks", "attack",
+               [](const RunSpec& run) { return !isKind<NoAttack>(run.attack); }},
+    Capability{"robust_aggregation", "robust aggregation", "defence",
+               [](const RunSpec& run) { return !isKind<NoDefence>(run.defence); }},
+    Capability{"distillation", "knowledge distillation", "distill",
+               [](const RunSpec& run) { return !run.distill.from.empty(); }},
+    Capability{"pretrained_weights", "pretrained weights", "model.start_from",
+               [](const RunSpec& run) { return !run.weights.startFrom.empty(); }},
+    Capability{"frozen_layers", "frozen layers", "model.frozen",
+               [](const RunSpec& run) { return run.weights.frozen > 0; }},
+    Capability{"custom_layers", "custom layers", "model.kind",
+               [](const RunSpec& run) { return isKind<LayersModel>(run.model); }},
+    Capability{"custom_data", "CSV, image and NumPy datasets", "data.kind",
+               [](const RunSpec& run) { return isKind<CsvData, ImagesData, NpyData>(run.data); }},
+    Capability{"non_iid_workers", "non-IID data for workers", "split",
+               [](const RunSpec& run) { return workersOwnSamples(run); }},
+    Capability{"staleness_scaling", "learning-rate scaling for asynchronous updates", "algorithm.divide_by",
+               [](const RunSpec& run) {
+                   const auto* server = std::get_if<ParameterServerAlgorithm>(&run.algorithm);
+                   return server && server->mode == ServerMode::Async;
+               }},
+};
+
+constexpr std::string_view kProduct = "rondo/";
+
+std::string olderWithout(const Capability& capability) {
+    return "runs an older Rondo without " + std::string(capability.title);
+}
+
+}  // namespace
+
+std::vector<const Capability*> capabilitiesOf(const RunSpec& spec) {
+    std::vector<const Capability*> used;
+    for (const Capability& capability : kCapabilities)
+        if (capability.usedBy(spec)) used.push_back(&capability);
+    return used;
+}
+
+const std::string& Announcement::own() {
+    static const std::string text = [] {
+        std::string names;
+        for (const Capability& capability : kCapabilities)
+            names.append(names.empty() ? "" : " ").append(capability.name);
+        return std::string(kProduct) + RONDO_VERSION " (" + names + ")";
+    }();
+    return text;
+}
+
+Announcement::Announcement(std::string_view text) {
+    const std::size_t open = text.find(" ("), close = text.find(')', open);
+    if (!text.starts_with(kProduct) || close == std::string_view::npos) return;
+    version_ = text.substr(kProduct.size(), open - kProduct.size());
+    std::istringstream names{std::string(text.substr(open + 2, close - open - 2))};
+    for (std::string name; names >> name;) capabilities_.push_back(name);
+}
+
+const Capability* Announcement::firstMissing(const RunSpec& spec) const {
+    for (const Capability* used : capabilitiesOf(spec))
+        if (std::ranges::count(capabilities_, used->name) == 0) return used;
+    return nullptr;
+}
+
+std::optional<std::string> Announcement::whyUnfit(const RunSpec& spec) const {
+    const Capability* missing = announced() ? firstMissing(spec) : nullptr;
+    return missing ? std::optional(olderWithout(*missing)) : std::nullopt;
+}
+
+std::optional<std::string> Announcement::whyRefused(const RunSpec& spec, std::string_view error) const {
+    if (announced()) return std::nullopt;
+    // Every version starts an error about a setting with that setting's path.
+    const std::string path = std::string(error.substr(0, error.find(':'))) + '.';
+    for (const Capability* used : capabilitiesOf(spec))
+        if (path.starts_with(std::string(used->setting) + '.')) return olderWithout(*used);
+    return std::nullopt;
+}
+
+}  // namespace rondo

@@ -1,0 +1,54 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/config/run_spec.h"
+
+namespace rondo {
+
+/// A feature of runs that not every released version of Rondo has. Any new setting that an older version
+/// would refuse needs an entry in capabilities.cpp.
+struct Capability {
+    std::string_view name;     ///< as machines announce it; never changes
+    std::string_view title;    ///< completes "runs an older Rondo without …"
+    std::string_view setting;  ///< the path of the setting that selects it
+    bool (*usedBy)(const RunSpec&);
+};
+
+/// The capabilities that a run uses.
+std::vector<const Capability*> capabilitiesOf(const RunSpec& spec);
+
+/// What a machine announces when it joins or hosts a class: "rondo/0.2.0 (serving attacks …)". See "Versions"
+/// in net/PROTOCOL.md.
+class Announcement {
+  public:
+    /// The announcement of this program.
+    static const std::string& own();
+
+    /// Accepts any text. One of another form, such as that of Rondo 0.1, announces nothing.
+    explicit Announcement(std::string_view text);
+
+    bool announced() const { return !version_.empty(); }
+    const std::string& version() const { return version_; }
+
+    /// The first capability of the run that the machine has not announced, or null if it has all of them.
+    const Capability* firstMissing(const RunSpec& spec) const;
+
+    /// Why the machine cannot work in this run: "runs an older Rondo without secure aggregation". A machine
+    /// that has announced nothing is not ruled out, because the later release of 0.1 has every capability of
+    /// 0.2.0. For such a machine, whyRefused() explains a failure afterwards.
+    std::optional<std::string> whyUnfit(const RunSpec& spec) const;
+
+    /// The same explanation for a machine that has announced nothing and whose rank has failed with `error`,
+    /// if the error is about the setting of a capability.
+    std::optional<std::string> whyRefused(const RunSpec& spec, std::string_view error) const;
+
+  private:
+    std::string version_;
+    std::vector<std::string> capabilities_;
+};
+
+}  // namespace rondo

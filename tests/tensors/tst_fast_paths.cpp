@@ -1,0 +1,100 @@
+// The optimised layers and the fused optimiser step, each against LibTorch's plain operations.
+#include <QTest>
+#include <limits>
+
+#include "engine/tensors/fused_sgd.h"
+#include "engine/tensors/replica.h"
+#include "tests/support/runs/small_models.h"
+#include "tests/support/test_main.h"
+
+namespace tst_fast_paths {
+
+using namespace rondo;
+
+bool isClose(const torch::Tensor& actual, const torch::Tensor& expected) {
+    const double scale = expected.abs().max().item<double>();
+    return actual.sizes() == expected.sizes() &&
+           (actual - expected).abs().max().item<double>() <= 1e-4 * scale;
+}
+
+std::span<float> valuesOf(const torch::Tensor& flat) {
+    return {flat.data_ptr<float>(), static_cast<std::size_t>(flat.numel())};
+}
+
+class TestFastPaths : public QObject {
+    Q_OBJECT
+  private Q_SLOTS:
+    void backwardOnly_accumulatesTheGradientsOfPlainAutograd() {
+        for (const std::string& name : kSmallModels) {
+            const SmallModel small = smallModel(name);
+            const auto gradientsOfTwoPasses = [&](Differentiation differentiation) {
+                Replica replica(small.plan, 3);
+                for (int pass = 0; pass < 2; ++pass)
+                    replica.lossSum(replica.forward(small.x, differentiation), small.y).backward();
+                return replica.flatGradients();
+            };
+            const torch::Tensor expected = gradientsOfTwoPasses(Differentiation::Any);
+            QVERIFY(expected.abs().max().item<double>() > 0);
+            QVERIFY2(isClose(gradientsOfTwoPasses(Differentiation::BackwardOnly), expected), name.c_str());
+        }
+    }
+
+    // A dimension of size 1 makes the two layouts ambiguous, and small inputs use another backend than large
+    // ones.
+    void channelsLastConvolution_equalsTheContiguousOne_data() {
+        QTest::addColumn<QList<int>>("sizes");
+        for (const int batch : {1, 20})
+            for (const int in : {1, 3})
+                for (const int out : {1, 6})
+                    for (const auto& [side, kernel] : {std::pair{1, 1}, {9, 1}, {3, 3}, {9, 3}, {12, 5}})
+                        for (const int stride : {1, 2})
+                            QTest::addRow("batch=%d in=%d out=%d side=%d kernel=%d stride=%d", batch, in, out,
+                                          side, kernel, stride)
+                                << QList<int>{batch, in, out, side, kernel, stride};
+    }
+    void channelsLastConvolution_equalsTheContiguousOne() {
+        QFETCH(QList<int>, sizes);
+        const int batch = sizes[0], in = sizes[1], out = sizes[2], side = sizes[3], kernel = sizes[4];
+        ConvPlan conv;
+        conv.stride = sizes[5];
+        conv.padding = 0;
+        conv.bias = true;
+        torch::manual_seed(1);
+        const torch::Tensor x = torch::rand({batch, in, side, side}).requires_grad_();
+        const std::vector<torch::Tensor> p{torch::rand({out, in, kernel, kernel}).requires_grad_(),
+                                           torch::rand({out}).requires_grad_()};
+        const torch::Tensor expected = torch::conv2d(x, p[0], p[1], conv.stride);
+        const torch::Tensor actual = rondo::apply(OpPlan{.kind = conv}, p, Flow{x}).front();
+        QVERIFY(isClose(actual, expected));
+        const torch::Tensor dy = torch::rand(expected.sizes());
+        const auto expectedGradients = torch::autograd::grad({expected}, {x, p[0], p[1]}, {dy});
+        const auto gradients = torch::autograd::grad({actual}, {x, p[0], p[1]}, {dy});
+        for (std::size_t i = 0; i < gradients.size(); ++i)
+            QVERIFY(isClose(gradients[i], expectedGradients[i]));
+    }
+
+    void fusedStep_equalsThreeOperations() {
+        torch::manual_seed(2);
+        const torch::Tensor gradients = torch::randn({1003}), weights = torch::randn({1003}),
+                            velocity = torch::randn({1003});
+        const torch::Tensor expectedVelocity = velocity.mul(0.9).add(gradients);
+        const torch::Tensor expectedWeights = weights.sub(expectedVelocity, 0.05);
+        sgdMomentumStep(valuesOf(weights), valuesOf(velocity), valuesOf(gradients), 0.9F, 0.05F);
+        QVERIFY(velocity.equal(expectedVelocity));
+        QVERIFY(weights.allclose(expectedWeights, 1e-6, 1e-7));
+    }
+
+    void fusedStep_flushesSubnormals_andKeepsNan() {
+        std::vector<float> weights{1, 1}, velocity{std::numeric_limits<float>::min(), 0};
+        const std::vector<float> gradients{0, std::numeric_limits<float>::quiet_NaN()};
+        sgdMomentumStep(weights, velocity, gradients, 0.9F, 0.1F);
+        QCOMPARE(std::fpclassify(velocity[0]), FP_ZERO);
+        QVERIFY(weights[0] == 1 && std::isnan(weights[1]));
+    }
+};
+
+RONDO_TEST(TestFastPaths)
+
+}  // namespace tst_fast_paths
+
+#include "tst_fast_paths.moc"
