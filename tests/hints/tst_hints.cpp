@@ -14,6 +14,7 @@
 #include "engine/coordinator/serving_run.h"
 #include "engine/events/recording.h"
 #include "engine/serving/queue_theory.h"
+#include "tests/support/runs/chosen_seed.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/preset_window.h"
@@ -42,14 +43,17 @@ RunSpec brief(RunSpec spec, std::int64_t steps = 20) {
 /// Compares a share with the percentage in the hint.
 void percent(std::optional<double> share, double stated, double tolerance = 0.05) {
     QVERIFY(share);
+    logMeasurement(qPrintable(QStringLiteral("%1 ± %2%").arg(stated).arg(tolerance)), 100 * *share);
     QVERIFY2(std::abs(100 * *share - stated) <= tolerance,
              qPrintable(QStringLiteral("%1, stated %2").arg(100 * *share).arg(stated)));
 }
 void about(double value, double stated, double tolerance) {
+    logMeasurement("about", value);
     QVERIFY2(std::abs(value - stated) <= tolerance,
              qPrintable(QStringLiteral("%1, stated %2").arg(value).arg(stated)));
 }
 void more(double value, double limit) {
+    logMeasurement("margin", value - limit);
     QVERIFY2(value > limit, qPrintable(QStringLiteral("%1, expected more than %2").arg(value).arg(limit)));
 }
 /// Trains only until more than this share of the test set is right.
@@ -115,6 +119,10 @@ class TestHints : public QObject {
         if (file == "everyHint_isFollowed") return;
         preset_->open(file.replace('_', '-'));
         QVERIFY(!preset_->hint().isEmpty());
+        if (const auto seed = chosenSeed()) {
+            preset_->set("Seed", QString::number(*seed));
+            QCOMPARE(preset_->spec().seed, *seed);
+        }
     }
     void cleanupTestCase() { preset_.reset(); }
 

@@ -121,7 +121,7 @@ class TestMapReduce : public QObject {
         one.workers = 1;
         one.batch = 24;
         one.algorithm = SingleAlgorithm{};
-        compareRuns(train(many), trainOnce(one));
+        compareRuns(trainSmooth(many), trainSmoothOnce(one));
     }
 
     void leastSquares_equalsTheLecturesLoop_data() {

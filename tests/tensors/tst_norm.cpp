@@ -100,6 +100,9 @@ class TestNorm : public QObject {
 
     void groupNorm_worksWithAnyAlgorithm() {
         RunSpec many = normed(Norm::Group, AllReduceAlgorithm{}, 4), one = many;
+        // A smooth model, because the two runs round differently (see smooth()).
+        many.model = one.model =
+            LayersModel{{"conv 6 5x5 stride 2", "norm group 2", "gelu", "linear 16", "norm group 2", "gelu"}};
         many.stop = one.stop = {.steps = 8};
         one.workers = 1;
         one.batch = 4 * many.batch;

@@ -68,7 +68,7 @@ class TestDistill final : public QObject {
     }
     void everyAlgorithm_learnsTheSameInEveryWayOfRunning() {
         QFETCH(int, choice);
-        RunSpec spec = specOf(choices()[static_cast<std::size_t>(choice)]);
+        RunSpec spec = smooth(specOf(choices()[static_cast<std::size_t>(choice)]));
         const TrainingResult alone = train(spec);
         spec.distill = {teacher(), 3, 0.7};
         const TrainingResult threads = train(spec);

@@ -43,8 +43,8 @@ class TestGossip : public QObject {
         const RunOn runOn = isVirtual ? RunOn::Virtual : RunOn::Threads;
         RunSpec one = gossipSpec(runOn, 1, 32, {});
         one.algorithm = SingleAlgorithm{};
-        const auto many = train(gossipSpec(runOn, workers, 32 / workers, {.graph = GraphKind::Full}));
-        compareRuns(many, trainOnce(one));
+        const auto many = trainSmooth(gossipSpec(runOn, workers, 32 / workers, {.graph = GraphKind::Full}));
+        compareRuns(many, trainSmoothOnce(one));
         QVERIFY(lastDistance(many.report) < 1e-4);
         QCOMPARE(*many.report.secondEigenvalue < 1e-6, true);
     }

@@ -62,7 +62,7 @@ class TestHybrid : public QObject {
         QFETCH(std::int64_t, ranks);
         const RunSpec spec = transformer ? transformerSpec(static_cast<RunOn>(runOn), ranks)
                                          : tensorSpec(static_cast<RunOn>(runOn), ranks);
-        compareWeights(train(spec), trainOnce(unsplit(spec)), 1e-4);
+        compareWeights(trainSmooth(spec), trainSmoothOnce(unsplit(spec)), 1e-5);
     }
 
     void transformerBlock_sumsTwiceForwardAndTwiceBackward() {
@@ -106,7 +106,7 @@ class TestHybrid : public QObject {
         const RunSpec spec = hybridSpec(static_cast<RunOn>(runOn), data, pipeline, tensor,
                                         static_cast<ScheduleChoice>(schedule));
         QCOMPARE(textOf(validate(spec)), std::string());
-        compareWeights(train(spec), trainOnce(unsplit(spec)), 1e-4);
+        compareWeights(trainSmooth(spec), trainSmoothOnce(unsplit(spec)), 1e-5);
     }
 
     void layersThatACutSeparates_areWholeOnEachRank() {
@@ -115,7 +115,7 @@ class TestHybrid : public QObject {
             stagesIn(spec).cut = CutBy::Parameters;
             spec.model = MlpModel{hidden};
             QCOMPARE(textOf(validate(spec)), std::string());
-            compareWeights(train(spec), trainOnce(unsplit(spec)), 1e-4);
+            compareWeights(trainSmooth(spec), trainSmoothOnce(unsplit(spec)), 1e-5);
         }
     }
 

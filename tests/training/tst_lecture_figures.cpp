@@ -72,7 +72,7 @@ class TestLectureFigures : public QObject {
         RunSpec mean = sum;
         mean.optimizer = SgdOptimizer{0.04, 0.9, 0};
         mean.algorithm = AllReduceAlgorithm{.overlap = false};
-        compareRuns(train(sum), train(mean));
+        compareRuns(trainSmooth(sum), trainSmooth(mean));
     }
 
     void fedAvgOfOneLocalStep_equalsParallelGradientDescent() {

@@ -7,6 +7,7 @@
 
 #include "engine/lessons/lesson.h"
 #include "tests/places.h"
+#include "tests/support/runs/chosen_seed.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -42,6 +43,10 @@ class TestLessons final : public QObject {
         if (!lesson) throw std::runtime_error(lesson.error());
         return *lesson;
     }
+    static void verify(const Claim& claim, const std::vector<json::value>& reports) {
+        if (const auto left = figureOf(claim.left, reports)) logMeasurement(claim.text.c_str(), *left);
+        QVERIFY2(whyNot(claim, reports).empty(), whyNot(claim, reports).c_str());
+    }
 
   private Q_SLOTS:
     void whatALessonClaims_itsRunsShow_data() { addLessons(); }
@@ -58,13 +63,13 @@ class TestLessons final : public QObject {
             if (task && task->kind == LessonTask::Kind::Setting)
                 settings = *withAssignment(settings, task->path + "=" + task->value);
             built += task && task->kind != LessonTask::Kind::Run && task->kind != LessonTask::Kind::Explain;
+            if (page.open && chosenSeed()) settings.as_object()["seed"] = *chosenSeed();
             if (task && task->kind == LessonTask::Kind::Run)
                 runs[setup] = toJson(train(*runSpecFrom(settings)).report);
             std::vector<json::value> reports;
             reports.reserve(runs.size());
             for (const auto& [page, report] : runs) reports.push_back(report);
-            for (const Claim& claim : page.claims)
-                QVERIFY2(whyNot(claim, reports).empty(), whyNot(claim, reports).c_str());
+            for (const Claim& claim : page.claims) verify(claim, reports);
             if (!page.question) continue;
             ++predictions;
             const LessonQuestion& question = *page.question;

@@ -52,20 +52,20 @@ class TestParameterServer : public QObject {
         RunSpec one = smallSpec(runOn, 1, 32);
         one.algorithm = SingleAlgorithm{};
         const RunSpec many = serverSpec(runOn, workers, 32 / workers, {.mode = kSync, .servers = servers});
-        compareRuns(train(many), trainOnce(one));
+        compareRuns(trainSmooth(many), trainSmoothOnce(one));
     }
 
     void worldSizesThatDontDivideTheBatch_equalOneWorkerToo() {
         for (const int workers : {3, 5, 7})
-            compareRuns(train(serverSpec(RunOn::Virtual, workers, 7, {.servers = 2})),
-                        train(smallSpec(RunOn::Virtual, 1, 7 * workers)));
+            compareRuns(trainSmooth(serverSpec(RunOn::Virtual, workers, 7, {.servers = 2})),
+                        trainSmooth(smallSpec(RunOn::Virtual, 1, 7 * workers)));
     }
 
     void adamOnShards_equalsAdamOnTheWhole() {
         RunSpec one = smallSpec(RunOn::Virtual, 1, 32),
                 many = serverSpec(RunOn::Virtual, 4, 8, {.servers = 3});
         one.optimizer = many.optimizer = AdamOptimizer{};
-        compareRuns(train(many), train(one));
+        compareRuns(trainSmooth(many), trainSmooth(one));
     }
 
     void staleWithBoundZero_equalsSyncToTheBit() {

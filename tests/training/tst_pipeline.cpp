@@ -64,14 +64,14 @@ class TestPipeline : public QObject {
         QFETCH(bool, recompute);
         RunSpec spec = pipelineSpec(runOn, schedule);
         stagesIn(spec).recompute = recompute;
-        compareWeights(train(spec), trainOnce(unsplit(spec)), 1e-5);
+        compareWeights(trainSmooth(spec), trainSmoothOnce(unsplit(spec)), 1e-6);
     }
 
     void convolutions_endWithTheWeightsOfTheWholeModel() {
         RunSpec spec = pipelineSpec(RunOn::Virtual, ScheduleChoice::ZbH1, 3);
         spec.model = LenetModel{};
-        spec.optimizer = SgdOptimizer{0.2, 0, 0};  // momentum would make ten times as much of each rounding
-        compareWeights(train(spec), train(unsplit(spec)), 1e-5);
+        spec.optimizer = SgdOptimizer{0.2, 0, 0};
+        compareWeights(trainSmooth(spec), trainSmooth(unsplit(spec)), 1e-6);
     }
 
     void lastSmallerBatch_isDividedIntoMicroBatches_data() {
@@ -84,14 +84,14 @@ class TestPipeline : public QObject {
         RunSpec spec = pipelineSpec(RunOn::Virtual, ScheduleChoice::OneFOneB);
         spec.data = DigitsData{train, 100};
         spec.stop = {.epochs = 6};
-        compareWeights(rondo::test::train(spec), rondo::test::train(unsplit(spec)), 1e-5);
+        compareWeights(rondo::test::trainSmooth(spec), rondo::test::trainSmooth(unsplit(spec)), 1e-6);
     }
 
     void handWrittenOrder_trains() {
         RunSpec spec = pipelineSpec(RunOn::Threads, ScheduleChoice::Hand, 2);
         stagesIn(spec).microBatches = 2;
         stagesIn(spec).order = "F0 F1 B0 B1 W1 W0 / F0 BW0 F1 BW1";
-        compareWeights(train(spec), train(unsplit(spec)), 1e-5);
+        compareWeights(trainSmooth(spec), trainSmooth(unsplit(spec)), 1e-6);
     }
 
     void bubble_equalsThatOfTheSchedule_data() {

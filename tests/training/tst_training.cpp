@@ -57,7 +57,7 @@ class TestTraining : public QObject {
         // Small buckets, so that several are under way.
         many.algorithm = AllReduceAlgorithm{static_cast<Collective>(collective), overlap, 0.02};
         many.cluster.groups.size = 2;
-        compareRuns(train(many), trainOnce(one));
+        compareRuns(trainSmooth(many), trainSmoothOnce(one));
     }
 
     void worldSizesThatDontDivideTheBatch_equalOneWorkerToo_data() {
@@ -70,7 +70,7 @@ class TestTraining : public QObject {
             const RunSpec many =
                 smallSpec(runOn, workers, 7);  // 300 samples: the last batch leaves some ranks one short
             const RunSpec one = smallSpec(runOn, 1, 7 * workers);
-            compareRuns(train(many), train(one));
+            compareRuns(trainSmooth(many), trainSmooth(one));
         }
     }
 
@@ -79,7 +79,7 @@ class TestTraining : public QObject {
         many.data = DigitsData{33, 20};  // 32 and then 1: three ranks have nothing
         RunSpec one = smallSpec(RunOn::Threads, 1, 32);
         one.data = many.data;
-        compareRuns(train(many), train(one));
+        compareRuns(trainSmooth(many), trainSmooth(one));
     }
 
     void threadsAndVirtualTime_learnTheSame() {
@@ -90,7 +90,7 @@ class TestTraining : public QObject {
         RunSpec many = smallSpec(RunOn::Threads, 4, 8), one = smallSpec(RunOn::Threads, 1, 32);
         many.model = one.model = LenetModel{};
         many.optimizer = one.optimizer = SgdOptimizer{0.05, 0.9, 0};
-        compareRuns(train(many), train(one));
+        compareRuns(trainSmooth(many), trainSmooth(one));
     }
 
     void virtualRuns_repeatBitForBit() {

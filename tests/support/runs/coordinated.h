@@ -288,7 +288,7 @@ inline void afterFirstEvaluation(Coordinated& run, std::function<void()> work) {
 }
 
 inline RunSpec runOf(AlgorithmSpec algorithm, std::int64_t workers = 4) {
-    RunSpec spec = smallSpec(RunOn::Processes, workers, 8);
+    RunSpec spec = smooth(smallSpec(RunOn::Processes, workers, 8));
     spec.data = DigitsData{330, 100};
     spec.algorithm = std::move(algorithm);
     spec.stop = {.steps = 24};

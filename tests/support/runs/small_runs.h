@@ -31,6 +31,24 @@ inline RunSpec smallSpec(RunOn runOn, std::int64_t workers, std::int64_t batch) 
     return spec;
 }
 
+/// The same run with a smooth model: GELU replaces ReLU in an MLP, and strides replace pooling in LeNet.
+///
+/// Two runs that differ by rounding stay that close only if the model is smooth. Otherwise a ReLU or a max
+/// pool near a tie goes one way in one run and the other way in the other, and training amplifies the
+/// difference. Whether that happens depends on the processor's kernels.
+inline RunSpec smooth(RunSpec spec) {
+    if (const auto* mlp = std::get_if<MlpModel>(&spec.model)) {
+        LayersModel model{{}};
+        for (const std::int64_t width : mlp->hidden)
+            model.layers.insert(model.layers.end(), {"linear " + std::to_string(width), "gelu"});
+        spec.model = model;
+    } else if (std::holds_alternative<LenetModel>(spec.model)) {
+        spec.model = LayersModel{
+            {"conv 6 5x5 same stride 2", "gelu", "conv 16 5x5 stride 2", "gelu", "linear 32", "gelu"}};
+    }
+    return spec;
+}
+
 inline AlgorithmSpec pipeline(ScheduleChoice schedule) {
     PipelineAlgorithm pipeline;
     pipeline.stages.schedule = schedule;
@@ -64,6 +82,13 @@ inline const TrainingResult& trainOnce(const RunSpec& spec) {
     return place->second;
 }
 
+inline TrainingResult trainSmooth(const RunSpec& spec) {
+    return train(smooth(spec));
+}
+inline const TrainingResult& trainSmoothOnce(const RunSpec& spec) {
+    return trainOnce(smooth(spec));
+}
+
 inline std::int64_t sentBy(const Report& report, int rank) {
     std::int64_t sum = 0;
     for (const LinkReport& link : report.links)
@@ -82,7 +107,7 @@ inline void compareClosely(double a, double b, double relative, const char* what
              qPrintable(QString("%1: %2 against %3").arg(what).arg(a, 0, 'g', 9).arg(b, 0, 'g', 9)));
 }
 
-/// Two ways to the same weights, up to rounding.
+/// Two ways to the same weights, up to rounding. Unless they round alike, the model must be smooth().
 inline void compareRuns(const TrainingResult& a, const TrainingResult& b) {
     QCOMPARE(a.report.status, RunState::Finished);
     QCOMPARE(a.report.steps, b.report.steps);
@@ -171,7 +196,7 @@ inline void compareWeights(const TrainingResult& parts, const TrainingResult& wh
 
 /// A federated run of a second: ten clients of thirty samples, half of them in a round.
 inline RunSpec clientsSpec(AlgorithmSpec algorithm, RunOn runOn = RunOn::Threads, std::int64_t workers = 2) {
-    RunSpec spec = smallSpec(runOn, workers, 10);
+    RunSpec spec = smooth(smallSpec(runOn, workers, 10));
     spec.optimizer = SgdOptimizer{0.1, 0, 0};
     spec.algorithm = std::move(algorithm);
     spec.stop = {.rounds = 6};
