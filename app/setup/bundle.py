@@ -1,0 +1,198 @@
+"""Makes Rondo's portable archives from a build folder: the installed tree, every library except glibc, and their licences.
+
+Usage: bundle.py BUILD FOLDER (app/package calls it)
+"""
+import os
+import platform
+import re
+import shutil
+import subprocess
+import sys
+from collections.abc import Iterable
+from pathlib import Path
+
+# These belong to the system's glibc and must match its loader.
+GLIBC = re.compile(r"ld-linux|lib(c|m|mvec|dl|rt|pthread|resolv|util|anl)\.so")
+# Debian 12 links LibTorch against OpenCV and FFmpeg for Caffe2's image and video operators, which Rondo never calls. They would
+# bring in more than 200 other libraries, so the archive has stand-ins instead.
+UNUSED = re.compile(r"lib(opencv_\w+|avcodec|avformat|avutil|swscale|swresample)\.so")
+QT_PLUGINS = [
+    "platforms/libqxcb.so", "platforms/libqwayland-generic.so", "platforms/libqoffscreen.so",
+    "wayland-shell-integration/libxdg-shell.so", "wayland-decoration-client/libbradient.so",
+    "platforminputcontexts/libcomposeplatforminputcontextplugin.so",
+    "imageformats/libqjpeg.so", "imageformats/libqsvg.so", "iconengines/libqsvgicon.so",
+]
+COMPILED_IN = ["libcli11-dev", "libprotozero-dev", "libstb-dev"]
+FONTS = Path("/usr/share/fonts/truetype/dejavu")
+FONTS_CONF = """<?xml version="1.0"?>
+<fontconfig>
+  <dir prefix="relative">.</dir>
+  <cachedir prefix="xdg">fontconfig</cachedir>
+  <alias><family>monospace</family><prefer><family>DejaVu Sans Mono</family></prefer></alias>
+  <match><edit name="family" mode="append_last"><string>DejaVu Sans</string></edit></match>
+</fontconfig>
+"""
+
+
+def run(*command: str | Path, env: dict[str, str] | None = None) -> str:
+    result = subprocess.run(command, capture_output=True, text=True, env={**os.environ, "LC_ALL": "C", **(env or {})})
+    if result.returncode != 0:
+        sys.exit(f"app/package: {' '.join(map(str, command))} failed:\n{result.stderr}")
+    return result.stdout
+
+
+def system_libraries() -> Path:
+    return Path("/usr/lib") / run("g++", "-print-multiarch").strip()
+
+
+def needed(binary: Path) -> list[str]:
+    return run("patchelf", "--print-needed", binary).split()
+
+
+def resolved(binary: Path) -> dict[str, Path]:
+    """The file of every library that a binary loads. BLAS is OpenBLAS, whichever one this machine has selected."""
+    listing = run("ldd", binary, env={"LD_LIBRARY_PATH": str(system_libraries() / "openblas-pthread")})
+    return {name: Path(file).resolve() for name, file in re.findall(r"(\S+) => (/.*) \(0x", listing)}
+
+
+def symbols(binary: Path, which: str) -> dict[str, str]:
+    """The dynamic symbols, as NAME or NAME@VERSION, with the letter by which nm gives their type."""
+    lines = (line.split() for line in run("nm", "--dynamic", which, binary).splitlines())
+    return {words[-1].replace("@@", "@"): words[-2] for words in lines}
+
+
+def write_stand_in(real: Path, imported: set[str], target: Path) -> None:
+    """Writes a library with the symbols of `real` that others import. Calling one of them ends the program with a message."""
+    source = ("#include <stdio.h>\n#include <stdlib.h>\n"
+              f'static void absent(void) {{ fputs("{target.name} is not part of this archive of Rondo\\n", stderr); abort(); }}\n')
+    versions: dict[str, list[str]] = {}
+    for symbol, kind in symbols(real, "--defined-only").items():
+        if symbol not in imported:
+            continue
+        name, _, version = symbol.partition("@")
+        source += f"void {name}(void) {{ absent(); }}\n" if kind in "TWi" else f"char {name}[4096];\n"
+        if version:
+            versions.setdefault(version, []).append(name)
+    code, script = target.parent / "stand_in.c", target.parent / "stand_in.map"
+    code.write_text(source)
+    script.write_text("".join(f"{version} {{ {'; '.join(names)}; }};\n" for version, names in versions.items()))
+    run("gcc", "-shared", "-fPIC", "-s", f"-Wl,-soname,{target.name}", *([f"-Wl,--version-script={script}"] if versions else []),
+        code, "-o", target)
+    code.unlink()
+    script.unlink()
+
+
+class Bundle:
+    """An installed tree that gains the libraries of its binaries."""
+
+    def __init__(self, tree: Path) -> None:
+        self.tree = tree
+        self.libraries = tree / "lib/rondo"
+        self.originals: set[Path] = set()  # the system's files that were copied
+
+    def copy(self, file: Path, target: Path) -> Path:
+        target.parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(file, target)
+        self.originals.add(file)
+        return target
+
+    def add_libraries(self, binaries: list[Path]) -> None:
+        """Copies what the binaries load, and makes all of them look in the tree first, wherever it is unpacked."""
+        files = {name: file for binary in binaries for name, file in resolved(binary).items()}
+        waiting, imported, unused = list(binaries), set[str](), set[str]()
+        while waiting:
+            binary = waiting.pop()
+            for name in needed(binary):
+                if UNUSED.match(name):
+                    unused.add(name)
+                elif not GLIBC.match(name) and not (self.libraries / name).exists():
+                    waiting.append(self.copy(files[name], self.libraries / name))
+            if any(map(UNUSED.match, needed(binary))):
+                imported.update(symbols(binary, "--undefined-only"))
+            # Unlike DT_RUNPATH, DT_RPATH also takes precedence over a user's LD_LIBRARY_PATH.
+            run("patchelf", "--force-rpath", "--set-rpath", f"$ORIGIN/{os.path.relpath(self.libraries, binary.parent)}", binary)
+        for name in sorted(unused):
+            write_stand_in(files[name], imported, self.libraries / name)
+
+    def add_worker(self) -> None:
+        self.add_libraries([self.tree / "bin/rondo-cli", *sorted((self.tree / "libexec/rondo").iterdir())])
+
+    def add_desktop(self) -> None:
+        plugins = [self.copy(system_libraries() / "qt6/plugins" / name, self.libraries / "plugins" / name) for name in QT_PLUGINS]
+        self.add_libraries([self.tree / "bin/rondo", *plugins])
+        (self.tree / "bin/qt.conf").write_text("[Paths]\nPrefix = ..\nPlugins = lib/rondo/plugins\n")
+        for font in ("DejaVuSans.ttf", "DejaVuSans-Bold.ttf", "DejaVuSansMono.ttf", "DejaVuSansMono-Bold.ttf"):
+            self.copy(FONTS / font, self.tree / "share/rondo/fonts" / font)
+        (self.tree / "share/rondo/fonts/fonts.conf").write_text(FONTS_CONF)
+
+    def add_licences(self, build: Path) -> None:
+        folder = self.tree / "share/doc/third-party"
+        shutil.copytree("/usr/share/common-licenses", folder / "common-licenses", dirs_exist_ok=True)
+        packages = [*COMPILED_IN, *packages_of(self.originals)]
+        listing = run("dpkg-query", "--show", "--showformat", "${Package} ${Version} ${source:Package}\n", *packages)
+        boost = build / "deps/boost"
+        if (boost / "packages").exists():
+            listing += (boost / "packages").read_text()
+        rows = sorted(set(listing.splitlines()))
+        for package in (row.split()[0] for row in rows):
+            notices = [root / "usr/share/doc" / package / "copyright" for root in (Path("/"), boost)]
+            notice = next((file for file in notices if file.exists()), None)
+            if notice is None:
+                sys.exit(f"app/package: {notices[0]} is missing, and the archive must contain that licence")
+            shutil.copyfile(notice, folder / f"{package}.copyright")
+        (folder / "README").write_text(
+            "This archive contains files from the Debian packages below (name, version, source package). Only their library search\n"
+            "path was changed. PACKAGE.copyright has each licence, and common-licenses has the full texts that those files refer to.\n"
+            "The sources of these exact versions are at https://snapshot.debian.org/package/SOURCE/.\n\n" + "\n".join(rows) + "\n")
+
+    def min_glibc(self) -> str:
+        binaries = [file for folder in ("bin", "lib", "libexec") for file in (self.tree / folder).rglob("*")
+                    if file.is_file() and file.suffix != ".conf"]
+        return f"2.{max(map(int, re.findall(r'Name: GLIBC_2[.]([0-9]+)', run('readelf', '--version-info', *binaries))))}"
+
+    def write_readme(self, start: str) -> None:
+        (self.tree / "README").write_text(
+            f"Rondo, a lab for distributed machine learning. This folder runs from anywhere, without root, on Linux with glibc\n"
+            f"{self.min_glibc()} or newer. Keep its files together; a symbolic link to a program in bin works too.\n\n{start}\n"
+            "Rondo is under the GPL, version 3 or later. share/doc has its licence and those of the bundled libraries.\n")
+
+    def pack(self, folder: Path) -> None:
+        # gzip, because a minimal system can unpack nothing else.
+        run("tar", "--create", "--gzip", "--sort=name", "--owner=0", "--group=0", "--numeric-owner", "--mode=a+rX,go-w",
+            f"--mtime=@{os.environ.get('SOURCE_DATE_EPOCH', '0')}", "--file", folder / f"{self.tree.name}.tar.gz",
+            "--directory", self.tree.parent, self.tree.name)
+
+
+def packages_of(files: Iterable[Path]) -> list[str]:
+    # On Debian 12 dpkg may know a file of /usr/lib by its name in /lib, which the pattern matches too.
+    patterns = ["*" + str(file).removeprefix("/usr") for file in files]
+    return sorted({line.split(": ")[0] for line in run("dpkg-query", "--search", *patterns).splitlines()
+                   if not line.startswith("diversion ")})
+
+
+def main() -> None:
+    build, folder = Path(sys.argv[1]).resolve(), Path(sys.argv[2]).resolve()
+    suffix = f"{run(build / 'app/rondo-cli', '--version').split()[1]}-linux-{platform.machine()}"
+    worker = "    bin/rondo-cli worker --join ws://HOST:PORT --code CODE    joins a class\n" \
+             "    bin/rondo-cli run welcome                                 trains in the terminal\n"
+
+    bundle = Bundle(folder / f"rondo-worker-{suffix}")
+    run("cmake", "--install", build, "--strip", "--component", "worker", "--prefix", bundle.tree)
+    bundle.add_worker()
+    bundle.add_licences(build)
+    bundle.write_readme(worker)
+    bundle.pack(folder)
+
+    # The desktop's archive contains the worker's.
+    desktop = Bundle(bundle.tree.rename(folder / f"rondo-{suffix}"))
+    desktop.originals = bundle.originals
+    run("cmake", "--install", build, "--strip", "--component", "desktop", "--prefix", desktop.tree)
+    desktop.add_desktop()
+    desktop.add_licences(build)
+    desktop.write_readme("    bin/rondo                                                 opens the window\n" + worker)
+    desktop.pack(folder)
+    shutil.rmtree(desktop.tree)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,84 @@
+# shellcheck shell=bash
+# Installs Debian packages without ever removing one. Sourced by app/prepare, which sets $build and defines fail.
+# shellcheck disable=SC2154
+
+is_installed() {
+    [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ]
+}
+
+# Whether sudo works for this user. It may ask for the password, but only on a terminal.
+may_use_sudo() {
+    command -v sudo >/dev/null || return 1
+    sudo -n true 2>/dev/null || { [ -t 0 ] && sudo -v; }
+}
+
+# install_packages PACKAGE…: installs those that are missing.
+install_packages() {
+    local missing=() package sudo=() plan log=$build/install.log
+    for package in "$@"; do is_installed "$package" || missing+=("$package"); done
+    [ ${#missing[@]} -gt 0 ] || return 0
+
+    local install=(apt-get install --no-remove --no-install-recommends "${missing[@]}")
+    echo "These packages are missing: ${missing[*]}"
+    if [ "$(id -u)" != 0 ]; then
+        may_use_sudo || fail "installing them needs root or sudo. Ask an administrator to run this, then try again:
+    apt-get update && ${install[*]}"
+        sudo=(sudo)
+    fi
+    echo "Updating the package lists …"
+    # One unreachable third-party repository makes this fail, although Debian's own lists may be fine.
+    "${sudo[@]}" apt-get update -q >"$log" 2>&1 || echo "Some package lists could not be updated; see $log."
+
+    if ! plan=$(LC_ALL=C apt-get install --simulate --no-install-recommends "${missing[@]}" 2>&1); then
+        tail -n 15 <<<"$plan" >&2
+        fail "apt cannot install these packages; Debian 12 and 13 have them. Nothing was changed."
+    fi
+    if grep -q '^Remv ' <<<"$plan"; then
+        fail "installing them would remove $(awk '/^Remv / { print $2 }' <<<"$plan" | xargs), so nothing was changed.
+Resolve the conflict with apt yourself, or use the archive, which needs no packages (README.md)."
+    fi
+    local count
+    count=$(grep -c '^Inst ' <<<"$plan" || true)
+    echo "Installing $count packages, including dependencies …"
+    "${sudo[@]}" env LC_ALL=C DEBIAN_FRONTEND=noninteractive "${install[@]}" -y -q </dev/null 2>&1 | tee -a "$log" |
+        show_progress Installing packages "$count" '^(Get:[0-9]|Unpacking |Setting up )' 3 ||
+        { tail -n 30 "$log" >&2; fail "apt could not install the packages; the log is $log"; }
+}
+
+has_system_boost() {
+    local status version
+    while read -r status version; do
+        [ "$status" = installed ] && dpkg --compare-versions "$version" ge 1.81 &&
+            is_installed "libboost-context$(cut -d. -f1,2 <<<"$version")-dev" && return 0
+    done < <(dpkg-query -W -f '${db:Status-Status} ${Version}\n' 'libboost-json[0-9]*-dev' 2>/dev/null)
+    return 1
+}
+
+# download_boost [APT OPTION…]: into the current folder; the release's default version, but at least 1.81.
+download_boost() {
+    local version
+    version=$(apt-cache "$@" depends libboost-dev | sed -n 's/.*libboost\([0-9.]\+\)-dev.*/\1/p' | head -n 1)
+    dpkg --compare-versions "${version:-0}" ge 1.81 || version=1.81
+    apt-get "$@" download -q libboost{,-container,-context,-json,-system}"$version"-dev
+}
+
+# Only one version of Boost's development packages can be installed at a time, and other software depends on a particular one: on
+# Debian 12, installing 1.81 would remove SciPy. So Boost is unpacked into the build folder instead, which needs no root.
+unpack_boost() {
+    local boost=$build/deps/boost work=$build/deps/download log=$build/boost.log package
+    if [ -d "$boost" ] || has_system_boost; then return 0; fi
+    echo "Unpacking Boost into $boost …"
+    rm -rf "$work"
+    mkdir -p "$work/lists/partial"
+    # If the system's package lists are missing or outdated, private ones are fetched.
+    local private=(-o "Dir::State::lists=$work/lists" -o "Dir::Cache=$work")
+    (cd "$work" && { download_boost || { apt-get "${private[@]}" update -q; download_boost "${private[@]}"; }; }) >"$log" 2>&1 ||
+        { tail -n 15 "$log" >&2; fail "Boost could not be downloaded; the log is $log"; }
+    for package in "$work"/libboost*.deb; do
+        dpkg-deb --extract "$package" "$work/boost"
+        # shellcheck disable=SC2016
+        dpkg-deb --show --showformat '${Package} ${Version} ${source:Package}\n' "$package" >>"$work/boost/packages"
+    done
+    mv "$work/boost" "$boost"
+    rm -rf "$work"
+}
