@@ -1,0 +1,94 @@
+""".ci/style in a small repository of its own, with the real tools."""
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+TOOLS = all(map(shutil.which, ["git", "clang-format", "flake8", "mypy", "shellcheck"])) and any(
+    map(shutil.which, ["clang-tidy-19", "clang-tidy"]))
+FINDING = "inline int* {}() {{\n    return 0;\n}}\n"  # modernize-use-nullptr
+
+
+@unittest.skipUnless(TOOLS, "the linters are not installed; .ci/run installs them")
+class Style(unittest.TestCase):
+    def setUp(self):
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        for file in (".ci/style", ".clang-tidy", ".clang-format", ".flake8", ".gitignore"):
+            self.write(file, (ROOT / file).read_text())
+        source = self.root / "engine/core/old.cpp"
+        self.write("build/compile_commands.json", json.dumps(
+            [{"file": str(source), "command": f"/usr/bin/c++ -I{self.root} -std=c++20 -o CMakeFiles/engine.dir/old.o -c {source}"}]))
+        self.write("engine/core/old.cpp", FINDING.format("old"))
+        self.git("init", "-b", "main")
+        self.commit("CMakeLists.txt", "project(rondo VERSION 0.1.0)\n")
+        self.commit("CMakeLists.txt", "project(rondo VERSION 0.2.0)\n")
+
+    def git(self, *arguments):
+        subprocess.run(["git", "-c", "user.name=Test", "-c", "user.email=test@rondo.invalid", *arguments], cwd=self.root,
+                       check=True, capture_output=True)
+
+    def write(self, file, text):
+        (self.root / file).parent.mkdir(parents=True, exist_ok=True)
+        (self.root / file).write_text(text)
+
+    def commit(self, file, text):
+        self.write(file, text)
+        self.git("add", ".")
+        self.git("commit", "-m", file)
+
+    def check(self, code):
+        result = subprocess.run([sys.executable, self.root / ".ci/style"], capture_output=True, text=True,
+                                env={**os.environ, "PATH": f"{self.root}/build/bin:{os.environ['PATH']}"})
+        self.assertEqual(result.returncode, code, result.stdout + result.stderr)
+        return result.stdout
+
+    def test_only_new_lines_count_also_without_an_upstream(self):
+        self.check(0)
+        self.commit("engine/core/old.cpp", FINDING.format("old") + FINDING.format("added"))
+        output = self.check(1)
+        self.assertIn("engine/core/old.cpp:5:", output)
+        self.assertNotIn("engine/core/old.cpp:2:", output)
+
+    def test_a_branch_is_checked_from_where_it_left_its_upstream(self):
+        self.commit("engine/core/landed.h", FINDING.format("landed"))
+        self.git("checkout", "-b", "work", "--track", "main")
+        self.commit("notes.txt", "Nothing to check.\n")
+        self.check(0)
+
+    def test_headers_without_sources_beside_them_are_checked(self):
+        headers = ["engine/algorithms/ports/port.h", "tests/support/runs/helper.h"]
+        for number, header in enumerate(headers):
+            self.write(header, FINDING.format(f"function{number}"))
+        output = self.check(1)
+        for header in headers:
+            self.assertIn(f"{header}:2:", output)
+
+    def test_a_source_that_does_not_compile_fails(self):
+        self.commit("engine/core/new.h", '#include "missing.h"\n')
+        self.assertIn("missing.h", self.check(1))
+
+    def test_a_crash_of_clang_tidy_fails(self):
+        self.write("build/bin/clang-tidy-19", "#!/bin/sh\nexit 139\n")
+        (self.root / "build/bin/clang-tidy-19").chmod(0o755)
+        self.commit("engine/core/new.h", "int fine();\n")
+        self.assertIn("139", self.check(1))
+
+    def test_scripts_are_linted_and_outside_the_tests_type_checked(self):
+        untyped = "def twice(x):\n    return 2 * x\n"
+        self.commit("tests/helper.py", untyped)
+        self.check(0)
+        self.write("app/tool", "#!/usr/bin/env python3\n" + untyped)
+        self.write("tests/unused.py", "import os\n")
+        self.write("app/script", "#!/bin/sh\nrm $1\n")
+        output = self.check(1)
+        for expected in ("app/tool:2: error", "tests/unused.py:1:1: F401", "app/script:2:"):
+            self.assertIn(expected, output)
+
+
+if __name__ == "__main__":
+    unittest.main()
