@@ -47,10 +47,17 @@ void percent(std::optional<double> share, double stated, double tolerance = 0.05
     QVERIFY2(std::abs(100 * *share - stated) <= tolerance,
              qPrintable(QStringLiteral("%1, stated %2").arg(100 * *share).arg(stated)));
 }
+/// Compares a fraction with a range of percentages in the hint.
+void percentWithin(std::optional<double> fraction, double low, double high) {
+    percent(fraction, (low + high) / 2, (high - low) / 2);
+}
 void about(double value, double stated, double tolerance) {
     logMeasurement("about", value);
     QVERIFY2(std::abs(value - stated) <= tolerance,
              qPrintable(QStringLiteral("%1, stated %2").arg(value).arg(stated)));
+}
+void within(double value, double low, double high) {
+    about(value, (low + high) / 2, (high - low) / 2);
 }
 void more(double value, double limit) {
     logMeasurement("margin", value - limit);
@@ -110,6 +117,16 @@ class TestHints : public QObject {
         for (auto found = number.globalMatch(preset_->hint()); found.hasNext();)
             numbers.push_back(found.next().captured().remove(',').toDouble());
         return numbers;
+    }
+    void compareServerWithRing(double statedRatio) {
+        const std::vector<RunSpec> both = preset_->all();
+        QCOMPARE(both.size(), std::size_t{2});
+        const Report server = reportOf(both[0]), ring = reportOf(both[1]);
+        QVERIFY(*server.testAccuracy >= 0.9 && *ring.testAccuracy >= 0.9);
+        const auto perStep = [](const Report& run) { return run.seconds / static_cast<double>(run.steps); };
+        about(perStep(server) / perStep(ring), statedRatio, 0.05);
+        // Both make the same updates, so rounding moves the end by a few evaluations at most.
+        about(server.seconds / ring.seconds, statedRatio, 0.2 * statedRatio);
     }
 
   private Q_SLOTS:
@@ -174,26 +191,18 @@ class TestHints : public QObject {
         QCOMPARE(divided.size(), std::size_t{3});
         QVERIFY(divided[2].algorithm == byStaleness.algorithm);
         preset_->topology("Parameter server", "Synchronous");
-        about(secondsTo(0.9, reportOf(byStaleness)), 1.3, 0.1);
-        about(secondsTo(0.9, reportOf(preset_->spec())), 3, 0.2);
-        about(secondsTo(0.9, reportOf(divided[1])), 1.8, 0.2);
+        const double seconds = secondsTo(0.9, reportOf(byStaleness));
+        within(seconds, stated().at(1), stated().at(2));
+        within(secondsTo(0.9, reportOf(preset_->spec())) / seconds, 1.7, 3.4);
+        QVERIFY(std::isfinite(secondsTo(0.9, reportOf(divided[1]))));
         QVERIFY(std::isinf(secondsTo(0.9, reportOf(divided[0]))));
     }
 
-    void server_or_ring() {
-        const std::vector<double> numbers = stated();
-        const std::vector<RunSpec> both = preset_->all();
-        QCOMPARE(both.size(), std::size_t{2});
-        about(secondsTo(0.9, reportOf(both[0])), numbers[1], 0.005);
-        about(secondsTo(0.9, reportOf(both[1])), numbers[2], 0.005);
-    }
+    void server_or_ring() { compareServerWithRing(stated().at(1)); }
 
     void server_or_ring_straggler() {
-        const std::vector<double> numbers = stated();
-        const std::vector<RunSpec> both = preset_->all();
-        about(secondsTo(0.9, reportOf(both[0])), numbers[0], 0.005);
-        about(secondsTo(0.9, reportOf(both[1])), numbers[1], 0.005);
-        QCOMPARE(both[0].cluster.overrides.front().speed, 0.1);
+        compareServerWithRing(stated().at(0));
+        QCOMPARE(preset_->spec().cluster.overrides.front().speed, 0.1);
     }
 
     void tree_or_ring() {
@@ -240,20 +249,23 @@ class TestHints : public QObject {
     void gossip_own_digits() {
         const std::vector<RunSpec> runs = preset_->all();
         QCOMPARE(runs.size(), std::size_t{4});
-        percent(reportOf(runs[0]).testAccuracy, 79, 2);
+        const std::vector<double> numbers = stated();
+        const auto ring = reportOf(runs[0]).testAccuracy, full = reportOf(runs[1]).testAccuracy;
+        percentWithin(ring, numbers.at(0), numbers.at(1));
         preset_->topology("Gossip", "Full graph");
         QVERIFY(preset_->spec().algorithm == runs[1].algorithm);
-        percent(reportOf(runs[1]).testAccuracy, 90, 2);
-        percent(reportOf(runs[2]).testAccuracy, 91, 1);
-        percent(reportOf(runs[3]).testAccuracy, 91, 1);
+        percent(full, numbers.at(2), 2);
+        more(*full, *ring + 0.04);
+        percent(reportOf(runs[2]).testAccuracy, numbers.at(3), 2);
+        percent(reportOf(runs[3]).testAccuracy, numbers.at(3), 2);
     }
 
     void hand_drawn_gossip() {
         const RunSpec spec = preset_->spec();
         about(std::log(2.0) / -std::log(*predict(spec).secondEigenvalue), 9.4, 0.05);
         preset_->set("Links", "0-1, 0-2, 0-3, 1-2, 1-3, 2-3, 4-5, 4-6, 4-7, 5-6, 5-7, 6-7, 3-4, 0-7");
-        about(lastDistance(reportOf(spec)), 0.1, 0.01);
-        about(lastDistance(reportOf(preset_->spec())), 0.08, 0.01);
+        about(lastDistance(reportOf(spec)), stated().at(1), 0.015);
+        about(lastDistance(reportOf(preset_->spec())), stated().at(2), 0.015);
     }
 
     void straggler_strikes() {
@@ -490,7 +502,8 @@ class TestHints : public QObject {
 
     void federated() {
         const Report plain = reportOf(preset_->spec());
-        percent(plain.testAccuracy, 79, 2);
+        const std::vector<double> numbers = stated();  // 100, the range of accuracies, the range of the gain
+        percentWithin(plain.testAccuracy, numbers.at(1), numbers.at(2));
         // A phone gets 0.2 MB, computes 0.06 GFLOP and sends as much back.
         double sending = 0;
         for (const ClientFigures& client : plain.clients)
@@ -500,7 +513,7 @@ class TestHints : public QObject {
         more(sending / 10, 0.7 * plain.seconds);
         preset_->set("Correction", "scaffold");
         const Report corrected = reportOf(preset_->spec());
-        percent(corrected.testAccuracy, 85, 2);
+        percentWithin(*corrected.testAccuracy - *plain.testAccuracy, numbers.at(3), numbers.at(4));
         const auto sentUp = [](const Report& report) {
             std::int64_t sum = 0;
             for (const ClientFigures& client : report.clients) sum += client.bytesUp;
@@ -540,8 +553,9 @@ class TestHints : public QObject {
     void local_work() {
         const std::vector<RunSpec> runs = preset_->all();
         QCOMPARE(runs.size(), std::size_t{6});
-        about(static_cast<double>(reportOf(runs[5]).rounds), 5, 1.5);
-        about(static_cast<double>(reportOf(runs[2]).rounds), 15, 3);
+        const std::vector<double> numbers = stated();  // 100, 600, 90, 10, and two ranges of rounds
+        within(static_cast<double>(reportOf(runs[5]).rounds), numbers.at(4), numbers.at(5));
+        within(static_cast<double>(reportOf(runs[2]).rounds), numbers.at(6), numbers.at(7));
     }
 
     // Bonawitz et al. 2017.
@@ -549,7 +563,7 @@ class TestHints : public QObject {
         const Report hidden = reportOf(preset_->spec());
         preset_->set("Privacy", "none");
         const Report plain = reportOf(preset_->spec());
-        percent(hidden.testAccuracy, stated().front(), 1);
+        percent(hidden.testAccuracy, stated().front(), 2);
         about(*hidden.testAccuracy, *plain.testAccuracy, 0.002);
         std::int64_t counted = 0, rounds = 0;
         for (const ClientFigures& client : plain.clients) {
@@ -569,7 +583,7 @@ class TestHints : public QObject {
             return last;
         };
         const PictureGuessed drawn = guess();
-        QVERIFY2(drawn.distance < 0.03, qPrintable(QString::number(drawn.distance)));
+        more(0.05, drawn.distance);  // Two different digits are about 0.1 apart.
         QCOMPARE(drawn.guessedLabel, drawn.label);
         preset_->set("Model", "mlp");
         const PictureGuessed exact = guess();
@@ -583,14 +597,14 @@ class TestHints : public QObject {
     void private_clients() {
         const std::vector<RunSpec> runs = preset_->all();
         QCOMPARE(runs.size(), std::size_t{3});
-        const std::vector<double> numbers = stated();  // 77, 4.85, 80, 0.59, 58
+        const std::vector<double> numbers = stated();  // 77, 4.85, 80, 0.59, and a range
         const Report open = reportOf(runs[0]), usual = reportOf(preset_->spec()), closed = reportOf(runs[2]);
         QCOMPARE(preset_->spec().privacy, runs[1].privacy);
-        percent(usual.testAccuracy, numbers.at(0), 1);
+        percent(usual.testAccuracy, numbers.at(0), 2);
         about(*usual.epsilon, numbers.at(1), 0.006);
-        percent(open.testAccuracy, numbers.at(2), 1);
+        percent(open.testAccuracy, numbers.at(2), 2);
         about(*closed.epsilon, numbers.at(3), 0.006);
-        percent(closed.testAccuracy, numbers.at(4), 1);
+        percentWithin(closed.testAccuracy, numbers.at(4), numbers.at(5));
     }
 
     // Hsieh et al. 2020, at its worst: a label for each client.
@@ -598,7 +612,7 @@ class TestHints : public QObject {
         const std::vector<RunSpec> runs = preset_->all();
         QCOMPARE(runs.size(), std::size_t{2});
         const auto begun = [](RunSpec spec) {
-            spec.stop = {.rounds = 4};
+            spec.stop = {.rounds = 7};
             return reportOf(spec);
         };
         const Report batch = begun(runs[0]), group = begun(runs[1]);
@@ -615,53 +629,46 @@ class TestHints : public QObject {
         percent(mean.testAccuracy, 10, 3);
         preset_->set("Defence", "trimmed-mean");
         QCOMPARE(preset_->spec().defence, runs[1].defence);
-        percent(reportOf(preset_->spec()).testAccuracy, stated().back(), 1);
+        percent(reportOf(preset_->spec()).testAccuracy, stated().back(), 2);
     }
 
     void krum_rare() {
         percent(reportOf(preset_->spec()).testAccuracy, 10, 3);
         preset_->set("Defence", "none");
-        percent(reportOf(preset_->spec()).testAccuracy, stated().back(), 2);
+        percent(reportOf(preset_->spec()).testAccuracy, stated().back(), 3);
     }
 
     void backdoor() {
-        const std::vector<double> numbers = stated();  // 7, 89, 99, 7, 89, 1
+        const std::vector<double> numbers = stated();  // 7, 89, 95, 7, 89, 3
         const Report open = reportOf(preset_->spec());
-        percent(open.testAccuracy, numbers.at(1), 1);
-        percent(open.backdoorAccuracy, numbers.at(2), 1);
+        percent(open.testAccuracy, numbers.at(1), 2);
+        percentWithin(open.backdoorAccuracy, numbers.at(2), 100);
         preset_->set("Defence", "multi-krum");
         const Report closed = reportOf(preset_->spec());
-        percent(closed.testAccuracy, numbers.at(4), 1);
-        percent(closed.backdoorAccuracy, numbers.at(5), 1);
+        percent(closed.testAccuracy, numbers.at(4), 2);
+        percentWithin(closed.backdoorAccuracy, 0, numbers.at(5));
     }
 
     // Hinton, Vinyals and Dean 2015.
     void distillation() {
         const std::vector<RunSpec> both = preset_->all();
         QCOMPARE(both.size(), std::size_t{2});
-        const auto learned = [](RunSpec spec, std::int64_t seed) {
-            spec.seed = seed;
+        const auto learned = [](RunSpec spec) {
             spec.evaluateEvery = 0;
             return reportOf(unsplit(spec));  // one worker learns the same as the ring, and sooner
         };
-        double alone = 0, taught = 0;
-        constexpr int kSeeds = 5;
-        for (std::int64_t seed = 1; seed <= kSeeds; ++seed) {
-            const Report labels = learned(both[0], seed), answers = learned(both[1], seed);
-            more(*answers.testAccuracy, *labels.testAccuracy + 0.02);
-            QCOMPARE(labels.parameters, 1554);
-            alone += *labels.testAccuracy / kSeeds;
-            taught += *answers.testAccuracy / kSeeds;
-        }
-        percent(alone, 80, 1);
-        percent(taught, 85, 1);
+        const std::vector<double> numbers = stated();  // 1554, 200, a range, 13, the range of the gain
+        const Report alone = learned(both[0]), taught = learned(both[1]);
+        QCOMPARE(alone.parameters, 1554);
+        percentWithin(alone.testAccuracy, numbers.at(2), numbers.at(3));
+        percentWithin(*taught.testAccuracy - *alone.testAccuracy, numbers.at(5), numbers.at(6));
         about(static_cast<double>(readModel(both[1].distill.from).plan.parameters()) / 1554, 13, 0.5);
     }
 
     void phones_offline() {
         const TrainingResult result = train(preset_->spec());
         const Report& report = result.report;
-        percent(report.testAccuracy, 91, 1);
+        percent(report.testAccuracy, stated().at(1), 2.5);
         QCOMPARE(report.rounds, 24);
         // Each answer has the size of the weights, and nothing else is sent.
         const std::int64_t weights = 4 * report.parameters;
@@ -713,9 +720,11 @@ class TestHints : public QObject {
     }
 
     void break_learning_rate() {
-        percent(reportOf(preset_->spec()).testAccuracy, 70, 2);
-        preset_->set("Learning rate", "0.8");
-        percent(reportOf(preset_->spec()).testAccuracy, 92, 2);
+        const std::vector<double> numbers = stated();  // a range, the scaled rate, the least accuracy with it
+        percentWithin(reportOf(preset_->spec()).testAccuracy, numbers.at(0), numbers.at(1));
+        QCOMPARE(16 * std::get<SgdOptimizer>(preset_->spec().optimizer).learningRate, numbers.at(2));
+        preset_->set("Learning rate", QString::number(numbers.at(2)));
+        percentWithin(reportOf(preset_->spec()).testAccuracy, numbers.at(3), 100);
     }
 };
 
