@@ -56,6 +56,7 @@ find_package(Boost 1.81 CONFIG REQUIRED PATHS ${RONDO_UNPACKED_BOOST})
 cmake_path(IS_PREFIX RONDO_UNPACKED_BOOST ${Boost_DIR} RONDO_BOOST_IS_UNPACKED)
 if(RONDO_BOOST_IS_UNPACKED)
     set(Boost_USE_STATIC_LIBS ON)
+    add_compile_options(-fmacro-prefix-map=${RONDO_UNPACKED_BOOST}=/usr)  # Boost's errors contain __FILE__.
 endif()
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS context json)
 find_package(ZLIB REQUIRED)

@@ -13,6 +13,7 @@ bool isKind(const auto& choice) {
     return (std::holds_alternative<Kinds>(choice) || ...);
 }
 
+/// Ordered by prominence: a message names the first one that a run uses.
 constexpr std::array kCapabilities{
     Capability{"serving", "inference serving", "task", [](const RunSpec& run) { return serves(run); }},
     Capability{"secure_aggregation", "secure aggregation", "privacy",
@@ -90,9 +91,11 @@ std::optional<std::string> Announcement::whyRefused(const RunSpec& spec, std::st
     if (announced()) return std::nullopt;
     // Every version starts an error about a setting with that setting's path.
     const std::string path = std::string(error.substr(0, error.find(':'))) + '.';
-    for (const Capability* used : capabilitiesOf(spec))
-        if (path.starts_with(std::string(used->setting) + '.')) return olderWithout(*used);
-    return std::nullopt;
+    const auto used = capabilitiesOf(spec);
+    const bool refused = std::ranges::any_of(
+        used, [&](const Capability* each) { return path.starts_with(std::string(each->setting) + '.'); });
+    // The first release has none of the capabilities, so name the most prominent one.
+    return refused ? std::optional(olderWithout(*used.front())) : std::nullopt;
 }
 
 }  // namespace rondo

@@ -4,6 +4,7 @@
 #include <QDirIterator>
 #include <QMimeDatabase>
 #include <QProcess>
+#include <QRegularExpression>
 #include <QStandardPaths>
 #include <QTemporaryDir>
 #include <QTest>
@@ -50,7 +51,11 @@ class TestInstalled final : public QObject {
             QFile file(files.next());
             if (files.fileInfo().isExecutable()) programs << QDir(tree_).relativeFilePath(file.fileName());
             QVERIFY(file.open(QIODevice::ReadOnly));
-            QVERIFY2(!file.readAll().contains(RONDO_ROOT), qPrintable(file.fileName()));
+            // A bare search would also find a clone in /rondo within "share/rondo" and the endpoint
+            // "/rondo/1".
+            const QRegularExpression sources(
+                "(?<![\\w.])" + QRegularExpression::escape(QString::fromLatin1(RONDO_ROOT)) + "(?!/1)");
+            QVERIFY2(!QString::fromLatin1(file.readAll()).contains(sources), qPrintable(file.fileName()));
         }
         programs.sort();
         QCOMPARE(programs, (QStringList{"bin/rondo", "bin/rondo-cli", "libexec/rondo/rondo-bench",

@@ -48,12 +48,9 @@ class TestCapabilities : public QObject {
 
     void failureOfRondo01_isExplainedOnlyIfItConcernsACapability() {
         const Announcement old("rondo 0.1.0");
-        QVERIFY(old.whyRefused(privateRun(), "privacy: unknown setting")
-                    .value_or("")
-                    .ends_with("differential privacy"));
-        QVERIFY(old.whyRefused(privateRun(), "model.frozen: unknown setting")
-                    .value_or("")
-                    .ends_with("frozen layers"));
+        for (const char* error : {"privacy: unknown setting", "model.frozen: unknown setting"})
+            QVERIFY2(old.whyRefused(privateRun(), error).value_or("").ends_with("differential privacy"),
+                     error);
         QVERIFY(!old.whyRefused(privateRun(), "model: 10 parameters take too much memory"));
         QVERIFY(!old.whyRefused(RunSpec{}, "privacy: unknown setting"));
         QVERIFY(!Announcement(Announcement::own()).whyRefused(privateRun(), "privacy: unknown setting"));

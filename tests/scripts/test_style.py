@@ -9,8 +9,7 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-TOOLS = all(map(shutil.which, ["git", "clang-format", "flake8", "mypy", "shellcheck"])) and any(
-    map(shutil.which, ["clang-tidy-19", "clang-tidy"]))
+TOOLS = all(map(shutil.which, ["git", "clang-format", "flake8", "clang-tidy", "mypy", "shellcheck"]))
 FINDING = "inline int* {}() {{\n    return 0;\n}}\n"  # modernize-use-nullptr
 
 
@@ -73,8 +72,8 @@ class Style(unittest.TestCase):
         self.assertIn("missing.h", self.check(1))
 
     def test_a_crash_of_clang_tidy_fails(self):
-        self.write("build/bin/clang-tidy-19", "#!/bin/sh\nexit 139\n")
-        (self.root / "build/bin/clang-tidy-19").chmod(0o755)
+        self.write("build/bin/clang-tidy", "#!/bin/sh\nexit 139\n")
+        (self.root / "build/bin/clang-tidy").chmod(0o755)
         self.commit("engine/core/new.h", "int fine();\n")
         self.assertIn("139", self.check(1))
 

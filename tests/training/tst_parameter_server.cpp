@@ -58,7 +58,7 @@ class TestParameterServer : public QObject {
     void worldSizesThatDontDivideTheBatch_equalOneWorkerToo() {
         for (const int workers : {3, 5, 7})
             compareRuns(trainSmooth(serverSpec(RunOn::Virtual, workers, 7, {.servers = 2})),
-                        trainSmooth(smallSpec(RunOn::Virtual, 1, 7 * workers)));
+                        trainSmooth(smallSpec(RunOn::Virtual, 1, std::int64_t{7} * workers)));
     }
 
     void adamOnShards_equalsAdamOnTheWhole() {
