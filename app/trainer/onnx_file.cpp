@@ -224,9 +224,9 @@ class OnnxGraph {
                   {reshape(x, {0, plan.groups, -1}), constant(place + ".one", {plan.groups}, std::span(ones)),
                    constant(place + ".zero", {plan.groups}, std::span(zeros))});
         set(norm, "epsilon", kEpsilon);
-        std::vector<std::int64_t> whole{0}, each(shape_.size(), 1);
+        std::vector<std::int64_t> whole{0}, each(shape_.size() + 1, 1);
         whole.insert(whole.end(), shape_.begin(), shape_.end());
-        each.front() = plan.channels;
+        each[1] = plan.channels;  // OpenCV 4.10 cannot broadcast a constant without the batch dimension.
         const std::string normal = reshape(norm.output(0), whole);
         return node("Add",
                     {node("Mul", {normal, reshape(parameters_[0], each)}), reshape(parameters_[1], each)});

@@ -92,6 +92,12 @@ class TestLessonPlayed final : public QObject {
         QTimer::singleShot(0, this, [ask] {  // the menu has an event loop of its own
             auto* menu = qobject_cast<QMenu*>(QApplication::activePopupWidget());
             QVERIFY(menu);
+            // Qt 6.8 closes a menu on a click unless the mouse has moved over it several times.
+            for (int x = 1; x <= 10; ++x) {
+                QMouseEvent move(QEvent::MouseMove, QPoint(x, 1), menu->mapToGlobal(QPoint(x, 1)),
+                                 Qt::NoButton, {}, {});
+                QApplication::sendEvent(menu, &move);
+            }
             for (QAction* entry : menu->actions())
                 if (ask.endsWith("choose " + entry->text()))
                     QTest::mouseClick(menu, Qt::LeftButton, {}, menu->actionGeometry(entry).center());

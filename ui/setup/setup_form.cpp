@@ -169,7 +169,10 @@ void SetupForm::scrollTo(int y) {
 /// Computes the layout at once, not with the next events: the page's height and the range of the scroll bar
 /// depend on it.
 void SetupForm::layOutNow() {
-    QCoreApplication::sendPostedEvents(nullptr, QEvent::LayoutRequest);
+    // Each pass can post a request to the next layout further out, so one pass is not enough.
+    constexpr int kMaxNesting = 8;
+    for (int pass = 0; pass < kMaxNesting; ++pass)
+        QCoreApplication::sendPostedEvents(nullptr, QEvent::LayoutRequest);
 }
 
 void SetupForm::moveEvent(QMoveEvent* event) {
