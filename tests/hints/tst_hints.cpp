@@ -122,11 +122,10 @@ class TestHints : public QObject {
         const std::vector<RunSpec> both = preset_->all();
         QCOMPARE(both.size(), std::size_t{2});
         const Report server = reportOf(both[0]), ring = reportOf(both[1]);
-        QVERIFY(*server.testAccuracy >= 0.9 && *ring.testAccuracy >= 0.9);
         const auto perStep = [](const Report& run) { return run.seconds / static_cast<double>(run.steps); };
         about(perStep(server) / perStep(ring), statedRatio, 0.05);
         // Both make the same updates, so rounding moves the end by a few evaluations at most.
-        about(server.seconds / ring.seconds, statedRatio, 0.2 * statedRatio);
+        about(secondsTo(0.9, server) / secondsTo(0.9, ring), statedRatio, 0.2 * statedRatio);
     }
 
   private Q_SLOTS:
@@ -612,13 +611,13 @@ class TestHints : public QObject {
         const std::vector<RunSpec> runs = preset_->all();
         QCOMPARE(runs.size(), std::size_t{2});
         const auto begun = [](RunSpec spec) {
-            spec.stop = {.rounds = 7};
+            spec.stop = {.rounds = 4};
             return reportOf(spec);
         };
-        const Report batch = begun(runs[0]), group = begun(runs[1]);
+        const Report batch = begun(runs[0]);
         QVERIFY2(*batch.testAccuracy < 0.2, qPrintable(QString::number(*batch.testAccuracy)));
         QVERIFY2(*batch.trainLoss < 0.5, "in training all seems well");
-        more(*group.testAccuracy, 0.4);
+        learnsMoreThan(0.4, runs[1]);
     }
 
     void liars() {
