@@ -26,7 +26,7 @@ int rounds() {
 /// The steps that take a fixed time at this throughput, so that the benchmark takes about equally long on
 /// every processor. Two workers, the case that the documentation quotes, get the longest runs.
 std::int64_t stepsFor(double samplesPerSecond, int workers) {
-    const double seconds = isBrief() ? 0 : workers == 2 ? 0.5 : 0.15;
+    const double seconds = isBrief() ? 0 : workers == 2 ? 0.8 : 0.15;
     const double steps = seconds * samplesPerSecond / static_cast<double>(workers * kBenchBatch);
     return std::max<std::int64_t>(3, std::llround(steps));
 }

@@ -3,6 +3,7 @@
 #include <cmath>
 #include <cstddef>
 #include <limits>
+#include <stdexcept>
 
 namespace rondo {
 
@@ -33,6 +34,8 @@ template <bool kFma>
 
 void sgdMomentumStep(std::span<float> weights, std::span<float> velocity, std::span<const float> gradients,
                      float momentum, float learningRate) {
+    if (velocity.size() != weights.size() || gradients.size() != weights.size())
+        throw std::invalid_argument("the weights, velocity and gradients of an SGD step differ in length");
     auto* loop = +[](float* w, float* v, const float* g, std::size_t count, float mu, float rate) {
         momentumLoop<false>(w, v, g, count, mu, rate);
     };

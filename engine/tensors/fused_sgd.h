@@ -4,8 +4,8 @@
 
 namespace rondo {
 
-/// One step of SGD with momentum in a single pass over memory: v ← μv + g, then w ← w − ηv. All three ranges
-/// have the same length.
+/// One step of SGD with momentum in a single pass over memory: v ← μv + g, then w ← w − ηv. Throws
+/// std::invalid_argument unless all three ranges have the same length.
 ///
 /// The result has the same bits as LibTorch's three separate operations on this processor, except that a
 /// subnormal velocity becomes 0. The velocity of a weight that gets no more gradients would otherwise stay

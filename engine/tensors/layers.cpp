@@ -85,7 +85,7 @@ torch::Tensor apply(const OpPlan& op, std::span<const torch::Tensor> p, const to
             },
             [&](const LayerNormPlan& plan) { return torch::layer_norm(x, {plan.width}, p[0], p[1]); },
             [&](const GroupNormPlan& plan) {
-                // LibTorch 1.13 has no backward pass of group normalisation for channels-last images.
+                // Support for channels-last input differs between versions of LibTorch here.
                 return torch::group_norm(x.contiguous(), plan.groups, p[0], p[1]);
             },
             [&](const BatchNormPlan&) { return batchNorm(op, x, p); },
