@@ -224,12 +224,18 @@ class OnnxGraph {
                   {reshape(x, {0, plan.groups, -1}), constant(place + ".one", {plan.groups}, std::span(ones)),
                    constant(place + ".zero", {plan.groups}, std::span(zeros))});
         set(norm, "epsilon", kEpsilon);
-        std::vector<std::int64_t> whole{0}, each(shape_.size() + 1, 1);
+        std::vector<std::int64_t> whole{0};
         whole.insert(whole.end(), shape_.begin(), shape_.end());
-        each[1] = plan.channels;  // OpenCV 4.10 cannot broadcast a constant without the batch dimension.
-        const std::string normal = reshape(norm.output(0), whole);
-        return node("Add",
-                    {node("Mul", {normal, reshape(parameters_[0], each)}), reshape(parameters_[1], each)});
+        // A batch normalisation with mean 0 and variance 1 applies the scale and shift. With Mul and Add, no
+        // shape of the constants is broadcast by both OpenCV 4.6 and 4.10.
+        const std::vector<float> mean(static_cast<std::size_t>(plan.channels), 0),
+            variance(mean.size(), 1 - kEpsilon);
+        onnx::NodeProto& affine = begin(
+            "BatchNormalization", {reshape(norm.output(0), whole), parameters_[0], parameters_[1],
+                                   constant(place + ".mean", {plan.channels}, std::span(mean)),
+                                   constant(place + ".variance", {plan.channels}, std::span(variance))});
+        set(affine, "epsilon", kEpsilon);
+        return affine.output(0);
     }
 
     /// Causal, as in engine/tensors/layers.cpp. x: [B, T, 3·W]
