@@ -38,7 +38,7 @@ std::string lookAtFiles(const DataSpec& data) {
         requireFiles(data);
         if (std::filesystem::is_fifo(resolvedPath(path), unknown)) return {};
         const auto overview = overviewOf(data, kBeginningOfFiles);
-        return overview ? overview->words : std::string();
+        return overview ? overview->schema.summary : std::string();
     }
     std::fprintf(stderr, "note: data.path: %s isn't there, so the size of its samples is assumed\n",
                  path.c_str());

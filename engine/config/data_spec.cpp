@@ -21,6 +21,24 @@ void ownSamples(SpecVisitor& v, double& test, std::int64_t& train) {
     v.integer({"train", "Training samples", "At most so many, drawn from all that there are; 0 = all"}, train,
               {0, RunLimits::samples});
 }
+void imageOrTable(SpecVisitor& v, ReadAs& readAs) {
+    choose(v,
+           {.key = "read_as",
+            .label = "Read rows as",
+            .help = "Whether each row is a list of features or a flattened square image",
+            .unset = readAs == ReadAs::Auto},
+           readAs);
+}
+void whiteLevel(SpecVisitor& v, std::optional<double>& pixelMax) {
+    v.optionalReal({"pixel_max", "White level", "The pixel value that means white; guessed if empty"},
+                   pixelMax, RealLimits::positive());
+}
+void columnList(SpecVisitor& v, Field field, std::vector<std::string>& columns) {
+    constexpr std::size_t kMaxColumns = 10'000;
+    field.unit = "column";
+    field.unset = columns.empty();
+    v.texts(field, columns, kMaxColumns);
+}
 void strayingPoints(SpecVisitor& v, double& noise) {
     v.real({"noise", "Noise", "How far points stray from their curve"}, noise, {.low = 0, .high = 1});
 }
@@ -97,6 +115,22 @@ void CsvData::describe(SpecVisitor& v) {
            {"header", "Header",
             "Whether the first row has the names of the columns; auto = found from the rows"},
            header);
+    columnList(v, {"ignore", "Ignored columns", "Columns that the model must not see, by name or number"},
+               ignore);
+    columnList(v, {"numeric", "Numeric columns", "Columns to read as numbers or dates, whatever the guess"},
+               numeric);
+    columnList(v,
+               {"categorical", "Categorical columns",
+                "Columns to one-hot encode, such as postal codes; their values are taken exactly as written"},
+               categorical);
+    choose(v,
+           {.key = "date_order",
+            .label = "Date order",
+            .help = "How to read a date such as 01/02/2024 if no other date in its column settles it",
+            .unset = dateOrder == DateOrder::Auto},
+           dateOrder);
+    imageOrTable(v, readAs);
+    whiteLevel(v, pixelMax);
 }
 
 void ImagesData::describe(SpecVisitor& v) {
@@ -105,11 +139,44 @@ void ImagesData::describe(SpecVisitor& v) {
     v.integer({"side", "Size", "All pictures are scaled to this height and width", "pixels"}, side, {4, 128});
     v.boolean({"colour", "Colour", "Three channels; without, pictures become grey"}, colour);
     ownSamples(v, test, train);
+    whiteLevel(v, pixelMax);
 }
 
 void NpyData::describe(SpecVisitor& v) {
     v.file({"path", "File", "Arrays of NumPy's: x_train, y_train, x_test and y_test, or x and y"}, path);
     ownSamples(v, test, train);
+    v.boolean({.key = "standardise",
+               .label = "Standardise",
+               .help = "Scale each feature to mean 0 and variance 1; images are not affected",
+               .unset = !standardise},
+              standardise);
+    imageOrTable(v, readAs);
+    whiteLevel(v, pixelMax);
+}
+
+void CifarData::describe(SpecVisitor& v) {
+    v.folder({"path", "Folder", "Contains the binary version of CIFAR-10 or CIFAR-100"}, path);
+    v.integer({"train", "Training samples", "Use only this many from the start of the files; 0 uses all"},
+              train, {0, RunLimits::samples});
+    v.integer({"test", "Test samples", "Use only this many from the start of the file; 0 uses all"}, test,
+              {0, RunLimits::samples});
+    v.boolean(
+        {"coarse", "Superclasses", "Use the 20 coarse labels of CIFAR-100 instead of its 100 fine ones"},
+        coarse);
+}
+
+void ColumnSplit::describe(SpecVisitor& v) {
+    v.text({"column", "Client column",
+            "The column that says which client each row belongs to, such as a hospital or a user"},
+           column);
+}
+
+void setUse(DataSpec& data, const DataUse& use) {
+    std::visit(
+        [&](auto& kind) {
+            if constexpr (requires { kind.use; }) kind.use = use;
+        },
+        data);
 }
 
 void ShardsSplit::describe(SpecVisitor& v) {

@@ -116,6 +116,24 @@ enum class HeaderRow { Auto, Yes, No };
 constexpr auto namesOf(HeaderRow) {
     return nameList("auto", "yes", "no");
 }
+/// How to read dates such as 01/02/2024. With `auto`, the column must contain a date that settles it.
+enum class DateOrder : std::uint8_t { Auto, DayFirst, MonthFirst };
+constexpr auto namesOf(DateOrder) {
+    return nameList("auto", "day_first", "month_first");
+}
+/// Whether a row of n·n numbers is a flattened image.
+enum class ReadAs : std::uint8_t { Auto, Table, Image };
+constexpr auto namesOf(ReadAs) {
+    return nameList("auto", "table", "image");
+}
+/// What the rest of a run's settings require of its data. These are not settings themselves: dataOf(RunSpec)
+/// derives them from `split` and `privacy`.
+struct DataUse {
+    std::string clientColumn = {};  ///< the column that names each row's client; empty if there is none
+    /// True under differential privacy: the schema must not depend on the training samples.
+    bool privateRows = false;
+    bool operator==(const DataUse&) const = default;
+};
 /// Rows of a table, comma-separated or as spreadsheets save it: a label, and numbers and categories to tell
 /// it by.
 struct CsvData {
@@ -130,6 +148,12 @@ struct CsvData {
     bool standardise = true;    ///< number columns to mean 0 and variance 1
     MissingCells missing = MissingCells::Refuse;
     HeaderRow header = HeaderRow::Auto;
+    /// Columns, by name or number, whose role or type is not left to the guess.
+    std::vector<std::string> ignore = {}, numeric = {}, categorical = {};
+    DateOrder dateOrder = DateOrder::Auto;
+    ReadAs readAs = ReadAs::Auto;
+    std::optional<double> pixelMax = {};  ///< the pixel value that means white; guessed if not given
+    DataUse use = {};
     /// Of a file that isn't there. Pictures fit most models, so no rule refuses one before the file is known.
     SampleShape shape() const { return {{1, 28, 28}, 10}; }
     Dataset load(const LoadOptions&) const;
@@ -146,6 +170,9 @@ struct ImagesData {
     bool colour = false;     ///< three channels instead of one
     double test = 0.2;       ///< held back unless there is a folder for it: below 1 a share, else a number
     std::int64_t train = 0;  ///< at most so many; 0 = all
+    std::optional<double> pixelMax =
+        {};  ///< the value that means white in 16-bit files; guessed if not given
+    DataUse use = {};
     /// With ten classes until the folder is there.
     SampleShape shape() const { return {{colour ? 3 : 1, side, side}, 10}; }
     Dataset load(const LoadOptions&) const;
@@ -160,14 +187,35 @@ struct NpyData {
     std::string path;
     double test = 0.2;       ///< held back unless there are arrays for it: below 1 a share, else a number
     std::int64_t train = 0;  ///< at most so many; 0 = all
+    bool standardise = false;  ///< scale each feature of a row to mean 0 and variance 1
+    ReadAs readAs = ReadAs::Auto;
+    std::optional<double> pixelMax = {};  ///< the pixel value that means white; guessed if not given
+    DataUse use = {};
     /// Of a file that isn't there: pictures, as for tables.
     SampleShape shape() const { return {{1, 28, 28}, 10}; }
     Dataset load(const LoadOptions&) const;
     void describe(SpecVisitor&);
     bool operator==(const NpyData&) const = default;
 };
+/// The binary version of CIFAR-10 or CIFAR-100 (data/cifar.cpp).
+struct CifarData {
+    static constexpr std::string_view kind = "cifar";
+    static constexpr std::string_view expectedPath =
+        "the folder with the .bin files of CIFAR-10 or CIFAR-100";
+    static constexpr bool filesDecideShape = true;
+    std::string path;
+    std::int64_t train = 0, test = 0;  ///< use only the first samples; 0 uses all
+    bool coarse = false;               ///< use CIFAR-100's 20 superclasses
+    SampleShape shape() const { return {{3, 32, 32}, 10}; }
+    Dataset load(const LoadOptions&) const;
+    void describe(SpecVisitor&);
+    bool operator==(const CifarData&) const = default;
+};
 using DataSpec = std::variant<DigitsData, SpiralsData, MoonsData, IdxData, SequencesData, TextData, CsvData,
-                              ImagesData, NpyData>;
+                              ImagesData, NpyData, CifarData>;
+
+/// Has no effect on kinds of data whose schema never depends on their samples.
+void setUse(DataSpec& data, const DataUse& use);
 
 /// Whether the samples lie in files, which may change and are not on every machine. Data that is made from
 /// the settings is the same everywhere.
@@ -215,6 +263,14 @@ struct WritersSplit {
     static constexpr std::string_view kind = "writers";
     bool operator==(const WritersSplit&) const = default;
 };
-using SplitSpec = std::variant<IidSplit, SameSplit, ShardsSplit, DirichletSplit, LabelsSplit, WritersSplit>;
+/// One client, or worker, for each value in a column of a table, such as a hospital or a user.
+struct ColumnSplit {
+    static constexpr std::string_view kind = "column";
+    std::string column;  ///< its name, or its number from 1
+    void describe(SpecVisitor&);
+    bool operator==(const ColumnSplit&) const = default;
+};
+using SplitSpec =
+    std::variant<IidSplit, SameSplit, ShardsSplit, DirichletSplit, LabelsSplit, WritersSplit, ColumnSplit>;
 
 }  // namespace rondo

@@ -150,6 +150,14 @@ void RunSpec::describe(SpecVisitor& v) {
               evaluateEvery, {0, RunLimits::steps});
 }
 
+DataSpec dataOf(const RunSpec& spec) {
+    const auto* byColumn = serves(spec) ? nullptr : std::get_if<ColumnSplit>(&spec.split);
+    DataSpec data = spec.data;
+    setUse(data, {.clientColumn = byColumn ? byColumn->column : std::string(),
+                  .privateRows = std::holds_alternative<NoisePrivacy>(spec.privacy)});
+    return data;
+}
+
 const ClientsSpec* clientsOf(const RunSpec& spec) {
     if (serves(spec)) return nullptr;
     if (const auto* federated = std::get_if<FederatedAlgorithm>(&spec.algorithm)) return &federated->clients;

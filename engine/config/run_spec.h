@@ -69,6 +69,10 @@ struct RunSpec {
     bool operator==(const RunSpec&) const = default;
 };
 
+/// The run's data with its DataUse filled in. Reading settings stores this in `data`, so only code that
+/// builds or changes a RunSpec itself has to call it.
+DataSpec dataOf(const RunSpec& spec);
+
 /// Whether the ranks are processes of their own, on this computer or others.
 inline bool ranksAreProcesses(const RunSpec& spec) {
     return spec.runOn == RunOn::Processes || spec.runOn == RunOn::Lab || spec.runOn == RunOn::Gloo;

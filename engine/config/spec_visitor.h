@@ -18,8 +18,8 @@ namespace rondo {
 /// The texts of one setting: its key in the file; its label, help and unit on the screen. The unit of a list
 /// is the name of one item. `applies`: false if the setting has no effect with the present other settings, so
 /// that a form can hide it. `newer`: version 0.1 doesn't know the setting and refuses it, so a text that is
-/// empty and a whole number that is 0 aren't written. `unset`: with it a group, a kind or a choice isn't
-/// either, since it says nothing.
+/// empty and a whole number that is 0 aren't written. `unset`: with it a group, a kind, a choice, a boolean
+/// or a list of texts isn't either, since it says nothing.
 struct Field {
     std::string_view key;
     std::string_view label;

@@ -162,6 +162,8 @@ void RunFrame::prepare(const DataSource& source) {
     };
     data_ = source(spec_, watch("reading the data, "));
     if (resumed_) readAsItWas();
+    result_.report.data = data_->schema;
+    result_.report.data.fromTestRows = std::holds_alternative<NoisePrivacy>(spec_.privacy);
     if (const std::string& teacher = spec_.distill.from; !teacher.empty())
         data_ = askTeacher(teacher, *data_, watch("asking the trained model, "));
     if (clientsOf(spec_)) split_ = splitAmongClients(spec_, data_->train);
@@ -283,7 +285,9 @@ TrainingResult RunFrame::end() {
     ended.state = result_.report.status;
     ended.report = boost::json::serialize(toJson(result_.report, kMostInEvent));
     sink_.publish(ended);
-    if (data_) result_.firstSamples = firstOf(data_->train, kMostForRanges);
+    if (data_)
+        result_.firstSamples =
+            firstOf(result_.report.data.fromTestRows ? data_->test : data_->train, kMostForRanges);
     return std::move(result_);
 }
 
@@ -324,7 +328,7 @@ void RunFrame::publishStart() {
                                               counted(data_->train.size(), "sample") +
                                               ": their labels, or the workers that have them, are missing.");
     std::string notes;
-    for (const std::string& note : data_->notes) notes += (notes.empty() ? "" : " ") + note + ".";
+    for (const std::string& note : data_->schema.notes) notes += (notes.empty() ? "" : " ") + note + ".";
     if (!notes.empty()) notice(Notice::Kind::Information, notes);
     const BlasInfo blas = blasInfo();
     if (!blas.optimised) notice(Notice::Kind::Warning, "LibTorch computes on the slow " + blas.description);

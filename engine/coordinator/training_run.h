@@ -19,7 +19,8 @@ struct TrainingResult {
     Report report;
     ModelPlan model;
     std::vector<float> weights;  ///< at the end; empty for a failed run and for modelled weights
-    Samples firstSamples = {};  ///< of the training data: enough for measureRanges, as all may take gigabytes
+    /// Enough samples for measureRanges: training samples, or test samples under differential privacy.
+    Samples firstSamples = {};
 };
 
 struct TrainingOptions {

@@ -362,7 +362,7 @@ Dataset NpyData::load(const LoadOptions& options) const {
         Dataset data{samplesFrom(set, 0, all ? nullptr : &chosen.train, options.watch),
                      hasTest ? samplesFrom(set, 1, nullptr, options.watch)
                              : samplesFrom(set, 0, &chosen.test, options.watch)};
-        if (const std::string note = set.note(); !note.empty()) data.notes.push_back(note);
+        if (const std::string note = set.note(); !note.empty()) data.schema.notes.push_back(note);
         return data;
     });
 }

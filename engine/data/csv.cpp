@@ -11,6 +11,7 @@
 #include "engine/data/data_files.h"
 #include "engine/data/dataset.h"
 #include "engine/data/held_back.h"
+#include "engine/data/overview.h"
 
 namespace rondo {
 
@@ -79,7 +80,7 @@ Samples tableSamples(const LabelledRows& all, const std::vector<Feature>& featur
 
 }  // namespace
 
-std::int64_t testRowsOf(const CsvData& data, std::int64_t rows) {
+static std::int64_t testRowsOf(const CsvData& data, std::int64_t rows) {
     return heldBackOf(rows, data.test, data.path, "row");
 }
 
@@ -88,7 +89,14 @@ FileFacts csvFacts(const CsvData& data, std::size_t most, const LoadWatch& watch
     std::error_code unknown;
     const auto size = std::filesystem::file_size(resolvedPath(data.path), unknown);
     const double times = unknown || size <= most ? 1 : static_cast<double>(size) / static_cast<double>(most);
-    return {rows.shape(), std::llround(times * static_cast<double>(rows.own))};
+    std::int64_t train = std::llround(times * static_cast<double>(rows.own));
+    if (data.testPath.empty()) train -= testRowsOf(data, train);
+    return {rows.shape(), data.train > 0 ? std::min(data.train, train) : train};
+}
+
+DataOverview tableOverview(const CsvData& data, std::size_t most, const LoadWatch& watch) {
+    const auto [table, rows] = readTable(data, most, watch);
+    return {.schema = {.classes = rows.classes, .notes = rows.notes}, .rows = table.beginning(5)};
 }
 
 /// Each row is a sample, in an order drawn by the seed. Numbers are features as they are or standardised by
@@ -118,7 +126,8 @@ Dataset CsvData::load(const LoadOptions& options) const {
         if (all.side() == 0) features.back().measure(trainRows, standardise);
     }
     return {tableSamples(all, features, trainRows, options.watch),
-            tableSamples(all, features, testRows, options.watch), all.notes};
+            tableSamples(all, features, testRows, options.watch),
+            {.classes = all.classes, .notes = all.notes}};
 }
 
 }  // namespace rondo

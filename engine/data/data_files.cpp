@@ -10,6 +10,7 @@
 
 #include "engine/core/result.h"
 #include "engine/core/user_path.h"
+#include "engine/data/cifar.h"
 #include "engine/data/held_back.h"
 #include "engine/data/idx.h"
 
@@ -113,21 +114,19 @@ FileFacts remembered(const TextData& data, std::size_t most) {
 
 FileFacts remembered(const CsvData& data, std::size_t most) {
     struct Rows {
-        FileFacts all;
+        FileFacts facts;
+        CsvData settings;
         std::size_t bytes = 0;  ///< in which they were counted
     };
     static FileCache<Rows> memory;
-    // Another label is another shape, as if a file had changed.
-    const std::string read =
-        data.label + '\n' + std::string(nameOf(data.missing)) + std::string(nameOf(data.header));
-    std::vector<FileStamp> files{fileStampOf(resolvedPath(data.path)), {read, {}, 0}};
+    // The beginning of a table need not contain every client.
+    if (!data.use.clientColumn.empty()) most = kWhole;
+    std::vector<FileStamp> files{fileStampOf(resolvedPath(data.path))};
     if (!data.testPath.empty()) files.push_back(fileStampOf(resolvedPath(data.testPath)));
     auto rows = memory.find(files);
-    if (!rows || rows->bytes < most) memory.keep(files, *(rows = Rows{csvFacts(data, most), most}));
-    FileFacts facts = rows->all;
-    if (data.testPath.empty()) facts.train -= testRowsOf(data, facts.train);
-    if (data.train > 0) facts.train = std::min(data.train, facts.train);
-    return facts;
+    if (!rows || rows->settings != data || rows->bytes < most)
+        memory.keep(files, *(rows = Rows{csvFacts(data, most), data, most}));
+    return rows->facts;
 }
 
 template <class Own>
@@ -184,6 +183,14 @@ std::optional<FileFacts> quickLook(const NpyData& data) {
     return remembered(data);
 }
 
+std::optional<FileFacts> quickLook(const CifarData& data) {
+    const CifarFiles files = findCifar(data);
+    return FileFacts{{data.shape().dims, files.classes}, files.trainSamples};
+}
+
+FileFacts wholeLook(const CifarData& data) {
+    return *quickLook(data);
+}
 FileFacts wholeLook(const IdxData& data) {
     return idxFacts(data);
 }

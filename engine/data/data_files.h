@@ -15,7 +15,8 @@ namespace rondo {
 
 struct FileFacts {
     SampleShape shape;
-    std::int64_t train = 0;  ///< training samples
+    std::int64_t train = 0;    ///< training samples
+    std::int64_t clients = 0;  ///< different values in a table's client column; 0 if it has none
 };
 
 /// Reads as little as possible: the headers and labels of IDX files and arrays, the names of pictures, the
@@ -32,11 +33,8 @@ std::optional<FileFacts> requireFiles(const DataSpec& data);
 FileFacts idxFacts(const IdxData& data);
 /// The character of each symbol (Dataset::alphabet) in the first `most` bytes of a text.
 std::u32string alphabetOf(const TextData& data, std::size_t most);
-/// What the first `most` bytes of a table say. `train` is the number of all rows, held back or not; of a
-/// longer file an estimate.
+/// What the first `most` bytes of a table say. For a longer file, `train` is an estimate.
 FileFacts csvFacts(const CsvData& data, std::size_t most, const LoadWatch& watch = {});
-/// How many of so many rows are held back.
-std::int64_t testRowsOf(const CsvData& data, std::int64_t rows);
 /// Samples of people's own, of which some have yet to be held back if there are none for the test.
 struct OwnSamples {
     FileFacts all;  ///< without the samples for the test

@@ -1,13 +1,11 @@
 #include "engine/data/dataset.h"
 
 #include <algorithm>
+#include <array>
+#include <cstdio>
 #include <cstring>
 
 namespace rondo {
-
-Dataset loadDataset(const DataSpec& spec, std::uint64_t seed, int threads, const LoadWatch& watch) {
-    return std::visit([&](const auto& kind) { return kind.load({seed, threads, watch}); }, spec);
-}
 
 namespace {
 
@@ -50,7 +48,52 @@ class Hash {
 constexpr float kScale = 1.0f / 255.0f;
 static_assert(255.0f * kScale == 1.0f);
 
+/// Judged by the mean brightness along the border of the first images.
+Background backgroundOf(const Samples& images) {
+    constexpr std::int64_t kImagesLookedAt = 500;
+    const std::int64_t height = images.shape.dims[1], width = images.shape.dims[2];
+    const std::int64_t count = std::min(images.size(), kImagesLookedAt), size = images.shape.features();
+    std::int64_t light = 0;
+    for (std::int64_t image = 0; image < count; ++image) {
+        std::int64_t sum = 0, pixels = 0;
+        for (std::int64_t i = 0; i < size; ++i) {
+            const std::int64_t x = i % width, y = i / width % height;
+            if (x > 0 && y > 0 && x + 1 < width && y + 1 < height) continue;
+            sum += images.pixels[static_cast<std::size_t>(image * size + i)];
+            ++pixels;
+        }
+        light += sum > 127 * pixels ? 1 : 0;
+    }
+    if (20 * light >= 19 * count) return Background::Light;
+    return 20 * light <= count ? Background::Dark : Background::Mixed;
+}
+
+void completeSchema(Dataset& data, bool fromFiles) {
+    DataSchema& schema = data.schema;
+    const SampleShape& shape = data.train.shape;
+    for (std::int64_t label = std::ssize(schema.classes); label < shape.classes; ++label)
+        schema.classes.push_back(std::to_string(label));
+    schema.train = data.train.size();
+    schema.test = data.test.size();
+    if (shape.dims.size() == 3 && !data.train.pixels.empty()) {
+        if (!schema.image) schema.image.emplace();
+        schema.image->background = backgroundOf(schema.fromTestRows ? data.test : data.train);
+    }
+    if (!fromFiles) return;
+    std::array<char, 33> digits{};
+    std::snprintf(digits.data(), digits.size(), "%016llx%016llx",
+                  static_cast<unsigned long long>(data.train.fingerprint()),
+                  static_cast<unsigned long long>(data.test.fingerprint()));
+    schema.fingerprint = digits.data();
+}
+
 }  // namespace
+
+Dataset loadDataset(const DataSpec& spec, std::uint64_t seed, int threads, const LoadWatch& watch) {
+    Dataset data = std::visit([&](const auto& kind) { return kind.load({seed, threads, watch}); }, spec);
+    completeSchema(data, isFromFiles(spec));
+    return data;
+}
 
 void Samples::gather(std::span<const std::int64_t> chosen, std::span<float> out) const {
     const auto features = static_cast<std::size_t>(shape.features());

@@ -9,6 +9,7 @@
 #include "engine/config/run_spec.h"
 #include "engine/core/result.h"
 #include "engine/data/load_watch.h"
+#include "engine/data/schema.h"
 
 namespace rondo {
 
@@ -39,7 +40,9 @@ struct Samples {
 
 struct Dataset {
     Samples train, test;
-    std::vector<std::string> notes = {};  ///< what users should know of how files were read, a sentence each
+    /// Each kind of data fills in what it knows. loadDataset() adds the rest: numbers as class names, the
+    /// sample counts, the images' background and the fingerprint.
+    DataSchema schema = {};
     bool asFirstEdition = false;          ///< by readAsFirstEdition()
     /// Of a text: the character of each symbol; kNoCharacter for the one that rare characters share.
     std::u32string alphabet = {};

@@ -17,7 +17,7 @@ using DataSource = std::function<std::shared_ptr<const Dataset>(const RunSpec&, 
 inline std::shared_ptr<const Dataset> loadData(const RunSpec& spec, const LoadWatch& watch) {
     const int cores = std::max(1, static_cast<int>(std::thread::hardware_concurrency()));
     return std::make_shared<Dataset>(
-        loadDataset(spec.data, static_cast<std::uint64_t>(spec.seed), cores, watch));
+        loadDataset(dataOf(spec), static_cast<std::uint64_t>(spec.seed), cores, watch));
 }
 
 }  // namespace rondo

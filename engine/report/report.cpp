@@ -108,6 +108,7 @@ json::object toJson(const Report& report, const ReportLimits& most) {
     out["status"] = std::string(nameOf(report.status));
     if (!report.error.empty()) out["error"] = report.error;
     out["spec"] = toJson(report.spec);
+    out["data"] = toJson(report.data);
     out["steps"] = report.steps;
     out["rounds"] = report.rounds;
     out["test_accuracy"] = jsonNumber(report.testAccuracy);

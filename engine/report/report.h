@@ -11,6 +11,7 @@
 
 #include "engine/comm/links.h"
 #include "engine/config/run_spec.h"
+#include "engine/data/schema.h"
 #include "engine/events/event.h"
 #include "engine/report/rank_figures.h"
 #include "engine/serving/serving_figures.h"
@@ -51,6 +52,7 @@ struct Report {
     RunState status = RunState::Finished;
     std::string error;
     RunSpec spec;
+    DataSchema data;
     std::int64_t steps = 0, rounds = 0, parameters = 0;
     std::optional<double> testAccuracy, testLoss, trainLoss;
     double seconds = 0, wallSeconds = 0, samplesPerSecond = 0;

@@ -318,6 +318,7 @@ void readInto(RunSpec& spec, const json::object& object, Problems& problems) {
     Reader reader(object, problems);
     spec.describe(reader);
     reader.finish();
+    spec.data = dataOf(spec);
 }
 
 void readInto(FaultSpec& fault, const json::object& object, Problems& problems) {

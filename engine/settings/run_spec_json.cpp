@@ -210,7 +210,9 @@ class SettingsWriter final : public SpecVisitor {
     void real(const Field& field, double& value, const RealLimits&) override {
         put(field, settingNumber(value));
     }
-    void boolean(const Field& field, bool& value) override { put(field, value); }
+    void boolean(const Field& field, bool& value) override {
+        if (!field.unset) put(field, value);
+    }
     void optionalInteger(const Field& field, std::optional<std::int64_t>& value,
                          const IntegerLimits&) override {
         if (value) put(field, *value);
@@ -224,7 +226,7 @@ class SettingsWriter final : public SpecVisitor {
         put(field, json::array(value.begin(), value.end()));
     }
     void texts(const Field& field, std::vector<std::string>& value, std::size_t) override {
-        put(field, json::value_from(value));
+        if (!field.unset) put(field, json::value_from(value));
     }
     void pairs(const Field& field, std::vector<std::pair<std::int64_t, std::int64_t>>& value,
                const IntegerLimits&, std::size_t) override {

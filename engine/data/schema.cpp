@@ -1,0 +1,142 @@
+#include "engine/data/schema.h"
+
+#include <cmath>
+
+#include "engine/config/json_fields.h"
+#include "engine/data/row_reader.h"
+
+namespace rondo {
+
+namespace {
+
+void columnFields(auto& io, auto& column) {
+    io("name", column.name);
+    io("position", column.position, 1);
+    io("role", column.role);
+    io("type", column.type);
+    io.optional("reason", column.reason);
+    io.defaulted("missing", column.missing, 0);
+    if (column.role == ColumnRole::Feature &&
+        (column.type == ColumnType::Number || column.type == ColumnType::Date)) {
+        io("mean", column.mean);
+        io("std", column.std, std::numeric_limits<double>::denorm_min());
+    }
+    io.optional("categories", column.categories);
+    io.optional("date_order", column.dateOrder);
+}
+
+void imageFields(auto& io, auto& image) {
+    io("black", image.black);
+    io("white", image.white);
+    io("background", image.background);
+}
+
+void schemaFields(auto& io, auto& schema) {
+    io.optional("summary", schema.summary);
+    io("classes", schema.classes);
+    io.defaulted("standardised", schema.standardised);
+    io.optional("from_test_rows", schema.fromTestRows);
+    io.optional("train", schema.train, 0);
+    io.optional("test", schema.test, 0);
+    io.optional("fingerprint", schema.fingerprint);
+    io.defaulted("notes", schema.notes);
+    io.defaulted("warnings", schema.warnings);
+}
+
+}  // namespace
+
+std::string ColumnSchema::title() const {
+    return name.empty() ? "column " + std::to_string(position) : name;
+}
+
+std::int64_t ColumnSchema::inputs() const {
+    if (role != ColumnRole::Feature) return 0;
+    return type == ColumnType::Category ? std::ssize(categories) : 1;
+}
+
+std::string DataSchema::className(std::int64_t index) const {
+    return index >= 0 && index < std::ssize(classes) ? classes[static_cast<std::size_t>(index)]
+                                                     : std::to_string(index);
+}
+
+DataSchema DataSchema::shareable() const {
+    DataSchema shared = *this;
+    if (!fromTestRows) return shared;
+    shared.summary.clear();
+    shared.train = 0;
+    shared.fingerprint.clear();
+    shared.notes.clear();
+    shared.warnings.clear();
+    for (ColumnSchema& column : shared.columns) {
+        column.missing = 0;
+        if (column.role == ColumnRole::Client) column.categories.clear();
+    }
+    return shared;
+}
+
+boost::json::object toJson(const DataSchema& schema) {
+    boost::json::object json{{"label", nullptr}};
+    if (!schema.label.empty()) json["label"] = schema.label;
+    JsonFieldWriter writer(json);
+    schemaFields(writer, schema);
+    boost::json::array columns;
+    for (const ColumnSchema& column : schema.columns) {
+        JsonFieldWriter inner(columns.emplace_back(boost::json::object()).as_object());
+        columnFields(inner, column);
+    }
+    json["columns"] = std::move(columns);
+    if (schema.image) {
+        JsonFieldWriter inner(json["image"].emplace_object());
+        imageFields(inner, *schema.image);
+    }
+    return json;
+}
+
+Result<DataSchema> schemaFrom(const boost::json::value& json, const std::string& where) {
+    const boost::json::object* object = json.if_object();
+    const boost::json::value* columns = object ? object->if_contains("columns") : nullptr;
+    if (!columns || !columns->is_array())
+        return Problem{where, "the data schema has no list of columns, so the file is probably damaged"};
+    DataSchema schema;
+    Problems problems;
+    JsonFieldReader reader(*object, where + ": data schema", problems);
+    schemaFields(reader, schema);
+    std::optional<std::string> label;
+    reader.optional("label", label);
+    schema.label = label.value_or("");
+    const auto readPart = [&](const boost::json::value& part, const std::string& name, const auto& fields) {
+        if (!part.is_object()) return problems.push_back({where, "the schema's " + name + " is no object"});
+        JsonFieldReader inner(part.get_object(), where + ": data schema, " + name, problems);
+        fields(inner);
+    };
+    for (const boost::json::value& column : columns->get_array()) {
+        if (!problems.empty()) break;
+        readPart(column, "column " + std::to_string(schema.columns.size() + 1),
+                 [&](JsonFieldReader& io) { columnFields(io, schema.columns.emplace_back()); });
+    }
+    if (const boost::json::value* image = object->if_contains("image"))
+        readPart(*image, "image", [&](JsonFieldReader& io) { imageFields(io, schema.image.emplace()); });
+    if (problems.empty() && schema.image && !(schema.image->white > schema.image->black))
+        problems.push_back({where, "the schema's white level is not above its black level"});
+    if (!problems.empty()) return problems;
+    return schema;
+}
+
+std::string classesText(const std::vector<std::string>& classes) {
+    constexpr std::size_t kMaxNamed = 6, kFewNamed = 4;
+    std::string text = std::to_string(classes.size()) + " classes (";
+    const std::size_t named = classes.size() > kMaxNamed ? kFewNamed : classes.size();
+    for (std::size_t i = 0; i < named; ++i) text += (i > 0 ? ", " : "") + plainCell(classes[i]);
+    return text + (named < classes.size() ? ", …)" : ")");
+}
+
+DataSpec asDescribed(DataSpec data, const DataSchema& schema) {
+    DataUse use{.privateRows = schema.fromTestRows};
+    for (const ColumnSchema& column : schema.columns)
+        if (column.role == ColumnRole::Client)
+            use.clientColumn = column.name.empty() ? std::to_string(column.position) : column.name;
+    setUse(data, use);
+    return data;
+}
+
+}  // namespace rondo

@@ -1,0 +1,103 @@
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <boost/json/value.hpp>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/config/data_spec.h"
+#include "engine/core/names.h"
+#include "engine/core/result.h"
+
+namespace rondo {
+
+enum class ColumnRole : std::uint8_t { Feature, Label, Client, Ignored };
+constexpr auto namesOf(ColumnRole) {
+    return nameList("feature", "label", "client", "ignored");
+}
+
+enum class ColumnType : std::uint8_t { Number, Date, Category, Pixel };
+constexpr auto namesOf(ColumnType) {
+    return nameList("number", "date", "category", "pixel");
+}
+
+/// One column of a table, or of an array of rows. The model's inputs are the feature columns in order:
+///
+/// - A number, or a date as days since 1970, is one input: (value − mean) / std if the schema is
+///   `standardised`, otherwise the value itself. A missing value is replaced by `mean` first.
+/// - A category is one-hot encoded, with one input for each of `categories`. An unknown value sets none.
+/// - A pixel is one input, scaled as ImageSchema describes.
+struct ColumnSchema {
+    std::string name;           ///< empty if the column has none
+    std::int64_t position = 0;  ///< in the file, from 1
+    ColumnRole role = ColumnRole::Feature;
+    ColumnType type = ColumnType::Number;
+    std::string reason = {};   ///< why the column is ignored
+    std::int64_t missing = 0;  ///< number of cells without a value
+    double mean = 0, std = 1;
+    /// Of a category or client column, in order. The empty text is the category of missing values.
+    std::vector<std::string> categories = {};
+    DateOrder dateOrder = DateOrder::Auto;  ///< how dates such as 01/02/2024 were read
+
+    /// The name, or "column 3" if there is none.
+    std::string title() const;
+    /// The number of model inputs that the column provides.
+    std::int64_t inputs() const;
+    bool operator==(const ColumnSchema&) const = default;
+};
+
+/// The brightness along the border of most images. Photographs usually have a mixed one.
+enum class Background : std::uint8_t { Dark, Light, Mixed };
+constexpr auto namesOf(Background) {
+    return nameList("dark", "light", "mixed");
+}
+
+/// How stored pixel values become inputs: (value − black) / (white − black), clamped to [0, 1] and rounded to
+/// one of 256 levels. For image files, `white` refers to the deepest files: it is above 255 if they have 16
+/// bits per channel, and 8-bit files always use 0 to 255.
+struct ImageSchema {
+    double black = 0, white = 255;
+    Background background = Background::Mixed;
+    bool operator==(const ImageSchema&) const = default;
+};
+
+/// What a dataset's files were understood to mean, and how their values become a model's inputs. It is shown
+/// before training, appears in the report as `data`, and is saved with the model.
+struct DataSchema {
+    /// One sentence: "150 rows with 4 numeric features; the label is …". Empty for generated data.
+    std::string summary;
+    std::string label;                  ///< the label column, as `data.label` would name it; empty if none
+    std::vector<std::string> classes;   ///< the name of each model output
+    std::vector<ColumnSchema> columns;  ///< empty unless the data is a table or an array of rows
+    std::optional<ImageSchema> image;   ///< set if the samples are images
+    bool standardised = false;
+    /// True under differential privacy: everything above was derived from the test rows alone.
+    bool fromTestRows = false;
+    std::int64_t train = 0, test = 0;   ///< numbers of samples
+    std::string fingerprint;            ///< of all samples, in hexadecimal; empty for generated data
+    std::vector<std::string> notes;     ///< decisions that are probably right; a sentence each, no full stop
+    std::vector<std::string> warnings;  ///< doubtful guesses, each naming the setting that overrides it
+
+    /// The class's name, or its number if the schema has no name for it.
+    std::string className(std::int64_t label) const;
+    /// The part that may be published with a model. Under differential privacy this leaves out what describes
+    /// the training rows: counts, client names, notes, warnings and the fingerprint.
+    DataSchema shareable() const;
+    bool operator==(const DataSchema&) const = default;
+};
+
+boost::json::object toJson(const DataSchema& schema);
+/// Reads what toJson() wrote, and skips keys that a later version may add. `where` names the file in
+/// problems.
+Result<DataSchema> schemaFrom(const boost::json::value& json, const std::string& where);
+
+/// "3 classes (setosa, versicolor, virginica)"; only the first few if there are many.
+std::string classesText(const std::vector<std::string>& classes);
+
+/// `data` with the choices that its run made for it (see DataUse), as the schema records them. Reading
+/// the result with the run's seed gives the run's samples again.
+DataSpec asDescribed(DataSpec data, const DataSchema& schema);
+
+}  // namespace rondo
