@@ -1,17 +1,14 @@
 #include <algorithm>
 #include <cmath>
 #include <filesystem>
-#include <limits>
-#include <numeric>
-#include <optional>
 
 #include "engine/core/text.h"
 #include "engine/core/user_path.h"
-#include "engine/data/csv_rows.h"
 #include "engine/data/data_files.h"
 #include "engine/data/dataset.h"
-#include "engine/data/held_back.h"
 #include "engine/data/overview.h"
+#include "engine/data/row_reader.h"
+#include "engine/data/table_reading.h"
 
 namespace rondo {
 
@@ -19,115 +16,143 @@ namespace {
 
 constexpr std::size_t kMostFeatures = 1'000'000'000;  // of all samples together: 4 GB
 
-/// A feature of a sample: a column of numbers, or one category of a column.
-struct Feature {
-    const TableColumn& column;
-    std::optional<std::size_t> word = {};
-    double mean = 0;  ///< also stands for missing cells
-    double origin = 0, deviation = 1;
-
-    float of(std::size_t row) const {
-        constexpr double kLargest = 1e30;  // still a float
-        if (word) return column.bytes[row] == *word ? 1.0f : 0.0f;
-        const double value = column.number(row);
-        return static_cast<float>(
-            std::clamp(((std::isnan(value) ? mean : value) - origin) / deviation, -kLargest, kLargest));
-    }
-    /// Finds the mean of these rows; `standardise`: gives them mean 0 and variance 1. A column with one value
-    /// only becomes 0.
-    void measure(const SampleNumbers& rows, bool standardise) {
-        double sum = 0, squares = 0, count = 0, least = std::numeric_limits<double>::infinity(),
-               most = -least;
-        for (const std::uint32_t row : rows) {
-            const double value = column.number(row);
-            if (std::isnan(value)) continue;
-            ++count;
-            sum += value;
-            least = std::min(least, value), most = std::max(most, value);
-        }
-        if (count == 0) return;
-        mean = least == most ? least : sum / count;
-        if (!standardise) return;
-        origin = mean;
-        for (const std::uint32_t row : rows) {
-            const double apart = column.number(row) - mean;
-            if (!std::isnan(apart)) squares += apart * apart;
-        }
-        if (squares > 0) deviation = std::sqrt(squares / count);
-    }
-};
-
-Samples tableSamples(const LabelledRows& all, const std::vector<Feature>& features, const SampleNumbers& rows,
+Samples tableSamples(const TableReading& reading, const TableRows& table, std::span<const std::uint32_t> rows,
                      const LoadWatch& watch) {
+    const DataSchema& schema = reading.schema();
     Samples samples;
-    samples.shape = all.shape();
-    const bool pictures = all.side() > 0;
-    if (pictures)
-        samples.pixels.reserve(rows.size() * all.features.size());
+    samples.shape = reading.shape();
+    const std::size_t size = rows.size() * static_cast<std::size_t>(samples.shape.features());
+    if (schema.image)
+        samples.pixels.reserve(size);
     else
-        samples.values.reserve(rows.size() * features.size());
+        samples.values.reserve(size);
     samples.labels.reserve(rows.size());
     for (const std::uint32_t row : rows) {
         if (samples.labels.size() % 1024 == 0) watch.at(1);
-        if (pictures)
-            for (const TableColumn& column : all.features) samples.pixels.push_back(column.bytes[row]);
+        if (schema.image)
+            table.appendPixels(schema, row, samples.pixels);
         else
-            for (const Feature& feature : features) samples.values.push_back(feature.of(row));
-        samples.labels.push_back(all.labels[row]);
+            table.appendInputs(schema, row, samples.values);
+        samples.labels.push_back(table.label(row).value_or(0));
     }
     return samples;
 }
 
-}  // namespace
-
-static std::int64_t testRowsOf(const CsvData& data, std::int64_t rows) {
-    return heldBackOf(rows, data.test, data.path, "row");
+/// How many times longer the file is than its first `most` bytes; at least 1.
+double timesLonger(const std::string& path, std::size_t most) {
+    std::error_code unknown;
+    const auto size = std::filesystem::file_size(resolvedPath(path), unknown);
+    return unknown || size <= most ? 1 : static_cast<double>(size) / static_cast<double>(most);
 }
 
+/// The settings for reading just the beginning of a table, which may have fewer rows than are to be held out.
+CsvData forBeginning(CsvData data, double times) {
+    if (times > 1 && data.test >= 1) data.test = std::ceil(data.test / times);
+    return data;
+}
+
+/// With two significant digits.
+std::int64_t roughly(double count) {
+    const double unit = std::pow(10, std::max(0.0, std::floor(std::log10(count)) - 1));
+    return std::llround(std::round(count / unit) * unit);
+}
+
+/// "4 numeric and 2 categorical features"
+std::string featuresText(const TableReading& reading) {
+    if (reading.schema().image) {
+        const std::string side = std::to_string(reading.shape().dims[1]);
+        return "an image of " + side + " × " + side + " pixels each";
+    }
+    std::size_t numeric = 0, categorical = 0;
+    for (const ColumnSchema& column : reading.schema().columns)
+        if (column.role == ColumnRole::Feature)
+            ++(column.type == ColumnType::Category ? categorical : numeric);
+    if (categorical == 0) return counted(numeric, "numeric feature");
+    return (numeric > 0 ? std::to_string(numeric) + " numeric and " : "") +
+           counted(categorical, "categorical feature");
+}
+
+std::string notationText(const Table& table) {
+    const char separator = table.separator();
+    std::string text = separator == ','    ? ""
+                       : separator == ';'  ? ", separated by semicolons"
+                       : separator == '\t' ? ", separated by tabs"
+                       : separator == ' '  ? ", separated by spaces"
+                                           : std::string(", separated by ") + separator;
+    if (table.hasDecimalCommas()) text += ", with decimal commas";
+    if (!table.hasHeader()) text += ", without a header";
+    return text;
+}
+
+/// The schema with its summary. `times`: as timesLonger() returns it.
+DataSchema summarised(const TableReading& reading, const CsvData& data, double times) {
+    DataSchema schema = reading.schema();
+    const auto estimate = [&](std::size_t rows) {
+        return times > 1 ? roughly(static_cast<double>(rows) * times) : static_cast<std::int64_t>(rows);
+    };
+    schema.summary = (times > 1 ? "About " : "") + counted(estimate(reading.usableRows()), "row") + " with " +
+                     featuresText(reading) + notationText(reading.train().file().table) + ". The label is " +
+                     plainCell(schema.label) + ", with " + classesText(schema.classes) + ".";
+    if (const auto client = reading.clientColumn())
+        schema.summary += " The column " + plainCell(schema.columns[*client].title()) + " defines " +
+                          counted(schema.columns[*client].categories.size(), "client") + ".";
+    const std::int64_t test = estimate(reading.rows().test.size());
+    schema.summary +=
+        data.testPath.empty()
+            ? " " + counted(test, "row") + (test == 1 ? " is" : " are") + " held out for testing."
+            : " The test rows come from " + std::filesystem::path(data.testPath).filename().string() + ".";
+    return schema;
+}
+
+}  // namespace
+
 FileFacts csvFacts(const CsvData& data, std::size_t most, const LoadWatch& watch) {
-    const LabelledRows rows = readTable(data, most, watch).rows;
-    std::error_code unknown;
-    const auto size = std::filesystem::file_size(resolvedPath(data.path), unknown);
-    const double times = unknown || size <= most ? 1 : static_cast<double>(size) / static_cast<double>(most);
-    std::int64_t train = std::llround(times * static_cast<double>(rows.own));
-    if (data.testPath.empty()) train -= testRowsOf(data, train);
-    return {rows.shape(), data.train > 0 ? std::min(data.train, train) : train};
+    const double times = timesLonger(data.path, most);
+    const TableReading reading(forBeginning(data, times), most, 1, watch);
+    FileFacts facts{reading.shape(), reading.schema().train};
+    if (const auto client = reading.clientColumn())
+        facts.clients = std::ssize(reading.schema().columns[*client].categories);
+    if (times == 1) return facts;
+    facts.train = std::llround(times * static_cast<double>(reading.usableRows()));
+    if (data.testPath.empty()) facts.train -= heldBackOf(facts.train, data.test, data.path, "row");
+    if (data.train > 0) facts.train = std::min(data.train, facts.train);
+    return facts;
 }
 
 DataOverview tableOverview(const CsvData& data, std::size_t most, const LoadWatch& watch) {
-    const auto [table, rows] = readTable(data, most, watch);
-    return {.schema = {.classes = rows.classes, .notes = rows.notes}, .rows = table.beginning(5)};
+    constexpr std::size_t kRows = 5, kImages = 12;
+    const double times = timesLonger(data.path, most);
+    const TableReading reading(forBeginning(data, times), most, 1, watch);
+    DataOverview overview{.schema = summarised(reading, data, times), .whole = times == 1};
+    if (overview.schema.image) {
+        SampleNumbers first = reading.rows().train;
+        std::ranges::sort(first);
+        first.resize(std::min(first.size(), kImages));
+        overview.pictures = tableSamples(reading, reading.train(), first, watch);
+    } else {
+        overview.rows = reading.train().file().table.beginning(kRows);
+    }
+    return overview;
 }
 
-/// Each row is a sample, in an order drawn by the seed. Numbers are features as they are or standardised by
-/// the training rows; a column of text has a feature for each category, 0 or 1. A table whose features are
-/// n·n whole numbers up to 255 holds pictures.
+/// Each row is a sample, in an order drawn by the seed.
 Dataset CsvData::load(const LoadOptions& options) const {
-    LabelledRows all = readTable(*this, std::numeric_limits<std::size_t>::max(), options.watch).rows;
-    const std::int64_t count = all.shape().features();
-    if (static_cast<std::uint64_t>(count) * all.labels.size() > kMostFeatures)
-        throw BadInput(Problem{"data.path", path + ": its " + counted(all.labels.size(), "row") + " have " +
-                                                counted(count, "feature") + " each, expected at most " +
+    const TableReading reading(*this, SIZE_MAX, options.seed, options.watch);
+    const SampleChoice& rows = reading.rows();
+    const std::size_t count = rows.train.size() + rows.test.size();
+    const std::int64_t features = reading.shape().features();
+    if (static_cast<std::uint64_t>(features) * count > kMostFeatures)
+        throw BadInput(Problem{"data.path", path + ": its " + counted(count, "row") + " have " +
+                                                counted(features, "feature") + " each, expected at most " +
                                                 std::to_string(kMostFeatures) +
                                                 " in all: leave out rows, or columns with many categories"});
-    const auto own = static_cast<std::int64_t>(all.own);
-    auto [trainRows, testRows] =
-        drawSamples(own, testPath.empty() ? testRowsOf(*this, own) : 0, train, options.seed);
-    if (!testPath.empty()) {
-        testRows.resize(all.labels.size() - all.own);
-        std::iota(testRows.begin(), testRows.end(), static_cast<std::uint32_t>(all.own));
-    }
-
-    std::vector<Feature> features;
-    for (const TableColumn& column : all.features) {
-        for (std::size_t word = 0; word < column.words.size(); ++word) features.push_back({column, word});
-        if (!column.words.empty()) continue;
-        features.push_back({column});
-        if (all.side() == 0) features.back().measure(trainRows, standardise);
-    }
-    return {tableSamples(all, features, trainRows, options.watch),
-            tableSamples(all, features, testRows, options.watch),
-            {.classes = all.classes, .notes = all.notes}};
+    Dataset data{tableSamples(reading, reading.train(), rows.train, options.watch),
+                 tableSamples(reading, reading.test(), rows.test, options.watch),
+                 summarised(reading, *this, 1)};
+    if (const auto client = reading.clientColumn())
+        for (const std::uint32_t row : rows.train)
+            data.train.writers.push_back(reading.train().category(*client, row));
+    return data;
 }
 
 }  // namespace rondo

@@ -28,6 +28,7 @@ class RowReader {
     /// The next row that isn't empty; false behind the last. Throws BadInput with the line.
     bool next(std::vector<Cell>& row);
     std::size_t begin() const { return begin_; }  ///< of the row
+    std::size_t end() const { return at_; }
     std::size_t line() const { return line_; }
 
     [[noreturn]] void refuse(std::string what) const;

@@ -133,8 +133,7 @@ std::string classesText(const std::vector<std::string>& classes) {
 DataSpec asDescribed(DataSpec data, const DataSchema& schema) {
     DataUse use{.privateRows = schema.fromTestRows};
     for (const ColumnSchema& column : schema.columns)
-        if (column.role == ColumnRole::Client)
-            use.clientColumn = column.name.empty() ? std::to_string(column.position) : column.name;
+        if (column.role == ColumnRole::Client) use.clientColumn = "column " + std::to_string(column.position);
     setUse(data, use);
     return data;
 }

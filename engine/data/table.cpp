@@ -1,12 +1,14 @@
 #include "engine/data/table.h"
 
 #include <algorithm>
+#include <array>
 #include <limits>
 #include <unordered_map>
 
 #include "engine/core/result.h"
-#include "engine/core/text.h"
+#include "engine/core/typed_input.h"
 #include "engine/data/cell_number.h"
+#include "engine/data/local_date.h"
 #include "engine/data/row_reader.h"
 #include "engine/data/table_head.h"
 
@@ -16,7 +18,6 @@ namespace {
 
 constexpr std::int64_t kRowsBetweenStops = 1024;
 constexpr std::size_t kMostNotes = 20;  // below a table
-const std::string kOfGaps = "; data.missing can fill it or leave out its row";
 
 /// The separator that a first line "sep=;" names, or none.
 char namedSeparator(std::string_view& text) {
@@ -28,51 +29,146 @@ char namedSeparator(std::string_view& text) {
     return line[quote + 4];
 }
 
-std::vector<std::uint8_t> placesInOrder(const std::vector<std::string>& words,
-                                        const std::vector<std::string>& sorted) {
-    std::vector<std::uint8_t> places;
-    for (const std::string& word : words)
-        places.push_back(
-            static_cast<std::uint8_t>(std::lower_bound(sorted.begin(), sorted.end(), word) - sorted.begin()));
-    return places;
+bool startsComment(std::string_view line) {
+    for (const std::string_view mark : {"#", "%", "//"})
+        if (line.starts_with(mark))
+            return line.size() == mark.size() || line[mark.size()] == ' ' || line[mark.size()] == '\n' ||
+                   line[mark.size()] == mark[0];
+    return false;
 }
 
-/// Adds words to a column, each by its place among the different ones.
-class WordList {
-  public:
-    explicit WordList(TableColumn& column) : column_(column) {
-        for (const std::string& word : column.words) places_.emplace(word, places_.size());
+/// Removes the comment lines at the top, which would mislead the search for the separator, and returns how
+/// many there were. The last one stays, because NumPy writes the header as a comment.
+std::size_t skipLeadingComments(std::string_view& text) {
+    std::size_t lines = 0;
+    for (; startsComment(text); ++lines) {
+        const std::size_t end = text.find('\n');
+        if (end == std::string_view::npos || !startsComment(text.substr(end + 1))) break;
+        text.remove_prefix(end + 1);
     }
-    void add(const Cell& cell) {
-        const bool doubled = cell.quoted && cell.text.find("\"\"") != std::string_view::npos;
-        word_ = cell.text;
-        if (doubled)
-            for (std::size_t at = 0; (at = word_.find("\"\"", at)) != std::string::npos; ++at)
-                word_.erase(at, 1);
-        auto known = places_.find(word_);
-        if (known == places_.end() && places_.size() <= TableColumn::mostWords) {
-            known = places_.emplace(word_, places_.size()).first;
-            column_.words.push_back(word_);
-        }
-        column_.bytes.push_back(known == places_.end() ? 0 : static_cast<std::uint8_t>(known->second));
+    return lines;
+}
+
+/// True for the header of a second file that was appended to the first, which may bring its byte order mark.
+bool repeatsHeader(const std::vector<Cell>& row, const std::vector<std::string>& names) {
+    if (names.size() < 2 || filledWidth(row) != names.size()) return false;
+    for (std::size_t i = names.size(); i-- > 1;)
+        if (row[i].text != names[i]) return false;
+    return row[0].text.find(names[0]) != std::string_view::npos;
+}
+
+bool namesTotal(const std::vector<Cell>& row) {
+    return std::ranges::any_of(std::array{"total", "totals", "grand total", "sum", "mean", "average"},
+                               [&](const char* name) { return sameName(row[0].text, name); });
+}
+
+void noteExample(TableColumn::Example& example, std::size_t line, std::string_view text) {
+    if (example.count++ > 0) return;
+    example.line = line;
+    example.text = plainCell(text);
+}
+
+/// Appends cells to a column.
+class ColumnReader {
+  public:
+    ColumnReader(const Table::Wanted& wanted, const Table::Column& surveyed, std::int64_t rows)
+        : wanted_(wanted),
+          marks_(wanted.marks.value_or(surveyed.marks)),
+          bytes_(surveyed.bytes && surveyed.numbers == rows) {
+        const auto size = static_cast<std::size_t>(rows);
+        if (wanted.asWords)
+            column_.codes.reserve(size);
+        else if (bytes_)
+            column_.bytes.reserve(size);
+        else
+            column_.numbers.reserve(size);
     }
 
+    void add(const Cell& cell, std::size_t line) {
+        if (wanted_.asWords)
+            addWord(cell, line);
+        else if (bytes_)
+            column_.bytes.push_back(static_cast<std::uint8_t>(cellNumber(cell.text).value));
+        else
+            column_.numbers.push_back(numberOf(cell.text, line));
+    }
+    TableColumn take() { return std::move(column_); }
+
   private:
-    TableColumn& column_;
-    std::unordered_map<std::string, std::size_t> places_;
+    void addWord(const Cell& cell, std::size_t line) {
+        if (cell.text.empty()) noteExample(column_.gaps, line, {});
+        word_.clear();
+        for (std::size_t i = 0; i < cell.text.size(); i += cell.quoted && cell.text[i] == '"' ? 2 : 1)
+            word_ += cell.text[i];
+        auto known = codes_.find(word_);
+        if (known == codes_.end() && codes_.size() <= wanted_.maxWords) {
+            known = codes_.emplace(word_, static_cast<std::uint32_t>(codes_.size())).first;
+            column_.words.push_back(word_);
+        }
+        column_.codes.push_back(known == codes_.end() ? 0 : known->second);
+    }
+    double numberOf(std::string_view text, std::size_t line) {
+        const CellNumber number = cellNumber(text);
+        if (!number.isNumber()) {
+            if (wanted_.dateOrder)
+                if (const auto days = localDate(text).read(*wanted_.dateOrder)) return *days;
+            noteExample(isMissingCell(text) ? column_.gaps : column_.texts, line, text);
+            return std::numeric_limits<double>::quiet_NaN();
+        }
+        if (number.is != CellNumber::Is::Open) return number.value;
+        const Table::Mark mark = number.mark == '.' ? marks_.point : marks_.comma;
+        if (mark == Table::Mark::Unknown) noteExample(column_.ambiguous, line, text);
+        return mark == Table::Mark::Thousands ? number.withThousands() : number.value;
+    }
+
+    Table::Wanted wanted_;
+    Table::Marks marks_;
+    bool bytes_;
+    TableColumn column_;
+    std::unordered_map<std::string, std::uint32_t> codes_;
     std::string word_;  ///< kept for its memory
 };
 
+/// Counts different values, up to a limit.
+template <class Value>
+void noteDistinct(std::vector<Value>& seen, const Value& value, std::size_t limit) {
+    if (seen.size() < limit && std::ranges::find(seen, value) == seen.end()) seen.push_back(value);
+}
+
 }  // namespace
 
-void TableColumn::sortWords() {
-    if (words.empty()) return;
-    std::vector<std::string> sorted = words;
-    std::sort(sorted.begin(), sorted.end());  // UTF-8 is in Unicode's order
-    const std::vector<std::uint8_t> places = placesInOrder(words, sorted);
-    for (std::uint8_t& byte : bytes) byte = places[byte];
-    words = std::move(sorted);
-}
+/// Iterates over the rows of data.
+class Table::Rows {
+  public:
+    // With notes below the table its last row is whole, also where the text is cut.
+    Rows(const Table& table, const LoadWatch& watch)
+        : table_(table),
+          watch_(watch),
+          reader_(std::string_view(table.text_).substr(table.begin_, table.end_ - table.begin_),
+                  table.separator_, table.cut_ && table.end_ == table.text_.size(), table.firstLine_) {}
+
+    bool next() {
+        while (reader_.next(cells_)) {
+            if (std::ranges::binary_search(table_.skipped_, reader_.line())) continue;
+            if (count_++ % kRowsBetweenStops == 0)
+                watch_.at(static_cast<double>(count_ - 1) / static_cast<double>(table_.rows_));
+            return true;
+        }
+        return false;
+    }
+    Cell cell(const Column& column) const {
+        return column.place <= cells_.size() ? cells_[column.place - 1] : Cell{};
+    }
+    const std::vector<Cell>& cells() const { return cells_; }
+    const RowReader& reader() const { return reader_; }
+
+  private:
+    const Table& table_;
+    LoadWatch watch_;
+    RowReader reader_;
+    std::vector<Cell> cells_;
+    std::int64_t count_ = 0;
+};
 
 /// What the constructor finds in all rows.
 class Table::Survey {
@@ -91,8 +187,22 @@ class Table::Survey {
     bool isNote(const std::vector<Cell>& row) const {
         return columns_.size() > 2 && filledWidth(row) == 1 && !cellNumber(row[0].text).isNumber();
     }
-    /// Fills in the columns that aren't empty.
-    void describe(Table& table, const std::vector<std::string>& names) const {
+    /// A last row such as "Total,912,4.5" below a first column that holds no other word.
+    bool isTotal(const std::vector<Cell>& row) const {
+        return columns_[0].words == 0 && columns_[0].numbers > 0 && namesTotal(row);
+    }
+    /// The columns that have a name or any cell.
+    std::vector<Column> filledColumns(const std::vector<std::string>& names) const {
+        std::vector<Column> filled;
+        for (std::size_t i = 0; i < columns_.size(); ++i) {
+            const Seen& seen = columns_[i];
+            const std::string name = i < names.size() ? names[i] : std::string();
+            if (!name.empty() || seen.numbers + seen.words + seen.signs > 0) filled.push_back({name, i + 1});
+        }
+        return filled;
+    }
+    /// Fills in what was found in each of the table's columns.
+    void describe(Table& table) const {
         std::int64_t points = 0, commas = 0;
         for (const Seen& column : columns_) {
             if (column.numbers <= column.words) continue;
@@ -100,11 +210,13 @@ class Table::Survey {
             commas += column.commas;
         }
         table.decimalCommas_ = commas > points;
-        for (std::size_t i = 0; i < columns_.size(); ++i) {
-            const Seen& seen = columns_[i];
-            const std::string name = i < names.size() ? names[i] : std::string();
-            if (name.empty() && seen.numbers + seen.words + seen.signs == 0) continue;
-            table.columns_.push_back({name, i + 1, seen.numbers, seen.words, seen.bytes, seen.dates});
+        for (Column& column : table.columns_) {
+            const Seen& seen = columns_[column.place - 1];
+            column.numbers = seen.numbers, column.words = seen.words, column.bytes = seen.bytes;
+            column.dates = seen.dates, column.localDates = seen.localDates;
+            column.dateOrder = seen.dateOrder();
+            column.wordsAreExceptions =
+                seen.someNumbers.size() == kManyNumbers && seen.someWords.size() < kManyWords;
             // A program separates by commas only what has decimal points, and by semicolons where commas are
             // decimal. Fixed notation has the mark in each cell, thousands only in some.
             Marks marks{
@@ -112,23 +224,42 @@ class Table::Survey {
                 table.separator_ == ';' ? Mark::Decimal : Mark::Unknown};
             if (points > 0 && commas == 0) marks = {Mark::Decimal, Mark::Thousands};
             if (commas > 0 && points == 0) marks = {Mark::Thousands, Mark::Decimal};
-            table.marks_.push_back(marks);
+            column.marks = marks;
         }
     }
 
   private:
+    static constexpr std::size_t kManyNumbers = 16, kManyWords = 5;
     struct Seen {
         std::int64_t numbers = 0, words = 0;
         std::int64_t signs = 0;               ///< that a value is missing
         std::int64_t points = 0, commas = 0;  ///< numbers that prove this decimal mark
         std::int64_t openPoints = 0;          ///< numbers such as 1.234
-        std::int64_t dates = 0;
+        std::int64_t dates = 0, localDates = 0;
+        bool dayFirst = false, monthFirst = false, eitherOrder = false;  ///< what some local date requires
         bool bytes = true;
+        std::vector<double> someNumbers;
+        std::vector<std::string_view> someWords;
 
+        std::optional<DateOrder> dateOrder() const {
+            if (dayFirst != monthFirst) return dayFirst ? DateOrder::DayFirst : DateOrder::MonthFirst;
+            return dayFirst || eitherOrder ? std::nullopt : std::optional(DateOrder::Auto);
+        }
+        void addWord(std::string_view text) {
+            ++words;
+            noteDistinct(someWords, text, kManyWords);
+            const LocalDate date = localDate(text);
+            if (!date.valid()) return;
+            ++localDates;
+            dayFirst = dayFirst || !date.monthFirst;
+            monthFirst = monthFirst || !date.dayFirst;
+            eitherOrder = eitherOrder || !date.read(DateOrder::Auto);
+        }
         void add(std::string_view text) {
             const CellNumber cell = cellNumber(text);
-            if (!cell.isNumber()) return void(++(isMissingCell(text) ? signs : words));
-            ++numbers;
+            if (!cell.isNumber()) return isMissingCell(text) ? void(++signs) : addWord(text);
+            // A column with few different numbers would be searched for every cell.
+            if (++numbers < 10'000) noteDistinct(someNumbers, cell.value, kManyNumbers);
             const bool open = cell.is == CellNumber::Is::Open;
             openPoints += open && cell.mark == '.';
             dates += cell.date;
@@ -145,10 +276,12 @@ Table::Table(std::string text, bool cut, const LoadWatch& watch, HeaderRow heade
     : text_(std::move(text)), cut_(cut) {
     std::string_view body = text_;
     const char named = namedSeparator(body);
+    std::size_t linesBefore = body.size() < text_.size() ? 1 : 0;
+    linesBefore += skipLeadingComments(body);
     const std::size_t before = text_.size() - body.size();
     const TableLayout layout = findLayout(body, named, cut);
     separator_ = layout.separator;
-    const TableHead head = findHead(body, layout, cut, before > 0 ? 2 : 1, header);
+    const TableHead head = findHead(body, layout, cut, linesBefore + 1, header);
     hasHeader_ = head.hasNames;
     begin_ = before + head.begin, firstLine_ = head.line;
 
@@ -162,7 +295,12 @@ Table::Table(std::string text, bool cut, const LoadWatch& watch, HeaderRow heade
     std::vector<Note> notes;  // as long as no row follows
     end_ = text_.size();
     while (reader.next(row)) {
-        if (notes.size() < kMostNotes && survey.isNote(row)) {
+        const bool comment = !row[0].quoted && startsComment(row[0].text) && row.size() != layout.width;
+        if (comment || repeatsHeader(row, head.names)) {
+            skipped_.push_back(reader.line());
+            continue;
+        }
+        if (notes.size() < kMostNotes && (survey.isNote(row) || survey.isTotal(row))) {
             if (notes.empty()) end_ = begin_ + reader.begin();
             notes.push_back({row, reader});
             continue;
@@ -175,7 +313,34 @@ Table::Table(std::string text, bool cut, const LoadWatch& watch, HeaderRow heade
         if (++rows_ % kRowsBetweenStops == 0)
             watch.at(static_cast<double>(reader.begin()) / static_cast<double>(text_.size()));
     }
-    survey.describe(*this, head.names);
+    for (const Note& note : notes)
+        if (survey.isTotal(note.cells)) skipped_.push_back(note.at.line());
+    std::ranges::sort(skipped_);
+    columns_ = survey.filledColumns(head.names);
+    survey.describe(*this);
+}
+
+Table Table::select(const std::vector<bool>& mask, bool value, const LoadWatch& watch) const {
+    Table part;
+    part.hasHeader_ = hasHeader_;
+    part.separator_ = separator_;
+    part.firstLine_ = firstLine_;
+    part.columns_ = columns_;
+    Survey survey(columns_.back().place);
+    std::size_t index = 0, line = firstLine_;
+    for (Rows rows(*this, watch); rows.next();) {
+        if (mask[index++] != value) continue;
+        const RowReader& reader = rows.reader();
+        const std::string_view row =
+            std::string_view(text_).substr(begin_ + reader.begin(), reader.end() - reader.begin());
+        part.text_.append(reader.line() - line, '\n').append(row);
+        line = reader.line() + static_cast<std::size_t>(std::ranges::count(row, '\n'));
+        survey.add(rows.cells(), reader);
+        ++part.rows_;
+    }
+    part.end_ = part.text_.size();
+    survey.describe(part);
+    return part;
 }
 
 std::string Table::nameOf(std::size_t column) const {
@@ -183,77 +348,26 @@ std::string Table::nameOf(std::size_t column) const {
     return "column " + std::to_string(one.place) + (one.name.empty() ? "" : " (" + plainCell(one.name) + ")");
 }
 
-RowReader Table::rowReader() const {
-    // With notes below the table its last row is whole, also where the text is cut.
-    const bool cut = cut_ && end_ == text_.size();
-    return {std::string_view(text_).substr(begin_, end_ - begin_), separator_, cut, firstLine_};
-}
-
-std::vector<std::vector<std::string>> Table::beginning(std::size_t rows) const {
+std::vector<std::vector<std::string>> Table::beginning(std::size_t count) const {
     std::vector<std::vector<std::string>> all;
-    RowReader reader = rowReader();
-    for (std::vector<Cell> row; all.size() < rows && reader.next(row);) {
+    for (Rows rows(*this, {}); all.size() < count && rows.next();) {
         all.emplace_back();
-        for (const Column& column : columns_)
-            all.back().push_back(column.place <= row.size() ? plainCell(row[column.place - 1].text)
-                                                            : std::string());
+        for (const Column& column : columns_) all.back().push_back(plainCell(rows.cell(column).text));
     }
     return all;
 }
 
-void Table::addTo(std::span<TableColumn> into, std::span<const Wanted> wanted, const LoadWatch& watch,
-                  bool gaps) const {
-    std::vector<WordList> words;
-    for (std::size_t i = 0; i < wanted.size(); ++i) {
-        TableColumn& column = into[i];
-        const auto rows = static_cast<std::size_t>(rows_);
-        if (wanted[i].kind == CellKind::Number)
-            column.numbers.reserve(column.numbers.size() + rows);
-        else
-            column.bytes.reserve(column.bytes.size() + rows);
-        words.emplace_back(column);
-    }
-    RowReader reader = rowReader();
-    std::vector<Cell> row;
-    for (std::int64_t rows = 0; reader.next(row); ++rows) {
-        if (rows % kRowsBetweenStops == 0) watch.at(static_cast<double>(rows) / static_cast<double>(rows_));
-        for (std::size_t i = 0; i < wanted.size(); ++i) {
-            const std::size_t column = wanted[i].column;
-            const CellKind kind = wanted[i].kind;
-            const std::size_t place = columns_[column].place - 1;
-            const Cell cell = place < row.size() ? row[place] : Cell{};
-            const auto refuse = [&](const std::string& what) {
-                throw BadInput(
-                    Problem{"line " + std::to_string(reader.line()) + ", " + nameOf(column), what});
-            };
-            if (cell.text.empty() && !gaps)
-                refuse((kind == CellKind::Word ? "empty, expected a value" : "empty, expected a number") +
-                       kOfGaps);
-            if (kind == CellKind::Word) {
-                words[i].add(cell);
-                continue;
-            }
-            const CellNumber number = cellNumber(cell.text);
-            double value = number.value;
-            if (!number.isNumber()) {
-                const bool missing = isMissingCell(cell.text);
-                if (!gaps || !missing)
-                    refuse(plainCell(cell.text) + ", expected a number" + (missing ? kOfGaps : ""));
-                value = std::numeric_limits<double>::quiet_NaN();
-            } else if (number.is == CellNumber::Is::Open) {
-                const Mark mark = number.mark == '.' ? marks_[column].point : marks_[column].comma;
-                if (mark == Mark::Unknown)
-                    refuse(plainCell(cell.text) + " can be a decimal number or thousands: write " +
-                           std::to_string(static_cast<std::int64_t>(number.withThousands())) + ", or " +
-                           plainCell(cell.text) + "0 if it is decimal");
-                if (mark == Mark::Thousands) value = number.withThousands();
-            }
-            if (kind == CellKind::Number)
-                into[i].numbers.push_back(value);
-            else
-                into[i].bytes.push_back(static_cast<std::uint8_t>(value));
-        }
-    }
+std::vector<TableColumn> Table::read(std::span<const Wanted> wanted, const LoadWatch& watch) const {
+    std::vector<ColumnReader> readers;
+    readers.reserve(wanted.size());
+    for (const Wanted& one : wanted) readers.emplace_back(one, columns_[one.column], rows_);
+    for (Rows rows(*this, watch); rows.next();)
+        for (std::size_t i = 0; i < wanted.size(); ++i)
+            readers[i].add(rows.cell(columns_[wanted[i].column]), rows.reader().line());
+    std::vector<TableColumn> columns;
+    columns.reserve(readers.size());
+    for (ColumnReader& reader : readers) columns.push_back(reader.take());
+    return columns;
 }
 
 }  // namespace rondo

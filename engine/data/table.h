@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -12,46 +13,67 @@
 
 namespace rondo {
 
-class RowReader;
-
-/// What the cells of a column are stored as.
-enum class CellKind : std::uint8_t { Number, Byte, Word };
-
-/// The cells of a column from one or several tables, row by row.
+/// The cells of one column, row by row, as numbers or as words.
 struct TableColumn {
-    static constexpr std::size_t mostWords = 255;
+    /// The first cell of some kind, for messages, and how many there are.
+    struct Example {
+        std::size_t line = 0;
+        std::string text;
+        std::int64_t count = 0;
+    };
 
-    std::vector<double> numbers;      ///< of kind Number
-    std::vector<std::uint8_t> bytes;  ///< of kind Byte: 0 to 255; of kind Word: places in `words`
-    std::vector<std::string> words;  ///< the different ones; if more than `mostWords`, `bytes` is meaningless
+    std::vector<double> numbers;       ///< NaN where a cell holds no number
+    std::vector<std::uint8_t> bytes;   ///< used instead if every cell is a whole number from 0 to 255
+    std::vector<std::uint32_t> codes;  ///< for words: indices into `words`
+    /// The different words in order of appearance; an empty cell is the empty word. If there are more than
+    /// Table::Wanted::maxWords, only the first maxWords + 1 are kept and `codes` is meaningless.
+    std::vector<std::string> words;
+    Example gaps;       ///< empty cells, and among numbers also "NA", "?" and the like
+    Example texts;      ///< other cells among numbers that are not numbers
+    Example ambiguous;  ///< numbers such as 1.234, if nothing shows whether the mark separates thousands
 
+    bool hasWords() const { return !codes.empty(); }
+    std::size_t size() const { return numbers.size() + bytes.size() + codes.size(); }
     double number(std::size_t row) const { return numbers.empty() ? bytes[row] : numbers[row]; }
-    /// Puts the words in Unicode's order.
-    void sortWords();
+    /// The number, or the code of the word.
+    double value(std::size_t row) const { return hasWords() ? codes[row] : number(row); }
 };
 
-/// A table in text, as programs, spreadsheets and people write it: cells parted by comma, semicolon, tab, bar
-/// or spaces, or as a line "sep=;" says, in quotes where needed (RFC 4180); with or without a header
-/// (table_head.h); with a decimal point or comma. Empty rows and columns, spaces around cells, and titles and
-/// notes above and below the table are passed over.
+/// A table in text, as programs, spreadsheets and people write it: cells separated by comma, semicolon, tab,
+/// bar or spaces, or as a line "sep=;" says, in quotes where needed (RFC 4180); with or without a header
+/// (table_head.h); with a decimal point or comma. Empty rows and columns, spaces around cells, titles and
+/// notes above and below the table, comment lines and repeated headers are skipped.
 ///
-/// Problems are thrown as BadInput whose place is a line and column: "line 7, column 3 (width)". Cost: the
-/// constructor reads the text once, and so does addTo(): about 100 MB/s each. Both throw DataCancelled soon
-/// after a stop is requested.
+/// Problems are thrown as BadInput whose place is a line: "line 7". Cost: the constructor reads the text
+/// once, and so does read(): about 100 MB/s each. Both throw DataCancelled soon after a stop is requested.
 class Table {
   public:
+    /// What a number's only mark means if three digits follow it: "1.234".
+    enum class Mark : std::uint8_t { Unknown, Decimal, Thousands };
+    struct Marks {
+        Mark point = Mark::Unknown, comma = Mark::Unknown;
+    };
     struct Column {
         std::string name;                     ///< in the header; empty without one
         std::size_t place = 0;                ///< counts empty columns, too
         std::int64_t numbers = 0, words = 0;  ///< cells that are numbers and others; the rest is missing
         bool bytes = true;                    ///< all numbers are whole, from 0 to 255
         std::int64_t dates = 0;               ///< numbers that are written as dates
+        std::int64_t localDates = 0;          ///< words that are dates (local_date.h)
+        /// The order of day and month that the local dates prove. Auto if it makes no difference; unset if it
+        /// does, but no date settles it or they contradict each other.
+        std::optional<DateOrder> dateOrder = {};
+        /// Many different numbers and only a few different words, which then stand for missing values.
+        bool wordsAreExceptions = false;
+        Marks marks = {};
     };
 
     /// `text`: UTF-8 with "\n" at line ends. `cut`: it is the beginning of a longer one, so its last row may
     /// be half a row and is left out.
     explicit Table(std::string text, bool cut = false, const LoadWatch& watch = {},
                    HeaderRow header = HeaderRow::Auto);
+    /// A table with the same columns and line numbers, but only the rows for which `mask` equals `value`.
+    Table select(const std::vector<bool>& mask, bool value, const LoadWatch& watch) const;
 
     std::int64_t rows() const { return rows_; }  ///< without the header
     bool hasHeader() const { return hasHeader_; }
@@ -59,28 +81,27 @@ class Table {
     bool hasDecimalCommas() const { return decimalCommas_; }
     const std::vector<Column>& columns() const { return columns_; }
     std::string nameOf(std::size_t column) const;  ///< "column 3 (width)"
+    /// The lines between the rows that hold no data: comments, repeated headers and a final row of totals.
+    const std::vector<std::size_t>& skippedLines() const { return skipped_; }
     /// The first rows as they are written, a text for each column.
-    std::vector<std::vector<std::string>> beginning(std::size_t rows) const;
+    std::vector<std::vector<std::string>> beginning(std::size_t count) const;
 
     /// A column to read.
     struct Wanted {
         std::size_t column = 0;
-        CellKind kind = CellKind::Number;
+        bool asWords = false;
+        std::size_t maxWords = SIZE_MAX;
+        std::optional<DateOrder> dateOrder = {};  ///< if set, local dates are numbers
+        std::optional<Marks> marks = {};          ///< replaces what this table's own numbers prove
     };
-    /// Appends the cells of wanted[i] to into[i]. A cell is a problem if it isn't of the column's kind, or a
-    /// number such as 1.234 if nothing in the table shows whether its mark parts thousands. Missing cells
-    /// are a problem, too, unless `gaps`: then they are NaN, or an empty word.
-    void addTo(std::span<TableColumn> into, std::span<const Wanted> wanted, const LoadWatch& watch = {},
-               bool gaps = false) const;
+    /// The cells of each wanted column. Unusable cells are counted there, because only the caller knows
+    /// whether they matter.
+    std::vector<TableColumn> read(std::span<const Wanted> wanted, const LoadWatch& watch = {}) const;
 
   private:
-    /// What a number's only mark means if three digits follow it: "1.234".
-    enum class Mark : std::uint8_t { Unknown, Decimal, Thousands };
-    struct Marks {
-        Mark point = Mark::Unknown, comma = Mark::Unknown;
-    };
     class Survey;
-    RowReader rowReader() const;  ///< at the first row below the header
+    class Rows;
+    Table() = default;
 
     std::string text_;
     bool cut_ = false, hasHeader_ = false, decimalCommas_ = false;
@@ -88,7 +109,7 @@ class Table {
     std::size_t begin_ = 0, end_ = 0, firstLine_ = 1;  ///< of the rows, without what stands above and below
     std::int64_t rows_ = 0;
     std::vector<Column> columns_;
-    std::vector<Marks> marks_;  ///< by column
+    std::vector<std::size_t> skipped_;
 };
 
 }  // namespace rondo

@@ -149,6 +149,21 @@ bool isTitle(const HeadRow& row, std::size_t width) {
            !cellNumber(row.text(0)).isNumber();
 }
 
+/// Removes rare copies of a first row without numbers. They are the headers of appended files, and would make
+/// its names look like ordinary categories.
+void dropRepeatedHeaders(std::vector<HeadRow>& rows) {
+    constexpr std::ptrdiff_t kMinRowsPerFile = 15;
+    const std::vector<Cell> first = rows.front().cells;
+    const auto repeats = [&](const HeadRow& row) {
+        return std::ranges::equal(row.cells, first, {}, &Cell::text, &Cell::text);
+    };
+    if (rows.size() < 2 || repeats(rows[1]) ||
+        std::ranges::any_of(first, [](const Cell& cell) { return cellNumber(cell.text).isNumber(); }) ||
+        kMinRowsPerFile * std::count_if(rows.begin() + 1, rows.end(), repeats) > std::ssize(rows))
+        return;
+    rows.erase(std::remove_if(rows.begin() + 1, rows.end(), repeats), rows.end());
+}
+
 }  // namespace
 
 TableHead findHead(std::string_view text, const TableLayout& layout, bool cut, std::size_t line,
@@ -172,6 +187,7 @@ TableHead findHead(std::string_view text, const TableLayout& layout, bool cut, s
     rows.erase(rows.begin(), rows.begin() + static_cast<std::ptrdiff_t>(top));
     if (rows.empty()) return head;
     head.width = std::max(layout.width, filledWidth(rows[0].cells));
+    dropRepeatedHeaders(rows);
     const std::span<const HeadRow> all(rows);
     head.hasNames = header == HeaderRow::Yes ||
                     (header == HeaderRow::Auto && hasNames(all[0], all.subspan(1), head.width));

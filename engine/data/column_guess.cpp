@@ -1,0 +1,269 @@
+#include "engine/data/column_guess.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <unordered_map>
+
+#include "engine/core/text.h"
+#include "engine/core/typed_input.h"
+#include "engine/data/categories.h"
+#include "engine/data/pixel_guess.h"
+#include "engine/data/row_reader.h"
+
+namespace rondo {
+
+namespace {
+
+bool isNamed(const std::string& name, std::initializer_list<const char*> names) {
+    return std::ranges::any_of(names, [&](const char* usual) { return sameName(name, usual); });
+}
+
+/// How strongly a name suggests the label: 0 is not at all.
+int labelHint(const std::string& name) {
+    const std::string folded = foldedSpelling(name);
+    if (isNamed(name, {"label", "labels", "target"})) return 4;
+    if (isNamed(name, {"outcome", "survived", "diagnosis", "churn", "attrition", "exited"})) return 3;
+    const bool compound = folded.ends_with("label") || folded.starts_with("label_") ||
+                          folded.ends_with("_target") || folded.starts_with("target_");
+    return compound ? 2 : isNamed(name, {"class", "species"}) ? 1 : 0;
+}
+
+/// The different values of a column, as far as they could be classes.
+struct ColumnValues {
+    std::size_t rows = 0, different = 0;
+    std::size_t most = 0;  ///< times that the most frequent one occurs
+
+    explicit ColumnValues(const TableColumn& column) : rows(column.size()) {
+        std::unordered_map<double, std::size_t> times;
+        for (std::size_t row = 0; row < rows && times.size() <= kMaxClasses; ++row)
+            if (const double value = column.value(row); !std::isnan(value))
+                most = std::max(most, ++times[value]);
+        different = std::max(column.words.size(), times.size());
+    }
+    bool fitLabel() const { return different > 1 && different <= kMaxClasses && 2 * different <= rows; }
+};
+
+bool othersArePixels(std::span<const TableColumn> cells, std::span<const std::size_t> candidates) {
+    return sideOfImage(candidates.size() - 1) >= kMinGuessedSide &&
+           std::all_of(candidates.begin() + 1, candidates.end() - 1,
+                       [&](std::size_t i) { return !cells[i].bytes.empty(); });
+}
+
+bool isNamedLikeId(const std::string& name) {
+    return name.ends_with("Id") || name.ends_with("ID") || name.ends_with("_id") || name.ends_with(" id") ||
+           isNamed(name, {"id", "index", "idx", "no", "no.", "nr", "nr.", "s.no", "sno", "serial", "row", "#",
+                          "row number", "rownames", "obs", "level_0"});
+}
+
+/// The numbers of a column, as far as they could identify its rows.
+struct RowNumbers {
+    bool whole = true, increasing = true, unique = true;
+    double range = 0;
+
+    explicit RowNumbers(const TableColumn& column) {
+        std::vector<double> values;
+        for (std::size_t row = 0; row < column.size(); ++row)
+            if (!std::isnan(column.number(row))) values.push_back(column.number(row));
+        whole = std::ranges::all_of(values, [](double value) { return value == std::floor(value); });
+        increasing = std::ranges::adjacent_find(values, std::greater_equal()) == values.end();
+        std::ranges::sort(values);
+        unique = std::ranges::adjacent_find(values) == values.end();
+        if (!values.empty()) range = values.back() - values.front();
+    }
+};
+
+/// True if a column only numbers the rows: a model would learn the order in which they were written.
+bool numbersRows(const ColumnSchema& column, const TableColumn& cells, bool hasHeader) {
+    if (column.type != ColumnType::Number) return false;
+    const bool first = column.position == 1;
+    // This is how pandas and R write their index, and how they name it when they read it back.
+    if ((first && hasHeader && (column.name.empty() || column.name == "...1")) ||
+        column.name.starts_with("Unnamed: 0"))
+        return RowNumbers(cells).whole;
+    if (cells.size() < kFewRows) return false;
+    if (isNamedLikeId(column.name)) return RowNumbers(cells).unique;
+    if (!first || hasHeader) return false;
+    const RowNumbers numbers(cells);
+    return numbers.whole && numbers.increasing && numbers.range < 2 * static_cast<double>(cells.size());
+}
+
+/// Why a column cannot be a feature; empty if it can.
+std::string whyUnusable(const ColumnSchema& column, const TableColumn& cells, const Table::Column& surveyed) {
+    if (column.type != ColumnType::Category || !hasFreeText(cells.words.size(), cells.size())) return {};
+    if (2 * surveyed.localDates > surveyed.words)
+        return "its dates could have the day or the month first, so data.date_order must say which";
+    if (surveyed.numbers > surveyed.words)
+        return "it mixes numbers and text, which data.numeric with data.missing would read as numbers and "
+               "gaps";
+    return "its texts are too varied to be categories";
+}
+
+/// Returns the label column, and warns if another one would be as plausible.
+std::size_t guessLabel(DataSchema& schema, std::span<const TableColumn> cells,
+                       std::span<const std::size_t> candidates) {
+    std::size_t label = labelByPosition(schema.columns, cells, candidates);
+    const auto hintOf = [&](std::size_t i) { return labelHint(schema.columns[i].name); };
+    const bool atEnd = label == candidates.back();
+    bool named = hintOf(label) > 0 || isNamed(schema.columns[label].name, {"y"});
+    if (!named || !atEnd)
+        for (const std::size_t i : candidates)
+            if (hintOf(i) > hintOf(label) && ColumnValues(cells[i]).fitLabel()) label = i, named = true;
+    if (othersArePixels(cells, candidates) || hintOf(label) > 1 || (named && label == candidates.back()))
+        return label;
+    std::vector<std::string> others;
+    for (const std::size_t i : candidates)
+        if (i != label && ColumnValues(cells[i]).fitLabel() &&
+            (cells[i].hasWords() || ColumnValues(cells[i]).different <= 10))
+            others.push_back(schema.columns[i].title());
+    if (!others.empty())
+        schema.warnings.push_back("The label was guessed to be " + plainCell(schema.columns[label].title()) +
+                                  ". Set data.label to confirm it, or to predict another column such as " +
+                                  listOfNames(others, 3));
+    return label;
+}
+
+/// Splits "mpg in 4 ranges" into the column and the number of ranges, which is 0 for a plain name.
+std::pair<std::string, std::size_t> labelAndRanges(const std::string& wanted, const Table& table) {
+    constexpr std::string_view kIn = " in ", kRanges = " ranges";
+    const std::size_t in = wanted.rfind(kIn);
+    if (std::ranges::count(table.columns(), wanted, &Table::Column::name) > 0 || in == std::string::npos ||
+        !wanted.ends_with(kRanges) || in + kIn.size() + kRanges.size() >= wanted.size())
+        return {wanted, 0};
+    const std::string number =
+        wanted.substr(in + kIn.size(), wanted.size() - in - kIn.size() - kRanges.size());
+    std::size_t ranges = 0;
+    const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), ranges);
+    if (error != std::errc() || end != number.data() + number.size() || ranges < 2 || ranges > kMaxClasses)
+        throw BadInput(
+            Problem{"data.label", wanted + ", expected 2 to " + std::to_string(kMaxClasses) + " ranges"});
+    return {wanted.substr(0, in), ranges};
+}
+
+}  // namespace
+
+ColumnChoices::ColumnChoices(const CsvData& data, const TableFile& file) {
+    const auto listed = [&](const std::vector<std::string>& names, const char* setting) {
+        std::vector<bool> chosen(file.table.columns().size());
+        for (const std::string& name : names) chosen[file.columnCalled(name, setting)] = true;
+        return chosen;
+    };
+    ignored = listed(data.ignore, "data.ignore");
+    numeric = listed(data.numeric, "data.numeric");
+    categorical = listed(data.categorical, "data.categorical");
+    if (!data.label.empty()) {
+        const auto [name, bins] = labelAndRanges(data.label, file.table);
+        label = file.columnCalled(name, "data.label");
+        ranges = bins;
+    }
+    if (!data.use.clientColumn.empty()) client = file.columnCalled(data.use.clientColumn, "split.column");
+    const auto refuse = [&](const char* setting, std::size_t column, const char* other) {
+        throw BadInput(Problem{setting, file.table.nameOf(column) + " is also named in " + other +
+                                            "; remove it from one of them"});
+    };
+    if (label && label == client) refuse("split.column", *label, "data.label");
+    if (label && ignored[*label]) refuse("data.ignore", *label, "data.label");
+    for (std::size_t i = 0; i < numeric.size(); ++i)
+        if (numeric[i] && categorical[i]) refuse("data.numeric", i, "data.categorical");
+}
+
+void guessType(ColumnSchema& column, std::size_t index, const Table::Column& surveyed,
+               const ColumnChoices& choices, const CsvData& data, bool isLast) {
+    constexpr std::int64_t kTooManyForTypos = 10;
+    const std::optional<DateOrder> order =
+        data.dateOrder != DateOrder::Auto ? data.dateOrder : surveyed.dateOrder;
+    const std::int64_t localDates = order ? surveyed.localDates : 0;
+    const std::int64_t numbers = surveyed.numbers + localDates, words = surveyed.words - localDates;
+    const bool isLabel = choices.label ? index == *choices.label : isLast || labelHint(column.name) > 0;
+    // Categories may have many numbers among them: 2, 3, 4 and "5more" doors.
+    const bool mixed = words > numbers || ((isLabel || words >= kTooManyForTypos) && 10 * words > numbers);
+    const bool wordsAreGaps = !isLabel && surveyed.wordsAreExceptions && data.missing != MissingCells::Refuse;
+    const bool isCategory = choices.categorical[index] || index == choices.client ||
+                            (!choices.numeric[index] && (numbers == 0 || (mixed && !wordsAreGaps)));
+    const bool isDate = 2 * (surveyed.dates + localDates) > numbers;
+    column.type = isCategory ? ColumnType::Category : isDate ? ColumnType::Date : ColumnType::Number;
+    if (column.type == ColumnType::Date && localDates > 0) column.dateOrder = *order;
+}
+
+void guessRoles(DataSchema& schema, std::span<const TableColumn> cells,
+                std::span<const Table::Column> surveyed, const ColumnChoices& choices, const CsvData& data) {
+    std::vector<ColumnSchema>& columns = schema.columns;
+    const bool hasHeader =
+        std::ranges::any_of(columns, [](const auto& column) { return !column.name.empty(); });
+    const auto ignore = [&](std::size_t i, std::string reason) {
+        columns[i].role = ColumnRole::Ignored;
+        columns[i].reason = std::move(reason);
+    };
+    const auto typeIsGiven = [&](std::size_t i) { return choices.numeric[i] || choices.categorical[i]; };
+    std::vector<std::size_t> candidates;
+    for (std::size_t i = 0; i < columns.size(); ++i) {
+        const bool guessed = i != choices.label && !typeIsGiven(i);
+        if (i == choices.client)
+            columns[i].role = ColumnRole::Client;
+        else if (choices.ignored[i])
+            ignore(i, "it is listed in data.ignore");
+        else if (guessed && numbersRows(columns[i], cells[i], hasHeader))
+            ignore(i, "it only numbers the rows");
+        else if (guessed && surveyed[i].numbers + surveyed[i].words == 0)
+            ignore(i, "it is empty");
+        else
+            candidates.push_back(i);
+    }
+    if (candidates.empty()) return;
+    const std::size_t label = choices.label ? *choices.label : guessLabel(schema, cells, candidates);
+    columns[label].role = ColumnRole::Label;
+    std::vector<std::string> identifiers;
+    for (const std::size_t i : candidates) {
+        if (i == label || typeIsGiven(i)) continue;
+        if (std::string reason = whyUnusable(columns[i], cells[i], surveyed[i]); !reason.empty())
+            ignore(i, std::move(reason));
+        else if (columns[i].type == ColumnType::Number && isNamedLikeId(columns[i].name))
+            identifiers.push_back(columns[i].name);
+    }
+    if (!identifiers.empty())
+        schema.warnings.push_back(
+            "Identifiers seem to be used as numeric features: " + listOfNames(identifiers) +
+            ". List them in data.ignore or data.categorical, or confirm in data.numeric");
+    guessImage(schema, cells, data);
+}
+
+std::size_t sideOfImage(std::size_t pixels) {
+    const auto side = static_cast<std::size_t>(std::lround(std::sqrt(static_cast<double>(pixels))));
+    return side * side == pixels ? side : 0;
+}
+
+bool hasFreeText(std::size_t different, std::size_t rows) {
+    return different > kMaxGuessedCategories || (rows >= kFewRows && 2 * different > rows);
+}
+
+std::size_t labelByPosition(std::span<const ColumnSchema> columns, std::span<const TableColumn> cells,
+                            std::span<const std::size_t> candidates) {
+    const std::size_t first = candidates.front(), last = candidates.back();
+    const ColumnValues front(cells[first]), back(cells[last]);
+    const bool pixels = othersArePixels(cells, candidates) && !cells[last].bytes.empty();
+    const auto isCalledLabel = [&](std::size_t i) {
+        return isNamed(columns[i].name, {"label", "class", "target", "y"});
+    };
+    if (isCalledLabel(last) && (pixels || back.fitLabel())) return last;
+    if (isCalledLabel(first) && (pixels || front.fitLabel())) return first;
+    // A pixel at the edge is nearly always the same; of labels, each is about as frequent as the others.
+    if (pixels)
+        return cells[first].bytes.empty() ||
+                       (front.fitLabel() && (!back.fitLabel() || front.most <= back.most))
+                   ? first
+                   : last;
+    if (back.rows < kFewRows || back.fitLabel()) return last;
+    if (front.fitLabel()) return first;
+    for (const std::size_t i : candidates)
+        if (cells[i].hasWords() && ColumnValues(cells[i]).fitLabel()) return i;
+    return last;
+}
+
+std::string listOfNames(const std::vector<std::string>& names, std::size_t maxNamed) {
+    const std::size_t named = names.size() > maxNamed + 1 ? maxNamed : names.size();
+    std::string text;
+    for (std::size_t i = 0; i < named; ++i) text += (i > 0 ? ", " : "") + plainCell(names[i], 60);
+    return named < names.size() ? text + " and " + std::to_string(names.size() - named) + " more" : text;
+}
+
+}  // namespace rondo

@@ -1,0 +1,90 @@
+#include "engine/data/released_guesses.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <set>
+
+#include "engine/core/typed_input.h"
+#include "engine/data/column_guess.h"
+#include "engine/data/pixel_guess.h"
+#include "engine/data/table_rows.h"
+
+namespace rondo {
+
+namespace {
+
+bool releaseReadsAsWords(const Table::Column& column, bool isLabel) {
+    const bool mixed = (isLabel || column.words >= 10) && 10 * column.words > column.numbers;
+    return column.numbers == 0 || column.words > column.numbers || mixed;
+}
+
+bool releaseSeesRowNumbers(const TableColumn& cells, const std::string& name, bool isFirst) {
+    if (cells.hasWords() || cells.size() < kFewRows) return false;
+    const std::array kNames{"id", "index", "no", "no.", "nr", "nr.", "row", "#", "unnamed: 0", "rownames"};
+    const bool isId = name.ends_with("Id") || name.ends_with("ID") || name.ends_with("_id") ||
+                      name.ends_with(" id") ||
+                      std::ranges::any_of(kNames, [&](const char* usual) { return sameName(name, usual); });
+    if (!isId && !(isFirst && name.empty())) return false;
+    bool counts = cells.number(0) == 0 || cells.number(0) == 1, unique = true;
+    std::set<double> seen;
+    for (std::size_t row = 0; row < cells.size(); ++row) {
+        const double value = cells.number(row);
+        counts = counts && value == cells.number(0) + static_cast<double>(row);
+        unique = unique && (std::isnan(value) || seen.insert(value).second);
+    }
+    return counts || (isId && unique);
+}
+
+}  // namespace
+
+CsvData withReleasedGuesses(CsvData data) {
+    data.ignore = data.numeric = data.categorical = {};
+    const TableFile file = openTable("data.path", data.path, data.header, SIZE_MAX, {});
+    const std::vector<Table::Column>& surveyed = file.table.columns();
+    const ColumnChoices choices(data, file);
+    DataSchema schema;
+    for (std::size_t i = 0; i < surveyed.size(); ++i) {
+        const bool words = releaseReadsAsWords(surveyed[i], i == choices.label.value_or(surveyed.size() - 1));
+        schema.columns.push_back({surveyed[i].name, static_cast<std::int64_t>(surveyed[i].place),
+                                  ColumnRole::Feature, words ? ColumnType::Category : ColumnType::Number});
+    }
+    TableRows rows(file, schema.columns);
+    rows.read(schema, {}, kMaxCategories);
+    const std::vector<TableColumn>& cells = rows.cells();
+    std::optional<TableRows> test;
+    if (!data.testPath.empty()) {
+        test.emplace(openTable("data.test_path", data.testPath, data.header, SIZE_MAX, {}), schema.columns);
+        test->read(schema, {}, kMaxCategories);
+    }
+
+    const auto referenceTo = [&](std::size_t i) { return "column " + std::to_string(surveyed[i].place); };
+    std::vector<std::size_t> used;
+    for (std::size_t i = 0; i < cells.size(); ++i)
+        if (i != choices.label && releaseSeesRowNumbers(cells[i], surveyed[i].name, i == 0))
+            data.ignore.push_back(referenceTo(i));
+        else
+            used.push_back(i);
+    if (used.size() < 2) return data;
+    const std::size_t label = choices.label ? *choices.label : labelByPosition(schema.columns, cells, used);
+    if (!choices.label) data.label = referenceTo(label);
+    std::size_t features = 0;
+    bool bytes = true;
+    for (const std::size_t i : used) {
+        std::set<std::string> words(cells[i].words.begin(), cells[i].words.end());
+        if (test) words.insert(test->cells()[i].words.begin(), test->cells()[i].words.end());
+        const bool ignored = i != label && hasFreeText(words.size(), rows.size());
+        (ignored               ? data.ignore
+         : cells[i].hasWords() ? data.categorical
+                               : data.numeric)
+            .push_back(referenceTo(i));
+        if (ignored || i == label) continue;
+        ++features;
+        bytes = bytes && !cells[i].bytes.empty() && (!test || !test->cells()[i].bytes.empty());
+    }
+    data.readAs = bytes && sideOfImage(features) >= kMinGuessedSide ? ReadAs::Image : ReadAs::Table;
+    if (data.readAs == ReadAs::Image) data.pixelMax = 255;
+    return data;
+}
+
+}  // namespace rondo

@@ -1,0 +1,145 @@
+#include "engine/data/table_checks.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <limits>
+
+#include "engine/core/text.h"
+#include "engine/data/categories.h"
+#include "engine/data/column_guess.h"
+#include "engine/data/row_reader.h"
+
+namespace rondo {
+
+namespace {
+
+using LabelledValue = std::pair<double, std::uint8_t>;
+
+/// How well a lookup table from a column's value to its most frequent label does.
+struct LookupFit {
+    std::size_t values = 0, errors = 0;
+    std::size_t runs = 0;  ///< of equal labels, in order of the values
+
+    explicit LookupFit(std::vector<LabelledValue> pairs) {
+        std::ranges::sort(pairs);
+        std::size_t best = 0, same = 0;
+        for (std::size_t i = 0; i < pairs.size(); ++i) {
+            if (i == 0 || pairs[i].first != pairs[i - 1].first) ++values, best = 0;
+            if (i == 0 || pairs[i].second != pairs[i - 1].second) ++runs;
+            same = i > 0 && pairs[i] == pairs[i - 1] ? same + 1 : 1;
+            if (same > best)
+                best = same;
+            else
+                ++errors;
+        }
+    }
+};
+
+}  // namespace
+
+void warnOfLeaks(DataSchema& schema, const TableRows& rows, const SampleNumbers& chosen) {
+    constexpr std::size_t kMaxRows = 5000, kMaxCells = 1'000'000, kMinRows = 40;
+    const std::size_t limit = std::clamp(kMaxCells / schema.columns.size(), kMinRows, kMaxRows);
+    if (schema.image || chosen.size() < kMinRows) return;
+    SampleNumbers some;  // in the order of the file
+    for (std::size_t i = 0; i < std::min(limit, chosen.size()); ++i) some.push_back(chosen[i]);
+    std::ranges::sort(some);
+    std::vector<LabelledValue> pairs;
+    for (const std::uint32_t row : some) pairs.emplace_back(0, rows.label(row).value_or(0));
+    const LookupFit baseline(pairs);
+    if (baseline.errors < 10) return;
+
+    std::vector<std::string> copies, counters, separating;
+    for (std::size_t i = 0; i < schema.columns.size(); ++i) {
+        const ColumnSchema& column = schema.columns[i];
+        if (column.role != ColumnRole::Feature) continue;
+        const TableColumn& cells = rows.cells()[i];
+        for (std::size_t k = 0; k < some.size(); ++k)
+            pairs[k].first = rows.isMissing(i, some[k]) ? -std::numeric_limits<double>::infinity()
+                             : cells.hasWords()         ? rows.category(i, some[k])
+                                                        : cells.number(some[k]);
+        const LookupFit fit(pairs);
+        const bool separates = !cells.hasWords() && fit.errors == 0 && fit.runs == baseline.runs;
+        const bool increases =
+            std::ranges::adjacent_find(pairs, std::greater_equal(), &LabelledValue::first) == pairs.end();
+        if (5 * fit.values <= some.size() && 20 * fit.errors <= baseline.errors)
+            copies.push_back(column.title());
+        else if (separates)
+            (increases ? counters : separating).push_back(column.title());
+    }
+    if (!copies.empty())
+        schema.warnings.push_back(
+            "Possible label leakage: " + listOfNames(copies) +
+            (copies.size() == 1 ? " alone predicts" : " each predict") +
+            " the label in nearly every row. List columns that are unknown at prediction "
+            "time in data.ignore");
+    if (!counters.empty())
+        schema.warnings.push_back(
+            "Possible label leakage: the rows are sorted by label, and their order can be read "
+            "from " +
+            listOfNames(counters) + ". List row numbers in data.ignore");
+    if (!separating.empty())
+        schema.notes.push_back("The classes are separated perfectly by " + listOfNames(separating) +
+                               ". If the label was computed from a column, list that column in data.ignore");
+}
+
+void warnOfUnseenValues(DataSchema& schema, const TableRows& train, const SampleNumbers& trainRows,
+                        const TableRows& test, const SampleNumbers& testRows) {
+    std::array<std::size_t, kMaxClasses> inTrain{}, inTest{};
+    for (const std::uint32_t row : trainRows) ++inTrain.at(train.label(row).value_or(0));
+    for (const std::uint32_t row : testRows) ++inTest.at(test.label(row).value_or(0));
+    std::vector<std::string> unseen;
+    std::size_t hopeless = 0;
+    for (std::size_t label = 0; label < schema.classes.size(); ++label) {
+        if (inTrain.at(label) > 0 || inTest.at(label) == 0) continue;
+        unseen.push_back('"' + schema.classes[label] + '"');
+        hopeless += inTest.at(label);
+    }
+    if (!unseen.empty())
+        schema.warnings.push_back("The model cannot get " + std::to_string(hopeless) + " of " +
+                                  counted(testRows.size(), "test row") +
+                                  " right, because no training row has their label: " + listOfNames(unseen));
+
+    std::vector<std::string> shifted;
+    for (std::size_t i = 0; i < schema.columns.size() && &train != &test; ++i) {
+        const ColumnSchema& column = schema.columns[i];
+        if (column.role != ColumnRole::Feature || column.type != ColumnType::Category) continue;
+        std::vector<bool> seen(column.categories.size());
+        for (const std::uint32_t row : trainRows)
+            if (const std::int32_t index = train.category(i, row); index >= 0)
+                seen[static_cast<std::size_t>(index)] = true;
+        const auto isNew = [&](std::uint32_t row) {
+            const std::int32_t index = test.category(i, row);
+            return index >= 0 && !seen[static_cast<std::size_t>(index)];
+        };
+        if (5 * std::ranges::count_if(testRows, isNew) > std::ssize(testRows))
+            shifted.push_back(column.title());
+    }
+    if (!shifted.empty())
+        schema.warnings.push_back("Many test rows have categories that no training row has, in " +
+                                  listOfNames(shifted) + ". Check that both files spell them the same way");
+}
+
+void warnOfUnknownCategories(const DataSchema& schema, const TableRows& rows,
+                             std::vector<std::string>& warnings) {
+    std::vector<std::string> examples;
+    for (std::size_t i = 0; i < schema.columns.size(); ++i) {
+        const ColumnSchema& column = schema.columns[i];
+        if (column.role != ColumnRole::Feature || column.type != ColumnType::Category) continue;
+        for (std::size_t row = 0; row < rows.size(); ++row) {
+            if (rows.category(i, row) != kUnknownCategory) continue;
+            const TableColumn& cells = rows.cells()[i];
+            // Under differential privacy, the value itself could identify a training row.
+            const bool secret = schema.fromTestRows && rows.file().setting == "data.path";
+            examples.push_back((secret ? "" : '"' + plainCell(cells.words[cells.codes[row]], 20) + "\" in ") +
+                               column.title());
+            break;
+        }
+    }
+    if (!examples.empty())
+        warnings.push_back("Values that are not among the model's categories are encoded as all zeros: " +
+                           listOfNames(examples));
+}
+
+}  // namespace rondo

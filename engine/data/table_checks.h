@@ -1,0 +1,27 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "engine/data/held_back.h"
+#include "engine/data/schema.h"
+#include "engine/data/table_rows.h"
+
+namespace rondo {
+
+// Looks for tables that can be read, but would give a misleading accuracy. All rows must be bound to the
+// schema.
+
+/// Warns of each feature that alone predicts the label in the `chosen` rows.
+void warnOfLeaks(DataSchema& schema, const TableRows& rows, const SampleNumbers& chosen);
+
+/// Warns of classes that occur among the test rows but not among the training rows, and of a test file whose
+/// categories are mostly different ones.
+void warnOfUnseenValues(DataSchema& schema, const TableRows& train, const SampleNumbers& trainRows,
+                        const TableRows& test, const SampleNumbers& testRows);
+
+/// Warns of the values that are not among a feature's categories.
+void warnOfUnknownCategories(const DataSchema& schema, const TableRows& rows,
+                             std::vector<std::string>& warnings);
+
+}  // namespace rondo

@@ -1,0 +1,192 @@
+#include "engine/data/table_file.h"
+
+#include <algorithm>
+#include <charconv>
+#include <filesystem>
+#include <string_view>
+#include <unordered_map>
+
+#include "engine/config/json_fault.h"
+#include "engine/core/text.h"
+#include "engine/core/text_file.h"
+#include "engine/core/typed_input.h"
+#include "engine/core/user_path.h"
+#include "engine/data/arff.h"
+#include "engine/data/categories.h"
+#include "engine/data/row_reader.h"
+
+namespace rondo {
+
+namespace {
+
+constexpr std::size_t kMostTableBytes = 1'000'000'000;
+
+/// Whether a text is in the format of libsvm: "1 3:0.5 7:1.2" in its first lines.
+bool isLibsvm(std::string_view text) {
+    constexpr int kLines = 3;
+    int lines = 0;
+    std::size_t most = 0;  // pairs in a line; a single one may be a time, "12:30"
+    while (lines < kLines && !text.empty()) {
+        const std::size_t end = std::min(text.find('\n'), text.size());
+        std::string_view line = text.substr(0, end);
+        text.remove_prefix(std::min(end + 1, text.size()));
+        std::size_t pairs = 0, last = 0;
+        for (std::size_t space = line.find(' '); space != std::string_view::npos; space = line.find(' ')) {
+            line.remove_prefix(space + 1);
+            if (line.empty() || line.front() == ' ' || line.front() == '#') break;
+            std::size_t index = 0;
+            const auto [mark, error] = std::from_chars(line.data(), line.data() + line.size(), index);
+            if (error != std::errc() || mark == line.data() + line.size() || *mark != ':' || index <= last)
+                return false;
+            last = index, ++pairs;
+        }
+        if (pairs == 0) return false;
+        most = std::max(most, pairs);
+        ++lines;
+    }
+    return most > 1;
+}
+
+/// True if the first line contains the name of every feature, and not all of these are numbers.
+bool startsWithNames(std::string_view text, const std::vector<ColumnSchema>& columns) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    bool words = false;
+    std::size_t from = 0;  // Names usually come in the same order, so searching on keeps wide tables linear.
+    for (const ColumnSchema& column : columns) {
+        if (column.role != ColumnRole::Feature) continue;
+        from = line.find(column.name, from);
+        if (from == std::string_view::npos) from = line.find(column.name);
+        if (from == std::string_view::npos) return false;
+        words = words || column.name.find_first_not_of("0123456789") != std::string::npos;
+    }
+    return words;
+}
+
+/// Finds each of several equal names once, in order.
+class NamedColumns {
+  public:
+    void add(const std::string& name, std::size_t column) { places_[name].push_back(column); }
+    std::optional<std::size_t> take(const std::string& name) {
+        const auto found = places_.find(name);
+        if (found == places_.end() || taken_[name] == found->second.size()) return std::nullopt;
+        return found->second[taken_[name]++];
+    }
+
+  private:
+    std::unordered_map<std::string, std::vector<std::size_t>> places_;
+    std::unordered_map<std::string, std::size_t> taken_;
+};
+
+}  // namespace
+
+void TableFile::refuse(const std::string& why) const {
+    throw BadInput(setting.empty() ? Problem{path, why} : Problem{setting, path + ": " + why});
+}
+
+std::size_t TableFile::columnCalled(const std::string& wanted, const std::string& forSetting) const {
+    const auto& columns = table.columns();
+    const auto find = [&](auto fits) {
+        return static_cast<std::size_t>(std::find_if(columns.begin(), columns.end(), fits) - columns.begin());
+    };
+    std::size_t found = find([&](const auto& column) { return column.name == wanted; });
+    if (found == columns.size())
+        found = find([&](const auto& column) {
+            return std::to_string(column.place) == wanted ||
+                   "column " + std::to_string(column.place) == wanted;
+        });
+    if (found == columns.size())
+        found = find([&](const auto& column) {
+            return sameName(column.name, wanted) || foldedSpelling(column.name) == foldedSpelling(wanted);
+        });
+    if (found < columns.size()) return found;
+    constexpr std::size_t kMostNamed = 10;
+    std::string names;
+    for (std::size_t i = 0; i < std::min(columns.size(), kMostNamed) && table.hasHeader(); ++i)
+        names += (i > 0 ? ", " : " or a name: ") + plainCell(columns[i].name);
+    throw BadInput(Problem{forSetting, wanted + ", expected a column of " + path + ", by number from 1 to " +
+                                           std::to_string(columns.back().place) + names +
+                                           (!names.empty() && columns.size() > kMostNamed ? ", …" : "")});
+}
+
+std::string TableFile::referenceTo(std::size_t column) const {
+    const Table::Column& one = table.columns()[column];
+    const bool named = !one.name.empty() && columnCalled(one.name, setting) == column;
+    return named ? one.name : "column " + std::to_string(one.place);
+}
+
+bool TableFile::matchesByName(const std::vector<ColumnSchema>& columns) const {
+    return table.hasHeader() &&
+           std::ranges::any_of(columns, [](const ColumnSchema& column) { return !column.name.empty(); });
+}
+
+std::vector<std::optional<std::size_t>> TableFile::placesOf(const std::vector<ColumnSchema>& columns) const {
+    const auto& own = table.columns();
+    std::vector<std::optional<std::size_t>> places(columns.size());
+    if (matchesByName(columns)) {
+        NamedColumns exact, folded;
+        std::vector<bool> used(own.size());
+        for (std::size_t i = 0; i < own.size(); ++i) exact.add(own[i].name, i);
+        for (std::size_t i = 0; i < columns.size(); ++i)
+            if ((places[i] = exact.take(columns[i].name))) used[*places[i]] = true;
+        for (std::size_t i = 0; i < own.size(); ++i)
+            if (!used[i]) folded.add(foldedSpelling(own[i].name), i);
+        for (std::size_t i = 0; i < columns.size(); ++i)
+            if (!places[i]) places[i] = folded.take(foldedSpelling(columns[i].name));
+        return places;
+    }
+    const auto features =
+        static_cast<std::size_t>(std::ranges::count(columns, ColumnRole::Feature, &ColumnSchema::role));
+    const bool all = own.size() == columns.size(), noLabel = own.size() + 1 == columns.size();
+    if (!all && !noLabel && own.size() != features)
+        refuse("has " + counted(own.size(), "column") + ", but the training data has " +
+               std::to_string(columns.size()) + ". Without names in both, columns are matched by position");
+    for (std::size_t i = 0, next = 0; i < columns.size() && next < own.size(); ++i)
+        if (all || columns[i].role == ColumnRole::Feature ||
+            (noLabel && columns[i].role != ColumnRole::Label))
+            places[i] = next++;
+    return places;
+}
+
+TableFile openTable(const std::string& setting, const std::string& path, HeaderRow header, std::size_t most,
+                    const LoadWatch& watch, const std::vector<ColumnSchema>& expected) {
+    TableFile file{setting, path, Table(std::string())};
+    if (path.empty()) throw BadInput(Problem{setting, "is not set, expected a table"});
+    const std::string place = resolvedPath(path);
+    const std::string tooLarge = "is larger than " + std::to_string(kMostTableBytes / 1'000'000'000) +
+                                 " GB, expected a smaller table: leave out rows or columns";
+    std::error_code unknown;
+    const auto size = std::filesystem::file_size(place, unknown);
+    if (!unknown && size > kMostTableBytes && most > kMostTableBytes) file.refuse(tooLarge);
+    auto read = beginningOf(place, std::min(most, kMostTableBytes + 1), watch);
+    watch.at(0);  // else a file that was read in part would be taken for damaged
+    if (!read) file.refuse(read.problems()[0].what + windowsPathHint(path));
+    std::string bytes = std::move(read).value();
+    if (bytes.size() > kMostTableBytes) file.refuse(tooLarge);
+    const bool cut = bytes.size() == most;
+    const std::string kind =
+        bytes.starts_with("PK\3\4") ? "a workbook or another packed file" : kindOfFile(bytes);
+    std::string text = textFrom(std::move(bytes));
+    if (!kind.empty() || text.find('\0') != std::string::npos)
+        file.refuse("is " + (kind.empty() ? "no text" : kind) +
+                    ", expected a table as text: save it as CSV in the program that made it");
+    if (isLibsvm(text))
+        file.refuse(
+            "is in the format of libsvm, which isn't read, expected a table with a cell for each value: in "
+            "Python, sklearn.datasets.load_svmlight_file reads it, and numpy.savez(\"data.npz\", "
+            "x=x.toarray(), y=y) writes what the data npy reads");
+    watch.at(0);
+    try {
+        if (auto csv = csvFromArff(text)) {
+            text = *std::move(csv);
+            header = HeaderRow::Yes;
+        }
+        if (header == HeaderRow::Auto && startsWithNames(text, expected)) header = HeaderRow::Yes;
+        file.table = Table(std::move(text), cut, watch, header);
+    } catch (const BadInput& bad) {
+        file.refuse(bad.what());
+    }
+    if (file.table.rows() == 0) file.refuse("has no rows, expected a table with samples");
+    return file;
+}
+
+}  // namespace rondo

@@ -1,0 +1,38 @@
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/core/result.h"
+#include "engine/data/schema.h"
+#include "engine/data/table.h"
+
+namespace rondo {
+
+/// A table together with its origin, so that errors can name the setting and the file.
+struct TableFile {
+    std::string setting;  ///< empty if the file was named on the command line
+    std::string path;
+    Table table;
+
+    [[noreturn]] void refuse(const std::string& why) const;
+    /// The index of the column that `wanted` names: by name, by number, or as "column 3". Throws BadInput for
+    /// `forSetting` if there is none.
+    std::size_t columnCalled(const std::string& wanted, const std::string& forSetting) const;
+    /// The shortest text with which columnCalled() finds this column again.
+    std::string referenceTo(std::size_t column) const;
+    /// Where each of these columns is in this table: by name if both sides have names, otherwise by position.
+    /// A table without names may also consist of just the features.
+    std::vector<std::optional<std::size_t>> placesOf(const std::vector<ColumnSchema>& columns) const;
+    /// True if placesOf() matches these columns by name.
+    bool matchesByName(const std::vector<ColumnSchema>& columns) const;
+};
+
+/// Opens a CSV or ARFF file, or the first `most` bytes of it. A first line with the names of the
+/// `expected` columns is a header, even above too few rows to recognise it by its form. Throws BadInput.
+TableFile openTable(const std::string& setting, const std::string& path, HeaderRow header, std::size_t most,
+                    const LoadWatch& watch, const std::vector<ColumnSchema>& expected = {});
+
+}  // namespace rondo

@@ -1,0 +1,389 @@
+#include "engine/data/table_reading.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <limits>
+
+#include "engine/core/text.h"
+#include "engine/data/categories.h"
+#include "engine/data/cell_number.h"
+#include "engine/data/row_reader.h"
+#include "engine/data/table_checks.h"
+#include "engine/data/table_classes.h"
+
+namespace rondo {
+
+namespace {
+
+/// Exchanges rows so that every client keeps a training row, even a user with a single row. `clientOf` maps a
+/// row to a number below `clients`.
+void keepOneRowPerClient(SampleChoice& choice, std::size_t clients, const auto& clientOf) {
+    std::vector<std::size_t> counts(clients);
+    for (const std::uint32_t row : choice.train) ++counts[clientOf(row)];
+    auto spare = choice.train.begin();
+    SampleNumbers test, added;
+    for (std::uint32_t row : choice.test) {
+        if (counts[clientOf(row)] > 0) {
+            test.push_back(row);
+            continue;
+        }
+        ++counts[clientOf(row)];
+        spare = std::find_if(spare, choice.train.end(),
+                             [&](std::uint32_t own) { return counts[clientOf(own)] > 1; });
+        if (spare == choice.train.end()) {
+            added.push_back(row);
+            continue;
+        }
+        --counts[clientOf(*spare)];
+        test.push_back(std::exchange(*spare, row));
+    }
+    if (test.empty())
+        throw BadInput(Problem{"split.column",
+                               "every client has a single row, so none can be held out for testing; "
+                               "set data.test_path or choose another column"});
+    choice.train.insert(choice.train.end(), added.begin(), added.end());
+    choice.test = std::move(test);
+}
+
+/// Sets the mean and standard deviation of a column from the chosen rows. A constant column keeps a deviation
+/// of 1, so it becomes 0.
+void measureColumn(ColumnSchema& column, const TableColumn& cells, const SampleNumbers& rows) {
+    double sum = 0, squares = 0, count = 0, lowest = std::numeric_limits<double>::infinity(),
+           highest = -lowest;
+    for (const std::uint32_t row : rows) {
+        const double value = cells.number(row);
+        if (std::isnan(value)) continue;
+        ++count;
+        sum += value;
+        lowest = std::min(lowest, value);
+        highest = std::max(highest, value);
+    }
+    if (count == 0) return;
+    column.mean = lowest == highest ? lowest : sum / count;
+    for (const std::uint32_t row : rows)
+        if (const double apart = cells.number(row) - column.mean; !std::isnan(apart))
+            squares += apart * apart;
+    if (squares / count > 0) column.std = std::sqrt(squares / count);
+}
+
+std::string spellingPairs(const std::vector<std::pair<std::string, std::string>>& pairs,
+                          const char* between) {
+    std::vector<std::string> texts;
+    texts.reserve(pairs.size());
+    for (const auto& [one, other] : pairs)
+        texts.push_back('"' + plainCell(one, 24) + '"' + between + '"' + plainCell(other, 24) + '"');
+    return listOfNames(texts, 3);
+}
+
+void noteSkippedLines(DataSchema& schema, const TableFile& file) {
+    std::vector<std::string> lines;
+    for (const std::size_t line : file.table.skippedLines()) lines.push_back(std::to_string(line));
+    if (!lines.empty())
+        schema.notes.push_back("Comments, repeated headers and totals are skipped: " +
+                               std::string(lines.size() == 1 ? "line " : "lines ") + listOfNames(lines, 3) +
+                               (file.setting == "data.path" ? "" : " of the test file"));
+}
+
+}  // namespace
+
+TableReading::TableReading(const CsvData& data, std::size_t most, std::uint64_t seed, const LoadWatch& watch)
+    : data_(data), seed_(seed) {
+    schema_.fromTestRows = data.use.privateRows;
+    const ColumnChoices choices = open(most, watch.part(0, 0.5));
+    guessColumns(choices, watch.part(0.5, 0.95));
+    findCategories(choices);
+    bind();
+    SampleChoice kept = dropIncompleteRows();
+    findClasses(choices, kept);
+    countMissing(kept);
+    findClients(kept.train);
+    bind();
+    chooseRows(std::move(kept));
+    measureColumns();
+    if (data.use.privateRows) warnOfUnknownCategories(schema_, train(), schema_.warnings);
+    warnOfUnseenValues(schema_, train(), rows_.train, test(), rows_.test);
+    warnOfLeaks(schema_, reference(), data.use.privateRows ? rows_.test : rows_.train);
+}
+
+SampleShape TableReading::shape() const {
+    std::int64_t inputs = 0;
+    for (const ColumnSchema& column : schema_.columns) inputs += column.inputs();
+    if (!schema_.image) return {{inputs}, std::ssize(schema_.classes)};
+    const auto side = static_cast<std::int64_t>(sideOfImage(static_cast<std::size_t>(inputs)));
+    return {{1, side, side}, std::ssize(schema_.classes)};
+}
+
+ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
+    TableFile file = openTable("data.path", data_.path, data_.header, most, watch.part(0, 0.8));
+    if (file.table.columns().size() < 2)
+        file.refuse(
+            "has one column, expected a label and at least one more; cells are parted by comma, semicolon or "
+            "tab");
+    for (const Table::Column& column : file.table.columns())
+        schema_.columns.push_back({column.name, static_cast<std::int64_t>(column.place)});
+    ColumnChoices choices(data_, file);
+    client_ = choices.client;
+    noteSkippedLines(schema_, file);
+    if (!data_.testPath.empty()) {
+        test_ = std::make_unique<TableRows>(openTable("data.test_path", data_.testPath, data_.header, most,
+                                                      watch.part(0.8, 1), schema_.columns),
+                                            schema_.columns);
+        noteSkippedLines(schema_, test_->file());
+    } else if (data_.use.privateRows) {
+        // The test rows are set aside before any cell is looked at.
+        const std::int64_t count = file.table.rows();
+        SampleChoice choice = drawSamples(count, heldBackOf(count, data_.test, data_.path, "row"), 0, seed_);
+        if (client_) {
+            const TableColumn clients =
+                file.table.read(std::array{Table::Wanted{*client_, true}}, watch.stop())[0];
+            keepOneRowPerClient(choice, clients.words.size(),
+                                [&](std::uint32_t row) { return clients.codes[row]; });
+        }
+        std::vector<bool> heldOut(static_cast<std::size_t>(count));
+        for (const std::uint32_t row : choice.test) heldOut[row] = true;
+        test_ = std::make_unique<TableRows>(
+            TableFile{file.setting, file.path, file.table.select(heldOut, true, watch.part(0.8, 0.9))},
+            schema_.columns);
+        file.table = file.table.select(heldOut, false, watch.part(0.9, 1));
+    }
+    train_ = std::make_unique<TableRows>(std::move(file), schema_.columns);
+    if (data_.use.privateRows)
+        schema_.notes.push_back(std::string(
+            "Under differential privacy, column types, categories, classes and statistics come from the "
+            "test rows alone. These rows are treated as public"));
+    return choices;
+}
+
+void TableReading::guessColumns(const ColumnChoices& choices, const LoadWatch& watch) {
+    std::vector<ColumnSchema>& columns = schema_.columns;
+    TableRows& first = data_.use.privateRows ? *test_ : *train_;
+    const std::vector<Table::Column> surveyed = first.survey();
+    for (std::size_t i = 0; i < columns.size(); ++i) {
+        guessType(columns[i], i, surveyed[i], choices, data_, i + 1 == columns.size());
+        if (choices.ignored[i]) columns[i].role = ColumnRole::Ignored;
+        if (i == client_) columns[i].role = ColumnRole::Client;
+    }
+    first.require(schema_, ColumnRole::Feature);
+    first.read(schema_, watch.part(0, 0.8), kMaxCategories);
+    guessRoles(schema_, first.cells(), surveyed, choices, data_);
+    for (const ColumnSchema& column : columns)
+        if (column.role == ColumnRole::Ignored &&
+            !choices.ignored[static_cast<std::size_t>(&column - columns.data())])
+            schema_.notes.push_back(
+                "Column " + plainCell(column.name.empty() ? std::to_string(column.position) : column.name) +
+                " is ignored because " + column.reason);
+    if (std::ranges::count(columns, ColumnRole::Feature, &ColumnSchema::role) == 0)
+        train_->file().refuse("has no feature column besides the label" +
+                              (schema_.notes.empty() ? "" : ". " + schema_.notes.back()));
+    label_ = static_cast<std::size_t>(std::ranges::find(columns, ColumnRole::Label, &ColumnSchema::role) -
+                                      columns.begin());
+    schema_.label = train_->file().referenceTo(label_);
+    schema_.standardised = data_.standardise && !schema_.image;
+    if (!test_) return;
+    test_->require(schema_, ColumnRole::Label);
+    test_->require(schema_, ColumnRole::Feature);
+    if (data_.use.privateRows)
+        train_->read(schema_, watch.part(0.8, 1), SIZE_MAX, surveyed);
+    else
+        test_->read(schema_, watch.part(0.8, 1));
+}
+
+/// Finds the categories of the features, and the classes if the label is text.
+void TableReading::findCategories(const ColumnChoices& choices) {
+    for (std::size_t i = 0; i < schema_.columns.size(); ++i) {
+        ColumnSchema& column = schema_.columns[i];
+        const bool isLabel = i == label_;
+        if (column.type != ColumnType::Category || !(isLabel || column.role == ColumnRole::Feature)) continue;
+        std::vector<const TableColumn*> sources{&reference().cells()[i]};
+        if (test_ && !data_.use.privateRows) sources.push_back(&test_->cells()[i]);
+        const bool guessed = !choices.categorical[i];
+        Categories found = categoriesOf(
+            sources,
+            {.mergeSpellings = guessed, .dropMissing = guessed && data_.missing != MissingCells::Refuse});
+        const std::string name = plainCell(column.title());
+        if (!isLabel && std::max(found.names.size(), sources[0]->words.size()) > kMaxCategories)
+            throw BadInput(Problem{guessed ? "data.test_path" : "data.categorical",
+                                   name + " has more than " + std::to_string(kMaxCategories) +
+                                       " different values, which is too many for one-hot encoding"});
+        if (!found.merged.empty())
+            schema_.warnings.push_back(
+                "In " + name + ", different spellings count as one: " + spellingPairs(found.merged, " as ") +
+                ". List the column in data.categorical to keep them apart");
+        if (!found.similar.empty() && guessed)
+            schema_.warnings.push_back(
+                "In " + name +
+                ", values that differ only in case are kept apart: " + spellingPairs(found.similar, " and ") +
+                ". Correct the file, or list the column in data.categorical to confirm this");
+        if (const auto sign = std::ranges::find_if(found.names, meansMissing);
+            guessed && sign != found.names.end())
+            (isLabel ? schema_.warnings : schema_.notes)
+                .push_back("In " + name + ", \"" + *sign + "\" is treated as a " +
+                           (isLabel ? "class" : "category") +
+                           ". Set data.missing to fill or leave_out to treat it as a missing value");
+        (isLabel ? schema_.classes : column.categories) = std::move(found.names);
+    }
+}
+
+void TableReading::bind() {
+    train_->bind(schema_);
+    if (test_) test_->bind(schema_);
+}
+
+/// Returns the rows of each table that can be used, in the order of the file.
+SampleChoice TableReading::dropIncompleteRows() {
+    const bool refuses = data_.missing == MissingCells::Refuse;
+    std::vector<std::size_t> dropsBy(schema_.columns.size());
+    const auto usable = [&](const TableRows& rows) {
+        rows.refuseCells(schema_, {.texts = refuses, .gaps = refuses});
+        std::vector<bool> keep(rows.size(), true);
+        for (std::size_t i = 0; i < schema_.columns.size(); ++i) {
+            const ColumnRole role = schema_.columns[i].role;
+            const bool needed = role == ColumnRole::Label ||
+                                (role == ColumnRole::Client && &rows == train_.get()) ||
+                                (role == ColumnRole::Feature && data_.missing == MissingCells::LeaveOut);
+            if (const auto& texts = rows.cells()[i].texts; role != ColumnRole::Ignored && texts.count > 0)
+                schema_.warnings.push_back(
+                    "In " + plainCell(schema_.columns[i].title()) +
+                    ", text among the numbers counts as missing: " + counted(texts.count, "cell") +
+                    ", such as \"" + texts.text + "\" in line " + std::to_string(texts.line) +
+                    (rows.file().setting == "data.path" ? "" : " of the test file"));
+            for (std::size_t row = 0; needed && row < rows.size(); ++row) {
+                const TableColumn& cells = rows.cells()[i];
+                const bool missing = role == ColumnRole::Client
+                                         ? meansMissing(cells.words[cells.codes[row]]) && !refuses
+                                         : rows.isMissing(i, row);
+                if (missing) keep[row] = false, ++dropsBy[i];
+            }
+        }
+        SampleNumbers kept;
+        for (std::uint32_t row = 0; row < rows.size(); ++row)
+            if (keep[row]) kept.push_back(row);
+        if (kept.empty())
+            throw BadInput(Problem{"data.missing", "no row of " + rows.file().path + " has all its cells"});
+        return kept;
+    };
+    SampleChoice kept{usable(*train_), test_ ? usable(*test_) : SampleNumbers()};
+    const std::size_t all = train_->size() + (test_ ? test_->size() : 0);
+    if (const std::size_t dropped = all - kept.train.size() - kept.test.size(); dropped > 0) {
+        const auto worst = static_cast<std::size_t>(std::ranges::max_element(dropsBy) - dropsBy.begin());
+        const bool many = 4 * dropped > all;
+        (many ? schema_.warnings : schema_.notes)
+            .push_back(
+                "Missing values exclude " + std::to_string(dropped) + " of " + counted(all, "row") +
+                "; most are in " + plainCell(schema_.columns[worst].title()) +
+                (many && worst != label_ ? ". List it in data.ignore, or set data.missing to fill" : ""));
+    }
+    return kept;
+}
+
+void TableReading::findClasses(const ColumnChoices& choices, const SampleChoice& kept) {
+    constexpr std::size_t kFewClasses = 10;  // as digits have
+    const ColumnSchema& column = schema_.columns[label_];
+    const bool numeric = column.type != ColumnType::Category;
+    const std::string rangesHint =
+        "the label \"" + plainCell(schema_.label) + " in 4 ranges\" bins it into classes";
+    const auto refuse = [&](const std::string& why) {
+        throw BadInput(
+            Problem{"data.label", train_->file().table.nameOf(label_) + " of " + data_.path + why +
+                                      (data_.use.privateRows ? ". Under differential privacy, the classes "
+                                                               "come from the test rows alone"
+                                                             : "")});
+    };
+    if (!numeric && choices.ranges > 0) refuse(" holds text, but only numbers can be binned into ranges");
+    if (numeric) {
+        std::vector<double> values;
+        if (!data_.use.privateRows)
+            for (const std::uint32_t row : kept.train) values.push_back(train_->cells()[label_].number(row));
+        for (const std::uint32_t row : kept.test) values.push_back(test_->cells()[label_].number(row));
+        schema_.classes = numericClasses(std::move(values), choices.ranges, column.type == ColumnType::Date);
+    }
+    const std::size_t classes = schema_.classes.size(), rows = kept.train.size();
+    const bool tooMany = classes > kMaxClasses || reference().cells()[label_].words.size() > kMaxCategories;
+    if (tooMany || (rows >= kFewRows && 2 * classes > rows))
+        refuse(" has " +
+               (tooMany ? "more than " + std::to_string(kMaxClasses) + " different values"
+                        : std::to_string(classes) + " different values in " + counted(rows, "row")) +
+               ", so it is not a label: expected the name or number of another column" +
+               (numeric ? "; " + rangesHint : ""));
+    if (classes < 2) refuse(" has the same value in all rows, expected a column with different labels");
+    if (numeric && choices.ranges == 0 && classes > kFewClasses && !schema_.image)
+        schema_.warnings.push_back(
+            "Each of the " + std::to_string(classes) + " numbers in " + plainCell(schema_.label) +
+            " is a class of its own, because Rondo does no regression. If it is a quantity, " + rangesHint);
+}
+
+/// Counts the missing cells, and gives them a category of their own where they are filled.
+void TableReading::countMissing(const SampleChoice& kept) {
+    std::vector<std::string> filled;
+    for (std::size_t i = 0; i < schema_.columns.size(); ++i) {
+        ColumnSchema& column = schema_.columns[i];
+        if (column.role != ColumnRole::Feature) continue;
+        const auto missingIn = [&](const TableRows& rows, const SampleNumbers& chosen) {
+            if (!rows.cells()[i].bytes.empty()) return std::ptrdiff_t{0};
+            return std::ranges::count_if(chosen, [&](std::uint32_t row) { return rows.isMissing(i, row); });
+        };
+        const std::int64_t inTest = missingIn(test(), kept.test);
+        column.missing = missingIn(train(), kept.train) + inTest;
+        if (column.missing > 0)
+            filled.push_back(plainCell(column.title()) + " (" + std::to_string(column.missing) + ")");
+        if (column.type == ColumnType::Category && (data_.use.privateRows ? inTest : column.missing) > 0)
+            column.categories.insert(column.categories.begin(), std::string());
+    }
+    if (!filled.empty())
+        schema_.notes.push_back(
+            "Missing values are filled with the column's mean, or get a category of their own: " +
+            listOfNames(filled));
+}
+
+void TableReading::findClients(const SampleNumbers& kept) {
+    if (!client_) return;
+    const TableColumn& cells = train_->cells()[*client_];
+    std::vector<bool> hasRows(cells.words.size());
+    for (const std::uint32_t row : kept) hasRows[cells.codes[row]] = true;
+    std::vector<std::string>& names = schema_.columns[*client_].categories;
+    for (std::size_t code = 0; code < hasRows.size(); ++code)
+        if (hasRows[code]) names.push_back(cells.words[code]);
+    // Numbered clients keep their order: 2 comes before 10.
+    std::ranges::sort(names, {}, [](const std::string& name) {
+        return std::pair(cellNumber(name).value, std::string_view(name));
+    });
+    const std::array<const TableColumn*, 1> sources{&cells};
+    if (const auto similar = categoriesOf(sources, {.mergeSpellings = false}).similar; !similar.empty())
+        schema_.warnings.push_back("Different spellings in the client column are different clients: " +
+                                   spellingPairs(similar, " and "));
+}
+
+void TableReading::chooseRows(SampleChoice kept) {
+    if (const std::size_t unknown =
+            std::erase_if(kept.train, [&](std::uint32_t row) { return !train_->label(row); }))
+        schema_.warnings.push_back("Labels that no test row has exclude " + counted(unknown, "training row") +
+                                   ". Under differential privacy, the test rows must contain every class");
+    if (kept.train.empty()) train_->file().refuse("has no training row with a label that the test rows have");
+    const auto count = std::ssize(kept.train);
+    usableRows_ = kept.train.size() + (data_.testPath.empty() ? kept.test.size() : 0);
+    rows_ = drawSamples(count, test_ ? 0 : heldBackOf(count, data_.test, data_.path, "row"), 0, seed_);
+    for (SampleNumbers* drawn : {&rows_.train, &rows_.test})
+        for (std::uint32_t& row : *drawn) row = kept.train[row];
+    if (test_)
+        rows_.test = std::move(kept.test);
+    else if (const std::optional<std::size_t> client = client_)
+        keepOneRowPerClient(rows_, schema_.columns[*client].categories.size(), [&](std::uint32_t row) {
+            return static_cast<std::size_t>(train_->category(*client, row));
+        });
+    if (data_.train > 0 && data_.train < std::ssize(rows_.train))
+        rows_.train.resize(static_cast<std::size_t>(data_.train));
+    schema_.train = std::ssize(rows_.train);
+    schema_.test = std::ssize(rows_.test);
+}
+
+void TableReading::measureColumns() {
+    for (std::size_t i = 0; i < schema_.columns.size(); ++i) {
+        ColumnSchema& column = schema_.columns[i];
+        if (column.role == ColumnRole::Feature &&
+            (column.type == ColumnType::Number || column.type == ColumnType::Date))
+            measureColumn(column, reference().cells()[i], data_.use.privateRows ? rows_.test : rows_.train);
+    }
+}
+
+}  // namespace rondo
