@@ -11,6 +11,8 @@ namespace rondo {
 struct PictureFormat {
     std::int64_t side = 28;
     bool colour = false;
+    /// The value that means white in files with 16 bits per channel. Files with 8 bits always use 255.
+    double white = 65535;
 
     std::int64_t channels() const { return colour ? 3 : 1; }
     std::int64_t bytes() const { return channels() * side * side; }
