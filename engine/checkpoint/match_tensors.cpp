@@ -85,7 +85,8 @@ class Matching {
     TensorMatch take() {
         for (TensorGroup& group : groups_)
             for (TensorGroup& other : others_)
-                if (other.name == group.name && other.shapes == group.shapes) pair(group, other);
+                if (other.name == group.name && other.shapes == group.shapes && !numberedDifferently(group))
+                    pair(group, other);
         for (TensorGroup& group : groups_)
             if (!group.taken) takeByShape(group);
         const auto missing = std::ranges::find_if(groups_, [](const TensorGroup& g) { return !g.taken; });
@@ -103,7 +104,20 @@ class Matching {
     }
 
   private:
+    /// True if the file numbers the layers of this shape differently, as with fc0…fc3 for our fc1…fc4. Equal
+    /// names are then a coincidence, and only the order counts.
+    bool numberedDifferently(const TensorGroup& group) const {
+        return std::ranges::any_of(others_, [&](const TensorGroup& other) {
+            return other.shapes == group.shapes && withoutNumbers(other.name) == withoutNumbers(group.name) &&
+                   std::ranges::none_of(groups_, [&](const TensorGroup& ours) {
+                       return ours.name == other.name && ours.shapes == other.shapes;
+                   });
+        });
+    }
+
     void pair(TensorGroup& group, TensorGroup& other) {
+        if (other.name != group.name)
+            match_.pairing += (match_.pairing.empty() ? "" : ", ") + other.name + " → " + group.name;
         group.taken = other.taken = true;
         for (std::size_t i = 0; i < group.tensors.size(); ++i)
             match_.from[group.tensors[i]] = other.tensors[i];
@@ -168,8 +182,9 @@ TensorMatch matchTensors(const ModelPlan& plan, std::span<const NamedShape> ther
 
 std::string fillWeights(const ModelPlan& plan, std::span<const NamedShape> there,
                         const std::function<void(std::size_t, std::span<float>)>& read,
-                        std::span<float> weights) {
+                        std::span<float> weights, std::string* pairing) {
     const TensorMatch match = matchTensors(plan, there);
+    if (pairing) *pairing = match.pairing;
     std::size_t tensor = 0;
     for (const LayerPlan& layer : plan.layers)
         for (const OpPlan& op : layer.ops)
@@ -181,7 +196,8 @@ std::string fillWeights(const ModelPlan& plan, std::span<const NamedShape> there
     return match.misfit;
 }
 
-std::string fillWeights(const ModelPlan& plan, const TensorFile& file, std::span<float> weights) {
+std::string fillWeights(const ModelPlan& plan, const TensorFile& file, std::span<float> weights,
+                        std::string* pairing) {
     std::vector<const TensorFile::Tensor*> real;
     std::vector<NamedShape> there;
     for (const TensorFile::Tensor& tensor : file.tensors()) {
@@ -190,7 +206,8 @@ std::string fillWeights(const ModelPlan& plan, const TensorFile& file, std::span
         there.push_back({tensor.name, tensor.shape});
     }
     return fillWeights(
-        plan, there, [&](std::size_t i, std::span<float> into) { file.read(*real[i], into); }, weights);
+        plan, there, [&](std::size_t i, std::span<float> into) { file.read(*real[i], into); }, weights,
+        pairing);
 }
 
 }  // namespace rondo

@@ -24,6 +24,7 @@ struct TensorMatch {
     /// doesn't fit.
     std::vector<std::optional<std::size_t>> from;
     std::string misfit;  ///< why the last layer doesn't fit: "fc3.weight is 10×200, expected 5×200"
+    std::string pairing;  ///< the layers whose names differ: "fc0 → fc1, fc1 → fc2"; empty if none do
 };
 
 /// Tensors that differ only behind the last dot of their names belong together, such as weight and bias. Such
@@ -36,9 +37,10 @@ TensorMatch matchTensors(const ModelPlan& plan, std::span<const NamedShape> ther
 /// the last layer then stay as they are.
 std::string fillWeights(const ModelPlan& plan, std::span<const NamedShape> there,
                         const std::function<void(std::size_t, std::span<float>)>& read,
-                        std::span<float> weights);
+                        std::span<float> weights, std::string* pairing = nullptr);
 /// The same from a file. Its whole numbers are left out, such as the counters that PyTorch keeps beside batch
 /// normalisation.
-std::string fillWeights(const ModelPlan& plan, const TensorFile& file, std::span<float> weights);
+std::string fillWeights(const ModelPlan& plan, const TensorFile& file, std::span<float> weights,
+                        std::string* pairing = nullptr);
 
 }  // namespace rondo

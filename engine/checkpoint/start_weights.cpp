@@ -18,7 +18,8 @@ std::vector<NamedShape> tensorsOf(const ModelPlan& plan) {
     return all;
 }
 
-std::string fillFromCheckpoint(const std::string& file, const ModelPlan& model, std::span<float> weights) {
+std::string fillFromCheckpoint(const std::string& file, const ModelPlan& model, std::span<float> weights,
+                               std::string& pairing) {
     auto checkpoint = readCheckpoint(file);
     if (!checkpoint) throw BadInput(checkpoint.problems());
     // Without its data only this run can tell the shape of the samples.
@@ -41,25 +42,30 @@ std::string fillFromCheckpoint(const std::string& file, const ModelPlan& model, 
             std::copy_n(saved.weights.begin() + static_cast<std::ptrdiff_t>(begins[i]), into.size(),
                         into.begin());
         },
-        weights);
+        weights, &pairing);
 }
 
 }  // namespace
 
 std::string takeWeightsFrom(const std::string& file, const ModelPlan& model, std::span<float> weights) {
-    std::string misfit;
+    std::string misfit, pairing;
     try {
         const Result<TensorFile> opened = TensorFile::open(file);
         if (!opened) throw BadInput(opened.problems());
-        misfit = isCheckpoint(*opened) ? fillFromCheckpoint(file, model, weights)
-                                       : fillWeights(model, *opened, weights);
+        misfit = isCheckpoint(*opened) ? fillFromCheckpoint(file, model, weights, pairing)
+                                       : fillWeights(model, *opened, weights, &pairing);
     } catch (const BadInput& bad) {
         const std::string what = bad.what();
         throw BadInput(Problem{"model.start_from", what.starts_with(file) ? what : file + ": " + what});
     }
-    if (misfit.empty()) return {};
-    return "The last layer, " + model.layers.back().name + ", starts from the seed: in " + file + " " +
-           misfit + ".";
+    std::string note =
+        "The layers of " + file +
+        (pairing.empty()
+             ? " were paired with the model's by name."
+             : " were paired by shape and order where the names differ (file → model): " + pairing + ".");
+    if (misfit.empty()) return note;
+    return note + " The last layer, " + model.layers.back().name + ", starts from the seed: in " + file +
+           " " + misfit + ".";
 }
 
 }  // namespace rondo

@@ -13,6 +13,7 @@
 #include "engine/core/text.h"
 #include "engine/core/typed_input.h"
 #include "engine/data/data_files.h"
+#include "engine/data/data_memory.h"
 #include "engine/data/dataset.h"
 #include "engine/data/file_problem.h"
 #include "engine/data/held_back.h"
@@ -196,6 +197,7 @@ class Levels {
     }
     /// A value that is no number, or too large to reckon with.
     const std::optional<double>& broken() const { return broken_; }
+    ImageSchema schema() const { return {black_, white_}; }
     bool exact() const { return exact_; }
     std::string note() const {
         return "Their values, " + plainNumber(black_) + " to " + plainNumber(white_) +
@@ -319,6 +321,8 @@ Samples samplesFrom(const ArraySet& set, std::size_t part, const SampleNumbers* 
     const auto features = static_cast<std::size_t>(samples.shape.features()),
                channels = static_cast<std::size_t>(set.layout.channelsLast ? set.layout.dims[0] : 1);
     const std::size_t count = chosen ? chosen->size() : set.labels[part].size();
+    requireMemoryForData(count * static_cast<std::uint64_t>(samples.shape.bytes()),
+                         "the samples of " + set.pairs[part].samples.text());
     if (set.layout.flat)
         samples.values.reserve(count * features);
     else
@@ -345,6 +349,41 @@ Samples samplesFrom(const ArraySet& set, std::size_t part, const SampleNumbers* 
     return samples;
 }
 
+/// Records each feature's mean and standard deviation, and either standardises or warns about their scales.
+void describeArrayRows(Dataset& data, bool standardise) {
+    constexpr double kMaxScaleRatio = 100;
+    DataSchema& schema = data.schema;
+    const std::vector<float>& source = (schema.fromTestRows ? data.test : data.train).values;
+    const auto features = static_cast<std::size_t>(data.train.shape.features());
+    const auto rows = static_cast<double>((schema.fromTestRows ? data.test : data.train).size());
+    std::vector<double> sums(features), squares(features);
+    for (std::size_t i = 0; i < source.size(); ++i) sums[i % features] += source[i];
+    for (std::size_t i = 0; i < source.size(); ++i) {
+        const double deviation = source[i] - sums[i % features] / rows;
+        squares[i % features] += deviation * deviation;
+    }
+    double smallest = std::numeric_limits<double>::infinity(), largest = 0;
+    for (std::size_t i = 0; i < features; ++i) {
+        const double deviation = std::sqrt(squares[i] / rows);
+        schema.columns.push_back({.position = static_cast<std::int64_t>(i + 1),
+                                  .mean = sums[i] / rows,
+                                  .std = deviation > 0 ? deviation : 1});
+        if (deviation > 0) smallest = std::min(smallest, deviation), largest = std::max(largest, deviation);
+    }
+    schema.standardised = standardise;
+    if (!standardise && largest > kMaxScaleRatio * smallest)
+        schema.warnings.push_back(
+            "The features' standard deviations range from " + roundedNumber(smallest, 2) + " to " +
+            roundedNumber(largest, 2) +
+            ", which can keep the model from learning. Set data.standardise to true to scale them");
+    if (!standardise) return;
+    for (std::vector<float>* values : {&data.train.values, &data.test.values})
+        for (std::size_t i = 0; i < values->size(); ++i) {
+            const ColumnSchema& column = schema.columns[i % features];
+            (*values)[i] = static_cast<float>(((*values)[i] - column.mean) / column.std);
+        }
+}
+
 }  // namespace
 
 /// Pictures become bytes, other numbers stay floats. Without arrays for the test the seed chooses samples
@@ -363,6 +402,15 @@ Dataset NpyData::load(const LoadOptions& options) const {
                      hasTest ? samplesFrom(set, 1, nullptr, options.watch)
                              : samplesFrom(set, 0, &chosen.test, options.watch)};
         if (const std::string note = set.note(); !note.empty()) data.schema.notes.push_back(note);
+        data.schema.classes = set.classes;
+        data.schema.fromTestRows = use.privateRows;
+        data.schema.summary = counted(data.train.size(), "training sample") + " and " +
+                              counted(data.test.size(), "test sample") + ", " + classesText(set.classes) +
+                              ".";
+        if (set.layout.flat)
+            describeArrayRows(data, standardise);
+        else
+            data.schema.image = set.levels->schema();
         return data;
     });
 }

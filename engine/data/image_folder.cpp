@@ -27,8 +27,15 @@ class ImageSearch {
         std::string root = folder;
         Folders classes = foldersBelow(root);
         const Folders parts = classes;
-        const auto testNames = {"test", "testing"}, otherNames = {"valid", "val", "validation"};
-        auto train = partOf(parts, {"train", "training"});
+        const auto testNames = {"test", "testing", "test_set", "test_data", "test_images", "seg_test"},
+                   otherNames = {"valid",      "val",
+                                 "validation", "val_set",
+                                 "valid_set",  "validation_set",
+                                 "val_data",   "validation_data",
+                                 "val_images", "dev",
+                                 "eval"};
+        auto train = partOf(parts, {"train", "training", "train_set", "training_set", "train_data",
+                                    "training_data", "train_images", "training_images", "seg_train"});
         if (train) {
             std::string below = *train;
             Folders inside = foldersBelow(below);
@@ -59,7 +66,19 @@ class ImageSearch {
         }
     }
 
-    ImageFolder found() { return std::move(found_); }
+    ImageFolder found() {
+        constexpr std::size_t kExamples = 3;
+        std::ranges::sort(skipped_);
+        std::string examples;
+        for (std::size_t i = 0; i < std::min(skipped_.size(), kExamples); ++i)
+            examples += (i > 0 ? ", " : "") + skipped_[i];
+        if (!skipped_.empty())
+            found_.warnings.push_back(
+                "Skipped " + counted(skipped_.size(), "file") +
+                " in the class folders, because only PNG, JPEG, BMP and GIF images are read: " + examples +
+                (skipped_.size() > kExamples ? ", …" : ""));
+        return std::move(found_);
+    }
 
   private:
     /// Paths by names. Bytes of UTF-8 have the order of Unicode.
@@ -104,11 +123,20 @@ class ImageSearch {
         return std::nullopt;
     }
     /// Adds the pictures of a class, in the order of their names, and returns how many there are.
-    std::size_t take(const std::string& folder, std::uint8_t label, std::vector<LabelledImage>& into) {
+    std::size_t take(const std::string& folder, std::uint8_t label, std::vector<LabelledImage>& into,
+                     int depth = 0) {
+        constexpr int kMaxNesting = 16;
         const std::size_t before = into.size();
         eachEntry(folder, [&](const fs::directory_entry& entry, const std::string& name) {
             std::error_code none;
-            if (!hasPictureName(name) || !entry.is_regular_file(none)) return;
+            // Links to folders are not followed here, because they can form a cycle.
+            if (entry.is_directory(none) && !entry.is_symlink(none) && depth < kMaxNesting) {
+                take(entry.path().string(), label, into, depth + 1);
+                return;
+            }
+            if (sameName(name, "Thumbs.db") || sameName(name, "desktop.ini")) return;
+            if (!hasReadableImageName(name) || !entry.is_regular_file(none))
+                return skipped_.push_back(entry.path().string());
             if (found_.train.size() + found_.test.size() == kMostImages)
                 refuseFile(folder, "there are more than " + std::to_string(kMostImages) +
                                        " pictures up to here, expected fewer");
@@ -120,6 +148,7 @@ class ImageSearch {
     }
 
     ImageFolder found_;
+    std::vector<std::string> skipped_;
 };
 
 }  // namespace

@@ -18,6 +18,7 @@ struct ImageFolder {
     std::vector<LabelledImage> train, test;
     /// All folders that were looked into. What was found holds until one of them changes.
     std::vector<std::string> folders;
+    std::vector<std::string> warnings;  ///< about skipped files
 };
 
 /// Looks for the classes in `folder`; in its folders `train` and `test` (or `valid`, `val`) if it has them;

@@ -1,7 +1,9 @@
 #include <thread>
 
 #include "engine/core/shared_work.h"
+#include "engine/core/text.h"
 #include "engine/data/data_files.h"
+#include "engine/data/data_memory.h"
 #include "engine/data/dataset.h"
 #include "engine/data/file_problem.h"
 #include "engine/data/held_back.h"
@@ -51,13 +53,14 @@ Dataset ImagesData::load(const LoadOptions& options) const {
     if (!hasTest) found.test = pickImages(found.train, chosen.test);
     found.train = pickImages(found.train, chosen.train);
 
-    const PictureFormat format{side, colour};
+    const PictureFormat format{side, colour, pixelMax.value_or(PictureFormat{}.white)};
     const auto values = static_cast<std::uint64_t>(format.bytes()) * (found.train.size() + found.test.size());
     if (values > kMostImageValues)
         throw BadInput(Problem{"data.side", std::to_string(side) + ": the pictures have " +
                                                 std::to_string(values) + " values, expected at most " +
                                                 std::to_string(kMostImageValues) +
                                                 ": choose a smaller size or fewer samples"});
+    requireMemoryForData(values, "the images of " + path);
     const double learned =
         static_cast<double>(found.train.size()) / static_cast<double>(found.train.size() + found.test.size());
     const auto samplesOf = [&](const std::vector<LabelledImage>& images, double from, double to) {
@@ -68,7 +71,15 @@ Dataset ImagesData::load(const LoadOptions& options) const {
         return samples;
     };
     return forDataPath(path, expected, [&] {
-        return Dataset{samplesOf(found.train, 0, learned), samplesOf(found.test, learned, 1)};
+        Dataset data{samplesOf(found.train, 0, learned), samplesOf(found.test, learned, 1)};
+        data.schema.classes = found.classes;
+        data.schema.warnings = found.warnings;
+        data.schema.fromTestRows = use.privateRows;
+        data.schema.image = ImageSchema{.white = pixelMax.value_or(255)};
+        data.schema.summary = counted(count, "image") + ", " + classesText(found.classes) + "; " +
+                              std::to_string(found.test.size()) +
+                              (hasTest ? " more for the test." : " of them held out for the test.");
+        return data;
     });
 }
 

@@ -17,6 +17,7 @@
 #include "engine/config/json_fault.h"
 #include "engine/core/text.h"
 #include "engine/core/text_file.h"
+#include "engine/data/data_memory.h"
 #include "engine/data/dataset.h"
 #include "engine/data/file_problem.h"
 
@@ -330,6 +331,7 @@ NpyArray readArray(const NpyPlace& place, const LoadWatch& watch, std::size_t mo
         array.dims[0] = static_cast<std::int64_t>(std::max<std::size_t>(1, most / row));
     }
     const std::size_t size = array.size() * array.width;
+    requireMemoryForData(order.fortran ? 2 * size : size, "the values of " + place.text());
     if (place.entry.empty()) array.bytes.reserve(size);
     if (cut && order.fortran) readColumns(source, rows, watch, array);
     // Memory grows with what is read, since an archive may promise more than it has.

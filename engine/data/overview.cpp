@@ -65,6 +65,7 @@ DataOverview overview(const ImagesData& data, std::size_t, const LoadWatch& watc
     const auto count = static_cast<std::int64_t>(folder.train.size());
     DataOverview found;
     found.schema.classes = folder.classes;
+    found.schema.warnings = folder.warnings;
     found.schema.summary = counted(count, "picture") + ", " + classesText(folder.classes) + "; scaled to " +
                            sizeWords(data.shape()) + (data.colour ? "" : ", grey");
     found.schema.summary +=
@@ -73,7 +74,7 @@ DataOverview overview(const ImagesData& data, std::size_t, const LoadWatch& watc
     forDataPath(data.path, expected, [&] {
         std::vector<std::vector<const LabelledImage*>> byClass(folder.classes.size());
         for (const LabelledImage& image : folder.train) byClass[image.label].push_back(&image);
-        const PictureFormat format{data.side, data.colour};
+        const PictureFormat format{data.side, data.colour, data.pixelMax.value_or(PictureFormat{}.white)};
         const auto size = static_cast<std::size_t>(format.bytes());
         found.pictures.shape = {data.shape().dims, static_cast<std::int64_t>(folder.classes.size())};
         for (std::size_t i = 0; found.pictures.labels.size() < kShownPictures && i < kShownPictures; ++i)

@@ -3,6 +3,7 @@
 #include <zlib.h>
 
 #include <algorithm>
+#include <cmath>
 #include <cstddef>
 #include <cstdlib>
 #include <cstring>
@@ -13,6 +14,7 @@
 #include "engine/config/json_fault.h"
 #include "engine/core/text_file.h"
 #include "engine/core/typed_input.h"
+#include "engine/data/exif.h"
 #include "engine/data/file_problem.h"
 
 namespace {
@@ -95,12 +97,14 @@ bool isUndamagedJpeg(std::string_view bytes) {
     const auto byte = [&](std::size_t at) -> std::size_t {
         return at < bytes.size() ? static_cast<std::uint8_t>(bytes[at]) : 0;
     };
-    constexpr std::size_t kEnd = 0xD9, kCodes = 0xC4;
+    constexpr std::size_t kEnd = 0xD9, kCodes = 0xC4, kScan = 0xDA;
+    bool hasScan = false;
     for (std::size_t at = 0; at < bytes.size();) {
         if (byte(at++) != 0xFF) continue;  // pixels, or padding
         while (byte(at) == 0xFF) ++at;
         const std::size_t marker = byte(at++);
-        if (marker == kEnd) return true;
+        if (marker == kEnd) return hasScan;
+        hasScan = hasScan || marker == kScan;
         if (marker == 0 || (marker >= 0xD0 && marker <= 0xD8)) continue;  // without a length
         const std::size_t end = at + byte(at) * 256 + byte(at + 1);
         for (std::size_t table = at + 2; marker == kCodes && table < end;) {
@@ -120,7 +124,7 @@ struct DecodedPicture {
     std::unique_ptr<stbi_uc, decltype(&std::free)> pixels{nullptr, std::free};
 };
 
-DecodedPicture decodePicture(const std::string& file, const std::string& bytes) {
+DecodedPicture decodePicture(const std::string& file, const std::string& bytes, double white) {
     const std::string kind = kindOfFile(bytes);
     if (bytes.empty()) refuseFile(file, "is empty, expected a picture");
     if (!kind.empty() && kind != "a picture") refuseFile(file, "is no picture: it is " + kind);
@@ -131,6 +135,9 @@ DecodedPicture decodePicture(const std::string& file, const std::string& bytes) 
     if ((bytes[0] == '\x89' && !isUndamagedPng(bytes)) || (bytes[0] == '\xFF' && !isUndamagedJpeg(bytes)) ||
         !stbi_info_from_callbacks(&kReadPicture, &header, &picture.width, &picture.height, &picture.channels))
         refuseFile(file, kind.empty() ? "is no PNG, JPEG, BMP or GIF picture" : damaged);
+    // A top-down BMP states a negative height.
+    if (bytes.starts_with("BM") && picture.height < 0 && picture.height >= -kMostPicturePixels)
+        picture.height = -picture.height;
     const std::int64_t pixels = std::int64_t{picture.width} * picture.height;
     if (pixels < 1 || pixels > kMostPicturePixels)
         refuseFile(file, "has " + std::to_string(picture.width) + " x " + std::to_string(picture.height) +
@@ -141,8 +148,21 @@ DecodedPicture decodePicture(const std::string& file, const std::string& bytes) 
         2 * bytes.size();
     PictureBytes whole{bytes};
     int channels = 0;
-    picture.pixels.reset(
-        stbi_load_from_callbacks(&kReadPicture, &whole, &picture.width, &picture.height, &channels, 0));
+    PictureBytes depth{bytes};
+    if (white != PictureFormat{}.white && stbi_is_16_bit_from_callbacks(&kReadPicture, &depth)) {
+        stbi_us* const deep =
+            stbi_load_16_from_callbacks(&kReadPicture, &whole, &picture.width, &picture.height, &channels, 0);
+        picture.pixels.reset(reinterpret_cast<stbi_uc*>(deep));
+        // Narrowed in place. The white level does not apply to the alpha channel.
+        for (std::int64_t i = 0; deep && i < pixels * channels; ++i) {
+            const bool alpha = channels % 2 == 0 && i % channels == channels - 1;
+            picture.pixels.get()[i] = static_cast<stbi_uc>(
+                alpha ? deep[i] >> 8 : std::min(255.0, std::round(deep[i] * 255.0 / white)));
+        }
+    } else {
+        picture.pixels.reset(
+            stbi_load_from_callbacks(&kReadPicture, &whole, &picture.width, &picture.height, &channels, 0));
+    }
     picture.channels = channels;
     if (!picture.pixels || whole.ranOut) refuseFile(file, damaged);
     return picture;
@@ -221,6 +241,22 @@ ScaledPicture scalePicture(const DecodedPicture& picture, std::size_t side, std:
     return out;
 }
 
+/// Applies an EXIF orientation, 1 to 8.
+ScaledPicture uprightPicture(const ScaledPicture& stored, std::size_t channels, int orientation) {
+    const bool transposed = orientation >= 5;
+    const bool mirrorX = orientation == 2 || orientation == 3 || orientation == 7 || orientation == 8;
+    const bool mirrorY = orientation == 3 || orientation == 4 || orientation == 6 || orientation == 7;
+    ScaledPicture out = stored;
+    if (transposed) std::swap(out.width, out.height);
+    for (std::size_t y = 0; y < stored.height; ++y)
+        for (std::size_t x = 0; x < stored.width; ++x) {
+            const std::size_t u = mirrorX ? stored.width - 1 - x : x, v = mirrorY ? stored.height - 1 - y : y;
+            std::copy_n(&stored.pixels[(y * stored.width + x) * channels], channels,
+                        &out.pixels[(transposed ? u * out.width + v : v * out.width + u) * channels]);
+        }
+    return out;
+}
+
 /// The mean of the outermost pixels.
 std::uint8_t edgeOf(const ScaledPicture& picture, std::size_t channels, std::size_t channel) {
     std::size_t sum = 0, count = 0;
@@ -244,12 +280,21 @@ bool hasPictureName(std::string_view file) {
                        [&](const char* end) { return sameName(file.substr(dot + 1), end); });
 }
 
+bool hasReadableImageName(std::string_view file) {
+    const std::string_view end = file.substr(file.rfind('.') + 1);
+    const auto others = {"tif", "tiff", "webp", "heic", "heif", "avif"};
+    return hasPictureName(file) &&
+           std::ranges::none_of(others, [&](const char* other) { return sameName(end, other); });
+}
+
 void readPicture(const std::string& file, const PictureFormat& format, std::span<std::uint8_t> out) {
     const auto bytes = readBytes(file, kMostPictureBytes, "picture");
     if (!bytes) throw BadInput(bytes.problems());
     const auto side = static_cast<std::size_t>(format.side),
                channels = static_cast<std::size_t>(format.channels());
-    const ScaledPicture picture = scalePicture(decodePicture(file, *bytes), side, channels);
+    const ScaledPicture picture =
+        uprightPicture(scalePicture(decodePicture(file, *bytes, format.white), side, channels), channels,
+                       exifOrientation(*bytes));
     const std::size_t left = (side - picture.width) / 2, top = (side - picture.height) / 2;
     for (std::size_t c = 0; c < channels; ++c) {
         const auto plane = out.subspan(c * side * side, side * side);

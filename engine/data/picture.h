@@ -21,12 +21,15 @@ struct PictureFormat {
 /// Whether a file's name ends like that of a picture: also of the kinds that readPicture() refuses.
 bool hasPictureName(std::string_view file);
 
+/// True if the name ends like a file in a format that readPicture() decodes.
+bool hasReadableImageName(std::string_view file);
+
 /// Reads a picture and writes its `format.bytes()` bytes, channel by channel. It is scaled by the mean over
 /// the area of each pixel, keeping its proportions, in the middle of the square; the rest gets the mean
-/// colour of its edge. Transparent parts are white. Whole numbers only, so the result is the same on every
-/// machine. Throws BadInput with the file and what is wrong with it: it is damaged, incomplete or no picture,
-/// larger than 64 MB or than 50 million pixels; no memory is taken for a size that is too large. Cost: as
-/// long as decoding takes, about 30 ms for a million pixels. Thread: any.
+/// colour of its edge. Transparent parts are white, and the EXIF orientation is applied. Whole numbers only,
+/// so the result is the same on every machine. Throws BadInput with the file and what is wrong with it: it is
+/// damaged, incomplete or no picture, larger than 64 MB or than 50 million pixels; no memory is taken for a
+/// size that is too large. Cost: as long as decoding takes, about 30 ms for a million pixels. Thread: any.
 void readPicture(const std::string& file, const PictureFormat& format, std::span<std::uint8_t> out);
 
 }  // namespace rondo

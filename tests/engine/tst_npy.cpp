@@ -180,10 +180,12 @@ class TestNpy : public QObject {
         const std::string numbers = labels().file("|u1");
         const Dataset clean = load(array.file("|u1"), numbers), read = load(normal.file("<f4"), numbers);
         QCOMPARE(read.train.fingerprint(), clean.train.fingerprint());
-        QVERIFY(clean.notes.empty());
-        QCOMPARE(read.notes, (std::vector<std::string>{"Their values, -0.5 to 1.5, become 256 levels from "
-                                                       "black to white"}));
-        QVERIFY(overviewOf(NpyData{root() + "/set.npz"}, 1'000'000)->words.ends_with(read.notes[0] + "."));
+        QVERIFY(clean.schema.notes.empty());
+        QCOMPARE(read.schema.notes,
+                 (std::vector<std::string>{"Their values, -0.5 to 1.5, become 256 levels from "
+                                           "black to white"}));
+        QVERIFY(overviewOf(NpyData{root() + "/set.npz"}, 1'000'000)
+                    ->schema.summary.ends_with(read.schema.notes[0] + "."));
     }
     void quickLook_readsTheBeginningOfEachOrder_data() {
         QTest::addColumn<bool>("packed");
@@ -239,7 +241,7 @@ class TestNpy : public QObject {
         const std::string shape = labels().shape();
         const std::uint64_t same = load(samples, labels().file("|u1")).train.fingerprint();
         QCOMPARE(load(samples, file("<U3", shape, wide)).train.fingerprint(), same);
-        QCOMPARE(overviewOf(NpyData{root() + "/set.npz"}, 1'000'000)->classes,
+        QCOMPARE(overviewOf(NpyData{root() + "/set.npz"}, 1'000'000)->schema.classes,
                  (std::vector<std::string>{"Ara", "Boa", "Öl"}));
         QCOMPARE(load(samples, file("|S3", shape, narrow)).train.fingerprint(), same);
     }

@@ -194,7 +194,21 @@ class TestWeightsFile final : public QObject {
         write(file(), {kTwoLayers[3], kTwoLayers[1], kTwoLayers[0], kTwoLayers[2]});
         const auto [firsts, note] = taken(MlpModel{{4}});
         QCOMPARE(firsts, (Firsts{1, 100, 200, 300}));
-        QCOMPARE(note, std::string());
+        QVERIFY2(note.find("by name") != std::string::npos, note.c_str());
+    }
+
+    void layersNumberedFromZero_keepTheirOrder() {
+        write(file(), {{"fc0.weight", {4, 3}, 1},
+                       {"fc0.bias", {4}, 2},
+                       {"fc1.weight", {4, 4}, 3},
+                       {"fc1.bias", {4}, 4},
+                       {"fc2.weight", {4, 4}, 5},
+                       {"fc2.bias", {4}, 6},
+                       {"fc3.weight", {2, 4}, 7},
+                       {"fc3.bias", {2}, 8}});
+        const auto [firsts, note] = taken(MlpModel{{4, 4, 4}});
+        QCOMPARE(firsts, (Firsts{1, 2, 3, 4, 5, 6, 7, 8}));
+        QVERIFY2(note.find("fc1 → fc2, fc2 → fc3") != std::string::npos, note.c_str());
     }
 
     void tensorsOfPyTorch_areFoundByShapeAndOrder() {
