@@ -12,6 +12,7 @@
 #include "engine/core/plain_number.h"
 #include "engine/core/text.h"
 #include "engine/core/typed_input.h"
+#include "engine/data/class_coverage.h"
 #include "engine/data/data_files.h"
 #include "engine/data/data_memory.h"
 #include "engine/data/dataset.h"
@@ -178,13 +179,14 @@ class Levels {
   public:
     /// Looks at all values. Pictures have whole numbers from 0 to 255, or these divided by 255. Others, such
     /// as normalised ones, are cut into 256 levels.
-    explicit Levels(const std::vector<NpyArray>& arrays) {
+    Levels(const std::vector<NpyArray>& arrays, std::optional<double> white) {
         double least = std::numeric_limits<double>::infinity(), most = -least;
         eachValue(arrays, [&](double value, std::size_t) {
             if (!(std::abs(value) <= kLargest)) broken_ = broken_.value_or(value);
             least = std::min(least, value), most = std::max(most, value);
         });
-        white_ = most <= 1 ? 1 : 255;
+        white_ = white.value_or(most <= 1 ? 1 : 255);
+        if (white) return;
         eachValue(arrays, [&](double value, std::size_t width) {
             const bool inside = value >= 0 && value <= white_;
             const double rounded = inside ? of(value) * white_ / 255 : 0;
@@ -194,10 +196,14 @@ class Levels {
         });
         if (!exact_ && (least < 0 || most > white_))
             black_ = least, white_ = most > least ? most : least + std::max(1.0, std::abs(least));
+        dim_ = least >= 0 && most > 1 && most <= kMaxDimValue;
+        if (dim_) black_ = 0, white_ = most;
     }
     /// A value that is no number, or too large to reckon with.
     const std::optional<double>& broken() const { return broken_; }
     ImageSchema schema() const { return {black_, white_}; }
+    /// True if the values are so small, such as 0 to 16, that the largest one was taken as white.
+    bool dim() const { return dim_; }
     bool exact() const { return exact_; }
     std::string note() const {
         return "Their values, " + plainNumber(black_) + " to " + plainNumber(white_) +
@@ -205,6 +211,7 @@ class Levels {
     }
     /// Rounds, as halving a whole number does.
     std::uint8_t of(double value) const {
+        value = std::clamp(value, black_, white_);
         return static_cast<std::uint8_t>(static_cast<int>((value - black_) * 510 / (white_ - black_) + 1) /
                                          2);
     }
@@ -220,9 +227,9 @@ class Levels {
                 for (const double value : part) use(value, array.width);
             }
     }
-    static constexpr double kLargest = 1e30;
+    static constexpr double kLargest = 1e30, kMaxDimValue = 32;
     double black_ = 0, white_ = 255;
-    bool exact_ = true;
+    bool exact_ = true, dim_ = false;
     std::optional<double> broken_;
 };
 
@@ -263,10 +270,10 @@ void numberLabels(const std::vector<ArrayLabels>& all, const LabelOf& labelOf, c
 }
 
 /// `samples`: their arrays are needed, too. About `most` bytes of each are read.
-ArraySet readSet(const std::string& path, bool samples, std::size_t most, const LoadWatch& watch) {
+ArraySet readSet(const NpyData& data, bool samples, std::size_t most, const LoadWatch& watch) {
     constexpr std::int64_t kSide = 28;  // of MNIST's pictures, which are often handed out flat
     ArraySet set;
-    set.pairs = findPairs(path);
+    set.pairs = findPairs(resolvedPath(data.path));
     std::vector<ArrayLabels> labels;
     bool bytes = true;
     for (const ArrayPair& pair : set.pairs) {
@@ -295,7 +302,24 @@ ArraySet readSet(const std::string& path, bool samples, std::size_t most, const 
     else
         refuseFile(file, "and the labels for the test are texts and numbers, expected the same for both");
 
-    const bool likeMnist = set.layout.flat && set.layout.dims[0] == kSide * kSide;
+    if (data.readAs == ReadAs::Table) set.layout = {{SampleShape{set.layout.dims}.features()}, false, true};
+    if (data.readAs == ReadAs::Image && set.layout.flat) {
+        const std::int64_t side = std::llround(std::sqrt(static_cast<double>(set.layout.dims[0])));
+        if (side * side != set.layout.dims[0])
+            refuseFile(set.pairs[0].samples.text(),
+                       "has rows of " + counted(set.layout.dims[0], "value") +
+                           ", which is not a square number. Set data.read_as to table");
+        set.layout = {{1, side, side}};
+    }
+    // Under differential privacy, neither the layout nor the white level may depend on the values.
+    const std::optional<double> white =
+        data.use.privateRows && bytes ? data.pixelMax.value_or(255) : data.pixelMax;
+    const bool likeMnist =
+        data.readAs == ReadAs::Auto && set.layout.flat && set.layout.dims[0] == kSide * kSide;
+    if (data.use.privateRows && !white && (likeMnist || !set.layout.flat))
+        refuseFile(set.pairs[0].samples.text(),
+                   "may hold images, whose white level must not be guessed from private samples. Set "
+                   "data.pixel_max (usually 1 or 255), or set data.read_as to table");
     const auto parts = static_cast<double>(set.pairs.size());
     if (samples || (likeMnist && !bytes))
         for (std::size_t i = 0; i < set.pairs.size(); ++i)
@@ -304,7 +328,7 @@ ArraySet readSet(const std::string& path, bool samples, std::size_t most, const 
                 watch.part(static_cast<double>(i) / parts, static_cast<double>(i + 1) / parts), most);
     if (likeMnist && bytes) set.layout = {{1, kSide, kSide}};
     if (set.samples[0].bytes.empty() || (set.layout.flat && !likeMnist)) return set;
-    set.levels.emplace(set.samples);
+    set.levels.emplace(set.samples, white);
     if (likeMnist && set.levels->exact()) set.layout = {{1, kSide, kSide}};
     if (!set.layout.flat && set.levels->broken())
         refuseFile(set.pairs[0].samples.text(), "has the value " + std::to_string(*set.levels->broken()) +
@@ -390,8 +414,8 @@ void describeArrayRows(Dataset& data, bool standardise) {
 /// that are held back. If all are used they keep their order.
 Dataset NpyData::load(const LoadOptions& options) const {
     const std::string expected(expectedPath);
-    const ArraySet set = forDataPath(
-        path, expected, [&] { return readSet(resolvedPath(path), true, kWholeArrays, options.watch); });
+    const ArraySet set =
+        forDataPath(path, expected, [&] { return readSet(*this, true, kWholeArrays, options.watch); });
     const bool hasTest = set.pairs.size() > 1;
     const auto count = static_cast<std::int64_t>(set.labels[0].size());
     const SampleChoice chosen =
@@ -402,6 +426,10 @@ Dataset NpyData::load(const LoadOptions& options) const {
                      hasTest ? samplesFrom(set, 1, nullptr, options.watch)
                              : samplesFrom(set, 0, &chosen.test, options.watch)};
         if (const std::string note = set.note(); !note.empty()) data.schema.notes.push_back(note);
+        if (!set.layout.flat && set.levels->dim())
+            data.schema.warnings.push_back(
+                "The largest pixel value is " + plainNumber(set.levels->schema().white) +
+                ", so that value is read as white. Set data.pixel_max to choose another white level");
         data.schema.classes = set.classes;
         data.schema.fromTestRows = use.privateRows;
         data.schema.summary = counted(data.train.size(), "training sample") + " and " +
@@ -411,6 +439,7 @@ Dataset NpyData::load(const LoadOptions& options) const {
             describeArrayRows(data, standardise);
         else
             data.schema.image = set.levels->schema();
+        checkClassCoverage(data);
         return data;
     });
 }
@@ -418,7 +447,7 @@ Dataset NpyData::load(const LoadOptions& options) const {
 ArrayBeginning beginningOfArrays(const NpyData& data, std::size_t samples, std::size_t most,
                                  const LoadWatch& watch) {
     return forDataPath(data.path, std::string(data.expectedPath), [&] {
-        const ArraySet set = readSet(resolvedPath(data.path), true, most, watch);
+        const ArraySet set = readSet(data, true, most, watch);
         SampleNumbers first(std::min(samples, static_cast<std::size_t>(set.samples[0].dims[0])));
         std::iota(first.begin(), first.end(), 0u);
         return ArrayBeginning{samplesFrom(set, 0, &first, watch),
@@ -433,7 +462,7 @@ ArrayBeginning beginningOfArrays(const NpyData& data, std::size_t samples, std::
 OwnSamples lookAt(const NpyData& data, std::size_t most) {
     return forDataPath(data.path, std::string(data.expectedPath), [&] {
         const std::string path = resolvedPath(data.path);
-        const ArraySet set = readSet(path, false, most, {});
+        const ArraySet set = readSet(data, false, most, {});
         OwnSamples own{{{set.layout.dims, static_cast<std::int64_t>(set.classes.size())},
                         static_cast<std::int64_t>(set.labels[0].size())},
                        set.pairs.size() > 1,

@@ -3,7 +3,9 @@
 #include <filesystem>
 #include <fstream>
 
+#include "engine/core/text.h"
 #include "engine/core/user_path.h"
+#include "engine/data/data_memory.h"
 #include "engine/data/dataset.h"
 
 namespace rondo {
@@ -28,6 +30,7 @@ std::int64_t cifarRecords(const std::vector<std::string>& files, std::int64_t la
 Samples readCifar(const CifarFiles& set, const std::vector<std::string>& files, std::int64_t count) {
     Samples samples;
     samples.shape = {{3, 32, 32}, set.classes};
+    samples.pixels.reserve(static_cast<std::size_t>(count * kCifarPixels));
     std::string record(static_cast<std::size_t>(set.labelBytes + kCifarPixels), 0);
     for (const std::string& file : files)
         for (std::ifstream in(file, std::ios::binary);
@@ -44,7 +47,21 @@ Samples readCifar(const CifarFiles& set, const std::vector<std::string>& files, 
 }  // namespace
 
 CifarFiles findCifar(const CifarData& data) {
-    const std::filesystem::path folder = resolvedPath(data.path);
+    std::filesystem::path folder = resolvedPath(data.path);
+    std::error_code ignored;
+    if (std::filesystem::is_regular_file(folder, ignored))
+        throw BadInput(Problem{
+            "data.path",
+            data.path + " is a file. Extract the CIFAR archive, and choose the folder with the .bin files"});
+    for (const char* inner :
+         {"cifar-10-binary", "cifar-10-batches-bin", "cifar-100-binary", "cifar-100-binary"})
+        if (std::filesystem::is_directory(folder / inner, ignored)) folder /= inner;
+    const auto has = [&](const char* name) { return std::filesystem::exists(folder / name, ignored); };
+    if (!has("train.bin") && !has("data_batch_1.bin") &&
+        (has("data_batch_1") || has("meta") || has("cifar-10-batches-py") || has("cifar-100-python")))
+        throw BadInput(Problem{"data.path",
+                               data.path + " holds the Python version of CIFAR, whose pickle files can run "
+                                           "code and are never opened. Download the binary version instead"});
     CifarFiles set;
     if (std::error_code error; std::filesystem::exists(folder / "train.bin", error)) {
         set = {{folder / "train.bin"}, {folder / "test.bin"}, 2, data.coarse ? 0 : 1, data.coarse ? 20 : 100};
@@ -53,6 +70,12 @@ CifarFiles findCifar(const CifarData& data) {
             set.train.push_back(folder / ("data_batch_" + std::to_string(i) + ".bin"));
         set.test.push_back(folder / "test_batch.bin");
     }
+    if (data.coarse && set.labelBytes == 1 && has("data_batch_1.bin"))
+        throw BadInput(
+            Problem{"data.coarse", "only CIFAR-100 has superclasses, but " + data.path + " holds CIFAR-10"});
+    set.namesFile = folder / (set.labelBytes == 1 ? "batches.meta.txt"
+                              : data.coarse       ? "coarse_label_names.txt"
+                                                  : "fine_label_names.txt");
     set.trainSamples = cifarRecords(set.train, set.labelBytes, data.train);
     set.testSamples = cifarRecords(set.test, set.labelBytes, data.test);
     return set;
@@ -60,7 +83,21 @@ CifarFiles findCifar(const CifarData& data) {
 
 Dataset CifarData::load(const LoadOptions& /*options*/) const {
     const CifarFiles set = findCifar(*this);
-    return {readCifar(set, set.train, set.trainSamples), readCifar(set, set.test, set.testSamples)};
+    requireMemoryForData(static_cast<std::uint64_t>((set.trainSamples + set.testSamples) * kCifarPixels),
+                         "the images of " + path);
+    Dataset data{readCifar(set, set.train, set.trainSamples), readCifar(set, set.test, set.testSamples)};
+    std::vector<std::string>& names = data.schema.classes;
+    std::ifstream list(set.namesFile);
+    for (std::string name; std::ssize(names) <= set.classes && list >> name;) names.push_back(name);
+    if (std::ssize(names) != set.classes) {
+        names.clear();
+        for (std::int64_t label = 0; label < set.classes; ++label) names.push_back(std::to_string(label));
+        data.schema.notes.push_back("The classes are numbered, because " + set.namesFile +
+                                    " is missing or does not list their names");
+    }
+    data.schema.summary = counted(set.trainSamples, "image") + ", " + classesText(names) + "; " +
+                          std::to_string(set.testSamples) + " more for the test.";
+    return data;
 }
 
 }  // namespace rondo

@@ -13,6 +13,7 @@ struct CifarFiles {
     std::vector<std::string> train, test;
     std::int64_t labelBytes = 1, labelAt = 0, classes = 10;
     std::int64_t trainSamples = 0, testSamples = 0;
+    std::string namesFile = {};  ///< lists the class names, one per line; it may be absent
 };
 
 /// Looks only at the names and sizes of the files. Throws BadInput.

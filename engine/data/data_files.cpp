@@ -139,15 +139,15 @@ FileFacts withoutTest(const OwnSamples& own, const Own& data) {
 
 template <class Own>
 FileFacts rememberedOwn(const Own& data, const auto& look) {
-    static FileCache<OwnSamples> memory;
+    static FileCache<std::pair<Own, OwnSamples>> memory;
     auto own = memory.findAt(resolvedPath(data.path));
-    if (!own) {
-        own = look();
+    if (!own || own->first != data) {
+        own = {data, look()};
         std::vector<FileStamp> files;
-        for (const std::string& file : own->files) files.push_back(fileStampOf(file));
+        for (const std::string& file : own->second.files) files.push_back(fileStampOf(file));
         memory.keep(files, *own);
     }
-    return withoutTest(*own, data);
+    return withoutTest(own->second, data);
 }
 
 FileFacts remembered(const ImagesData& data) {

@@ -8,6 +8,7 @@
 
 #include "engine/core/result.h"
 #include "engine/core/text.h"
+#include "engine/data/data_memory.h"
 #include "engine/data/idx.h"
 
 namespace rondo {
@@ -103,6 +104,7 @@ void require(const std::string& file, const IdxHeader& header, int type, std::si
 std::vector<std::uint8_t> readValues(Source& source, const std::string& file, const IdxHeader& header,
                                      std::uint64_t width) {
     const std::uint64_t size = sizeOf(file, header.dims) * width;
+    requireMemoryForData(size, "the values of " + file);
     std::vector<std::uint8_t> bytes;
     // Memory grows with the values that are read, so a wrong header can't make it large.
     while (bytes.size() < size) {

@@ -59,9 +59,18 @@ class ImageSearch {
         for (const auto& names : {testNames, otherNames})
             if (auto part = partOf(parts, names); part && test.empty()) test = foldersBelow(*part);
         for (const auto& [name, path] : test) {
-            const auto known = std::lower_bound(found_.classes.begin(), found_.classes.end(), name);
-            if (known == found_.classes.end() || *known != name)
-                refuseFile(path, "is a class that " + root + " doesn't have");
+            auto known = std::ranges::find(found_.classes, name);
+            if (known == found_.classes.end()) {
+                const auto similar = [&wanted = name](const std::string& other) {
+                    return sameName(other, wanted);
+                };
+                if (std::ranges::count_if(found_.classes, similar) == 1) {
+                    known = std::ranges::find_if(found_.classes, similar);
+                    found_.warnings.push_back("The test folder " + path + " is read as the class " + *known +
+                                              ". Rename it if that is wrong");
+                }
+            }
+            if (known == found_.classes.end()) refuseFile(path, "is a class that " + root + " doesn't have");
             take(path, static_cast<std::uint8_t>(known - found_.classes.begin()), found_.test);
         }
     }

@@ -1,7 +1,9 @@
 #include <thread>
 
+#include "engine/core/plain_number.h"
 #include "engine/core/shared_work.h"
 #include "engine/core/text.h"
+#include "engine/data/class_coverage.h"
 #include "engine/data/data_files.h"
 #include "engine/data/data_memory.h"
 #include "engine/data/dataset.h"
@@ -39,6 +41,21 @@ std::vector<LabelledImage> pickImages(const std::vector<LabelledImage>& images, 
     return all;
 }
 
+/// Sensors with 10, 12 or 14 bits store their values in 16-bit files. Empty if there are no such files.
+std::optional<double> guessedWhiteLevel(const std::vector<LabelledImage>& images,
+                                        const LoadOptions& options) {
+    std::vector<int> brightest(images.size());
+    shareWork(images.size(), options.threads, [&](std::size_t i) {
+        if (options.watch.stop().stop_requested()) throw DataCancelled();
+        brightest[i] = brightest16BitValue(images[i].file);
+    });
+    const int largest = brightest.empty() ? 0 : std::ranges::max(brightest);
+    if (largest == 0) return std::nullopt;
+    for (const int white : {256, 1023, 4095, 16383})
+        if (largest <= white) return white;
+    return PictureFormat{}.white;
+}
+
 }  // namespace
 
 /// All pictures of a folder as findImages() finds them, scaled to one size by readPicture(). They are in
@@ -53,7 +70,7 @@ Dataset ImagesData::load(const LoadOptions& options) const {
     if (!hasTest) found.test = pickImages(found.train, chosen.test);
     found.train = pickImages(found.train, chosen.train);
 
-    const PictureFormat format{side, colour, pixelMax.value_or(PictureFormat{}.white)};
+    PictureFormat format{side, colour};
     const auto values = static_cast<std::uint64_t>(format.bytes()) * (found.train.size() + found.test.size());
     if (values > kMostImageValues)
         throw BadInput(Problem{"data.side", std::to_string(side) + ": the pictures have " +
@@ -61,6 +78,14 @@ Dataset ImagesData::load(const LoadOptions& options) const {
                                                 std::to_string(kMostImageValues) +
                                                 ": choose a smaller size or fewer samples"});
     requireMemoryForData(values, "the images of " + path);
+    const std::optional<double> white = pixelMax ? pixelMax : forDataPath(path, expected, [&] {
+        return guessedWhiteLevel(use.privateRows ? found.test : found.train, options);
+    });
+    format.white = white.value_or(format.white);
+    if (!pixelMax && format.white != PictureFormat{}.white)
+        found.warnings.push_back(
+            "The 16-bit images have no value above " + plainNumber(format.white) +
+            ", so that value is read as white. Set data.pixel_max to choose another white level");
     const double learned =
         static_cast<double>(found.train.size()) / static_cast<double>(found.train.size() + found.test.size());
     const auto samplesOf = [&](const std::vector<LabelledImage>& images, double from, double to) {
@@ -75,10 +100,11 @@ Dataset ImagesData::load(const LoadOptions& options) const {
         data.schema.classes = found.classes;
         data.schema.warnings = found.warnings;
         data.schema.fromTestRows = use.privateRows;
-        data.schema.image = ImageSchema{.white = pixelMax.value_or(255)};
+        data.schema.image = ImageSchema{.white = white.value_or(255)};
         data.schema.summary = counted(count, "image") + ", " + classesText(found.classes) + "; " +
                               std::to_string(found.test.size()) +
                               (hasTest ? " more for the test." : " of them held out for the test.");
+        checkClassCoverage(data);
         return data;
     });
 }

@@ -121,6 +121,7 @@ bool isUndamagedJpeg(std::string_view bytes) {
 /// A picture as it was decoded: 1 grey, 2 grey and opacity, 3 colours, 4 colours and opacity.
 struct DecodedPicture {
     int width = 0, height = 0, channels = 0;
+    int brightest = 0;  ///< the largest 16-bit colour value, if a white level was applied
     std::unique_ptr<stbi_uc, decltype(&std::free)> pixels{nullptr, std::free};
 };
 
@@ -156,6 +157,7 @@ DecodedPicture decodePicture(const std::string& file, const std::string& bytes, 
         // Narrowed in place. The white level does not apply to the alpha channel.
         for (std::int64_t i = 0; deep && i < pixels * channels; ++i) {
             const bool alpha = channels % 2 == 0 && i % channels == channels - 1;
+            if (!alpha) picture.brightest = std::max<int>(picture.brightest, deep[i]);
             picture.pixels.get()[i] = static_cast<stbi_uc>(
                 alpha ? deep[i] >> 8 : std::min(255.0, std::round(deep[i] * 255.0 / white)));
         }
@@ -285,6 +287,15 @@ bool hasReadableImageName(std::string_view file) {
     const auto others = {"tif", "tiff", "webp", "heic", "heif", "avif"};
     return hasPictureName(file) &&
            std::ranges::none_of(others, [&](const char* other) { return sameName(end, other); });
+}
+
+int brightest16BitValue(const std::string& file) {
+    constexpr std::size_t kBitDepthAt = 24;
+    const auto head = beginningOf(file, kBitDepthAt + 1);
+    if (!head || head->size() <= kBitDepthAt || !head->starts_with("\x89PNG") || head->back() != 16) return 0;
+    const auto bytes = readBytes(file, kMostPictureBytes, "picture");
+    if (!bytes) throw BadInput(bytes.problems());
+    return decodePicture(file, *bytes, 1).brightest;
 }
 
 void readPicture(const std::string& file, const PictureFormat& format, std::span<std::uint8_t> out) {

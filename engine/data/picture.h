@@ -24,6 +24,10 @@ bool hasPictureName(std::string_view file);
 /// True if the name ends like a file in a format that readPicture() decodes.
 bool hasReadableImageName(std::string_view file);
 
+/// The largest colour value of a PNG file with 16 bits per channel; 0 for any other file. Throws like
+/// readPicture().
+int brightest16BitValue(const std::string& file);
+
 /// Reads a picture and writes its `format.bytes()` bytes, channel by channel. It is scaled by the mean over
 /// the area of each pixel, keeping its proportions, in the middle of the square; the rest gets the mean
 /// colour of its edge. Transparent parts are white, and the EXIF orientation is applied. Whole numbers only,

@@ -281,6 +281,26 @@ class TestImageFolder : public QObject {
         QCOMPARE(found.test.size(), std::size_t{3});
         QCOMPARE(int(found.test[1].label), 1);
     }
+    void nestedImages_areRead_andOtherFilesAreReported() {
+        putClass("cat/monday", 3, 10);
+        putClass("dog", 2, 10);
+        put("dog/scan.tif", "II*");
+        const ImageFolder found = findImages(root());
+        QCOMPARE(found.train.size(), std::size_t{5});
+        QVERIFY(found.warnings.at(0).find("scan.tif") != std::string::npos);
+    }
+    void exifOrientation_isApplied() {
+        const std::vector<Bytes> upright{{1, 2, 3, 4}, {2, 1, 4, 3}, {4, 3, 2, 1}, {3, 4, 1, 2},
+                                         {1, 3, 2, 4}, {3, 1, 4, 2}, {4, 2, 3, 1}, {2, 4, 1, 3}};
+        for (std::uint32_t orientation = 1; orientation <= 8; ++orientation) {
+            const std::string exif = number(0x4D4D002A) + number(8) + number(0x00010112) +
+                                     number(0x00030000) + number(0x00010000 + orientation) + number(0) +
+                                     number(0);
+            std::string file = png(2, 2, 1, upright[0]);
+            file.insert(33, part("eXIf", exif));
+            QCOMPARE(read(file, {2}), upright[orientation - 1]);
+        }
+    }
     void train_mayBeAClass() {
         for (const char* name : {"car", "ship", "train"}) putClass(name, 2, 10);
         QCOMPARE(findImages(root()).classes, (std::vector<std::string>{"car", "ship", "train"}));
@@ -299,7 +319,9 @@ class TestImageFolder : public QObject {
         QCOMPARE(says(root()), root() + "/train/dog: has no pictures");
         putClass("train/dog", 1, 1);
         putClass("test/Dog", 1, 1);
-        QCOMPARE(says(root()), root() + "/test/Dog: is a class that " + root() + "/train doesn't have");
+        QCOMPARE(int(findImages(root()).test.at(0).label), 1);
+        putClass("test/fox", 1, 1);
+        QCOMPARE(says(root()), root() + "/test/fox: is a class that " + root() + "/train doesn't have");
         for (int i = 0; i < 254; ++i) QVERIFY(QDir(folder_->path()).mkpath("train/" + QString::number(i)));
         QCOMPARE(says(root()), root() + "/train: has 256 folders" + expected);
     }
