@@ -9,6 +9,7 @@
 #include "engine/core/atomic_file.h"
 #include "engine/core/text.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/shrink/c_file.h"
 #include "engine/shrink/shrink_report.h"
 
 namespace rondo::cli {
@@ -16,8 +17,13 @@ namespace rondo::cli {
 int shrinkCommand(const ShrinkOptions& options) {
     const SavedModel model = modelIn(options.file, options.settings, options.data);
     const ActivationRanges ranges = rangesOf(model, options.file);
-    const ShrinkReport report = shrink(model.plan, model.weights, ranges, dataOf(model, options.file).test);
-    return print(options.json ? prettyPrint(toJson(report)) + "\n" : textOf(report)) ? kDone : kRunFailed;
+    const Dataset data = dataOf(model, options.file);
+    const ShrinkReport report = shrink(model.plan, model.weights, ranges, data.test);
+    const std::vector<std::string>& classes = data.schema.classes;
+    if (!options.json) return print(textOf(report) + classesText(classes) + "\n") ? kDone : kRunFailed;
+    boost::json::value json = toJson(report);
+    json.as_object()["classes"] = boost::json::array(classes.begin(), classes.end());
+    return print(prettyPrint(json) + "\n") ? kDone : kRunFailed;
 }
 
 int exportWeightsCommand(const ExportModelOptions& options) {
@@ -51,7 +57,7 @@ int exportCCommand(const ExportModelOptions& options) {
     requireFolderOf("--out", options.out == "-" ? "" : options.out);
     const Precision precision = bits == 4 ? Precision::Int4 : Precision::Int8;
     const SavedModel model = modelIn(options.file, options.settings, options.data);
-    const std::string text = cFileOf(model, options.file, precision);
+    const std::string text = cFileOf(model, options.file, precision, options.rawInputs);
     if (options.out == "-") return print(text) ? kDone : kRunFailed;
     const std::string out = options.out.empty()
                                 ? newFileName(std::filesystem::path(options.file).stem().string(), ".c")
@@ -61,13 +67,15 @@ int exportCCommand(const ExportModelOptions& options) {
     if (Problems problems = file.finish(); !problems.empty()) throw BadInput(std::move(problems));
     const ModelNeed need = needOf(model.plan, precision);
     const std::vector<AnswerOnDevice> devices = answersOnDevices(need, model.plan.input);
+    const std::string avr = avrLimitOf(model.plan, precision);
     if (options.json) {
         boost::json::object json{{"to", "c"},
                                  {"file", out},
                                  {"bits", bits},
                                  {"flash_bytes", need.flash},
                                  {"ram_bytes", need.ram},
-                                 {"multiplications", need.multiplications}};
+                                 {"multiplications", need.multiplications},
+                                 {"compiles_for_avr", avr.empty()}};
         JsonFieldWriter writer(json);
         writer("devices", devices);
         return print(prettyPrint(json) + "\n") ? kDone : kRunFailed;
@@ -76,7 +84,8 @@ int exportCCommand(const ExportModelOptions& options) {
                                 std::to_string(need.ram) + " bytes of RAM, " +
                                 counted(need.multiplications, "multiplication") +
                                 " for one answer; compile it with cc -std=c99\n";
-    return print(out + figures + "\n" + textOf(devices)) ? kDone : kRunFailed;
+    return print(out + figures + (avr.empty() ? "" : avr + "\n") + "\n" + textOf(devices)) ? kDone
+                                                                                           : kRunFailed;
 }
 
 }  // namespace rondo::cli

@@ -1,12 +1,16 @@
 #include <algorithm>
+#include <array>
 #include <boost/json/array.hpp>
 #include <cstdio>
 #include <numeric>
 
 #include "app/command_line/program.h"
 #include "app/trainer/commands.h"
-#include "engine/checkpoint/weights_file.h"
+#include "engine/checkpoint/model_data.h"
+#include "engine/core/text.h"
+#include "engine/core/text_columns.h"
 #include "engine/data/picture.h"
+#include "engine/data/table_samples.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/tensors/inference.h"
 #include "engine/tensors/machine.h"
@@ -15,8 +19,14 @@ namespace rondo::cli {
 
 namespace {
 
-/// Whether the edge of a square grey picture is lighter than half.
-bool hasLightGround(std::span<const std::uint8_t> pixels, std::size_t side) {
+using Probabilities = std::vector<float>;
+
+void askNote(const char* kind, const std::string& text) {
+    std::fprintf(stderr, "%s: %s.\n", kind, text.c_str());
+}
+
+/// Judged by the mean brightness along the border of a square grey image.
+Background borderBackground(std::span<const std::uint8_t> pixels, std::size_t side) {
     std::int64_t sum = 0, count = 0;
     for (std::size_t y = 0; y < side; ++y)
         for (std::size_t x = 0; x < side; ++x) {
@@ -24,25 +34,145 @@ bool hasLightGround(std::span<const std::uint8_t> pixels, std::size_t side) {
             sum += pixels[y * side + x];
             ++count;
         }
-    return sum > 127 * count;
+    return sum > 127 * count ? Background::Light : Background::Dark;
 }
 
-/// The picture as the model takes it, pixels from 0 to 1.
-std::vector<double> sampleOf(const AskOptions& options, const SampleShape& input) {
-    const bool picture = !input.isSequence() && input.dims.size() == 3 && input.dims[1] == input.dims[2] &&
-                         (input.dims[0] == 1 || input.dims[0] == 3);
-    if (!picture)
-        throw BadInput(Problem{options.file,
-                               "holds a model that doesn't take square pictures; draw or type "
-                               "its samples in the window, in the panel Ask"});
-    const PictureFormat format{input.dims[1], input.dims[0] == 3};
+/// The image as the model takes it, with pixels from 0 to 1.
+std::vector<double> imageSample(const AskOptions& options, const SampleShape& input,
+                                const ImageSchema& trained) {
+    const bool square = !input.isSequence() && input.dims.size() == 3 && input.dims[1] == input.dims[2] &&
+                        (input.dims[0] == 1 || input.dims[0] == 3);
+    if (!square)
+        throw BadInput(Problem{options.file, input.isPoint()
+                                                 ? "this model classifies rows; give it a table, not an image"
+                                                 : "this model does not take square images; use the Ask "
+                                                   "panel in the window"});
+    PictureFormat format{input.dims[1], input.dims[0] == 3};
+    if (trained.white > 255) format.white = trained.white;
     std::vector<std::uint8_t> pixels(static_cast<std::size_t>(format.bytes()));
     readPicture(options.picture, format, pixels);
-    const bool turns =
-        !options.asItIs && !format.colour && hasLightGround(pixels, static_cast<std::size_t>(format.side));
+    const Background own = borderBackground(pixels, static_cast<std::size_t>(format.side));
+    const bool invert = !options.asItIs && !format.colour && trained.background != Background::Mixed &&
+                        own != trained.background;
+    if (invert)
+        askNote("note", "The image was inverted, because its background is " + std::string(nameOf(own)) +
+                            " and the model expects a " + std::string(nameOf(trained.background)) +
+                            " one. Use --as-it-is to prevent this");
     std::vector<double> sample;
-    for (const std::uint8_t pixel : pixels) sample.push_back((turns ? 255 - pixel : pixel) / 255.0);
+    sample.reserve(pixels.size());
+    for (const std::uint8_t pixel : pixels) sample.push_back((invert ? 255 - pixel : pixel) / 255.0);
     return sample;
+}
+
+std::int64_t predictedClass(const Probabilities& probabilities) {
+    return std::ranges::max_element(probabilities) - probabilities.begin();
+}
+
+boost::json::object predictionJson(const Probabilities& probabilities, const DataSchema& schema) {
+    const std::int64_t best = predictedClass(probabilities);
+    return {{"class", best},
+            {"name", schema.className(best)},
+            {"probabilities", boost::json::array(probabilities.begin(), probabilities.end())}};
+}
+
+boost::json::array classNamesJson(const DataSchema& schema, std::int64_t classes) {
+    boost::json::array names;
+    for (std::int64_t label = 0; label < classes; ++label) names.emplace_back(schema.className(label));
+    return names;
+}
+
+std::string askPercent(double fraction) {
+    std::array<char, 16> text{};
+    std::snprintf(text.data(), text.size(), "%.1f %%", 100 * fraction);
+    return text.data();
+}
+
+std::string askImage(const AskOptions& options, const SavedModel& model) {
+    DataSchema schema;
+    schema.image = ImageSchema{.background = Background::Dark};
+    try {
+        schema = schemaOf(model, options.file);
+    } catch (const BadInput&) {
+        askNote("warning", options.file +
+                               " has no data schema and its training data was not found, so the classes have "
+                               "no names and a dark background is assumed");
+    }
+    const Probabilities probabilities =
+        sharesFor(Replica(model.plan, std::span(model.weights)),
+                  imageSample(options, model.plan.input, schema.image.value_or(ImageSchema{})));
+    if (options.json)
+        return prettyPrint({{"class", predictedClass(probabilities)},
+                            {"shares", boost::json::array(probabilities.begin(), probabilities.end())},
+                            {"classes", classNamesJson(schema, model.plan.input.classes)},
+                            {"predictions", boost::json::array(1, predictionJson(probabilities, schema))}}) +
+               "\n";
+    std::vector<std::size_t> classes(probabilities.size());
+    std::iota(classes.begin(), classes.end(), std::size_t{0});
+    std::ranges::stable_sort(classes, std::greater{},
+                             [&](std::size_t label) { return probabilities[label]; });
+    constexpr std::size_t kMaxLines = 10;
+    classes.resize(std::min(classes.size(), kMaxLines));
+    std::string lines;
+    for (const std::size_t label : classes) {
+        std::array<char, 64> line{};
+        std::snprintf(line.data(), line.size(), "%4zu  %5.1f %%", label,
+                      100 * static_cast<double>(probabilities[label]));
+        lines += line.data();
+        if (const std::string name = schema.className(static_cast<std::int64_t>(label));
+            name != std::to_string(label))
+            lines += "  " + withoutCommands(name);
+        lines += '\n';
+    }
+    return lines;
+}
+
+std::string askTable(const AskOptions& options, const SavedModel& model) {
+    const DataSchema schema = schemaOf(model, options.file);
+    const EncodedRows table = encodeTable(options.picture, schema);
+    const std::int64_t features = model.plan.input.features();
+    if (std::ssize(table.inputs) != table.rows * features)
+        throw BadInput(Problem{options.file,
+                               "its data schema does not match the model's " + counted(features, "input")});
+    for (const std::string& warning : table.warnings) askNote("warning", warning);
+    const Replica replica(model.plan, std::span(model.weights));
+    boost::json::array predictions;
+    std::vector<std::vector<std::string>> lines{{"row", "prediction", "probability", ""}};
+    std::int64_t labelled = 0, correct = 0;
+    for (std::int64_t row = 0; row < table.rows; ++row) {
+        const auto first = table.inputs.begin() + row * features;
+        const Probabilities probabilities = sharesFor(replica, std::vector<double>(first, first + features));
+        const std::int64_t best = predictedClass(probabilities);
+        std::string remark;
+        if (const auto label =
+                table.labels.empty() ? std::nullopt : table.labels[static_cast<std::size_t>(row)]) {
+            ++labelled;
+            correct += *label == best ? 1 : 0;
+            if (*label != best) remark = "true label: " + withoutCommands(schema.className(*label));
+        }
+        if (options.json)
+            predictions.emplace_back(predictionJson(probabilities, schema));
+        else
+            lines.push_back({std::to_string(row + 1), withoutCommands(schema.className(best)),
+                             askPercent(static_cast<double>(std::ranges::max(probabilities))), remark});
+    }
+    const double accuracy =
+        static_cast<double>(correct) / static_cast<double>(std::max<std::int64_t>(labelled, 1));
+    if (!options.json)
+        return inColumns(lines, 2) +
+               (labelled == 0 ? ""
+                              : "Accuracy: " + askPercent(accuracy) + " (" + std::to_string(correct) +
+                                    " of " + counted(labelled, "labelled row") + ")\n");
+    boost::json::object json{{"classes", classNamesJson(schema, model.plan.input.classes)}};
+    if (labelled > 0) json["accuracy"] = accuracy;
+    json["predictions"] = std::move(predictions);
+    return prettyPrint(json) + "\n";
+}
+
+/// Images need no particular file name, so a model of images reads a table only if it was trained on one.
+bool asksAboutTable(const AskOptions& options, const SavedModel& model) {
+    if (hasPictureName(options.picture)) return false;
+    return model.plan.input.isPoint() ||
+           (model.trained && std::holds_alternative<CsvData>(model.trained->data));
 }
 
 }  // namespace
@@ -50,27 +180,9 @@ std::vector<double> sampleOf(const AskOptions& options, const SampleShape& input
 int askCommand(const AskOptions& options) {
     useOneTorchThread();
     const SavedModel model = modelIn(options.file, options.settings);
-    const std::vector<double> sample = sampleOf(options, model.plan.input);
-    const std::vector<float> shares = sharesFor(Replica(model.plan, std::span(model.weights)), sample);
-
-    std::vector<std::size_t> classes(shares.size());
-    std::iota(classes.begin(), classes.end(), std::size_t{0});
-    std::ranges::stable_sort(classes, [&](std::size_t a, std::size_t b) { return shares[a] > shares[b]; });
-    if (options.json)
-        return print(prettyPrint({{"class", classes.front()},
-                                  {"shares", boost::json::array(shares.begin(), shares.end())}}) +
-                     "\n")
-                   ? kDone
-                   : kRunFailed;
-    constexpr std::size_t kMostLines = 10;
-    classes.resize(std::min(classes.size(), kMostLines));
-    std::string lines;
-    for (const std::size_t label : classes) {
-        char line[64];
-        std::snprintf(line, sizeof line, "%4zu  %5.1f %%\n", label, 100 * static_cast<double>(shares[label]));
-        lines += line;
-    }
-    return print(lines) ? kDone : kRunFailed;
+    return print(asksAboutTable(options, model) ? askTable(options, model) : askImage(options, model))
+               ? kDone
+               : kRunFailed;
 }
 
 }  // namespace rondo::cli

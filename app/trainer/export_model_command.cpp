@@ -18,7 +18,7 @@ int exportModelCommand(const ExportModelOptions& options) {
         options.out.empty()
             ? newFileName(std::filesystem::path(options.file).stem().string(), onnx ? ".onnx" : ".pt")
             : options.out;
-    exportModel(modelIn(options.file, options.settings), options.to, out);
+    exportModel(modelIn(options.file, options.settings), options.to, out, options.rawInputs);
     const std::string hint = onnx ? "most programs that run models read it" : "open it with torch.jit.load";
     const std::string said =
         options.json ? prettyPrint({{"to", options.to}, {"file", out}}) : out + ": " + hint;

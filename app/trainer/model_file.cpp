@@ -7,12 +7,13 @@
 
 namespace rondo::cli {
 
-void exportModel(const SavedModel& model, std::string_view kind, const std::string& file) {
+void exportModel(const SavedModel& model, std::string_view kind, const std::string& file, bool rawInputs) {
     if (kind != "onnx" && kind != "torch" && kind != "c")
         throw BadInput(Problem{"--to", std::string(kind) + ", expected onnx, torch or c"});
-    const std::string bytes = kind == "onnx"    ? onnxOf(model.plan, model.weights)
-                              : kind == "torch" ? torchScriptOf(model.plan, model.weights)
-                                                : cFileOf(model, file);
+    const auto data = [&] { return exportedDataOf(model, file, rawInputs); };
+    const std::string bytes = kind == "onnx"    ? onnxOf(model.plan, model.weights, data())
+                              : kind == "torch" ? torchScriptOf(model.plan, model.weights, data())
+                                                : cFileOf(model, file, Precision::Int8, rawInputs);
     AtomicFile out(file);
     out.write(std::as_bytes(std::span(bytes)));
     if (Problems problems = out.finish(); !problems.empty()) throw BadInput(std::move(problems));

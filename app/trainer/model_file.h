@@ -10,7 +10,8 @@ namespace rondo::cli {
 /// Writes a trained model for other programs; `kind` is "onnx" (onnx_file.h), "torch"
 /// (engine/tensors/torch_script.h) or "c" (engine/shrink/c_file.h). Throws BadInput, also for an unknown
 /// kind.
-void exportModel(const SavedModel& model, std::string_view kind, const std::string& file);
+void exportModel(const SavedModel& model, std::string_view kind, const std::string& file,
+                 bool rawInputs = false);
 
 /// The kind that a file's name asks for: "onnx" for .onnx, "c" for .c, "torch" for .pt and .torchscript, else
 /// empty.

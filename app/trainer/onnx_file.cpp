@@ -50,6 +50,38 @@ class OnnxGraph {
         }
     }
 
+    /// Turns raw inputs into the model's inputs. Call it before the first add().
+    void preprocess(const RawInputs& raw) {
+        name_ = "preprocess";
+        if (raw.image) {
+            const auto black = static_cast<float>(raw.image->black);
+            const auto factor = static_cast<float>(1 / (raw.image->white - raw.image->black));
+            const std::string scaled = node("Mul", {node("Sub", {stream_, number(black)}), number(factor)});
+            // min(max(x, 0), 1) without Clip, whose bounds OpenCV 4.6 cannot read as inputs.
+            stream_ = node("Sub", {node("Relu", {scaled}), node("Relu", {node("Sub", {scaled, number(1)})})});
+        }
+        if (raw.inputs.empty()) return;
+        std::vector<std::int64_t> columns;
+        for (const RawInputs::Input& input : raw.inputs) columns.push_back(input.column);
+        const auto vector = [&](const char* name, const auto& valueOf) {
+            std::vector<float> values;
+            for (const RawInputs::Input& input : raw.inputs)
+                values.push_back(static_cast<float>(valueOf(input)));
+            return constant(name_ + "/" + name, {std::ssize(values)}, std::span<const float>(values));
+        };
+        onnx::NodeProto& gather = begin("Gather", {stream_, numbers(columns)});
+        set(gather, "axis", std::int64_t{1});
+        const std::string given = gather.output(0);
+        const std::string x =
+            node("Where", {node("IsNaN", {given}), vector("fill", [](auto& i) { return i.fill; }), given});
+        const std::string scaled =
+            node("Div", {node("Sub", {x, vector("shift", [](auto& i) { return i.shift; })}),
+                         vector("scale", [](auto& i) { return i.scale; })});
+        const std::string category = vector("category", [](auto& i) { return i.category.value_or(-1); });
+        const std::string oneHot = node("Where", {node("Equal", {x, category}), number(1), number(0)});
+        stream_ = node("Where", {node("Less", {category, number(0)}), scaled, oneHot});
+    }
+
     void finish() {
         onnx::NodeProto& last = *graph_.add_node();
         last.set_op_type("Identity");
@@ -305,7 +337,7 @@ void addEntry(onnx::ModelProto& model, const char* key, const std::string& value
 
 }  // namespace
 
-std::string onnxOf(const ModelPlan& plan, std::span<const float> weights) {
+std::string onnxOf(const ModelPlan& plan, std::span<const float> weights, const ExportedData& data) {
     if (plan.parameters() * 4 > std::int64_t{2'000'000'000})
         throw BadInput(Problem{"--to onnx", "such files hold at most 2 GB, this model has " +
                                                 std::to_string(plan.parameters() / 250'000) + " MB"});
@@ -322,10 +354,11 @@ std::string onnxOf(const ModelPlan& plan, std::span<const float> weights) {
     if (plan.input.isSequence()) answer.insert(answer.begin(), plan.input.positions);
     describeValue(*graph.add_input(), "input",
                   plan.input.isSequence() ? onnx::TensorProto::INT64 : onnx::TensorProto::FLOAT,
-                  plan.input.dims);
+                  data.raw ? data.raw->dims : plan.input.dims);
     describeValue(*graph.add_output(), "output", onnx::TensorProto::FLOAT, answer);
 
     OnnxGraph build(graph, plan);
+    if (data.raw) build.preprocess(*data.raw);
     for (const LayerPlan& layer : plan.layers)
         for (const OpPlan& op : layer.ops) {
             const auto floats = static_cast<std::size_t>(op.parameters());
@@ -335,6 +368,7 @@ std::string onnxOf(const ModelPlan& plan, std::span<const float> weights) {
     build.finish();
     addEntry(model, "classes", std::to_string(plan.input.classes));
     addEntry(model, "output", plan.loss == ModelPlan::Loss::SquaredError ? "estimates" : "logits");
+    for (const auto& [key, value] : data.metadata()) addEntry(model, key.c_str(), value);
 
     return model.SerializeAsString();
 }

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "engine/model/model_plan.h"
+#include "engine/shrink/raw_inputs.h"
 
 namespace rondo::cli {
 
@@ -11,7 +12,7 @@ namespace rondo::cli {
 /// samples (pixels from 0 to 1); of sequences the symbols as whole numbers, int64 [batch, positions]. Output
 /// "output": a logit for each class, or for least squares its estimate, [batch, classes] or [batch,
 /// positions, classes]. The batch may have any size. Throws BadInput for more than 2 GB, which the format
-/// can't hold.
-std::string onnxOf(const ModelPlan& plan, std::span<const float> weights);
+/// can't hold. `data` becomes metadata, and its raw inputs replace the input described here.
+std::string onnxOf(const ModelPlan& plan, std::span<const float> weights, const ExportedData& data = {});
 
 }  // namespace rondo::cli

@@ -9,6 +9,7 @@
 #include "engine/checkpoint/rank_states.h"
 #include "engine/config/run_spec.h"
 #include "engine/core/result.h"
+#include "engine/data/schema.h"
 #include "engine/report/measured.h"
 #include "engine/report/report.h"
 
@@ -43,6 +44,8 @@ struct Checkpoint {
     /// The data was read as version 0.1 did (readAsFirstEdition in data/dataset.h). Such a file looks like
     /// one of that version; all others have the entry "data_edition".
     bool dataAsFirstEdition = false;
+    std::optional<DataSchema> schema = {};  ///< of the data; empty in files of earlier releases
+    std::optional<SampleShape> input = {};  ///< likewise; it lets the model be used without its data
 };
 
 // A checkpoint is one file, since two can't be replaced at once: a .safetensors file that any reader of the

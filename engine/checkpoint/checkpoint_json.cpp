@@ -385,6 +385,12 @@ json::object plainToJson(const Checkpoint& checkpoint) {
     all["ranks"] = std::move(own);
     out("books", checkpoint.progress);
     if (!checkpoint.dataAsFirstEdition) out("data_edition", kDataEdition);
+    if (checkpoint.schema) all["schema"] = toJson(*checkpoint.schema);
+    if (const auto& input = checkpoint.input) {
+        out("input_dims", input->dims);
+        out("input_classes", input->classes);
+        out("input_positions", input->positions);
+    }
     return all;
 }
 
@@ -416,6 +422,24 @@ Checkpoint plainFromJson(const json::object& all) {
             "workers", std::to_string(checkpoint.states.workers) + ", expected as many as ranks at most");
     in("books", checkpoint.progress);
     checkProgress(checkpoint.progress);
+    if (const json::value* written = all.if_contains("schema")) {
+        auto schema = schemaFrom(*written, "schema");
+        if (!schema) throw BadInput(schema.problems());
+        checkpoint.schema = std::move(*schema);
+    }
+    if (all.contains("input_dims")) {
+        SampleShape& input = checkpoint.input.emplace();
+        in("input_dims", input.dims);
+        in("input_classes", input.classes);
+        in("input_positions", input.positions);
+        const auto plausible = [](std::int64_t count) { return count > 0 && count <= 1'000'000; };
+        require((input.dims.size() == 1 || input.dims.size() == 3) &&
+                    std::ranges::all_of(input.dims, plausible) && input.features() <= 10'000'000 &&
+                    plausible(input.classes) && plausible(input.positions) &&
+                    (!input.isSequence() || input.dims == std::vector{input.positions}) &&
+                    input.isSequence() == std::holds_alternative<TransformerModel>(checkpoint.spec.model),
+                "input_dims", "no sample of this model can have this shape");
+    }
     checkpoint.dataAsFirstEdition = !all.contains("data_edition");
     if (!checkpoint.dataAsFirstEdition) {
         std::int64_t edition = 0;

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/checkpoint/same_data.h"
 #include "engine/compress/gradient_codec.h"
 #include "engine/core/user_path.h"
 #include "engine/settings/run_spec_json.h"
@@ -48,15 +49,21 @@ bool sameSetting(const json::value& a, const json::value& b) {
 }
 
 /// `now` with the path of `before`, if both may mean the same place: paths are relative to the folder of the
-/// settings, which may have moved, and in older versions to the working directory.
-RunSpec withItsPath(RunSpec now, const RunSpec& before) {
+/// settings, which may have moved, and in older versions to the working directory. With a
+/// fingerprint, the content decides and any path will do.
+RunSpec withItsPath(RunSpec now, const Checkpoint& checkpoint) {
+    const RunSpec& before = checkpoint.spec;
+    const bool fingerprinted = checkpoint.schema && !checkpoint.schema->fingerprint.empty();
+    const auto interchangeable = [&](const std::string& a, const std::string& b) {
+        return (fingerprinted && a.empty() == b.empty()) || mayBeSamePath(a, b);
+    };
     std::visit(
         [&](auto& data) {
             const auto* other = std::get_if<std::remove_reference_t<decltype(data)>>(&before.data);
             if constexpr (requires { data.path; })
-                if (other && mayBeSamePath(data.path, other->path)) data.path = other->path;
+                if (other && interchangeable(data.path, other->path)) data.path = other->path;
             if constexpr (requires { data.testPath; })
-                if (other && mayBeSamePath(data.testPath, other->testPath)) data.testPath = other->testPath;
+                if (other && interchangeable(data.testPath, other->testPath)) data.testPath = other->testPath;
         },
         now.data);
     now.weights.startFrom = before.weights.startFrom;  // the checkpoint has newer weights
@@ -65,8 +72,8 @@ RunSpec withItsPath(RunSpec now, const RunSpec& before) {
 
 class Comparison {
   public:
-    Comparison(const RunSpec& before, const RunSpec& now)
-        : before_(toJson(before).as_object()), now_(toJson(withItsPath(now, before)).as_object()) {}
+    Comparison(const Checkpoint& before, const RunSpec& now)
+        : before_(toJson(before.spec).as_object()), now_(toJson(withItsPath(now, before)).as_object()) {}
     void same(const char* setting) { compare(setting, at(before_, setting), at(now_, setting)); }
     void sameKind(const char* setting) {
         compare(std::string(setting) + ".kind", kindOf(at(before_, setting)), kindOf(at(now_, setting)));
@@ -122,7 +129,7 @@ std::int64_t parametersFor(const RunSpec& spec, const ModelPlan& model) {
 }  // namespace
 
 Problems resumeProblems(const Checkpoint& checkpoint, const RunSpec& spec) {
-    Comparison comparison(checkpoint.spec, spec);
+    Comparison comparison(checkpoint, spec);
     comparison.same("model");
     // The place in the epoch refers to this data in this order.
     comparison.same("data");
@@ -153,6 +160,15 @@ Problems resumeProblems(const Checkpoint& checkpoint, const RunSpec& spec, const
         problems.push_back(
             {"model", std::to_string(expected) + " parameters, the checkpoint has " + std::to_string(there)});
     return problems;
+}
+
+Problems changedDataProblems(const Checkpoint& checkpoint, const DataSchema& now) {
+    if (!checkpoint.schema) return {};
+    const std::vector<std::string> changes = dataChanges(*checkpoint.schema, now);
+    if (changes.empty()) return {};
+    return {{"data", "the data has changed since the checkpoint was written: " + changesText(changes) +
+                         ". Restore the original data, or start a new run with model.start_from set to the "
+                         "checkpoint"}};
 }
 
 StepTimes stepTimes(const RunProgress& progress) {

@@ -15,8 +15,12 @@ namespace rondo {
 /// stop conditions, evaluations, the learning rate and the like. The number of workers may change where all
 /// have the same whole model and share the data: not in gossip, and not for a model in parts.
 Problems resumeProblems(const Checkpoint& checkpoint, const RunSpec& spec, const ModelPlan& model);
-/// The same by the settings alone, before the data is read.
+/// The same by the settings alone, before the data is read. Paths may change if the checkpoint has the data's
+/// fingerprint, which changedDataProblems() compares instead.
 Problems resumeProblems(const Checkpoint& checkpoint, const RunSpec& spec);
+
+/// Says how the data differs from the data that the checkpoint was trained on; empty if it is the same.
+Problems changedDataProblems(const Checkpoint& checkpoint, const DataSchema& now);
 
 // What a resumed run takes from the progress in its checkpoint.
 

@@ -10,6 +10,7 @@
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/checkpoint/match_tensors.h"
 #include "engine/checkpoint/resume.h"
+#include "engine/checkpoint/same_data.h"
 #include "engine/compress/half.h"
 #include "engine/config/data_paths.h"
 #include "engine/config/read_json.h"
@@ -28,6 +29,7 @@ namespace {
 constexpr const char* kModelEntry = "rondo_model";
 /// The one that says what it was trained with.
 constexpr const char* kTrainedEntry = "rondo_trained";
+constexpr const char* kSchemaEntry = "rondo_schema";
 constexpr float kPastHalves = 65'520;  ///< the least that half precision rounds to infinity
 
 /// The model's settings, and the samples that it is for.
@@ -100,7 +102,15 @@ std::optional<TrainedWith> trainedFrom(const std::string& note, const std::strin
 }
 
 TrainedWith trainedBy(const RunSpec& spec) {
-    return {spec.name, spec.data, spec.seed};
+    return {spec.name, spec.data, spec.seed, {}, {}, std::holds_alternative<NoisePrivacy>(spec.privacy)};
+}
+
+SampleShape shapeAsReleased(const DataSpec& data) {
+    try {
+        return expectedShape(asReleased(data));
+    } catch (const BadInput&) {
+        return expectedShape(data);
+    }
 }
 
 /// The shape of the samples; empty if there can be none like that.
@@ -217,6 +227,8 @@ Problems writeWeights(const std::string& file, const ModelSpec& model, const Mod
     boost::json::object metadata{{"format", "pt"}, {kModelEntry, noteOf(model, plan.input)}};
     if (trained)
         metadata[kTrainedEntry] = noteOf(*trained, std::filesystem::path(file).parent_path().string());
+    if (trained && trained->schema)
+        metadata[kSchemaEntry] = boost::json::serialize(toJson(trained->schema->shareable()));
     const std::string header = weightsHeader(plan, std::move(metadata), halves.empty() ? "F32" : "F16",
                                              halves.empty() ? sizeof(float) : sizeof(std::uint16_t));
     const std::uint64_t size = header.size();
@@ -227,6 +239,20 @@ Problems writeWeights(const std::string& file, const ModelSpec& model, const Mod
     out.write(std::as_bytes(std::span(header)));
     out.write(halves.empty() ? std::as_bytes(weights) : std::as_bytes(std::span(halves)));
     return out.finish();
+}
+
+std::optional<DataSchema> schemaIn(const TensorFile& opened, const std::string& file) {
+    const bool checkpoint = isCheckpoint(opened);
+    const auto entry = opened.metadata().find(checkpoint ? "checkpoint" : kSchemaEntry);
+    if (entry == opened.metadata().end()) return {};
+    const JsonText read = readJson(entry->second);
+    const boost::json::value* written = &read.value;
+    if (checkpoint)
+        written = read.value.is_object() ? read.value.get_object().if_contains("schema") : nullptr;
+    if (!written) return {};
+    auto schema = schemaFrom(*written, file);
+    if (!schema) throw BadInput(schema.problems());
+    return std::move(*schema);
 }
 
 bool isCheckpoint(const TensorFile& file) {
@@ -270,8 +296,11 @@ SavedModel readModel(const std::string& file, const std::optional<RunSpec>& sett
         if (!read) throw BadInput(read.problems());
         Checkpoint checkpoint = std::move(read).value();
         findData(checkpoint.spec.data, folder);
-        SavedModel saved = modelOf(checkpoint, expectedShape(checkpoint.spec.data));
+        SavedModel saved =
+            modelOf(checkpoint, checkpoint.input ? *checkpoint.input : shapeAsReleased(checkpoint.spec.data));
         saved.trained = trainedBy(settings ? *settings : checkpoint.spec);
+        saved.trained->schema = std::move(checkpoint.schema);
+        saved.trained->privateRun = saved.trained->privateRun || trainedBy(checkpoint.spec).privateRun;
         return saved;
     }
     const auto note = opened->metadata().find(kModelEntry);
@@ -294,6 +323,7 @@ SavedModel readModel(const std::string& file, const std::optional<RunSpec>& sett
     const auto trained = opened->metadata().find(kTrainedEntry);
     if (trained != opened->metadata().end()) saved.trained = trainedFrom(trained->second, folder);
     if (settings) saved.trained = trainedBy(*settings);
+    if (saved.trained) saved.trained->schema = schemaIn(*opened, file);
     return saved;
 }
 

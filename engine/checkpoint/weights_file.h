@@ -21,7 +21,11 @@ struct TrainedWith {
     /// then in the present folder; data that is in neither has a path where nothing is.
     DataSpec data;
     std::int64_t seed = 1;         ///< of the data
-    ActivationRanges ranges = {};  ///< on the training data; empty: not measured
+    /// Measured on the training data, or on the test data under differential privacy; may be empty.
+    ActivationRanges ranges = {};
+    /// Empty in files of earlier releases. A weights file holds only the shareable part.
+    std::optional<DataSchema> schema = {};
+    bool privateRun = false;  ///< trained with differential privacy, as far as the file says
 };
 
 /// Writes all parameters as a .safetensors file ("fc1.weight", "fc1.bias", …; little-endian, float32 or with
@@ -47,6 +51,9 @@ SavedModel readModel(const std::string& file, const std::optional<RunSpec>& sett
 /// The whole model of a checkpoint: put together from its parts, or the mean where each worker has its own.
 /// `input`: the shape of its samples. Throws BadInput if the model has another size.
 SavedModel modelOf(const Checkpoint& checkpoint, const SampleShape& input);
+
+/// The schema in a weights file or checkpoint; empty if it has none. Throws BadInput if it is damaged.
+std::optional<DataSchema> schemaIn(const TensorFile& opened, const std::string& file);
 
 /// Whether the file is one of writeCheckpoint.
 bool isCheckpoint(const TensorFile& file);

@@ -45,6 +45,7 @@ void LiveModel::finish(Copy last) {
         // The training samples may take gigabytes and aren't needed any more.
         auto kept = std::make_shared<Subject>(*subject_);
         Dataset test{{}, subject_->data->test};
+        test.schema = subject_->data->schema;
         test.alphabet = subject_->data->alphabet;
         kept->data = std::make_shared<const Dataset>(std::move(test));
         subject_ = std::move(kept);

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <numeric>
 
+#include "engine/checkpoint/same_data.h"
 #include "engine/checkpoint/weights_file.h"
 #include "engine/core/shape_words.h"
 #include "engine/core/text.h"
@@ -56,6 +57,15 @@ SavedModel teacherIn(const std::string& file, const SampleShape& samples) {
 std::shared_ptr<const Dataset> askTeacher(const std::string& file, const Dataset& data,
                                           const LoadWatch& watch) {
     const SavedModel teacher = teacherIn(file, data.train.shape);
+    if (teacher.trained && teacher.trained->schema) {
+        // Unlike fine-tuning, distillation cannot recover from inputs that mean something else.
+        const auto changes = columnChanges(*teacher.trained->schema, data.schema);
+        if (!changes.empty())
+            throw BadInput(Problem{"distill.from", file +
+                                                       ": the teacher was trained on other columns than "
+                                                       "this run's data: " +
+                                                       changesText(changes)});
+    }
     requireMemory({memoryForAnswers(data.train.shape, data.train.size())});
     const Replica model(teacher.plan, teacher.weights);
     const torch::NoGradGuard noGrad;

@@ -153,14 +153,22 @@ int rondo_class(const int32_t scores[RONDO_CLASSES]) {
 int main(void) {
     static uint8_t sample[RONDO_INPUTS];
     static int32_t scores[RONDO_CLASSES];
+#ifdef RONDO_RAW_INPUTS
+    static float input[RONDO_RAW_INPUTS];
+#else
+#define input sample
+#endif
     size_t bytes;
-    while ((bytes = fread(sample, 1, sizeof sample, stdin)) == sizeof sample) {
+    while ((bytes = fread(input, 1, sizeof input, stdin)) == sizeof input) {
+#ifdef RONDO_RAW_INPUTS
+        rondo_encode(input, sample);
+#endif
         rondo_scores(sample, scores);
         printf("%d\n", rondo_class(scores));
     }
     if (bytes == 0 && !ferror(stdin)) return fflush(stdout) == 0 ? 0 : 1;
     fprintf(stderr, "the last sample has %lu bytes, expected %lu\n", (unsigned long)bytes,
-            (unsigned long)sizeof sample);
+            (unsigned long)sizeof input);
     return 1;
 }
 #endif
@@ -233,6 +241,113 @@ std::string headOf(const IntegerModel& model, const ModelNeed& need, const std::
     return text;
 }
 
+/// A C string literal in plain ASCII, so that no name can end it or form a trigraph.
+std::string cStringOf(std::string_view text) {
+    std::string literal = "\"";
+    for (const char c : text) {
+        const auto byte = static_cast<unsigned char>(c);
+        if (c == '"' || c == '\\' || c == '?')
+            (literal += '\\') += c;
+        else if (byte < 0x20 || byte > 0x7E)
+            literal += format("\\%03o", byte);
+        else
+            literal += c;
+    }
+    return literal + '"';
+}
+
+/// The classes and columns as a comment, and the whole schema as strings that take no memory unless enabled.
+std::string schemaSection(const ExportedData& data) {
+    if (!data.schema) return {};
+    const DataSchema& schema = *data.schema;
+    std::string text = "/* Classes\n";
+    for (std::size_t i = 0; i < schema.classes.size(); ++i)
+        text += format(" *   %zu: \"", i) + commentText(schema.classes[i]) + "\"\n";
+    std::int64_t input = 0, rawIndex = 0;
+    for (const ColumnSchema& column : schema.columns) {
+        if (column.role != ColumnRole::Feature || column.type == ColumnType::Pixel) continue;
+        if (rawIndex == 0) text += " *\n * The value v of each byte of a sample\n";
+        const std::string name = "\"" + commentText(column.title()) + "\"" +
+                                 (data.raw ? format(" [raw %" PRId64 "]", rawIndex) : "");
+        ++rawIndex;
+        for (const std::string& category : column.categories)
+            text += format(" *   %" PRId64 ": 1 if ", input++) + name + " is \"" + commentText(category) +
+                    "\", else 0\n";
+        if (column.type == ColumnType::Category) continue;
+        text += format(" *   %" PRId64 ": ", input++) + (schema.standardised ? "(" : "") + name +
+                (column.type == ColumnType::Date ? " in days since 1970" : "") +
+                (schema.standardised ? format(" - %.9g) / %.9g", column.mean, column.std) : "") +
+                format("; a missing value counts as %.9g\n", column.mean);
+    }
+    if (schema.image)
+        text += format(
+            " *\n * A byte is 255 * (pixel - %.9g) / %.9g. The training images have a %s background.\n",
+            schema.image->black, schema.image->white - schema.image->black,
+            std::string(nameOf(schema.image->background)).c_str());
+    text +=
+        " *\n * Compile with -DRONDO_METADATA for the class names and the data schema (JSON, in pieces). */\n"
+        "#ifdef RONDO_METADATA\nconst char *const rondo_class_names[] = {\n";
+    for (const std::string& name : schema.classes) text += "    " + cStringOf(name) + ",\n";
+    text += "    0};\nconst char *const rondo_schema[] = {\n";
+    constexpr std::size_t kPiece = 80;
+    const std::string json = data.metadata().front().second;
+    for (std::size_t at = 0; at < json.size(); at += kPiece)
+        text += "    " + cStringOf(json.substr(at, kPiece)) + ",\n";
+    return text + "    0};\n#endif\n\n";
+}
+
+/// `rondo_encode`, which turns a raw sample into the bytes that `rondo_scores` takes.
+std::string encodeFunction(const IntegerModel& model, const ExportedData& data) {
+    const RawInputs& raw = *data.raw;
+    const auto literal = [](double value) { return format("%.9ef", value); };
+    std::string text = "\n/* " + data.metadata().back().second + " */\n";
+    if (raw.image) text += "/* The channels of a pixel lie side by side. */\n";
+    text += format("#define RONDO_RAW_INPUTS %" PRId64 "\n", SampleShape{raw.dims}.features());
+    text +=
+        "void rondo_encode(const float raw[RONDO_RAW_INPUTS], uint8_t sample[RONDO_INPUTS]);\n\n"
+        "static uint8_t quantised(float v) {\n    const float byte = v / " +
+        literal(model.input().scale) + " + " + literal(model.input().zero + 0.5) +
+        ";\n    return byte >= 255 ? 255 : byte > 0 ? (uint8_t)byte : 0;\n}\n\n";
+    if (!raw.inputs.empty())
+        text += "static float filled(float x, float fill) { return x != x ? fill : x; }\n\n";
+    text += "void rondo_encode(const float raw[RONDO_RAW_INPUTS], uint8_t sample[RONDO_INPUTS]) {\n";
+    if (raw.inputs.empty())
+        return text + "    size_t i;\n    for (i = 0; i < RONDO_INPUTS; ++i) sample[i] = quantised(" +
+               (raw.image ? "(raw[i] - " + literal(raw.image->black) + ") / " +
+                                literal(raw.image->white - raw.image->black)
+                          : std::string("raw[i]")) +
+               ");\n}\n";
+    for (std::size_t i = 0; i < raw.inputs.size(); ++i) {
+        const RawInputs::Input& input = raw.inputs[i];
+        const std::string x = format("filled(raw[%" PRId64 "], ", input.column) + literal(input.fill) + ")";
+        text += format("    sample[%zu] = quantised(", i) +
+                (input.category ? x + format(" == %" PRId64, *input.category)
+                                : "(" + x + " - " + literal(input.shift) + ") / " + literal(input.scale)) +
+                ");\n";
+    }
+    return text + "}\n";
+}
+
+/// avr-gcc allows no array above 32,767 bytes, and pgm_read_byte reaches only the first 64 kB of flash.
+std::string avrLimitFor(const std::vector<FusedLayer>& layers, const ModelNeed& need, Precision precision) {
+    constexpr std::int64_t kMaxArray = 32'767, kMaxFlash = 65'000;
+    const std::string start = "This file does not compile for AVR (Arduino Uno, Mega): ";
+    const std::string advice = precision == Precision::Int4
+                                   ? ". Use a smaller model or a 32-bit board."
+                                   : ". Use --bits 4, a smaller model or a 32-bit board.";
+    for (const FusedLayer& layer : layers) {
+        const std::int64_t bytes = precision == Precision::Int4 ? (layer.weights() + 1) / 2 : layer.weights();
+        if (layer.weighted && bytes > kMaxArray)
+            return start + "the weights of " + layer.name + " take " + grouped(bytes) +
+                   " bytes, and an array can have at most 32,767" + advice;
+    }
+    if (need.flash > kMaxFlash)
+        return start + "its constants take " + grouped(need.flash) +
+               " bytes, and only 64 kB are addressable" + advice;
+    if (need.ram > kMaxArray) return start + "it needs " + grouped(need.ram) + " bytes of RAM" + advice;
+    return {};
+}
+
 /// An array, some numbers a line.
 template <class Number>
 std::string arrayOf(const char* type, const std::string& name, const std::vector<Number>& numbers,
@@ -297,9 +412,21 @@ std::string scoresFunction(const IntegerModel& model, std::int64_t arena) {
 
 }  // namespace
 
-std::string cFileOf(const IntegerModel& model, const ModelNeed& need, const std::string& title) {
+std::string avrLimitOf(const ModelPlan& plan, Precision precision) {
+    const ModelNeed need = needOf(plan, precision);
+    return avrLimitFor(*fuseLayers(plan), need, precision);
+}
+
+std::string cFileOf(const IntegerModel& model, const ModelNeed& need, const std::string& title,
+                    const ExportedData& data) {
     const auto& layers = model.layers();
-    std::string text = headOf(model, need, title) + kTypes;
+    std::string text = headOf(model, need, title) + schemaSection(data);
+    std::vector<FusedLayer> shapes;
+    shapes.reserve(layers.size());
+    for (const IntegerLayer& layer : layers) shapes.push_back(layer.shape);
+    if (const std::string limit = avrLimitFor(shapes, need, model.precision()); !limit.empty())
+        text += "#ifdef __AVR__\n#error " + cStringOf(limit) + "\n#endif\n\n";
+    text += kTypes;
     text +=
         "/* The scores of a sample. Not for several threads at once. */\n"
         "void rondo_scores(const uint8_t sample[RONDO_INPUTS], int32_t scores[RONDO_CLASSES]);\n"
@@ -325,6 +452,7 @@ std::string cFileOf(const IntegerModel& model, const ModelNeed& need, const std:
     const FusedLayer& first = layers.front().shape;
     text +=
         scoresFunction(model, need.ram - first.input.elements() - 4 * layers.back().shape.output.channels);
+    if (data.raw) text += encodeFunction(model, data);
     return text + kMain;
 }
 

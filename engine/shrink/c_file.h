@@ -3,6 +3,7 @@
 #include <string>
 
 #include "engine/shrink/integer_model.h"
+#include "engine/shrink/raw_inputs.h"
 
 namespace rondo {
 
@@ -10,7 +11,12 @@ namespace rondo {
 /// fixed size, and `rondo_scores`, which gives exactly what IntegerModel::resultsFor gives. With -DRONDO_MAIN
 /// it is a program that reads samples from standard input and prints the class of each.
 ///
-/// `title`: what users call the model. It may be any text: it stays within a comment.
-std::string cFileOf(const IntegerModel& model, const ModelNeed& need, const std::string& title);
+/// `title`: what users call the model. It may be any text: it stays within a comment. So do the names in
+/// `data`, whose raw inputs add the function `rondo_encode`.
+std::string cFileOf(const IntegerModel& model, const ModelNeed& need, const std::string& title,
+                    const ExportedData& data = {});
+
+/// A sentence that says why the C file of this model does not compile for AVR; empty if it does.
+std::string avrLimitOf(const ModelPlan& plan, Precision precision);
 
 }  // namespace rondo

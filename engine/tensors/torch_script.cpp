@@ -74,12 +74,13 @@ std::string kindLine(const OpPlan& op) {
 }
 
 /// The forward pass as Python, as engine/tensors/layers.cpp computes it.
-std::string forwardOf(const ModelPlan& plan) {
+std::string forwardOf(const ModelPlan& plan, bool preprocesses) {
     std::string text = "def forward(self, x: Tensor) -> Tensor:\n";
     const auto line = [&text](const std::string& code) {
         if (!code.empty()) text += "    " + code + "\n";
     };
     if (!plan.input.isSequence()) line("x = x.to(" + kFloat + ")");
+    if (preprocesses) line("x = self.preprocess(x)");
     for (const LayerPlan& layer : plan.layers)
         for (const OpPlan& op : layer.ops) {
             for (const FixedPlan& fixed : op.before) line(fixedLine(fixed, op));
@@ -112,6 +113,48 @@ def shortcut(self, stream: Tensor, branch: Tensor, stride: int) -> Tensor:
     return branch + torch.constant_pad_nd(thinned, [0, 0, 0, 0, lacking // 2, lacking - lacking // 2])
 )";
 
+constexpr const char* kPreprocessImage = R"(
+def preprocess(self, x: Tensor) -> Tensor:
+    return torch.clamp((x - self.black) / (self.white - self.black), 0.0, 1.0)
+)";
+
+constexpr const char* kPreprocessRow = R"(
+def preprocess(self, x: Tensor) -> Tensor:
+    assert x.size(1) == self.raw_columns, "expected one value for each feature column"
+    x = torch.index_select(x, 1, self.raw_column)
+    x = torch.where(torch.isnan(x), self.raw_fill, x)
+    one_hot = torch.eq(x, self.raw_category).type_as(x)
+    return torch.where(torch.lt(self.raw_category, 0), (x - self.raw_shift) / self.raw_scale, one_hot)
+)";
+
+/// Defines the method `preprocess`; false if these inputs need none.
+bool definePreprocessing(torch::jit::Module& module, const RawInputs& raw) {
+    if (raw.image) {
+        module.register_attribute("black", c10::FloatType::get(), raw.image->black);
+        module.register_attribute("white", c10::FloatType::get(), raw.image->white);
+        module.define(kPreprocessImage);
+        return true;
+    }
+    if (raw.inputs.empty()) return false;
+    std::vector<std::int64_t> column;
+    std::vector<float> fill, category, shift, scale;
+    for (const RawInputs::Input& input : raw.inputs) {
+        column.push_back(input.column);
+        fill.push_back(input.fill);
+        category.push_back(static_cast<float>(input.category.value_or(-1)));
+        shift.push_back(input.shift);
+        scale.push_back(input.scale);
+    }
+    module.register_attribute("raw_columns", c10::IntType::get(), raw.dims.front());
+    module.register_buffer("raw_column", torch::tensor(column));
+    module.register_buffer("raw_fill", torch::tensor(fill));
+    module.register_buffer("raw_category", torch::tensor(category));
+    module.register_buffer("raw_shift", torch::tensor(shift));
+    module.register_buffer("raw_scale", torch::tensor(scale));
+    module.define(kPreprocessRow);
+    return true;
+}
+
 /// "block1.norm1.weight" becomes the parameter `weight` of a module in a module.
 void addTensor(torch::jit::Module module, std::string_view name, const torch::Tensor& tensor, bool learned) {
     for (std::size_t dot; (dot = name.find('.')) != std::string_view::npos; name.remove_prefix(dot + 1)) {
@@ -127,7 +170,7 @@ void addTensor(torch::jit::Module module, std::string_view name, const torch::Te
 
 }  // namespace
 
-std::string torchScriptOf(const ModelPlan& plan, std::span<const float> weights) {
+std::string torchScriptOf(const ModelPlan& plan, std::span<const float> weights, const ExportedData& data) {
     torch::jit::Module module("RondoModel");
     bool attention = false, shortcut = false;
     for (const LayerPlan& layer : plan.layers)
@@ -143,7 +186,9 @@ std::string torchScriptOf(const ModelPlan& plan, std::span<const float> weights)
         }
     if (attention) module.define(kAttention);
     if (shortcut) module.define(kShortcut);
-    module.define(forwardOf(plan));
+    for (const auto& [key, value] : data.metadata())
+        module.register_attribute(key, c10::StringType::get(), value);
+    module.define(forwardOf(plan, data.raw && definePreprocessing(module, *data.raw)));
     module.eval();
     std::ostringstream bytes;
     module.save(bytes);

@@ -143,9 +143,15 @@ void AskPanel::chooseWay() {
     const DataSpec& data = store_.hasRun() ? store_.spec().data : next_;
     if (preview && preview->width > 0 && preview->height > 0) {
         by_ = By::Drawing;
-        pad_->setFormat(
-            layoutOf(preview->width, preview->height, preview->pixels.size(), preview->labels.size(), data),
-            Placing::of(data));
+        PixelLayout layout =
+            layoutOf(preview->width, preview->height, preview->pixels.size(), preview->labels.size(), data);
+        Placing placing = Placing::of(data);
+        if (isFromFiles(data)) {
+            placing.image.background = backgroundOf(preview->pixels, layout);
+            placing.image.white = std::max(255.0, names_.image().value_or(ImageSchema{}).white);
+            if (placing.image.background == Background::Light) layout.isInk = false;
+        }
+        pad_->setFormat(layout, placing);
     } else if (preview) {
         by_ = By::Place;
     } else if (std::holds_alternative<TextData>(data) || std::holds_alternative<SequencesData>(data)) {
@@ -161,12 +167,12 @@ void AskPanel::chooseWay() {
 
 void AskPanel::follow() {
     if (!isVisible()) return;
+    names_.follow(store_);
     chooseWay();
     inputs_->setCurrentIndex(static_cast<int>(by_));
     inputs_->setFocusProxy(by_ == By::Words ? field_ : inputs_->currentWidget());
     side_->setVisible(by_ == By::Drawing);
     shareWidth();
-    names_.follow(store_.spec().data);
     const auto* task = std::get_if<SequencesData>(store_.hasRun() ? &store_.spec().data : &next_);
     fieldHint_->setText(task ? tr("%1 numbers from 0 to %2").arg(task->length).arg(task->symbols - 1)
                              : tr("Type a beginning. The model goes on from there."));

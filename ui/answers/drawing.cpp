@@ -170,6 +170,22 @@ Pixels placed(const Pixels& ink, int side, const PixelLayout& layout, const Plac
 
 }  // namespace
 
+Background backgroundOf(std::span<const std::uint8_t> samples, const PixelLayout& layout) {
+    if (layout.channels != 1 || samples.size() < layout.bytes()) return Background::Mixed;
+    const std::size_t count = samples.size() / layout.bytes();
+    std::size_t light = 0;
+    for (std::size_t sample = 0; sample < count; ++sample) {
+        std::int64_t excess = 0;
+        for (int y = 0; y < layout.height; ++y)
+            for (int x = 0; x < layout.width; ++x)
+                if (x == 0 || y == 0 || x + 1 == layout.width || y + 1 == layout.height)
+                    excess += samples[sample * layout.bytes() + pixelPlace(x, y, layout.width)] - 127;
+        light += excess > 0 ? 1 : 0;
+    }
+    if (20 * light >= 19 * count) return Background::Light;
+    return 20 * light <= count ? Background::Dark : Background::Mixed;
+}
+
 Placing Placing::of(const DataSpec& data) {
     if (std::holds_alternative<DigitsData>(data)) return {19.25 / 28, false};
     return {20.0 / 28 - 2 * kPenRadius, true};
@@ -178,8 +194,9 @@ Placing Placing::of(const DataSpec& data) {
 Pixels sampleOf(const std::vector<PenLine>& lines, const PixelLayout& layout, const Placing& placing,
                 const Pixels& under) {
     const bool handwriting = isHandwriting(layout);
+    const bool lightInk = handwriting || placing.image.background == Background::Dark;
     Pixels sample = under;
-    if (sample.size() != layout.bytes()) sample.assign(layout.bytes(), handwriting ? 0 : 255);
+    if (sample.size() != layout.bytes()) sample.assign(layout.bytes(), lightInk ? 0 : 255);
     if (lines.empty()) return sample;
     const bool moves = handwriting && under.empty();
     const Pixels ink = inkOf(
@@ -187,8 +204,8 @@ Pixels sampleOf(const std::vector<PenLine>& lines, const PixelLayout& layout, co
         layout);
     for (std::size_t i = 0; i < sample.size(); ++i) {
         const std::uint8_t here = ink[i % ink.size()];
-        sample[i] = handwriting ? std::max(sample[i], here)
-                                : std::min(sample[i], static_cast<std::uint8_t>(255 - here));
+        sample[i] =
+            lightInk ? std::max(sample[i], here) : std::min(sample[i], static_cast<std::uint8_t>(255 - here));
     }
     return sample;
 }
@@ -196,7 +213,8 @@ Pixels sampleOf(const std::vector<PenLine>& lines, const PixelLayout& layout, co
 Pixels sampleOf(const QString& file, const PixelLayout& layout, const Placing& placing) {
     const int side = std::max(layout.width, layout.height);
     const auto read = [&](int size) {
-        const rondo::PictureFormat format{.side = size, .colour = layout.channels == 3};
+        rondo::PictureFormat format{.side = size, .colour = layout.channels == 3};
+        if (placing.image.white > 255) format.white = placing.image.white;
         Pixels pixels(static_cast<std::size_t>(format.bytes()));
         readPicture(file.toStdString(), format, pixels);
         return pixels;
@@ -211,7 +229,8 @@ Pixels sampleOf(const QString& file, const PixelLayout& layout, const Placing& p
         return placed(ink, kFine, layout, placing);
     }
     Pixels square = read(side);
-    if (isHandwriting(layout) && square.front() > 127)
+    const Background wanted = isHandwriting(layout) ? Background::Dark : placing.image.background;
+    if (layout.channels == 1 && wanted != Background::Mixed && backgroundOf(square, {side, side}) != wanted)
         for (std::uint8_t& p : square) p = static_cast<std::uint8_t>(255 - p);
     if (fits) return square;
     Pixels middle;  // of the square

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "engine/data/schema.h"
 #include "ui/draw/sample_picture.h"
 
 namespace rondo::ui {
@@ -18,11 +19,15 @@ using PenLine = std::vector<QPointF>;
 struct Placing {
     double size = 0;      ///< the longer side of the pen's path, in widths of the picture
     bool byMass = false;  ///< the centre of mass of the ink is in the middle, else that of its outline
+    ImageSchema image = {};  ///< the white level and background of the training images
 
     /// Generated digits, or all others, which are taken to be as MNIST's: 20 of 28 pixels high with the pen.
     static Placing of(const DataSpec& data);
     bool operator==(const Placing&) const = default;
 };
+
+/// Dark or light if the borders of at least 95% of these grey samples are, otherwise mixed.
+Background backgroundOf(std::span<const std::uint8_t> samples, const PixelLayout& layout);
 
 /// Whether samples hold light ink on dark paper, and no photographs.
 inline bool isHandwriting(const PixelLayout& layout) {

@@ -92,7 +92,7 @@ void MistakesPanel::lookIfNew() {
 }
 
 void MistakesPanel::refresh() {
-    names_.follow(store_.spec().data);
+    names_.follow(store_);
     lookIfNew();
     const auto& all = store_.all<ModelExamined>();
     const ModelExamined* look = examined(store_);

@@ -28,7 +28,7 @@ void BoundaryView::setTheme(const Theme& theme) {
 
 void BoundaryView::onChanged(const RunStore::Changes& changes) {
     if (!changes.reset && !changes.has<DecisionBoundary, DataPreview>()) return;
-    if (store_.preview()) names_.follow(store_.spec().data);
+    if (store_.preview()) names_.follow(store_);
     makePictures();
     update();
 }

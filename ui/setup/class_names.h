@@ -1,6 +1,8 @@
 #pragma once
 
+#include "engine/data/schema.h"
 #include "ui/setup/overview_loader.h"
+#include "ui/store/run_store.h"
 
 namespace rondo::ui {
 
@@ -13,13 +15,23 @@ class ClassNames final : public QObject {
     ClassNames();
     /// Reads the names, unless they are those of this data already.
     void follow(const DataSpec& data);
+    /// Follows the store's run from now on. The names in its report take precedence, so a replay needs no
+    /// files.
+    void follow(const RunStore& store);
     QString of(int label) const;
+    /// The image scaling in the report; empty until the run has ended.
+    std::optional<ImageSchema> image() const { return reported_.image; }
 
   Q_SIGNALS:
     void changed();
 
   private:
+    void readReport(const QByteArray& report);
+
     DataSpec data_;
+    QMetaObject::Connection store_;
+    QByteArray report_;
+    DataSchema reported_;
     std::vector<std::string> names_;
     OverviewLoader loader_;
 };

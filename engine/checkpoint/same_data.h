@@ -1,0 +1,51 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/data/dataset.h"
+
+namespace rondo {
+
+// Whether data is still what a saved model was trained on. Each difference is a clause about the present
+// data, such as "it has 120 training samples instead of 160".
+
+/// Differences in the columns that the model's inputs stand for: their order, types and categories.
+std::vector<std::string> columnChanges(const DataSchema& before, const DataSchema& now);
+/// Differences in how values are scaled: standardisation, the white level and the background.
+std::vector<std::string> scalingChanges(const DataSchema& before, const DataSchema& now);
+/// Differences in the names or the order of the classes.
+std::vector<std::string> classChanges(const DataSchema& before, const DataSchema& now);
+/// All of the above, the sample counts and the fingerprint. Whatever `before` omits is not compared.
+std::vector<std::string> dataChanges(const DataSchema& before, const DataSchema& now);
+std::string changesText(const std::vector<std::string>& changes);
+
+/// `data` with the overrides that make today's readers guess as the releases without a schema did.
+DataSpec asReleased(DataSpec data);
+
+/// Calls `read` with the settings under which a saved model's data must be read, and returns its last result.
+/// A model without a schema needs asReleased(). So does one that was resumed from such a model, which is
+/// recognised by its schema matching only that reading.
+template <class Read>
+auto readAsTrained(const DataSpec& data, const std::optional<DataSchema>& schema, const Read& read) {
+    if (!schema) return read(asReleased(data));
+    std::optional<decltype(read(data))> present;
+    std::optional<BadInput> refusal;
+    try {
+        present = read(data);
+        if (dataChanges(*schema, (*present)->schema).empty()) return *present;
+    } catch (const BadInput& bad) {
+        refusal = bad;
+    }
+    try {
+        if (const DataSpec released = asReleased(data); released != data)
+            if (auto earlier = read(released); dataChanges(*schema, earlier->schema).empty()) return earlier;
+    } catch (const BadInput&) {
+        if (refusal) throw BadInput(*refusal);
+    }
+    if (refusal) throw BadInput(*refusal);
+    return *present;
+}
+
+}  // namespace rondo
