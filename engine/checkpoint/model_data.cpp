@@ -36,7 +36,8 @@ Dataset dataOf(const SavedModel& model, const std::string& file) {
                                          "; expected beside the model, in the present folder, or where "
                                          "--data PATH says"});
     }
-    if (const auto changes = dataChanges(schema.value_or(data.schema), data.schema); !changes.empty())
+    if (const auto changes = dataChanges(schema.value_or(data.schema), data.schema);
+        isFromFiles(model.trained->data) && !changes.empty())
         throw BadInput(Problem{file, "its data has changed since the training: " + changesText(changes) +
                                          ". Use --data PATH to name the original data"});
     if (data.train.shape.dims != model.plan.input.dims ||
