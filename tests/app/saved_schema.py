@@ -9,8 +9,8 @@ import sys
 import tempfile
 from pathlib import Path
 
+import cv2
 import numpy
-from PIL import Image
 
 CLI = os.path.abspath(sys.argv[1])
 RELEASED = Path(__file__).resolve().parent / "released"
@@ -56,7 +56,7 @@ def bars():
         for i in range(20):
             pixels = numpy.random.randint(200, 256, (12, 12)).astype("uint8")
             pixels[random.randint(4, 6):8, 1:-1] = 0
-            Image.fromarray(pixels if name == "flat" else pixels.T).save(f"bars/{name}/{i}.png")
+            cv2.imwrite(f"bars/{name}/{i}.png", pixels if name == "flat" else pixels.T)
     return {"kind": "images", "path": "bars", "side": 12}
 
 
@@ -120,8 +120,8 @@ def images():
     files = ["bars/flat/0.png", "bars/upright/0.png"]
     predictions = [answer("ask", "m.safetensors", file)["predictions"][0] for file in files]
     assert [one["name"] for one in predictions] == ["flat", "upright"]
-    pixels = [numpy.array(Image.open(file)) for file in files]
-    Image.fromarray(255 - pixels[0]).save("negative.png")
+    pixels = [cv2.imread(file, cv2.IMREAD_GRAYSCALE) for file in files]
+    cv2.imwrite("negative.png", 255 - pixels[0])
     inverted = cli("ask", "m.safetensors", "negative.png", "--json")
     assert "inverted" in inverted.stderr and json.loads(inverted.stdout)["predictions"] == predictions[:1]
     check_raw_exports([[one] for one in pixels], predictions)
@@ -154,14 +154,15 @@ def private_ranges():
     x, y = numpy.random.uniform(-1, 1, (100, 3)), numpy.arange(100) % 2
     x[:80, 0] = 98765
     numpy.savez("d.npz", x_train=x[:80], y_train=y[:80], x_test=x[80:], y_test=y[80:])
-    cli(*run({"kind": "npy", "path": "d.npz"}, "--weights", "m.safetensors", "--checkpoint", "c.safetensors",
+    cli(*run({"kind": "npy", "path": "d.npz"}, "--weights", "m.safetensors",
              run_on="virtual", algorithm={"kind": "federated", "clients": 4, "fraction": 1}, stop={"rounds": 1},
              privacy={"kind": "noise", "multiplier": 1}))
     metadata = header("m.safetensors")
     assert json.loads(metadata["rondo_trained"])["ranges"][0][1] <= 1
     assert "fingerprint" not in json.loads(metadata["rondo_schema"])
-    assert len({cli("export", file, "--to", "c", "--out", "-").stdout.split("\n", 1)[1]
-                for file in ("m.safetensors", "c.safetensors")}) == 1
+    # With --settings the ranges are measured again.
+    assert len({cli("export", "m.safetensors", "--to", "c", "--out", "-", *options).stdout
+                for options in ([], ["--settings", "run.json"])}) == 1
 
 
 def released():

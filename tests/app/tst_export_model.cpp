@@ -77,9 +77,9 @@ class TestExportModel final : public QObject {
     void schema_travelsWithTheModel() {
         QFETCH(QString, name);
         if (python(
-                {"-c", "import importlib.util as u; assert all(map(u.find_spec, ['PIL', 'onnx', 'torch']))"})
+                {"-c", "import importlib.util as u; assert all(map(u.find_spec, ['cv2', 'onnx', 'torch']))"})
                 .code != 0)
-            QSKIP("needs python3-pil, python3-onnx and python3-torch");
+            QSKIP("needs python3-opencv, python3-onnx and python3-torch");
         const Outcome checked = python({RONDO_ROOT "/tests/app/saved_schema.py", kCli, name});
         QVERIFY2(checked.code == 0, qPrintable(checked.err.right(2000)));
     }
