@@ -211,10 +211,17 @@ void addExport(CLI::App& app, ExportOptions& options, ExportModelOptions& model,
                         "Of c: where the training data of a checkpoint lies now, if it isn't beside it");
     command->add_option("--bits", model.bits,
                         "For each weight. Of c: 8 or 4, default 8. Of safetensors: 32 or 16, default 32");
+    command
+        ->add_option_function<std::string>(
+            "--inputs", [&model](const std::string& inputs) { model.rawInputs = inputs == "raw"; },
+            "For onnx, torch and c. raw: the export does the preprocessing itself. Default: preprocessed")
+        ->check(CLI::IsMember({"raw", "preprocessed"}));
     command->add_flag("--json", options.json, "Print what was written as JSON");
     command->callback([&] {
         chosen = options;
         const bool toC = sameName(options.to, "c");
+        if (model.rawInputs && !toC && !sameName(options.to, "onnx") && !sameName(options.to, "torch"))
+            throw CLI::ValidationError("--inputs", "raw inputs need --to onnx, torch or c");
         if (model.bits && !toC && !sameName(options.to, "safetensors"))
             throw CLI::ValidationError("--bits", "given, expected only with --to c or --to safetensors");
         if (!model.data.empty() && !toC)
@@ -225,8 +232,8 @@ void addExport(CLI::App& app, ExportOptions& options, ExportModelOptions& model,
                 throw CLI::ValidationError("--table", "only csv has tables, expected --to csv");
             if (!options.steps.empty())
                 throw CLI::ValidationError("--steps", "only a picture shows some steps, expected --to svg");
-            chosen = ExportModelOptions{options.file, std::string(kind), options.out, model.settings,
-                                        model.data,   model.bits,        options.json};
+            chosen = ExportModelOptions{options.file, std::string(kind), options.out,  model.settings,
+                                        model.data,   model.bits,        options.json, model.rawInputs};
             return;
         }
         if (!model.settings.empty())
@@ -248,12 +255,13 @@ void addShrink(CLI::App& app, ShrinkOptions& options, std::optional<Command>& ch
 }
 
 void addAsk(CLI::App& app, AskOptions& options, std::optional<Command>& chosen) {
-    CLI::App* command = app.add_subcommand("ask", "Ask a trained model what a picture shows");
+    CLI::App* command =
+        app.add_subcommand("ask", "Classify an image or the rows of a table with a trained model");
     command->add_option("model", options.file, "Weights of a run (--weights) or a checkpoint")->required();
-    command->add_option("picture", options.picture, "A picture of any size, such as a drawn digit")
+    command->add_option("input", options.picture, "An image of any size, or a table with the model's columns")
         ->required();
     command->add_flag("--as-it-is", options.asItIs,
-                      "Don't turn dark on light into light on dark, as handwriting data has it");
+                      "Do not invert an image whose background is the opposite of the training images'");
     command->add_option("--settings", options.settings,
                         "Settings of its run, for weights that don't say which model they hold");
     command->add_flag("--json", options.json, "Print JSON");

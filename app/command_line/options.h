@@ -105,6 +105,7 @@ struct ExportModelOptions {
     std::string data;         ///< of c: as in ShrinkOptions
     std::optional<int> bits;  ///< of c and safetensors: of a weight
     bool json = false;
+    bool rawInputs = false;  ///< fold the preprocessing into the export
 };
 /// Tries a trained model in fewer bits.
 struct ShrinkOptions {
@@ -113,7 +114,7 @@ struct ShrinkOptions {
     std::string data;      ///< where its data lies now
     bool json = false;
 };
-/// Asks a trained model what a picture shows.
+/// Classifies an image or the rows of a table with a trained model.
 struct AskOptions {
     std::string file;  ///< weights or a checkpoint
     std::string picture;

@@ -43,7 +43,7 @@ void requireFolders(const RunSpec& spec, const OutputOptions& output) {
 Problems writeModel(const std::string& file, const TrainingResult& result) {
     const std::string_view kind = modelKindOf(file);
     const RunSpec& spec = result.report.spec;
-    TrainedWith trained{spec.name, spec.data, spec.seed, {}};
+    TrainedWith trained{spec.name, spec.data, spec.seed, {}, result.report.data};
     if (kind.empty() || kind == "c")
         trained.ranges = rangesAfter(result.model, result.weights, result.firstSamples);
     if (kind.empty()) return writeWeights(file, spec.model, result.model, result.weights, trained);

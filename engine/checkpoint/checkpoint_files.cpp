@@ -70,6 +70,8 @@ CheckpointFiles::CheckpointFiles(const CheckpointRule& rule, bool dataAsFirstEdi
 void CheckpointFiles::complete(Checkpoint& checkpoint) const {
     checkpoint.dataAsFirstEdition = dataAsFirstEdition_;
     checkpoint.initialWeights = initialWeights_;
+    checkpoint.schema = schema_;
+    checkpoint.input = input_;
 }
 
 void CheckpointFiles::end(const std::vector<Save>& open, bool failed,

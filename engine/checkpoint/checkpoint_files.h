@@ -74,6 +74,11 @@ class CheckpointFiles {
     CheckpointFiles(const CheckpointRule& rule, bool dataAsFirstEdition, std::vector<float> initialWeights,
                     Tell tell);
 
+    /// Sets the schema that all checkpoints carry. Call it before the first write.
+    void describeData(const DataSchema& schema, const SampleShape& input) {
+        schema_ = schema;
+        input_ = input;
+    }
     void write(const Save& save, Checkpoint checkpoint) {
         complete(checkpoint);
         writer_->write(save.file, save.asked, std::move(checkpoint));
@@ -92,6 +97,8 @@ class CheckpointFiles {
     const CheckpointRule rule_;
     const bool dataAsFirstEdition_;
     const std::vector<float> initialWeights_;
+    std::optional<DataSchema> schema_;
+    std::optional<SampleShape> input_;
     const Tell tell_;
     mutable std::mutex mutex_;
     std::string latest_;

@@ -11,7 +11,9 @@
 #include "engine/algorithms/federated/private_round.h"
 #include "engine/algorithms/make_algorithm.h"
 #include "engine/algorithms/planned_steps.h"
+#include "engine/checkpoint/model_data.h"
 #include "engine/checkpoint/resume.h"
+#include "engine/checkpoint/same_data.h"
 #include "engine/checkpoint/start_weights.h"
 #include "engine/checkpoint/tensor_file.h"
 #include "engine/checkpoint/weights_file.h"
@@ -160,8 +162,32 @@ void RunFrame::prepare(const DataSource& source) {
             tell(what + std::to_string(static_cast<int>(100 * share)) + " %");
         });
     };
-    data_ = source(spec_, watch("reading the data, "));
-    if (resumed_) readAsItWas();
+    const auto read = [&](const DataSpec& data) {
+        RunSpec reading = spec_;
+        reading.data = data;
+        return source(reading, watch("reading the data, "));
+    };
+    data_ = resumed_ ? readAsTrained(spec_.data, resumed_->schema, read) : read(spec_.data);
+    if (resumed_) {
+        readAsItWas();
+        requireCheckpoints(spec_, options_);
+        if (Problems changed = changedDataProblems(*resumed_, data_->schema); !changed.empty())
+            throw BadInput(std::move(changed));
+    }
+    std::vector<std::string> otherData;
+    if (resumed_ && !resumed_->schema && isFromFiles(spec_.data))
+        otherData.emplace_back(
+            "The checkpoint is from an earlier release and has no data fingerprint, so Rondo cannot check "
+            "that "
+            "the data is unchanged.");
+    if (resumed_ && !resumed_->schema && data_->schema.fromTestRows && !data_->schema.columns.empty())
+        otherData.emplace_back(
+            "Under differential privacy the preprocessing now comes from the test rows, so the inputs differ "
+            "from those before the checkpoint.");
+    if (!resumed_ && fromFile())
+        otherData.push_back(checkStartingData(spec_.weights.startFrom, data_->schema, "model.start_from"));
+    if (!spec_.distill.from.empty())
+        otherData.push_back(checkStartingData(spec_.distill.from, data_->schema, "distill.from"));
     result_.report.data = data_->schema;
     result_.report.data.fromTestRows = std::holds_alternative<NoisePrivacy>(spec_.privacy);
     if (const std::string& teacher = spec_.distill.from; !teacher.empty())
@@ -181,6 +207,8 @@ void RunFrame::prepare(const DataSource& source) {
     prepareMore();
     publishStart();
     if (!drawn.empty()) notice(Notice::Kind::Information, drawn);
+    for (const std::string& warning : otherData)
+        if (!warning.empty()) notice(Notice::Kind::Warning, warning);
     if (resumed_) publishHistory();
 }
 
@@ -340,6 +368,7 @@ bool RunFrame::beginSaving(std::function<void(Rank, const Save&)> give) {
         files_.emplace(
             options_.checkpoints, data_->asFirstEdition, fromFile() ? initialWeights_ : std::vector<float>(),
             [this](Notice::Kind kind, std::string text) { noticeFromOutside(kind, std::move(text)); });
+        if (!data_->asFirstEdition) files_->describeData(result_.report.data, data_->train.shape);
         const CheckpointRule& rule = options_.checkpoints;
         control_.saveAtBorders(first_, rule.file.empty() ? 0 : rule.every, rule.file, std::move(give));
         return true;
