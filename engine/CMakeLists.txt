@@ -22,15 +22,21 @@ endif()
 
 find_library(ZIP_LIBRARY zip REQUIRED)  # libzip's own package for CMake needs programs of another Debian package
 find_library(UTF8PROC_LIBRARY utf8proc REQUIRED)
+find_package(JPEG REQUIRED)
+find_package(PNG REQUIRED)
+find_library(WEBP_LIBRARY webp REQUIRED)
+find_library(WEBP_DEMUX_LIBRARY webpdemux REQUIRED)
 add_library(rondo_engine STATIC ${RONDO_ENGINE_SOURCES})
 target_include_directories(rondo_engine PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(rondo_engine PUBLIC Boost::json Boost::context Threads::Threads PRIVATE ZLIB::ZLIB OpenSSL::Crypto
-    ${ZIP_LIBRARY} ${UTF8PROC_LIBRARY})
+    ${ZIP_LIBRARY} ${UTF8PROC_LIBRARY} JPEG::JPEG PNG::PNG ${WEBP_DEMUX_LIBRARY} ${WEBP_LIBRARY})
 target_compile_definitions(rondo_engine PUBLIC RONDO_VERSION="${PROJECT_VERSION}")
 # Generated data must be the same to the last bit on every machine, also where the compiler could fuse × and +.
 target_compile_options(rondo_engine PRIVATE -ffp-contract=off)
-# The decoder of pictures counts on numbers that wrap around.
-set_source_files_properties(data/picture.cpp PROPERTIES COMPILE_OPTIONS -fwrapv SKIP_PRECOMPILE_HEADERS ON)
+# stb_image relies on signed integers that wrap around.
+set_source_files_properties(data/image_bmp_gif.cpp PROPERTIES COMPILE_OPTIONS -fwrapv SKIP_PRECOMPILE_HEADERS ON)
+# These libraries' headers define macros with common names, which must not reach other sources.
+set_source_files_properties(data/image_jpeg.cpp data/image_png.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_precompile_headers(rondo_engine PRIVATE <boost/json.hpp> <engine/events/event.h>)
 
 # Headers of LibTorch that nothing else needs.

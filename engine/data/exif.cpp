@@ -17,7 +17,7 @@ std::size_t exifNumber(std::string_view bytes, std::size_t at, std::size_t size,
     return value;
 }
 
-/// The TIFF structure in a PNG's eXIf chunk or a JPEG's APP1 segment; empty if there is none.
+/// The TIFF structure in a PNG's eXIf chunk, a JPEG's APP1 segment or a WebP's EXIF chunk, if any.
 std::string_view exifBlock(std::string_view file) {
     using namespace std::string_view_literals;
     if (file.starts_with("\x89PNG"))
@@ -27,6 +27,13 @@ std::string_view exifBlock(std::string_view file) {
         for (std::size_t at = 2; at + 10 <= file.size() && file[at] == '\xFF' && file[at + 1] != '\xDA';
              at += file[at + 1] == '\xFF' ? 1 : 2 + exifNumber(file, at + 2, 2))
             if (file[at + 1] == '\xE1' && file.substr(at + 4, 6) == "Exif\0\0"sv) return file.substr(at + 10);
+    if (file.starts_with("RIFF"))
+        for (std::size_t at = 12; at + 8 <= file.size();) {
+            const std::size_t size = exifNumber(file, at + 4, 4, false);
+            const std::string_view chunk = file.substr(at + 8, size);
+            if (file.substr(at, 4) == "EXIF") return chunk.substr(chunk.starts_with("Exif\0\0"sv) ? 6 : 0);
+            at += 8 + size + size % 2;
+        }
     return {};
 }
 

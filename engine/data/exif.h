@@ -4,7 +4,7 @@
 
 namespace rondo {
 
-/// The EXIF orientation, 1 to 8, of a JPEG or PNG file. It is 1 (upright) if the tag is absent or damaged.
+/// The EXIF orientation, 1 to 8, of a JPEG, PNG or WebP file; 1 (upright) if the tag is absent or damaged.
 int exifOrientation(std::string_view file);
 
 }  // namespace rondo

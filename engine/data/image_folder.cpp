@@ -84,8 +84,8 @@ class ImageSearch {
         if (!skipped_.empty())
             found_.warnings.push_back(
                 "Skipped " + counted(skipped_.size(), "file") +
-                " in the class folders, because only PNG, JPEG, BMP and GIF images are read: " + examples +
-                (skipped_.size() > kExamples ? ", …" : ""));
+                " in the class folders, because only PNG, JPEG, WebP, BMP and GIF images are read: " +
+                examples + (skipped_.size() > kExamples ? ", …" : ""));
         return std::move(found_);
     }
 

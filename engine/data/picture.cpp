@@ -1,13 +1,8 @@
 #include "engine/data/picture.h"
 
-#include <zlib.h>
-
 #include <algorithm>
 #include <cmath>
 #include <cstddef>
-#include <cstdlib>
-#include <cstring>
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -16,158 +11,42 @@
 #include "engine/core/typed_input.h"
 #include "engine/data/exif.h"
 #include "engine/data/file_problem.h"
-
-namespace {
-
-/// The most bytes that decoding may take at once on this thread. A small file can unpack to gigabytes.
-thread_local std::size_t mostPictureMemory = 0;
-
-void* pictureMemory(void* before, std::size_t size) {
-    return size <= mostPictureMemory ? std::realloc(before, size) : nullptr;
-}
-
-}  // namespace
-
-#define STBI_MALLOC(size) pictureMemory(nullptr, size)
-#define STBI_REALLOC(before, size) pictureMemory(before, size)
-#define STBI_FREE(memory) std::free(memory)
-#define STB_IMAGE_IMPLEMENTATION
-#define STB_IMAGE_STATIC
-#define STBI_ONLY_PNG
-#define STBI_ONLY_JPEG
-#define STBI_ONLY_BMP
-#define STBI_ONLY_GIF
-#define STBI_NO_STDIO
-#define STBI_NO_HDR
-#define STBI_NO_LINEAR
-#define STBI_NO_SIMD  // the same pixels on every processor
-#include <stb/stb_image.h>
+#include "engine/data/image_codecs.h"
 
 namespace rondo {
 
 namespace {
 
 constexpr std::size_t kMostPictureBytes = 64'000'000;  // of a file
-constexpr std::int64_t kMostPicturePixels = 50'000'000;
 
-/// Hands a file's bytes to the decoder, and notes whether it asked for more than there are.
-struct PictureBytes {
-    std::string_view rest;
-    bool ranOut = false;
-
-    static int read(void* self, char* into, int size) {
-        auto& bytes = *static_cast<PictureBytes*>(self);
-        const std::size_t count = std::min(bytes.rest.size(), static_cast<std::size_t>(size));
-        std::memcpy(into, bytes.rest.data(), count);
-        bytes.rest.remove_prefix(count);
-        bytes.ranOut = bytes.ranOut || (count == 0 && size > 0);
-        return static_cast<int>(count);
-    }
-    static void skip(void* self, int size) {
-        auto& bytes = *static_cast<PictureBytes*>(self);
-        const auto count = static_cast<std::size_t>(std::max(size, 0));
-        bytes.ranOut = bytes.ranOut || count > bytes.rest.size();
-        bytes.rest.remove_prefix(std::min(bytes.rest.size(), count));
-    }
-    static int atEnd(void* self) { return static_cast<PictureBytes*>(self)->rest.empty(); }
-};
-constexpr stbi_io_callbacks kReadPicture{PictureBytes::read, PictureBytes::skip, PictureBytes::atEnd};
-
-/// Whether the checksum of each part of a PNG file is right. The decoder doesn't look at them.
-bool isUndamagedPng(std::string_view bytes) {
-    const auto number = [&](std::size_t at) {
-        std::uint32_t value = 0;
-        for (std::size_t i = 0; i < 4; ++i) value = value << 8 | static_cast<std::uint8_t>(bytes[at + i]);
-        return value;
-    };
-    for (std::size_t at = 8; at + 12 <= bytes.size();) {
-        const std::size_t size = number(at);
-        if (size > bytes.size() - at - 12) return false;
-        const auto* const part = reinterpret_cast<const Bytef*>(bytes.data() + at + 4);
-        if (crc32(0, part, static_cast<uInt>(size + 4)) != number(at + 8 + size)) return false;
-        if (bytes.substr(at + 4, 4) == "IEND") return true;
-        at += size + 12;
-    }
-    return false;
-}
-
-/// Whether a JPEG file has an end, and no table of codes with more than 256 of them. The decoder doesn't
-/// count them and would write beyond its memory.
-bool isUndamagedJpeg(std::string_view bytes) {
-    const auto byte = [&](std::size_t at) -> std::size_t {
-        return at < bytes.size() ? static_cast<std::uint8_t>(bytes[at]) : 0;
-    };
-    constexpr std::size_t kEnd = 0xD9, kCodes = 0xC4, kScan = 0xDA;
-    bool hasScan = false;
-    for (std::size_t at = 0; at < bytes.size();) {
-        if (byte(at++) != 0xFF) continue;  // pixels, or padding
-        while (byte(at) == 0xFF) ++at;
-        const std::size_t marker = byte(at++);
-        if (marker == kEnd) return hasScan;
-        hasScan = hasScan || marker == kScan;
-        if (marker == 0 || (marker >= 0xD0 && marker <= 0xD8)) continue;  // without a length
-        const std::size_t end = at + byte(at) * 256 + byte(at + 1);
-        for (std::size_t table = at + 2; marker == kCodes && table < end;) {
-            std::size_t codes = 0;
-            for (std::size_t i = 1; i <= 16; ++i) codes += byte(table + i);
-            if (codes > 256) return false;
-            table += 17 + codes;
-        }
-        at = end;
-    }
-    return false;
-}
-
-/// A picture as it was decoded: 1 grey, 2 grey and opacity, 3 colours, 4 colours and opacity.
-struct DecodedPicture {
-    int width = 0, height = 0, channels = 0;
-    int brightest = 0;  ///< the largest 16-bit colour value, if a white level was applied
-    std::unique_ptr<stbi_uc, decltype(&std::free)> pixels{nullptr, std::free};
-};
-
-DecodedPicture decodePicture(const std::string& file, const std::string& bytes, double white) {
-    const std::string kind = kindOfFile(bytes);
+/// Chooses the decoder by the file's first bytes, because file extensions are often wrong.
+DecodedImage decodeImage(const std::string& file, std::string_view bytes) {
     if (bytes.empty()) refuseFile(file, "is empty, expected a picture");
+    if (bytes.starts_with("\x89PNG")) return decodePng(file, bytes);
+    if (bytes.starts_with("\xFF\xD8")) return decodeJpeg(file, bytes);
+    if (bytes.starts_with("RIFF") && bytes.size() >= 12 && bytes.substr(8, 4) == "WEBP")
+        return decodeWebp(file, bytes);
+    if (bytes.starts_with("BM") || bytes.starts_with("GIF8")) return decodeBmpOrGif(file, bytes);
+    const std::string kind = kindOfFile(bytes);
     if (!kind.empty() && kind != "a picture") refuseFile(file, "is no picture: it is " + kind);
-    const char* const damaged = "is damaged or incomplete";
-    DecodedPicture picture;
-    mostPictureMemory = 1'000'000;  // for the header
-    PictureBytes header{bytes};
-    if ((bytes[0] == '\x89' && !isUndamagedPng(bytes)) || (bytes[0] == '\xFF' && !isUndamagedJpeg(bytes)) ||
-        !stbi_info_from_callbacks(&kReadPicture, &header, &picture.width, &picture.height, &picture.channels))
-        refuseFile(file, kind.empty() ? "is no PNG, JPEG, BMP or GIF picture" : damaged);
-    // A top-down BMP states a negative height.
-    if (bytes.starts_with("BM") && picture.height < 0 && picture.height >= -kMostPicturePixels)
-        picture.height = -picture.height;
-    const std::int64_t pixels = std::int64_t{picture.width} * picture.height;
-    if (pixels < 1 || pixels > kMostPicturePixels)
-        refuseFile(file, "has " + std::to_string(picture.width) + " x " + std::to_string(picture.height) +
-                             " pixels; at most " + std::to_string(kMostPicturePixels) + " are read");
-    // 16 bits for each of four channels, rounded up to whole blocks, in a buffer that grows by doubling.
-    mostPictureMemory =
-        16 * static_cast<std::size_t>(picture.width + 64) * static_cast<std::size_t>(picture.height + 64) +
-        2 * bytes.size();
-    PictureBytes whole{bytes};
-    int channels = 0;
-    PictureBytes depth{bytes};
-    if (white != PictureFormat{}.white && stbi_is_16_bit_from_callbacks(&kReadPicture, &depth)) {
-        stbi_us* const deep =
-            stbi_load_16_from_callbacks(&kReadPicture, &whole, &picture.width, &picture.height, &channels, 0);
-        picture.pixels.reset(reinterpret_cast<stbi_uc*>(deep));
-        // Narrowed in place. The white level does not apply to the alpha channel.
-        for (std::int64_t i = 0; deep && i < pixels * channels; ++i) {
-            const bool alpha = channels % 2 == 0 && i % channels == channels - 1;
-            if (!alpha) picture.brightest = std::max<int>(picture.brightest, deep[i]);
-            picture.pixels.get()[i] = static_cast<stbi_uc>(
-                alpha ? deep[i] >> 8 : std::min(255.0, std::round(deep[i] * 255.0 / white)));
-        }
-    } else {
-        picture.pixels.reset(
-            stbi_load_from_callbacks(&kReadPicture, &whole, &picture.width, &picture.height, &channels, 0));
+    refuseFile(file, "is not a PNG, JPEG, WebP, BMP or GIF image");
+}
+
+/// Converts 16-bit values to 8 bits in place, and returns the largest colour value (0 for an 8-bit image).
+/// The white level does not apply to the alpha channel.
+int narrowTo8Bits(DecodedImage& image, double white) {
+    if (!image.sixteenBit) return 0;
+    int brightest = 0;
+    for (std::size_t i = 0; i < image.width * image.height * image.channels; ++i) {
+        const int value = image.pixels[2 * i] << 8 | image.pixels[2 * i + 1];
+        const bool alpha = image.channels % 2 == 0 && i % image.channels == image.channels - 1;
+        if (!alpha) brightest = std::max(brightest, value);
+        image.pixels[i] = static_cast<std::uint8_t>(alpha || white == PictureFormat{}.white
+                                                        ? value >> 8
+                                                        : std::min(255.0, std::round(value * 255.0 / white)));
     }
-    picture.channels = channels;
-    if (!picture.pixels || whole.ranOut) refuseFile(file, damaged);
-    return picture;
+    image.sixteenBit = false;
+    return brightest;
 }
 
 /// The part of a line of pixels that one of them shares with a pixel of the scaled line.
@@ -189,11 +68,10 @@ std::vector<Overlap> overlapsOf(std::uint64_t size, std::uint64_t scaled) {
 }
 
 /// Converts a line of pixels to the channels of the samples, over white.
-void convertLine(const DecodedPicture& picture, std::size_t y, std::size_t channels,
+void convertLine(const DecodedImage& picture, std::size_t y, std::size_t channels,
                  std::vector<std::uint32_t>& line) {
-    const auto width = static_cast<std::size_t>(picture.width),
-               given = static_cast<std::size_t>(picture.channels);
-    const stbi_uc* pixel = picture.pixels.get() + y * width * given;
+    const std::size_t width = picture.width, given = picture.channels;
+    const std::uint8_t* pixel = picture.row(y);
     for (std::size_t x = 0; x < width; ++x, pixel += given) {
         const bool colours = given >= 3;
         std::uint32_t rgb[3] = {pixel[0], pixel[colours ? 1 : 0], pixel[colours ? 2 : 0]};
@@ -214,9 +92,8 @@ struct ScaledPicture {
 };
 
 /// Scales a picture so that its longer side has `side` pixels.
-ScaledPicture scalePicture(const DecodedPicture& picture, std::size_t side, std::size_t channels) {
-    const auto width = static_cast<std::size_t>(picture.width),
-               height = static_cast<std::size_t>(picture.height), longer = std::max(width, height);
+ScaledPicture scalePicture(const DecodedImage& picture, std::size_t side, std::size_t channels) {
+    const std::size_t width = picture.width, height = picture.height, longer = std::max(width, height);
     const auto scaled = [&](std::size_t size) {
         return std::max<std::size_t>(1, (size * side + longer / 2) / longer);
     };
@@ -284,7 +161,7 @@ bool hasPictureName(std::string_view file) {
 
 bool hasReadableImageName(std::string_view file) {
     const std::string_view end = file.substr(file.rfind('.') + 1);
-    const auto others = {"tif", "tiff", "webp", "heic", "heif", "avif"};
+    const auto others = {"tif", "tiff", "heic", "heif", "avif"};
     return hasPictureName(file) &&
            std::ranges::none_of(others, [&](const char* other) { return sameName(end, other); });
 }
@@ -295,7 +172,8 @@ int brightest16BitValue(const std::string& file) {
     if (!head || head->size() <= kBitDepthAt || !head->starts_with("\x89PNG") || head->back() != 16) return 0;
     const auto bytes = readBytes(file, kMostPictureBytes, "picture");
     if (!bytes) throw BadInput(bytes.problems());
-    return decodePicture(file, *bytes, 1).brightest;
+    DecodedImage image = decodeImage(file, *bytes);
+    return narrowTo8Bits(image, PictureFormat{}.white);
 }
 
 void readPicture(const std::string& file, const PictureFormat& format, std::span<std::uint8_t> out) {
@@ -303,9 +181,10 @@ void readPicture(const std::string& file, const PictureFormat& format, std::span
     if (!bytes) throw BadInput(bytes.problems());
     const auto side = static_cast<std::size_t>(format.side),
                channels = static_cast<std::size_t>(format.channels());
+    DecodedImage image = decodeImage(file, *bytes);
+    narrowTo8Bits(image, format.white);
     const ScaledPicture picture =
-        uprightPicture(scalePicture(decodePicture(file, *bytes, format.white), side, channels), channels,
-                       exifOrientation(*bytes));
+        uprightPicture(scalePicture(image, side, channels), channels, exifOrientation(*bytes));
     const std::size_t left = (side - picture.width) / 2, top = (side - picture.height) / 2;
     for (std::size_t c = 0; c < channels; ++c) {
         const auto plane = out.subspan(c * side * side, side * side);

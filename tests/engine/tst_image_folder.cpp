@@ -15,6 +15,7 @@
 #include "engine/data/dataset.h"
 #include "engine/data/image_folder.h"
 #include "engine/data/picture.h"
+#include "tests/support/samples/zip_file.h"
 #include "tests/support/test_main.h"
 
 #define STB_IMAGE_WRITE_IMPLEMENTATION
@@ -68,6 +69,16 @@ std::string pngSaying(std::uint32_t width, std::uint32_t height, const std::stri
     return "\x89PNG\r\n\x1a\n" +
            part("IHDR", number(width) + number(height) + std::string("\x08\0\0\0\0", 5)) +
            part("IDAT", packed) + part("IEND", "");
+}
+/// A lossless WebP file of 2×2 pixels with the grey values 1 to 4, and optional EXIF data.
+std::string webp(const std::string& exif = "") {
+    const auto chunk = [](const std::string& name, const std::string& body) {
+        return name + test::little(body.size(), 4) + body + std::string(body.size() % 2, '\0');
+    };
+    const std::string pixels =
+        chunk("VP8L", QByteArray::fromHex("2f014000001f9099f31f01b201ca546116d1ffd801").toStdString());
+    const std::string header = chunk("VP8X", test::little(8, 4) + test::little(1, 3) + test::little(1, 3));
+    return chunk("RIFF", "WEBP" + (exif.empty() ? pixels : header + pixels + chunk("EXIF", exif)));
 }
 /// Pixels without a pattern.
 Bytes speckled(int count) {
@@ -215,9 +226,12 @@ class TestImageFolder : public QObject {
         const std::string painted = bmp(20, 20, 3, speckled(1200));
         const char* const damaged = "is damaged or incomplete";
         row("empty", "", "is empty, expected a picture");
-        row("text", "not a picture", "is no PNG, JPEG, BMP or GIF picture");
+        row("text", "not a picture", "is not a PNG, JPEG, WebP, BMP or GIF image");
         row("web page", "<!DOCTYPE html><html>", "is no picture: it is a web page");
-        row("webp", "RIFF\x10\x01\x01\x01WEBPVP8 ", "is no PNG, JPEG, BMP or GIF picture");
+        row("webp", "RIFF\x10\x01\x01\x01WEBPVP8 ", damaged);
+        row("WebP without end", webp().substr(0, webp().size() - 4), damaged);
+        row("JPEG without a scan", photo.substr(0, photo.find("\xFF\xDA")) + "\xFF\xD9", damaged);
+        row("half a JPEG with an end marker", photo.substr(0, photo.size() / 2) + "\xFF\xD9", damaged);
         row("half a PNG", good.substr(0, good.size() / 2), damaged);
         row("PNG without end", good.substr(0, good.size() - 12), damaged);
         row("PNG cut in its header", good.substr(0, 20), damaged);
@@ -299,6 +313,13 @@ class TestImageFolder : public QObject {
             std::string file = png(2, 2, 1, upright[0]);
             file.insert(33, part("eXIf", exif));
             QCOMPARE(read(file, {2}), upright[orientation - 1]);
+            QCOMPARE(read(webp(exif), {2}), upright[orientation - 1]);
+            std::string photo = jpeg(2, 2, 1, {50, 100, 150, 200});
+            photo.insert(2,
+                         number(0xFFE10008 + std::uint32_t(exif.size())) + std::string("Exif\0\0", 6) + exif);
+            Bytes levels = read(photo, {2});
+            for (std::uint8_t& level : levels) level = std::uint8_t((level + 25) / 50);
+            QCOMPARE(levels, upright[orientation - 1]);
         }
     }
     void train_mayBeAClass() {
@@ -372,7 +393,7 @@ class TestImageFolder : public QObject {
         const auto problem = [&](int threads) {
             return problemOf([&] { loadDataset(ImagesData{.path = root(), .test = 1}, 1, threads); });
         };
-        QVERIFY(problem(1).ends_with(".png: is no PNG, JPEG, BMP or GIF picture"));
+        QVERIFY(problem(1).ends_with(".png: is not a PNG, JPEG, WebP, BMP or GIF image"));
         QVERIFY(problem(1).starts_with("data.path: " + root()));
         for (int i = 0; i < 20; ++i) QCOMPARE(problem(4), problem(1));
     }
