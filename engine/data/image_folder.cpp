@@ -23,7 +23,8 @@ constexpr int kMostFoldersAbove = 3;
 
 class ImageSearch {
   public:
-    explicit ImageSearch(const std::string& folder) {
+    ImageSearch(std::shared_ptr<const FileTree> files, const std::string& folder) {
+        found_.files = std::move(files);
         std::string root = folder;
         Folders classes = foldersBelow(root);
         const Folders parts = classes;
@@ -96,19 +97,18 @@ class ImageSearch {
     template <class Use>
     void eachEntry(const std::string& folder, const Use& use) {
         found_.folders.push_back(folder);
-        std::error_code error;
-        for (fs::directory_iterator entry(folder, error), end; !error && entry != end;
-             entry.increment(error)) {
-            const std::string name = entry->path().filename().string();
-            if (!name.starts_with('.') && name != "__MACOSX") use(*entry, name);
-        }
-        if (error) refuseFile(folder, "can't be read: " + error.message());
+        const auto entries = found_.files->list(folder);
+        if (!entries) throw BadInput(entries.problems());
+        for (const FileTree::Entry& entry : *entries)
+            if (!isHidden(entry)) use(entry, entry.name);
+    }
+    static bool isHidden(const FileTree::Entry& entry) {
+        return entry.name.starts_with('.') || entry.name == "__MACOSX";
     }
     Folders foldersIn(const std::string& folder) {
         Folders all;
-        eachEntry(folder, [&](const fs::directory_entry& entry, const std::string& name) {
-            std::error_code none;
-            if (entry.is_directory(none)) all.emplace(name, entry.path().string());
+        eachEntry(folder, [&](const FileTree::Entry& entry, const std::string& name) {
+            if (entry.isFolder) all.emplace(name, entry.path);
         });
         return all;
     }
@@ -136,20 +136,18 @@ class ImageSearch {
                      int depth = 0) {
         constexpr int kMaxNesting = 16;
         const std::size_t before = into.size();
-        eachEntry(folder, [&](const fs::directory_entry& entry, const std::string& name) {
-            std::error_code none;
+        eachEntry(folder, [&](const FileTree::Entry& entry, const std::string& name) {
             // Links to folders are not followed here, because they can form a cycle.
-            if (entry.is_directory(none) && !entry.is_symlink(none) && depth < kMaxNesting) {
-                take(entry.path().string(), label, into, depth + 1);
+            if (entry.isFolder && !entry.isLink && depth < kMaxNesting) {
+                take(entry.path, label, into, depth + 1);
                 return;
             }
             if (sameName(name, "Thumbs.db") || sameName(name, "desktop.ini")) return;
-            if (!hasReadableImageName(name) || !entry.is_regular_file(none))
-                return skipped_.push_back(entry.path().string());
+            if (!hasReadableImageName(name) || !entry.isRegularFile) return skipped_.push_back(entry.path);
             if (found_.train.size() + found_.test.size() == kMostImages)
                 refuseFile(folder, "there are more than " + std::to_string(kMostImages) +
                                        " pictures up to here, expected fewer");
-            into.push_back({entry.path().string(), label});
+            into.push_back({entry.path, label});
         });
         std::sort(into.begin() + static_cast<std::ptrdiff_t>(before), into.end(),
                   [](const auto& a, const auto& b) { return a.file < b.file; });
@@ -165,8 +163,11 @@ class ImageSearch {
 ImageFolder findImages(const std::string& folder) {
     std::error_code error;
     if (!fs::exists(folder, error)) refuseFile(folder, "this folder doesn't exist" + windowsPathHint(folder));
-    if (!fs::is_directory(folder, error)) refuseFile(folder, "is not a folder");
-    return ImageSearch(folder).found();
+    if (fs::is_directory(folder, error)) return ImageSearch(filesOnDisk(), folder).found();
+    if (!fs::is_regular_file(folder, error)) refuseFile(folder, "is not a folder or a zip archive");
+    ImageFolder found = ImageSearch(filesInZip(folder), folder).found();
+    found.folders = {folder};
+    return found;
 }
 
 }  // namespace rondo

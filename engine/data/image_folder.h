@@ -1,8 +1,11 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
+
+#include "engine/data/file_tree.h"
 
 namespace rondo {
 
@@ -13,10 +16,11 @@ struct LabelledImage {
 
 /// The pictures of a folder in which each class has a folder of its own. Nothing of them is read yet.
 struct ImageFolder {
+    std::shared_ptr<const FileTree> files;  ///< reads the images
     std::vector<std::string> classes;  ///< 2 to 255 names of folders, in Unicode's order
     /// By class and name. `test` is empty unless there is a folder for it.
     std::vector<LabelledImage> train, test;
-    /// All folders that were looked into. What was found holds until one of them changes.
+    /// The zip archive, or all folders that were looked into. The result holds until one of them changes.
     std::vector<std::string> folders;
     std::vector<std::string> warnings;  ///< about skipped files
 };
@@ -25,7 +29,7 @@ struct ImageFolder {
 /// or further down if a folder has nothing but another one. Hidden entries, `__MACOSX` and files that aren't
 /// named like pictures are left out. Throws BadInput with the folder and what is wrong with it: it has too
 /// few or too many classes, a class without pictures, or more than a million pictures. Cost: a list of the
-/// entries, about 50 ms for 100,000.
+/// entries, about 50 ms for 100,000. `folder` may also be a zip archive.
 ImageFolder findImages(const std::string& folder);
 
 }  // namespace rondo

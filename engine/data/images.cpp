@@ -19,8 +19,8 @@ namespace {
 constexpr std::size_t kMostImageValues = 1u << 30;  // of all samples together
 
 /// Reads the pictures side by side, in their order. Of several bad ones the first is reported.
-std::vector<std::uint8_t> readImages(const std::vector<LabelledImage>& images, const PictureFormat& format,
-                                     int threads, const LoadWatch& watch) {
+std::vector<std::uint8_t> readImages(const FileTree& files, const std::vector<LabelledImage>& images,
+                                     const PictureFormat& format, int threads, const LoadWatch& watch) {
     const auto size = static_cast<std::size_t>(format.bytes());
     std::vector<std::uint8_t> pixels(images.size() * size);
     const std::thread::id caller = std::this_thread::get_id();
@@ -28,7 +28,7 @@ std::vector<std::uint8_t> readImages(const std::vector<LabelledImage>& images, c
         if (watch.stop().stop_requested()) throw DataCancelled();
         if (i % 16 == 0 && std::this_thread::get_id() == caller)
             watch.at(static_cast<double>(i) / static_cast<double>(images.size()));
-        readPicture(images[i].file, format, std::span(pixels).subspan(i * size, size));
+        readPicture(files, images[i].file, format, std::span(pixels).subspan(i * size, size));
     });
     watch.at(1);
     return pixels;
@@ -42,12 +42,12 @@ std::vector<LabelledImage> pickImages(const std::vector<LabelledImage>& images, 
 }
 
 /// Sensors with 10, 12 or 14 bits store their values in 16-bit files. Empty if there are no such files.
-std::optional<double> guessedWhiteLevel(const std::vector<LabelledImage>& images,
+std::optional<double> guessedWhiteLevel(const FileTree& files, const std::vector<LabelledImage>& images,
                                         const LoadOptions& options) {
     std::vector<int> brightest(images.size());
     shareWork(images.size(), options.threads, [&](std::size_t i) {
         if (options.watch.stop().stop_requested()) throw DataCancelled();
-        brightest[i] = brightest16BitValue(images[i].file);
+        brightest[i] = brightest16BitValue(files, images[i].file);
     });
     const int largest = brightest.empty() ? 0 : std::ranges::max(brightest);
     if (largest == 0) return std::nullopt;
@@ -79,7 +79,7 @@ Dataset ImagesData::load(const LoadOptions& options) const {
                                                 ": choose a smaller size or fewer samples"});
     requireMemoryForData(values, "the images of " + path);
     const std::optional<double> white = pixelMax ? pixelMax : forDataPath(path, expected, [&] {
-        return guessedWhiteLevel(use.privateRows ? found.test : found.train, options);
+        return guessedWhiteLevel(*found.files, use.privateRows ? found.test : found.train, options);
     });
     format.white = white.value_or(format.white);
     if (!pixelMax && format.white != PictureFormat{}.white)
@@ -91,7 +91,8 @@ Dataset ImagesData::load(const LoadOptions& options) const {
     const auto samplesOf = [&](const std::vector<LabelledImage>& images, double from, double to) {
         Samples samples;
         samples.shape = {shape().dims, static_cast<std::int64_t>(found.classes.size())};
-        samples.pixels = readImages(images, format, options.threads, options.watch.part(from, to));
+        samples.pixels =
+            readImages(*found.files, images, format, options.threads, options.watch.part(from, to));
         for (const LabelledImage& image : images) samples.labels.push_back(image.label);
         return samples;
     };

@@ -82,7 +82,8 @@ DataOverview overview(const ImagesData& data, std::size_t, const LoadWatch& watc
                 if (i >= images.size() || found.pictures.labels.size() == kShownPictures) continue;
                 watch.at(0);
                 found.pictures.pixels.resize(found.pictures.pixels.size() + size);
-                readPicture(images[i]->file, format, std::span(found.pictures.pixels).last(size));
+                readPicture(*folder.files, images[i]->file, format,
+                            std::span(found.pictures.pixels).last(size));
                 found.pictures.labels.push_back(images[i]->label);
             }
     });

@@ -7,17 +7,23 @@
 #include <vector>
 
 #include "engine/config/json_fault.h"
-#include "engine/core/text_file.h"
 #include "engine/core/typed_input.h"
 #include "engine/data/exif.h"
 #include "engine/data/file_problem.h"
+#include "engine/data/file_tree.h"
 #include "engine/data/image_codecs.h"
 
 namespace rondo {
 
 namespace {
 
-constexpr std::size_t kMostPictureBytes = 64'000'000;  // of a file
+std::string readImageFile(const FileTree& files, const std::string& file) {
+    constexpr std::size_t kMaxBytes = 64'000'000;
+    auto bytes = files.read(file, kMaxBytes + 1);
+    if (!bytes) throw BadInput(bytes.problems());
+    if (bytes->size() > kMaxBytes) refuseFile(file, "is larger than 64 MB, the limit for an image file");
+    return std::move(bytes).value();
+}
 
 /// Chooses the decoder by the file's first bytes, because file extensions are often wrong.
 DecodedImage decodeImage(const std::string& file, std::string_view bytes) {
@@ -167,24 +173,31 @@ bool hasReadableImageName(std::string_view file) {
 }
 
 int brightest16BitValue(const std::string& file) {
+    return brightest16BitValue(*filesOnDisk(), file);
+}
+
+int brightest16BitValue(const FileTree& files, const std::string& file) {
     constexpr std::size_t kBitDepthAt = 24;
-    const auto head = beginningOf(file, kBitDepthAt + 1);
+    const auto head = files.read(file, kBitDepthAt + 1);
     if (!head || head->size() <= kBitDepthAt || !head->starts_with("\x89PNG") || head->back() != 16) return 0;
-    const auto bytes = readBytes(file, kMostPictureBytes, "picture");
-    if (!bytes) throw BadInput(bytes.problems());
-    DecodedImage image = decodeImage(file, *bytes);
+    const std::string bytes = readImageFile(files, file);
+    DecodedImage image = decodeImage(file, bytes);
     return narrowTo8Bits(image, PictureFormat{}.white);
 }
 
 void readPicture(const std::string& file, const PictureFormat& format, std::span<std::uint8_t> out) {
-    const auto bytes = readBytes(file, kMostPictureBytes, "picture");
-    if (!bytes) throw BadInput(bytes.problems());
+    readPicture(*filesOnDisk(), file, format, out);
+}
+
+void readPicture(const FileTree& files, const std::string& file, const PictureFormat& format,
+                 std::span<std::uint8_t> out) {
+    const std::string bytes = readImageFile(files, file);
     const auto side = static_cast<std::size_t>(format.side),
                channels = static_cast<std::size_t>(format.channels());
-    DecodedImage image = decodeImage(file, *bytes);
+    DecodedImage image = decodeImage(file, bytes);
     narrowTo8Bits(image, format.white);
     const ScaledPicture picture =
-        uprightPicture(scalePicture(image, side, channels), channels, exifOrientation(*bytes));
+        uprightPicture(scalePicture(image, side, channels), channels, exifOrientation(bytes));
     const std::size_t left = (side - picture.width) / 2, top = (side - picture.height) / 2;
     for (std::size_t c = 0; c < channels; ++c) {
         const auto plane = out.subspan(c * side * side, side * side);

@@ -7,6 +7,8 @@
 
 namespace rondo {
 
+class FileTree;
+
 /// How pictures of any size become samples of one size: squares of `side` pixels, grey or in colour.
 struct PictureFormat {
     std::int64_t side = 28;
@@ -27,6 +29,7 @@ bool hasReadableImageName(std::string_view file);
 /// The largest colour value of a PNG file with 16 bits per channel; 0 for any other file. Throws like
 /// readPicture().
 int brightest16BitValue(const std::string& file);
+int brightest16BitValue(const FileTree& files, const std::string& file);
 
 /// Reads a picture and writes its `format.bytes()` bytes, channel by channel. It is scaled by the mean over
 /// the area of each pixel, keeping its proportions, in the middle of the square; the rest gets the mean
@@ -35,5 +38,8 @@ int brightest16BitValue(const std::string& file);
 /// damaged, incomplete or no picture, larger than 64 MB or than 50 million pixels; no memory is taken for a
 /// size that is too large. Cost: as long as decoding takes, about 30 ms for a million pixels. Thread: any.
 void readPicture(const std::string& file, const PictureFormat& format, std::span<std::uint8_t> out);
+/// The same for a file that may be inside a zip archive.
+void readPicture(const FileTree& files, const std::string& file, const PictureFormat& format,
+                 std::span<std::uint8_t> out);
 
 }  // namespace rondo

@@ -5,6 +5,7 @@
 
 #include <QDir>
 #include <QFile>
+#include <QRegularExpression>
 #include <QTemporaryDir>
 #include <QTest>
 #include <fstream>
@@ -322,6 +323,33 @@ class TestImageFolder : public QObject {
             QCOMPARE(levels, upright[orientation - 1]);
         }
     }
+    void zipArchive_givesTheSameSamplesAsItsFolder() {
+        std::vector<test::ZipEntry> entries{
+            {"pets/", ""}, {"__MACOSX/pets/cat/._0.png", "x"}, {"pets/cat/.0.png", "x"}};
+        for (int i = 0; i < 40; ++i) {
+            const std::string name = (i % 2 ? "pets/cat/" : "pets/cat 2/") + std::to_string(i) + ".png";
+            entries.push_back({(i % 3 ? "" : "./") + name, png(4, 4, 1, Bytes(16, std::uint8_t(i)))});
+            put(name, entries.back().body);
+        }
+        const ImagesData spec{.path = put("pets.zip", test::zip(entries, true))};
+        const Dataset zipped = loadDataset(spec, 1, 4);
+        QVERIFY(zipped.schema == loadDataset(ImagesData{.path = root() + "/pets"}, 1).schema);
+        QCOMPARE(zipped.schema.classes, (std::vector<std::string>{"cat", "cat 2"}));
+        QVERIFY(zipped.schema.warnings.empty());
+        QCOMPARE(requireFiles(spec)->train, 32);
+    }
+    void badZipEntry_isNamed() {
+        const std::string good = png(4, 4, 1, speckled(16));
+        const auto problem = [&](const test::ZipEntry& entry) {
+            const std::string path = put("set.zip", test::zip({{"a/1.png", good}, entry}, true));
+            return QString::fromStdString(problemOf([&] { loadDataset(ImagesData{.path = path}, 1); }));
+        };
+        QVERIFY(problem({"b/1.png", good, -1, false}).contains("set.zip/b/1.png: can't be read"));
+        // The archive understates the size. Depending on its version, libzip may notice that first.
+        test::ZipEntry huge{"b/1.png", good, 100};
+        huge.body.resize(64'000'001);
+        QVERIFY(problem(huge).contains(QRegularExpression("b/1.png: (is larger than 64 MB|can't be read)")));
+    }
     void train_mayBeAClass() {
         for (const char* name : {"car", "ship", "train"}) putClass(name, 2, 10);
         QCOMPARE(findImages(root()).classes, (std::vector<std::string>{"car", "ship", "train"}));
@@ -331,7 +359,7 @@ class TestImageFolder : public QObject {
     void badFolder_isRefused() {
         const auto says = [&](const std::string& path) { return problemOf([&] { findImages(path); }); };
         QCOMPARE(says(root() + "/none"), root() + "/none: this folder doesn't exist");
-        QCOMPARE(says(put("file", "x")), root() + "/file: is not a folder");
+        QVERIFY(says(put("file", "x")).starts_with(root() + "/file: is not a folder or a readable zip"));
         const std::string expected = ", expected 2 to 255: one with pictures for each class";
         QCOMPARE(says(root()), root() + ": has 0 folders" + expected);
         putClass("train/cat", 1, 1);
