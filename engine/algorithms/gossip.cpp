@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/algorithms/updates/aggregator.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/compress/tally.h"
 #include "engine/core/text.h"
-#include "engine/trust/robust_mean.h"
 
 namespace rondo {
 
@@ -15,7 +15,7 @@ Gossip::Gossip(const GossipAlgorithm& spec, const RunSpec& run)
       graph_(makeGraph(spec, static_cast<int>(run.workers))),
       mixing_(metropolisWeights(graph_)),
       sendOrder_(sendOrder(graph_)),
-      liars_(run),
+      pipeline_(run),
       defence_(run.defence),
       suspicion_(run.suspicion),
       wary_(run.attack != AttackSpec{} || run.defence != DefenceSpec{}) {}
@@ -41,7 +41,9 @@ void Gossip::exchangeWarily(Communicator& comm, Worker& worker) const {
     const std::span<float> own = worker.weights().floats();
     const std::size_t rank = worker.rank().index();
     std::vector<float> told(own.begin(), own.end());
-    liars_.distort(worker.rank(), worker.step(), told);
+    OutgoingUpdate update{
+        .sender = worker.rank().value, .round = {worker.step().value}, .values = Values(told)};
+    pipeline_.apply(update);
     const auto& neighbours = graph_.neighbours[rank];
     const auto received = neighbourExchange(comm, told, neighbours, sendOrder_[rank]);
 
@@ -58,10 +60,12 @@ void Gossip::exchangeWarily(Communicator& comm, Worker& worker) const {
             for (std::size_t i = 0; i < own.size(); ++i) mean[i] += factor * all[k][i];
         }
     } else {
-        std::erase_if(all,
-                      [](std::span<const float> weights) { return !std::isfinite(squaredLength(weights)); });
-        if (all.empty()) return;
-        mean = robustMean(defence_, suspicion_, all, [](std::span<const float>) { return 0.0; }).mean;
+        const auto aggregator =
+            makeRobustAggregator(defence_, suspicion_, [](std::span<const float>) { return 0.0; });
+        for (const std::span<const float> weights : all)
+            if (std::isfinite(squaredLength(weights)))
+                aggregator->add({.values = weights, .validUntilTaken = true});
+        mean = aggregator->take().mean;
     }
     std::copy(mean.begin(), mean.end(), own.begin());
 }

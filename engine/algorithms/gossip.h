@@ -1,8 +1,8 @@
 #pragma once
 
 #include "engine/algorithms/graph.h"
-#include "engine/algorithms/lying_workers.h"
 #include "engine/algorithms/ports/algorithm.h"
+#include "engine/algorithms/updates/update_pipeline.h"
 
 namespace rondo {
 
@@ -46,7 +46,7 @@ class Gossip final : public Algorithm {
     Graph graph_;
     std::vector<MixingRow> mixing_;
     std::vector<std::vector<int>> sendOrder_;
-    LyingWorkers liars_;
+    UpdatePipeline pipeline_;
     DefenceSpec defence_;
     SuspicionSpec suspicion_;
     bool wary_;  ///< there is an attack or a defence

@@ -2,10 +2,9 @@
 
 #include <vector>
 
-#include "engine/algorithms/lying_workers.h"
 #include "engine/algorithms/ports/server.h"
-#include "engine/algorithms/ports/worker.h"
 #include "engine/algorithms/server_clock.h"
+#include "engine/algorithms/updates/update_pipeline.h"
 
 namespace rondo {
 
@@ -17,14 +16,12 @@ class GradientJudge {
     explicit GradientJudge(const RunSpec& spec);
     /// Whether the server judges each gradient. Otherwise it adds them up.
     bool judges() const { return judges_; }
-    /// Turns the worker's gradients into what it pushes, which may be a lie.
-    void prepare(Worker& worker) const;
     /// The mean of the gradients of a step that were kept apart; zeros if all are without samples. The server
     /// is told the judgement. Gradients with infinite values or none are left out by every defence.
-    std::vector<float> meanOf(ServerClock::Update& update, Server& server) const;
+    std::vector<float> meanOf(ServerClock::Update& update, const UpdatePipeline& pipeline,
+                              Server& server) const;
 
   private:
-    const LyingWorkers workers_;
     const DefenceSpec defence_;
     const SuspicionSpec suspicion_;
     const double learningRate_;

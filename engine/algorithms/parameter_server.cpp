@@ -16,11 +16,6 @@ constexpr Tag kPush = 1, kPull = 2, kClock = 3;
 /// Pushed by a worker that leaves. One byte long, which no gradient of floats can be.
 const std::byte kGoodbye[1]{};
 
-Values shardOf(Values whole, int servers, int index) {
-    const auto [begin, end] = chunkOf(static_cast<std::int64_t>(whole.size()), servers, index);
-    return whole.sub(static_cast<std::size_t>(begin), static_cast<std::size_t>(end - begin));
-}
-
 }  // namespace
 
 std::optional<Rank> ParameterServer::receivePush(Server& server,
@@ -34,9 +29,7 @@ std::optional<Rank> ParameterServer::receivePush(Server& server,
             } else if (!codec_ || elements == 0) {
                 push(from, floatsOf(bytes, elements));
             } else {
-                std::vector<float> decoded(elements);
-                codec_->add(bytes, decoded);
-                push(from, decoded);
+                push(from, pipeline_.decode(bytes, elements).values);
             }
         });
     });
@@ -51,15 +44,18 @@ void ParameterServer::train(Worker& worker) const {
         worker.forward();
         worker.backward();
         if (spec_.mode == ServerMode::Async) worker.weighForMean();
-        judge_.prepare(worker);
+        if (judge_.judges()) worker.weighAlike();
         Step next{worker.step().value + 1};
         worker.synchronise([&](Communicator& comm) {
+            OutgoingUpdate update{.sender = worker.rank().value,
+                                  .round = {worker.step().value},
+                                  .values = worker.gradients(),
+                                  .tag = kPush,
+                                  .compressor = worker.compressor()};
+            pipeline_.apply(update);
             std::vector<SendTicket> pushes;
             for (int server = 0; server < servers; ++server) {
-                const Values shard = shardOf(worker.gradients(), servers, server);
-                Compressor* compressor = worker.compressor();
-                Parcel push =
-                    compressor ? compressor->encode(shard, server, kPush) : parcelFrom(shard, kPush);
+                Parcel& push = update.messages[static_cast<std::size_t>(server)];
                 push.chunk = server;
                 pushes.push_back(comm.beginSend(rankOf(server), push));
             }
@@ -107,7 +103,7 @@ void ParameterServer::serveByClock(Server& server) const {
             // dropped.
             const float missing = static_cast<float>(workers_) / static_cast<float>(update->gradients);
             if (judge_.judges())
-                update->gradient = judge_.meanOf(*update, server);
+                update->gradient = judge_.meanOf(*update, pipeline_, server);
             else if (update->gradients < workers_)
                 for (float& value : update->gradient) value *= missing;
             server.update(update->gradient);

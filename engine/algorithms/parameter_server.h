@@ -38,6 +38,7 @@ class ParameterServer final : public Algorithm {
         : spec_(spec),
           codec_(makeCodec(run.compression)),
           workers_(static_cast<int>(run.workers)),
+          pipeline_(run),
           judge_(run) {}
     void train(Worker& worker) const override;
     std::vector<DirectedLink> links(std::size_t most) const override;
@@ -77,6 +78,7 @@ class ParameterServer final : public Algorithm {
     ParameterServerAlgorithm spec_;
     std::shared_ptr<const GradientCodec> codec_;  ///< of pushes; null: uncompressed
     int workers_;
+    UpdatePipeline pipeline_;
     GradientJudge judge_;
 };
 

@@ -9,18 +9,20 @@ namespace rondo {
 
 std::string seenByServer(const RunSpec& spec, std::int64_t samples, std::int64_t steps) {
     const ClientsSpec* clients = clientsOf(spec);
-    if (clients && std::holds_alternative<MasksPrivacy>(spec.privacy))
-        return "The server sees only sums of " + counted(chosenPerRound(*clients), "client") +
-               ": the update of a single one is noise to it";
+    const auto* noise = std::get_if<NoisePrivacy>(&spec.privacy);
+    const bool noisy = clients && noise && noise->at == NoiseAt::Clients && noise->multiplier > 0;
+    if (clients && usesSecureAggregation(spec.privacy))
+        return std::string("The server sees only the ") + (noisy ? "noisy" : "exact") + " sum over " +
+               (noise ? "about " : "") + counted(chosenPerRound(*clients), "client") +
+               (noisy ? ": the more noise, the less it can reconstruct"
+                      : ": a sum of few samples can still reveal one of them");
     const SampleShape shape = expectedShape(spec.data);
     const bool pictures = !shape.isSequence() && !shape.isPoint();
     const std::string those = counted(samples, pictures ? "picture" : "sample");
     std::string sentence = std::string("The server sees each ") + (clients ? "client's " : "worker's ");
     sentence += steps > 1 ? "change of weights after " + std::to_string(steps) + " local steps with " + those
                           : "gradient of " + those;
-    const auto* noise = std::get_if<NoisePrivacy>(&spec.privacy);
-    if (clients && noise && noise->at == NoiseAt::Clients)
-        return sentence + " under noise: the more, the less it can draw";
+    if (noisy) return sentence + " under noise: the more, the less it can draw";
     if (!std::holds_alternative<NoCompression>(spec.compression))
         return sentence + ", compressed: the more is left out, the less it can draw";
     if (samples > 1) return sentence + ": the more there are, the less it can draw";

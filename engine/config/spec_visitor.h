@@ -18,8 +18,8 @@ namespace rondo {
 /// The texts of one setting: its key in the file; its label, help and unit on the screen. The unit of a list
 /// is the name of one item. `applies`: false if the setting has no effect with the present other settings, so
 /// that a form can hide it. `newer`: version 0.1 doesn't know the setting and refuses it, so a text that is
-/// empty and a whole number that is 0 aren't written. `unset`: with it a group, a kind or a choice isn't
-/// either, since it says nothing.
+/// empty and a whole number that is 0 aren't written. `unset`: with it a group, a kind, a choice or a
+/// boolean isn't either, since it says nothing.
 struct Field {
     std::string_view key;
     std::string_view label;
@@ -71,6 +71,13 @@ class SpecVisitor {
     virtual void integer(const Field&, std::int64_t&, const IntegerLimits&) = 0;
     virtual void real(const Field&, double&, const RealLimits&) = 0;
     virtual void boolean(const Field&, bool&) = 0;
+    /// True, false or not set. A visitor that does not override it sees a choice of auto, true and false.
+    virtual void optionalBoolean(const Field& field, std::optional<bool>& value) {
+        static constexpr std::string_view kNames[]{"auto", "true", "false"};
+        std::size_t index = !value ? 0 : *value ? 1 : 2;
+        choice(field, index, kNames);
+        value = index == 0 ? std::nullopt : std::optional(index == 1);
+    }
     virtual void optionalInteger(const Field&, std::optional<std::int64_t>&, const IntegerLimits&) = 0;
     virtual void optionalReal(const Field&, std::optional<double>&, const RealLimits&) = 0;
     virtual void integers(const Field&, std::vector<std::int64_t>&, const IntegerLimits& each,

@@ -63,7 +63,8 @@ void SuspicionSpec::describe(SpecVisitor& v, bool applies) {
 void NoisePrivacy::describe(SpecVisitor& v) {
     choose(v,
            {"at", "Noise from",
-            "server: it adds the noise to the sum, so it must be trusted; clients: each adds its part"},
+            "server: it adds the noise to the sum; clients: each adds a share. The server must be trusted "
+            "unless clients add the noise under secure aggregation"},
            at);
     v.real({"clip", "Longest", "Longer updates are shortened to this"}, clip,
            {.low = 0, .high = 1e9, .aboveLow = true});
@@ -73,6 +74,16 @@ void NoisePrivacy::describe(SpecVisitor& v) {
                    {.low = 0, .high = 1, .aboveLow = true, .belowHigh = true});
     v.optionalReal({"budget", "ε at most", "The run ends before it has spent more"}, budget,
                    {.low = 0, .high = 1e6, .aboveLow = true});
+    v.boolean({.key = "secure_aggregation",
+               .label = "Secure aggregation",
+               .help = "Clients also mask their updates, so the server sees only their sum",
+               .newer = true,
+               .unset = !secureAggregation},
+              secureAggregation);
+    v.optionalBoolean({"secure", "Secure noise",
+                       "true: noise and client sampling come from OpenSSL; false: they follow from the seed, "
+                       "for teaching only; auto: true if a joined machine uses its own data"},
+                      secure);
 }
 
 void MasksPrivacy::describe(SpecVisitor& v) {

@@ -131,8 +131,8 @@ enum class NoiseAt { Server, Clients };
 constexpr auto namesOf(NoiseAt) {
     return nameList("server", "clients");
 }
-/// Differential privacy of clients (McMahan et al. 2018): each update is shortened to `clip`, and the sum of
-/// a round gets normal noise with deviation multiplier · clip.
+/// Client-level differential privacy (McMahan et al. 2018): each update is clipped to L2 norm `clip`, and
+/// Gaussian noise with standard deviation multiplier · clip is added to the sum of a round.
 struct NoisePrivacy {
     static constexpr std::string_view kind = "noise";
     NoiseAt at = NoiseAt::Server;
@@ -140,6 +140,10 @@ struct NoisePrivacy {
     double multiplier = 1;
     std::optional<double> delta;   ///< none: 10⁻⁵, and then no budget
     std::optional<double> budget;  ///< the run ends before it spends a higher ε
+    bool secureAggregation = false;
+    /// Noise and client sampling come from OpenSSL instead of the seed. If it is not set, they do whenever a
+    /// joined machine trains on its own data.
+    std::optional<bool> secure = {};
     void describe(SpecVisitor&);
     bool operator==(const NoisePrivacy&) const = default;
 };
@@ -151,5 +155,11 @@ struct MasksPrivacy {
     bool operator==(const MasksPrivacy&) const = default;
 };
 using PrivacySpec = std::variant<NoPrivacy, NoisePrivacy, MasksPrivacy>;
+
+/// True if clients mask their updates, with or without differential privacy.
+inline bool usesSecureAggregation(const PrivacySpec& privacy) {
+    const auto* noise = std::get_if<NoisePrivacy>(&privacy);
+    return noise ? noise->secureAggregation : std::holds_alternative<MasksPrivacy>(privacy);
+}
 
 }  // namespace rondo

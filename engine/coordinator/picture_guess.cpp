@@ -8,6 +8,7 @@
 #include "engine/algorithms/seen_by_server.h"
 #include "engine/checkpoint/start_weights.h"
 #include "engine/coordinator/teacher.h"
+#include "engine/core/text.h"
 #include "engine/ranks/data_source.h"
 #include "engine/ranks/shared_run.h"
 #include "engine/tensors/reconstruction.h"
@@ -70,7 +71,8 @@ void guessPicture(std::int64_t client, const RunMoment& moment, const std::stop_
                   FunctionRef<void(PictureGuessed)> tell) {
     const Samples& train = moment.data->train;
     requirePictures(moment.spec, train.shape);
-    const SeenUpdate seen = nextUpdateOf(client, moment);
+    const SeenUpdate seen = nextUpdateOf(client, moment, stop);
+    if (stop.stop_requested()) return;
     if (!std::ranges::all_of(seen.gradient, [](float value) { return std::isfinite(value); }))
         throw BadInput(Problem{"", "The client's update is no longer a number: the model has diverged."});
     const auto pictures = static_cast<std::int64_t>(seen.pictures.size());
@@ -79,6 +81,9 @@ void guessPicture(std::int64_t client, const RunMoment& moment, const std::stop_
     event.height = static_cast<std::int32_t>(train.shape.dims[1]);
     event.width = static_cast<std::int32_t>(train.shape.dims[2]);
     event.text = seenByServer(moment.spec, pictures, seen.steps);
+    if (seen.senders > 1)
+        event.text += ". The original shown is the closest of the " + counted(pictures, "image") +
+                      " in these " + counted(seen.senders, "update");
     std::chrono::steady_clock::time_point told;
     findPictures({moment.model, moment.weights, seen.gradient, pictures}, stop,
                  [&](const GuessedPictures& guess) {

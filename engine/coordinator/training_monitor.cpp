@@ -48,6 +48,7 @@ TrainingMonitor::TrainingMonitor(const RunSpec& spec, const Dataset& data, Runti
       sequence_(sequence),
       model_(model),
       wholeWeights_(static_cast<int>(spec.workers), model.parameters()),
+      divergence_(spec),
       privacy_(privacyLossOf(spec)) {}
 
 void TrainingMonitor::beginWorld(int workers, StepTotals& totals, const Algorithm& algorithm) {
@@ -175,14 +176,17 @@ RunProgress TrainingMonitor::progressAt(Step border, std::vector<HistoryEntry> h
 
 void TrainingMonitor::watchLoss(Step step) {
     const auto loss = totals_->lossOf(step);
-    if (diverged_ || spec_.weights.modelled || step.value < 0 || !loss || std::isfinite(*loss)) return;
-    diverged_ = true;
+    if (spec_.weights.modelled || step.value < 0 || !loss) return;
+    warnOfDivergence(step.value + 1, divergence_.afterTraining(step.value + 1, *loss));
+}
+
+void TrainingMonitor::warnOfDivergence(std::int64_t stepsDone, std::optional<std::string> warning) {
+    if (!warning) return;
     Notice notice;
     notice.stamp = stamp();
     notice.kind = Notice::Kind::Divergence;
-    notice.step = step.value;
-    notice.text = "The loss is no longer a number at step " + std::to_string(step.value + 1) +
-                  ": the run diverged. A smaller learning rate is the usual cure.";
+    notice.step = static_cast<std::int32_t>(stepsDone - 1);
+    notice.text = *std::move(warning);
     sink_.publish(notice);
 }
 
@@ -242,6 +246,8 @@ void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& work
         sink_.publish(measured);
     }
     tellTrust(entry);
+    if (replica && data_.test.size() > 0)
+        warnOfDivergence(stepsDone, divergence_.afterTest(stepsDone, scores.loss));
     if (auto boundary = replica ? decisionBoundary(*replica, data_.test) : std::nullopt) {
         boundary->stamp = stamp();
         boundary->step = event.step;

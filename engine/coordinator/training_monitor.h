@@ -14,6 +14,7 @@
 #include "engine/checkpoint/checkpoint.h"
 #include "engine/comm/runtime.h"
 #include "engine/control/run_control.h"
+#include "engine/coordinator/divergence.h"
 #include "engine/coordinator/live_model.h"
 #include "engine/core/functions.h"
 #include "engine/data/dataset.h"
@@ -109,6 +110,7 @@ class TrainingMonitor {
     /// Adds what ranks have reported since to the entries.
     void complete(std::vector<HistoryEntry>& history) const;
     void watchLoss(Step step);
+    void warnOfDivergence(std::int64_t stepsDone, std::optional<std::string> warning);
     void watchSpeed(Picoseconds now);
     void meetAndEvaluate(MonitoredWorker& worker, std::int64_t stepsDone);
     std::int64_t stepsDone(Step step) const;
@@ -145,7 +147,7 @@ class TrainingMonitor {
     std::unique_ptr<Replica> evaluated_;      ///< the model that gets the gathered weights
     std::int64_t evaluatedAt_ = 0;            ///< steps done
     std::atomic<bool> conditionMet_ = false;  ///< set by any rank's lane
-    bool diverged_ = false;
+    DivergenceWatch divergence_;
     std::optional<Samples> marked_;             ///< test pictures with the back door's mark, once it is tried
     const std::optional<PrivacyLoss> privacy_;  ///< of clients, if noise protects it
 

@@ -17,11 +17,13 @@ ClientsDescribed describeClients(const RunSpec& spec, const ClientSplit& split, 
     described.classes = static_cast<std::int32_t>(train.shape.classes);
     described.samples = labelCounts(split, train);
     const auto width = static_cast<std::size_t>(described.classes);
+    const auto* noise = std::get_if<NoisePrivacy>(&spec.privacy);
+    const bool withheld = noise && noise->secure.value_or(!withOwnData.empty());
     std::vector<std::int32_t> known;
     for (std::int64_t client = 0; client < split.clients(); ++client) {
         const auto own =
             std::span(described.samples).subspan(static_cast<std::size_t>(client) * width, width);
-        if (std::find(withOwnData.begin(), withOwnData.end(), client) == withOwnData.end())
+        if (!withheld && std::find(withOwnData.begin(), withOwnData.end(), client) == withOwnData.end())
             known.insert(known.end(), own.begin(), own.end());
         else
             std::fill(own.begin(), own.end(), ClientsDescribed::kNotShared);
@@ -109,10 +111,10 @@ void ClientRegistry::tell(ClientReturned returned, ClientMessages messages) {
     shared_.sink.publish(returned);
 }
 
-void ClientRegistry::notice(std::string text) {
+void ClientRegistry::notice(Notice::Kind kind, std::string text) {
     Notice event;
     event.stamp = sequence_.stamp(nanosecondsOf(now()));
-    event.kind = Notice::Kind::Warning;
+    event.kind = kind;
     event.text = std::move(text);
     shared_.sink.publish(event);
 }

@@ -19,7 +19,7 @@
 namespace rondo {
 
 /// The event that describes the clients of a run, still without a stamp. Clients in `withOwnData` train on
-/// samples of their machine, so their label counts are left out.
+/// samples of their machine, so their label counts are left out. With privacy.secure, all label counts are.
 ClientsDescribed describeClients(const RunSpec& spec, const ClientSplit& split, const Samples& train,
                                  std::span<const std::int64_t> withOwnData = {});
 
@@ -42,11 +42,13 @@ class ClientRegistry final : public ClientHost {
     Picoseconds now() const override;
     void timeIs(Picoseconds now) override;
     void tell(ClientReturned returned, ClientMessages messages) override;
-    void notice(std::string text) override;
+    void notice(Notice::Kind kind, std::string text) override;
+    void countSecureRound() override { ++secureRounds_; }
 
     const std::vector<ClientFigures>& figures() const { return figures_; }
     /// Empty unless the defence leaves out whole updates.
     const std::vector<JudgedUpdates>& judged() const { return judged_; }
+    std::int64_t secureRounds() const { return secureRounds_; }
     void save(RankState& into) const;
     void restore(const RankState& from);
 
@@ -65,6 +67,7 @@ class ClientRegistry final : public ClientHost {
     std::unique_ptr<HeldOutLoss> heldOut_;    ///< made when it is first asked for
     double forwardShare_;                     ///< of the training time
     std::vector<std::uint64_t> eventCounts_;  ///< by client
+    std::int64_t secureRounds_ = 0;
 };
 
 }  // namespace rondo

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <stop_token>
 #include <vector>
 
 #include "engine/data/dataset.h"
@@ -19,16 +20,21 @@ struct RunMoment {
     std::int32_t step = 0;       ///< steps or rounds so far
 };
 
-/// What the server gets from one client, or from one worker where there are none.
+/// What the server can read of one client's update, or of one worker's where there are no clients.
 struct SeenUpdate {
     std::vector<float> gradient;         ///< as in SeenGradient
     std::vector<std::int64_t> pictures;  ///< in it, as places in the training data; each counts once
     std::int64_t steps = 0;              ///< optimiser updates of a client on its own
+    std::int64_t senders = 1;            ///< whose updates it combines
 };
 
-/// Makes the update that this client would send now, by training it: with its samples, its local steps, its
-/// compression, its noise or mask. Throws BadInput where a server gets no updates of single clients, and for
-/// clients that there aren't. Cost: one task of a client. Thread: any.
-SeenUpdate nextUpdateOf(std::int64_t client, const RunMoment& moment);
+/// Trains this client and passes its update through the run's UpdatePipeline, then decodes it as the server
+/// does. Under secure aggregation the result is the unmasked sum of the next round's cohort; for a colluding
+/// attacker it is the attackers' common update. If the next round does not sample the client, it replaces one
+/// that it does. Nobody drops out.
+///
+/// Throws BadInput if no server receives single updates, or if there is no such client. After a stop the
+/// gradient is empty. Cost: one task for each sender. Thread: any.
+SeenUpdate nextUpdateOf(std::int64_t client, const RunMoment& moment, const std::stop_token& stop = {});
 
 }  // namespace rondo

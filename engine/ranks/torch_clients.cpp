@@ -6,11 +6,9 @@
 #include "engine/algorithms/federated/aggregation.h"
 #include "engine/algorithms/federated/client_choice.h"
 #include "engine/algorithms/federated/federated.h"
-#include "engine/algorithms/federated/private_round.h"
 #include "engine/compress/residual.h"
 #include "engine/core/random.h"
 #include "engine/tensors/batch.h"
-#include "engine/trust/liars.h"
 #include "engine/trust/poison.h"
 
 namespace rondo {
@@ -45,7 +43,7 @@ TorchClients::TorchClients(const RunSpec& spec, const Samples& train, ClientData
       compresses_(!std::holds_alternative<NoCompression>(spec.compression)),
       remembers_(rememberedCopies(spec.compression) > 0),
       samples_(train),
-      liars_(liarsOf(spec)),
+      pipeline_(spec),
       data_(data),
       buckets_(buckets),
       replica_(replica),
@@ -78,11 +76,8 @@ ClientWork TorchClients::train(std::int64_t client, std::int64_t round) {
     client_ = client;
     taskRound_ = round;
     memory_ = scaffold_ || remembers_ ? &data_.memoryOf(client) : nullptr;
-    const std::uint64_t seed = seedFor(
-        seedFor(static_cast<std::uint64_t>(spec_.seed), "client trains", static_cast<std::uint64_t>(client)),
-        "round", static_cast<std::uint64_t>(round));
-    const bool lies = std::binary_search(liars_.begin(), liars_.end(), client);
-    const std::vector<std::int64_t> samples = samplesToTrain(lies);
+    const std::uint64_t seed = taskSeed(static_cast<std::uint64_t>(spec_.seed), client, round);
+    const std::vector<std::int64_t> samples = samplesToTrain(pipeline_.isAttacker(client));
     ClientWork work;
     work.own = static_cast<std::int64_t>(samples.size());
     chosen_.assign(samples.begin(), samples.end());
@@ -90,7 +85,7 @@ ClientWork TorchClients::train(std::int64_t client, std::int64_t round) {
         trainLocally(samples, seed, work);
     else
         takeGradient(samples, seed, work);
-    if (lies) distort(spec_.attack, floatsOf(replica_.trainedGradients()), seedFor(seed, "lie"));
+    work_ = work;
     return work;
 }
 
@@ -180,10 +175,7 @@ void TorchClients::takeGradient(std::span<const std::int64_t> samples, std::uint
     backward(chosen_, work);
 }
 
-Parcel TorchClients::answer(Tag tag) {
-    const std::span<float> change = floatsOf(replica_.trainedGradients());
-    addOwnNoise(spec_, client_, taskRound_, change);
-    if (!compresses_) return parcelOf(change, tag);
+Compressor& TorchClients::prepareCompressor() {
     // Compression without memory still draws random numbers: a new seed for each answer.
     std::unique_ptr<Compressor>& compressor = remembers_ ? memory_->compressor : memoryless_;
     if (!compressor || !remembers_) {
@@ -196,12 +188,27 @@ Parcel TorchClients::answer(Tag tag) {
         compressor->save(before_);
     }
     compressor->beginStep(taskRound_ / std::max<std::int64_t>(1, roundsUntil(spec_, samples_.size(), 1)));
-    const CompressionTally before = compressor->tally();
-    const Parcel parcel = compressor->encode(change, 0, tag);
-    tally_.denseBytes += compressor->tally().denseBytes - before.denseBytes;
-    tally_.encodedBytes += compressor->tally().encodedBytes - before.encodedBytes;
-    tally_.error = compressor->tally().error;
-    return parcel;
+    return *compressor;
+}
+
+const OutgoingUpdate& TorchClients::answer(Tag tag, const RoundTerms& round, const MaskingClient* keys) {
+    Compressor* const compressor = compresses_ ? &prepareCompressor() : nullptr;
+    const CompressionTally before = compressor ? compressor->tally() : CompressionTally{};
+    outgoing_.emplace(OutgoingUpdate{.sender = client_,
+                                     .round = round,
+                                     .values = floatsOf(replica_.trainedGradients()),
+                                     .tag = tag,
+                                     .compressor = compressor,
+                                     .keys = keys,
+                                     .samples = work_.own,
+                                     .steps = work_.steps});
+    pipeline_.apply(*outgoing_);
+    if (compressor) {
+        tally_.denseBytes += compressor->tally().denseBytes - before.denseBytes;
+        tally_.encodedBytes += compressor->tally().encodedBytes - before.encodedBytes;
+        tally_.error = compressor->tally().error;
+    }
+    return *outgoing_;
 }
 
 void TorchClients::settle(bool taken) {

@@ -3,6 +3,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <vector>
 
 #include "engine/algorithms/ports/clients.h"
@@ -50,7 +51,7 @@ class TorchClients final : public ClientTrainer {
         return data_.split.amounts()[static_cast<std::size_t>(client)];
     }
     ClientWork train(std::int64_t client, std::int64_t round) override;
-    Parcel answer(Tag tag) override;
+    const OutgoingUpdate& answer(Tag tag, const RoundTerms& round, const MaskingClient* keys) override;
     void settle(bool taken) override;
     std::span<float> serverControl() override;
     std::span<const float> controlChange() override;
@@ -69,6 +70,8 @@ class TorchClients final : public ClientTrainer {
     void takeGradient(std::span<const std::int64_t> samples, std::uint64_t seed, ClientWork& work);
     /// Computes the gradient of the mean loss over these samples.
     void backward(std::span<const std::int64_t> samples, ClientWork& work);
+    /// The compressor of the present client, ready for its update.
+    Compressor& prepareCompressor();
     void changeControl(std::int64_t steps);
     /// Runs `work` and records its time, unless times are modelled.
     void timed(Phase phase, FunctionRef<void()> work, bool fused = false);
@@ -77,7 +80,7 @@ class TorchClients final : public ClientTrainer {
     const FederatedAlgorithm* const averaging_;  ///< of spec_; null: large batches
     const bool scaffold_, compresses_, remembers_;
     const Samples& samples_;
-    const std::vector<std::int32_t> liars_;
+    const UpdatePipeline pipeline_;
     Samples poisoned_;                      ///< of the present client, if it trains with changed samples
     const Samples* trainedWith_ = nullptr;  ///< samples_ or poisoned_
     ClientData& data_;
@@ -87,6 +90,8 @@ class TorchClients final : public ClientTrainer {
     torch::Tensor given_;  ///< weights at the start of the client's task
     torch::Tensor serverControl_, controlChange_, correction_;
     std::int64_t client_ = 0, taskRound_ = 0;
+    ClientWork work_;  ///< of the present client
+    std::optional<OutgoingUpdate> outgoing_;
     std::vector<std::int64_t> chosen_;        ///< of the present client's samples: those of its task
     ClientMemory* memory_ = nullptr;          ///< of the present client
     std::unique_ptr<Compressor> memoryless_;  ///< for one answer, where compression remembers nothing

@@ -237,6 +237,7 @@ RankFigures TorchServer::figures() const {
     if (clients_) {
         figures.clients = clients_->figures();
         figures.judged = clients_->judged();
+        figures.secureRounds = clients_->secureRounds();
     }
     if (privacy_) figures.epsilon = privacy_->after(shared_.start.step.value + updates_);
     return figures;

@@ -3,6 +3,7 @@
 #include "engine/algorithms/federated/client_choice.h"
 #include "engine/algorithms/federated/private_round.h"
 #include "engine/core/plain_number.h"
+#include "engine/model/model_plan.h"
 #include "engine/settings/rules.h"
 
 namespace rondo {
@@ -31,6 +32,20 @@ void checkBudget(const NoisePrivacy& noise, const RunSpec& spec, RuleCheck& chec
                       ", which the first round spends; more noise or fewer clients in a round spend less");
 }
 
+/// True if training updates the running mean and variance of a batch normalisation.
+bool trainsBatchStatistics(const RunSpec& spec) {
+    try {
+        const ModelPlan model = planModel(spec, expectedShape(spec.data));
+        for (const LayerPlan& layer :
+             std::span(model.layers).subspan(static_cast<std::size_t>(model.frozenLayers)))
+            for (const OpPlan& op : layer.ops)
+                if (std::holds_alternative<BatchNormPlan>(op.kind)) return true;
+        return false;
+    } catch (const BadInput&) {
+        return false;  // other rules say why the model does not fit the data
+    }
+}
+
 /// What would tell more of a client than its part in a sum with noise.
 void checkPromise(const NoisePrivacy& noise, const RunSpec& spec, RuleCheck& check) {
     const std::string alone = " with noise: its promise counts on clients that are drawn anew for each round";
@@ -44,7 +59,10 @@ void checkPromise(const NoisePrivacy& noise, const RunSpec& spec, RuleCheck& che
                           ", expected none with noise: the model would also depend on what clients tell "
                           "without any");
     }
-    if (noise.at == NoiseAt::Server) return;
+    check.require(noise.multiplier == 0 || !trainsBatchStatistics(spec), "model.norm",
+                  "batch, expected group or none with differential privacy: the noise would make the running "
+                  "variances of batch normalisation negative, and without noise they would reveal the data");
+    if (noise.at == NoiseAt::Server || noise.secureAggregation) return;  // checkMasks has the same rules
     check.require(
         std::holds_alternative<NoCompression>(spec.compression), "compression.kind",
         std::string(nameOf(spec.compression)) +

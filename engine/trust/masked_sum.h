@@ -26,6 +26,7 @@ class MaskedSum {
     /// A masked update.
     void add(std::int64_t client, std::span<const std::uint32_t> masked);
     std::int64_t answers() const;
+    bool responded(std::int64_t client) const { return at(client).answered; }
     /// Whether the clients that answered can take off all masks.
     bool canBeUnmasked() const;
 

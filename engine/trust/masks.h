@@ -44,9 +44,12 @@ std::vector<float> fromGrid(std::span<const std::uint32_t> sum, double shares, d
 // With whom each client masks its update: everybody in a small round, else some neighbours (Bell et al.
 // 2020), since each of them costs a mask as long as the update.
 
-/// Neighbours of each client in a round of so many: all others, or 2·⌊2·log₂ n⌋ if these are fewer. In rounds
-/// of up to 10,000 clients, if a fifth of them vanish, fewer than 1 in 100 rounds can't be unmasked; and if a
-/// fifth tell the server all that they know, it learns another client's update in fewer than 1 of 100.
+/// The number k of neighbours of each client: all others, or 2·⌊2·log₂ n⌋ if that is fewer.
+///
+/// A round can be unmasked only if more than half of every neighbourhood responds. Any ⌊k/2⌋ dropouts are
+/// therefore safe, and one more can lose the round: 13 of 100 clients are always tolerated. With up to 10,000
+/// clients, fewer than 1 in 100 rounds are lost if a random fifth of the clients drop out, and fewer than 1
+/// in 100 rounds expose an update if a random fifth collude with the server.
 std::int64_t maskNeighbours(std::int64_t clients);
 /// How many of a client and its neighbours must answer, so that its masks can be taken off: more than half.
 std::int64_t sharesNeeded(std::int64_t neighbours);

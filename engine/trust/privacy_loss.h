@@ -5,18 +5,21 @@
 
 namespace rondo {
 
-/// What one round tells of whether a certain client was among those to choose from: the Rényi divergence at a
-/// whole order from 2 on (Mironov, Talwar and Zhang 2019). Each client is chosen with the probability
-/// `share`, independently of the others. The sum of updates gets normal noise, whose deviation is
-/// `multiplier` times the length of the longest update. Time: a few logarithms for each step up to the order.
-double renyiLoss(double share, double multiplier, std::int64_t order);
+/// The Rényi divergence of one round of the sampled Gaussian mechanism, at any order above 1 (Mironov, Talwar
+/// and Zhang 2019). Each client is sampled independently with probability `share`, and the noise has a
+/// standard deviation of `multiplier` clipping norms. Whole orders use the binomial sum, and fractional
+/// orders use numerical integration.
+double renyiLoss(double share, double multiplier, double order);
 
-/// The ε of differential privacy after some rounds, for a given δ. Over many orders, the losses of all rounds
-/// are added, and turned into an ε as in Canonne, Kamath and Steinke (2020); the least ε holds. Making one
-/// takes some milliseconds.
+/// An RDP accountant. It adds up the Rényi divergences of all rounds, converts them to an ε for the given δ
+/// (Canonne, Kamath and Steinke 2020), and takes the smallest ε over all orders. The orders are those of
+/// Opacus (1.1, 1.2, …, 10.9 and 12, …, 63) and more up to 4096. Construction takes a few milliseconds.
 class PrivacyLoss {
   public:
-    PrivacyLoss(double share, double multiplier, double delta);
+    /// Whether the adversary knows which clients were sampled. If it does, there is no amplification by
+    /// sampling, and a client only gains from the rounds that it sits out.
+    enum class Cohort { Secret, Known };
+    PrivacyLoss(double share, double multiplier, double delta, Cohort cohort = Cohort::Secret);
     /// Infinite without noise.
     double after(std::int64_t rounds) const;
     /// The most rounds that spend no more than this ε.

@@ -63,6 +63,14 @@ struct Round {
     }
 };
 
+/// The server of a round of this size, which gets an empty update from every client but those in `gone`.
+bool survives(std::int64_t size, std::uint64_t seed, const std::set<std::int64_t>& gone) {
+    MaskedSum server(size, seed, 0);
+    for (std::int64_t client = 0; client < size; ++client)
+        if (!gone.contains(client)) server.add(client, {});
+    return server.canBeUnmasked();
+}
+
 /// χ² of the bytes against equal frequencies: 255 on average, with a standard deviation of 22.6.
 double unevenness(const Update& update) {
     std::array<double, 256> counts{};
@@ -181,6 +189,39 @@ class TestMasks : public QObject {
         QCOMPARE(maskNeighbours(16), 15);
         QCOMPARE(maskNeighbours(100), 26);
         QVERIFY(drawMaskGroups(100, 5) != drawMaskGroups(100, 6));
+    }
+
+    // The worst case is that all dropouts are neighbours of one client.
+    void halfOfTheNeighbours_mayAlwaysDropOut_andNoMore() {
+        for (const std::int64_t size : {3, 10, 17, 18, 100, 1000}) {
+            const auto neighbours = drawMaskGroups(size, 1).front();
+            std::set gone(neighbours.begin(), neighbours.begin() + maskNeighbours(size) / 2);
+            QVERIFY(survives(size, 1, gone));
+            gone.insert(0);
+            QVERIFY(!survives(size, 1, gone));
+        }
+        QCOMPARE(maskNeighbours(100) / 2, 13);
+    }
+
+    // The table in engine/README.md.
+    void randomDropouts_loseRoundsLongBeforeHalfAreGone_data() {
+        QTest::addColumn<int>("dropouts");
+        QTest::addColumn<double>("lost");
+        QTest::addColumn<double>("tolerance");
+        QTest::newRow("20") << 20 << 0.0 << 0.01;
+        QTest::newRow("30") << 30 << 0.11 << 0.05;
+        QTest::newRow("40") << 40 << 0.90 << 0.05;
+    }
+    void randomDropouts_loseRoundsLongBeforeHalfAreGone() {
+        QFETCH(int, dropouts);
+        QFETCH(double, lost);
+        QFETCH(double, tolerance);
+        std::set<std::int64_t> gone;
+        for (int client = 0; client < dropouts; ++client) gone.insert(client);
+        constexpr int kRounds = 500;
+        double failed = 0;
+        for (std::uint64_t round = 0; round < kRounds; ++round) failed += survives(100, round, gone) ? 0 : 1;
+        QVERIFY2(std::abs(failed / kRounds - lost) <= tolerance, qPrintable(QString::number(failed)));
     }
 
     // What masks.h promises for rounds in which a fifth of the clients vanish, or tell the server what they

@@ -61,6 +61,31 @@ class TestPrivacyLoss : public QObject {
         isAbout(earlierEpsilon(share, multiplier, rounds, 1e-5), earlier, 0.01);
     }
 
+    // With q = 0.1 and δ = 10⁻⁵. Whole orders alone give 23.0 and 205 for the first two.
+    void littleNoise_needsFractionalOrders() {
+        isAbout(PrivacyLoss(0.1, 0.5, 1e-5).after(30), 21.00, 0.001);
+        isAbout(PrivacyLoss(0.1, 0.3, 1e-5).after(30), 64.5, 0.001);
+        isAbout(PrivacyLoss(0.1, 0.5, 1e-5).after(100), 35.23, 0.001);
+    }
+
+    void integral_agreesWithTheBinomialSum() {
+        for (const double share : {0.001, 0.1, 0.999})
+            for (const double multiplier : {0.001, 0.04, 0.1, 0.3, 1.0, 20.0})
+                for (const double order : {2.0, 3.0, 10.0})
+                    isAbout(renyiLoss(share, multiplier, order + 1e-9), renyiLoss(share, multiplier, order),
+                            1e-4);
+    }
+
+    void knownCohort_liesBetweenSecretSamplingAndNoSampling() {
+        constexpr auto kKnown = PrivacyLoss::Cohort::Known;
+        const double known = PrivacyLoss(0.1, 2, 1e-5, kKnown).after(100),
+                     all = PrivacyLoss(1, 2, 1e-5).after(100);
+        QVERIFY(known > PrivacyLoss(0.1, 2, 1e-5).after(100) && known < all);
+        // A client takes part in ten rounds on average, and may take part in more.
+        QVERIFY(known > PrivacyLoss(1, 2, 1e-5).after(10));
+        isAbout(PrivacyLoss(1, 2, 1e-5, kKnown).after(100), all, 1e-9);
+    }
+
     void lossOfARound_equalsThePlainSum() {
         for (const double share : {0.001, 0.1, 0.5, 0.999})
             for (const double multiplier : {0.7, 2.0, 20.0})
@@ -75,7 +100,7 @@ class TestPrivacyLoss : public QObject {
     void extremeValues_stayNumbers() {
         for (const double share : {1e-5, 0.1, 1.0})
             for (const double multiplier : {1e-3, 1.0, 1e6})
-                for (const std::int64_t order : {2, 4096}) {
+                for (const double order : {1.1, 2.0, 10.9, 4096.0}) {
                     const double loss = renyiLoss(share, multiplier, order);
                     QVERIFY2(std::isfinite(loss) && loss > 0, qPrintable(QString::number(loss)));
                 }
@@ -108,10 +133,10 @@ class TestPrivacyLoss : public QObject {
         spec.stop = {.rounds = 100};
         spec.privacy = NoisePrivacy{.multiplier = 1, .delta = 1e-5};
         QCOMPARE(*predict(spec).steps, 100);
-        isAbout(*predict(spec).epsilon, 7.97, 0.01);
+        isAbout(*predict(spec).epsilon, 7.90, 0.001);
         std::get<NoisePrivacy>(spec.privacy).budget = 4.5;
         QCOMPARE(*predict(spec).steps, 24);
-        isAbout(*predict(spec).epsilon, 4.50, 0.01);
+        isAbout(*predict(spec).epsilon, 4.49, 0.01);
         spec.stop = {.accuracy = 0.9};  // whenever that is
         QCOMPARE(*predict(spec).steps, 24);
         spec.privacy = NoPrivacy{};

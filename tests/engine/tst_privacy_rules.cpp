@@ -1,6 +1,7 @@
 // Settings of noise that couldn't keep its promise, and what is allowed instead.
 #include <QTest>
 
+#include "engine/settings/capabilities.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/test_main.h"
 
@@ -43,6 +44,12 @@ class TestPrivacyRules : public QObject {
         row("nova", "", "algorithm.correction=nova", "nova, expected none with noise");
         row("buffer", "", R"(algorithm={"kind":"federated","buffer":5})",
             "algorithm.buffer: 5, expected 0 with noise");
+        row("batch normalisation", "", R"(model={"kind":"lenet","norm":"batch"})",
+            "model.norm: batch, expected group");
+        row("masked and compressed", R"(,"secure_aggregation":true)", R"(compression={"kind":"sign"})",
+            "compression.kind: sign, expected none with privacy.secure_aggregation");
+        row("masked pair", R"(,"secure_aggregation":true)", "algorithm.fraction=0.02", "expected at least 3");
+        row("secure is no boolean", R"(,"secure":"very")", "", "privacy.secure");
         row("compressed noise", R"(,"at":"clients")", R"(compression={"kind":"sign"})",
             "compression.kind: sign, expected none with privacy.at clients");
     }
@@ -52,6 +59,29 @@ class TestPrivacyRules : public QObject {
         const auto read = changed(changes);
         QVERIFY(!read.ok());
         QVERIFY2(QString::fromStdString(read.error()).contains(says), read.error().c_str());
+    }
+
+    void batchStatistics_thatGetNoNoise_areAccepted() {
+        const QString model = R"(model={"kind":"lenet","norm":"batch"})";
+        QVERIFY(changed({model, R"(privacy={"kind":"noise","multiplier":0})"}).ok());
+        QVERIFY(changed({model, R"(privacy={"kind":"masks"})"}).ok());
+        QVERIFY(changed({model, "model.frozen=4", R"(privacy={"kind":"noise"})"}).ok());
+    }
+
+    void newSettings_reachOlderMachinesOnlyIfTheyAreSet() {
+        const Announcement older("rondo/0.2.0 (secure_aggregation differential_privacy)");
+        for (const char* unset : {"privacy.secure=auto", "privacy.secure_aggregation=false"}) {
+            const RunSpec spec = *changed({"privacy.kind=noise", unset});
+            QVERIFY2(toText(spec).find("secure") == std::string::npos, unset);
+            QVERIFY2(!older.whyUnfit(spec), unset);
+        }
+        for (const char* set :
+             {"privacy.secure=true", "privacy.secure=false", "privacy.secure_aggregation=true"}) {
+            const RunSpec spec = *changed({"privacy.kind=noise", set});
+            QVERIFY2(*runSpecFrom(toJson(spec)) == spec, set);
+            QVERIFY2(older.whyUnfit(spec), set);
+            QVERIFY2(!Announcement(Announcement::own()).whyUnfit(spec), set);
+        }
     }
 
     void promisesThatHold_areAccepted() {

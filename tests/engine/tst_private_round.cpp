@@ -49,7 +49,13 @@ void isAbout(double value, double expected, double relative) {
 
 /// The result of a round without any answer.
 std::vector<float> noiseOf(const RunSpec& spec, std::int64_t round) {
-    return makeNoisyMean(spec, kElements, round)->take().mean;
+    return makePrivateAggregator(spec, kElements, {round}, nullptr)->take().mean;
+}
+
+void transform(const RunSpec& spec, std::int64_t client, const RoundTerms& round,
+               std::vector<float>& change) {
+    OutgoingUpdate update{.sender = client, .round = round, .values = change};
+    UpdatePipeline(spec).apply(update);
 }
 
 }  // namespace
@@ -74,9 +80,9 @@ class TestPrivateRound : public QObject {
 
     void changes_areShortened_andCountTheSame() {
         const RunSpec spec = specWith(NoiseAt::Server, 0);
-        const auto mean = makeNoisyMean(spec, kElements, 0);
-        mean->add(1, changeOf(100), 5, 1);  // counts as 2 long
-        mean->add(2, changeOf(1), 5000, 1);
+        const auto mean = makePrivateAggregator(spec, kElements, {}, nullptr);
+        mean->add({1, changeOf(100), {}, 5});  // counts as 2 long
+        mean->add({2, changeOf(1), {}, 5000});
         const std::vector<float> expected = changeOf((2 + 1) / 10.0), got = mean->take().mean;
         for (std::size_t i = 0; i < kElements; ++i) QVERIFY(std::abs(got[i] - expected[i]) < 1e-7);
     }
@@ -91,17 +97,18 @@ class TestPrivateRound : public QObject {
         QFETCH(int, answers);
         const RunSpec spec = specWith(NoiseAt::Clients);
         for (const std::int64_t round : {0, 1}) {
-            const auto mean = makeNoisyMean(spec, kElements, round);
             const std::vector<std::int64_t> drawn = drawClients(*clientsOf(spec), 3, round);
             QVERIFY(drawn.size() > 3);
+            const RoundTerms terms{round, std::ssize(drawn)};
+            const auto mean = makePrivateAggregator(spec, kElements, terms, nullptr);
             std::vector<float> before;
             for (std::size_t i = 0; i < drawn.size() && i < static_cast<std::size_t>(answers); ++i) {
                 std::vector<float> change(kElements);
-                addOwnNoise(spec, drawn[i], round, change);
+                transform(spec, drawn[i], terms, change);
                 isAbout(deviation(change), kMultiplier * kClip / std::sqrt(static_cast<double>(drawn.size())),
                         0.03);
                 if (!before.empty()) QVERIFY(std::abs(correlation(before, change)) < 0.04);
-                mean->add(drawn[i], change, 1, 1);
+                mean->add({drawn[i], change});
                 before = change;
             }
             isAbout(deviation(mean->take().mean), kMultiplier * kClip / 10, 0.03);
@@ -110,10 +117,10 @@ class TestPrivateRound : public QObject {
 
     void clients_shortenTheirChangesThemselves() {
         std::vector<float> change = changeOf(100);
-        addOwnNoise(specWith(NoiseAt::Clients, 0), 7, 0, change);
+        transform(specWith(NoiseAt::Clients, 0), 7, {}, change);
         isAbout(deviation(change) * std::sqrt(double{kElements}), kClip, 1e-4);
         std::vector<float> untouched = changeOf(100);
-        addOwnNoise(specWith(NoiseAt::Server), 7, 0, untouched);
+        transform(specWith(NoiseAt::Server), 7, {}, untouched);
         QCOMPARE(untouched, changeOf(100));
     }
 
@@ -136,6 +143,14 @@ class TestPrivateRound : public QObject {
         isAbout(mean, 10, 0.02);
         isAbout(squares / kRounds - mean * mean, 100 * 0.1 * 0.9, 0.1);
         isAbout(together / kRounds, 0.1 * 0.1, 0.5);
+    }
+
+    void secureSampling_hasTheSameRate_andIgnoresTheSeed() {
+        const ClientsSpec clients{.clients = 20'000, .fraction = 0.1};
+        const std::vector<std::int64_t> drawn = drawClients(clients, 1, 0, true);
+        isAbout(static_cast<double>(drawn.size()), 2000, 0.15);  // seven standard deviations
+        QVERIFY(drawn != drawClients(clients, 1, 0, true));
+        QVERIFY(drawn != drawClients(clients, 1, 0));
     }
 
     void allClients_areDrawnIfAllTakePart() {

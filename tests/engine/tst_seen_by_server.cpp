@@ -35,9 +35,15 @@ class TestSeenByServer : public QObject {
                                      << "The server sees each client's change of weights after 4 local steps "
                                         "with 64 pictures: the more there are, the less it can draw";
         spec.privacy = MasksPrivacy{};
-        QTest::newRow("masks") << spec
-                               << "The server sees only sums of 10 clients: the update of a single one is "
-                                  "noise to it";
+        QTest::newRow("masks")
+            << spec
+            << "The server sees only the exact sum over 10 clients: a sum of few samples can still "
+               "reveal one of them";
+        spec.privacy = NoisePrivacy{.at = NoiseAt::Clients, .secureAggregation = true};
+        QTest::newRow("masks and noise")
+            << spec
+            << "The server sees only the noisy sum over about 10 clients: the more "
+               "noise, the less it can reconstruct";
         spec.privacy = NoPrivacy{};
         spec.algorithm = ParameterServerAlgorithm{};
         QTest::newRow("workers") << spec

@@ -194,7 +194,7 @@ class TestFederated : public QObject {
             std::copy(given.begin(), given.end(), replica.weights().begin());
             if (scaffold) std::ranges::fill(trainer.serverControl(), 0.01f);
             trainer.train(3, round);
-            const auto bytes = trainer.answer(1).bytes;
+            const auto bytes = trainer.answer(1, {round}, nullptr).messages.front().bytes;
             std::vector<std::byte> sent(bytes.begin(), bytes.end());
             if (scaffold) {
                 const auto more = std::as_bytes(trainer.controlChange());

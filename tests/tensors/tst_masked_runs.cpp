@@ -121,9 +121,8 @@ class TestMaskedRuns : public QObject {
         QCOMPARE(report.status, RunState::Finished);
         QCOMPARE(report.rounds, 6);
         QCOMPARE(*report.updateL2, 0.0);
-        QVERIFY(
-            log.hasNotice("Round 1 changes nothing: only 0 of 10 clients answered. Taking off the masks "
-                          "needs 6 of 10 clients."));
+        QVERIFY(log.hasNotice("round 1 are lost: 0 of 10 clients responded"));
+        QVERIFY(log.hasNotice("needs 6 responses"));
     }
 
     void updatesThatStayedMasked_areToldAsSuch() {

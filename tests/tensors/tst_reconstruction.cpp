@@ -112,7 +112,7 @@ class TestReconstruction : public QObject {
 
     void protection_spoilsThePicture_data() {
         QTest::addColumn<QString>("change");
-        for (const char* change : {"batch", "steps", "compression", "noise", "masks"})
+        for (const char* change : {"batch", "steps", "compression", "noise", "masks and noise"})
             QTest::newRow(change) << QString(change);
     }
     void protection_spoilsThePicture() {
@@ -123,10 +123,62 @@ class TestReconstruction : public QObject {
             spec.algorithm = FederatedAlgorithm{{.clients = 10, .fraction = 1}};
         if (change == "compression") spec.compression = TopKCompression{.density = 0.01};
         if (change == "noise") spec.privacy = NoisePrivacy{.at = NoiseAt::Clients};
-        if (change == "masks") spec.privacy = MasksPrivacy{};
+        if (change == "masks and noise")
+            spec.privacy = NoisePrivacy{.at = NoiseAt::Clients, .secureAggregation = true};
         const double distance = guessOf(spec).distance;
         qInfo("%s: distance %.4f", qPrintable(change), distance);
         QVERIFY(distance > 0.005);  // without any it is below 1e-9
+    }
+
+    // After one step of plain SGD, the change of the weights shows what the server has received.
+    void seenUpdates_areWhatTheServerTrainsWith_data() {
+        QTest::addColumn<QStringList>("changes");
+        const QString server = "algorithm.kind=parameter_server";
+        for (const char* attack : {"flip_sign", "scale", "noise", "flip_labels", "backdoor", "little"}) {
+            const QString change = QStringLiteral(R"(attack={"kind":"%1","share":0.5})").arg(attack);
+            QTest::addRow("workers, %s", attack) << QStringList{server, change};
+            QTest::addRow("clients, %s", attack) << QStringList{change};
+        }
+        QTest::newRow("compressed shards")
+            << QStringList{server, "algorithm.servers=3", "compression.kind=top_k"};
+        QTest::newRow("noise at clients") << QStringList{R"(privacy={"kind":"noise","at":"clients"})"};
+        QTest::newRow("masks") << QStringList{"privacy.kind=masks", "attack.kind=flip_sign"};
+        QTest::newRow("masks and noise")
+            << QStringList{R"(privacy={"kind":"noise","at":"clients","secure_aggregation":true})"};
+    }
+    void seenUpdates_areWhatTheServerTrainsWith() {
+        QFETCH(QStringList, changes);
+        constexpr int kSenders = 4;
+        RunSpec start = onePicture(LogisticModel{});
+        start.workers = kSenders;
+        start.algorithm = LargeBatchAlgorithm{{.clients = kSenders, .fraction = 1}};
+        start.stop = {.steps = 1};
+        auto settings = toJson(start);
+        for (const QString& change : changes) settings = *withAssignment(settings, change.toStdString());
+        const auto spec = runSpecFrom(settings);
+        QVERIFY2(spec.ok(), spec ? "" : spec.error().c_str());
+        const RunMoment moment = beforeRun(*spec, {});
+        std::vector<float> expected = moment.weights;
+        for (int sender = 0; sender < kSenders; ++sender) {
+            const SeenUpdate seen = nextUpdateOf(sender, moment);
+            if (usesSecureAggregation(spec->privacy)) QCOMPARE(std::ssize(seen.pictures), kSenders);
+            for (std::size_t i = 0; i < expected.size(); ++i)
+                expected[i] -= 0.1f / kSenders * seen.gradient[i];
+        }
+        const TrainingResult run = train(*spec);
+        QVERIFY(*run.report.updateL2 > 0.01);
+        QVERIFY2(apart(run.weights, expected) < 1e-5,
+                 qPrintable(QString::number(apart(run.weights, expected))));
+    }
+
+    // Each image activates only some neurons, so a small sum keeps the images apart.
+    void secureAggregationOfThreeImages_stillRevealsOne() {
+        RunSpec spec = onePicture(MlpModel{{200}});
+        spec.algorithm = LargeBatchAlgorithm{{.clients = 3, .fraction = 1}};
+        spec.privacy = MasksPrivacy{};
+        const PictureGuessed guess = guessOf(spec);
+        QVERIFY2(guess.distance < kRecognisable, qPrintable(QString::number(guess.distance)));
+        QVERIFY(guess.text.find("3 images") != std::string::npos);
     }
 
     void runsWithoutAPicture_sayWhy() {

@@ -1,9 +1,12 @@
 // Whole runs with noise for the privacy of clients.
 #include <QTest>
+#include <cstring>
 #include <mutex>
+#include <set>
 
 #include "engine/algorithms/federated/client_choice.h"
 #include "engine/algorithms/federated/private_round.h"
+#include "engine/algorithms/federated/round.h"
 #include "engine/algorithms/predict.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/runs/small_runs.h"
@@ -20,6 +23,17 @@ RunSpec noisy(NoisePrivacy noise, RunOn runOn = RunOn::Threads, std::int64_t wor
     RunSpec spec = clientsSpec(FederatedAlgorithm{.clients = kTen}, runOn, workers);
     spec.privacy = noise;
     return spec;
+}
+
+boost::json::object privacyIn(const Report& report) {
+    return toJson(report).at("privacy").as_object();
+}
+bool says(const Report& report, const char* key, std::string_view words) {
+    return std::string_view(privacyIn(report).at(key).as_string()).find(words) != std::string_view::npos;
+}
+
+std::shared_ptr<const Dataset> ownDigits() {
+    return std::make_shared<Dataset>(loadDataset(DigitsData{100, 1}, 8, 1));
 }
 
 struct PrivacyLog final : EventSink {
@@ -135,6 +149,130 @@ class TestPrivateRuns : public QObject {
         QCOMPARE(report.status, RunState::Finished);
         QCOMPARE(report.rounds, 12);
         for (const Notice& notice : log.notices) QVERIFY(notice.kind != Notice::Kind::Divergence);
+    }
+
+    void secureAggregation_changesOnlyTheLastDigits_data() { everyWayOfRunning_drawsTheSameNoise_data(); }
+    void secureAggregation_changesOnlyTheLastDigits() {
+        QFETCH(bool, atClients);
+        NoisePrivacy noise{.at = atClients ? NoiseAt::Clients : NoiseAt::Server, .multiplier = 0.1};
+        const auto withDropout = [&](double dropout, RunOn runOn) {
+            RunSpec spec = noisy(noise, runOn);
+            std::get<FederatedAlgorithm>(spec.algorithm).clients = kAllTen;
+            spec.stop.rounds = 3;
+            if (dropout > 0) spec.cluster.devices.emplace_back().dropout = dropout;
+            return spec;
+        };
+        const TrainingResult plain = train(withDropout(0.1, RunOn::Virtual));
+        noise.secureAggregation = true;
+        const TrainingResult masked = train(withDropout(0.1, RunOn::Virtual));
+        QVERIFY(apart(plain.weights, masked.weights) < 1e-4);
+        QCOMPARE(*masked.report.epsilon, *plain.report.epsilon);
+        QVERIFY(says(plain.report, "trust", "must be trusted"));
+        QCOMPARE(says(masked.report, "trust", "must be trusted"), !atClients);
+        QCOMPARE(privacyIn(masked.report).contains("server_epsilon"), atClients);
+        if (atClients)
+            QVERIFY(privacyIn(masked.report).at("server_epsilon").as_double() > *masked.report.epsilon);
+        Coordinated processes(withDropout(0, RunOn::Processes));
+        QCOMPARE(processes.train().report.weightsSha256,
+                 train(withDropout(0, RunOn::Threads)).report.weightsSha256);
+    }
+
+    // Of nine clients a third are sampled on average, so some cohorts are empty or too small to unmask.
+    void secureAggregation_withTinyCohorts_stillAddsTheFullNoise() {
+        RunSpec spec =
+            noisy({.at = NoiseAt::Clients, .clip = 0.01, .multiplier = 100, .secureAggregation = true});
+        std::get<FederatedAlgorithm>(spec.algorithm).clients = {.clients = 9, .fraction = 0.34};
+        spec.model = LogisticModel{};
+        std::set<std::size_t> sizes;
+        std::int64_t rounds = 0;
+        while (!sizes.contains(0) || !sizes.contains(1))
+            sizes.insert(drawClients(*clientsOf(spec), 7, rounds++).size());
+        spec.stop.rounds = rounds;
+        const TrainingResult run = train(spec);
+        QCOMPARE(run.report.rounds, rounds);
+        compareClosely(*run.report.updateL2,
+                       std::sqrt(static_cast<double>(rounds * std::ssize(run.weights))) / 3, 0.04,
+                       "update_l2");
+    }
+
+    void seededNoise_isCalledReproducible() {
+        RunControl control(2, false);
+        RunLog log;
+        const Report report = runTraining(noisy({}), control, log, {.source = dataOnce}).report;
+        QVERIFY(log.hasNotice("teaching only"));
+        QVERIFY(!privacyIn(report).at("secure").as_bool());
+        QVERIFY(says(report, "randomness", "teaching only"));
+        QVERIFY(says(report, "not_covered", "training loss"));
+    }
+
+    void secureNoise_cannotBeRepeated_andWithholdsClientMetrics_data() {
+        everyWayOfRunning_drawsTheSameNoise_data();
+    }
+    void secureNoise_cannotBeRepeated_andWithholdsClientMetrics() {
+        QFETCH(bool, atClients);
+        RunSpec spec =
+            noisy({.at = atClients ? NoiseAt::Clients : NoiseAt::Server, .multiplier = 10, .secure = true});
+        std::get<FederatedAlgorithm>(spec.algorithm).clients = kAllTen;  // so only the noise can differ
+        spec.stop.rounds = 1;
+        RunControl control(2, false);
+        RunLog log;
+        const TrainingResult run = runTraining(spec, control, log, {.source = dataOnce});
+        // Two runs differ by two independent noise vectors, each with a standard deviation of 1.
+        const std::vector<float> other = train(spec).weights;
+        double squares = 0;
+        for (std::size_t i = 0; i < other.size(); ++i) squares += std::pow(run.weights[i] - other[i], 2);
+        compareClosely(squares / static_cast<double>(other.size()), 2, 0.06, "variance");
+        QVERIFY(privacyIn(run.report).at("secure").as_bool());
+        QVERIFY(!log.hasNotice("teaching only"));
+        QVERIFY(toJson(run.report).at("train_loss").is_null());
+        QCOMPARE(log.returned.size(), std::size_t{10});
+        for (const ClientReturned& client : log.returned)
+            QVERIFY(std::isnan(client.loss) && std::isnan(client.updateNorm) && std::isnan(client.cosine));
+        QCOMPARE(log.clients.back().samples, std::vector<std::int32_t>(100, ClientsDescribed::kNotShared));
+    }
+
+    void ownData_turnsSecureNoiseOn_data() {
+        QTest::addColumn<bool>("atClients");
+        QTest::addColumn<bool>("turnedOff");
+        QTest::addColumn<bool>("olderWorkers");
+        QTest::addColumn<bool>("secure");
+        QTest::newRow("server") << false << false << false << true;
+        QTest::newRow("clients") << true << false << false << true;
+        QTest::newRow("turned off") << true << true << false << false;
+        QTest::newRow("server, older workers") << false << false << true << true;
+        QTest::newRow("clients, older workers") << true << false << true << false;
+    }
+    void ownData_turnsSecureNoiseOn() {
+        QFETCH(bool, atClients);
+        QFETCH(bool, turnedOff);
+        QFETCH(bool, olderWorkers);
+        QFETCH(bool, secure);
+        NoisePrivacy noise{.at = atClients ? NoiseAt::Clients : NoiseAt::Server};
+        if (turnedOff) noise.secure = false;
+        RunSpec spec = noisy(noise, RunOn::Processes);
+        std::get<FederatedAlgorithm>(spec.algorithm).clients = kAllTen;
+        spec.stop.rounds = 2;
+        std::set<std::string> models;
+        for (int time = 0; time < 2; ++time) {
+            Coordinated run(spec, {ownDigits()});
+            std::atomic<bool> lossSent = false;
+            run.pool.onSent = [&](Parcel& parcel) {
+                if (parcel.tag != kRequest || parcel.bytes.size() != sizeof(WorkerMessage)) return;
+                thread_local WorkerMessage message;
+                std::memcpy(&message, parcel.bytes.data(), sizeof message);
+                if (message.done.lossSum != 0) lossSent = true;
+                if (!olderWorkers || message.task >= 0) return;
+                message.done = {};
+                parcel.bytes = std::as_bytes(std::span(&message, 1));
+            };
+            const Report report = run.train().report;
+            QCOMPARE(report.status, RunState::Finished);
+            QCOMPARE(privacyIn(report).at("secure").as_bool(), secure);
+            QCOMPARE(run.sink.hasNotice("teaching only"), !secure);
+            QCOMPARE(lossSent.load(), !secure);
+            models.insert(report.weightsSha256);
+        }
+        QCOMPARE(std::ssize(models), secure ? 2 : 1);
     }
 
     void largeBatches_canHaveNoiseToo() {

@@ -465,7 +465,7 @@ class TestTraining : public QObject {
                 const auto* notice = std::get_if<Notice>(&event);
                 return notice && notice->kind == Notice::Kind::Divergence;
             });
-            QCOMPARE(hasNotice, !std::isfinite(*report.trainLoss));
+            QCOMPARE(hasNotice, !std::isfinite(*report.trainLoss) || !std::isfinite(*report.testLoss));
             if (hasNotice) return;
         }
         QFAIL("it never diverged");

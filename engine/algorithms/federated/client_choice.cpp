@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "engine/core/random.h"
+#include "engine/trust/privacy_random.h"
 
 namespace rondo {
 
@@ -41,9 +42,11 @@ std::vector<std::int64_t> chooseClients(std::span<const std::int64_t> from, std:
     return chosen;
 }
 
-std::vector<std::int64_t> drawClients(const ClientsSpec& clients, std::uint64_t seed, std::int64_t round) {
+std::vector<std::int64_t> drawClients(const ClientsSpec& clients, std::uint64_t seed, std::int64_t round,
+                                      bool secure) {
     const double share = static_cast<double>(chosenPerRound(clients)) / static_cast<double>(clients.clients);
-    Random random(seedFor(seed, "clients drawn for a round", static_cast<std::uint64_t>(round)));
+    PrivacyRandom random(secure,
+                         seedFor(seed, "clients drawn for a round", static_cast<std::uint64_t>(round)));
     std::vector<std::int64_t> drawn;
     for (std::int64_t client = 0; client < clients.clients; ++client)
         if (random.uniform() < share) drawn.push_back(client);

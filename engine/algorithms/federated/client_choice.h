@@ -35,6 +35,8 @@ std::vector<std::int64_t> chooseClients(std::span<const std::int64_t> from, std:
 
 /// Draws each client with the same probability, independently of the others, so that their number differs
 /// from round to round: chosenPerRound is its mean. Differential privacy counts on that.
-std::vector<std::int64_t> drawClients(const ClientsSpec& clients, std::uint64_t seed, std::int64_t round);
+/// If `secure` is true, the draws come from OpenSSL instead of the seed.
+std::vector<std::int64_t> drawClients(const ClientsSpec& clients, std::uint64_t seed, std::int64_t round,
+                                      bool secure = false);
 
 }  // namespace rondo

@@ -34,7 +34,7 @@ bool byReturn(const ClientTask& a, const ClientTask& b) {
 
 }  // namespace
 
-ClientTimeline::ClientTimeline(const RunSpec& spec, std::vector<ClientLoad> loads)
+ClientTimeline::ClientTimeline(const RunSpec& spec, std::vector<ClientLoad> loads, bool secure)
     : clients_(*clientsOf(spec)),
       buffer_(std::holds_alternative<FederatedAlgorithm>(spec.algorithm)
                   ? std::get<FederatedAlgorithm>(spec.algorithm).buffer
@@ -42,6 +42,7 @@ ClientTimeline::ClientTimeline(const RunSpec& spec, std::vector<ClientLoad> load
       chosen_(chosenPerRound(clients_)),
       seed_(static_cast<std::uint64_t>(spec.seed)),
       independently_(std::holds_alternative<NoisePrivacy>(spec.privacy)),
+      secure_(secure),
       loads_(std::move(loads)) {
     const auto devices = dealDevices(spec.cluster, clients_.clients, seed_);
     for (std::size_t i = 0; i < static_cast<std::size_t>(clients_.clients); ++i) {
@@ -141,18 +142,19 @@ void ClientTimeline::finish(const ClientTask& task, RoundPlan& plan) {
     plan.returns.push_back(task);
 }
 
-std::vector<std::int64_t> ClientTimeline::choose() {
+std::vector<std::int64_t> ClientTimeline::choose(RoundPlan& plan) {
     const auto candidates = awaitReady();
     if (!independently_) return chooseClients(candidates, chosen_, seed_, round_);
+    const std::vector<std::int64_t> drawn = drawClients(clients_, seed_, round_, secure_);
+    plan.sampled = std::ssize(drawn);
     std::vector<std::int64_t> chosen;
-    std::ranges::set_intersection(drawClients(clients_, seed_, round_), candidates,
-                                  std::back_inserter(chosen));
+    std::ranges::set_intersection(drawn, candidates, std::back_inserter(chosen));
     return chosen;
 }
 
 RoundPlan ClientTimeline::nextRound() {
     RoundPlan plan;
-    const std::vector<std::int64_t> chosen = choose();
+    const std::vector<std::int64_t> chosen = choose(plan);
     for (const std::int64_t client : chosen) plan.begins.push_back(begin(client));
     plan.ends = now_;
     for (const ClientTask& task : plan.begins) plan.ends = std::max(plan.ends, task.returned);

@@ -40,6 +40,7 @@ struct RoundPlan {
     std::vector<ClientTask>
         returns;  ///< tasks of any round that end in this one, answered or not; by round and client
     Picoseconds ends{0};
+    std::int64_t sampled = 0;  ///< under differential privacy: the clients drawn, available or not
 };
 
 /// Thrown if no client can be chosen any more.
@@ -60,8 +61,9 @@ struct NoClientsLeft final : std::runtime_error {
 /// by a draw of its own, so a round may also have none.
 class ClientTimeline {
   public:
-    /// `loads`: one for each client, or one for all.
-    ClientTimeline(const RunSpec& spec, std::vector<ClientLoad> loads);
+    /// `loads`: one for each client, or one for all. `secure`: clients are sampled by OpenSSL, not by the
+    /// seed.
+    ClientTimeline(const RunSpec& spec, std::vector<ClientLoad> loads, bool secure = false);
     /// The next round. Throws NoClientsLeft.
     RoundPlan next();
 
@@ -83,7 +85,7 @@ class ClientTimeline {
     ClientTask begin(std::int64_t client);
     void finish(const ClientTask& task, RoundPlan& plan);
     /// The clients of the next round.
-    std::vector<std::int64_t> choose();
+    std::vector<std::int64_t> choose(RoundPlan& plan);
     RoundPlan nextRound();
     RoundPlan nextBuffer();
     void fill(RoundPlan& plan);
@@ -92,6 +94,7 @@ class ClientTimeline {
     const std::int64_t buffer_, chosen_;
     const std::uint64_t seed_;
     const bool independently_;  ///< each client is drawn for itself
+    const bool secure_;
     const std::vector<ClientLoad> loads_;
     std::vector<Client> all_;
     std::vector<ClientTask> away_;  ///< tasks in progress

@@ -22,6 +22,17 @@ double gflopPerSample(const ModelPlan& model) {
     return flops / 1e9;
 }
 
+RoundTerms termsOfTask(const RunSpec& spec, const ServerMessage& order) {
+    RoundTerms terms = order.terms();
+    const auto* noise = std::get_if<NoisePrivacy>(&spec.privacy);
+    if (!noise) return terms;
+    terms.secure = terms.secure || noise->secure.value_or(false);
+    if (terms.cohort <= 0)  // an older host samples by the seed and does not send the number
+        terms.cohort =
+            std::ssize(drawClients(*clientsOf(spec), static_cast<std::uint64_t>(spec.seed), terms.number));
+    return terms;
+}
+
 }  // namespace
 
 Federated::Federated(const RunSpec& spec, const ModelPlan& model)
@@ -39,15 +50,21 @@ void Federated::train(Worker& worker) const {
     const Rank server{workers_};
     ClientTrainer& trainer = *worker.clients();
     std::optional<MaskedClients> masks;
-    if (std::holds_alternative<MasksPrivacy>(spec_.privacy)) masks.emplace(spec_, trainer, server);
+    if (usesSecureAggregation(spec_.privacy)) masks.emplace(trainer, server);
     while (worker.beginStep()) {
-        WorkerMessage message{WorkerMessage::kRequestsWork, trainer.hasOwnData(), {}};
-        for (;;) {
-            ServerMessage order;
+        WorkerMessage message = WorkerMessage::request(trainer.hasOwnData());
+        for (ServerMessage order;;) {
             worker.synchronise([&](Communicator& comm) {
-                sendNote(comm, server, kRequest, message);
-                if (message.task >= 0) {
-                    send(comm, server, masks ? masks->answer() : trainer.answer(kAnswer));
+                if (message.task < 0) {
+                    sendNote(comm, server, kRequest, message);
+                } else {
+                    const RoundTerms terms = termsOfTask(spec_, order);
+                    const OutgoingUpdate& update =
+                        trainer.answer(kAnswer, terms, masks ? &masks->keysOf(order.client) : nullptr);
+                    if (update.maskedNonFinite) message.done.steps = WorkerMessage::kNonFinite;
+                    if (terms.secure) message.done.lossSum = 0;  // it would bypass the noise
+                    sendNote(comm, server, kRequest, message);
+                    send(comm, server, update.messages.front());
                     if (scaffold()) send(comm, server, parcelOf(trainer.controlChange(), kControl));
                 }
                 receiveNote(comm, server, kOrder, order);
@@ -62,13 +79,10 @@ void Federated::train(Worker& worker) const {
                 trainer.tellRound(order.lossSum, order.samples);
                 break;
             }
-            message = {WorkerMessage::kRequestsWork, trainer.hasOwnData(), {}};
+            message = WorkerMessage::request(trainer.hasOwnData());
             if (order.task < 0) continue;
             message.task = order.task;
             message.done = trainer.train(order.client, order.round);
-            if (masks)
-                worker.synchronise(
-                    [&](Communicator&) { masks->hide(order.client, order.samples, message.done); });
         }
         worker.endStep();
     }
@@ -87,11 +101,11 @@ void Federated::serve(Server& server) const {
                          copies * static_cast<double>(parameters) * 4,
                          static_cast<double>(answerBytes(parameters)), before, after});
     }
-    ClientTimeline timeline(spec_, std::move(loads));
+    RoundServer rounds(server, spec_, workers_);
+    if (ranksAreProcesses(spec_)) rounds.registerWorkers();
+    ClientTimeline timeline(spec_, std::move(loads), rounds.chooseRandomness());
     // A resumed run has to repeat the earlier rounds of the timeline.
     for (std::int32_t round = 0; round < server.firstStep().value; ++round) timeline.next();
-    RoundServer rounds(server, spec_, codec_.get(), workers_);
-    if (ranksAreProcesses(spec_)) rounds.registerWorkers();
     while (rounds.awaitWorkers()) rounds.carryOut(timeline.next());
 }
 
@@ -125,7 +139,7 @@ std::string Federated::picture() const {
 }
 
 std::string Federated::formula() const {
-    if (std::holds_alternative<MasksPrivacy>(spec_.privacy))
+    if (usesSecureAggregation(spec_.privacy))
         return "8α + (S + 145·k)/β + (S + 112·k + 104)/β', and m·(2·S + 257·k + 104) bytes for the m clients "
                "of "
                "a round\nS bytes of the model, k = " +

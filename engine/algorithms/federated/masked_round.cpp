@@ -1,15 +1,11 @@
 #include "engine/algorithms/federated/masked_round.h"
 
-#include <algorithm>
-#include <array>
 #include <cstring>
+#include <numeric>
+#include <utility>
 
-#include "engine/algorithms/federated/aggregation.h"
 #include "engine/algorithms/federated/mask_talk.h"
 #include "engine/algorithms/federated/round.h"
-#include "engine/comm/collectives/collectives.h"
-#include "engine/core/random.h"
-#include "engine/core/text.h"
 
 namespace rondo {
 
@@ -41,7 +37,7 @@ std::vector<Item> receiveItems(Communicator& comm, Rank from, Tag tag) {
 }  // namespace
 
 MaskTalk talkBefore(const RunSpec& spec, std::int64_t clients) {
-    if (!std::holds_alternative<MasksPrivacy>(spec.privacy)) return {};
+    if (!usesSecureAggregation(spec.privacy)) return {};
     const std::int64_t neighbours = maskNeighbours(clients);
     constexpr auto kKeys = static_cast<std::int64_t>(sizeof(OpenKeys)),
                    kShares = static_cast<std::int64_t>(MaskingClient::kSealedShares);
@@ -50,13 +46,10 @@ MaskTalk talkBefore(const RunSpec& spec, std::int64_t clients) {
 }
 
 MaskTalk talkAfter(const RunSpec& spec, std::int64_t clients) {
-    if (!std::holds_alternative<MasksPrivacy>(spec.privacy)) return {};
+    if (!usesSecureAggregation(spec.privacy)) return {};
     const std::int64_t neighbours = maskNeighbours(clients);
     return {neighbours, static_cast<std::int64_t>(sizeof(Key)) * (neighbours + 1), 1};
 }
-
-MaskedClients::MaskedClients(const RunSpec& spec, ClientTrainer& trainer, Rank server)
-    : spec_(spec), clip_(std::get<MasksPrivacy>(spec.privacy).clip), trainer_(trainer), server_(server) {}
 
 void MaskedClients::carryOut(MaskOrder order, Communicator& comm) {
     if (order == MaskOrder::Agree)
@@ -82,22 +75,6 @@ void MaskedClients::agree(Communicator& comm) {
     for (auto& [number, client] : clients_) client.keep(receiveItems<std::byte>(comm, server_, kMaskShares));
 }
 
-void MaskedClients::hide(std::int64_t client, std::int64_t all, ClientWork& done) {
-    const auto bytes = trainer_.answer(kAnswer).bytes;
-    const auto update = floatsOf(bytes, bytes.size() / sizeof(float));
-    masked_.resize(update.size());
-    const double share = all > 0 ? static_cast<double>(done.own) / static_cast<double>(all) : 0;
-    // The server could tell by itself only if it saw the update.
-    constexpr std::int64_t kNoNumbers = -1;
-    if (!toGrid(update, share, 1 / gradientsIn(spec_, done.steps), clip_, masked_)) done.steps = kNoNumbers;
-    clients_.at(client).mask(masked_);
-}
-
-Parcel MaskedClients::answer() const {
-    const auto bytes = std::as_bytes(std::span(masked_));
-    return {.tag = kAnswer, .bytes = bytes, .payloadBytes = static_cast<std::int64_t>(bytes.size())};
-}
-
 void MaskedClients::reveal(Communicator& comm) {
     std::vector<std::vector<Key>> shares;
     for (const auto number : receiveItems<std::int64_t>(comm, server_, kMaskClients))
@@ -106,47 +83,46 @@ void MaskedClients::reveal(Communicator& comm) {
         sendBytes(comm, server_, kMaskShares, std::as_bytes(std::span(revealed)));
 }
 
-MaskedRound::MaskedRound(Server& server, const RunSpec& spec, std::int64_t round, std::vector<Member> members)
+MaskedRound::MaskedRound(Server& server, std::vector<std::int64_t> clients, std::vector<Rank> keepers)
     : server_(server),
-      clip_(std::get<MasksPrivacy>(spec.privacy).clip),
-      members_(std::move(members)),
-      samplesOf_(members_.size()),
-      answered_(members_.size()),
-      sum_(std::ssize(members_),
-           seedFor(static_cast<std::uint64_t>(spec.seed), "masks of a round",
-                   static_cast<std::uint64_t>(round)),
-           server.weights().size()) {
+      clients_(std::move(clients)),
+      keepers_(std::move(keepers)),
+      samplesOf_(clients_.size()) {}
+
+std::int64_t MaskedRound::agree(MaskedSum& sum) {
     const auto forAll = [&](auto&& act) {
         return [this, act](Communicator& comm) {
-            for (std::size_t i = 0; i < members_.size(); ++i)
-                act(comm, members_[i].keeper, static_cast<std::int64_t>(i));
+            for (std::size_t i = 0; i < clients_.size(); ++i)
+                act(comm, keepers_[i], static_cast<std::int64_t>(i));
         };
     };
-    order(MaskOrder::Agree, false);
-    server_.await(forAll([this](Communicator& comm, Rank from, std::int64_t i) {
+    std::vector<std::size_t> all(clients_.size());
+    std::iota(all.begin(), all.end(), 0);
+    order(MaskOrder::Agree, all);
+    server_.await(forAll([&](Communicator& comm, Rank from, std::int64_t i) {
         Introduction client;
         receiveInto(comm, from, kMaskKeys, std::as_writable_bytes(std::span(&client, 1)));
         samplesOf_[static_cast<std::size_t>(i)] = client.samples;
         samples_ += client.samples;
-        sum_.meet(i, client.keys);
+        sum.meet(i, client.keys);
     }));
-    server_.answer(forAll([this](Communicator& comm, Rank to, std::int64_t i) {
-        const std::vector<OpenKeys> keys = sum_.neighboursOf(i);
+    server_.answer(forAll([&](Communicator& comm, Rank to, std::int64_t i) {
+        const std::vector<OpenKeys> keys = sum.neighboursOf(i);
         sendBytes(comm, to, kMaskKeys, std::as_bytes(std::span(keys)));
     }));
-    server_.await(forAll([this](Communicator& comm, Rank from, std::int64_t i) {
-        sum_.post(i, receiveItems<std::byte>(comm, from, kMaskShares));
+    server_.await(forAll([&](Communicator& comm, Rank from, std::int64_t i) {
+        sum.post(i, receiveItems<std::byte>(comm, from, kMaskShares));
     }));
-    server_.answer(forAll([this](Communicator& comm, Rank to, std::int64_t i) {
-        sendBytes(comm, to, kMaskShares, sum_.mailFor(i));
+    server_.answer(forAll([&](Communicator& comm, Rank to, std::int64_t i) {
+        sendBytes(comm, to, kMaskShares, sum.mailFor(i));
     }));
+    return samples_;
 }
 
-void MaskedRound::order(MaskOrder order, bool answered) {
+void MaskedRound::order(MaskOrder order, std::span<const std::size_t> places) {
     std::map<Rank, std::vector<std::int64_t>> clients;
     for (int worker = 0; worker < server_.workers(); ++worker) clients[Rank{worker}];
-    for (std::size_t i = 0; i < members_.size(); ++i)
-        if (answered_[i] || !answered) clients[members_[i].keeper].push_back(members_[i].client);
+    for (const std::size_t i : places) clients[keepers_[i]].push_back(clients_[i]);
     server_.answer([&](Communicator& comm) {
         for (const auto& [worker, own] : clients) {
             sendNote(comm, worker, kOrder, ServerMessage{.task = static_cast<std::int64_t>(order)});
@@ -156,57 +132,22 @@ void MaskedRound::order(MaskOrder order, bool answered) {
     });
 }
 
-std::size_t MaskedRound::placeOf(std::int64_t client) const {
-    const auto place = std::ranges::lower_bound(members_, client, {}, &Member::client);
-    if (place == members_.end() || place->client != client)
-        throw std::logic_error("a client without masks in a round that has them");
-    return static_cast<std::size_t>(place - members_.begin());
-}
-
-Rank MaskedRound::keeperOf(std::int64_t client) const {
-    return members_[placeOf(client)].keeper;
-}
-
-std::int64_t MaskedRound::receive(Communicator& comm, std::int64_t client, bool counts) {
-    const std::size_t place = placeOf(client);
-    const auto masked = receiveItems<std::uint32_t>(comm, members_[place].keeper, kAnswer);
-    if (masked.size() != server_.weights().size())
-        throw CommError(CommError::Kind::WrongSize, "a masked update has an impossible length");
-    answered_[place] = counts;
-    if (counts) sum_.add(static_cast<std::int64_t>(place), masked);
-    return static_cast<std::int64_t>(masked.size() * sizeof(std::uint32_t));
-}
-
-std::string MaskedRound::whyNot() const {
-    const std::int64_t clients = std::ssize(members_), needed = sharesNeeded(maskNeighbours(clients));
-    const std::string of =
-        clients == maskNeighbours(clients) + 1
-            ? counted(clients, "client")
-            : "each client and its " + std::to_string(maskNeighbours(clients)) + " neighbours";
-    return "only " + std::to_string(sum_.answers()) + " of " + counted(clients, "client") +
-           " answered. Taking off the masks needs " + std::to_string(needed) + " of " + of;
-}
-
-std::vector<float> MaskedRound::unmask() {
-    order(MaskOrder::Reveal, true);
-    std::int64_t samples = 0;
-    for (std::size_t i = 0; i < members_.size(); ++i) {
-        if (!answered_[i]) continue;
-        const auto client = static_cast<std::int64_t>(i);
-        samples += samplesOf_[i];
-        const std::vector<std::uint8_t> around = sum_.answeredAround(client);
+void MaskedRound::reveal(MaskedSum& sum) {
+    revealed_ = true;
+    std::vector<std::size_t> responders;
+    for (std::size_t i = 0; i < clients_.size(); ++i)
+        if (sum.responded(static_cast<std::int64_t>(i))) responders.push_back(i);
+    order(MaskOrder::Reveal, responders);
+    for (const std::size_t i : responders) {
+        const std::vector<std::uint8_t> around = sum.answeredAround(static_cast<std::int64_t>(i));
         server_.answer([&](Communicator& comm) {
-            sendBytes(comm, members_[i].keeper, kMaskShares, std::as_bytes(std::span(around)));
+            sendBytes(comm, keepers_[i], kMaskShares, std::as_bytes(std::span(around)));
         });
     }
     server_.await([&](Communicator& comm) {
-        for (std::size_t i = 0; i < members_.size(); ++i)
-            if (answered_[i])
-                sum_.reveal(static_cast<std::int64_t>(i),
-                            receiveItems<Key>(comm, members_[i].keeper, kMaskShares));
+        for (const std::size_t i : responders)
+            sum.reveal(static_cast<std::int64_t>(i), receiveItems<Key>(comm, keepers_[i], kMaskShares));
     });
-    if (samples == 0) return {};
-    return fromGrid(sum_.take(), static_cast<double>(samples) / static_cast<double>(samples_), clip_);
 }
 
 }  // namespace rondo

@@ -7,9 +7,7 @@
 
 #include "engine/algorithms/ports/clients.h"
 #include "engine/algorithms/ports/server.h"
-#include "engine/config/run_spec.h"
-#include "engine/trust/masked_sum.h"
-#include "engine/trust/masking_client.h"
+#include "engine/algorithms/updates/secure_aggregator.h"
 
 namespace rondo {
 
@@ -34,58 +32,43 @@ enum class MaskOrder : std::int64_t { Agree = -2, Reveal = -3 };
 /// What a worker's clients do. Thread: the worker's compute lane.
 class MaskedClients {
   public:
-    MaskedClients(const RunSpec& spec, ClientTrainer& trainer, Rank server);
+    MaskedClients(ClientTrainer& trainer, Rank server) : trainer_(trainer), server_(server) {}
     void carryOut(MaskOrder order, Communicator& comm);
-    /// Takes the answer of the client that has just trained and masks it. `all`: samples of the round's
-    /// clients. In `done` the server finds out if the answer isn't made of numbers.
-    void hide(std::int64_t client, std::int64_t all, ClientWork& done);
-    Parcel answer() const;
+    const MaskingClient& keysOf(std::int64_t client) const { return clients_.at(client); }
 
   private:
     void agree(Communicator& comm);
     void reveal(Communicator& comm);
-    const RunSpec spec_;
-    const double clip_;
     ClientTrainer& trainer_;
     const Rank server_;
     std::map<std::int64_t, MaskingClient> clients_;  ///< of this round
-    std::vector<std::uint32_t> masked_;
 };
 
-/// One round, as the server sees it. Thread: the server's lane.
-class MaskedRound {
+/// The clients of one round, which the server reaches through their workers. All workers must be waiting for
+/// orders when agree() or reveal() is called. Thread: the server's lane.
+class MaskedRound final : public MaskingCohort {
   public:
-    struct Member {
-        std::int64_t client = 0;
-        Rank keeper;  ///< the worker that trains it
-    };
-    /// Lets all clients of the round, in ascending order, agree on masks. All workers wait for orders.
-    MaskedRound(Server& server, const RunSpec& spec, std::int64_t round, std::vector<Member> members);
-    Rank keeperOf(std::int64_t client) const;
+    /// `clients` is ascending, and `keepers` has the worker that trains each of them.
+    MaskedRound(Server& server, std::vector<std::int64_t> clients, std::vector<Rank> keepers);
+    std::span<const std::int64_t> clients() const override { return clients_; }
+    std::int64_t agree(MaskedSum& sum) override;
+    void reveal(MaskedSum& sum) override;
+
+    Rank keeperOf(std::int64_t client) const { return keepers_[placeInCohort(clients_, client)]; }
     /// Samples of all clients of the round.
     std::int64_t samples() const { return samples_; }
-    std::int64_t samplesOf(std::int64_t client) const { return samplesOf_[placeOf(client)]; }
-    /// Receives a masked update. If it doesn't count, it is as if the client had vanished. Returns its bytes.
-    std::int64_t receive(Communicator& comm, std::int64_t client, bool counts);
-
-    /// Whether enough clients have answered; `needed` says what is enough in a round of this size.
-    bool canBeUnmasked() const { return sum_.canBeUnmasked(); }
-    std::string whyNot() const;
-    /// Takes off the masks with the help of the clients that answered, and returns the weighted mean of their
-    /// updates. All workers wait for orders.
-    std::vector<float> unmask();
+    std::int64_t samplesOf(std::int64_t client) const { return samplesOf_[placeInCohort(clients_, client)]; }
+    bool revealed() const { return revealed_; }
 
   private:
-    std::size_t placeOf(std::int64_t client) const;
-    /// Orders each worker to do this part for its clients, or for those that have answered.
-    void order(MaskOrder order, bool answered);
+    /// Orders each worker to do this part for those of its clients that are at these places.
+    void order(MaskOrder order, std::span<const std::size_t> places);
     Server& server_;
-    const double clip_;
-    const std::vector<Member> members_;
-    std::vector<std::int64_t> samplesOf_;  ///< by member
-    std::vector<bool> answered_;           ///< by member
+    const std::vector<std::int64_t> clients_;
+    const std::vector<Rank> keepers_;
+    std::vector<std::int64_t> samplesOf_;
     std::int64_t samples_ = 0;
-    MaskedSum sum_;
+    bool revealed_ = false;
 };
 
 }  // namespace rondo

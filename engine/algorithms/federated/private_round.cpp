@@ -2,64 +2,74 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numbers>
+#include <utility>
 
 #include "engine/algorithms/federated/client_choice.h"
 #include "engine/compress/tally.h"
-#include "engine/core/random.h"
+#include "engine/trust/privacy_random.h"
 
 namespace rondo {
 
 namespace {
 
-double shortening(std::span<const float> change, double longest) {
-    return std::min(1.0, longest / std::sqrt(squaredLength(change)));
-}
-
-std::uint64_t noiseSeed(const RunSpec& spec, std::int64_t round) {
-    return seedFor(static_cast<std::uint64_t>(spec.seed), "noise for privacy",
-                   static_cast<std::uint64_t>(round));
+std::uint64_t noiseSeed(std::int64_t seed, std::int64_t round) {
+    return seedFor(static_cast<std::uint64_t>(seed), "noise for privacy", static_cast<std::uint64_t>(round));
 }
 
 template <class Number>
-void addNoise(std::span<Number> values, double deviation, std::uint64_t seed) {
+void addNoise(std::span<Number> values, double deviation, PrivacyRandom random) {
     if (deviation <= 0) return;
-    Random random(seed);
     for (Number& value : values) value += static_cast<Number>(deviation * random.normal());
 }
 
-double drawnClients(const RunSpec& spec, std::int64_t round) {
-    return static_cast<double>(
-        drawClients(*clientsOf(spec), static_cast<std::uint64_t>(spec.seed), round).size());
+double samplingRate(const ClientsSpec& clients) {
+    return static_cast<double>(chosenPerRound(clients)) / static_cast<double>(clients.clients);
 }
 
-class NoisyMean final : public RoundMean {
+class PrivateAggregator final : public Aggregator {
   public:
-    NoisyMean(const RunSpec& spec, std::size_t elements, std::int64_t round)
+    PrivateAggregator(const RunSpec& spec, std::size_t elements, const RoundTerms& round,
+                      std::unique_ptr<Aggregator> secure)
         : noise_(std::get<NoisePrivacy>(spec.privacy)),
-          clients_(static_cast<double>(chosenPerRound(*clientsOf(spec)))),
-          drawn_(noise_.at == NoiseAt::Clients ? drawnClients(spec, round) : 0),
-          seed_(noiseSeed(spec, round)),
+          round_(round),
+          expectedClients_(static_cast<double>(chosenPerRound(*clientsOf(spec)))),
+          seed_(noiseSeed(spec.seed, round.number)),
+          secure_(std::move(secure)),
           sums_(elements) {}
-    void add(std::int64_t, std::span<const float> change, double, double) override {
-        ++answers_;
-        const double factor = noise_.at == NoiseAt::Server ? shortening(change, noise_.clip) : 1;
-        for (std::size_t i = 0; i < sums_.size(); ++i) sums_[i] += factor * static_cast<double>(change[i]);
+
+    void add(const ReceivedUpdate& update) override {
+        ++updates_;
+        if (secure_) return secure_->add(update);
+        addToSum(update.values, clientsClip(noise_) ? 1 : clippingFactor(update.values, noise_.clip));
     }
+
     Result take() override {
-        const double missing = drawn_ > 0 ? 1 - answers_ / drawn_ : 1;
-        addNoise(std::span(sums_), std::sqrt(missing) * noise_.multiplier * noise_.clip, seed_);
-        std::vector<float> mean(sums_.size());
-        for (std::size_t i = 0; i < mean.size(); ++i) mean[i] = static_cast<float>(sums_[i] / clients_);
-        return {std::move(mean), {}};
+        Result result = secure_ ? secure_->take() : Result{};
+        addToSum(result.mean, updates_);
+        if (!result.failure.empty()) updates_ = 0;
+        const bool shared = noise_.at == NoiseAt::Clients && round_.cohort > 0;
+        const double missing = shared ? 1 - updates_ / static_cast<double>(round_.cohort) : 1;
+        addNoise(std::span(sums_), std::sqrt(missing) * noise_.multiplier * noise_.clip,
+                 {round_.secure, seed_});
+        result.mean.resize(sums_.size());
+        for (std::size_t i = 0; i < sums_.size(); ++i)
+            result.mean[i] = static_cast<float>(sums_[i] / expectedClients_);
+        return result;
     }
 
   private:
+    void addToSum(std::span<const float> values, double factor) {
+        for (std::size_t i = 0; i < values.size(); ++i) sums_[i] += factor * static_cast<double>(values[i]);
+    }
+
     const NoisePrivacy noise_;
-    const double clients_;  ///< in a round, on average
-    const double drawn_;    ///< for this one; 0: the server adds all noise
+    const RoundTerms round_;
+    const double expectedClients_;
     const std::uint64_t seed_;
+    const std::unique_ptr<Aggregator> secure_;
     std::vector<double> sums_;
-    double answers_ = 0;
+    double updates_ = 0;
 };
 
 }  // namespace
@@ -68,9 +78,15 @@ std::optional<PrivacyLoss> privacyLossOf(const RunSpec& spec) {
     const auto* noise = std::get_if<NoisePrivacy>(&spec.privacy);
     const ClientsSpec* clients = clientsOf(spec);
     if (!noise || !clients) return std::nullopt;
-    const double share =
-        static_cast<double>(chosenPerRound(*clients)) / static_cast<double>(clients->clients);
-    return PrivacyLoss(share, noise->multiplier, noise->delta.value_or(kUsualDelta));
+    return PrivacyLoss(samplingRate(*clients), noise->multiplier, noise->delta.value_or(kUsualDelta));
+}
+
+std::optional<PrivacyLoss> privacyLossToServer(const RunSpec& spec) {
+    const auto* noise = std::get_if<NoisePrivacy>(&spec.privacy);
+    const ClientsSpec* clients = clientsOf(spec);
+    if (!noise || !clients || noise->at != NoiseAt::Clients || !noise->secureAggregation) return std::nullopt;
+    return PrivacyLoss(samplingRate(*clients), noise->multiplier / std::numbers::sqrt2,
+                       noise->delta.value_or(kUsualDelta), PrivacyLoss::Cohort::Known);
 }
 
 std::optional<std::int64_t> roundsInBudget(const RunSpec& spec) {
@@ -79,17 +95,25 @@ std::optional<std::int64_t> roundsInBudget(const RunSpec& spec) {
     return privacyLossOf(spec)->roundsWithin(*noise->budget);
 }
 
-std::unique_ptr<RoundMean> makeNoisyMean(const RunSpec& spec, std::size_t elements, std::int64_t round) {
-    return std::make_unique<NoisyMean>(spec, elements, round);
+double clippingFactor(std::span<const float> update, double norm) {
+    return std::min(1.0, norm / std::sqrt(squaredLength(update)));
 }
 
-void addOwnNoise(const RunSpec& spec, std::int64_t client, std::int64_t round, std::span<float> change) {
-    const auto* noise = std::get_if<NoisePrivacy>(&spec.privacy);
-    if (!noise || noise->at != NoiseAt::Clients) return;
-    const auto factor = static_cast<float>(shortening(change, noise->clip));
-    for (float& value : change) value *= factor;
-    addNoise(change, noise->multiplier * noise->clip / std::sqrt(drawnClients(spec, round)),
-             seedFor(noiseSeed(spec, round), "part of a client", static_cast<std::uint64_t>(client)));
+double noiseShareDeviation(const NoisePrivacy& noise, std::int64_t cohort) {
+    return noise.multiplier * noise.clip / std::sqrt(static_cast<double>(std::max<std::int64_t>(1, cohort)));
+}
+
+void addNoiseShare(const NoisePrivacy& noise, std::int64_t seed, const RoundTerms& round, std::int64_t client,
+                   std::span<float> update) {
+    const std::uint64_t own =
+        seedFor(noiseSeed(seed, round.number), "part of a client", static_cast<std::uint64_t>(client));
+    addNoise(update, noiseShareDeviation(noise, round.cohort), {round.secure, own});
+}
+
+std::unique_ptr<Aggregator> makePrivateAggregator(const RunSpec& spec, std::size_t elements,
+                                                  const RoundTerms& round,
+                                                  std::unique_ptr<Aggregator> secure) {
+    return std::make_unique<PrivateAggregator>(spec, elements, round, std::move(secure));
 }
 
 }  // namespace rondo

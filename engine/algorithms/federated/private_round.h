@@ -5,33 +5,50 @@
 #include <optional>
 #include <span>
 
-#include "engine/algorithms/federated/round_mean.h"
+#include "engine/algorithms/updates/aggregator.h"
 #include "engine/trust/privacy_loss.h"
 
 namespace rondo {
 
-// Differential privacy of clients in a federated run (McMahan et al. 2018, with a fixed denominator). All
-// models of the run together tell of a client nearly what they would tell without it: ε and δ say how nearly.
-// Each client takes part by a draw of its own (drawClients), its change is shortened to `clip`, and
-// the sum gets normal noise with deviation multiplier · clip, also in a round without any answer. The sum is
-// divided by the mean number of clients in a round, not by that of the answers, which would tell of them.
+// Client-level differential privacy (DP-FedAvg, McMahan et al. 2018, with a fixed denominator). Clients are
+// sampled independently (drawClients), each update is clipped to L2 norm `clip`, and the sum gets Gaussian
+// noise with standard deviation multiplier · clip, even in a round without any update. The sum is divided by
+// the expected number of clients, because the actual number would reveal who took part.
 //
-// The noise follows from the seed. So the promise holds for those who don't know the seed, and doesn't
-// include what the lab shows of single clients.
+// privacy_summary.h says whom each variant trusts and what ε does not cover.
 
 inline constexpr double kUsualDelta = 1e-5;  ///< unless the settings name one
 
-/// What is spent of the clients' privacy; empty without noise.
+/// The accountant for anyone who sees the models; empty without differential privacy.
 std::optional<PrivacyLoss> privacyLossOf(const RunSpec& spec);
-/// The rounds after which one more would spend more than the budget; empty without one.
+/// The accountant for an honest-but-curious server. Empty unless clients add the noise under secure
+/// aggregation, because the server must be trusted otherwise.
+///
+/// The server knows whom it sampled, so sampling does not amplify privacy. Clients that drop out take their
+/// noise shares with them, but a sum can only be unmasked if more than half of the cohort responded, so it
+/// keeps at least half of the variance. Neighbouring datasets differ in that one client's update is zero.
+std::optional<PrivacyLoss> privacyLossToServer(const RunSpec& spec);
+/// The last round that stays within the privacy budget; empty without a budget.
 std::optional<std::int64_t> roundsInBudget(const RunSpec& spec);
 
-/// The mean of a round with noise. All changes count the same, whatever the number of samples behind them.
-/// Where clients add the noise, the server adds only the parts of those that were drawn and didn't answer.
-std::unique_ptr<RoundMean> makeNoisyMean(const RunSpec& spec, std::size_t elements, std::int64_t round);
+/// True if clients clip their own updates. Otherwise the server clips what it receives.
+inline bool clientsClip(const NoisePrivacy& noise) {
+    return noise.at == NoiseAt::Clients || noise.secureAggregation;
+}
+/// min(1, norm / ‖update‖₂)
+double clippingFactor(std::span<const float> update, double norm);
 
-/// Where clients add the noise: shortens a client's change, and adds its part. The parts of all clients that
-/// were drawn for the round make up the whole noise.
-void addOwnNoise(const RunSpec& spec, std::int64_t client, std::int64_t round, std::span<float> change);
+/// The standard deviation of one client's noise share. The shares of the whole cohort add up to the noise.
+double noiseShareDeviation(const NoisePrivacy& noise, std::int64_t cohort);
+/// Adds a client's noise share to its clipped update. `seed` is the run's.
+void addNoiseShare(const NoisePrivacy& noise, std::int64_t seed, const RoundTerms& round, std::int64_t client,
+                   std::span<float> update);
+
+/// The Gaussian mechanism. All updates have the same weight. If clients add the noise, it adds the shares of
+/// those that dropped out, so the model always gets the full noise. It takes the sum from `secure`, the
+/// round's secure aggregator, unless that is null.
+std::unique_ptr<Aggregator> makePrivateAggregator(const RunSpec& spec, std::size_t elements,
+                                                  const RoundTerms& round,
+                                                  std::unique_ptr<Aggregator> secure);
 
 }  // namespace rondo

@@ -7,10 +7,9 @@
 
 #include "engine/algorithms/federated/aggregation.h"
 #include "engine/algorithms/federated/client_choice.h"
-#include "engine/comm/collectives/collectives.h"
+#include "engine/algorithms/federated/privacy_summary.h"
 #include "engine/compress/gradient_codec.h"
 #include "engine/compress/tally.h"
-#include "engine/trust/liars.h"
 
 namespace rondo {
 
@@ -30,19 +29,17 @@ double cosineOf(std::span<const float> a, std::span<const float> b) {
 
 }  // namespace
 
-RoundServer::RoundServer(Server& server, const RunSpec& spec, const GradientCodec* codec, int workers)
+RoundServer::RoundServer(Server& server, const RunSpec& spec, int workers)
     : server_(server),
       host_(*server.clients()),
       spec_(spec),
       averaging_(std::get_if<FederatedAlgorithm>(&spec_.algorithm)),
-      codec_(codec),
+      pipeline_(spec),
       scaffold_(averaging_ && averaging_->correction == ClientCorrection::Scaffold),
       nova_(averaging_ && averaging_->correction == ClientCorrection::Nova),
       inVirtualTime_(spec.runOn == RunOn::Virtual),
-      masks_(std::holds_alternative<MasksPrivacy>(spec.privacy)),
+      masks_(usesSecureAggregation(spec.privacy)),
       chosen_(chosenPerRound(*clientsOf(spec))),
-      little_(std::get_if<LittleAttack>(&spec_.attack)),
-      liars_(liarsOf(spec)),
       workers_(workers),
       apart_(ranksAreProcesses(spec) && (scaffold_ || methodOf(spec.compression).copiesKept > 0)),
       hasOwnData_(static_cast<std::size_t>(workers)),
@@ -71,6 +68,18 @@ void RoundServer::registerWorkers() {
         for (const std::int64_t client : clientsAt(worker, spec_)) control_->setUnknown(client);
 }
 
+bool RoundServer::chooseRandomness() {
+    const auto* noise = std::get_if<NoisePrivacy>(&spec_.privacy);
+    if (!noise) return false;
+    const bool wanted = noise->secure.value_or(std::ranges::count(hasOwnData_, true) > 0);
+    // An older worker would take its noise share from the seed. It refuses a run that sets privacy.secure.
+    secure_ = wanted && (noise->secure.has_value() || noise->at == NoiseAt::Server || !olderWorker_);
+    host_.notice(secure_ ? Notice::Kind::Information : Notice::Kind::Warning,
+                 (wanted && !secure_ ? "A machine runs an older Rondo without secure noise. " : "") +
+                     describeRandomness(secure_));
+    return secure_;
+}
+
 void RoundServer::awaitAll() {
     while (static_cast<int>(idle_.size()) < present_) receiveNext();
 }
@@ -95,7 +104,10 @@ void RoundServer::receiveNext() {
         }
         idle_.push_back(from);
         hasOwnData_[from.index()] = message.hasOwnData != 0;
-        if (message.task < 0) return;
+        if (message.task < 0) {
+            olderWorker_ = olderWorker_ || message.done.steps != WorkerMessage::kHasSecureNoise;
+            return;
+        }
         const auto begun = begun_.find(message.task);
         if (begun == begun_.end())
             throw CommError(CommError::Kind::WrongPeer,
@@ -105,30 +117,23 @@ void RoundServer::receiveNext() {
         const bool possible = isPossible(message);
         if (possible) answer.done = message.done;
         answer.begin = begun->second.since;
-        if (masked_) {
-            const std::int64_t client = message.task % kMostClients;
-            answer.refused =
-                !possible || begun->second.broken || masked_->samplesOf(client) != message.done.own;
-            answer.bytesUp = masked_->receive(comm, client, !answer.refused);
-            answer.norm = std::numeric_limits<double>::quiet_NaN();  // it sees noise only
-            return keep(from, begun, std::move(answer));
-        }
-        answer.change.resize(elements);
-        answer.bytesUp = comm.receive(from, kAnswer, [&](ReceivedBytes bytes) {
-            if (codec_)
-                codec_->add(bytes, answer.change);
-            else
-                copyFloats(Values(answer.change), bytes);
-        });
+        answer.bytesUp = comm.receive(
+            from, kAnswer, [&](ReceivedBytes bytes) { answer.update = pipeline_.decode(bytes, elements); });
         if (scaffold_) {
             answer.control.resize(elements);
             receiveInto(comm, from, kControl, std::as_writable_bytes(std::span(answer.control)));
             answer.bytesUp += static_cast<std::int64_t>(elements * sizeof(float));
         }
-        answer.norm = begun->second.broken ? std::numeric_limits<double>::quiet_NaN()
-                                           : std::sqrt(squaredLength(answer.change));
+        const std::int64_t client = message.task % kMostClients;
+        const bool broken = begun->second.broken;
+        answer.norm = broken || masked_ ? std::numeric_limits<double>::quiet_NaN()
+                                        : std::sqrt(squaredLength(answer.update.values));
+        const bool finite = masked_
+                                ? message.done.steps != WorkerMessage::kNonFinite
+                                : std::isfinite(answer.norm) && std::isfinite(squaredLength(answer.control));
+        answer.diverged = !finite && !broken && !pipeline_.isAttacker(client);
         answer.refused =
-            !possible || !std::isfinite(answer.norm) || !std::isfinite(squaredLength(answer.control));
+            !possible || broken || !finite || (masked_ && masked_->samplesOf(client) != message.done.own);
         keep(from, begun, std::move(answer));
     });
 }
@@ -174,7 +179,7 @@ void RoundServer::give(Rank worker, const ClientTask& task) {
     begun_[idOf(task)] = {host_.now(), task.broken};
     ServerMessage order{.task = idOf(task), .client = task.client, .round = task.round, .withModel = 1};
     order.refused = std::exchange(refused_[worker.index()], 0);
-    if (masked_) order.samples = masked_->samples();
+    order.setTerms(terms_);
     server_.answer([&](Communicator& comm) {
         sendNote(comm, worker, kOrder, order);
         send(comm, worker, parcelFrom(server_.weights(), kModel));
@@ -183,15 +188,19 @@ void RoundServer::give(Rank worker, const ClientTask& task) {
 }
 
 void RoundServer::carryOut(const RoundPlan& plan) {
-    const std::size_t elements = server_.weights().size();
-    changes_ = makeRoundMean(spec_, elements, round_,
-                             [this](std::span<const float> change) { return lossAfter(change); });
+    aggregator_.reset();
+    diverged_ = false;
     added_ = 0;
     weights_ = 0;
     gradients_ = 0;
     all_ = {};
     counted_.clear();
-    if (masks_ && !agreeOnMasks(plan)) return;
+    if (masks_ && !formCohort(plan)) return;
+    terms_ = {.number = round_, .cohort = masks_ ? std::ssize(plan.begins) : plan.sampled, .secure = secure_};
+    aggregator_ = makeAggregator(
+        spec_, server_.weights().size(), terms_,
+        [this](std::span<const float> change) { return lossAfter(change); }, masked_ ? &*masked_ : nullptr);
+    if (masked_) terms_.samples = masked_->samples();
 
     // Clients whose answers are lost needn't be trained.
     std::vector<const ClientTask*> tasks;
@@ -201,23 +210,24 @@ void RoundServer::carryOut(const RoundPlan& plan) {
         std::erase_if(idle_, [&](Rank worker) { return giveNext(worker, tasks); });
         if (present_ == 0) return;  // the run has ended
         receiveNext();
-        if (!little_) addReady(plan);
+        if (!pipeline_.attackersCollude()) addReady(plan);
     }
-    if (little_) agreeOnLies(plan);
+    if (pipeline_.attackersCollude()) agreeOnLies(plan);
     addReady(plan);
     changeModel();
+    if (secure_) host_.countSecureRound();
     if (inVirtualTime_) host_.timeIs(plan.ends);
     tellReturns(plan);
     endRound();
     ++round_;
 }
 
-bool RoundServer::agreeOnMasks(const RoundPlan& plan) {
+bool RoundServer::formCohort(const RoundPlan& plan) {
     masked_.reset();
-    unmasked_ = false;
     awaitAll();
     if (present_ == 0) return false;
-    std::vector<MaskedRound::Member> members;
+    std::vector<std::int64_t> clients;
+    std::vector<Rank> keepers;
     std::map<Rank, int> toTrain;
     for (const ClientTask& task : plan.begins) {
         // Of the workers that may train it, the one with the least to do.
@@ -226,25 +236,25 @@ bool RoundServer::agreeOnMasks(const RoundPlan& plan) {
             if (mayTrain(worker, task.client) && (!keeper || toTrain[worker] < toTrain[*keeper]))
                 keeper = worker;
         toTrain[*keeper] += task.answers() ? 1 : 0;
-        members.push_back({task.client, *keeper});
+        clients.push_back(task.client);
+        keepers.push_back(*keeper);
     }
     idle_.clear();
-    masked_.emplace(server_, spec_, round_, std::move(members));
+    masked_.emplace(server_, std::move(clients), std::move(keepers));
     return true;
 }
 
-RoundMean::Result RoundServer::unmask() {
-    awaitAll();
-    if (masked_->canBeUnmasked()) {
-        idle_.clear();
-        unmasked_ = true;
-        return {masked_->unmask(), {}};
-    }
+Aggregator::Result RoundServer::aggregate() {
+    if (masked_) awaitAll();
+    Aggregator::Result result = aggregator_->take();
+    if (masked_ && masked_->revealed()) idle_.clear();  // the workers have been given an order
+    if (result.failure.empty()) return result;
     for (Counted& one : counted_)
         if (one.told.outcome == ClientReturned::Outcome::Counted)
             one.told.outcome = ClientReturned::Outcome::Masked;
-    host_.notice("Round " + std::to_string(round_ + 1) + " changes nothing: " + masked_->whyNot() + ".");
-    return {};
+    host_.notice(Notice::Kind::Warning,
+                 "The updates of round " + std::to_string(round_ + 1) + " are lost: " + result.failure + ".");
+    return result;
 }
 
 void RoundServer::addReady(const RoundPlan& plan) {
@@ -260,21 +270,18 @@ void RoundServer::addReady(const RoundPlan& plan) {
 
 void RoundServer::agreeOnLies(const RoundPlan& plan) {
     std::vector<Answer*> lies;
-    std::vector<std::span<const float>> honest;
+    std::vector<std::vector<float>*> updates;
     std::int64_t all = 0;
     for (const ClientTask& task : plan.returns) {
         const auto answer = answers_.find(idOf(task));
         if (answer == answers_.end() || answer->second.refused) continue;
         ++all;
-        if (!std::binary_search(liars_.begin(), liars_.end(), task.client)) continue;
+        if (!pipeline_.isAttacker(task.client)) continue;
         lies.push_back(&answer->second);
-        honest.emplace_back(answer->second.change);
+        updates.push_back(&answer->second.update.values);
     }
-    const std::vector<float> agreed = agreedUpdate(*little_, honest, all);
-    for (Answer* lie : lies) {
-        lie->change = agreed;
-        lie->norm = std::sqrt(squaredLength(agreed));
-    }
+    pipeline_.collude(updates, all);
+    for (Answer* lie : lies) lie->norm = std::sqrt(squaredLength(lie->update.values));
 }
 
 void RoundServer::add(const ClientTask& task, Answer answer) {
@@ -283,8 +290,12 @@ void RoundServer::add(const ClientTask& task, Answer answer) {
     told.samples = answer.done.own;
     told.staleness = static_cast<std::int32_t>(round_ - task.round);
     told.bytesUp = answer.bytesUp;
-    told.loss = answer.done.samples > 0 ? answer.done.lossSum / static_cast<double>(answer.done.samples) : 0;
-    told.updateNorm = answer.norm;
+    if (!secure_) {
+        told.loss =
+            answer.done.samples > 0 ? answer.done.lossSum / static_cast<double>(answer.done.samples) : 0;
+        told.updateNorm = answer.norm;
+    }
+    diverged_ = diverged_ || answer.diverged;
     told.begin = nanosecondsOf(answer.begin);
     told.stamp.at = nanosecondsOf(answer.returned);
     if (answer.refused) {
@@ -299,26 +310,28 @@ void RoundServer::add(const ClientTask& task, Answer answer) {
     const double gradients = gradientsIn(spec_, answer.done.steps);
     scale /= gradients;
     gradients_ += weight * gradients;
-    if (!masked_) changes_->add(task.client, answer.change, weight, scale);
+    aggregator_->add({task.client, answer.update.values, answer.update.masked, answer.done.own, scale});
     weights_ += weight;
     if (control_) control_->add(task.client, answer.done.own, answer.control);
     all_.samples += answer.done.samples;
     all_.steps += answer.done.steps;
     all_.lossSum += answer.done.lossSum;
-    if (static_cast<std::size_t>(chosen_) * answer.change.size() * sizeof(float) <= kMostKept)
-        counted.change = std::move(answer.change);
+    if (!secure_ &&
+        static_cast<std::size_t>(chosen_) * answer.update.values.size() * sizeof(float) <= kMostKept)
+        counted.change = std::move(answer.update.values);
     counted_.push_back(std::move(counted));
 }
 
 void RoundServer::changeModel() {
-    RoundMean::Result combined = masked_ ? unmask() : changes_->take();
+    Aggregator::Result combined = aggregate();
     std::vector<float>& mean = combined.mean;
     if (mean.empty()) return host_.change([](std::span<float>) {});
-    auto out = combined.leftOut.begin();
+    auto out = combined.rejected.begin();
     for (Counted& one : counted_) {
         if (one.told.outcome == ClientReturned::Outcome::Refused) continue;
         if (!one.change.empty()) one.told.cosine = cosineOf(one.change, mean);
-        if (out != combined.leftOut.end() && *out++ != 0) one.told.outcome = ClientReturned::Outcome::LeftOut;
+        if (out != combined.rejected.end() && *out++ != 0)
+            one.told.outcome = ClientReturned::Outcome::LeftOut;
     }
     if (!averaging_) return server_.update(mean);
     if (nova_)
@@ -364,7 +377,7 @@ void RoundServer::tellReturns(const RoundPlan& plan) {
             told.bytesUp += talk.bytesUp;
         };
         count(talkBefore(spec_, std::ssize(plan.begins)));
-        if (unmasked_ && told.outcome == ClientReturned::Outcome::Counted)
+        if (masked_ && masked_->revealed() && told.outcome == ClientReturned::Outcome::Counted)
             count(talkAfter(spec_, std::ssize(plan.begins)));
         told.client = static_cast<std::int32_t>(task.client);
         told.round = static_cast<std::int32_t>(task.round);
@@ -385,6 +398,12 @@ void RoundServer::tellReturns(const RoundPlan& plan) {
 void RoundServer::endRound() {
     // Every worker is told once, also one that first asks for work in this round.
     awaitAll();
+    if (secure_) all_ = {};  // the clients' loss and sample count would bypass the noise
+    // A diverged client's update is refused, but its loss counts, so that the run warns of the divergence.
+    if (diverged_) {
+        all_.samples = std::max<std::int64_t>(1, all_.samples);
+        all_.lossSum = std::numeric_limits<double>::quiet_NaN();
+    }
     for (const Rank worker : idle_) {
         ServerMessage over;
         if (worker.value == 0) {  // evaluates the model

@@ -10,10 +10,9 @@
 #include "engine/algorithms/federated/aggregation.h"
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/algorithms/federated/masked_round.h"
-#include "engine/algorithms/federated/round_mean.h"
 #include "engine/algorithms/ports/clients.h"
 #include "engine/algorithms/ports/server.h"
-#include "engine/compress/gradient_codec.h"
+#include "engine/algorithms/updates/aggregator.h"
 
 namespace rondo {
 
@@ -29,16 +28,32 @@ struct WorkerMessage {
     std::int64_t task = kRequestsWork;  ///< or the number of the task that is answered
     std::int64_t hasOwnData = 0;        ///< see ClientTrainer
     ClientWork done;
+
+    /// In `done.steps` of an answer: the masked update is not finite, which the server cannot see.
+    static constexpr std::int64_t kNonFinite = -1;
+    /// In `done.steps` of a request: this worker can draw secure noise. Older releases send 0.
+    static constexpr std::int64_t kHasSecureNoise = 1;
+    static WorkerMessage request(bool hasOwnData) {
+        return {kRequestsWork, hasOwnData ? 1 : 0, {.steps = kHasSecureNoise}};
+    }
 };
 struct ServerMessage {
     static constexpr std::int64_t kRoundOver = -1;
     std::int64_t task = kRoundOver;  ///< less: a MaskOrder
     std::int64_t client = 0, round = 0;
     std::int64_t withModel = 0;  ///< the model follows
-    // At the end of a round: totals of its clients. With masks a task has the first, of the clients chosen.
+    // At the end of a round: totals of its clients. A task has its RoundTerms here instead.
     std::int64_t samples = 0, steps = 0;
     double lossSum = 0;
     std::int64_t refused = 0;  ///< 1: the worker's last answer was not accepted
+
+    // Older releases send zeros for the cohort and for `secure`, and ignore both.
+    void setTerms(const RoundTerms& terms) {
+        samples = terms.samples;
+        steps = terms.cohort;
+        lossSum = terms.secure ? 1 : 0;
+    }
+    RoundTerms terms() const { return {round, steps, samples, lossSum != 0}; }
 };
 
 using ForServer = WorkerMessage;
@@ -61,10 +76,13 @@ void receiveNote(Communicator& comm, Rank from, Tag tag, Note& note) {
 /// Thread: the server's lane.
 class RoundServer {
   public:
-    RoundServer(Server& server, const RunSpec& spec, const GradientCodec* codec, int workers);
+    RoundServer(Server& server, const RunSpec& spec, int workers);
     /// Waits for the first request of every worker: before tasks are given out, the server must know which
     /// worker has which data.
     void registerWorkers();
+    /// Under differential privacy, decides whether the noise is secure and tells the user. Call it once,
+    /// after registerWorkers(). Returns true if it is secure.
+    bool chooseRandomness();
     /// Waits until a worker asks for work. False: all workers have left.
     bool awaitWorkers();
     void carryOut(const RoundPlan& plan);
@@ -73,7 +91,9 @@ class RoundServer {
     struct Answer {
         ClientWork done;
         bool refused = false;  ///< it doesn't count
-        std::vector<float> change, control;
+        bool diverged = false;  ///< an honest client's training ended in NaN or infinity
+        DecodedUpdate update;
+        std::vector<float> control;
         double norm = 0;  ///< length of the change; NaN if the device is broken
         std::int64_t bytesUp = 0;
         Picoseconds begin{0}, returned{0};  ///< measured, for runs in real time
@@ -99,10 +119,10 @@ class RoundServer {
     void give(Rank worker, const ClientTask& task);
     /// Waits until all workers ask for work.
     void awaitAll();
-    /// Begins a round with masks. False: all workers have left.
-    bool agreeOnMasks(const RoundPlan& plan);
-    /// The mean of the masked changes; none, and a notice, if too few clients answered.
-    RoundMean::Result unmask();
+    /// Assigns the clients of a round with masks to workers. False: all workers have left.
+    bool formCohort(const RoundPlan& plan);
+    /// Ends the aggregation, with a notice if it failed.
+    Aggregator::Result aggregate();
     void addReady(const RoundPlan& plan);
     /// Replaces the answers of liars that send the same (LittleAttack). All answers of the round are there.
     void agreeOnLies(const RoundPlan& plan);
@@ -116,11 +136,9 @@ class RoundServer {
     ClientHost& host_;
     const RunSpec spec_;
     const FederatedAlgorithm* const averaging_;  ///< of spec_; null: large batches
-    const GradientCodec* const codec_;
+    const UpdatePipeline pipeline_;
     const bool scaffold_, nova_, inVirtualTime_, masks_;
     const std::int64_t chosen_;
-    const LittleAttack* const little_;  ///< of spec_; null: liars needn't agree
-    const std::vector<std::int32_t> liars_;
     const int workers_;
     const bool apart_;                   ///< a client's memory is in one worker's process
     std::vector<bool> hasOwnData_;       ///< by worker
@@ -132,13 +150,16 @@ class RoundServer {
     std::map<TaskId, Answer> answers_;  ///< that have arrived before their turn
     Tasks begun_;                       ///< in progress
     std::optional<ServerControl> control_;
+    bool olderWorker_ = false;  ///< some worker cannot draw secure noise
+    bool secure_ = false;
 
     // State of the current round.
     std::int32_t round_ = 0;
     std::size_t added_ = 0;  ///< number of the plan's returns handled so far
-    std::unique_ptr<RoundMean> changes_;
-    std::optional<MaskedRound> masked_;  ///< takes the place of changes_
-    bool unmasked_ = false;
+    RoundTerms terms_;
+    std::optional<MaskedRound> masked_;
+    std::unique_ptr<Aggregator> aggregator_;
+    bool diverged_ = false;
     double weights_ = 0;    ///< of the changes, in sum
     double gradients_ = 0;  ///< FedNova: Σ weight · gradientsOnWay
     ClientWork all_;

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/algorithms/updates/update_pipeline.h"
 #include "engine/comm/communicator.h"
 #include "engine/core/clock.h"
 #include "engine/core/functions.h"
@@ -40,9 +41,9 @@ class ClientTrainer {
     /// Trains one client. The worker's weights are those that the server sent to it. `round`: in which it was
     /// chosen.
     virtual ClientWork train(std::int64_t client, std::int64_t round) = 0;
-    /// The client's answer: the change of its weights, or its gradient, encoded if the settings say so. Valid
-    /// until the next client trains.
-    virtual Parcel answer(Tag tag) = 0;
+    /// Passes the client's weight delta or gradient through the UpdatePipeline, once after train(). `keys` is
+    /// null without secure aggregation. The result is valid until the next client trains.
+    virtual const OutgoingUpdate& answer(Tag tag, const RoundTerms& round, const MaskingClient* keys) = 0;
     /// Says whether the server accepted the answer, before the next client trains. Only then does the client
     /// update its memory, so that it never corrects its gradients by a change that the server doesn't have.
     virtual void settle(bool taken) = 0;
@@ -77,7 +78,9 @@ class ClientHost {
     /// stamp.
     virtual void tell(ClientReturned returned, ClientMessages messages) = 0;
     /// Something the user should know.
-    virtual void notice(std::string text) = 0;
+    virtual void notice(Notice::Kind kind, std::string text) = 0;
+    /// Counts a round whose noise and client sampling were secure.
+    virtual void countSecureRound() = 0;
 };
 
 }  // namespace rondo

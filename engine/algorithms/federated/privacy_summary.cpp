@@ -1,0 +1,91 @@
+#include "engine/algorithms/federated/privacy_summary.h"
+
+#include <cmath>
+
+#include "engine/algorithms/federated/private_round.h"
+#include "engine/core/plain_number.h"
+#include "engine/core/text.h"
+
+namespace rondo {
+
+namespace {
+
+std::string trustUnderNoise(const NoisePrivacy& noise, std::optional<double> serverEpsilon) {
+    const std::string models = "ε applies to anyone who sees only the models. ";
+    if (serverEpsilon)
+        return models +
+               "The server sees only noisy sums, but it knows whom it sampled: against a server that follows "
+               "the protocol, ε is " +
+               (std::isfinite(*serverEpsilon) ? roundedNumber(*serverEpsilon) : "infinite") + ".";
+    if (noise.secureAggregation)
+        return models + "The server must be trusted, because it sees the exact sum before it adds the noise.";
+    if (noise.at == NoiseAt::Clients)
+        return models +
+               "The server must be trusted, because it sees each update with only that client's share of the "
+               "noise.";
+    return models + "The server must be trusted, because it sees each update before it adds the noise.";
+}
+
+std::string notCoveredByEpsilon(bool secure) {
+    const std::string always =
+        "which clients took part, their sample counts, timings and traffic, compression errors, whether an "
+        "update or a round failed, gradient inversion and the test set.";
+    return "ε does not cover what the simulator shows and records besides the models: " +
+           (secure ? always : "the training loss, label histograms, update norms and angles, " + always);
+}
+
+}  // namespace
+
+std::string describeRandomness(bool secure) {
+    return secure
+               ? "The noise and the client sampling come from OpenSSL and cannot be reproduced. The training "
+                 "loss, sample throughput and update norms are withheld."
+               : "The noise is reproducible and for teaching only: anyone who knows the seed can remove it. "
+                 "Set privacy.secure to true for real data.";
+}
+
+std::optional<PrivacySummary> summarisePrivacy(const RunSpec& spec, std::int64_t rounds,
+                                               std::int64_t secureRounds) {
+    if (!clientsOf(spec) || std::holds_alternative<NoPrivacy>(spec.privacy)) return std::nullopt;
+    PrivacySummary summary;
+    summary.secureAggregation = usesSecureAggregation(spec.privacy);
+    const auto* noise = std::get_if<NoisePrivacy>(&spec.privacy);
+    if (!noise) {
+        summary.trust = "Secure aggregation hides single updates from a server that follows the protocol.";
+        summary.notCovered =
+            "It does not protect the exact sum, the model, or each client's sample count and training loss.";
+        return summary;
+    }
+    summary.differentialPrivacy = true;
+    summary.secure = noise->secure.value_or(secureRounds > 0 && secureRounds >= rounds);
+    summary.delta = noise->delta.value_or(kUsualDelta);
+    if (const auto loss = privacyLossToServer(spec)) summary.serverEpsilon = loss->after(rounds);
+    summary.trust = trustUnderNoise(*noise, summary.serverEpsilon);
+    summary.randomness = describeRandomness(summary.secure);
+    if (!summary.secure && secureRounds > 0)
+        summary.randomness = "Only " + std::to_string(secureRounds) + " of " + counted(rounds, "round") +
+                             " used secure noise. The rest is reproducible and for teaching only.";
+    summary.notCovered = notCoveredByEpsilon(summary.secure);
+    return summary;
+}
+
+std::string PrivacySummary::text() const {
+    return trust + "\n" + (randomness.empty() ? "" : randomness + "\n") + notCovered + "\n";
+}
+
+boost::json::object toJson(const PrivacySummary& summary) {
+    boost::json::object json{{"differential_privacy", summary.differentialPrivacy},
+                             {"secure_aggregation", summary.secureAggregation},
+                             {"trust", summary.trust},
+                             {"not_covered", summary.notCovered}};
+    if (!summary.differentialPrivacy) return json;
+    json["secure"] = summary.secure;
+    json["randomness"] = summary.randomness;
+    json["delta"] = *summary.delta;
+    if (const auto epsilon = summary.serverEpsilon)
+        json["server_epsilon"] =
+            std::isfinite(*epsilon) ? boost::json::value(*epsilon) : boost::json::value();
+    return json;
+}
+
+}  // namespace rondo

@@ -1,0 +1,73 @@
+#include "engine/algorithms/updates/aggregator.h"
+
+#include <deque>
+#include <utility>
+
+#include "engine/algorithms/federated/aggregation.h"
+#include "engine/algorithms/federated/private_round.h"
+#include "engine/algorithms/updates/secure_aggregator.h"
+#include "engine/trust/robust_mean.h"
+
+namespace rondo {
+
+namespace {
+
+class MeanAggregator final : public Aggregator {
+  public:
+    explicit MeanAggregator(std::size_t elements) : mean_(elements) {}
+    void add(const ReceivedUpdate& update) override {
+        mean_.add(update.values, static_cast<double>(update.samples), update.scale);
+    }
+    Result take() override { return mean_.weight() == 0 ? Result{} : Result{mean_.mean()}; }
+
+  private:
+    WeightedMean mean_;
+};
+
+class RobustAggregator final : public Aggregator {
+  public:
+    RobustAggregator(const DefenceSpec& defence, const SuspicionSpec& suspicion, LossAfter lossAfter)
+        : defence_(defence), suspicion_(suspicion), lossAfter_(std::move(lossAfter)) {}
+
+    void add(const ReceivedUpdate& update) override {
+        if (update.validUntilTaken && update.scale == 1) return updates_.push_back(update.values);
+        std::vector<float>& copy = copies_.emplace_back(update.values.begin(), update.values.end());
+        updates_.emplace_back(copy);
+        if (update.scale == 1) return;
+        for (float& value : copy) value = static_cast<float>(update.scale * static_cast<double>(value));
+    }
+
+    Result take() override {
+        if (updates_.empty()) return {};
+        RobustMean robust = robustMean(defence_, suspicion_, updates_, lossAfter_);
+        return {std::move(robust.mean), std::move(robust.leftOut)};
+    }
+
+  private:
+    const DefenceSpec defence_;
+    const SuspicionSpec suspicion_;
+    const LossAfter lossAfter_;
+    std::vector<std::span<const float>> updates_;
+    std::deque<std::vector<float>> copies_;
+};
+
+}  // namespace
+
+std::unique_ptr<Aggregator> makeRobustAggregator(const DefenceSpec& defence, const SuspicionSpec& suspicion,
+                                                 LossAfter lossAfter) {
+    return std::make_unique<RobustAggregator>(defence, suspicion, std::move(lossAfter));
+}
+
+std::unique_ptr<Aggregator> makeAggregator(const RunSpec& spec, std::size_t elements, const RoundTerms& round,
+                                           LossAfter lossAfter, MaskingCohort* cohort) {
+    if (!std::holds_alternative<NoDefence>(spec.defence))
+        return makeRobustAggregator(spec.defence, spec.suspicion, std::move(lossAfter));
+    std::unique_ptr<Aggregator> secure;
+    if (cohort) secure = makeSecureAggregator(spec, elements, round.number, *cohort);
+    if (std::holds_alternative<NoisePrivacy>(spec.privacy))
+        return makePrivateAggregator(spec, elements, round, std::move(secure));
+    if (secure) return secure;
+    return std::make_unique<MeanAggregator>(elements);
+}
+
+}  // namespace rondo

@@ -1,0 +1,142 @@
+#include "engine/algorithms/updates/update_pipeline.h"
+
+#include <algorithm>
+#include <cstring>
+
+#include "engine/algorithms/federated/aggregation.h"
+#include "engine/algorithms/federated/private_round.h"
+#include "engine/algorithms/updates/secure_aggregator.h"
+#include "engine/comm/collectives/collectives.h"
+#include "engine/compress/compressor.h"
+#include "engine/compress/gradient_codec.h"
+#include "engine/core/random.h"
+#include "engine/trust/liars.h"
+
+namespace rondo {
+
+namespace {
+
+auto attackTransform(const RunSpec& spec, const std::vector<std::int32_t>& attackers) {
+    return [attack = spec.attack, attackers, seed = static_cast<std::uint64_t>(spec.seed),
+            clients = clientsOf(spec) != nullptr](OutgoingUpdate& update) {
+        if (!std::ranges::binary_search(attackers, update.sender)) return;
+        const std::uint64_t own =
+            clients ? seedFor(taskSeed(seed, update.sender, update.round.number), "lie")
+                    : seedFor(seedFor(seed, "worker lies", static_cast<std::uint64_t>(update.sender)), "step",
+                              static_cast<std::uint64_t>(update.round.number));
+        distort(attack, update.values.floats(), own);
+    };
+}
+
+auto clippingTransform(const NoisePrivacy& noise) {
+    return [noise](OutgoingUpdate& update) {
+        const std::span<float> values = update.values.floats();
+        // Masking rounds the values afterwards, which must not take the update past the clipping norm.
+        const double margin =
+            noise.secureAggregation ? maxRoundingNorm(noise, update.round.cohort, values.size()) : 0;
+        const auto factor = static_cast<float>(clippingFactor(values, std::max(0.0, noise.clip - margin)));
+        for (float& value : values) value *= factor;
+    };
+}
+
+auto noiseTransform(const NoisePrivacy& noise, std::int64_t seed) {
+    return [noise, seed](OutgoingUpdate& update) {
+        addNoiseShare(noise, seed, update.round, update.sender, update.values.floats());
+    };
+}
+
+auto compressionTransform(int servers) {
+    return [servers](OutgoingUpdate& update) {
+        if (!update.compressor) return;
+        update.messages.clear();
+        for (int server = 0; server < servers; ++server)
+            update.messages.push_back(
+                update.compressor->encode(shardOf(update.values, servers, server), server, update.tag));
+    };
+}
+
+auto maskingTransform(const RunSpec& spec) {
+    return [spec](OutgoingUpdate& update) {
+        const MaskingGrid grid(spec.privacy, update.round.cohort, update.round.samples);
+        update.masked.resize(update.values.size());
+        update.maskedNonFinite = !toGrid(update.values.floats(), grid.fraction(grid.weightOf(update.samples)),
+                                         1 / gradientsIn(spec, update.steps), grid.range(), update.masked);
+        update.keys->mask(update.masked);
+        const auto bytes = std::as_bytes(std::span(update.masked));
+        update.messages.assign(1, {.tag = update.tag, .bytes = bytes, .payloadBytes = std::ssize(bytes)});
+    };
+}
+
+}  // namespace
+
+UpdatePipeline::UpdatePipeline(const RunSpec& spec)
+    : attack_(spec.attack),
+      attackers_(liarsOf(spec)),
+      servers_(std::max(1, serversOf(spec))),
+      masks_(usesSecureAggregation(spec.privacy)),
+      codec_(makeCodec(spec.compression)) {
+    const auto* noise = std::get_if<NoisePrivacy>(&spec.privacy);
+    if (!attackers_.empty()) transforms_.push_back({"attack", attackTransform(spec, attackers_)});
+    if (noise && clientsClip(*noise)) transforms_.push_back({"clipping", clippingTransform(*noise)});
+    if (noise && noise->at == NoiseAt::Clients)
+        transforms_.push_back({"noise", noiseTransform(*noise, spec.seed)});
+    if (codec_) transforms_.push_back({"compression", compressionTransform(servers_)});
+    if (masks_) transforms_.push_back({"masking", maskingTransform(spec)});
+}
+
+std::vector<std::string_view> UpdatePipeline::names() const {
+    std::vector<std::string_view> names;
+    names.reserve(transforms_.size());
+    for (const Transform& transform : transforms_) names.push_back(transform.name);
+    return names;
+}
+
+void UpdatePipeline::apply(OutgoingUpdate& update) const {
+    // These messages are views of the values, so they follow every transform that works in place.
+    update.messages.clear();
+    for (int server = 0; server < servers_; ++server)
+        update.messages.push_back(parcelFrom(shardOf(update.values, servers_, server), update.tag));
+    for (const Transform& transform : transforms_) transform.apply(update);
+}
+
+DecodedUpdate UpdatePipeline::decode(ReceivedBytes bytes, std::size_t elements) const {
+    DecodedUpdate decoded;
+    if (masks_) {
+        if (bytes.size() != elements * sizeof(std::uint32_t))
+            throw CommError(CommError::Kind::WrongSize, "a masked update has an impossible length");
+        decoded.masked.resize(elements);
+        std::memcpy(decoded.masked.data(), bytes.data(), bytes.size());
+        return decoded;
+    }
+    decoded.values.resize(elements);
+    if (codec_ && elements > 0)
+        codec_->add(bytes, decoded.values);
+    else
+        copyFloats(Values(decoded.values), bytes);
+    return decoded;
+}
+
+bool UpdatePipeline::isAttacker(std::int64_t sender) const {
+    return std::ranges::binary_search(attackers_, sender);
+}
+
+void UpdatePipeline::collude(std::span<std::vector<float>* const> attackers, std::int64_t total) const {
+    if (!attackersCollude()) return;
+    std::vector<std::span<const float>> honest;
+    honest.reserve(attackers.size());
+    for (const std::vector<float>* update : attackers) honest.emplace_back(*update);
+    const std::vector<float> common = agreedUpdate(std::get<LittleAttack>(attack_), honest, total);
+    for (std::vector<float>* update : attackers) *update = common;
+}
+
+Values shardOf(Values whole, int servers, int index) {
+    const auto [begin, end] = chunkOf(static_cast<std::int64_t>(whole.size()), servers, index);
+    return whole.sub(static_cast<std::size_t>(begin), static_cast<std::size_t>(end - begin));
+}
+
+std::uint64_t taskSeed(std::uint64_t runSeed, std::int64_t client, std::int64_t round) {
+    return seedFor(seedFor(runSeed, "client trains", static_cast<std::uint64_t>(client)), "round",
+                   static_cast<std::uint64_t>(round));
+}
+
+}  // namespace rondo

@@ -1,0 +1,45 @@
+#include "engine/coordinator/divergence.h"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+namespace rondo {
+
+namespace {
+
+std::string adviceOnDivergence(const RunSpec& spec) {
+    if (!std::holds_alternative<NoAttack>(spec.attack))
+        return "The attack or too large a learning rate can cause this.";
+    if (std::holds_alternative<NoisePrivacy>(spec.privacy))
+        return "Too much noise or too large a learning rate can cause this.";
+    return "A smaller learning rate is the usual cure.";
+}
+
+}  // namespace
+
+DivergenceWatch::DivergenceWatch(const RunSpec& spec)
+    : unit_(clientsOf(spec) ? "round" : "step"), advice_(adviceOnDivergence(spec)) {
+    // Local steps can blow up within the first round, so its loss is no baseline. An untrained model has a
+    // cross-entropy of ln(classes), which is below 10 for up to 22,000 classes.
+    if (std::holds_alternative<FederatedAlgorithm>(spec.algorithm)) baseline_ = 10;
+}
+
+std::optional<std::string> DivergenceWatch::afterTraining(std::int64_t steps, double loss) {
+    constexpr double kMaxGrowth = 1000;
+    if (!std::isfinite(loss)) return warn("The loss is no longer a number", steps);
+    if (!baseline_) baseline_ = std::max(1.0, loss);
+    if (loss <= kMaxGrowth * *baseline_) return std::nullopt;
+    return warn("The loss has grown more than a thousandfold", steps);
+}
+
+std::optional<std::string> DivergenceWatch::afterTest(std::int64_t steps, double loss) {
+    return std::isfinite(loss) ? std::nullopt : warn("The test loss is no longer a number", steps);
+}
+
+std::optional<std::string> DivergenceWatch::warn(const std::string& what, std::int64_t steps) {
+    if (std::exchange(warned_, true)) return std::nullopt;
+    return what + " at " + unit_ + " " + std::to_string(steps) + ": the run diverged. " + advice_;
+}
+
+}  // namespace rondo
