@@ -156,7 +156,7 @@ void TrainingMonitor::complete(std::vector<HistoryEntry>& history) const {
     for (HistoryEntry& entry : history)
         if (const auto step = totals_->completed(Step{static_cast<std::int32_t>(entry.step - 1)})) {
             entry.payloadBytes = step->payloadBytes;
-            entry.trainLoss = step->loss;
+            entry.trainLoss = step->samples > 0 ? std::optional(step->loss) : std::nullopt;
         }
 }
 
