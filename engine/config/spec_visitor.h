@@ -71,6 +71,13 @@ class SpecVisitor {
     virtual void integer(const Field&, std::int64_t&, const IntegerLimits&) = 0;
     virtual void real(const Field&, double&, const RealLimits&) = 0;
     virtual void boolean(const Field&, bool&) = 0;
+    /// True, false or not set. A visitor that does not override it sees a choice of auto, true and false.
+    virtual void optionalBoolean(const Field& field, std::optional<bool>& value) {
+        static constexpr std::string_view kNames[]{"auto", "true", "false"};
+        std::size_t index = !value ? 0 : *value ? 1 : 2;
+        choice(field, index, kNames);
+        value = index == 0 ? std::nullopt : std::optional(index == 1);
+    }
     virtual void optionalInteger(const Field&, std::optional<std::int64_t>&, const IntegerLimits&) = 0;
     virtual void optionalReal(const Field&, std::optional<double>&, const RealLimits&) = 0;
     virtual void integers(const Field&, std::vector<std::int64_t>&, const IntegerLimits& each,
