@@ -6,6 +6,7 @@
 #include "app/command_line/program.h"
 #include "app/command_line/report_text.h"
 #include "engine/algorithms/doubts.h"
+#include "engine/algorithms/federated/privacy_summary.h"
 #include "engine/algorithms/predict.h"
 #include "engine/core/plain_number.h"
 #include "engine/core/text.h"
@@ -115,6 +116,8 @@ int predictCommand(const PredictOptions& options) {
                     static_cast<long long>(*p.mostLiars));
     printDoubts(spec);
     if (p.serverSees) std::printf("%s.\n", p.serverSees->c_str());
+    if (const auto privacy = p.steps ? summarisePrivacy(spec, *p.steps) : std::nullopt)
+        std::fputs(privacy->text().c_str(), stdout);
     if (!understood.empty()) std::printf("%-20s %s\n", "data", understood.c_str());
     if (spec.runOn != RunOn::Virtual)
         std::puts(

@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <optional>
 
+#include "engine/algorithms/federated/privacy_summary.h"
 #include "engine/algorithms/pipeline/pipeline_theory.h"
 #include "engine/core/plain_number.h"
 #include "engine/core/result.h"
@@ -247,6 +248,8 @@ std::string reportText(const Report& report) {
     text += faultsOf(report);
     if (report.weightsL2 && !report.serving)
         text += row("weights", "L2 %.6f, moved %.6f", *report.weightsL2, *report.updateL2);
+    if (const auto privacy = summarisePrivacy(report.spec, report.rounds, report.secureRounds))
+        text += privacy->text();
     return text;
 }
 

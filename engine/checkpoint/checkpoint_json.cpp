@@ -256,8 +256,8 @@ void members(Io& io, In<Io, JudgedUpdates>& updates) {
 template <class Io>
 void members(Io& io, In<Io, RankFigures>& figures) {
     auto& [firstStepBegan, lastStepEnded, phaseSeconds, sentTo, faults, compression, errorSum, errorSteps,
-           peakActivations, weightVersions, weightDelay, staleness, clockSpread, clients, judged, epsilon] =
-        figures;
+           peakActivations, weightVersions, weightDelay, staleness, clockSpread, clients, judged, epsilon,
+           secureRounds] = figures;
     io("first_step_began_ps", firstStepBegan);
     io("last_step_ended_ps", lastStepEnded);
     io("phase_seconds", phaseSeconds);

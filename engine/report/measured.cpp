@@ -140,6 +140,8 @@ void measureInto(Report& report, const FiguresOfRanks& ranks, int workers) {
     for (const auto& rank : ranks)
         if (rank && rank->epsilon) report.epsilon = std::max(report.epsilon.value_or(0), *rank->epsilon);
     for (const auto& rank : ranks)
+        if (rank) report.secureRounds += rank->secureRounds;
+    for (const auto& rank : ranks)
         if (rank) report.faults.insert(report.faults.end(), rank->faults.begin(), rank->faults.end());
 }
 
@@ -183,6 +185,7 @@ void addFigures(RankFigures& sum, const RankFigures& more) {
     for (std::size_t i = 0; i < more.staleness.size(); ++i) sum.staleness[i] += more.staleness[i];
     sum.clockSpread = std::max(sum.clockSpread, more.clockSpread);
     if (more.epsilon) sum.epsilon = std::max(sum.epsilon.value_or(0), *more.epsilon);
+    sum.secureRounds += more.secureRounds;
     sum.clients.resize(std::max(sum.clients.size(), more.clients.size()));
     for (std::size_t i = 0; i < more.clients.size(); ++i) {
         ClientFigures& client = sum.clients[i];

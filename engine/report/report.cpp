@@ -3,6 +3,7 @@
 #include <boost/json/value_from.hpp>
 #include <cmath>
 
+#include "engine/algorithms/federated/privacy_summary.h"
 #include "engine/config/json_fields.h"
 #include "engine/settings/run_spec_json.h"
 
@@ -169,6 +170,8 @@ json::object toJson(const Report& report, const ReportLimits& most) {
     if (report.secondEigenvalue) out["second_eigenvalue"] = jsonNumber(report.secondEigenvalue);
     if (report.backdoorAccuracy) out["backdoor_accuracy"] = jsonNumber(report.backdoorAccuracy);
     if (report.epsilon) out["epsilon"] = jsonNumber(report.epsilon);
+    if (const auto privacy = summarisePrivacy(report.spec, report.rounds, report.secureRounds))
+        out["privacy"] = toJson(*privacy);
     if (!report.liars.empty()) out["liars"] = json::value_from(report.liars);
     if (report.leftOut) out["left_out"] = json::value_from(*report.leftOut);
     out["predicted"] = report.predicted;

@@ -74,6 +74,7 @@ struct Report {
     /// Share of the test pictures of other classes that get the back door's label once they have its mark.
     std::optional<double> backdoorAccuracy;
     std::optional<double> epsilon;  ///< of differential privacy, that was spent
+    std::int64_t secureRounds = 0;  ///< for summarisePrivacy
     /// By number of client or worker: who lied, and who was left out by the defence more often than not. The
     /// latter only with a defence that leaves out whole updates.
     std::vector<std::int64_t> liars;

@@ -16,6 +16,16 @@ bool isKind(const auto& choice) {
 /// Ordered by prominence: a message names the first one that a run uses.
 constexpr std::array kCapabilities{
     Capability{"serving", "inference serving", "task", [](const RunSpec& run) { return serves(run); }},
+    Capability{"private_secure_aggregation", "secure aggregation under differential privacy",
+               "privacy.secure_aggregation",
+               [](const RunSpec& run) {
+                   return isKind<NoisePrivacy>(run.privacy) && usesSecureAggregation(run.privacy);
+               }},
+    Capability{"secure_noise", "secure noise", "privacy.secure",
+               [](const RunSpec& run) {
+                   const auto* noise = std::get_if<NoisePrivacy>(&run.privacy);
+                   return noise && noise->secure.has_value();
+               }},
     Capability{"secure_aggregation", "secure aggregation", "privacy",
                [](const RunSpec& run) { return isKind<MasksPrivacy>(run.privacy); }},
     Capability{"differential_privacy", "differential privacy", "privacy",

@@ -79,6 +79,12 @@ class Reader final : public SpecVisitor {
         else
             wrong(field, *found, "true or false");
     }
+    void optionalBoolean(const Field& field, std::optional<bool>& value) override {
+        const json::value* found = find(field);
+        if (!found || found->is_null() || *found == "auto") return;
+        value = found->is_bool() ? found->as_bool() : booleanOf(*found);
+        if (!value) wrong(field, *found, "true, false or auto");
+    }
     void optionalInteger(const Field& field, std::optional<std::int64_t>& value,
                          const IntegerLimits& limits) override {
         const json::value* found = find(field);

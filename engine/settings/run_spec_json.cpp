@@ -213,6 +213,9 @@ class SettingsWriter final : public SpecVisitor {
     void boolean(const Field& field, bool& value) override {
         if (!field.unset) put(field, value);
     }
+    void optionalBoolean(const Field& field, std::optional<bool>& value) override {
+        if (value) put(field, *value);
+    }
     void optionalInteger(const Field& field, std::optional<std::int64_t>& value,
                          const IntegerLimits&) override {
         if (value) put(field, *value);
