@@ -10,6 +10,7 @@
 #include <stdexcept>
 #include <system_error>
 
+#include "app/command_line/command_files.h"
 #include "app/command_line/program.h"
 #include "engine/core/functions.h"
 #include "engine/core/resources.h"
@@ -77,28 +78,37 @@ void build(const std::string& program, const fs::path& folder) {
                              (sources.empty() ? "" : howToBuild(sources, program)));
 }
 
+/// Checks the files of a command that rondo-cli runs itself. The trainer checks its own, so that settings are
+/// read once.
+template <class Options>
+int checkAndRun(const Options& options, int (*run)(const Options&)) {
+    checkFilesOf(options);
+    return run(options);
+}
+
 }  // namespace
 
 int carryOut(const Command& command) {
-    return std::visit(Overloaded{
-                          [](const CompareOptions& options) { return compareCommand(options); },
-                          [](const PredictOptions& options) { return predictCommand(options); },
-                          [](const ReplayOptions& options) { return replayCommand(options); },
-                          [](const ExportOptions& options) { return exportCommand(options); },
-                          [](const ExportModelOptions& options) {
-                              if (options.to == "c") return exportCCommand(options);
-                              if (options.to == "safetensors") return exportWeightsCommand(options);
-                              handOverTo("rondo-trainer");
-                          },
-                          [](const ShrinkOptions& options) { return shrinkCommand(options); },
-                          [](const LessonOptions& options) { return lessonCommand(options); },
-                          [](const ScheduleOptions& options) { return scheduleCommand(options); },
-                          [](const WatchOptions& options) { return watchCommand(options); },
-                          [](const AnswerOptions& options) { return answerCommand(options); },
-                          [](const BenchOptions&) -> int { handOverTo("rondo-bench"); },
-                          [](const auto&) -> int { handOverTo("rondo-trainer"); },
-                      },
-                      command);
+    return std::visit(
+        Overloaded{
+            [](const CompareOptions& options) { return checkAndRun(options, compareCommand); },
+            [](const PredictOptions& options) { return checkAndRun(options, predictCommand); },
+            [](const ReplayOptions& options) { return checkAndRun(options, replayCommand); },
+            [](const ExportOptions& options) { return checkAndRun(options, exportCommand); },
+            [](const ExportModelOptions& options) {
+                if (options.to == "c") return checkAndRun(options, exportCCommand);
+                if (options.to == "safetensors") return checkAndRun(options, exportWeightsCommand);
+                handOverTo("rondo-trainer");
+            },
+            [](const ShrinkOptions& options) { return checkAndRun(options, shrinkCommand); },
+            [](const LessonOptions& options) { return checkAndRun(options, lessonCommand); },
+            [](const ScheduleOptions& options) { return checkAndRun(options, scheduleCommand); },
+            [](const WatchOptions& options) { return checkAndRun(options, watchCommand); },
+            [](const AnswerOptions& options) { return checkAndRun(options, answerCommand); },
+            [](const BenchOptions&) -> int { handOverTo("rondo-bench"); },
+            [](const auto&) -> int { handOverTo("rondo-trainer"); },
+        },
+        command);
 }
 
 }  // namespace rondo::cli

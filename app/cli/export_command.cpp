@@ -96,7 +96,6 @@ class ExportFile {
     ExportFile(std::string out, const std::string& recording, bool isFolder) : file_(std::move(out)) {
         if (file_ == "-") return;
         if (isFolder) folder_ = file_, file_ = (folder_ / ("events.out.tfevents." + recording)).string();
-        if (!isFolder) requireFolderOf("--out", file_);
     }
     /// Forgets what has been written.
     void restart() {
@@ -115,7 +114,7 @@ class ExportFile {
     }
     /// Throws BadInput if it can't be written.
     void finish() {
-        if (file_ == "-" && !print(forStandardOutput_))
+        if (file_ == "-" && !printData(forStandardOutput_))
             throw BadInput(Problem{"--out", "not everything is written"});
         if (file_ == "-") return;
         const Problems problems = atomic_->finish();
@@ -164,7 +163,6 @@ int exportCommand(const ExportOptions& options) {
                         "rondo-cli run --record writes it; models become onnx, torch, c or safetensors"});
     if (options.json && options.out == "-")
         throw BadInput(Problem{"--json", "standard output can't have both, expected a file for --out"});
-    requireOtherFile("--out", options.out, options.file);
     const std::string recording = fs::path(options.file).stem().string();
     ExportFile file(options.out.empty() ? freeName(recording, maker) : options.out, recording,
                     maker.format == ExportFormat::Tensorboard);

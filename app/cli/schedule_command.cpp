@@ -204,7 +204,6 @@ int draw(const ScheduleOptions& options, const Outcome& outcome) {
     if (operations > kMostDrawn)
         throw BadInput(Problem{"--svg", std::to_string(operations) + " operations, expected at most " +
                                             std::to_string(kMostDrawn) + " in a picture"});
-    requireFolderOf("--svg", options.svg);
     std::string title = options.file;
     if (title.empty())
         title = options.kind + ", " + counted(outcome.order.stageCount(), "stage") + ", " +

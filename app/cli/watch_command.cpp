@@ -4,8 +4,8 @@
 #include <condition_variable>
 #include <cstdio>
 #include <deque>
-#include <fstream>
 #include <mutex>
+#include <system_error>
 
 #include "app/cli/commands.h"
 #include "app/command_line/interrupt.h"
@@ -13,6 +13,8 @@
 #include "app/command_line/poll_console.h"
 #include "app/command_line/program.h"
 #include "app/command_line/terminal_progress.h"
+#include "engine/core/streamed_file.h"
+#include "engine/core/terminal.h"
 #include "engine/core/text.h"
 #include "engine/events/event_blocks.h"
 #include "net/membership/member.h"
@@ -66,47 +68,46 @@ class BlockQueue {
 class EventOutput {
   public:
     explicit EventOutput(const WatchOptions& options) : options_(options) {
-        requireFolderOf("--record", options.record);
         if (!options.record.empty()) {
-            file_.open(options.record, std::ios::binary);
-            if (!file_) throw BadInput(Problem{"--record", options.record + " can't be written"});
+            auto opened = StreamedFile::open(options.record);
+            if (!opened) throw BadInput(opened.problems());
+            file_ = std::move(*opened);
         }
         if (!options.stream && !options.quiet) progress_.emplace();
     }
     /// False if standard output has been closed.
     bool write(const std::string& block) {
-        const bool open = !options_.stream || writeToStandardOutput(block);
-        if (file_.is_open() && !file_.write(block.data(), static_cast<std::streamsize>(block.size())).flush())
-            throw std::runtime_error(options_.record + ": the disk takes no more");
-        if (!progress_ && !file_.is_open()) return open;
+        const bool open = !options_.stream || writeData(STDOUT_FILENO, block);
+        if (file_) require(file_->write(block));
+        if (!progress_ && !file_) return open;
         events_.clear();
         if (const auto problem = reader_.feed(block, events_)) throw std::runtime_error(problem->text());
-        for (const Event& event : events_)
+        for (const Event& event : events_) {
             if (const auto* gap = std::get_if<EventsDropped>(&event)) dropped_ += gap->count;
+            if (file_ && std::holds_alternative<RunStarted>(event)) require(file_->replaceContents());
+        }
         if (progress_) progress_->publish(std::span<Event>(events_));
         return open;
     }
     void finish() {
         progress_.reset();
+        if (file_) require(file_->close());
         if (dropped_ == 0 || options_.parent.json) return;
         std::fprintf(stderr, "rondo-cli watch: %s came faster than they could be taken%s%s\n",
-                     counted(dropped_, "event").c_str(), file_.is_open() ? " and aren't in " : "",
+                     counted(dropped_, "event").c_str(), file_ ? " and aren't in " : "",
                      options_.record.c_str());
     }
 
   private:
-    static bool writeToStandardOutput(std::string_view bytes) {
-        while (!bytes.empty()) {
-            const auto written = ::write(STDOUT_FILENO, bytes.data(), bytes.size());
-            if (written < 0 && errno == EINTR) continue;
-            if (written <= 0) return false;
-            bytes.remove_prefix(static_cast<std::size_t>(written));
-        }
-        return true;
+    void require(bool written) const {
+        if (written) return;
+        const int error = errno;
+        throw std::system_error(error, std::generic_category(),
+                                options_.record + ": the recording ends early");
     }
 
     const WatchOptions& options_;
-    std::ofstream file_;
+    std::unique_ptr<StreamedFile> file_;
     std::optional<TerminalProgress> progress_;
     BlockReader reader_;
     std::vector<Event> events_;

@@ -1,12 +1,13 @@
 #include "app/command_line/program.h"
 
 #include <signal.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
+#include <map>
 #include <utility>
 
 #include "engine/checkpoint/weights_file.h"
@@ -14,6 +15,7 @@
 #include "engine/core/atomic_file.h"
 #include "engine/core/resources.h"
 #include "engine/core/result.h"
+#include "engine/core/terminal.h"
 #include "engine/core/text.h"
 #include "engine/core/user_path.h"
 #include "engine/report/memory_need.h"
@@ -22,7 +24,9 @@
 namespace rondo::cli {
 
 int runProgram(int argc, char** argv) {
+    guardStandardStreams();
     explainFullMemory();
+    signal(SIGXFSZ, SIG_IGN);  // a write beyond the file size limit then fails with an error that is reported
     signal(SIGPIPE, SIG_IGN);  // otherwise a run whose output goes to `head` would end without its report
     const Parsed parsed = parseCommandLine(argc, argv);
     if (!parsed.command) return parsed.exitCode;
@@ -38,9 +42,6 @@ int runProgram(int argc, char** argv) {
     }
 }
 
-namespace {
-
-/// The file that the user means: as it is written, or the preset with this name.
 std::string settingsFile(const std::string& written) {
     std::error_code error;
     if (written.find('/') != std::string::npos || std::filesystem::exists(written, error)) return written;
@@ -52,10 +53,10 @@ std::string settingsFile(const std::string& written) {
     return preset.empty() ? written : preset;
 }
 
-}  // namespace
-
 boost::json::value loadUnchecked(const SettingsOptions& options) {
-    auto json = loadJson(settingsFile(options.file));
+    static std::map<std::string, Result<boost::json::value>> read;  // a pipe can be read only once
+    if (!read.contains(options.file)) read.emplace(options.file, loadJson(settingsFile(options.file)));
+    auto json = read.at(options.file);
     if (!json) throw BadInput(json.problems());
     for (const std::string& assignment : options.assignments) {
         json = withAssignment(*json, assignment);
@@ -88,20 +89,6 @@ SavedModel modelIn(const std::string& file, const std::string& settings, const s
     return model;
 }
 
-void requireFolderOf(const std::string& option, const std::string& file) {
-    if (file.empty()) return;
-    const auto folder = std::filesystem::absolute(file).parent_path();
-    if (!std::filesystem::is_directory(folder))
-        throw BadInput(Problem{option, "no such folder: " + folder.string()});
-    AtomicFile::removeLeftovers(file);
-}
-
-void requireOtherFile(const std::string& option, const std::string& file, const std::string& source) {
-    std::error_code missing;
-    if (std::filesystem::equivalent(file, source, missing))
-        throw BadInput(Problem{option, file + " is what is exported, expected another file"});
-}
-
 std::string newFileName(const std::string& begin, const std::string& ending) {
     std::string name = begin + ending;
     std::error_code unknown;
@@ -111,29 +98,39 @@ std::string newFileName(const std::string& begin, const std::string& ending) {
 }
 
 bool writeFile(const std::string& file, const std::string& text) {
-    std::ofstream out(file, std::ios::trunc);
-    out << text;
-    if (out.flush()) return true;
-    std::fprintf(stderr, "rondo-cli: %s: can't be written\n", file.c_str());
-    return false;
+    AtomicFile out(file);
+    out.write(std::as_bytes(std::span(text)));
+    const Problems problems = out.finish();
+    if (!problems.empty()) std::fprintf(stderr, "rondo-cli: %s\n", textOf(problems).c_str());
+    return problems.empty();
 }
 
 std::string withoutCommands(std::string_view text, char kept) {
     std::string shown;
     while (!text.empty()) {
         const char32_t c = takeCharacter(text);
-        const bool command = c < ' ' || (c >= 0x7F && c < 0xA0);
-        appendCharacter(shown, command && c != static_cast<unsigned char>(kept) ? U'?' : c);
+        appendCharacter(shown, isControlCharacter(c) && c != static_cast<unsigned char>(kept) ? U'?' : c);
     }
     return shown;
 }
 
-bool print(const std::string& text) {
-    const bool written = std::fwrite(text.data(), 1, text.size(), stdout) == text.size();
-    if (written && std::fflush(stdout) == 0) return true;
-    if (errno == EPIPE) return true;
+namespace {
+
+bool reportPrinted(bool written) {
+    if (written || errno == EPIPE) return true;
     std::fprintf(stderr, "rondo-cli: standard output: %s\n", std::strerror(errno));
     return false;
+}
+
+}  // namespace
+
+bool print(const std::string& text) {
+    return reportPrinted(std::fwrite(text.data(), 1, text.size(), stdout) == text.size() &&
+                         std::fflush(stdout) == 0);
+}
+
+bool printData(std::string_view bytes) {
+    return reportPrinted(std::fflush(stdout) == 0 && writeData(STDOUT_FILENO, bytes));
 }
 
 }  // namespace rondo::cli

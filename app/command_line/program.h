@@ -42,24 +42,21 @@ SavedModel modelIn(const std::string& file, const std::string& settings, const s
 /// The same before it is validated, for a sweep that changes it further. Throws BadInput.
 boost::json::value loadUnchecked(const SettingsOptions& options);
 
-/// Before a run that writes this file in the end: throws BadInput, which names the option, if the file's
-/// folder doesn't exist. Also removes temporary files that a killed program has left beside it. An empty
-/// `file` is fine.
-void requireFolderOf(const std::string& option, const std::string& file);
-
-/// Throws BadInput if the output of an option would replace the file that it is made from.
-void requireOtherFile(const std::string& option, const std::string& file, const std::string& source);
+/// The settings file that the user means: as it is written, or the preset with this name. Throws BadInput.
+std::string settingsFile(const std::string& written);
 
 /// The name of a file in the current folder that isn't there yet, "run.svg" or "run-2.svg": what a user has
 /// made of an earlier one stays.
 std::string newFileName(const std::string& begin, const std::string& ending);
-/// False, with a message on standard error, if the file can't be written.
+/// Replaces the file atomically. False, with a message on standard error, if it can't be written.
 bool writeFile(const std::string& file, const std::string& text);
-/// Text from files and other machines as a terminal may show it: control characters could send it commands.
-/// `kept`: one that stays, such as a line end.
+/// `text` with "?" for each control character except `kept`, so that a name stays on its line and keeps its
+/// width. It is not needed for safety: the standard streams escape controls (engine/core/terminal.h).
 std::string withoutCommands(std::string_view text, char kept = ' ');
 /// Writes to standard output. False, with a message on standard error, if that fails; a reader that has
 /// closed its end is no failure.
 bool print(const std::string& text);
+/// Like print(), for the contents of a file: control characters are escaped only on a terminal.
+bool printData(std::string_view bytes);
 
 }  // namespace rondo::cli

@@ -8,6 +8,7 @@
 #include <cstdio>
 
 #include "app/command_line/program.h"
+#include "engine/core/terminal.h"
 #include "engine/core/text.h"
 #include "engine/model/layer_outline.h"
 #include "engine/settings/run_spec_json.h"
@@ -43,7 +44,7 @@ TerminalProgress::TerminalProgress() : terminal_(isatty(STDERR_FILENO) != 0), th
 TerminalProgress::~TerminalProgress() {
     queue_.close();
     thread_.join();
-    if (barShown_) std::fputs("\r\033[K", stderr);
+    if (barShown_) showStatusLine("");
 }
 
 void TerminalProgress::serve() {
@@ -59,7 +60,8 @@ void TerminalProgress::serve() {
 }
 
 void TerminalProgress::line(const std::string& text) {
-    std::fprintf(stderr, "%s%s\n", barShown_ ? "\r\033[K" : "", withoutCommands(text).c_str());
+    if (barShown_) showStatusLine("");
+    std::fprintf(stderr, "%s\n", withoutCommands(text).c_str());
     barShown_ = false;
 }
 
@@ -68,8 +70,7 @@ void TerminalProgress::prepare(const std::string& what) {
     if (what.empty()) return;
     if (!preparing_) return line(what + " …");
     if (!terminal_) return;
-    std::fprintf(stderr, "\r\033[K%s", withoutCommands(what).c_str());
-    std::fflush(stderr);
+    showStatusLine(withoutCommands(what));
     barShown_ = true;
 }
 
@@ -171,8 +172,7 @@ void TerminalProgress::redraw() {
         bar.append(static_cast<std::size_t>(full), '#').append(static_cast<std::size_t>(width - full), '-');
         bar += "] ";
     }
-    std::fprintf(stderr, "\r\033[K%s%s%s", bar.c_str(), count.c_str(), text.c_str());
-    std::fflush(stderr);
+    showStatusLine(bar + count + text);
     barShown_ = true;
 }
 

@@ -3,12 +3,14 @@
 #include <QFile>
 #include <QStandardPaths>
 #include <QTimer>
+#include <csignal>
 #include <iostream>
 #include <optional>
 
 #include "app/desktop/command_line.h"
 #include "app/desktop/display.h"
 #include "engine/core/resources.h"
+#include "engine/core/terminal.h"
 #include "engine/platform/process.h"
 #include "ui/window/main_window.h"
 #include "ui/window/plain_numbers.h"
@@ -44,6 +46,8 @@ void takePictures(rondo::ui::MainWindow& window, const rondo::desktop::Request& 
 }  // namespace
 
 int main(int argc, char** argv) {
+    rondo::guardStandardStreams();
+    std::signal(SIGXFSZ, SIG_IGN);  // saving beyond the file size limit then fails with a message
     const QString resources = QString::fromStdString(rondo::resourcesFolder());
     // Before Qt looks for a display: errors in the arguments need none.
     const rondo::desktop::Parsed parsed = rondo::desktop::parseCommandLine(argc, argv, resources);

@@ -119,7 +119,8 @@ class ForkServer {
                                .fingerprint = {},
                                .name = name,
                                .returns = false,
-                               .onStatus = [](const JoinStatus&) {}});
+                               .onStatus = [](const JoinStatus&) {},
+                               .awaitsSilentHost = true});
         const net::MemberEnd end = session.run();
         return end.joined && end.code == net::CloseCode::Normal ? 0 : 1;
     }

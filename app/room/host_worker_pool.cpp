@@ -206,6 +206,7 @@ void HostWorkerPool::received(net::MemberId member, const net::FrameHeader& head
 void HostWorkerPool::gone(const net::MemberInfo& member) {
     samples_.gone(member.member);
     const std::lock_guard lock(mutex_);
+    lastLossWasSilence_ = member.fellSilent;
     if (present_)
         inbox_.post({member.member, MemberLost{member.detail.empty() ? "it has gone" : member.detail}});
 }
@@ -391,6 +392,15 @@ std::chrono::seconds HostWorkerPool::replaceMember() {
     if (start_) start_();
     // A machine whose connection broke dials again within seconds; one that was restarted needs longer.
     return std::chrono::seconds(60);
+}
+
+std::chrono::seconds HostWorkerPool::returnTimeout() {
+    // A laptop needs some seconds to find its network again, and a worker's attempt to dial may take 28 s.
+    constexpr std::chrono::seconds kTimeout{60};
+    const std::lock_guard lock(mutex_);
+    // Silent workers on this computer hang; no network is between them and the host.
+    const bool cutOff = lastLossWasSilence_ && !start_;
+    return cutOff || suspensions_.resumedWithin(kTimeout) ? kTimeout : std::chrono::seconds(0);
 }
 
 Nanoseconds HostWorkerPool::now() const {

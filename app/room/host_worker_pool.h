@@ -10,6 +10,7 @@
 #include "app/room/sample_transfer.h"
 #include "engine/comm/gloo/gloo_network.h"
 #include "engine/coordinator/worker_pool.h"
+#include "engine/platform/suspend_watch.h"
 #include "engine/ranks/remote_rank.h"
 #include "net/membership/host.h"
 #include "net/rendezvous/peer_listener.h"
@@ -64,6 +65,7 @@ class HostWorkerPool final : public WorkerPool {
     std::string offer(std::shared_ptr<const Dataset> data) override;
     void order(MemberId member, RankCommand order) override;
     std::chrono::seconds replaceMember() override;
+    std::chrono::seconds returnTimeout() override;
     /// For replaceMember(): starts a worker. Without it, new members join by themselves or not at all.
     void setStarter(std::function<void()> start) { start_ = std::move(start); }
     Nanoseconds now() const override;
@@ -102,10 +104,12 @@ class HostWorkerPool final : public WorkerPool {
     std::map<MemberId, std::unique_ptr<Server>> servers_;
     SampleSender samples_;
     std::size_t mostBytes_;  ///< of one message; as the largest run until now needs
+    platform::SuspendWatch suspensions_;
 
     std::mutex mutex_;
     WorldNumbers numbers_;
     RunSpec expected_;
+    bool lastLossWasSilence_ = false;
     /// The present run and its present world.
     struct Present {
         explicit Present(std::uint32_t number) : run(number) {}

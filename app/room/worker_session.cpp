@@ -154,6 +154,10 @@ class WorkerSession::Session {
         });
         rank_.run();
         preparation.join();
+        if (auto state = end_->mayRetry ? rank_.finalState() : std::nullopt) {
+            const std::lock_guard lock(mutex_);
+            identity_.interrupted = std::move(state);
+        }
         return *end_;
     }
     void leave() { member_->leave("left"); }
@@ -242,6 +246,7 @@ class WorkerSession::Session {
         auto command = decodeRankCommand(body);
         if (!command)
             return member_->leave("the host has sent a command that can't be read: " + command.error());
+        if (answerForInterruptedWorld(*command)) return;
         if (const auto* world = std::get_if<BeginWorld>(&*command)) {
             events_.setWantsSamples(world->wantsSamples);
             {
@@ -255,6 +260,22 @@ class WorkerSession::Session {
         }
         if (const auto* end = std::get_if<EndWorld>(&*command)) worldEnded(end->why);
         rank_.take(*std::move(command));
+    }
+    /// Stands in for the rank of the previous connection. True if the command needs nothing more.
+    bool answerForInterruptedWorld(RankCommand& command) {
+        const std::lock_guard lock(mutex_);
+        std::optional<StateAtEnd>& interrupted = identity_.interrupted;
+        if (!interrupted) return false;
+        if (auto* world = std::get_if<BeginWorld>(&command)) {
+            if (std::exchange(world->keepsState, false)) world->state = std::move(interrupted->state);
+            interrupted.reset();
+            return false;
+        }
+        const auto* end = std::get_if<EndWorld>(&command);
+        if (!end || end->generation != interrupted->generation) return false;
+        // Always with the weights: the host may take this for the answer to a later request that needs them.
+        member_->send(rankFrame(RankReport(*interrupted), end->generation));
+        return true;
     }
     /// Generated here as the settings say, or, if the data are files of the host, its samples.
     std::shared_ptr<const Dataset> dataFor(const RunSpec& spec, const std::stop_token& stop) {
@@ -323,18 +344,21 @@ void WorkerSession::leave() {
 net::MemberEnd WorkerSession::run() {
     net::IoThread io;
     Identity identity{.name = options_.name, .token = {}, .gflops = {}};
-    bool everJoined = false;
+    bool everJoined = false, hostFellSilent = false;
     for (int tries = 0;;) {
         options_.onStatus(statusOf(JoinStatus::Kind::Dialling));
         net::MemberEnd end = runOnce(io, identity);
         if (everJoined && !end.joined && end.code == net::CloseCode::WrongProof)
             end.why = "the host has been started again, and shows another code now (" + end.why + ")";
         if (end.joined) tries = 0;
+        if (end.joined) hostFellSilent = end.code == net::CloseCode::TooSlow;
         everJoined = everJoined || end.joined;
         // Before the first success only a host that answers too slowly is worth another attempt.
         const bool slow = !everJoined && end.code == net::CloseCode::TooSlow;
-        const int mostTries = everJoined ? 20 : 5;
-        const bool again = end.mayRetry && (slow || (everJoined && options_.returns)) && ++tries <= mostTries;
+        // A silent host may be asleep. At one attempt in 8 s, the worker waits 12 hours or more for it.
+        const int mostTries = hostFellSilent ? 5400 : everJoined ? 20 : 5;
+        const bool returns = options_.returns || (hostFellSilent && options_.awaitsSilentHost);
+        const bool again = end.mayRetry && (slow || (everJoined && returns)) && ++tries <= mostTries;
         JoinStatus lost = statusOf(JoinStatus::Kind::Lost);
         lost.why = end.why;
         lost.againIn = std::min(1 << std::min(std::max(tries - 1, 0), 3), 8);

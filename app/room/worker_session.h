@@ -9,6 +9,7 @@
 
 #include "engine/data/dataset.h"
 #include "engine/messages/join_status.h"
+#include "engine/messages/rank_messages.h"
 #include "net/membership/member.h"
 
 namespace rondo::cli {
@@ -30,6 +31,7 @@ class WorkerSession {
         std::chrono::steady_clock::duration joinWithin = std::chrono::seconds(20);
         std::function<void(const JoinStatus&)> onStatus;  ///< any thread
         std::string software = Announcement::own();
+        bool awaitsSilentHost = false;  ///< dials a suspended host again even if `returns` is false
     };
     explicit WorkerSession(Options options) : options_(std::move(options)) {}
     /// Blocks until the worker has left for good. Returns how that came about.
@@ -44,6 +46,8 @@ class WorkerSession {
         std::string name;  ///< the host may have changed it
         std::optional<net::Bytes16> token;
         std::optional<double> gflops;  ///< of a core, once measured
+        /// The state in the world whose connection broke. A host that was suspended continues from it.
+        std::optional<StateAtEnd> interrupted = {};
     };
     net::MemberEnd runOnce(net::IoThread& io, Identity& identity);
 

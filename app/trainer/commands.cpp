@@ -1,11 +1,30 @@
 #include "app/trainer/commands.h"
 
+#include <cstdlib>
+
+#include "app/command_line/command_files.h"
 #include "app/command_line/program.h"
 #include "app/room/fork_server.h"
+#include "app/trainer/gloo_ranks.h"
 #include "engine/core/functions.h"
 #include "engine/core/result.h"
 
+namespace rondo::cli {
+namespace {
+
+/// A launcher gives all ranks the same command line, but only rank 0 writes the files.
+bool isLaunchedWorker(const Command& command) {
+    const auto* run = std::get_if<RunOptions>(&command);
+    if (!run || !run->sweep.empty() || (!run->gloo.given() && !std::getenv("RANK"))) return false;
+    const auto rank = glooRankOf(run->gloo, load(run->settings));
+    return rank && rank->rank > 0;
+}
+
+}  // namespace
+}  // namespace rondo::cli
+
 int rondo::cli::carryOut(const Command& command) {
+    if (!isLaunchedWorker(command)) checkFilesOf(command);
     return std::visit(Overloaded{
                           [](const RunOptions& options) { return runCommand(options); },
                           [](const HostOptions& options) { return hostCommand(options); },

@@ -13,6 +13,7 @@
 #include "app/trainer/commands.h"
 #include "app/trainer/run_files.h"
 #include "engine/data/data_files.h"
+#include "engine/settings/run_inputs.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "engine/tensors/machine.h"
@@ -27,6 +28,10 @@ Notice noticeOf(Stamp stamp, Notice::Kind kind, std::string text) {
     notice.kind = kind;
     notice.text = std::move(text);
     return notice;
+}
+
+Problems checkOutputsOf(const RunSpec& spec, const std::vector<OutputFile>& outputs) {
+    return checkOutputs(outputs, replacesFiles(outputs) ? inputsOf(spec) : std::vector<InputFile>());
 }
 
 }  // namespace
@@ -88,6 +93,8 @@ void EngineService::showPoll(const Poll& poll) {
 }
 
 void EngineService::save(const std::string& file) {
+    if (const Problems problems = checkOutputsOf(running_, {{"", file}}); !problems.empty())
+        return warn("The checkpoint is not saved: " + textOf(problems));
     if (!control_ || !control_->saveCheckpoint(file))
         warn("There is no checkpoint in " + file + ": no run is under way.");
 }
@@ -104,7 +111,8 @@ void EngineService::saveModel(const std::string& file) {
                 return refuse("no run has ended.");
             if (!last.get() || last.get()->weights.empty())
                 return refuse("the latest run has ended without weights.");
-            const Problems problems = writeModel(file, *last.get());
+            Problems problems = checkOutputsOf(last.get()->report.spec, {{"", file}});
+            if (problems.empty()) problems = writeModel(file, *last.get());
             if (!problems.empty()) return refuse(problems.front().text());
             tell(run, Notice::Kind::Information, "The trained model: " + file);
         } catch (const std::exception& error) {
@@ -159,6 +167,9 @@ void EngineService::begin(const StartRun& start) {
     options.live = &live_;
     options.checkpoints = {start.checkpointFile, start.checkpointEvery};
     try {
+        if (Problems problems = checkOutputsOf(*spec, {{"checkpoint", start.checkpointFile}});
+            !problems.empty())
+            throw BadInput(std::move(problems));
         options.resume = checkpointIn(start.resumeFile);
         requireCheckpoints(*spec, options);
         if (inRoom_) room_.require(*spec);
@@ -167,7 +178,8 @@ void EngineService::begin(const StartRun& start) {
     }
     std::unique_ptr<Recorder> recorder;
     if (!start.recordFile.empty()) {
-        auto created = Recorder::create(start.recordFile, recorded(*spec));
+        const Problems problems = checkOutputsOf(*spec, {{"", start.recordFile}});
+        auto created = problems.empty() ? Recorder::create(start.recordFile, recorded(*spec)) : problems;
         if (created)
             recorder = std::move(*created);
         else

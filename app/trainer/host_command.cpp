@@ -52,8 +52,7 @@ net::Url checked(const HostOptions& options, const RunSpec& spec) {
         throw BadInput(Problem{"--fingerprint", options.fingerprint +
                                                     ", expected only with --secure: without it there is no "
                                                     "certificate"});
-    requireFolderOf("--fingerprint", options.fingerprint);
-    requireFolders(spec, options.output);
+    requireWeights(spec, options.output);
     return *listen;
 }
 
@@ -106,7 +105,7 @@ int hostCommand(const HostOptions& options) {
         printJoinLine(place.joinLine, options.output.json);
         const auto onChange = [&](int ready) { reportReady(ready, spec.workers, options.output); };
         if (!room.waitFor(static_cast<int>(spec.workers), control.stopToken(), onChange)) return kRunFailed;
-        result = room.train(spec, control, training);
+        result = room.train(spec, control, outputs.watching(training));
         room.dismiss();
         kept.forget();
     }

@@ -11,7 +11,6 @@ namespace rondo::cli {
 
 int measureCommand(const MeasureOptions& options) {
     const RunSpec spec = load(options.settings);
-    requireFolderOf("--out", options.out);
     const MeasuredLayers measured = measureLayers(spec);
     const RunSpec timed = withTimes(spec, measured);
     // The settings were valid for threads; virtual time has rules of its own.

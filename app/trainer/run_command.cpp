@@ -28,7 +28,7 @@ int runCommand(const RunOptions& options) {
     const OutputOptions& output = options.output;
     const auto rank = glooRankOf(options.gloo, spec);
     if (rank && rank->rank > 0) return workAsRank(*rank, spec, output.quiet);
-    requireFolders(spec, output);
+    requireWeights(spec, output);
 
     RunControl control(static_cast<int>(spec.workers), ranksAreFibers(spec));
     const Interrupt interrupt([&] {
@@ -36,8 +36,9 @@ int runCommand(const RunOptions& options) {
         control.stop();
     });
     RunOutputs outputs(output, recorded(spec));
-    const TrainingResult result = rank ? trainAsRankZero(*rank, spec, control, outputs.events(), training)
-                                       : trainAsSet(spec, control, outputs.events(), training);
+    const TrainingOptions watched = outputs.watching(training);
+    const TrainingResult result = rank ? trainAsRankZero(*rank, spec, control, outputs.events(), watched)
+                                       : trainAsSet(spec, control, outputs.events(), watched);
     return outputs.finish(result);
 }
 

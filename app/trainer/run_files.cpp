@@ -24,17 +24,13 @@ TrainingOptions trainingOptions(const RunSpec& spec, const CheckpointOptions& op
     if (options.every > 0 && options.file.empty())
         throw BadInput(Problem{"--checkpoint-every", std::to_string(options.every) +
                                                          ", expected only with --checkpoint, the file"});
-    requireFolderOf("--checkpoint", options.file);
     training.checkpoints = {options.file, options.every};
     training.resume = checkpointIn(options.resume);
     requireCheckpoints(spec, training);
     return training;
 }
 
-void requireFolders(const RunSpec& spec, const OutputOptions& output) {
-    requireFolderOf("--report", output.report);
-    requireFolderOf("--weights", output.weights);
-    requireFolderOf("--record", output.record);
+void requireWeights(const RunSpec& spec, const OutputOptions& output) {
     if (spec.weights.modelled && !output.weights.empty())
         throw BadInput(Problem{"--weights",
                                "given, expected none with model.weights modelled: there are none to write"});
@@ -69,31 +65,53 @@ RunOutputs::RunOutputs(const OutputOptions& options, WhenFull whenFull) : option
     events_.emplace(std::move(sinks));
 }
 
-void RunOutputs::finishRecording() {
-    if (!recorder_) return;
+TrainingOptions RunOutputs::watching(TrainingOptions training) {
+    training.checkpoints.onFailure = [this](const std::string& why) { checkpointProblem_ = why; };
+    return training;
+}
+
+bool RunOutputs::finishRecording() {
+    if (!recorder_) return true;
     recorder_->finish();
     if (const std::string missing = recorder_->missing(); !missing.empty())
         std::fprintf(stderr, "rondo-cli: recording: %s\n", missing.c_str());
+    return !recorder_->failed();
+}
+
+bool RunOutputs::writeFinalWeights(const TrainingResult& result) const {
+    const bool failed = result.report.status == RunState::Failed;
+    // A failed run has weights only if its workers did not return. They are saved even without --weights.
+    const bool rescued = failed && !result.weights.empty();
+    const std::string file = rescued && options_.weights.empty()
+                                 ? newFileName("latest-weights", ".safetensors")
+                                 : options_.weights;
+    if (file.empty()) return true;
+    if (failed && !rescued) {
+        std::fprintf(stderr, "rondo-cli: %s: not written, since the run failed\n", file.c_str());
+        return false;
+    }
+    const Problems problems = writeModel(file, result);
+    for (const Problem& problem : problems) std::fprintf(stderr, "rondo-cli: %s\n", problem.text().c_str());
+    if (rescued && problems.empty())
+        std::fprintf(stderr, "rondo-cli: The run failed. Its latest weights are saved in %s.\n",
+                     file.c_str());
+    return problems.empty();
 }
 
 int RunOutputs::finish(const TrainingResult& result) {
     events_.reset();
     progress_.reset();
-    finishRecording();
+    int code = finishRecording() && result.report.status != RunState::Failed ? kDone : kRunFailed;
+    if (!checkpointProblem_.empty()) {
+        std::fprintf(stderr, "rondo-cli: --checkpoint: %s\n", checkpointProblem_.c_str());
+        code = kRunFailed;
+    }
     // Made only if it is wanted: with a thousand workers it is half a gigabyte of text.
     const bool wanted = options_.json || !options_.report.empty();
     const std::string report = wanted ? prettyPrint(toJson(result.report)) : std::string();
-    const bool failed = result.report.status == RunState::Failed;
-    int code = failed ? kRunFailed : kDone;
     // Files before standard output, whose reader may be gone.
     if (!options_.report.empty() && !writeFile(options_.report, report + "\n")) code = kRunFailed;
-    if (!options_.weights.empty() && failed)
-        std::fprintf(stderr, "rondo-cli: %s: not written, since the run failed\n", options_.weights.c_str());
-    else if (!options_.weights.empty())
-        for (const Problem& problem : writeModel(options_.weights, result)) {
-            std::fprintf(stderr, "rondo-cli: %s\n", problem.text().c_str());
-            code = kRunFailed;
-        }
+    if (!writeFinalWeights(result)) code = kRunFailed;
     if (!print(options_.json ? report + "\n" : reportText(result.report))) code = kRunFailed;
     return code;
 }

@@ -12,14 +12,14 @@
 namespace rondo::cli {
 
 /// The checkpoint to resume from, which is read here, and the ones to write. Throws BadInput if it can't be
-/// read, if the file to write has no folder, or if this kind of run can't be saved.
+/// read, or if this kind of run can't be saved.
 TrainingOptions trainingOptions(const RunSpec& spec, const CheckpointOptions& options);
 
 /// The checkpoint in that file; null if `file` is empty. Throws BadInput.
 std::shared_ptr<const Checkpoint> checkpointIn(const std::string& file);
 
-/// Throws BadInput if one of the files can't be written in the end, before the run takes its hour.
-void requireFolders(const RunSpec& spec, const OutputOptions& output);
+/// Throws BadInput if weights are asked for although this run has none.
+void requireWeights(const RunSpec& spec, const OutputOptions& output);
 
 /// The model at the end of a run: as weights, or in the form that the file's name asks for (model_file.h).
 Problems writeModel(const std::string& file, const TrainingResult& result);
@@ -30,16 +30,22 @@ class RunOutputs {
     /// Throws BadInput if the recording can't be written.
     explicit RunOutputs(const OutputOptions& options, WhenFull whenFull = WhenFull::Drop);
     EventSink& events() { return *events_; }
+    /// `training`, changed so that finish() learns of a checkpoint that could not be written.
+    TrainingOptions watching(TrainingOptions training);
     /// After the run's last event: ends the recording, writes the other files, then prints the report.
     /// Returns the exit code.
     int finish(const TrainingResult& result);
 
   private:
-    void finishRecording();
+    // These return false, after a message on standard error, if the file could not be written.
+    bool finishRecording();
+    bool writeFinalWeights(const TrainingResult& result) const;
+
     const OutputOptions& options_;
     std::unique_ptr<TerminalProgress> progress_;
     std::unique_ptr<Recorder> recorder_;
     std::optional<FanOut> events_;
+    std::string checkpointProblem_;
 };
 
 }  // namespace rondo::cli

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <fstream>
+#include <filesystem>
 #include <mutex>
 
 #include "app/command_line/interrupt.h"
@@ -10,8 +10,11 @@
 #include "app/room/room.h"
 #include "app/trainer/commands.h"
 #include "engine/coordinator/training_run.h"
+#include "engine/core/atomic_file.h"
 #include "engine/core/plain_number.h"
+#include "engine/core/terminal.h"
 #include "engine/events/event_sink.h"
+#include "engine/platform/descriptors.h"
 #include "engine/report/sweep.h"
 #include "engine/report/sweep_table.h"
 #include "engine/settings/run_spec_json.h"
@@ -81,32 +84,45 @@ void requireFiles(const RunOptions& options) {
          {std::pair("--record", &options.output.record), std::pair("--weights", &options.output.weights)})
         if (!file->empty())
             throw BadInput(Problem{option, "given, expected none with --sweep, which makes many runs"});
-    requireFolderOf("--report", options.output.report);
-    requireFolderOf("--csv", options.csv);
 }
 
-/// The table of the sweep in a file, written line by line so that it is complete up to the last run if the
-/// program is killed. Does nothing if `file` is empty.
+/// The table of the sweep in a file, which is replaced atomically after each run. A sweep that is killed
+/// therefore leaves all finished rows. A pipe gets the rows one by one. Does nothing if `file` is empty.
 class CsvFile {
   public:
-    CsvFile(const std::string& file, const std::string& header) : file_(file) {
-        if (file.empty()) return;
-        out_.open(file, std::ios::trunc | std::ios::binary);
-        add(header);
-        if (!out_) throw BadInput(Problem{"--csv", file + " can't be written"});
+    CsvFile(const std::string& file, std::string header) : file_(file), text_(std::move(header)) {
+        std::error_code error;
+        if (platform::descriptorNamed(file) || std::filesystem::is_other(file, error)) stream_.emplace(file);
     }
     void add(const std::string& line) {
-        if (!file_.empty()) out_ << line << std::flush;
+        if (file_.empty()) return;
+        text_ += line;
+        // Very long tables are saved whenever they have grown by 1%, which keeps the cost linear.
+        if (stream_ || text_.size() < kAlwaysSavedBytes || text_.size() - saved_ > saved_ / 100) save();
     }
-    bool written() const {
-        if (file_.empty() || out_) return true;
-        std::fprintf(stderr, "rondo-cli: %s: can't be written\n", file_.c_str());
-        return false;
+    /// False, after a message on standard error, if rows are missing in the file.
+    bool finish() {
+        if (!file_.empty() && text_.size() > saved_) save();
+        const Problems problems = stream_ ? stream_->finish() : Problems{};
+        if (!problems.empty()) std::fprintf(stderr, "rondo-cli: %s\n", textOf(problems).c_str());
+        return written_ && problems.empty();
     }
 
   private:
+    void save() {
+        if (stream_)
+            stream_->write(std::as_bytes(std::span(text_).subspan(saved_)));
+        else
+            written_ = writeFile(file_, text_);
+        saved_ = text_.size();
+    }
+
+    static constexpr std::size_t kAlwaysSavedBytes = 100'000;
     const std::string& file_;
-    std::ofstream out_;
+    std::string text_;
+    std::size_t saved_ = 0;  ///< bytes of `text_`
+    std::optional<AtomicFile> stream_;
+    bool written_ = true;
 };
 
 bool trustIsMeasured(const RunSpec& spec) {
@@ -142,8 +158,10 @@ int sweepCommand(const RunOptions& options) {
         const std::string place =
             std::to_string(run + 1) + "/" + std::to_string(specs->size()) + "  " + sweep->nameOf(run);
         // The outcome then overwrites this line, which only a terminal allows.
-        if (!options.output.quiet && isatty(STDERR_FILENO)) std::fprintf(stderr, "%s …\r", place.c_str());
+        const bool status = !options.output.quiet && isatty(STDERR_FILENO) != 0;
+        if (status) showStatusLine(place + " …");
         const Report report = runOne((*specs)[run], stop);
+        if (status) showStatusLine("");
         if (!options.output.quiet) std::fprintf(stderr, "%s  %s\n", place.c_str(), outcomeOf(report).c_str());
         failed = failed || report.status == RunState::Failed;
         table.add(rowOf(sweep->valuesOf(run), report));
@@ -156,7 +174,7 @@ int sweepCommand(const RunOptions& options) {
                      {"runs", std::move(reports)}, {"table", table.json()}, {"groups", table.groupsJson()}}) +
                      "\n"
                : std::string();
-    bool written = csv.written();
+    bool written = csv.finish();
     if (!options.output.report.empty() && !writeFile(options.output.report, json)) written = false;
     if (!print(options.output.json ? json : table.text())) written = false;
     return failed || !written ? kRunFailed : kDone;

@@ -88,6 +88,12 @@ void CheckpointFiles::end(const std::vector<Save>& open, bool failed,
             tell_(Notice::Kind::Warning, "There is no checkpoint in " + file +
                                              ": the run ended before all ranks had ended the same step.");
     writer_.reset();
+    if (rule_.file.empty() || failed || !rule_.onFailure) return;
+    // The rule's file was written last.
+    if (!last)
+        rule_.onFailure(rule_.file + ": not written, because the ranks ended at different steps");
+    else if (!lastProblem_.empty())
+        rule_.onFailure(lastProblem_);
 }
 
 std::string CheckpointFiles::latest() const {

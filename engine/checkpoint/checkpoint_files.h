@@ -63,6 +63,8 @@ class CheckpointWriter {
 struct CheckpointRule {
     std::string file;        ///< empty: none
     std::int64_t every = 0;  ///< steps, counted from the beginning of the run; 0: only at the end
+    /// Gets the reason if the run ends well but its last checkpoint is not written. On the run's thread.
+    std::function<void(const std::string&)> onFailure = {};
 };
 
 /// Writes the checkpoints of a run and publishes a notice for each that the user should know of.

@@ -1,6 +1,7 @@
 #include "engine/coordinator/coordinated_run.h"
 
 #include "engine/checkpoint/resume.h"
+#include "engine/checkpoint/weights_file.h"
 #include "engine/coordinator/run_frame.h"
 #include "engine/coordinator/world.h"
 #include "engine/coordinator/world_settings.h"
@@ -20,6 +21,9 @@ class CoordinatedRun final : public RunFrame {
                    WorkerInbox& inbox, const TrainingOptions& options)
         : RunFrame(spec, control, sink, options), pool_(pool), inbox_(inbox) {}
 
+    /// The latest weights if the run has failed because its workers did not return; otherwise empty.
+    std::vector<float> takeRescuedWeights() { return std::move(rescued_); }
+
   private:
     Nanoseconds now() const override { return clock_ ? nanosecondsOf(clock_->now()) : Nanoseconds{0}; }
     void train(std::int64_t plannedSteps) override;
@@ -29,6 +33,7 @@ class CoordinatedRun final : public RunFrame {
     /// Throws BadInput if a rank can't restore its state.
     void requireStates(const Checkpoint& checkpoint) const;
     std::string offerData();
+    std::vector<float> resumedWeights() const;
     void carryOut(RunContext& worlds);
     /// Sends the reason to members without a rank in this world.
     void notifyOthers(const WorldStart& start) const;
@@ -45,6 +50,7 @@ class CoordinatedRun final : public RunFrame {
     static constexpr int kMostTimesBack = 3;
     std::int64_t wentBackTo_ = -1;  ///< steps done at the checkpoint used last
     int timesBack_ = 0;
+    std::vector<float> rescued_;
 };
 
 /// Passes faults and commands from other threads to the run during its lifetime.
@@ -113,6 +119,11 @@ void CoordinatedRun::requireStates(const Checkpoint& checkpoint) const {
         fit.require(Rank{rank}, stateFor(checkpoint, ranks_, servers_, Rank{rank}));
 }
 
+std::vector<float> CoordinatedRun::resumedWeights() const {
+    if (spec_.weights.modelled || servers_ > 0) return {};  // servers keep theirs on the host
+    return modelOf(*resumed_, result_.model.input).weights;
+}
+
 std::string CoordinatedRun::offerData() {
     // With a trained model's answers also data that the members could make themselves. The files of clients
     // are never sent to other machines (checkDistillation).
@@ -148,6 +159,7 @@ void CoordinatedRun::train(std::int64_t) {
                       files_ ? &*files_ : nullptr,
                       [this] { return wallSeconds(); }};
     if (resumed_) shared.finishedWorlds = resumed_->progress.worlds;
+    if (resumed_) shared.latest = {resumedWeights(), totalsBefore(*resumed_), resumed_->place};
     const struct Ending {  // a world uses what is shared until it is destroyed
         std::unique_ptr<World>& world;
         ~Ending() { world.reset(); }
@@ -156,6 +168,9 @@ void CoordinatedRun::train(std::int64_t) {
     std::exception_ptr failure;
     try {
         carryOut(shared);
+    } catch (const WorkersDidNotReturn&) {
+        failure = std::current_exception();
+        rescued_ = std::move(shared.latest.weights);
     } catch (...) {
         failure = std::current_exception();
     }
@@ -190,7 +205,9 @@ void CoordinatedRun::carryOut(RunContext& shared) {
     for (;;) {
         const World::Outcome outcome = world_->carryOut();
         if (outcome == World::Outcome::Ended) return;
-        if (outcome == World::Outcome::PartLost) {
+        const bool hasCheckpoint =
+            outcome == World::Outcome::PartLost && (resumed_ || (files_ && !files_->latest().empty()));
+        if (outcome == World::Outcome::PartLost && (hasCheckpoint || !world_->lostToOutage())) {
             goBack(shared);
             continue;
         }
@@ -253,7 +270,10 @@ TrainingResult coordinateTraining(const RunSpec& spec, RunControl& control, Even
                                   WorkerInbox& inbox, const TrainingOptions& options) {
     // With other settings an algorithm may expect a modelled clock, which there is none of here.
     if (!ranksAreProcesses(spec)) throw std::logic_error("settings of a run without machines");
-    return CoordinatedRun(spec, control, sink, pool, inbox, options).execute(options.source);
+    CoordinatedRun run(spec, control, sink, pool, inbox, options);
+    TrainingResult result = run.execute(options.source);
+    if (result.report.status == RunState::Failed) result.weights = run.takeRescuedWeights();
+    return result;
 }
 
 }  // namespace rondo

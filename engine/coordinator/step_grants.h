@@ -30,6 +30,8 @@ class StepGrants {
     Step furthest() const;
     /// The last step that the rank has ended or skipped.
     Step lastReported(Rank rank) const { return Step{ranks_[rank.index()].reported}; }
+    /// The last step that the rank may make.
+    Step granted(Rank rank) const { return Step{ranks_[rank.index()].granted}; }
     /// Whether the rank may begin the step, and has not reported it yet.
     bool isAllowed(Rank rank, Step step) const;
     /// The evaluation after `stepsDone` steps is over.

@@ -106,6 +106,9 @@ class WorkerPool {
     virtual void order(MemberId member, RankCommand order) = 0;
     /// Starts another member, if the pool can, to replace a lost one. Returns how long to wait for it.
     virtual std::chrono::seconds replaceMember() { return std::chrono::seconds(0); }
+    /// How long to wait for lost workers to reconnect. It is 0 unless the host itself may be the cause,
+    /// because it was suspended or cut off from the network a moment ago.
+    virtual std::chrono::seconds returnTimeout() { return std::chrono::seconds(0); }
     /// The host's clock, with which members compare theirs.
     virtual Nanoseconds now() const = 0;
 };

@@ -4,6 +4,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,18 @@ class InjectedFaults {
     std::vector<FaultSpec> faults_;
 };
 
+/// The most recent weights that the host has itself, usually those of the last evaluation.
+struct LatestWeights {
+    std::vector<float> weights = {};  ///< of the whole model; empty: the initial ones
+    StepTotals::Before totals = {};
+    DataPlace place = {};
+};
+
+/// No worker has reconnected after an outage of the host.
+struct WorkersDidNotReturn : std::runtime_error {
+    using std::runtime_error::runtime_error;
+};
+
 /// Shared by all worlds of a run; outlives them.
 struct RunContext {
     const RunSpec& spec;  ///< settings at the beginning of the run
@@ -67,6 +80,7 @@ struct RunContext {
     std::function<double()> wallSeconds;
     std::vector<WorldFigures> finishedWorlds = {};  ///< figures of earlier worlds
     std::vector<MemberId> joined = {};              ///< members that wait for a place
+    LatestWeights latest = {};
 };
 
 struct WorldStart {
@@ -104,8 +118,11 @@ class World {
     /// member is lost.
     Outcome carryOut();
     /// Ends the world early and returns the step, state and members of the next one. Throws CommError if no
-    /// worker can continue.
+    /// worker can continue. After an outage of the host it first waits for the workers to reconnect, and
+    /// throws WorkersDidNotReturn if none does.
     WorldStart end();
+    /// True if an outage of the host has cost it all workers. May end the world to find out.
+    bool lostToOutage();
     /// Ends the world early, to go back to a checkpoint with the same number of workers. Present members keep
     /// their ranks; members that have joined, or join in time, take the free ones. Throws CommError if there
     /// are too few. The checkpoint must outlive the next world.
@@ -143,6 +160,7 @@ class World {
         bool ended = false;   ///< at the end of the run
         bool killed = false;  ///< by a fault
         bool lost = false;    ///< its messages are ignored
+        bool returned = false;  ///< after an outage, in which its last reports may have been lost
         bool readyForEvaluation = false;
         std::optional<StateAtEnd> endState;
         std::optional<RankFailed> failed;  ///< it has lost the connection to another rank
@@ -183,6 +201,17 @@ class World {
     /// Ends all ranks and waits for their states. Members that don't answer in time are lost.
     void halt(const std::string& why, std::chrono::seconds within);
     void await(const std::vector<Rank>& from, std::chrono::seconds within);
+    bool noWorkerAnswered() const;
+    /// Waits for the workers to reconnect. Those that bring their state are no longer lost; the others wait
+    /// for a place like new members.
+    void awaitReturn(std::chrono::seconds timeout);
+    void collectReturnedStates();
+    /// After an evaluation, which has brought the weights to the host.
+    void keepLatestWeights(std::int64_t stepsDone);
+    /// The state and progress of the next world: from the workers' states, or without them.
+    WorldStart startFromWorkers();
+    WorldStart startFromLatestWeights();
+    DataPlace placeAfter(std::int64_t stepsDone) const;
     /// Steps done by the most advanced rank: the next world begins there.
     std::int64_t stepsDone() const;
     /// Those of frozen layers, which servers don't have.

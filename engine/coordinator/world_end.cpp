@@ -67,43 +67,33 @@ WorldStart World::end() {
         addWhy(run_.pool.nameOf(member.id) + " was killed");
         killed = true;
     }
-    halt(why_, kAnswerWithin);
+    if (!over_) halt(why_, kAnswerWithin);
+    const std::chrono::seconds returnTimeout = run_.pool.returnTimeout();
+    const bool outage = returnTimeout.count() > 0 && noWorkerAnswered();
+    if (outage) awaitReturn(returnTimeout);
     for (std::size_t r = 0; r < members_.size(); ++r) {
         Member& member = members_[r];
         if (member.server || member.lost || !member.endState) continue;
         const std::int64_t done = member.endState->state.stepsDone;
-        if (done < first_.value ||
-            done > std::int64_t{grants_->lastReported(Rank{static_cast<std::int32_t>(r)}).value} + 1)
+        const Step last = member.returned ? grants_->granted(Rank{static_cast<std::int32_t>(r)})
+                                          : grants_->lastReported(Rank{static_cast<std::int32_t>(r)});
+        if (done < first_.value || done > std::int64_t{last.value} + 1)
             lose(member, " has made steps that it never reported");
     }
     const auto gone = [](const Member& m) { return m.lost || !m.endState; };
     for (const Member& member : members_)
         if (member.server && gone(member))
             throw CommError(CommError::Kind::PeerGone, why_ + ", and a server with them");
-    if (std::all_of(members_.begin(), members_.end(), [&](const Member& m) { return m.server || gone(m); }))
+    if (!outage && noWorkerAnswered())
         throw CommError(CommError::Kind::PeerGone, why_ + ", and no worker is left");
     // All members answer, but can't reach each other. The same would happen in the next world.
     const auto failed =
         std::find_if(members_.begin(), members_.end(), [](const Member& m) { return m.failed; });
-    if (failed != members_.end() && !killed && run_.joined.empty() &&
+    if (failed != members_.end() && !killed && !outage && run_.joined.empty() &&
         std::none_of(members_.begin(), members_.end(), gone))
         throw CommError(*failed->failed->lost, run_.pool.nameOf(failed->id) + ": " + failed->failed->why);
 
-    WorldStart next;
-    next.generation = generation_ + 1;
-    const std::int64_t done = stepsDone();
-    // Servers hold the model; workers start from it.
-    next.state = members_.back().server ? stateOfServers(done) : stateOfWorkerAfter(done);
-    for (const Member& member : members_)
-        if (!gone(member) &&
-            (member.server || !algorithm_->agrees() || member.endState->state.stepsDone == done))
-            next.keepStates.push_back(member.id);
-    next.runBegan = began();
-    next.before = progressAfter(done);
-    next.first = Step{static_cast<std::int32_t>(done)};
-    next.place = done > first_.value ? batches_->placeAfter(Step{next.first.value - 1}) : place_;
-    next.owesEvaluation =
-        done > first_.value && times_->meetsAfter(done) && run_.monitor.evaluatedAt() != done;
+    WorldStart next = noWorkerAnswered() ? startFromLatestWeights() : startFromWorkers();
     choosePlaces(next);
     // Killed workers have answered, but don't continue.
     if (next.workers.empty()) throw CommError(CommError::Kind::PeerGone, why_ + ", and no worker is left");
@@ -115,6 +105,25 @@ WorldStart World::end() {
         next.place.used = next.place.used * samples / ownOrders_->samples();
     }
     next.why = why_;
+    return next;
+}
+
+WorldStart World::startFromWorkers() {
+    WorldStart next;
+    next.generation = generation_ + 1;
+    const std::int64_t done = stepsDone();
+    // Servers hold the model; workers start from it.
+    next.state = members_.back().server ? stateOfServers(done) : stateOfWorkerAfter(done);
+    for (const Member& member : members_)
+        if (!member.lost && member.endState &&
+            (member.server || !algorithm_->agrees() || member.endState->state.stepsDone == done))
+            next.keepStates.push_back(member.id);
+    next.runBegan = began();
+    next.before = progressAfter(done);
+    next.first = Step{static_cast<std::int32_t>(done)};
+    next.place = placeAfter(done);
+    next.owesEvaluation =
+        done > first_.value && times_->meetsAfter(done) && run_.monitor.evaluatedAt() != done;
     return next;
 }
 

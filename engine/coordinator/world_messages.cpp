@@ -154,6 +154,7 @@ void World::evaluateReady(std::int64_t stepsDone) {
         for (const auto& worker : remote_) all.push_back(worker.get());
         run_.monitor.evaluate(all, stepsDone);
     });
+    keepLatestWeights(stepsDone);
     grants_->met(stepsDone);
     sendTimeToServers();
     for (Member& member : members_) {

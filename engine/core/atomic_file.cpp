@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <system_error>
 
+#include "engine/core/terminal.h"
 #include "engine/platform/descriptors.h"
 #include "engine/platform/process.h"
 
@@ -28,16 +29,6 @@ std::string folderOf(const std::string& file) {
     return folder.empty() ? "." : folder;
 }
 
-/// Follows symbolic links, so that the link itself stays. /dev/stdout and /dev/fd/63 may lead to a pipe,
-/// which has no other name: they are returned as they are.
-std::string behindLinks(std::string file) {
-    std::error_code error;
-    if (fs::exists(file, error) && !fs::is_regular_file(file, error)) return file;
-    for (int links = 0; links < 40 && fs::is_symlink(file, error); ++links)
-        file = (fs::path(file).parent_path() / fs::read_symlink(file, error)).string();
-    return file;
-}
-
 /// Whether a process is writing this .part file: it then holds a lock. Earlier versions didn't lock, so for
 /// them it counts that the process still runs.
 bool isWritten(const std::string& part, const std::string& process) {
@@ -52,8 +43,45 @@ bool isWritten(const std::string& part, const std::string& process) {
 
 }  // namespace
 
+std::string AtomicFile::targetOf(std::string file) {
+    std::error_code error;
+    // A pipe has no other name.
+    if (platform::descriptorNamed(file) || (fs::exists(file, error) && !fs::is_regular_file(file, error)))
+        return file;
+    for (int links = 0; links < 40 && fs::is_symlink(file, error); ++links)
+        file = (fs::path(file).parent_path() / fs::read_symlink(file, error)).string();
+    return file;
+}
+
+std::optional<std::string> AtomicFile::whyUnwritable(const std::string& file) {
+    const auto because = [&](int error) {
+        return file + " can't be written: " + std::generic_category().message(error);
+    };
+    if (const auto descriptor = platform::descriptorNamed(file)) {
+        const int flags = fcntl(*descriptor, F_GETFL);
+        if (flags < 0 || (flags & O_ACCMODE) == O_RDONLY) return because(EBADF);
+        return std::nullopt;
+    }
+    std::error_code error;
+    const fs::path folder = fs::absolute(targetOf(file), error).parent_path();
+    if (!fs::is_directory(folder, error)) return "no such folder: " + folder.string();
+    struct stat present {};
+    if (stat(file.c_str(), &present) == 0) {
+        if (S_ISDIR(present.st_mode)) return file + " is a folder, expected a file";
+        if (S_ISSOCK(present.st_mode)) return because(ENXIO);
+        if (access(file.c_str(), W_OK) != 0) return because(errno);
+        if (!S_ISREG(present.st_mode)) return std::nullopt;  // opening a FIFO would wait for its reader
+    } else if (errno != ENOENT) {
+        return because(errno);
+    }
+    const AtomicFile trial(file);
+    if (!trial.wrong_.empty()) return file + " can't be written in " + folder.string() + ": " + trial.wrong_;
+    if (stat(trial.temporary_.c_str(), &present) != 0 && errno == ENAMETOOLONG) return because(errno);
+    return std::nullopt;
+}
+
 void AtomicFile::removeLeftovers(const std::string& file) {
-    const std::string place = behindLinks(file), begin = fs::path(place).filename().string() + ".";
+    const std::string place = targetOf(file), begin = fs::path(place).filename().string() + ".";
     std::error_code error;
     for (fs::directory_iterator entry(folderOf(place), error), end; !error && entry != end;
          entry.increment(error)) {
@@ -69,9 +97,13 @@ void AtomicFile::removeLeftovers(const std::string& file) {
 
 AtomicFile::AtomicFile(const std::string& file)
     // Two programs that write the same file must not write the same part.
-    : file_(behindLinks(file)), temporary_(file_ + "." + std::to_string(getpid()) + std::string(kPart)) {
+    : file_(targetOf(file)), temporary_(file_ + "." + std::to_string(getpid()) + std::string(kPart)) {
     struct stat present {};
-    if (stat(file_.c_str(), &present) == 0 && !S_ISREG(present.st_mode)) {
+    const bool exists = stat(file_.c_str(), &present) == 0;
+    if (const auto inherited = platform::descriptorNamed(file_)) {
+        name_ = Name::Own;
+        descriptor_ = fcntl(*inherited, F_DUPFD_CLOEXEC, 0);
+    } else if (exists && !S_ISREG(present.st_mode)) {
         name_ = Name::Own;
         descriptor_ = ::open(file_.c_str(), O_WRONLY | O_CLOEXEC);
     } else {
@@ -83,6 +115,7 @@ AtomicFile::AtomicFile(const std::string& file)
         }
         if (descriptor_ >= 0)
             flock(descriptor_, LOCK_EX | LOCK_NB);  // tells removeLeftovers() that it is being written
+        if (descriptor_ >= 0 && exists) fchmod(descriptor_, present.st_mode & 0777);
     }
     if (descriptor_ < 0) fail();
 }
@@ -103,13 +136,9 @@ void AtomicFile::close() {
 }
 
 void AtomicFile::write(std::span<const std::byte> bytes) {
-    while (!bytes.empty() && wrong_.empty()) {
-        const ssize_t written = ::write(descriptor_, bytes.data(), bytes.size());
-        if (written >= 0)
-            bytes = bytes.subspan(static_cast<std::size_t>(written));
-        else if (errno != EINTR)
-            fail();
-    }
+    if (wrong_.empty() &&
+        !writeData(descriptor_, {reinterpret_cast<const char*>(bytes.data()), bytes.size()}))
+        fail();
 }
 
 /// rename() needs a name, so a file without one gets a temporary name first.

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -11,7 +12,7 @@ namespace rondo {
 /// Writes a file completely or not at all. The new bytes reach the disk before they replace the old file, so
 /// a crash, a full disk or a power cut leaves the old file as it was. Until then the new file has no name; on
 /// file systems without such files (NFS, FAT) its name ends in ".part", and leftovers are removed later.
-/// Pipes and devices such as /dev/null are written to directly.
+/// The new file has the permissions of the old one. Pipes, devices and /dev/stdout are written to directly.
 class AtomicFile {
   public:
     explicit AtomicFile(const std::string& file);
@@ -27,6 +28,11 @@ class AtomicFile {
     /// Removes ".part" files that killed programs left beside this file, but none that is still being
     /// written. Every AtomicFile does this first.
     static void removeLeftovers(const std::string& file);
+
+    /// The file that is replaced when `file` is written: symbolic links are followed, so they stay links.
+    static std::string targetOf(std::string file);
+    /// Why writing this file would fail, as far as that is known beforehand. Leaves the file as it is.
+    static std::optional<std::string> whyUnwritable(const std::string& file);
 
   private:
     void fail();

@@ -1,9 +1,5 @@
 #include "engine/events/recording.h"
 
-#include <fcntl.h>
-#include <sys/file.h>
-#include <unistd.h>
-
 #include <cerrno>
 #include <chrono>
 #include <cstdio>
@@ -14,6 +10,7 @@
 #include <new>
 #include <thread>
 
+#include "engine/core/streamed_file.h"
 #include "engine/core/text.h"
 #include "engine/events/event_blocks.h"
 
@@ -32,10 +29,10 @@ using Clock = std::chrono::steady_clock;
 }  // namespace
 
 struct Recorder::Impl {
-    Impl(int descriptor, std::string name, WhenFull whenFull)
+    Impl(std::unique_ptr<StreamedFile> opened, std::string name, WhenFull whenFull)
         : queue(kQueued, {}, whenFull),
           file(std::move(name)),
-          descriptor(descriptor),
+          out(std::move(opened)),
           thread([this] { run(); }) {}
     ~Impl() { finish(); }
 
@@ -52,9 +49,8 @@ struct Recorder::Impl {
             errno = ENOMEM;
             fail();
         }
-        queue.close();               // publishing threads no longer wait for this recording
-        flock(descriptor, LOCK_UN);  // a process that was forked meanwhile has the file open, too
-        if (close(descriptor) != 0) fail();
+        queue.close();  // publishing threads no longer wait for this recording
+        if (!out->close()) fail();
     }
 
     void record() {
@@ -68,30 +64,21 @@ struct Recorder::Impl {
             if (writer.pendingBytes() == 0) closeBy = Clock::now() + kBlockTime;
             queue.drain(batch);
             for (const Event& event : batch) {
+                if (std::holds_alternative<RunStarted>(event))
+                    healthy = healthy && checked(out->replaceContents());
                 writer.add(event);
                 ended = ended || std::holds_alternative<RunEnded>(event);
                 if (writer.pendingBytes() >= kBlockBytes) healthy = healthy && write(writer.takeBlock());
             }
             if (ended || Clock::now() >= closeBy) healthy = healthy && write(writer.takeBlock());
         }
-        if (healthy) healthy = write(writer.takeBlock());
-        // Told at the last chance: a network drive may learn of its full disk only here. EINVAL: not a file
-        // that syncs.
-        if (healthy && fsync(descriptor) != 0 && errno != EINVAL) fail();
+        if (healthy) write(writer.takeBlock());
     }
 
-    bool write(const std::string& block) {
-        std::size_t done = 0;
-        while (done < block.size()) {
-            const ssize_t n = ::write(descriptor, block.data() + done, block.size() - done);
-            if (n < 0 && errno == EINTR) continue;
-            if (n <= 0) {
-                fail();
-                return false;
-            }
-            done += static_cast<std::size_t>(n);
-        }
-        return true;
+    bool write(const std::string& block) { return checked(out->write(block)); }
+    bool checked(bool succeeded) {
+        if (!succeeded) fail();
+        return succeeded;
     }
 
     void fail() {
@@ -102,7 +89,7 @@ struct Recorder::Impl {
 
     EventQueue queue;
     const std::string file;
-    const int descriptor;
+    const std::unique_ptr<StreamedFile> out;
     mutable std::mutex mutex;
     std::string problem;
     std::thread thread;  // last: it uses everything above
@@ -112,18 +99,14 @@ Recorder::Recorder(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Recorder::~Recorder() = default;
 
 Result<std::unique_ptr<Recorder>> Recorder::create(const std::string& file, WhenFull whenFull) {
-    const int descriptor = open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-    if (descriptor < 0) return Problem{file, std::string("can't be written: ") + std::strerror(errno)};
-    flock(descriptor, LOCK_SH | LOCK_NB);  // for isBeingRecorded()
-    return std::unique_ptr<Recorder>(new Recorder(std::make_unique<Impl>(descriptor, file, whenFull)));
+    auto opened = StreamedFile::open(file);
+    if (!opened) return opened.problems();
+    return std::unique_ptr<Recorder>(
+        new Recorder(std::make_unique<Impl>(std::move(*opened), file, whenFull)));
 }
 
 bool isBeingRecorded(const std::string& file) {
-    const int descriptor = open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    if (descriptor < 0) return false;
-    const bool locked = flock(descriptor, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
-    close(descriptor);
-    return locked;
+    return StreamedFile::isBeingWritten(file);
 }
 
 std::uint64_t Recorder::dropped() const {
@@ -135,6 +118,10 @@ void Recorder::publish(std::span<Event> batch) {
 }
 void Recorder::finish() {
     impl_->finish();
+}
+bool Recorder::failed() const {
+    const std::lock_guard lock(impl_->mutex);
+    return !impl_->problem.empty();
 }
 std::string Recorder::missing() const {
     const std::lock_guard lock(impl_->mutex);

@@ -19,7 +19,8 @@ namespace rondo {
 /// recording has their number, or the run waits (WhenFull).
 class Recorder final : public EventSink {
   public:
-    /// Fails when the file can't be made. An existing file is replaced.
+    /// Fails if the file can't be written or another run records to it. An existing file is replaced only
+    /// when RunStarted arrives, so a run that is refused leaves it as it was.
     static Result<std::unique_ptr<Recorder>> create(const std::string& file,
                                                     WhenFull whenFull = WhenFull::Drop);
     ~Recorder() override;  ///< calls finish()
@@ -28,6 +29,8 @@ class Recorder final : public EventSink {
     void publish(std::span<Event> batch) override;
     /// Writes all waiting events to the disk and closes the file; later events are ignored. Thread: one.
     void finish();
+    /// True if writing has failed; dropped samples are no failure. Thread: any.
+    bool failed() const;
     /// What is missing in the file, and why; empty if it is complete. Thread: any.
     std::string missing() const;
 

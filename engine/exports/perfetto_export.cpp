@@ -331,8 +331,12 @@ class PerfettoExport final : public RunExport {
         track.add_enum(Track::childOrdering, kExplicitOrder);
         track.add_int32(Track::place, place);
         if (!isFigure) return;
-        pbf_builder<CounterTrack> counter(track, Track::counter);
-        if (name == nameOf(Figure::PayloadBytes)) counter.add_enum(CounterTrack::unit, kUnitBytes);
+        // Perfetto drops the values of a track without this message, and protozero omits a nested builder
+        // that stays empty.
+        std::string counter;
+        if (name == nameOf(Figure::PayloadBytes))
+            pbf_builder<CounterTrack>(counter).add_enum(CounterTrack::unit, kUnitBytes);
+        track.add_message(Track::counter, counter);
     }
 
     /// The first name counts.

@@ -38,7 +38,7 @@ struct StepRange {
 /// each message. Memory: about 60 bytes a span, and the file.
 std::unique_ptr<RunExport> perfettoExport();
 
-/// An event file for TensorBoard: a scalar for each figure, by step, and the settings as text.
+/// An event file for TensorBoard: a scalar for each metric, by step, and the settings as hparams and as text.
 std::unique_ptr<RunExport> tensorboardExport();
 
 /// Curve: a line for each step and evaluation. Spans: what each rank did when. Links: what each rank sent to

@@ -8,7 +8,10 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <cerrno>
+#include <charconv>
 #include <cstddef>
+#include <new>
 #include <string_view>
 
 namespace rondo::platform {
@@ -24,6 +27,50 @@ int openUnnamedFile(const std::string& folder) {
 bool linkUnnamedFile(int descriptor, const std::string& name) {
     const std::string file = "/proc/self/fd/" + std::to_string(descriptor);
     return ::linkat(AT_FDCWD, file.c_str(), AT_FDCWD, name.c_str(), AT_SYMLINK_FOLLOW) == 0;
+}
+
+bool writeAll(int descriptor, std::string_view bytes) {
+    while (!bytes.empty()) {
+        const ssize_t written = ::write(descriptor, bytes.data(), bytes.size());
+        if (written < 0 && errno == EINTR) continue;
+        if (written == 0) errno = ENOSPC;
+        if (written <= 0) return false;
+        bytes.remove_prefix(static_cast<std::size_t>(written));
+    }
+    return true;
+}
+
+std::optional<int> descriptorNamed(std::string_view path) {
+    if (path == "/dev/stdout") return STDOUT_FILENO;
+    if (path == "/dev/stderr") return STDERR_FILENO;
+    for (const std::string_view folder : {"/dev/fd/", "/proc/self/fd/"}) {
+        if (!path.starts_with(folder)) continue;
+        int descriptor = 0;
+        const char* const end = path.data() + path.size();
+        const auto parsed = std::from_chars(path.data() + folder.size(), end, descriptor);
+        if (parsed.ec == std::errc() && parsed.ptr == end) return descriptor;
+    }
+    return std::nullopt;
+}
+
+std::FILE* openFilteredStream(void* context, bool (*write)(void*, std::string_view)) {
+    struct Filter {
+        void* context;
+        bool (*write)(void*, std::string_view);
+    };
+    cookie_io_functions_t functions{};
+    functions.write = [](void* cookie, const char* bytes, std::size_t size) -> ssize_t {
+        const auto* filter = static_cast<const Filter*>(cookie);
+        return filter->write(filter->context, {bytes, size}) ? static_cast<ssize_t>(size) : 0;
+    };
+    std::FILE* const stream = ::fopencookie(new Filter{context, write}, "w", functions);
+    if (!stream) throw std::bad_alloc();
+    return stream;
+}
+
+void replaceStandardStreams(std::FILE* output, std::FILE* errors) {
+    stdout = output;  // glibc documents both as ordinary variables
+    stderr = errors;
 }
 
 int openSocket(int family, int type) {

@@ -1,8 +1,10 @@
 #pragma once
 
 #include <cstdint>
+#include <cstdio>
 #include <optional>
 #include <string>
+#include <string_view>
 
 // Files, pipes and sockets. Descriptors opened here are closed on exec. Functions that return a descriptor or
 // a bool report failure as the system calls do: with -1 or false, and errno.
@@ -16,6 +18,18 @@ bool openPipe(int (&ends)[2]);
 int openUnnamedFile(const std::string& folder);
 /// Gives a name to a file from openUnnamedFile(). The name must not exist yet.
 bool linkUnnamedFile(int descriptor, const std::string& name);
+
+/// Writes all bytes, also if the system takes them in pieces.
+bool writeAll(int descriptor, std::string_view bytes);
+/// The descriptor that a path such as /dev/stdout or /dev/fd/3 stands for. Opening such a path again would
+/// lose the position and the append mode that the shell has set up.
+std::optional<int> descriptorNamed(std::string_view path);
+
+/// Opens a C stream that hands its bytes to `write`, together with `context`. It is never closed. Throws
+/// std::bad_alloc.
+std::FILE* openFilteredStream(void* context, bool (*write)(void* context, std::string_view bytes));
+/// Makes these the streams `stdout` and `stderr`.
+void replaceStandardStreams(std::FILE* output, std::FILE* errors);
 
 /// Opens a non-blocking socket of an address family (AF_INET) and a type (SOCK_STREAM).
 int openSocket(int family, int type);

@@ -418,6 +418,11 @@ void RemoteRank::begin(BeginWorld order) {
         std::move(before));
 }
 
+std::optional<StateAtEnd> RemoteRank::finalState() const {
+    if (!latest_) return std::nullopt;
+    return latest_->state(EndWorld{latest_->generation(), true, {}});
+}
+
 void RemoteRank::run() {
     useOneTorchThread();
     platform::keepFreedMemory();

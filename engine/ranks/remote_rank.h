@@ -44,6 +44,8 @@ class RemoteRank {
     /// The connection to the coordinator is closed: cancels the present world and lets run() return.
     void close(const std::string& why);
     void run();
+    /// The complete state in the last world; none if there was no world. After run(), on its thread.
+    std::optional<StateAtEnd> finalState() const;
 
   private:
     class World;

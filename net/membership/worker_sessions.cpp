@@ -125,6 +125,7 @@ void WorkerSessions::ended(MemberId member, const Connection* which, const Conne
     if (over_ || session == sessions_.end() || session->second.connection.get() != which) return;
     const bool byItself =
         closed.byPeer && (closed.code == CloseCode::Normal || closed.code == CloseCode::GoingAway);
+    directory_.change(member, [&](MemberInfo& info) { info.fellSilent = closed.code == CloseCode::TooSlow; });
     forget(member, byItself ? MemberState::Left : MemberState::Lost, closed.why);
 }
 

@@ -85,6 +85,7 @@ def perfetto(path):
         elif event.type == 3:
             marks[track + "/" + name.rstrip("0123456789 ")] += 1
         elif event.type == 4:
+            assert tracks[event.track_uuid].HasField("counter"), "Perfetto drops the values of " + track
             counters.setdefault(track, []).append(event.double_counter_value)
     assert not any(open_slices.values()), "slices without an end"
     assert all(len(ends) == 2 for ends in arrows.values()), "arrows without two ends"
@@ -110,9 +111,15 @@ def tensorboard(path):
         "Tensor": ["1 dtype int32", "2 tensor_shape Shape", "8 string_val bytes *"],
         "Shape": [],
         "Metadata": ["1 plugin_data Plugin", "4 data_class int32"],
-        "Plugin": ["1 plugin_name string"],
+        "Plugin": ["1 plugin_name string", "2 content Hparams"],
+        "Hparams": ["3 session_start_info Start", "4 session_end_info End"],
+        "Start": ["1 hparams Entry *", "5 start_time_secs double"],
+        "End": ["1 status int32", "2 end_time_secs double"],
+        "Entry": ["1 key string", "2 value Setting"],
+        "Setting": ["2 number_value double", "3 string_value string", "4 bool_value bool"],
     })
     data, scalars, texts, version, unknown = open(path, "rb").read(), {}, {}, "", 0
+    hparams = {}
     while data:
         size, sum_of_size = struct.unpack("<QI", data[:12])
         body, (sum_of_body,) = data[12:12 + size], struct.unpack("<I", data[12 + size:16 + size])
@@ -122,11 +129,15 @@ def tensorboard(path):
         unknown += unknown_fields(event)
         version = version or event.file_version
         for value in event.summary.value:
-            if value.HasField("tensor"):
+            plugin = value.metadata.plugin_data
+            if plugin.plugin_name == "hparams":
+                for entry in plugin.content.session_start_info.hparams:
+                    hparams[entry.key] = entry.value.ListFields()[0][1]
+            elif value.HasField("tensor"):
                 texts[value.tag] = [value.metadata.plugin_data.plugin_name, value.tensor.string_val[0].decode()]
             else:
                 scalars.setdefault(value.tag, []).append([event.step, event.wall_time, value.simple_value])
-    return {"version": version, "scalars": scalars, "texts": texts, "unknown": unknown}
+    return {"version": version, "scalars": scalars, "texts": texts, "hparams": hparams, "unknown": unknown}
 
 
 def table(path):

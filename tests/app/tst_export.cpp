@@ -103,6 +103,8 @@ class TestExport : public QObject {
         QVERIFY(qAbs(last[2].toDouble() - report["test_accuracy"].toDouble()) < 1e-6);
         QVERIFY(last[1].toDouble() > 1.7e9);
         QCOMPARE(log["texts"]["settings"][0].toString(), "text");
+        QCOMPARE(log["hparams"]["workers"].toInt(), 4);
+        QCOMPARE(log["hparams"]["algorithm.kind"].toString(), "all_reduce");
     }
     void csv_hasTheFiguresOfTheReport() {
         if (!canRead(false)) QSKIP("needs python3");

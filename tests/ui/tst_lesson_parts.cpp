@@ -111,6 +111,16 @@ class TestLessonParts final : public QObject {
         QVERIFY2(text.contains("(page-1-answers.png)") && !text.contains("secret"), qPrintable(text));
     }
 
+    void worksheet_keepsMarkupAsText() {
+        const auto lesson =
+            parseLesson("# T\nGroup: servers\nMinutes: 2\nLearn: x\n## A\n```explain\nask: Why?\n```\n", "t.md");
+        LessonProgress progress;
+        progress.sentences[0] = "title\n===\n\n    code $x$\rhttps://a";
+        const QString text = worksheetText(*lesson, progress, {}, {});
+        for (const char* escaped : {"\\=\\=\\=", "\u00a0code \\$x\\$  \n", "https\\://"})
+            QVERIFY2(text.contains(escaped), qPrintable(text));
+    }
+
     void worksheet_hasWhatWasSaidAndSeen() {
         const auto lesson = parseLesson(
             "# One & all\nGroup: servers\nMinutes: 2\nLearn: x\n## First\nText.\n"

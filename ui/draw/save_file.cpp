@@ -2,12 +2,26 @@
 
 #include <QFileDialog>
 #include <QFileInfo>
+#include <QMessageBox>
 #include <QSaveFile>
 #include <algorithm>
 
 #include "ui/tr.h"
 
 namespace rondo::ui {
+
+ProtectedInputs::ProtectedInputs(QObject* window, std::function<std::vector<InputFile>()> inputs)
+    : QObject(window), inputs_(std::move(inputs)) {}
+
+QString ProtectedInputs::whyRefused(const QWidget* widget, const QString& file) {
+    const std::vector<OutputFile> outputs{{"", file.toStdString()}};
+    if (!QFileInfo(file).isFile()) return {};  // nothing can be lost, and saving reports its own errors
+    std::vector<InputFile> inputs;
+    for (const QObject* owner = widget; owner; owner = owner->parent())
+        for (const QObject* child : owner->children())
+            if (const auto* known = dynamic_cast<const ProtectedInputs*>(child)) inputs = known->inputs_();
+    return QString::fromStdString(textOf(checkOutputs(outputs, inputs)));
+}
 
 QString askWhereToSave(QWidget* parent, const QString& title, const QString& proposed,
                        const std::vector<FileKind>& kinds) {
@@ -29,7 +43,15 @@ QString askWhereToSave(QWidget* parent, const QString& title, const QString& pro
     dialog.selectNameFilter(filter);
     choose(filter);
     dialog.selectFile(place.fileName());
-    return dialog.exec() == QDialog::Accepted ? dialog.selectedFiles().value(0) : QString();
+    while (dialog.exec() == QDialog::Accepted) {
+        QString file = dialog.selectedFiles().value(0);
+        const QString why = ProtectedInputs::whyRefused(parent, file);
+        if (why.isEmpty()) return file;
+        QMessageBox refusal(QMessageBox::Warning, title, why, QMessageBox::Ok, parent);
+        refusal.setTextFormat(Qt::PlainText);
+        refusal.exec();
+    }
+    return {};
 }
 
 QString saveFile(const QString& file, const QByteArray& bytes) {

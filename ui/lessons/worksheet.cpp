@@ -4,6 +4,7 @@
 #include <QFileInfo>
 #include <QPageSize>
 #include <QPdfWriter>
+#include <QRegularExpression>
 #include <QSaveFile>
 #include <QTextBlock>
 #include <QTextCursor>
@@ -24,12 +25,21 @@ constexpr int kPrintedWidth = 380;  ///< on the page, in its pixels
 
 /// Text that Markdown shows as it was written.
 QString escaped(const QString& text) {
-    QString all;
-    for (const QChar c : text) {
-        if (QStringLiteral("\\`*_{}[]()#+-.!|<>~&").contains(c)) all += '\\';
-        all += c;
+    static const QRegularExpression lineBreak(QStringLiteral("\\r\\n|[\\n\\r\\x{85}\\x{2028}\\x{2029}]"));
+    QStringList lines;
+    for (const QString& line : text.split(lineBreak)) {
+        QString& out = lines.emplace_back();
+        bool indentation = true;
+        for (qsizetype i = 0; i < line.size(); ++i) {
+            const QChar c = line[i];
+            indentation = indentation && (c == ' ' || c == '\t');
+            // A colon is special only before a word, as in "https://" and ":smile:".
+            const bool colon = c == ':' && i + 1 < line.size() && !line[i + 1].isSpace();
+            if (colon || QStringLiteral("\\`*_{}[]()#+-.!|<>~&=$^@").contains(c)) out += '\\';
+            out += indentation ? QChar(QChar::Nbsp) : c;  // blanks would start a code block
+        }
     }
-    return all.replace('\n', QLatin1String("  \n"));
+    return lines.join(QLatin1String("  \n"));
 }
 
 QString nameOf(int page) {
@@ -145,9 +155,11 @@ QString writeWorksheet(const QString& file, const Lesson& lesson, const LessonPr
         const QString folder = info.completeBaseName() + QStringLiteral("-pictures/");
         const QDir beside = info.dir();
         if (!named.empty() && !beside.mkpath(folder)) return tr("the folder %1 can't be made").arg(folder);
-        for (const auto& [name, picture] : named)
-            if (!picture.save(beside.filePath(folder + name)))
+        for (const auto& [name, picture] : named) {
+            QSaveFile image(beside.filePath(folder + name));
+            if (!image.open(QIODevice::WriteOnly) || !picture.save(&image, "PNG") || !image.commit())
                 return tr("%1 can't be written").arg(folder + name);
+        }
         // A blank would end the name of a picture.
         out.write(worksheetText(lesson, progress, pictures,
                                 QString::fromLatin1(QUrl::toPercentEncoding(folder, "/")))

@@ -1,0 +1,124 @@
+// Which files each command reads and writes. A new option that names a file is added here.
+#include "app/command_line/command_files.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <functional>
+
+#include "app/command_line/program.h"
+#include "engine/checkpoint/weights_file.h"
+#include "engine/core/atomic_file.h"
+#include "engine/core/typed_input.h"
+#include "engine/report/sweep.h"
+#include "engine/settings/run_inputs.h"
+
+namespace rondo::cli {
+
+namespace {
+
+struct CommandFiles {
+    std::vector<OutputFile> outputs = {};
+    std::vector<InputFile> inputs = {};
+    /// Inputs that are named inside other inputs. Finding them takes time and may throw BadInput.
+    std::function<std::vector<InputFile>()> indirectInputs = {};
+};
+
+CommandFiles filesOfSettings(const SettingsOptions& settings, std::vector<OutputFile> outputs) {
+    return {std::move(outputs), {{"the settings or data of the run", settings.file}}, [&settings] {
+                std::vector<InputFile> inputs = inputsOf(load(settings));
+                inputs.push_back({"the preset", settingsFile(settings.file)});
+                return inputs;
+            }};
+}
+
+CommandFiles filesOfTraining(const auto& options) {
+    CommandFiles files =
+        filesOfSettings(options.settings, {{"--record", options.output.record},
+                                           {"--report", options.output.report},
+                                           {"--weights", options.output.weights},
+                                           {"--checkpoint", options.checkpoints.file, "--resume"}});
+    files.inputs.push_back({"--resume", options.checkpoints.resume});
+    return files;
+}
+
+std::vector<InputFile> inputsOfSweep(const RunOptions& options) {
+    const auto sweep = Sweep::parse(options.sweep);
+    if (!sweep) throw BadInput(sweep.problems());
+    const auto specs = sweep->specsFrom(loadUnchecked(options.settings));
+    if (!specs) throw BadInput(specs.problems());
+    std::vector<InputFile> inputs{{"the preset", settingsFile(options.settings.file)}};
+    for (const RunSpec& spec : *specs)
+        for (InputFile& input : inputsOf(spec))
+            if (std::ranges::none_of(inputs, [&](const InputFile& known) {
+                    return known.path == input.path && known.reads == input.reads;
+                }))
+                inputs.push_back(std::move(input));
+    return inputs;
+}
+
+CommandFiles filesOf(const RunOptions& options) {
+    CommandFiles files = filesOfTraining(options);
+    files.outputs.push_back({"--csv", options.csv});
+    if (!options.sweep.empty()) files.indirectInputs = [&options] { return inputsOfSweep(options); };
+    return files;
+}
+
+CommandFiles filesOf(const HostOptions& options) {
+    CommandFiles files = filesOfTraining(options);
+    files.outputs.push_back({"--fingerprint", options.fingerprint});
+    return files;
+}
+
+CommandFiles filesOf(const MeasureOptions& options) {
+    return filesOfSettings(options.settings, {{"--out", options.out}});
+}
+
+CommandFiles filesOf(const WatchOptions& options) {
+    return {{{"--record", options.record}}, {{"--fingerprint", options.fingerprint}}};
+}
+
+CommandFiles filesOf(const ScheduleOptions& options) {
+    return {{{"--svg", options.svg}}, {{"--file", options.file}, {"--times", options.timesFile}}};
+}
+
+CommandFiles filesOf(const ExportOptions& options) {
+    namespace fs = std::filesystem;
+    if (options.out == "-") return {};
+    std::string out = options.out;
+    if (sameName(options.to, "tensorboard")) {
+        // --out is a folder, which the export creates if it is missing.
+        std::error_code error;
+        if (!fs::is_directory(out, error)) return {};
+        out += "/events.out.tfevents." + fs::path(options.file).stem().string();
+    }
+    return {{{"--out", out}}, {{"the recording", options.file}}};
+}
+
+CommandFiles filesOf(const ExportModelOptions& options) {
+    if (options.out == "-") return {};
+    return {{{"--out", options.out}},
+            {{"the model", options.file}, {"--settings", options.settings}, {"--data", options.data}},
+            [&options] {
+                const SavedModel model = modelIn(options.file, options.settings, options.data);
+                return model.trained ? inputsOf(model.trained->data) : std::vector<InputFile>();
+            }};
+}
+
+/// The other commands only print.
+CommandFiles filesOf(const auto& /*options*/) {
+    return {};
+}
+
+}  // namespace
+
+void checkFilesOf(const Command& command) {
+    CommandFiles files = std::visit([](const auto& options) { return filesOf(options); }, command);
+    Problems problems = checkOutputs(files.outputs, files.inputs);
+    if (problems.empty() && files.indirectInputs && replacesFiles(files.outputs))
+        problems = checkOutputs(files.outputs, files.indirectInputs());
+    if (!problems.empty()) throw BadInput(std::move(problems));
+    for (const OutputFile& output : files.outputs)
+        if (!output.path.empty()) AtomicFile::removeLeftovers(output.path);
+}
+
+}  // namespace rondo::cli

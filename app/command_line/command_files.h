@@ -1,0 +1,10 @@
+#pragma once
+
+#include "app/command_line/options.h"
+
+namespace rondo::cli {
+
+/// Checks all files of a command before it starts (engine/core/output_check.h). Throws BadInput.
+void checkFilesOf(const Command& command);
+
+}  // namespace rondo::cli

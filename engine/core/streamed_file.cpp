@@ -1,0 +1,80 @@
+#include "engine/core/streamed_file.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <chrono>
+#include <filesystem>
+#include <system_error>
+#include <thread>
+#include <utility>
+
+#include "engine/core/terminal.h"
+#include "engine/platform/descriptors.h"
+
+namespace rondo {
+
+namespace {
+
+/// False only if another writer holds the lock. Retries, because isBeingWritten() takes it for a moment.
+bool lockForStreaming(int descriptor) {
+    for (int attempt = 0; attempt < 20; ++attempt) {
+        if (::flock(descriptor, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK) return true;
+        std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    }
+    return false;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<StreamedFile>> StreamedFile::open(const std::string& file) {
+    const auto inherited = platform::descriptorNamed(file);
+    const int descriptor = inherited ? ::fcntl(*inherited, F_DUPFD_CLOEXEC, 0)
+                                     : ::open(file.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
+    if (descriptor < 0) return Problem{file, "can't be written: " + std::generic_category().message(errno)};
+    struct stat status {};
+    const bool ownFile = !inherited && ::fstat(descriptor, &status) == 0 && S_ISREG(status.st_mode);
+    if (ownFile && !lockForStreaming(descriptor)) {
+        ::close(descriptor);
+        return Problem{file, "is being recorded by another run, expected another file"};
+    }
+    // The size is read again under the lock, since another writer may have finished meanwhile.
+    const bool hasContents = ownFile && ::fstat(descriptor, &status) == 0 && status.st_size > 0;
+    return std::unique_ptr<StreamedFile>(new StreamedFile(descriptor, hasContents));
+}
+
+bool StreamedFile::isBeingWritten(const std::string& file) {
+    std::error_code error;
+    if (!std::filesystem::is_regular_file(file, error)) return false;  // opening a FIFO would wake its writer
+    const int descriptor = ::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (descriptor < 0) return false;
+    const bool locked = ::flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+    ::close(descriptor);
+    return locked;
+}
+
+bool StreamedFile::write(std::string_view bytes) {
+    if (!keepsContents_) return writeData(descriptor_, bytes);
+    waiting_ += bytes;
+    return true;
+}
+
+bool StreamedFile::replaceContents() {
+    if (!std::exchange(keepsContents_, false)) return true;
+    return ::ftruncate(descriptor_, 0) == 0 && write(std::exchange(waiting_, {}));
+}
+
+bool StreamedFile::close() {
+    if (descriptor_ < 0) return true;
+    // A network drive may report a full disk only here. Pipes and devices answer with EINVAL.
+    const int error = ::fsync(descriptor_) == 0 || errno == EINVAL ? 0 : errno;
+    ::flock(descriptor_, LOCK_UN);  // a process that was forked meanwhile has the file open, too
+    if (::close(std::exchange(descriptor_, -1)) != 0) return false;
+    errno = error;
+    return error == 0;
+}
+
+}  // namespace rondo
