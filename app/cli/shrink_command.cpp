@@ -32,8 +32,6 @@ int exportWeightsCommand(const ExportModelOptions& options) {
         throw BadInput(Problem{"--bits", std::to_string(bits) + ", expected 32 or 16"});
     if (options.out == "-")
         throw BadInput(Problem{"--out", "weights can't go to standard output, expected a file"});
-    requireOtherFile("--out", options.out, options.file);
-    requireFolderOf("--out", options.out);
     const SavedModel model = modelIn(options.file, options.settings);
     const std::string out =
         options.out.empty() ? newFileName(std::filesystem::path(options.file).stem().string(), ".safetensors")
@@ -53,8 +51,6 @@ int exportCCommand(const ExportModelOptions& options) {
     if (bits != 8 && bits != 4) throw BadInput(Problem{"--bits", std::to_string(bits) + ", expected 8 or 4"});
     if (options.json && options.out == "-")
         throw BadInput(Problem{"--json", "standard output can't have both, expected a file for --out"});
-    requireOtherFile("--out", options.out, options.file);
-    requireFolderOf("--out", options.out == "-" ? "" : options.out);
     const Precision precision = bits == 4 ? Precision::Int4 : Precision::Int8;
     const SavedModel model = modelIn(options.file, options.settings, options.data);
     const std::string text = cFileOf(model, options.file, precision, options.rawInputs);

@@ -11,8 +11,6 @@ namespace rondo::cli {
 int exportModelCommand(const ExportModelOptions& options) {
     if (options.out == "-")
         throw BadInput(Problem{"--out", "models can't go to standard output, expected a file"});
-    requireOtherFile("--out", options.out, options.file);
-    requireFolderOf("--out", options.out);
     const bool onnx = options.to == "onnx";
     const std::string out =
         options.out.empty()

@@ -8,6 +8,8 @@
 #include "app/command_line/program.h"
 #include "app/trainer/commands.h"
 #include "engine/coordinator/picture_guess.h"
+#include "engine/core/plain_number.h"
+#include "engine/core/terminal.h"
 #include "engine/core/text.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/tensors/machine.h"
@@ -67,10 +69,11 @@ int reconstructCommand(const ReconstructOptions& options) {
                  [&](PictureGuessed guess) {
                      last = std::move(guess);
                      if (terminal)
-                         std::fprintf(stderr, "\r\033[Kattempt %d of %d, distance %.4f", last.attempts,
-                                      last.mostAttempts, last.distance);
+                         showStatusLine("attempt " + std::to_string(last.attempts) + " of " +
+                                        std::to_string(last.mostAttempts) + ", distance " +
+                                        roundedNumber(last.distance));
                  });
-    if (terminal) std::fputs("\r\033[K", stderr);
+    if (terminal) showStatusLine("");
     if (last.guessed.empty()) return kDone;  // stopped before the first guess
     if (options.json) return print(asJson(last)) ? kDone : kRunFailed;
     char line[160];

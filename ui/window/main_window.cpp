@@ -8,7 +8,9 @@
 #include <QScreen>
 #include <QStatusBar>
 
+#include "engine/settings/run_inputs.h"
 #include "ui/curves/curve_plot.h"
+#include "ui/draw/save_file.h"
 #include "ui/lessons/answer_pane.h"
 #include "ui/lessons/lesson_pane.h"
 #include "ui/lessons/start_page.h"
@@ -57,6 +59,7 @@ MainWindow::MainWindow(Places places, QWidget* parent)
     setWindowIcon(QIcon(QStringLiteral(":/icons/rondo.svg")));
     if (auto words = Glossary::read(places_.resources.toStdString() + "/glossary.md"))
         glossary_ = std::move(words).value();
+    new ProtectedInputs(this, [this] { return inputsOf(document_.readableSpec()); });
     qApp->installEventFilter(new WordTips(glossary_, this));
     makeParts();
     makePanes();
