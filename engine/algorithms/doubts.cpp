@@ -1,15 +1,19 @@
 #include "engine/algorithms/doubts.h"
 
 #include "engine/algorithms/trust_theory.h"
+#include "engine/algorithms/unused_settings.h"
 #include "engine/serving/queue_theory.h"
 
 namespace rondo {
 
 Problems doubtsAbout(const RunSpec& spec, const ModelPlan& model) {
-    if (!serves(spec)) return predictTrust(spec).doubts;
-    if (std::string overload = predictServing(spec, model).overload; !overload.empty())
-        return {{"requests.per_second", std::move(overload)}};
-    return {};
+    Problems doubts;
+    if (!serves(spec))
+        doubts = predictTrust(spec).doubts;
+    else if (std::string overload = predictServing(spec, model).overload; !overload.empty())
+        doubts.push_back({"requests.per_second", std::move(overload)});
+    for (Problem& unused : unusedSettings(spec)) doubts.push_back(std::move(unused));
+    return doubts;
 }
 
 Problems doubtsAbout(const RunSpec& spec) {

@@ -107,16 +107,21 @@ class StagePasses {
 
 ModelParallel::ModelParallel(const RunSpec& spec, const ModelPlan& model)
     : plan_(planStages(spec, model)), batch_(static_cast<int>(spec.batch)) {
-    const int frozen = plan_.frozenAt(Step{0}) ? plan_.frozenLayers : 0;
+    if (!plan_.frozenAt(Step{0})) unfrozen_ = exchangesOf(model, 0);
+    if (plan_.frozenLayers > 0) frozen_ = exchangesOf(model, plan_.frozenLayers);
+}
+
+ModelParallel::Exchanges ModelParallel::exchangesOf(const ModelPlan& model, int frozenLayers) const {
+    Exchanges exchanges;
     for (const LayerRange& range : plan_.parts) {
         const ModelPart part = partOf(model, range.first, range.end, plan_.mesh.tensor, 0);
-        PartTraffic& traffic = parts_.emplace_back();
-        traffic.sums = partSums(model, part, frozen);
+        PartTraffic& traffic = exchanges.parts.emplace_back();
+        traffic.sums = partSums(model, part, frozenLayers);
         traffic.cutElements = model.layers[static_cast<std::size_t>(range.end - 1)].outputElements();
     }
     for (int stage = 0; stage < plan_.mesh.pipeline; ++stage)
-        learning_.push_back(learningRanges(
-            partsOf(model, plan_, placeOf(plan_.mesh, rankOf(plan_.mesh, {0, stage, 0}))), frozen));
+        exchanges.learning.push_back(learningRanges(partsOf(model, plan_, {0, stage, 0}), frozenLayers));
+    return exchanges;
 }
 
 void ModelParallel::train(Worker& worker) const {
@@ -233,48 +238,57 @@ std::string ModelParallel::formula() const {
 
 /// Calls `each` with the floats of every sum over tensor ranks in which a stage takes part in a step.
 template <class Each>
-void ModelParallel::eachSum(int stage, Each&& each) const {
-    const std::int64_t samples = batch_ / plan_.microBatches();
+void ModelParallel::eachSum(Step step, int stage, std::int64_t samples, Each&& each) const {
     for (int chunk = 0; chunk < plan_.chunks(); ++chunk) {
-        const int place = plan_.partOf(stage, chunk);
-        const PartTraffic& part = parts_[static_cast<std::size_t>(place)];
-        const bool recomputes = plan_.schedule.recompute && place >= frozenParts();
+        const int part = plan_.partOf(stage, chunk);
+        const PartSums& sums = traffic(part, step).sums;
+        const bool recomputes = plan_.schedule.recompute && part >= plan_.scheduleAt(step).frozenParts;
         for (int m = 0; m < plan_.microBatches(); ++m) {
+            const auto [begin, end] = chunkOf(samples, plan_.microBatches(), m);
             for (int again = 0; again <= (recomputes ? 1 : 0); ++again)
-                for (const std::int64_t elements : part.sums.forward) each(elements * samples);
-            for (const std::int64_t elements : part.sums.backward) each(elements * samples);
+                for (const std::int64_t elements : sums.forward) each(elements * (end - begin));
+            for (const std::int64_t elements : sums.backward) each(elements * (end - begin));
         }
     }
 }
 
 std::int64_t ModelParallel::bytesSent(std::span<const BucketRange>, Rank rank, int) const {
+    return bytesSentIn(Step{0}, rank, batch_);
+}
+
+std::int64_t ModelParallel::bytesSentIn(Step step, Rank rank, std::int64_t samples) const {
     const MeshShape& mesh = plan_.mesh;
     const MeshPlace place = placeOf(mesh, rank);
     std::int64_t bytes = 0;
     for (int chunk = 0; chunk < plan_.chunks(); ++chunk) {
-        const auto part = static_cast<std::size_t>(plan_.partOf(place.stage, chunk));
-        if (part + 1 < parts_.size()) bytes += batch_ * parts_[part].cutElements * 4;
-        if (static_cast<int>(part) > frozenParts()) bytes += batch_ * parts_[part - 1].cutElements * 4;
+        const int part = plan_.partOf(place.stage, chunk);
+        if (part + 1 < std::ssize(plan_.parts)) bytes += samples * traffic(part, step).cutElements * 4;
+        if (part > plan_.scheduleAt(step).frozenParts)
+            bytes += samples * traffic(part - 1, step).cutElements * 4;
     }
-    eachSum(place.stage, [&](std::int64_t elements) {
+    eachSum(step, place.stage, samples, [&](std::int64_t elements) {
         bytes += rondo::bytesSent(Collective::Ring, elements, Rank{place.tensor}, mesh.tensor, 0);
     });
     const int updates = plan_.updatesEachMicroBatch() ? plan_.microBatches() : 1;
-    for (const FloatRange& range : learning(place.stage))
+    for (const FloatRange& range : learning(place.stage, step))
         bytes += updates * rondo::bytesSent(Collective::Ring, range.size(), Rank{place.data}, mesh.data, 0);
     return bytes;
 }
 
 std::int64_t ModelParallel::messages(std::span<const BucketRange>, int) const {
+    return messagesIn(Step{0});
+}
+
+std::int64_t ModelParallel::messagesIn(Step step) const {
     const MeshShape& mesh = plan_.mesh;
-    const std::int64_t m = plan_.microBatches(), cuts = static_cast<std::int64_t>(parts_.size()) - 1;
+    const std::int64_t m = plan_.microBatches(), cuts = std::ssize(plan_.parts) - 1;
     std::int64_t sums = 0, exchanged = 0;
     for (int stage = 0; stage < mesh.pipeline; ++stage) {
-        eachSum(stage, [&](std::int64_t) { ++sums; });
-        exchanged += static_cast<std::int64_t>(learning(stage).size());
+        eachSum(step, stage, batch_, [&](std::int64_t) { ++sums; });
+        exchanged += std::ssize(learning(stage, step));
     }
     const std::int64_t updates = plan_.updatesEachMicroBatch() ? m : 1;
-    return mesh.data * ((2 * cuts - frozenParts()) * m * mesh.tensor +
+    return mesh.data * ((2 * cuts - plan_.scheduleAt(step).frozenParts) * m * mesh.tensor +
                         sums * messagesOf(Collective::Ring, mesh.tensor, 0)) +
            updates * exchanged * mesh.tensor * messagesOf(Collective::Ring, mesh.data, 0);
 }

@@ -34,24 +34,35 @@ class ModelParallel final : public Algorithm {
         std::int64_t cutElements = 0;  ///< floats a sample that it passes to the next part
         PartSums sums;                 ///< over its tensor ranks
     };
-    const PartTraffic& traffic(int part) const { return parts_[static_cast<std::size_t>(part)]; }
-    /// The gradients that a tensor rank of this stage sums with its replicas, in the first steps.
-    const std::vector<FloatRange>& learning(int stage) const {
-        return learning_[static_cast<std::size_t>(stage)];
+    const PartTraffic& traffic(int part, Step step = Step{0}) const {
+        return exchangesAt(step).parts[static_cast<std::size_t>(part)];
     }
+    /// The gradients that a tensor rank of this stage sums with its replicas.
+    const std::vector<FloatRange>& learning(int stage, Step step = Step{0}) const {
+        return exchangesAt(step).learning[static_cast<std::size_t>(stage)];
+    }
+    /// Payload bytes that a rank sends in that step, if its replica has `samples` samples.
+    std::int64_t bytesSentIn(Step step, Rank rank, std::int64_t samples) const;
+    /// Messages of all ranks in that step. A micro-batch without samples still sends empty ones.
+    std::int64_t messagesIn(Step step) const;
 
   private:
     void trainBatchByBatch(Worker& worker) const;
     void trainWithoutFlush(Worker& worker) const;
     void sumOverReplicas(Worker& worker, Step step) const;
     template <class Each>
-    void eachSum(int stage, Each&& each) const;
-    int frozenParts() const { return plan_.scheduleAt(Step{0}).frozenParts; }
+    void eachSum(Step step, int stage, std::int64_t samples, Each&& each) const;
+
+    struct Exchanges {
+        std::vector<PartTraffic> parts;
+        std::vector<std::vector<FloatRange>> learning;  ///< by stage
+    };
+    Exchanges exchangesOf(const ModelPlan& model, int frozenLayers) const;
+    const Exchanges& exchangesAt(Step step) const { return plan_.frozenAt(step) ? frozen_ : unfrozen_; }
 
     StagePlan plan_;
     int batch_;
-    std::vector<PartTraffic> parts_;
-    std::vector<std::vector<FloatRange>> learning_;  ///< by stage
+    Exchanges unfrozen_, frozen_;
 };
 
 }  // namespace rondo

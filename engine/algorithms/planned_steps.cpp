@@ -25,6 +25,31 @@ std::optional<std::int64_t> plannedSteps(
     return steps;
 }
 
+std::vector<StepKind> stepKinds(const RunSpec& spec, std::optional<std::int64_t> trainSamples,
+                                std::int64_t steps) {
+    const std::int64_t global = meshOf(spec).data * spec.batch, all = trainSamples.value_or(global);
+    const std::int64_t perEpoch = std::max<std::int64_t>(1, (all + global - 1) / global), rest = all % global;
+    std::vector<StepKind> kinds;
+    const auto addRange = [&](std::int64_t first, std::int64_t end) {
+        const std::int64_t last = std::min(end, steps);
+        if (last <= first) return;
+        const std::int64_t smaller = rest > 0 ? last / perEpoch - first / perEpoch : 0;
+        if (smaller < last - first) kinds.push_back({last - first - smaller, global, first, end});
+        if (smaller > 0) kinds.push_back({smaller, rest, first, end});
+    };
+    const StagesSpec* stages = stagesOf(spec);
+    const std::int64_t freezeAfter = stages && stages->freezeLayers > 0 ? stages->freezeAfter : 0;
+    addRange(0, freezeAfter);
+    addRange(freezeAfter, kMostSteps);
+    return kinds;
+}
+
+std::int64_t evenSlice(const RunSpec& spec, int replica, std::int64_t globalSamples) {
+    const int replicas = meshOf(spec).data,
+              place = std::holds_alternative<SameSplit>(spec.split) ? 0 : replica;
+    return globalSamples / replicas + (place < globalSamples % replicas ? 1 : 0);
+}
+
 std::int64_t epochOf(const RunSpec& spec, const BatchPlan& batches, Step step) {
     if (!clientsOf(spec)) return batches.epochOf(step);
     return static_cast<std::int64_t>(step.value * epochsPerRound(spec, batches.samples()) + 1e-9);

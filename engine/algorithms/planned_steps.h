@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "engine/config/run_spec.h"
 #include "engine/core/functions.h"
@@ -15,6 +16,20 @@ namespace rondo {
 std::optional<std::int64_t> plannedSteps(
     const RunSpec& spec, std::optional<std::int64_t> samples,
     FunctionRef<std::optional<std::int64_t>(std::int64_t epochs)> stepsUntil);
+
+/// Steps of a run that send the same bytes. Kinds differ by the smaller last batch of an epoch, and by layers
+/// that are frozen during the run.
+struct StepKind {
+    std::int64_t steps = 0;
+    std::int64_t samples = 0;         ///< in the global batch
+    std::int64_t first = 0, end = 0;  ///< the range of steps in which the same layers are frozen
+};
+/// The kinds among the first `steps` steps; the first kind is that of step 0. Not for federated runs.
+std::vector<StepKind> stepKinds(const RunSpec& spec, std::optional<std::int64_t> trainSamples,
+                                std::int64_t steps);
+
+/// A replica's samples of a global batch, if all replicas share the data (BatchPlan).
+std::int64_t evenSlice(const RunSpec& spec, int replica, std::int64_t globalSamples);
 
 /// The epoch of a step: counted by batches, or in a federated run by the samples that clients have processed.
 std::int64_t epochOf(const RunSpec& spec, const BatchPlan& batches, Step step);

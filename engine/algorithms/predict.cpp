@@ -5,14 +5,16 @@
 #include <limits>
 #include <numeric>
 
-#include "engine/algorithms/federated/federated.h"
+#include "engine/algorithms/dry_run.h"
 #include "engine/algorithms/federated/private_round.h"
 #include "engine/algorithms/make_algorithm.h"
 #include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/predict_parts.h"
+#include "engine/algorithms/predict_rounds.h"
 #include "engine/algorithms/seen_by_server.h"
 #include "engine/algorithms/trust_theory.h"
 #include "engine/algorithms/warm_up.h"
+#include "engine/comm/cluster_links.h"
 #include "engine/compress/compression_cost.h"
 #include "engine/config/json_fields.h"
 #include "engine/core/functions.h"
@@ -41,7 +43,6 @@ class StepModel {
         : spec_(spec),
           amounts_(amounts),
           all_(std::accumulate(amounts.begin(), amounts.end(), 0.0)),
-          model_(model),
           algorithm_(algorithm),
           costs_(spec, model),
           buckets_(planBuckets(model, spec.algorithm)),
@@ -121,7 +122,6 @@ class StepModel {
     const RunSpec& spec_;
     const std::span<const std::int64_t> amounts_;  ///< samples of each worker; empty: all share the data
     const double all_;                             ///< the sum of amounts_
-    const ModelPlan& model_;
     const Algorithm& algorithm_;
     CostModel costs_;
     std::vector<BucketRange> buckets_;
@@ -133,6 +133,37 @@ std::optional<std::int64_t> stepsOf(const RunSpec& spec, std::optional<std::int6
         const std::int64_t perEpoch = stepsPerEpoch(spec, *trainSamples);
         return epochs > kMostSteps / perEpoch ? kMostSteps : epochs * perEpoch;
     });
+}
+
+bool closedFormIsExact(const RunSpec& spec, std::span<const std::int64_t> amounts) {
+    const auto* allReduce = std::get_if<AllReduceAlgorithm>(&spec.algorithm);
+    const bool ring = allReduce && allReduce->collective == Collective::Ring &&
+                      std::holds_alternative<NoCompression>(spec.compression);
+    const ClusterSpec& cluster = spec.cluster;
+    return std::holds_alternative<SingleAlgorithm>(spec.algorithm) ||
+           (ring && amounts.empty() && cluster.overrides.empty() && cluster.groups.size == 0 &&
+            cluster.link.jitterUs == 0);
+}
+
+/// Replaces the closed-form seconds, which assume that every NIC is as slow as the slowest one.
+void predictByDryRun(Prediction& p, const RunSpec& spec, const ModelPlan& model,
+                     std::optional<std::int64_t> trainSamples, std::span<const std::int64_t> amounts) {
+    constexpr std::int64_t kSimulatedSteps = 64;
+    DryRun dryRun(spec, model, trainSamples, amounts, p.steps, kSimulatedSteps);
+    const auto estimate = dryRun.on(spec.cluster);
+    if (estimate) {
+        p.stepSeconds = estimate->stepSeconds;
+        if (p.steps) p.seconds = *p.steps > 0 ? estimate->seconds : 0;
+    }
+    if (!hasUnequalNics(spec.cluster)) return;
+    if (!estimate) {
+        p.seconds = p.stepSeconds = p.collectiveSeconds = std::nullopt;
+    } else if (p.collectiveSeconds) {
+        ClusterSpec withoutComputation = spec.cluster;
+        withoutComputation.times = {.forwardMs = 0};
+        const auto exchange = dryRun.on(withoutComputation);
+        p.collectiveSeconds = exchange ? std::optional(exchange->stepSeconds) : std::nullopt;
+    }
 }
 
 Prediction predictFrom(const RunSpec& spec, std::optional<std::int64_t> trainSamples,
@@ -148,7 +179,8 @@ Prediction predictFrom(const RunSpec& spec, std::optional<std::int64_t> trainSam
         return p;
     }
     const auto algorithm = makeAlgorithm(spec, model);
-    const StepModel step(spec, model, *algorithm, amounts);
+    const StepModel step(spec, model, *algorithm,
+                         clientsOf(spec) ? std::span<const std::int64_t>() : amounts);
     const int workers = static_cast<int>(spec.workers);
     p.parameters = model.parameters();
     p.steps = stepsOf(spec, trainSamples);
@@ -169,47 +201,53 @@ Prediction predictFrom(const RunSpec& spec, std::optional<std::int64_t> trainSam
     p.secondEigenvalue = algorithm->secondEigenvalue();
     p.mostLiars = predictTrust(spec).mostLiars;
     if (const auto privacy = privacyLossOf(spec); privacy && p.steps) p.epsilon = privacy->after(*p.steps);
-    if (const auto* inParts = dynamic_cast<const ModelParallel*>(algorithm.get())) {
-        predictParts(p, spec, model, *inParts);
-        // A smaller last batch of an epoch isn't simulated.
-        const std::int64_t global = globalBatch(spec);
-        const std::int64_t whole = trainSamples ? *trainSamples / global : p.steps.value_or(0);
-        if (trainSamples && *trainSamples % global > 0 && p.steps && *p.steps > whole) {
-            p.seconds.reset();
-            p.samplesPerSecond.reset();
-            const TimesSpec& times = spec.cluster.times;
-            const bool whateverItsSize = (times.ofStages() || !times.layers.empty()) && times.messageMs;
-            if (!whateverItsSize) p.parts->bubbleFraction.reset();
+    const auto* inParts = dynamic_cast<const ModelParallel*>(algorithm.get());
+    if (inParts) predictParts(p, spec, model, *inParts, trainSamples);
+    if (spec.runOn != RunOn::Virtual) return p;
+    if (clientsOf(spec)) {
+        if (!trainSamples) return p;
+        if (const auto rounds = predictRounds(spec, model, *trainSamples, amounts, p.steps)) {
+            p.stepSeconds = rounds->roundSeconds;
+            if (p.steps) p.seconds = static_cast<double>(*p.steps) * rounds->roundSeconds;
         }
         return p;
     }
-    if (spec.runOn != RunOn::Virtual) return p;
-    if (clientsOf(spec)) {
-        // If devices differ, the time of a round depends on the clients that are chosen.
-        if (!trainSamples || !spec.cluster.devices.empty()) return p;
-        const auto* federated = dynamic_cast<const Federated*>(algorithm.get());
-        p.stepSeconds = federated->roundSeconds(*trainSamples, networkTermsOf(spec.cluster, workers));
-        if (p.steps) p.seconds = static_cast<double>(*p.steps) * *p.stepSeconds;
-        return p;
-    }
 
-    const std::int64_t global = globalBatch(spec);
-    p.collectiveSeconds = step.exchange();
+    if (!inParts) p.collectiveSeconds = step.exchange();
     if (workersOwnSamples(spec) && amounts.empty()) return p;
-    p.computeSeconds = step.compute(global);
-    const double each = step.step(global);
+    const std::vector<StepKind> kinds = stepKinds(spec, trainSamples, p.steps.value_or(0));
+    if (!inParts) {
+        p.computeSeconds = step.compute(globalBatch(spec));
+        p.stepSeconds = step.step(globalBatch(spec));
+        if (p.steps) p.seconds = step.start();
+        for (const StepKind& kind : kinds)
+            *p.seconds += static_cast<double>(kind.steps) * step.step(kind.samples);
+    }
+    if (!closedFormIsExact(spec, amounts)) predictByDryRun(p, spec, model, trainSamples, amounts);
     // If workers don't wait for each other, the run as a whole has no steps.
-    if (algorithm->lockStep()) p.stepSeconds = each;
-    if (!p.steps) return p;
-    const std::int64_t samplesKnown = trainSamples.value_or(global);
-    const std::int64_t perEpoch = trainSamples ? stepsPerEpoch(spec, samplesKnown) : *p.steps + 1;
-    const std::int64_t rest =
-        trainSamples ? samplesKnown % global : 0;  // the last batch of an epoch may be smaller
-    const std::int64_t smaller = rest > 0 ? *p.steps / perEpoch : 0;
-    p.seconds = static_cast<double>(*p.steps - smaller) * each +
-                (smaller > 0 ? static_cast<double>(smaller) * step.step(rest) : 0.0) + step.start();
-    if (*p.seconds > 0 && std::isfinite(*p.seconds))
-        p.samplesPerSecond = static_cast<double>((*p.steps - smaller) * global + smaller * rest) / *p.seconds;
+    if (!algorithm->lockStep()) p.stepSeconds.reset();
+    if (p.seconds && *p.seconds > 0 && std::isfinite(*p.seconds)) {
+        double samples = 0;
+        for (const StepKind& kind : kinds) samples += static_cast<double>(kind.steps * kind.samples);
+        p.samplesPerSecond = samples / *p.seconds;
+    }
+    return p;
+}
+
+/// The seconds are those of all planned steps without faults. Says in which direction the run may differ, and
+/// withdraws them if it may differ in both.
+Prediction withBound(Prediction p, const RunSpec& spec) {
+    if (!p.seconds || serves(spec)) return p;
+    const auto* mapReduce = std::get_if<MapReduceAlgorithm>(&spec.algorithm);
+    const bool mayBeDelayed = !spec.faults.empty() || (mapReduce && mapReduce->taskFailure > 0);
+    const bool mayEndEarly = spec.stop.accuracy || (spec.stop.seconds && *spec.stop.seconds < *p.seconds) ||
+                             std::ranges::any_of(spec.faults, [](const FaultSpec& fault) {
+                                 return fault.kind == FaultKind::Kill;
+                             });
+    if (mayBeDelayed && mayEndEarly)
+        p.seconds.reset();
+    else if (mayBeDelayed || mayEndEarly)
+        p.secondsBound = mayBeDelayed ? "lower" : "upper";
     return p;
 }
 
@@ -225,8 +263,11 @@ std::int64_t Prediction::payloadPerStep() const {
 
 Prediction predict(const RunSpec& spec, std::int64_t trainSamples, const SampleShape& shape,
                    std::span<const std::int64_t> amounts) {
-    if (!amounts.empty()) trainSamples = std::accumulate(amounts.begin(), amounts.end(), std::int64_t{0});
-    return withWarmUp(predictFrom(spec, trainSamples, shape, amounts), spec, trainSamples, shape, amounts);
+    if (!amounts.empty() && !clientsOf(spec))
+        trainSamples = std::accumulate(amounts.begin(), amounts.end(), std::int64_t{0});
+    return withBound(
+        withWarmUp(predictFrom(spec, trainSamples, shape, amounts), spec, trainSamples, shape, amounts),
+        spec);
 }
 
 namespace {
@@ -259,7 +300,7 @@ Prediction predict(const RunSpec& spec) {
     const auto* labels = std::get_if<LabelsSplit>(&spec.split);
     const bool some = labels && spec.workers * labels->perWorker < shape.classes;
     if (workersOwnSamples(spec) && (some || !spec.missingParts.empty())) samples.reset();
-    return samples ? predict(spec, *samples, shape) : predictFrom(spec, samples, shape, {});
+    return samples ? predict(spec, *samples, shape) : withBound(predictFrom(spec, samples, shape, {}), spec);
 }
 
 namespace {
@@ -283,7 +324,15 @@ boost::json::object toJson(const Prediction& p) {
     }
     json["payload_bytes_per_step"] = p.payloadPerStep();
     json["messages_per_step"] = p.messagesPerStep;
-    if (p.steps) {
+    if (const auto& totals = p.totals) {
+        boost::json::array perRank;
+        for (std::size_t r = 0; r < totals->sent.size(); ++r)
+            perRank.push_back({{"rank", r}, {"sent", totals->sent[r]}});
+        json["traffic"] = {
+            {"payload_bytes", std::accumulate(totals->sent.begin(), totals->sent.end(), std::int64_t{0})},
+            {"messages", totals->messages},
+            {"per_rank", std::move(perRank)}};
+    } else if (p.steps) {
         boost::json::array perRank;
         for (std::size_t r = 0; r < p.sentPerStep.size(); ++r)
             perRank.push_back({{"rank", r}, {"sent", total(p.sentPerStep[r], *p.steps)}});

@@ -7,19 +7,19 @@
 #include <string>
 #include <vector>
 
+#include "engine/algorithms/delay.h"
 #include "engine/config/run_spec.h"
 #include "engine/serving/serving_figures.h"
 
 namespace rondo {
 
-/// Theory's predictions for a run, in closed form. Values without a prediction are empty, such as the seconds
-/// of a run on this computer's threads.
+/// Theory's predictions for a run. Values without a prediction are empty, such as the seconds of a run on
+/// this computer's threads.
 ///
-/// Messages and bytes are exact, except for the estimated bytes of dgc. Seconds are exact if all workers
-/// begin each step together, or if a server is never idle. They are an estimate where an exchange lets some
-/// ranks continue before others, so that the next step overlaps with it: naive, a tree of no power of two, a
-/// ring over several groups, stale, backup workers, compressed pushes to several servers. Faults and jitter
-/// aren't predicted.
+/// Messages and bytes are closed forms. They are exact, except with dgc and where chance decides who takes
+/// part. Seconds are the closed form of the α-β model for a ring on an equal cluster. Elsewhere they come
+/// from a dry run (dry_run.h) or the clients' timeline (predict_rounds.h), and are within 10% of the
+/// simulation.
 struct Prediction {
     std::int64_t parameters = 0;
     std::optional<std::int64_t> steps;      ///< if the settings determine them
@@ -30,7 +30,19 @@ struct Prediction {
         collectiveSeconds;  ///< to exchange one step's gradients on an idle network, without overlap
     std::optional<double> stepSeconds;  ///< with overlap
     std::optional<double> seconds;      ///< the whole run
+    /// Set if `seconds` is only a bound: "lower" if faults can delay the run, "upper" if it can stop early.
+    std::optional<std::string> secondsBound;
     std::optional<double> samplesPerSecond;
+    /// The traffic of the whole run, where it is not that of the first full step times the number of steps.
+    struct Totals {
+        std::vector<std::int64_t> sent;  ///< payload bytes, by rank
+        std::int64_t messages = 0;
+    };
+    std::optional<Totals> totals;
+
+    // A run adds these two when it starts, for the diagnosis of its bottleneck (report/bottleneck.h).
+    std::optional<Delay> delay;         ///< the longest one in a simulated cluster
+    std::optional<std::int64_t> cores;  ///< that all ranks share
 
     /// The share of each message that is sent over the first of two network cards.
     std::optional<double> firstCardShare;
@@ -60,6 +72,7 @@ struct Prediction {
         io("parameters", p.parameters);
         io.optional("steps", p.steps);
         io.optional("seconds", p.seconds);
+        io.optional("seconds_bound", p.secondsBound);
         io.optional("samples_per_second", p.samplesPerSecond);
         io.optional("step_seconds", p.stepSeconds);
         io.optional("compute_seconds", p.computeSeconds);
@@ -71,12 +84,14 @@ struct Prediction {
         io.optional("most_liars", p.mostLiars);
         io.optional("server_sees", p.serverSees);
         io.optional("epsilon", p.epsilon);
+        io.optional("delay", p.delay);
+        io.optional("cores", p.cores);
     }
 };
 
 /// Needs only the sizes of the data: `trainSamples` and `shape` are those of a loaded data set, or expected
-/// ones; `amounts` are the samples of each worker, if workers have their own. The settings must have passed
-/// validation.
+/// ones; `amounts` are the samples of each client, or of each worker if workers have their own. The settings
+/// must have passed validation.
 Prediction predict(const RunSpec& spec, std::int64_t trainSamples, const SampleShape& shape,
                    std::span<const std::int64_t> amounts = {});
 /// The same with the sizes from the settings. Those of `idx` folders are unknown, and with them the number of

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/algorithms/pipeline/schedule_stream.h"
+#include "engine/algorithms/planned_steps.h"
 #include "engine/comm/collectives/collective_cost.h"
 #include "engine/comm/network_terms.h"
 
@@ -54,10 +55,28 @@ bool frozenStagesFillACard(const RunSpec& spec, const ModelParallel& algorithm, 
     return false;
 }
 
-}  // namespace
+/// Empty if the totals don't fit in 64 bits.
+std::optional<Prediction::Totals> totalsOf(const RunSpec& spec, const ModelParallel& algorithm,
+                                           std::span<const StepKind> kinds) {
+    Prediction::Totals totals{std::vector<std::int64_t>(static_cast<std::size_t>(spec.workers))};
+    double all = 0;
+    const auto add = [&](std::int64_t& sum, std::int64_t each, std::int64_t steps) {
+        all += static_cast<double>(each) * static_cast<double>(steps);
+        if (all < 9e18) sum += each * steps;
+    };
+    for (const StepKind& kind : kinds) {
+        const Step step{static_cast<std::int32_t>(kind.first)};
+        add(totals.messages, algorithm.messagesIn(step), kind.steps);
+        for (Rank rank{0}; rank.value < spec.workers; ++rank.value) {
+            const std::int64_t samples = evenSlice(spec, placeOf(meshOf(spec), rank).data, kind.samples);
+            add(totals.sent[rank.index()], algorithm.bytesSentIn(step, rank, samples), kind.steps);
+        }
+    }
+    return all < 9e18 ? std::optional(std::move(totals)) : std::nullopt;
+}
 
-void predictParts(Prediction& p, const RunSpec& spec, const ModelPlan& model,
-                  const ModelParallel& algorithm) {
+/// Plays the schedule with full batches.
+void playParts(Prediction& p, const RunSpec& spec, const ModelPlan& model, const ModelParallel& algorithm) {
     const StagePlan& plan = algorithm.plan();
     auto& parts = p.parts.emplace();
     const PipelineSchedule& schedule = plan.scheduleAt(Step{0});
@@ -102,8 +121,22 @@ void predictParts(Prediction& p, const RunSpec& spec, const ModelPlan& model,
             static_cast<double>(steps);
     if (!p.steps || freezes) return;
     p.seconds = end + (static_cast<double>(steps) - count) * *p.stepSeconds;
-    if (*p.seconds > 0)
-        p.samplesPerSecond = static_cast<double>(steps * spec.batch * plan.mesh.data) / *p.seconds;
+}
+
+}  // namespace
+
+void predictParts(Prediction& p, const RunSpec& spec, const ModelPlan& model, const ModelParallel& algorithm,
+                  std::optional<std::int64_t> trainSamples) {
+    playParts(p, spec, model, algorithm);
+    const std::vector<StepKind> kinds = stepKinds(spec, trainSamples, p.steps.value_or(0));
+    const bool smallerBatches = std::ranges::any_of(
+        kinds, [&](const StepKind& kind) { return kind.samples < spec.batch * meshOf(spec).data; });
+    if (smallerBatches || kinds.size() > 1) p.totals = totalsOf(spec, algorithm, kinds);
+    if (!smallerBatches) return;
+    p.seconds.reset();
+    const TimesSpec& times = spec.cluster.times;
+    const bool independentOfSize = (times.ofStages() || !times.layers.empty()) && times.messageMs;
+    if (!independentOfSize) p.parts->bubbleFraction.reset();
 }
 
 }  // namespace rondo

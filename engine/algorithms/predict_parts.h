@@ -5,11 +5,10 @@
 
 namespace rondo {
 
-/// Predicts a run with a divided model in virtual time by simulating its schedule with the times of its
-/// parts, and with sums over tensor ranks and replicas on an idle network. Fills in the seconds of steps and
-/// `parts`; the prediction must already have the number of steps and the bytes sent. Without seconds and
-/// bubble if layers are frozen during the run. The bytes are those of full batches before anything is frozen.
+/// Adds what is specific to a divided model: `parts`, the traffic of a run whose steps differ, and in
+/// simulated time the bubble, from the schedule played on an idle network. The prediction must already have
+/// the number of steps. The seconds that this gives are only a fallback for runs too large for a dry run.
 void predictParts(Prediction& prediction, const RunSpec& spec, const ModelPlan& model,
-                  const ModelParallel& algorithm);
+                  const ModelParallel& algorithm, std::optional<std::int64_t> trainSamples);
 
 }  // namespace rondo

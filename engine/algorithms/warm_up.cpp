@@ -38,6 +38,7 @@ Prediction withWarmUp(Prediction prediction, const RunSpec& spec, std::int64_t t
         RunSpec alike = spec;
         alike.compression = DgcCompression{.density = density, .clip = dgc->clip};
         alike.stop = {.steps = count};
+        alike.faults.clear();
         return predict(alike, trainSamples, shape, amounts);
     };
 
@@ -54,7 +55,7 @@ Prediction withWarmUp(Prediction prediction, const RunSpec& spec, std::int64_t t
         for (std::size_t rank = 0; rank < sent.size(); ++rank)
             sent[rank] += share * static_cast<double>(warm.sentPerStep[rank] - cold.sentPerStep[rank]);
         encoded += share * (1 / *warm.compressionRatio - 1 / *cold.compressionRatio);
-        if (prediction.seconds) longer += *warm.seconds - *cold.seconds;
+        if (warm.seconds && cold.seconds) longer += *warm.seconds - *cold.seconds;
     }
     for (std::size_t rank = 0; rank < sent.size(); ++rank)
         prediction.sentPerStep[rank] = std::llround(sent[rank]);

@@ -16,6 +16,9 @@ class SubCommunicator final : public Communicator {
     /// The ranks first, first + stride, …: `count` of them.
     static SubCommunicator range(Communicator& comm, int first, int count, int stride);
 
+    Communicator& parent() const { return comm_; }
+    std::span<const Rank> members() const { return members_; }
+
     Rank rank() const override { return Rank{own_}; }
     int worldSize() const override { return static_cast<int>(members_.size()); }
     SendTicket beginSend(Rank to, const Parcel& parcel) override;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/comm/ring_shortcut.h"
+
 namespace rondo {
 
 namespace {
@@ -23,6 +25,10 @@ void keep(Encoded& into, ReceivedBytes bytes) {
 void gather(Communicator& comm, const GradientCodec& codec, std::vector<Encoded>& pieces,
             FunctionRef<Values(int)> valuesOf, const CollectiveTraits& traits) {
     const int n = comm.worldSize(), r = comm.rank().value;
+    if (const Values first = valuesOf(0); first.onlyCounted()) {
+        const std::int64_t bytes = codec.bytesFor(static_cast<std::int64_t>(first.size()));
+        if (tookRingShortcut(comm, static_cast<double>(bytes))) return;
+    }
     for (int step = 0; step < n - 1; ++step) {
         const int out = (r - step + n) % n, in = (r - step - 1 + n) % n;
         const auto& piece = pieces[static_cast<std::size_t>(out)];

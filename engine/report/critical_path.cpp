@@ -1,11 +1,8 @@
 #include "engine/report/critical_path.h"
 
 #include <algorithm>
-#include <cmath>
 #include <map>
 #include <utility>
-
-#include "engine/core/plain_number.h"
 
 namespace rondo {
 
@@ -138,18 +135,6 @@ class Tracer {
     std::vector<PathPart> path_;
 };
 
-std::string percent(double share) {
-    return std::to_string(std::lround(100 * share)) + " %";
-}
-
-/// Seconds that each worker computes.
-std::map<Rank, double> workOf(std::span<const Span> spans) {
-    std::map<Rank, double> seconds;
-    for (const Span& span : spans)
-        if (isWork(span)) seconds[span.stamp.rank] += secondsOf(span.stamp.at - span.begin);
-    return seconds;
-}
-
 }  // namespace
 
 std::vector<PathPart> criticalPath(std::span<const Span> spans, std::span<const Message> messages,
@@ -170,44 +155,6 @@ std::vector<Blame> blameIn(std::span<const PathPart> path) {
     for (const auto& [who, time] : seconds) blame.push_back({who.first, who.second, time / all});
     std::ranges::stable_sort(blame, std::ranges::greater{}, &Blame::share);
     return blame;
-}
-
-std::string whySlow(const RunSpec& spec, std::span<const PathPart> path, std::span<const Span> spans) {
-    double all = 0, sending = 0, latency = 0, computing = 0;
-    std::map<Rank, double> card;  // time on the path in which a rank sends or receives
-    for (const PathPart& part : path) {
-        const double seconds = secondsOf(part.lasts());
-        all += seconds;
-        if (part.kind == PathPart::Kind::Computes) computing += seconds;
-        if (part.kind != PathPart::Kind::Sends) continue;
-        sending += seconds;
-        latency += secondsOf(part.latency);
-        card[part.rank] += seconds;
-        card[part.peer] += seconds;
-    }
-    if (all <= 0) return {};
-    const std::map<Rank, double> work = workOf(spans);
-    if (work.size() > 1) {
-        const auto slowest = std::ranges::max_element(work, {}, [](const auto& one) { return one.second; });
-        std::vector<double> others;
-        for (const auto& [rank, seconds] : work)
-            if (rank != slowest->first) others.push_back(seconds);
-        std::ranges::nth_element(others, others.begin() + std::ssize(others) / 2);
-        const double extra = slowest->second - others[others.size() / 2];
-        constexpr double kNoticed = 0.1;
-        if (extra > kNoticed * all && extra > sending - latency)
-            return "Worker " + std::to_string(slowest->first.value) +
-                   " is the straggler: the others wait for it " + percent(std::min(1.0, extra / all)) +
-                   " of each step";
-    }
-    if (computing >= sending)
-        return "Computing takes " + percent(computing / all) + " of each step, more than sending";
-    if (2 * latency > sending)
-        return percent(latency / all) + " of each step nothing is sent: that is latency, not bandwidth";
-    const auto busiest = std::ranges::max_element(card, {}, [](const auto& one) { return one.second; });
-    if (busiest->first.value >= spec.workers && busiest->second > 0.9 * sending)
-        return "The server's link is full: " + percent(busiest->second / all) + " of each step";
-    return "Sending takes " + percent(sending / all) + " of each step: the links limit this run";
 }
 
 }  // namespace rondo

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <span>
-#include <string>
 #include <vector>
 
 #include "engine/config/run_spec.h"
@@ -39,9 +38,5 @@ struct Blame {
 };
 /// The largest first; the shares add up to 1.
 std::vector<Blame> blameIn(std::span<const PathPart> path);
-
-/// The reason in a sentence: "Worker 2 is the straggler: the others wait for it 54 % of each step". `spans`
-/// as above; `spec`: of the run, whose servers come after its workers.
-std::string whySlow(const RunSpec& spec, std::span<const PathPart> path, std::span<const Span> spans);
 
 }  // namespace rondo

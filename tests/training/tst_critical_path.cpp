@@ -35,7 +35,6 @@ struct Trace final : EventSink {
 struct Explained {
     std::vector<PathPart> path;
     std::vector<Blame> blame;
-    std::string why;
 };
 Explained explain(const RunSpec& spec) {
     Trace trace;
@@ -53,7 +52,6 @@ Explained explain(const RunSpec& spec) {
     Explained all;
     all.path = criticalPath(spans, messages, begin, end, latency);
     all.blame = blameIn(all.path);
-    all.why = whySlow(spec, all.path, spans);
     Nanoseconds at = begin;
     double shares = 0;
     for (const PathPart& part : all.path) {
@@ -102,7 +100,6 @@ class TestCriticalPath final : public QObject {
         const Explained why = explain(spec);
         QCOMPARE(why.blame.front().rank.value, static_cast<std::int32_t>(slow));
         QCOMPARE(why.blame.front().peer.value, kNone);
-        QVERIFY2(why.why.find("Worker " + std::to_string(slow) + " is the straggler") == 0, why.why.c_str());
     }
 
     void slowLink_isToBlame_data() { addClusters(); }
@@ -120,20 +117,6 @@ class TestCriticalPath final : public QObject {
         // Of the rest, the server's other messages wait in line behind this one.
         QVERIFY2(share > 0.6, qPrintable(QString::number(share)));
         QVERIFY(why.blame.front().rank.value == slow || why.blame.front().peer.value == slow);
-    }
-
-    void otherReasons_areNamed() {
-        RunSpec server = clusterNumber(0, false);
-        server.workers = 8;
-        QVERIFY2(explain(server).why.find("The server's link is full") == 0, explain(server).why.c_str());
-        RunSpec far = clusterNumber(1, false);
-        far.cluster.link = {.latencyUs = 20'000, .gbitPerS = 10};
-        QVERIFY2(explain(far).why.find("latency, not bandwidth") != std::string::npos,
-                 explain(far).why.c_str());
-        QVERIFY2(explain(clusterNumber(1, true)).why.find("Computing takes") == 0,
-                 explain(clusterNumber(1, true)).why.c_str());
-        QVERIFY2(explain(clusterNumber(1, false)).why.find("Sending takes") == 0,
-                 explain(clusterNumber(1, false)).why.c_str());
     }
 };
 

@@ -261,6 +261,30 @@ class tst_run_store : public QObject {
         QVERIFY(history.bytes.size() <= RateHistory::kMostBins);
     }
 
+    void rates_stayWithinTheCapacityOfASlowLink() {
+        constexpr double kCapacity = 1.25e6;  // 10 Mbit/s
+        RunStarted started;
+        started.spec = R"({"run_on": "virtual", "workers": 2, "stop": {"steps": 1},
+                           "cluster": {"overrides": [{"worker": 1, "gbit_per_s": 0.01, "latency_us": 30000}]}})";
+        started.workers = 2;
+        started.virtualTime = true;
+        std::vector<Event> events{started};
+        Nanoseconds left{0};
+        for (const std::int64_t bytes : {500'000, 1000, 1000, 20'000, 1000, 300'000}) {  // back to back
+            Message message{.from = Rank{0}, .to = Rank{1}, .payloadBytes = bytes, .begin = left};
+            left += Nanoseconds{bytes * 800};
+            message.stamp = {.rank = Rank{1}, .at = left + Nanoseconds{30'000'000}};
+            events.emplace_back(message);
+        }
+        RunStore store;
+        store.apply(events);
+        QCOMPARE(store.capacities().of({0, 1}), std::optional(kCapacity));
+        const RateHistory& history = store.totalRate();
+        const double peak = std::ranges::max(history.bytes) / history.binSeconds;
+        QVERIFY2(std::abs(peak / kCapacity - 1) < 1e-6, qPrintable(QString::number(peak)));
+        QVERIFY(store.links().at({0, 1}).bytesPerSecond <= kCapacity);
+    }
+
     void messages_areBoundedAndCounted() {
         RunStore store;
         store.apply(RingRun{}.start());

@@ -91,13 +91,6 @@ void BandwidthView::updateScroll() {
     scroll_->setVisible(table.height() > 0 && content > table.height());
 }
 
-std::optional<double> BandwidthView::linkCapacity() const {
-    // With devices, links differ from each other.
-    if (!store_.virtualTime() || !store_.spec().cluster.devices.empty()) return {};
-    const double gbit = store_.spec().cluster.link.gbitPerS;
-    return gbit > 0 ? std::optional(gbit * 1e9 / 8) : std::nullopt;
-}
-
 std::vector<BandwidthView::Row> BandwidthView::rows() const {
     std::vector<Row> rows;
     for (const auto& [link, counter] : store_.links()) rows.push_back({link, counter});
@@ -148,9 +141,8 @@ int BandwidthView::cards() const {
 }
 
 std::optional<double> BandwidthView::totalCapacity() const {
-    const auto one = linkCapacity();
     // Every rank has one network card for sending, so the sum over links can't exceed the sum over cards.
-    return one ? std::optional(*one * cards()) : std::nullopt;
+    return store_.capacities().total(cards());
 }
 
 QString BandwidthView::capacityWords(double capacity, bool inside, double room) const {
@@ -267,9 +259,9 @@ void BandwidthView::paintTable(QPainter& painter) const {
     painter.setClipRect(table);
     painter.setFont(captionFont(theme_));
     const QFontMetricsF metrics(painter.font());
-    const auto capacity = linkCapacity();
-    double most = capacity.value_or(0);
-    for (const Row& row : rows) most = std::max(most, rateOf(row.counter));
+    double most = 0;
+    for (const Row& row : rows)
+        most = std::max({most, rateOf(row.counter), store_.capacities().of(row.link).value_or(0)});
     const double nameWidth = metrics.horizontalAdvance(QStringLiteral("000 → 000")) * 0.8 + 8;
     const double rateWidth = metrics.horizontalAdvance(QStringLiteral("000.0 MB/s")) + 6;
     const double sumWidth = metrics.horizontalAdvance(QStringLiteral("000.0 MB")) + 8;
@@ -322,7 +314,7 @@ void BandwidthView::paintTable(QPainter& painter) const {
         if (most > 0)
             painter.fillRect(QRectF(bar.left(), bar.top(), bar.width() * rate / most, bar.height()),
                              theme_.forward);
-        if (capacity) {
+        if (const auto capacity = store_.capacities().of(row.link)) {
             painter.fillRect(
                 QRectF(bar.left() + bar.width() * *capacity / most - 1, bar.top() - 2, 2, bar.height() + 4),
                 theme_.text);

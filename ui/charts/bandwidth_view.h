@@ -48,7 +48,6 @@ class BandwidthView final : public QWidget {
     PlotFrame frame() const;
     QRect chartArea() const;
     QRect tableArea() const;
-    std::optional<double> linkCapacity() const;   ///< bytes per second of one link; empty outside `virtual`
     int cards() const;                            ///< network cards: one for each worker and server
     std::optional<double> totalCapacity() const;  ///< of all network cards together
     /// The capacity of all network cards in words, as long as fits into `room`; empty when nothing fits.

@@ -7,9 +7,11 @@
 #include <QToolTip>
 #include <algorithm>
 
+#include "engine/report/bottleneck.h"
 #include "ui/draw/number_text.h"
 #include "ui/draw/phases.h"
 #include "ui/draw/rank_words.h"
+#include "ui/store/outcome.h"
 
 namespace rondo::ui {
 
@@ -34,6 +36,19 @@ std::vector<Span> spansIn(const RunStore& store, Nanoseconds begin, Nanoseconds 
     return spans;
 }
 
+MeasuredInterval measuredIn(const RunStore& store, const StepPoint& step, std::span<const Span> spans) {
+    MeasuredInterval measured{
+        .begin = step.begin, .seconds = step.seconds - step.begin, .steps = 1, .faults = store.faults()};
+    const int ranks = store.workers() + serversOf(store.spec());
+    measured.computing.resize(static_cast<std::size_t>(std::max(0, ranks)));
+    for (const Span& span : spans)
+        if (computesIn(span.phase) && span.stamp.rank.value < ranks)
+            measured.computing[span.stamp.rank.index()] +=
+                std::max(0.0, std::min(secondsOf(span.stamp.at), step.seconds) -
+                                  std::max(secondsOf(span.begin), step.begin));
+    return measured;
+}
+
 }  // namespace
 
 WhyView::WhyView(const RunStore& store, Focus& focus, QWidget* parent)
@@ -42,9 +57,16 @@ WhyView::WhyView(const RunStore& store, Focus& focus, QWidget* parent)
     setAccessibleName(tr("Why a step takes so long"));
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (changes.reset) step_ = -1;
+        if (changes.reset || changes.state) readReport();
         if (changes.reset || changes.state || changes.has<StepCompleted>()) update();
     });
     connect(&focus_, &Focus::cursorChanged, this, [this] { update(); });
+    readReport();
+}
+
+void WhyView::readReport() {
+    const auto outcome = Outcome::of(store_.report());
+    runDiagnosis_ = outcome && store_.hasRun() ? outcome->bottleneck : QString();
 }
 
 void WhyView::setTheme(const Theme& theme) {
@@ -63,10 +85,16 @@ void WhyView::trace() {
         blame_.clear();
         words_ = serves(store_.spec()) ? tr("A run that answers requests has no steps: see the tab Serving.")
                                        : tr("What a step spends its time on appears here.");
+        if (!runDiagnosis_.isEmpty()) words_ = runDiagnosis_;
         return;
     }
     const StepPoint& step = steps[*at];
-    if (step.step == step_) return;
+    if (step.step != step_) traceStep(step);
+    words_ = focus_.cursor() || runDiagnosis_.isEmpty() ? stepDiagnosis_ : runDiagnosis_;
+    setAccessibleDescription(words_);
+}
+
+void WhyView::traceStep(const StepPoint& step) {
     step_ = step.step;
     const Nanoseconds begin = momentOf(step.begin), end = momentOf(step.seconds);
     std::vector<Message> messages;
@@ -76,8 +104,8 @@ void WhyView::trace() {
     const double microseconds = store_.virtualTime() ? store_.spec().cluster.link.latencyUs : 0;
     path_ = criticalPath(spans, messages, begin, end, Nanoseconds{std::llround(1000 * microseconds)});
     blame_ = blameIn(path_);
-    words_ = QString::fromStdString(whySlow(store_.spec(), path_, spans));
-    setAccessibleDescription(words_);
+    stepDiagnosis_ = QString::fromStdString(
+        diagnose(store_.spec(), store_.prediction(), measuredIn(store_, step, spans)).text);
 }
 
 QString WhyView::nameOf(Rank rank, Rank peer) const {

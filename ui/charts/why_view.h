@@ -12,7 +12,8 @@ namespace rondo::ui {
 
 /// Why a step took so long: a sentence, its critical path on a time axis, and the share of each worker and
 /// link in it. It shows the step under the time cursor, else the latest whole one; a click selects the worker
-/// or link. Thread: GUI only.
+/// or link. The sentence is the diagnosis of report/bottleneck.h: the report's once the run has ended, unless
+/// the cursor picks a step. Thread: GUI only.
 class WhyView final : public QWidget {
     Q_OBJECT
   public:
@@ -31,8 +32,10 @@ class WhyView final : public QWidget {
     bool event(QEvent* event) override;
 
   private:
-    /// Follows the path of another step. Costs as much as the step has spans and messages.
+    void readReport();
     void trace();
+    /// Follows the path of another step. Costs as much as the step has spans and messages.
+    void traceStep(const StepPoint& step);
     QString nameOf(Rank rank, Rank peer) const;
     QColor colourOf(const PathPart& part) const;
     QRectF strip() const;
@@ -44,7 +47,7 @@ class WhyView final : public QWidget {
     int step_ = -1;  ///< that was traced
     std::vector<PathPart> path_;
     std::vector<Blame> blame_;
-    QString words_;
+    QString words_, stepDiagnosis_, runDiagnosis_;
 };
 
 }  // namespace rondo::ui

@@ -1,6 +1,7 @@
 #include "ui/draw/outcome_words.h"
 
 #include <cmath>
+#include <numeric>
 
 #include "engine/algorithms/make_algorithm.h"
 #include "engine/algorithms/pipeline/pipeline_theory.h"
@@ -92,6 +93,8 @@ QString formulaOf(const RunSpec& spec) {
 std::optional<double> predictedPayload(const Prediction& prediction, std::optional<qint64> steps) {
     const qint64 perStep = prediction.payloadPerStep();
     if (perStep <= 0 || !steps) return {};
+    if (const auto& totals = prediction.totals; totals && steps == prediction.steps)
+        return std::accumulate(totals->sent.begin(), totals->sent.end(), 0.0);
     return static_cast<double>(perStep) * static_cast<double>(*steps);
 }
 

@@ -3,7 +3,10 @@
 #include <QtGlobal>
 #include <compare>
 #include <deque>
+#include <optional>
 #include <vector>
+
+#include "engine/comm/cluster_links.h"
 
 namespace rondo::ui {
 
@@ -18,6 +21,20 @@ struct LinkCounter {
     qint64 payloadBytes = 0, messages = 0;
     double bytesPerSecond =
         0;  ///< of run time, over the last window (half a second, or the last 20 messages if slower)
+};
+
+/// Bandwidths of a simulated cluster in bytes per second. Clients all have the default link.
+class LinkCapacities {
+  public:
+    LinkCapacities() = default;
+    explicit LinkCapacities(const RunSpec& spec);
+    /// Empty without a cluster, for clients with devices, and if messages are pure delay.
+    std::optional<double> of(LinkId link) const;
+    /// The sum over the NICs of that many ranks.
+    std::optional<double> total(int ranks) const;
+
+  private:
+    std::optional<ClusterLinks> links_;
 };
 
 /// The latest messages of a link, to compute its rate. Keeps at most 256 of them; on a busy link the window
@@ -47,6 +64,8 @@ struct RateHistory {
     std::vector<double> bytes;
 
     void add(double seconds, double amount);
+    /// Spreads the bytes of a transfer evenly over its time, so that a long message makes no spike.
+    void add(double begin, double end, double amount);
 };
 
 }  // namespace rondo::ui

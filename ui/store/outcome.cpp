@@ -58,6 +58,7 @@ std::optional<Outcome> Outcome::of(const QByteArray& report) {
     Outcome outcome;
     outcome.status = json[QStringLiteral("status")].toString();
     outcome.error = json[QStringLiteral("error")].toString();
+    outcome.bottleneck = json[QStringLiteral("bottleneck")].toObject()[QStringLiteral("text")].toString();
     outcome.accuracy = realOf(json, "test_accuracy");
     outcome.testLoss = realOf(json, "test_loss");
     outcome.trainLoss = realOf(json, "train_loss");
@@ -104,8 +105,8 @@ void merge(const boost::json::object& from, Prediction& prediction) {
     if (auto serving = servingOf(from)) prediction.serving = serving;
 }
 
-/// Bytes that each rank sends in a step, from the totals of the run; empty when some are missing.
-std::vector<std::int64_t> sentPerStepOf(const boost::json::object& from) {
+/// Bytes that each rank sends in the whole run; empty when some are missing.
+std::vector<std::int64_t> sentInRunOf(const boost::json::object& from) {
     const auto *traffic = find(from, "traffic"), *steps = find(from, "steps");
     if (!traffic || !traffic->is_object() || !steps || !steps->is_int64() || steps->get_int64() <= 0)
         return {};
@@ -115,7 +116,7 @@ std::vector<std::int64_t> sentPerStepOf(const boost::json::object& from) {
     for (const auto& rank : perRank->get_array()) {
         const auto* bytes = rank.is_object() ? find(rank.get_object(), "sent") : nullptr;
         if (!bytes || !bytes->is_int64()) return {};  // a total beyond 64 bits is not exact
-        sent.push_back(bytes->get_int64() / steps->get_int64());
+        sent.push_back(bytes->get_int64());
     }
     return sent;
 }
@@ -126,9 +127,13 @@ std::optional<Prediction> wholePrediction(std::string_view json) {
     const auto object = read(json);
     const auto* messages = find(object, "messages_per_step");
     Prediction prediction;
-    prediction.sentPerStep = sentPerStepOf(object);
-    if (prediction.sentPerStep.empty() || !messages || !messages->is_int64()) return {};
+    const std::vector<std::int64_t> sent = sentInRunOf(object);
+    if (sent.empty() || !messages || !messages->is_int64()) return {};
     prediction.messagesPerStep = messages->get_int64();
+    for (const std::int64_t bytes : sent)
+        prediction.sentPerStep.push_back(bytes / object.at("steps").get_int64());
+    if (const auto* all = find(object.at("traffic").get_object(), "messages"); all && all->is_int64())
+        prediction.totals = {sent, all->get_int64()};
     merge(object, prediction);
     return prediction;
 }

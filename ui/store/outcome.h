@@ -21,6 +21,7 @@ inline std::optional<double> realOf(const QJsonObject& json, const char* key) {
 /// The figures of a run's report that the window shows.
 struct Outcome {
     QString status, error;
+    QString bottleneck;  ///< the diagnosis as text; empty in reports of earlier versions
     std::optional<double> accuracy, testLoss, trainLoss, seconds, samplesPerSecond;
     std::optional<qint64> steps, parameters, payloadBytes;
     std::optional<double> backdoorAccuracy, epsilon;

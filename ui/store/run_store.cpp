@@ -129,6 +129,7 @@ void RunStore::take(const RunStarted& event, Changes& changes) {
     run_.started = event;
     auto spec = parseRunSpec(event.spec);
     if (spec) run_.spec = std::move(*spec);
+    if (event.virtualTime) run_.capacities = LinkCapacities(run_.spec);
     run_.places = RankPlaces(event.workers, serversOf(run_.spec));
     // The run knows the size of its data, which the settings alone may not tell.
     if (auto whole = wholePrediction(event.prediction)) {
@@ -261,7 +262,10 @@ void RunStore::take(const Message& event, Changes&) {
     link.payloadBytes += event.payloadBytes;
     ++link.messages;
     link.bytesPerSecond = run_.meters[id].add(begin, arrival, event.payloadBytes);
-    run_.totalRate.add(arrival, static_cast<double>(event.payloadBytes));
+    // A simulated message arrives at the link's full rate, after its latency and any wait in a queue.
+    const auto bytes = static_cast<double>(event.payloadBytes);
+    const auto capacity = run_.capacities.of(id);
+    run_.totalRate.add(capacity ? std::max(begin, arrival - bytes / *capacity) : begin, arrival, bytes);
     OfRank& to = dataOf(id.to);
     to.received = std::max(to.received, event.stamp.at.count());
     if (event.step != kNone) to.step = event.step;

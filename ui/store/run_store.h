@@ -142,6 +142,7 @@ class RunStore final : public QObject {
     const std::map<LinkId, LinkCounter>& links() const { return run_.links; }
     /// The two ends can't reach each other, and the host passes their messages on.
     bool isRelayed(LinkId link) const;
+    const LinkCapacities& capacities() const { return run_.capacities; }
     const RateHistory& totalRate() const { return run_.totalRate; }
 
     /// The moment, in run seconds, at which the cards of workers show them. A live run sends its events a
@@ -205,6 +206,7 @@ class RunStore final : public QObject {
         std::map<LinkId, LinkCounter> links;
         std::map<LinkId, LinkMeter> meters;
         std::set<LinkId> relayed;  ///< of the present world, from the lower rank to the higher
+        LinkCapacities capacities;
         RateHistory totalRate;
 
         double duration = 0;

@@ -4,7 +4,7 @@
 #include <numeric>
 
 #include "engine/algorithms/pipeline/schedule_stream.h"
-#include "engine/comm/network_terms.h"
+#include "engine/comm/cluster_links.h"
 #include "engine/core/text.h"
 #include "engine/model/model_part.h"
 #include "engine/model/stage_cut.h"
@@ -198,7 +198,7 @@ std::int64_t parametersOf(const ModelPlan& model, const LayerRange& range) {
 
 StageTimes stageTimes(const RunSpec& spec, const ModelPlan& model, const StagePlan& plan) {
     const PartCosts costs(spec, model, plan);
-    const NetworkTerms network = networkTermsOf(spec.cluster, static_cast<int>(spec.workers));
+    const ClusterLinks links(spec.cluster);
     const std::int64_t samples = microSamples(spec, plan);
     StageTimes times;
     const bool frozen = plan.frozenAt(Step{0});
@@ -210,7 +210,7 @@ StageTimes stageTimes(const RunSpec& spec, const ModelPlan& model, const StagePl
         const auto& last = model.layers[static_cast<std::size_t>(plan.parts[i].end - 1)];
         const double bytes = static_cast<double>(samples * last.outputElements() * 4);
         const double message =
-            plan.mesh.pipeline > 1 ? network.linkOf(rank.value, next.value).seconds(bytes) : 0;
+            plan.mesh.pipeline > 1 ? links.between(rank.value, next.value).seconds(bytes) : 0;
         times.parts.push_back({secondsOf(passes.forward), secondsOf(passes.backwardInput),
                                secondsOf(passes.backwardWeight), message});
     }

@@ -1,4 +1,5 @@
 #include "engine/comm/collectives/collectives.h"
+#include "engine/comm/ring_shortcut.h"
 #include "engine/comm/sub_communicator.h"
 
 namespace rondo {
@@ -14,6 +15,11 @@ void turn(Communicator& comm, Values values, int out, int in, const CollectiveTr
              chunksOf(values, n, in));
 }
 
+bool skipsMessages(Communicator& comm, Values values) {
+    const auto bytes = static_cast<double>(values.size() * sizeof(float));
+    return values.onlyCounted() && tookRingShortcut(comm, bytes / comm.worldSize());
+}
+
 int modulo(int a, int n) {
     return ((a % n) + n) % n;
 }
@@ -22,6 +28,7 @@ int modulo(int a, int n) {
 
 void ringReduceScatter(Communicator& comm, Values values, CollectiveTraits traits) {
     const int n = comm.worldSize(), r = comm.rank().value;
+    if (skipsMessages(comm, values)) return;
     for (int step = 0; step < n - 1; ++step)
         turn(comm, values, modulo(r - step, n), modulo(r - step - 1, n), traits,
              [&](Rank right, const Parcel& parcel, Rank left, Values in) {
@@ -32,6 +39,7 @@ void ringReduceScatter(Communicator& comm, Values values, CollectiveTraits trait
 
 void ringAllGather(Communicator& comm, Values values, CollectiveTraits traits) {
     const int n = comm.worldSize(), r = comm.rank().value;
+    if (skipsMessages(comm, values)) return;
     for (int step = 0; step < n - 1; ++step)
         turn(comm, values, modulo(r + 1 - step, n), modulo(r - step, n), traits,
              [&](Rank right, const Parcel& parcel, Rank left, Values in) {

@@ -1,0 +1,253 @@
+#include "engine/algorithms/dry_ranks.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/algorithms/dry_network.h"
+#include "engine/algorithms/model_parallel.h"
+#include "engine/algorithms/ports/stage.h"
+#include "engine/comm/collectives/collectives.h"
+#include "engine/comm/virtual_time/virtual_runtime.h"
+#include "engine/compress/compressor.h"
+
+namespace rondo {
+
+namespace {
+
+Values sizeOnly(std::int64_t elements) {
+    return Values::counted(static_cast<std::size_t>(elements));
+}
+
+/// What all ranks of a dry run share. They are fibers of one thread.
+struct DryWorld {
+    const RunSpec& spec;
+    const ModelPlan& model;
+    const DrySteps& steps;
+    Runtime& runtime;
+    DryNetwork& network;
+    const ModelParallel* inParts;  ///< null if every worker has the whole model
+    const PartCosts* partCosts;
+    CostModel costs;
+    std::vector<BucketRange> buckets;
+    DryTimes times;
+
+    void compute(Rank rank, Picoseconds duration) {
+        network.addCost(1);
+        times.computing[rank.index()] += secondsOf(duration);
+        runtime.charge(duration);
+    }
+};
+
+class DryStage final : public Stage {
+  public:
+    DryStage(DryWorld& world, Rank rank)
+        : world_(world), plan_(world.inParts->plan()), rank_(rank), place_(placeOf(plan_.mesh, rank)) {}
+
+    Values input(const StageOp& op) override { return cutAfter(op, partOf(op) - 1); }
+    Values output(const StageOp& op) override { return cutAfter(op, partOf(op)); }
+    Values outputGradient(const StageOp& op) override { return output(op); }
+    Values inputGradient(const StageOp& op) override { return input(op); }
+
+    void compute(const StageOp& op, FunctionRef<void(Values)> sum) override {
+        const int part = partOf(op);
+        const std::int64_t samples = samplesOf(op);
+        const auto costs = world_.partCosts->of(part, rank_, samples, plan_.frozenAt(op.step));
+        const PartSums& sums = world_.inParts->traffic(part, op.step).sums;
+        // n tensor-parallel sums cut a pass into n + 1 equal pieces.
+        const auto pass = [&](Picoseconds time, std::span<const std::int64_t> interruptions) {
+            const Picoseconds piece = time / (std::ssize(interruptions) + 1);
+            for (const std::int64_t elements : interruptions) {
+                world_.compute(rank_, piece);
+                sum(sizeOnly(elements * samples));
+            }
+            world_.compute(rank_, time - piece * std::ssize(interruptions));
+        };
+        const Pass kind = op.op.pass;
+        if (kind == Pass::Forward) return pass(costs.forward, sums.forward);
+        if (!plan_.scheduleAt(op.step).beginsBackward(kind, part)) return pass(costs.backwardWeight, {});
+        if (plan_.schedule.recompute) pass(costs.forward, sums.forward);
+        pass((kind != Pass::BackwardWeight ? costs.backwardInput : Picoseconds{0}) +
+                 (kind != Pass::BackwardInput ? costs.backwardWeight : Picoseconds{0}),
+             sums.backward);
+    }
+
+    std::vector<Values> learning(Step step) override {
+        std::vector<Values> ranges;
+        for (const FloatRange& range : world_.inParts->learning(place_.stage, step))
+            ranges.push_back(sizeOnly(range.size()));
+        return ranges;
+    }
+    void update(Step step) override {
+        std::int64_t parameters = 0;
+        for (const FloatRange& range : world_.inParts->learning(place_.stage, step))
+            parameters += range.size();
+        if (parameters > 0) world_.compute(rank_, world_.partCosts->update(rank_, parameters));
+    }
+
+  private:
+    int partOf(const StageOp& op) const { return plan_.partOf(place_.stage, op.op.chunk); }
+    std::int64_t samplesOf(const StageOp& op) const {
+        const auto [begin, end] =
+            chunkOf(world_.steps.samples(place_.data, op.step.value), plan_.microBatches(), op.op.microBatch);
+        return end - begin;
+    }
+    Values cutAfter(const StageOp& op, int part) const {
+        return sizeOnly(samplesOf(op) * world_.inParts->traffic(part, op.step).cutElements);
+    }
+
+    DryWorld& world_;
+    const StagePlan& plan_;
+    const Rank rank_;
+    const MeshPlace place_;
+};
+
+class DryWorker final : public Worker {
+  public:
+    DryWorker(DryWorld& world, Rank rank)
+        : world_(world),
+          rank_(rank),
+          step_(world.steps.first - 1),
+          compressor_(makeCompressor(world.spec, rank, world.buckets)) {
+        if (world.inParts) stage_.emplace(world, rank);
+    }
+
+    Rank rank() const override { return rank_; }
+    int worldSize() const override { return static_cast<int>(world_.spec.workers); }
+    Step step() const override { return Step{static_cast<std::int32_t>(step_)}; }
+    bool beginStep() override {
+        if (step_ + 1 >= world_.steps.first + world_.steps.count) return false;
+        ++step_;
+        return true;
+    }
+    void endStep() override { world_.times.seconds = secondsOf(world_.runtime.now()); }
+    void skipTo(Step next) override { step_ = next.value - 1; }
+
+    void forward() override { world_.compute(rank_, world_.costs.forward(rank_, samples())); }
+    void backward() override {
+        backward([](Bucket) {});
+    }
+    void backward(FunctionRef<void(Bucket)> ready) override {
+        const std::vector<LayerTimes> layers = world_.costs.backward(rank_, samples());
+        Picoseconds pending{0};
+        std::size_t bucket = 0;  // buckets are ordered from the last layer to the first
+        for (auto layer = std::ssize(layers) - 1; layer >= 0; --layer) {
+            const LayerTimes& times = layers[static_cast<std::size_t>(layer)];
+            pending += times.backwardInput;
+            if (layer >= world_.model.frozenLayers) pending += times.backwardWeight;
+            for (; bucket < world_.buckets.size() && world_.buckets[bucket].completedBy >= layer; ++bucket) {
+                world_.compute(rank_, std::exchange(pending, Picoseconds{0}));
+                ready(Bucket{static_cast<std::int32_t>(bucket)});
+            }
+        }
+        world_.compute(rank_, pending);
+    }
+    void update() override {
+        if (stage_) return stage_->update(step());
+        world_.compute(rank_, world_.costs.update(rank_));
+    }
+    void weighForMean() override {}
+    void weighAlike() override {}
+
+    Stage* stage() override { return stage_ ? &*stage_ : nullptr; }
+    ClientTrainer* clients() override { return nullptr; }
+    Compressor* compressor() override { return compressor_.get(); }
+    Values weights() override { return sizeOnly(world_.model.trainedParameters()); }
+    Values gradients() override { return weights(); }
+    Values gradients(Bucket bucket) override { return sizeOnly(world_.buckets[bucket.index()].elements()); }
+
+    Communicator& network() override { return world_.network.communicator(rank_, Lane::Compute); }
+    void await(Rank, const StageOp&, FunctionRef<void(Communicator&)> receive) override {
+        receive(network());
+    }
+    void synchronise(FunctionRef<void(Communicator&)> exchange) override { exchange(network()); }
+    void communicate(Bucket, std::function<void(Communicator&)> exchange) override {
+        world_.runtime.sideLane(rank_).post([this, exchange = std::move(exchange)] {
+            exchange(world_.network.communicator(rank_, Lane::Communication));
+        });
+    }
+    void finishCommunication() override { world_.runtime.sideLane(rank_).finish(); }
+
+  private:
+    std::int64_t samples() const { return world_.steps.samples(rank_.value, step_); }
+
+    DryWorld& world_;
+    const Rank rank_;
+    std::int64_t step_;
+    std::unique_ptr<Compressor> compressor_;
+    std::optional<DryStage> stage_;
+};
+
+class DryServer final : public Server {
+  public:
+    DryServer(DryWorld& world, Rank rank) : world_(world), rank_(rank) {}
+
+    int index() const override { return rank_.value - workers(); }
+    int servers() const override { return serversOf(world_.spec); }
+    int workers() const override { return static_cast<int>(world_.spec.workers); }
+    Values weights() override {
+        return chunksOf(sizeOnly(world_.model.trainedParameters()), servers(), index());
+    }
+    Step firstStep() const override { return Step{static_cast<std::int32_t>(world_.steps.first)}; }
+    std::int64_t startsWith(Rank) const override { return world_.steps.first; }
+    ClientHost* clients() override { return nullptr; }
+
+    void await(FunctionRef<void(Communicator&)> receive) override {
+        receive(world_.network.communicator(rank_, Lane::Compute));
+    }
+    void answer(FunctionRef<void(Communicator&)> send) override { await(send); }
+    void update(std::span<const float>, double) override {
+        world_.compute(rank_, world_.costs.update(rank_) / servers());
+    }
+
+    void noteStaleness(Rank, std::int64_t) override {}
+    void noteAnswer(Rank, std::int64_t) override {}
+    void noteClockSpread(std::int64_t) override {}
+    void noteJudged(const GradientsJudged&) override {}
+    double heldOutLoss(std::span<const float>) override { return 0; }
+
+  private:
+    DryWorld& world_;
+    const Rank rank_;
+};
+
+}  // namespace
+
+std::optional<DryTimes> runDryRanks(const RunSpec& spec, const ModelPlan& model, const Algorithm& algorithm,
+                                    const DrySteps& steps, std::int64_t maxCost) {
+    const int workers = static_cast<int>(spec.workers), ranks = workers + algorithm.servers();
+    RunControl control(workers, true);
+    const auto runtime =
+        makeVirtualRuntime(ranks, spec.cluster, static_cast<std::uint64_t>(spec.seed), control);
+    DryNetwork network(*runtime, spec.cluster, maxCost);
+    const auto* inParts = dynamic_cast<const ModelParallel*>(&algorithm);
+    std::optional<PartCosts> partCosts;
+    if (inParts) partCosts.emplace(spec, model, inParts->plan());
+    DryWorld world{.spec = spec,
+                   .model = model,
+                   .steps = steps,
+                   .runtime = *runtime,
+                   .network = network,
+                   .inParts = inParts,
+                   .partCosts = partCosts ? &*partCosts : nullptr,
+                   .costs = CostModel(spec, model),
+                   .buckets = planBuckets(model, spec.algorithm),
+                   .times = {.computing = std::vector<double>(static_cast<std::size_t>(ranks))}};
+    // Workers live outside their fibers, because a communication lane may outlast a cancelled fiber.
+    std::vector<std::unique_ptr<DryWorker>> dryWorkers;
+    dryWorkers.reserve(static_cast<std::size_t>(workers));
+    for (int rank = 0; rank < workers; ++rank)
+        dryWorkers.push_back(std::make_unique<DryWorker>(world, Rank{rank}));
+    try {
+        runtime->run([&](Rank rank) {
+            if (rank.value < workers) return algorithm.train(*dryWorkers[rank.index()]);
+            DryServer server(world, rank);
+            algorithm.serve(server);
+        });
+    } catch (const std::runtime_error&) {
+        return std::nullopt;  // the run itself reports a deadlock, or too little memory for its fibers
+    }
+    world.times.cost = network.cost();
+    return std::move(world.times);
+}
+
+}  // namespace rondo

@@ -1,0 +1,34 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "engine/algorithms/ports/algorithm.h"
+#include "engine/model/model_plan.h"
+
+namespace rondo {
+
+/// Steps for ranks that have no data and no tensors.
+struct DrySteps {
+    std::int64_t first = 0, count = 1;
+    /// The number of samples of a data-parallel replica in a step.
+    std::function<std::int64_t(int replica, std::int64_t step)> samples;
+};
+
+struct DryTimes {
+    double seconds = 0;
+    std::vector<double> computing;  ///< seconds, by rank: workers, then servers
+    std::int64_t cost = 0;          ///< of the simulation, in messages or their equivalent
+};
+
+/// Runs the algorithm's own code in simulated time on `spec.cluster`, without faults. Ranks charge the
+/// modelled time of each pass, and messages have only a size. Not for federated runs or serving, and the
+/// algorithm must have no attack or defence, since those need values.
+///
+/// Empty if the run deadlocks, exceeds the longest simulated time, or costs more than `maxCost`.
+std::optional<DryTimes> runDryRanks(const RunSpec& spec, const ModelPlan& model, const Algorithm& algorithm,
+                                    const DrySteps& steps, std::int64_t maxCost);
+
+}  // namespace rondo

@@ -1,0 +1,51 @@
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "engine/algorithms/dry_ranks.h"
+#include "engine/algorithms/planned_steps.h"
+
+namespace rondo {
+
+/// Predicts the time of a run where no closed form is exact, as on a cluster with slow workers or links. It
+/// simulates a few steps of each kind without tensors (dry_ranks.h) and extrapolates, so its cost doesn't
+/// grow with the length of the run. Not for federated runs or serving.
+class DryRun {
+  public:
+    /// The arguments are those of predict(); `model` must outlive the dry run. At most `maxSteps` steps of a
+    /// kind are simulated, and fewer on large clusters.
+    DryRun(const RunSpec& spec, const ModelPlan& model, std::optional<std::int64_t> trainSamples,
+           std::span<const std::int64_t> amounts, std::optional<std::int64_t> steps, std::int64_t maxSteps);
+
+    struct Estimate {
+        double seconds = 0;             ///< of the whole run; of `maxSteps` steps if its length is unknown
+        double stepSeconds = 0;         ///< of the first kind of step, in the steady state
+        std::vector<double> computing;  ///< seconds of the whole run, by rank
+    };
+    /// The run on that cluster. `evenShards` gives every worker the same number of samples. Empty if the run
+    /// deadlocks, or if one step has more than about a million messages outside of rings.
+    std::optional<Estimate> on(const ClusterSpec& cluster, bool evenShards = false);
+    /// The number of steps that an estimate covers.
+    std::int64_t steps() const { return steps_; }
+
+  private:
+    /// A replica's part of the `index`-th global batch of an epoch, which has `samples` samples.
+    std::int64_t slice(int replica, std::int64_t index, std::int64_t samples, bool evenShards) const;
+    std::optional<DryTimes> simulate(const StepKind& kind, std::int64_t count, bool evenShards) const;
+    std::optional<DryTimes> simulateAll(bool evenShards) const;
+
+    RunSpec spec_;
+    const ModelPlan& model_;
+    std::unique_ptr<Algorithm> algorithm_;
+    const std::optional<std::int64_t> trainSamples_;
+    const std::vector<std::int64_t> amounts_;
+    std::optional<Turns> turns_;  ///< of `amounts_`, unless there are too many samples to sort
+    const std::int64_t steps_, maxSteps_, replicas_, globalBatch_;
+    const std::vector<StepKind> kinds_;
+    std::optional<std::int64_t> affordableSteps_;  ///< known after the first estimate
+};
+
+}  // namespace rondo

@@ -1,0 +1,218 @@
+#include "engine/algorithms/predict_delay.h"
+
+#include <algorithm>
+#include <numeric>
+
+#include "engine/algorithms/dry_run.h"
+#include "engine/algorithms/predict_rounds.h"
+#include "engine/core/plain_number.h"
+
+namespace rondo {
+
+namespace {
+
+using DelayKind = BottleneckKind;
+constexpr double kUnlimitedRate = 1e12;  ///< in Gbit/s or GFLOP/s
+
+/// One property that overrides can change, for every worker. Higher values are better.
+class WorkerProperty {
+  public:
+    WorkerProperty(const RunSpec& spec, double standard, auto&& valueOf)
+        : values_(static_cast<std::size_t>(spec.workers), standard) {
+        for (const WorkerOverride& own : spec.cluster.overrides)
+            values_[static_cast<std::size_t>(own.worker)] = valueOf(own);
+        std::vector<double> sorted = values_;
+        std::ranges::sort(sorted);
+        // The default stays the reference even if most workers are slower, as long as one has it.
+        typical_ = std::min(sorted.back(), std::max(standard, sorted[sorted.size() / 2]));
+    }
+    double typical() const { return typical_; }
+    double of(std::int64_t worker) const { return values_[static_cast<std::size_t>(worker)]; }
+    double repaired(std::int64_t worker) const { return std::max(of(worker), typical_); }
+    std::int32_t worst() const {
+        return static_cast<std::int32_t>(std::ranges::min_element(values_) - values_.begin());
+    }
+    bool hasOutliers() const { return of(worst()) < typical_; }
+
+  private:
+    std::vector<double> values_;
+    double typical_ = 0;
+};
+
+std::string workerName(std::int32_t rank) {
+    return "Worker " + std::to_string(rank);
+}
+
+std::int32_t busiestWorker(const RunSpec& spec, const DryRun::Estimate& estimate) {
+    const auto begin = estimate.computing.begin();
+    return static_cast<std::int32_t>(std::max_element(begin, begin + spec.workers) - begin);
+}
+
+ClusterSpec withoutLatency(ClusterSpec cluster) {
+    cluster.link.latencyUs = cluster.link.jitterUs = cluster.groups.latencyUs = 0;
+    for (WorkerOverride& own : cluster.overrides) own.latencyUs.reset();
+    if (cluster.times.messageMs) cluster.times.messageMs = 0;
+    return cluster;
+}
+
+ClusterSpec withUnlimitedBandwidth(ClusterSpec cluster) {
+    cluster.link.gbitPerS = cluster.groups.gbitPerS = kUnlimitedRate;
+    for (WorkerOverride& own : cluster.overrides) own.gbitPerS.reset();
+    return cluster;
+}
+
+/// Compares the cluster with a repaired one, in which no worker is worse than a typical one. An outlier costs
+/// what it adds to the repaired cluster, so that two outliers can't hide each other. Latency, bandwidth and
+/// the bubble cost what the repaired cluster would gain without them.
+class WhatIf {
+  public:
+    WhatIf(const RunSpec& spec, DryRun& dryRun, bool unevenShards)
+        : spec_(spec),
+          dryRun_(dryRun),
+          unevenShards_(unevenShards),
+          speed_(spec, 1, [](const WorkerOverride& own) { return own.speed; }),
+          bandwidth_(
+              spec, spec.cluster.link.gbitPerS,
+              [&](const WorkerOverride& own) { return own.gbitPerS.value_or(spec.cluster.link.gbitPerS); }),
+          latency_(spec, -spec.cluster.link.latencyUs, [&](const WorkerOverride& own) {
+              return -own.latencyUs.value_or(spec.cluster.link.latencyUs);
+          }) {}
+
+    std::optional<Delay> longestDelay() {
+        const auto actual = dryRun_.on(spec_.cluster);
+        if (!actual) return std::nullopt;
+        const bool stragglers = speed_.hasOutliers() || unevenShards_;
+        const bool outliers = stragglers || bandwidth_.hasOutliers() || latency_.hasOutliers();
+        const auto repaired = outliers ? dryRun_.on(repairedExcept(nullptr), true) : actual;
+        if (!repaired) return std::nullopt;
+        repairedSeconds_ = repaired->seconds;
+        LongestDelay longest(perStep(actual->seconds));
+        if (stragglers) longest.consider(straggler());
+        if (bandwidth_.hasOutliers()) longest.consider(slowNic());
+        if (latency_.hasOutliers()) longest.consider(distantNic());
+        if (spec_.workers + serversOf(spec_) == 1) return longest.delay();
+        if (meshOf(spec_).pipeline > 1 && spec_.runOn == RunOn::Virtual) considerPipeline(longest);
+        longest.consider(bandwidth());
+        longest.consider({DelayKind::Latency, std::nullopt, gain(withoutLatency(repairedExcept(nullptr))),
+                          "Latency, not bandwidth, limits this run"});
+        if (serversOf(spec_) > 0)
+            longest.consider({DelayKind::Server, firstServer(), perStep(repaired->computing.back()),
+                              "The workers wait for the server's optimiser updates"});
+        return longest.delay();
+    }
+
+  private:
+    double perStep(double seconds) const { return seconds / static_cast<double>(dryRun_.steps()); }
+    std::int32_t firstServer() const { return static_cast<std::int32_t>(spec_.workers); }
+
+    ClusterSpec repairedExcept(const WorkerProperty* kept) const {
+        ClusterSpec cluster = spec_.cluster;
+        cluster.overrides.clear();
+        for (std::int64_t worker = 0; worker < spec_.workers; ++worker) {
+            const auto value = [&](const WorkerProperty& property) {
+                return &property == kept ? property.of(worker) : property.repaired(worker);
+            };
+            cluster.overrides.push_back({worker, value(speed_), -value(latency_), value(bandwidth_)});
+        }
+        return cluster;
+    }
+    /// Seconds per step by which that cluster is faster than the repaired one.
+    double gain(const ClusterSpec& cluster) {
+        const auto estimate = dryRun_.on(cluster, true);
+        return estimate ? perStep(repairedSeconds_ - estimate->seconds) : 0;
+    }
+
+    Delay straggler() {
+        const auto estimate = dryRun_.on(repairedExcept(&speed_));
+        if (!estimate) return {};
+        std::int32_t rank = busiestWorker(spec_, *estimate);
+        // In a pipeline, the busiest stage may be a normal worker with more layers.
+        if (!unevenShards_ && speed_.of(rank) >= speed_.typical()) rank = speed_.worst();
+        const double slowdown = speed_.typical() / speed_.of(rank);
+        const std::string reason = slowdown > 1 ? "computes " + roundedNumber(slowdown, 2) + "× slower than"
+                                                : "has more samples than";
+        return {DelayKind::Worker, rank, perStep(estimate->seconds - repairedSeconds_),
+                workerName(rank) + " is a straggler: it " + reason + " the others"};
+    }
+    Delay slowNic() {
+        const std::int32_t rank = bandwidth_.worst();
+        return {DelayKind::Link, rank, -gain(repairedExcept(&bandwidth_)),
+                workerName(rank) + " has a slow link: " + roundedNumber(bandwidth_.of(rank)) +
+                    " Gbit/s instead of " + roundedNumber(bandwidth_.typical())};
+    }
+    Delay distantNic() {
+        const std::int32_t rank = latency_.worst();
+        return {DelayKind::Latency, rank, -gain(repairedExcept(&latency_)),
+                workerName(rank) + " has a link with high latency: " + roundedNumber(-latency_.of(rank)) +
+                    " µs instead of " + roundedNumber(-latency_.typical())};
+    }
+
+    Delay bandwidth() {
+        ClusterSpec cluster = repairedExcept(nullptr);
+        const double all = gain(withUnlimitedBandwidth(cluster));
+        if (cluster.groups.size > 0) {
+            cluster.groups.gbitPerS = kUnlimitedRate;
+            if (const double racks = gain(cluster); racks > all / 2)
+                return {DelayKind::Link, std::nullopt, racks, "The bandwidth between racks limits this run"};
+        }
+        const int servers = serversOf(spec_);
+        // A server has N/K times the traffic of a worker.
+        const double serverLoad = static_cast<double>(spec_.workers) / spec_.cluster.link.gbitPerS;
+        if (servers > 0 && servers < spec_.workers && serverLoad / servers > 1 / bandwidth_.typical())
+            return {DelayKind::Server, firstServer(), all,
+                    servers == 1 ? "The server's link is saturated by the traffic of all workers"
+                                 : "The servers' links are saturated by the traffic of all workers"};
+        const auto* mapReduce = std::get_if<MapReduceAlgorithm>(&spec_.algorithm);
+        const auto* gossip = std::get_if<GossipAlgorithm>(&spec_.algorithm);
+        const bool star = (mapReduce && mapReduce->reduce == ReduceShape::Star) ||
+                          (gossip && gossip->graph == GraphKind::Star);
+        if (star && spec_.workers > 2)
+            return {DelayKind::Link, 0, all, "Worker 0 is the centre of the star, and its link is saturated"};
+        return {DelayKind::Link, std::nullopt, all, "The bandwidth of the links limits this run"};
+    }
+
+    void considerPipeline(LongestDelay& longest) {
+        const auto ideal = dryRun_.on(withoutLatency(withUnlimitedBandwidth(repairedExcept(nullptr))), true);
+        if (!ideal) return;
+        const std::int32_t busiest = busiestWorker(spec_, *ideal);
+        const double most = ideal->computing[static_cast<std::size_t>(busiest)];
+        const double mean = std::accumulate(ideal->computing.begin(), ideal->computing.end(), 0.0) /
+                            static_cast<double>(spec_.workers);
+        // An outlier that matters has become the slowest stage, whichever stage has the most work.
+        if (!longest.found())
+            longest.consider({DelayKind::Worker, busiest, perStep(most - mean),
+                              workerName(busiest) + " holds the heaviest pipeline stage, with " +
+                                  roundedNumber(most / mean, 2) + "× the average work"});
+        longest.consider({DelayKind::Bubble, std::nullopt, perStep(ideal->seconds - most),
+                          "Stages are idle in the pipeline bubble"});
+    }
+
+    const RunSpec& spec_;
+    DryRun& dryRun_;
+    const bool unevenShards_;
+    const WorkerProperty speed_, bandwidth_, latency_;  ///< latencies are negated
+    double repairedSeconds_ = 0;
+};
+
+}  // namespace
+
+std::optional<Delay> predictDelay(const RunSpec& spec, const ModelPlan& model, std::int64_t trainSamples,
+                                  std::span<const std::int64_t> amounts, std::optional<std::int64_t> steps) {
+    constexpr std::int64_t kSimulatedSteps = 8;
+    if (serves(spec) || (spec.runOn != RunOn::Virtual && !spec.cluster.shaped)) return std::nullopt;
+    if (clientsOf(spec)) {
+        const auto rounds = predictRounds(spec, model, trainSamples, amounts, steps);
+        return rounds ? std::optional(rounds->delay) : std::nullopt;
+    }
+    RunSpec simulated = spec;
+    if (spec.cluster.shaped) {
+        simulated.cluster.deviceGflops = kUnlimitedRate;
+        for (WorkerOverride& own : simulated.cluster.overrides) own.speed = 1;
+    }
+    if (!amounts.empty()) trainSamples = std::accumulate(amounts.begin(), amounts.end(), std::int64_t{0});
+    DryRun dryRun(simulated, model, trainSamples, amounts, steps, kSimulatedSteps);
+    const bool uneven = !amounts.empty() && std::ranges::max(amounts) > std::ranges::min(amounts) + 1;
+    return WhatIf(simulated, dryRun, uneven).longestDelay();
+}
+
+}  // namespace rondo

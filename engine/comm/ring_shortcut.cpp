@@ -1,0 +1,17 @@
+#include "engine/comm/ring_shortcut.h"
+
+#include "engine/comm/sub_communicator.h"
+
+namespace rondo {
+
+bool tookRingShortcut(Communicator& comm, double bytes) {
+    constexpr int kMaxSimulatedRing = 32;
+    if (comm.worldSize() <= kMaxSimulatedRing) return false;
+    const auto* group = dynamic_cast<SubCommunicator*>(&comm);
+    auto* shortcut = dynamic_cast<RingShortcut*>(group ? &group->parent() : &comm);
+    if (!shortcut) return false;
+    shortcut->passAround(group ? group->members() : std::span<const Rank>(), bytes);
+    return true;
+}
+
+}  // namespace rondo

@@ -1,0 +1,24 @@
+#pragma once
+
+#include <span>
+
+#include "engine/comm/communicator.h"
+
+namespace rondo {
+
+/// Implemented by communicators that need only the timing of a ring, not its N(N−1) messages.
+class RingShortcut {
+  public:
+    /// Returns when this rank would have finished N−1 ring steps, in each of which every member sends `bytes`
+    /// to the next one. Every member calls it. `members` is in ring order; empty means all ranks.
+    virtual void passAround(std::span<const Rank> members, double bytes) = 0;
+
+  protected:
+    ~RingShortcut() = default;
+};
+
+/// Takes the shortcut if the ring is large and the communicator, or the one it is a group of, offers it.
+/// Otherwise returns false, and the caller sends the messages.
+bool tookRingShortcut(Communicator& comm, double bytes);
+
+}  // namespace rondo

@@ -1,0 +1,270 @@
+#include "engine/report/bottleneck.h"
+
+#include <algorithm>
+#include <cmath>
+#include <cstdlib>
+#include <map>
+#include <thread>
+
+#include "engine/algorithms/predict.h"
+#include "engine/comm/cluster_links.h"
+#include "engine/core/plain_number.h"
+#include "engine/core/text.h"
+#include "engine/report/report.h"
+
+namespace rondo {
+
+namespace {
+
+std::string wholePercent(double fraction) {
+    return std::to_string(std::lround(100 * fraction)) + "%";
+}
+
+std::string describeFault(const FaultHappened& fault) {
+    const std::string worker = std::to_string(fault.stamp.rank.value);
+    const std::string link =
+        "The link from worker " + worker + " to rank " + std::to_string(fault.peer.value);
+    switch (fault.kind) {
+        case FaultKind::CutLink:
+            return link + " was cut";
+        case FaultKind::DegradeLink:
+            return link + " was " + roundedNumber(fault.factor) + "× slower because of a fault";
+        case FaultKind::Slow:
+            return "Worker " + worker + " is a straggler: a fault made it " + roundedNumber(fault.factor) +
+                   "× slower";
+        default:
+            return "Worker " + worker + " is a straggler: it " +
+                   (fault.kind == FaultKind::Pause ? "was paused" : "had to repeat its work");
+    }
+}
+
+/// Weighs the possible causes of one interval of a training run. All times are seconds per step.
+class TrainingDiagnosis {
+  public:
+    TrainingDiagnosis(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured)
+        : spec_(spec),
+          prediction_(prediction),
+          measured_(measured),
+          steps_(static_cast<double>(measured.steps)),
+          step_(measured.seconds / steps_),
+          longest_(step_) {
+        // After workers have joined or left, their number is no longer that of the settings.
+        const auto workers = std::ssize(measured.computing) - serversOf(spec);
+        for (std::ptrdiff_t rank = 0; rank < std::max<std::ptrdiff_t>(1, workers); ++rank)
+            computing_.push_back(computingOf(static_cast<std::size_t>(rank)));
+        busiest_ = std::min(step_, std::ranges::max(computing_));
+    }
+
+    Bottleneck result() {
+        double explained = considerFaults();
+        if (prediction_.delay) {
+            longest_.consider(*prediction_.delay);
+            explained += prediction_.delay->stepSeconds;
+        }
+        const auto workers = std::ssize(computing_);
+        if (prediction_.cores && workers > *prediction_.cores) {
+            // Each rank's times include waits for a core, so they say nothing about stragglers or links.
+            const double waits = 1 - static_cast<double>(*prediction_.cores) / static_cast<double>(workers);
+            longest_.consider({BottleneckKind::Cpu, std::nullopt, waits * std::max(0.0, step_ - explained),
+                               counted(workers, "worker") + " share " + counted(*prediction_.cores, "core") +
+                                   ", so they take turns on the CPU"});
+        } else if (spec_.runOn != RunOn::Virtual || !prediction_.delay) {
+            considerStraggler();
+            considerWaiting(step_ - busiest_ - explained);
+        }
+        const Delay& delay = longest_.delay();
+        if (!longest_.found()) {
+            const bool computeBound = !clientsOf(spec_) && busiest_ >= step_ / 2;
+            return {.text = computeBound ? "There is no bottleneck: computation takes " +
+                                               wholePercent(busiest_ / step_) + " of the time."
+                                         : "No single worker or link limits this run."};
+        }
+        const double fraction = std::min(1.0, delay.stepSeconds / step_);
+        return {delay.kind, delay.rank, fraction,
+                delay.cause + ". This costs " + wholePercent(fraction) + " of the time."};
+    }
+
+  private:
+    double computingOf(std::size_t rank) const {
+        return rank < measured_.computing.size() ? measured_.computing[rank] / steps_ : 0;
+    }
+
+    /// An upper bound of the time that a fault costs.
+    double costOf(const FaultHappened& fault) const {
+        const double began = secondsOf(fault.stamp.at), end = measured_.begin + measured_.seconds;
+        if (began >= end || began + fault.seconds < measured_.begin) return 0;
+        const double active =
+            (std::min(end, began + fault.seconds) - std::max(measured_.begin, began)) / steps_;
+        const double own = computingOf(fault.stamp.rank.index());
+        switch (fault.kind) {
+            case FaultKind::Slow:
+                return std::min(active, own) * (1 - 1 / std::max(1.0, fault.factor));
+            case FaultKind::DegradeLink:
+                return std::min(active, step_ - busiest_) * (1 - 1 / std::max(1.0, fault.factor));
+            case FaultKind::CutLink:
+                return std::min(active, step_ - busiest_);
+            case FaultKind::Pause:
+                return active;
+            case FaultKind::Restart:
+                return active + own / (steps_ + 1);
+            case FaultKind::Kill:
+                break;
+        }
+        return 0;
+    }
+
+    /// Returns the time that all faults cost together.
+    double considerFaults() {
+        std::map<std::pair<Rank, FaultKind>, Delay> delays;
+        double all = 0;
+        for (const FaultHappened& fault : measured_.faults) {
+            Delay& delay = delays[{fault.stamp.rank, fault.kind}];
+            const double cost = costOf(fault);
+            delay = {fault.peer.value == kNone ? BottleneckKind::Worker : BottleneckKind::Link,
+                     fault.stamp.rank.value, delay.stepSeconds + cost, describeFault(fault)};
+            all += cost;
+        }
+        // In simulated time the run without faults is known, so faults can't cost more than the difference.
+        const double lost = std::max(0.0, step_ - prediction_.stepSeconds.value_or(0));
+        for (auto& [key, delay] : delays) {
+            delay.stepSeconds = std::min(delay.stepSeconds, lost);
+            longest_.consider(delay);
+        }
+        return std::min(all, lost);
+    }
+
+    void considerStraggler() {
+        // Federated workers take the next client whenever they are free, so none holds up the others.
+        if (computing_.size() < 2 || clientsOf(spec_) || longest_.delay().kind == BottleneckKind::Worker)
+            return;
+        std::vector<double> sorted = computing_;
+        std::ranges::sort(sorted);
+        const auto* server = std::get_if<ParameterServerAlgorithm>(&spec_.algorithm);
+        const auto awaited = std::max<std::int64_t>(1, std::ssize(sorted) - (server ? server->backup : 0));
+        const double slowest = sorted[static_cast<std::size_t>(awaited - 1)];
+        const double median = sorted[static_cast<std::size_t>(awaited - 1) / 2];
+        // Smaller differences arise by chance on real machines.
+        if (median <= 0 || slowest < 1.3 * median) return;
+        const auto rank =
+            static_cast<std::int32_t>(std::ranges::find(computing_, slowest) - computing_.begin());
+        longest_.consider({BottleneckKind::Worker, rank, slowest - median,
+                           "Worker " + std::to_string(rank) + " is a straggler: it computes " +
+                               roundedNumber(slowest / median, 2) + "× as long as the others"});
+    }
+
+    /// `seconds`: in which even the busiest worker doesn't compute, for no reason found so far.
+    void considerWaiting(double seconds) {
+        const int servers = serversOf(spec_);
+        const auto workers = static_cast<std::int32_t>(computing_.size());
+        if (workers + servers == 1 || (clientsOf(spec_) && spec_.runOn == RunOn::Virtual)) return;
+        if (meshOf(spec_).pipeline > 1)
+            longest_.consider(
+                {BottleneckKind::Bubble, std::nullopt, seconds, "Stages are idle in the pipeline bubble"});
+        else if (servers > 0)
+            longest_.consider({BottleneckKind::Server, workers, seconds, "The workers wait for the server"});
+        else if (spec_.runOn == RunOn::Threads)
+            longest_.consider({BottleneckKind::Cpu, std::nullopt, seconds,
+                               "The threads spend CPU time on synchronising and copying gradients"});
+        else
+            longest_.consider({BottleneckKind::Link, std::nullopt, seconds,
+                               "Communication between the workers limits this run"});
+    }
+
+    const RunSpec& spec_;
+    const Prediction& prediction_;
+    const MeasuredInterval& measured_;
+    const double steps_, step_;
+    LongestDelay longest_;
+    std::vector<double> computing_;  ///< by worker
+    double busiest_ = 0;
+};
+
+/// Serving has a bottleneck only if a resource is saturated. Otherwise the requests set the pace.
+Bottleneck diagnoseServing(const Report& report, const Prediction& prediction,
+                           const MeasuredInterval& measured) {
+    constexpr double kSaturated = 0.9;
+    const RunSpec& spec = report.spec;
+    const auto busyText = [](double fraction) { return " busy " + wholePercent(fraction) + " of the time."; };
+    std::vector<double> busy = measured.computing;
+    busy.resize(static_cast<std::size_t>(spec.workers));
+    double busyCores = 0;
+    for (double& fraction : busy) {
+        fraction = std::min(1.0, fraction / measured.seconds);
+        busyCores += fraction;
+    }
+    if (const auto cores = prediction.cores;
+        cores && spec.workers > *cores && busyCores >= kSaturated * static_cast<double>(*cores))
+        return {
+            BottleneckKind::Cpu, std::nullopt,
+            1 - static_cast<double>(*cores) / static_cast<double>(spec.workers),
+            counted(spec.workers, "worker") + " share " + counted(*cores, "core") + ", which are saturated."};
+
+    const auto busiest = std::ranges::max_element(busy);
+    if (*busiest >= kSaturated) {
+        if (std::ranges::count_if(busy, [&](double other) { return other > kSaturated * *busiest; }) > 1)
+            return {BottleneckKind::Worker, std::nullopt, *busiest,
+                    "The workers are saturated: they are" + busyText(*busiest)};
+        const auto rank = static_cast<std::int32_t>(busiest - busy.begin());
+        return {BottleneckKind::Worker, rank, *busiest,
+                "Worker " + std::to_string(rank) + " is saturated: it is" + busyText(*busiest)};
+    }
+    if (spec.runOn == RunOn::Virtual) {
+        const ClusterLinks links(spec.cluster);
+        // A slow NIC also occupies its peer, so each transfer is charged to its slower end.
+        std::map<Rank, double> sending;
+        for (const LinkReport& link : report.links) {
+            const bool toSlower =
+                links.nic(link.to.value).bytesPerSecond < links.nic(link.from.value).bytesPerSecond;
+            sending[toSlower ? link.to : link.from] +=
+                static_cast<double>(link.traffic.payloadBytes) /
+                links.between(link.from.value, link.to.value).bytesPerSecond / measured.seconds;
+        }
+        const auto most = std::ranges::max_element(sending, {}, [](const auto& nic) { return nic.second; });
+        if (most != sending.end() && most->second >= kSaturated) {
+            const std::int32_t rank = most->first.value;
+            const bool server = rank >= spec.workers;
+            const double fraction = std::min(1.0, most->second);
+            return {server ? BottleneckKind::Server : BottleneckKind::Link, rank, fraction,
+                    "The link of " + (server ? "the dispatcher" : "worker " + std::to_string(rank)) +
+                        " is saturated: it is" + busyText(fraction)};
+        }
+    }
+    return {.text = "No worker is saturated: the busiest one is" + busyText(*busiest)};
+}
+
+}  // namespace
+
+bool computesIn(Phase phase) {
+    return phase != Phase::Wait && phase != Phase::Synchronise && phase != Phase::Evaluate &&
+           phase != Phase::Preprocess;
+}
+
+Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured) {
+    if (measured.steps <= 0 || !(measured.seconds > 0)) return {.text = "No step has been timed."};
+    return TrainingDiagnosis(spec, prediction, measured).result();
+}
+
+Bottleneck diagnose(const Report& report, const Prediction& prediction) {
+    MeasuredInterval measured{.seconds = report.seconds, .steps = report.steps, .faults = report.faults};
+    for (const auto& phases : report.phases) {
+        double& computing = measured.computing.emplace_back();
+        for (const auto& [phase, seconds] : phases) {
+            if (computesIn(phase)) computing += seconds;
+            if (phase == Phase::Preprocess) measured.begin = std::max(measured.begin, seconds);
+        }
+    }
+    if (serves(report.spec) && report.seconds > 0) return diagnoseServing(report, prediction, measured);
+    return diagnose(report.spec, prediction, measured);
+}
+
+std::optional<std::int64_t> sharedCores(const RunSpec& spec) {
+    if (spec.runOn == RunOn::Virtual || spec.runOn == RunOn::Lab) return std::nullopt;
+    if (spec.runOn == RunOn::Gloo) {
+        // A launcher such as torchrun may have spread the ranks over several machines.
+        const char *world = std::getenv("WORLD_SIZE"), *local = std::getenv("LOCAL_WORLD_SIZE");
+        if (world && (!local || std::string_view(local) != world)) return std::nullopt;
+    }
+    return std::max(1u, std::thread::hardware_concurrency());
+}
+
+}  // namespace rondo
