@@ -1,6 +1,8 @@
 // A setting that has no effect says so, and the warning is true.
 #include <QDir>
 #include <QTest>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 
 #include "engine/algorithms/doubts.h"
 #include "engine/algorithms/unused_settings.h"
@@ -20,8 +22,10 @@ RunSpec specWith(const QStringList& assignments) {
     spec.stop = {.steps = 3};
     boost::json::value json = toJson(spec);
     for (const QString& assignment : assignments) {
-        const std::string path = "/" + assignment.section('=', 0, 0).replace('.', '/').toStdString();
-        json.set_at_pointer(path, boost::json::parse(assignment.section('=', 1).toStdString()));
+        boost::json::value* place = &json;
+        for (const QString& key : assignment.section('=', 0, 0).split('.'))
+            place = &(place->is_object() ? place->get_object() : place->emplace_object())[key.toStdString()];
+        *place = boost::json::parse(assignment.section('=', 1).toStdString());
     }
     return parseRunSpec(boost::json::serialize(json)).value();
 }
