@@ -239,6 +239,8 @@ std::string reportText(const Report& report) {
     for (const LinkReport& link : report.links) all += link.traffic;
     text += row("payload sent", "%.3f MB in %s", static_cast<double>(all.payloadBytes) / 1e6,
                 countedInGroups(all.messages, "message").c_str());
+    if (report.steps > 0 && !report.bottleneck.text.empty())
+        text += row("bottleneck", report.bottleneck.text);
     if (report.stages) text += stagesOf(report);
     if (report.compression) text += compressionOf(report);
     if (report.staleness) text += stalenessOf(report);

@@ -11,6 +11,7 @@
 #include "engine/algorithms/federated/private_round.h"
 #include "engine/algorithms/make_algorithm.h"
 #include "engine/algorithms/planned_steps.h"
+#include "engine/algorithms/predict_delay.h"
 #include "engine/checkpoint/model_data.h"
 #include "engine/checkpoint/resume.h"
 #include "engine/checkpoint/same_data.h"
@@ -197,7 +198,10 @@ void RunFrame::prepare(const DataSource& source) {
     orders_.emplace(data_->train.size(), static_cast<std::uint64_t>(spec_.seed), own_);
     result_.model = planModel(spec_, data_->train.shape);
     requireMemory(memoryForUpdates(spec_, result_.model));
-    prediction_ = predict(spec_, data_->train.size(), data_->train.shape, own_.amounts());
+    const auto amounts = clientsOf(spec_) ? split_.amounts() : own_.amounts();
+    prediction_ = predict(spec_, data_->train.size(), data_->train.shape, amounts);
+    prediction_.delay = predictDelay(spec_, result_.model, data_->train.size(), amounts, prediction_.steps);
+    prediction_.cores = sharedCores(spec_);
     result_.report.parameters = result_.model.parameters();
     result_.report.predicted = toJson(prediction_);
     plannedSteps_ = prediction_.steps.value_or(0);
@@ -308,6 +312,7 @@ TrainingResult RunFrame::end() {
     if (options_.live)
         options_.live->finish({static_cast<std::int32_t>(result_.report.steps), result_.weights});
     result_.report.eventsDropped = sink_.dropped() - droppedBefore_;
+    result_.report.bottleneck = diagnose(result_.report, prediction_);
     RunEnded ended;
     ended.stamp = stamp();
     ended.state = result_.report.status;

@@ -174,6 +174,7 @@ json::object toJson(const Report& report, const ReportLimits& most) {
         out["privacy"] = toJson(*privacy);
     if (!report.liars.empty()) out["liars"] = json::value_from(report.liars);
     if (report.leftOut) out["left_out"] = json::value_from(*report.leftOut);
+    JsonFieldWriter{out}("bottleneck", report.bottleneck);
     out["predicted"] = report.predicted;
     out["events_dropped"] = report.eventsDropped;
     return out;

@@ -13,6 +13,7 @@
 #include "engine/config/run_spec.h"
 #include "engine/data/schema.h"
 #include "engine/events/event.h"
+#include "engine/report/bottleneck.h"
 #include "engine/report/rank_figures.h"
 #include "engine/serving/serving_figures.h"
 
@@ -79,6 +80,7 @@ struct Report {
     /// latter only with a defence that leaves out whole updates.
     std::vector<std::int64_t> liars;
     std::optional<std::vector<std::int64_t>> leftOut;
+    Bottleneck bottleneck;
     boost::json::object predicted;
     std::uint64_t eventsDropped = 0;
 };

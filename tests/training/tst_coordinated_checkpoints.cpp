@@ -93,8 +93,8 @@ bool dependsOnArrival(const RunSpec& spec) {
 /// The report without values that depend on real time or on the order of a sum.
 json::object comparable(const Report& report) {
     json::object all = toJson(report);
-    for (const char* name : {"wall_seconds", "phases", "spec", "predicted", "events_dropped", "seconds",
-                             "samples_per_second", "bubble_fraction", "faults"})
+    for (const char* name : {"wall_seconds", "phases", "bottleneck", "spec", "predicted", "events_dropped",
+                             "seconds", "samples_per_second", "bubble_fraction", "faults"})
         all.erase(name);
     // The mean error of two parts of a run is a sum in another order.
     if (all.contains("compression") && all["compression"].is_object())

@@ -201,6 +201,13 @@ void ResultsPanel::refresh() {
             words->setTextInteractionFlags(Qt::TextSelectableByMouse);
             grid->addWidget(words, line++, 0, 1, 4);
         }
+        if (const auto outcome = Outcome::of(store_.report()); outcome && !outcome->bottleneck.isEmpty()) {
+            auto* words = new QLabel(outcome->bottleneck);
+            words->setTextFormat(Qt::PlainText);
+            words->setWordWrap(true);
+            words->setTextInteractionFlags(Qt::TextSelectableByMouse);
+            grid->addWidget(words, line++, 0, 1, 4);
+        }
         grid->setRowStretch(line, 1);
         grid->setColumnStretch(0, 1);
     }

@@ -92,15 +92,8 @@ void Federated::train(Worker& worker) const {
 }
 
 void Federated::serve(Server& server) const {
-    const std::int64_t parameters = static_cast<std::int64_t>(server.weights().size());
-    const double copies = scaffold() ? 2 : 1;
-    const MaskTalk before = talkBefore(spec_, chosen_), after = talkAfter(spec_, chosen_);
     std::vector<ClientLoad> loads;
-    for (const std::int64_t samples : server.clients()->samples()) {
-        loads.push_back({gflopPerSample_ * static_cast<double>(passes(samples)),
-                         copies * static_cast<double>(parameters) * 4,
-                         static_cast<double>(answerBytes(parameters)), before, after});
-    }
+    for (const std::int64_t samples : server.clients()->samples()) loads.push_back(loadOf(samples));
     RoundServer rounds(server, spec_, workers_);
     if (ranksAreProcesses(spec_)) rounds.registerWorkers();
     ClientTimeline timeline(spec_, std::move(loads), rounds.chooseRandomness());
@@ -113,11 +106,11 @@ std::int64_t Federated::passes(std::int64_t samples) const {
     return averaging_ ? samples * averaging_->localEpochs : std::min(samples, spec_.batch);
 }
 
-double Federated::roundSeconds(std::int64_t trainSamples, const NetworkTerms& network) const {
-    const BucketRange all{0, parameters_, 0, {}};
-    return exchangeSeconds(all, network) + gflopPerSample_ *
-                                               static_cast<double>(passes(trainSamples / clients_.clients)) /
-                                               spec_.cluster.deviceGflops;
+ClientLoad Federated::loadOf(std::int64_t samples) const {
+    const double copies = scaffold() ? 2 : 1;
+    return {gflopPerSample_ * static_cast<double>(passes(samples)),
+            copies * static_cast<double>(parameters_) * 4, static_cast<double>(answerBytes(parameters_)),
+            talkBefore(spec_, chosen_), talkAfter(spec_, chosen_)};
 }
 
 std::int64_t Federated::answerBytes(std::int64_t elements) const {

@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "engine/algorithms/federated/client_choice.h"
+#include "engine/algorithms/federated/client_timeline.h"
 #include "engine/algorithms/ports/algorithm.h"
 #include "engine/compress/gradient_codec.h"
 #include "engine/model/model_plan.h"
@@ -50,8 +51,8 @@ class Federated final : public Algorithm {
     bool overlaps() const override { return false; }
     int roundsPerStep() const override { return 1; }
 
-    /// The seconds of a round if all clients have equally many samples and the cluster's own device.
-    double roundSeconds(std::int64_t trainSamples, const NetworkTerms& network) const;
+    /// What a client with that many samples computes and transfers in a round.
+    ClientLoad loadOf(std::int64_t samples) const;
 
   private:
     /// Samples that a client processes in a round, counted in each pass.
