@@ -8,42 +8,83 @@
 #include "engine/algorithms/doubts.h"
 #include "engine/algorithms/federated/privacy_summary.h"
 #include "engine/algorithms/predict.h"
+#include "engine/checkpoint/model_data.h"
+#include "engine/checkpoint/start_weights.h"
+#include "engine/checkpoint/tensor_file.h"
+#include "engine/config/data_paths.h"
 #include "engine/core/plain_number.h"
 #include "engine/core/text.h"
-#include "engine/core/user_path.h"
+#include "engine/data/client_split.h"
 #include "engine/data/data_files.h"
-#include "engine/data/overview.h"
+#include "engine/ranks/data_source.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo::cli {
 
 namespace {
 
-/// Throws BadInput if a run couldn't begin with the data's files. If they aren't there at all, the prediction
-/// is made for samples as most files of their kind have them. Returns what is understood of the data, if it
-/// can be read again.
-std::string lookAtFiles(const DataSpec& data) {
-    const std::string path = std::visit(
-        [](const auto& kind) {
-            if constexpr (requires { kind.path; })
-                return kind.path;
-            else
-                return std::string();
-        },
-        data);
+/// True if the data can be read now without taking it away from the run, and in reasonable time. If its files
+/// are not there at all, the prediction is made for samples as most files of their kind have them.
+bool canLoad(const RunSpec& spec) {
+    constexpr std::int64_t kMaxGenerated = 100'000;
+    if (!isFromFiles(spec.data))  // only an unequal split depends on the samples themselves
+        return (clientsOf(spec) || workersOwnSamples(spec)) && promisedSamples(spec.data) <= kMaxGenerated;
+    std::string path;
+    DataSpec data = spec.data;
+    changePaths(data, [&](const std::string& one) { return path.empty() ? path = one : one; });
     std::error_code unknown;
+    if (std::filesystem::is_fifo(path, unknown)) return false;
     // A path may also name a set of files that begin alike.
-    if (path.empty() || std::filesystem::exists(resolvedPath(path), unknown) || unknown ||
-        factsOfFiles(data)) {
-        constexpr std::size_t kBeginningOfFiles = 4'000'000;
-        requireFiles(data);
-        if (std::filesystem::is_fifo(resolvedPath(path), unknown)) return {};
-        const auto overview = overviewOf(data, kBeginningOfFiles);
-        return overview ? overview->schema.summary : std::string();
-    }
+    if (std::filesystem::exists(path, unknown) || unknown || factsOfFiles(data)) return true;
     std::fprintf(stderr, "note: data.path: %s isn't there, so the size of its samples is assumed\n",
                  path.c_str());
-    return {};
+    return false;
+}
+
+/// Throws BadInput if a pretrained model or a teacher is there but does not fit.
+void checkModelFiles(const RunSpec& spec, const SampleShape& shape, const DataSchema* schema) {
+    for (const auto& [setting, file] : {std::pair("model.start_from", spec.weights.startFrom),
+                                        std::pair("distill.from", spec.distill.from)}) {
+        if (file.empty()) continue;
+        if (std::error_code unknown; !std::filesystem::exists(file, unknown)) {
+            std::fprintf(stderr, "note: %s: %s does not exist yet, and the run needs it\n", setting,
+                         file.c_str());
+            continue;
+        }
+        if (const auto opened = TensorFile::open(file); !opened)
+            throw BadInput(Problem{setting, opened.error()});
+        if (schema) checkStartingData(file, *schema, setting);
+        if (file != spec.weights.startFrom) continue;
+        const ModelPlan model = planModel(spec, shape);
+        std::vector<float> weights(static_cast<std::size_t>(model.parameters()));
+        takeWeightsFrom(file, model, weights);
+    }
+}
+
+/// Reads and splits the data as a run would, so that both refuse the same files. Fills in `schema`.
+Prediction predictWithData(const RunSpec& spec, DataSchema& schema) {
+    if (!canLoad(spec)) {
+        checkModelFiles(spec, expectedShape(spec.data), nullptr);
+        return predict(spec);
+    }
+    const auto loaded = loadData(spec, {});
+    const Dataset& data = *loaded;
+    const ClientSplit split =
+        clientsOf(spec) ? splitAmongClients(spec, data.train) : splitAmongWorkers(spec, data.train);
+    checkModelFiles(spec, data.train.shape, &data.schema);
+    schema = data.schema;
+    if (const std::string unused = unusedSamplesText(split, data, clientsOf(spec) ? "client" : "worker");
+        !unused.empty())
+        std::fprintf(stderr, "warning: %s\n", unused.c_str());
+    return predict(spec, data.train.size(), data.train.shape, split.amounts());
+}
+
+void printSchema(const DataSchema& schema) {
+    std::fputs(schemaText(schema).c_str(), stdout);
+    for (const std::string& note : schema.notes)
+        std::printf("%-20s %s.\n", "data note", withoutCommands(note).c_str());
+    for (const std::string& warning : schema.warnings)
+        std::printf("%-20s %s.\n", "data warning", withoutCommands(warning).c_str());
 }
 
 void printRow(const char* name, const std::optional<double>& value, const char* unit) {
@@ -89,16 +130,20 @@ void printServing(const RunSpec& spec, const Prediction& p) {
 
 int predictCommand(const PredictOptions& options) {
     const RunSpec spec = load(options.settings);
-    const std::string understood = lookAtFiles(spec.data);
-    const Prediction p = predict(spec);
+    DataSchema schema;
+    const Prediction p = predictWithData(spec, schema);
     if (options.json) {
-        std::printf("%s\n", prettyPrint(toJson(p)).c_str());
+        boost::json::object json = toJson(p);
+        if (isFromFiles(spec.data) && !schema.classes.empty()) json["data"] = toJson(schema);
+        for (const Problem& doubt : doubtsAbout(spec))
+            std::fprintf(stderr, "warning: %s\n", doubt.what.c_str());
+        std::printf("%s\n", prettyPrint(json).c_str());
         return kDone;
     }
     std::printf("%-20s %lld\n", "parameters", static_cast<long long>(p.parameters));
     if (p.serving) {
         printServing(spec, p);
-        if (!understood.empty()) std::printf("%-20s %s\n", "data", understood.c_str());
+        printSchema(schema);
         return kDone;
     }
     if (p.steps) std::printf("%-20s %lld\n", "steps", static_cast<long long>(*p.steps));
@@ -107,7 +152,10 @@ int predictCommand(const PredictOptions& options) {
     printRow("compute per step", p.computeSeconds, "s");
     printRow("collective per step", p.collectiveSeconds, "s");
     printRow("step", p.stepSeconds, "s");
-    printRow("whole run", p.seconds, "s");
+    printRow("whole run", p.seconds,
+             !p.secondsBound             ? "s"
+             : p.secondsBound == "lower" ? "s or more"
+                                         : "s or less");
     printRow("rate", p.samplesPerSecond, "samples/s");
     printRow("epsilon spent", p.epsilon, "");
     if (p.parts) printParts(*p.parts, spec);
@@ -118,7 +166,7 @@ int predictCommand(const PredictOptions& options) {
     if (p.serverSees) std::printf("%s.\n", p.serverSees->c_str());
     if (const auto privacy = p.steps ? summarisePrivacy(spec, *p.steps) : std::nullopt)
         std::fputs(privacy->text().c_str(), stdout);
-    if (!understood.empty()) std::printf("%-20s %s\n", "data", understood.c_str());
+    printSchema(schema);
     if (spec.runOn != RunOn::Virtual)
         std::puts(
             "Seconds are predicted for run_on virtual, whose cluster is known; this computer is measured "

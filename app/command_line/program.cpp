@@ -19,6 +19,7 @@
 #include "engine/core/text.h"
 #include "engine/core/user_path.h"
 #include "engine/report/memory_need.h"
+#include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo::cli {
@@ -55,7 +56,11 @@ std::string settingsFile(const std::string& written) {
 
 boost::json::value loadUnchecked(const SettingsOptions& options) {
     static std::map<std::string, Result<boost::json::value>> read;  // a pipe can be read only once
-    if (!read.contains(options.file)) read.emplace(options.file, loadJson(settingsFile(options.file)));
+    if (!read.contains(options.file)) {
+        const std::string file = settingsFile(options.file);
+        const auto forData = settingsForData(file);
+        read.emplace(options.file, forData ? Result<boost::json::value>(*forData) : loadJson(file));
+    }
     auto json = read.at(options.file);
     if (!json) throw BadInput(json.problems());
     for (const std::string& assignment : options.assignments) {

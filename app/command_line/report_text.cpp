@@ -5,11 +5,14 @@
 #include <cstdio>
 #include <optional>
 
+#include "app/command_line/program.h"
 #include "engine/algorithms/federated/privacy_summary.h"
 #include "engine/algorithms/pipeline/pipeline_theory.h"
 #include "engine/core/plain_number.h"
 #include "engine/core/result.h"
 #include "engine/core/text.h"
+#include "engine/data/row_reader.h"
+#include "engine/data/schema_text.h"
 
 namespace rondo::cli {
 
@@ -218,9 +221,34 @@ std::string trustOf(const Report& report) {
 
 }  // namespace
 
+std::string schemaText(const DataSchema& schema) {
+    constexpr std::size_t kMaxColumns = 40, kNameWidth = 18;
+    if (schema.summary.empty()) return {};
+    std::string text = row("data", withoutCommands(schema.summary));
+    std::size_t shown = 0, others = 0;
+    for (const ColumnSchema& column : schema.columns) {
+        if (column.type == ColumnType::Pixel) continue;
+        if (column.role == ColumnRole::Feature && ++shown > kMaxColumns) {
+            ++others;
+            continue;
+        }
+        std::string name = plainCell(column.title());
+        const auto width =
+            static_cast<std::size_t>(std::ranges::count_if(name, [](char c) { return (c & 0xC0) != 0x80; }));
+        name.append(width < kNameWidth ? kNameWidth - width : 1, ' ');
+        text += row("data column", withoutCommands(name + columnText(column, true)));
+    }
+    if (others > 0)
+        text += row("data column", "and " + counted(others, "more feature") + "; --json lists them all");
+    return text;
+}
+
 std::string reportText(const Report& report) {
     std::string text =
         row("status", std::string(nameOf(report.status)) + (report.error.empty() ? "" : ": " + report.error));
+    text += schemaText(report.data);
+    for (const std::string& warning : report.data.warnings)
+        text += row("data warning", withoutCommands(warning) + ".");
     if (report.serving)
         text += servingOf(report);
     else

@@ -18,4 +18,7 @@ std::string bubbleTheoryText(const RunSpec& spec);
 /// The report for the terminal: a dozen lines, with predicted values beside the measured ones.
 std::string reportText(const Report& report);
 
+/// The summary of a dataset and a line for each column; empty for generated data.
+std::string schemaText(const DataSchema& schema);
+
 }  // namespace rondo::cli

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "engine/checkpoint/same_data.h"
+#include "engine/core/shape_words.h"
 #include "engine/shrink/c_file.h"
 
 namespace rondo {

@@ -109,8 +109,9 @@ void RunSpec::describe(SpecVisitor& v) {
         v,
         {"split",
          "Split",
-         "How the data is divided among workers or clients. iid: evenly; by shards, dirichlet, labels and "
-         "writers each has data of its own kind; same, a mistake to look at: all get the same",
+         "How the data is divided among workers or clients. iid divides it evenly; shards, dirichlet, labels "
+         "and "
+         "writers make it non-IID; column follows a column of a table; same gives everyone the same batch",
          {},
          trains},
         split, [&] {

@@ -4,7 +4,6 @@
 
 #include <boost/json/serialize.hpp>
 #include <chrono>
-#include <numeric>
 
 #include "engine/algorithms/doubts.h"
 #include "engine/algorithms/federated/client_choice.h"
@@ -23,6 +22,7 @@
 #include "engine/core/text.h"
 #include "engine/data/batch_plan.h"
 #include "engine/data/dataset.h"
+#include "engine/data/schema_text.h"
 #include "engine/platform/memory.h"
 #include "engine/ranks/client_registry.h"
 #include "engine/ranks/shared_run.h"
@@ -163,32 +163,7 @@ void RunFrame::prepare(const DataSource& source) {
             tell(what + std::to_string(static_cast<int>(100 * share)) + " %");
         });
     };
-    const auto read = [&](const DataSpec& data) {
-        RunSpec reading = spec_;
-        reading.data = data;
-        return source(reading, watch("reading the data, "));
-    };
-    data_ = resumed_ ? readAsTrained(spec_.data, resumed_->schema, read) : read(spec_.data);
-    if (resumed_) {
-        readAsItWas();
-        requireCheckpoints(spec_, options_);
-        if (Problems changed = changedDataProblems(*resumed_, data_->schema); !changed.empty())
-            throw BadInput(std::move(changed));
-    }
-    std::vector<std::string> otherData;
-    if (resumed_ && !resumed_->schema && isFromFiles(spec_.data))
-        otherData.emplace_back(
-            "The checkpoint is from an earlier release and has no data fingerprint, so Rondo cannot check "
-            "that "
-            "the data is unchanged.");
-    if (resumed_ && !resumed_->schema && data_->schema.fromTestRows && !data_->schema.columns.empty())
-        otherData.emplace_back(
-            "Under differential privacy the preprocessing now comes from the test rows, so the inputs differ "
-            "from those before the checkpoint.");
-    if (!resumed_ && fromFile())
-        otherData.push_back(checkStartingData(spec_.weights.startFrom, data_->schema, "model.start_from"));
-    if (!spec_.distill.from.empty())
-        otherData.push_back(checkStartingData(spec_.distill.from, data_->schema, "distill.from"));
+    const std::vector<std::string> otherData = readData(source, watch("reading the data, "));
     result_.report.data = data_->schema;
     result_.report.data.fromTestRows = std::holds_alternative<NoisePrivacy>(spec_.privacy);
     if (const std::string& teacher = spec_.distill.from; !teacher.empty())
@@ -211,9 +186,39 @@ void RunFrame::prepare(const DataSource& source) {
     prepareMore();
     publishStart();
     if (!drawn.empty()) notice(Notice::Kind::Information, drawn);
-    for (const std::string& warning : otherData)
-        if (!warning.empty()) notice(Notice::Kind::Warning, warning);
+    for (const std::string& warning : otherData) notice(Notice::Kind::Warning, warning);
     if (resumed_) publishHistory();
+}
+
+/// Returns warnings about a checkpoint or a pretrained model whose data may have been different.
+std::vector<std::string> RunFrame::readData(const DataSource& source, const LoadWatch& watch) {
+    const auto read = [&](const DataSpec& data) {
+        RunSpec reading = spec_;
+        reading.data = data;
+        return source(reading, watch);
+    };
+    data_ = resumed_ ? readAsTrained(spec_.data, resumed_->schema, read) : read(spec_.data);
+    std::vector<std::string> warnings;
+    if (resumed_) {
+        readAsItWas();
+        requireCheckpoints(spec_, options_);
+        if (Problems changed = changedDataProblems(*resumed_, data_->schema); !changed.empty())
+            throw BadInput(std::move(changed));
+        if (!resumed_->schema && isFromFiles(spec_.data))
+            warnings.emplace_back(
+                "The checkpoint is from an earlier release and has no data fingerprint, so Rondo cannot "
+                "check that the data is unchanged.");
+        if (!resumed_->schema && data_->schema.fromTestRows && !data_->schema.columns.empty())
+            warnings.emplace_back(
+                "Under differential privacy the preprocessing now comes from the test rows, so the inputs "
+                "differ from those before the checkpoint.");
+    } else if (fromFile()) {
+        warnings.push_back(checkStartingData(spec_.weights.startFrom, data_->schema, "model.start_from"));
+    }
+    if (!spec_.distill.from.empty())
+        warnings.push_back(checkStartingData(spec_.distill.from, data_->schema, "distill.from"));
+    std::erase(warnings, std::string());
+    return warnings;
 }
 
 /// Version 0.1 read data files differently. Its checkpoints continue with the data as it was then, even if
@@ -354,15 +359,12 @@ void RunFrame::publishStart() {
         sink_.publish(described);
     }
     for (const Problem& doubt : doubtsAbout(spec_, result_.model)) notice(Notice::Kind::Warning, doubt.what);
-    const std::int64_t owned = std::accumulate(own_.amounts().begin(), own_.amounts().end(), std::int64_t{0});
-    if (own_.clients() > 0 && owned < data_->train.size())
-        notice(Notice::Kind::Information, "No worker trains with " +
-                                              std::to_string(data_->train.size() - owned) + " of the " +
-                                              counted(data_->train.size(), "sample") +
-                                              ": their labels, or the workers that have them, are missing.");
-    std::string notes;
-    for (const std::string& note : data_->schema.notes) notes += (notes.empty() ? "" : " ") + note + ".";
-    if (!notes.empty()) notice(Notice::Kind::Information, notes);
+    const std::string unused =
+        unusedSamplesText(clientsOf(spec_) ? split_ : own_, *data_, clientsOf(spec_) ? "client" : "worker");
+    if (!unused.empty()) notice(Notice::Kind::Warning, unused);
+    if (const DataSchema& schema = data_->schema; !schema.summary.empty() || !schema.notes.empty())
+        notice(Notice::Kind::Information, paragraphOf(schema));
+    for (const std::string& warning : data_->schema.warnings) notice(Notice::Kind::Warning, warning + ".");
     const BlasInfo blas = blasInfo();
     if (!blas.optimised) notice(Notice::Kind::Warning, "LibTorch computes on the slow " + blas.description);
 }

@@ -105,6 +105,7 @@ class RunFrame {
 
   private:
     void prepare(const DataSource& source);
+    std::vector<std::string> readData(const DataSource& source, const LoadWatch& watch);
     void readAsItWas();
     std::string takeInitialWeights();
     void checkResume();

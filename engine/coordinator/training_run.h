@@ -18,7 +18,7 @@ class LiveModel;
 struct TrainingResult {
     Report report;
     ModelPlan model;
-    std::vector<float> weights;  ///< at the end; empty for a failed run and for modelled weights
+    std::vector<float> weights;  ///< at the end; empty for modelled weights and after most failures
     /// Enough samples for measureRanges: training samples, or test samples under differential privacy.
     Samples firstSamples = {};
 };

@@ -8,6 +8,7 @@
 #include "engine/core/random.h"
 #include "engine/core/result.h"
 #include "engine/core/text.h"
+#include "engine/data/column_guess.h"
 
 namespace rondo {
 
@@ -52,6 +53,7 @@ class Splitter {
                        [&](const DirichletSplit& s) { byDirichlet(s.alpha); },
                        [&](const LabelsSplit& s) { byLabels(static_cast<std::size_t>(s.perWorker)); },
                        [&](const WritersSplit&) { byWriters(); },
+                       [&](const ColumnSplit&) { byColumn(); },
                        [&](const auto&) { deal(shuffled(), allOwners(), shares_); },
                    },
                    how);
@@ -184,6 +186,16 @@ class Splitter {
         }
     }
 
+    void byColumn() {
+        for (std::int64_t sample = 0; sample < std::ssize(train_.writers); ++sample) {
+            const auto client = static_cast<std::size_t>(train_.writers[static_cast<std::size_t>(sample)]);
+            if (client >= clients_)
+                throw BadInput(Problem{owners_.path, "is " + std::to_string(clients_) +
+                                                         ", but split.column has more different values"});
+            parts_[client].push_back(sample);
+        }
+    }
+
     void byWriters() {
         std::vector<Indices> writers;
         for (const std::int64_t sample : shuffled()) {
@@ -278,6 +290,26 @@ ClientSplit splitOwnSamples(const RunSpec& spec, const Samples& own, std::span<c
             parts[static_cast<std::size_t>(clients[i])] = splitter.parts()[i];
     }
     return ClientSplit(parts);
+}
+
+std::string unusedSamplesText(const ClientSplit& split, const Dataset& data, const std::string& owner) {
+    const std::int64_t all = data.train.size();
+    const std::int64_t unused =
+        all - std::accumulate(split.amounts().begin(), split.amounts().end(), std::int64_t{0});
+    if (split.clients() == 0 || unused == 0) return {};
+    std::string text =
+        "No " + owner + " trains with " + std::to_string(unused) + " of the " + counted(all, "sample") + ".";
+    if (data.train.shape.isSequence()) return text;
+    std::vector<bool> owned(static_cast<std::size_t>(data.train.shape.classes));
+    for (std::int64_t client = 0; client < split.clients(); ++client)
+        for (const std::int64_t sample : split.samplesOf(client))
+            owned[data.train.labels[static_cast<std::size_t>(sample)]] = true;
+    std::vector<std::string> lost;
+    for (std::size_t label = 0; label < owned.size(); ++label)
+        if (!owned[label]) lost.push_back(data.schema.className(static_cast<std::int64_t>(label)));
+    return lost.empty() ? text
+                        : text + " The split gives these classes to no " + owner +
+                              ", so they are never learned: " + listOfNames(lost) + ".";
 }
 
 std::vector<std::int32_t> labelCounts(const ClientSplit& split, const Samples& train) {

@@ -38,6 +38,10 @@ std::vector<std::int64_t> partsOfWorkers(const RunSpec& spec);
 /// other clients have no samples there. Throws BadInput if there are fewer samples than clients.
 ClientSplit splitOwnSamples(const RunSpec& spec, const Samples& own, std::span<const std::int64_t> clients);
 
+/// A warning that names the classes of the samples that have no owner; empty if there are none. `owner` is
+/// "client" or "worker".
+std::string unusedSamplesText(const ClientSplit& split, const Dataset& data, const std::string& owner);
+
 /// The number of samples of each label that each client has, client by client. All 0 for sequences.
 std::vector<std::int32_t> labelCounts(const ClientSplit& split, const Samples& train);
 /// How much the labels of clients differ, from 0 to 1: half the sum of the differences between a client's

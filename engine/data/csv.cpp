@@ -5,6 +5,7 @@
 #include "engine/core/text.h"
 #include "engine/core/user_path.h"
 #include "engine/data/data_files.h"
+#include "engine/data/data_memory.h"
 #include "engine/data/dataset.h"
 #include "engine/data/overview.h"
 #include "engine/data/row_reader.h"
@@ -146,6 +147,8 @@ Dataset CsvData::load(const LoadOptions& options) const {
                                                 counted(features, "feature") + " each, expected at most " +
                                                 std::to_string(kMostFeatures) +
                                                 " in all: leave out rows, or columns with many categories"});
+    requireMemoryForData(count * static_cast<std::uint64_t>(reading.shape().bytes()),
+                         "the " + counted(count, "row") + " of " + path);
     Dataset data{tableSamples(reading, reading.train(), rows.train, options.watch),
                  tableSamples(reading, reading.test(), rows.test, options.watch),
                  summarised(reading, *this, 1)};

@@ -13,6 +13,7 @@
 #include "engine/core/user_path.h"
 #include "engine/data/arff.h"
 #include "engine/data/categories.h"
+#include "engine/data/data_memory.h"
 #include "engine/data/row_reader.h"
 
 namespace rondo {
@@ -157,6 +158,8 @@ TableFile openTable(const std::string& setting, const std::string& path, HeaderR
     std::error_code unknown;
     const auto size = std::filesystem::file_size(place, unknown);
     if (!unknown && size > kMostTableBytes && most > kMostTableBytes) file.refuse(tooLarge);
+    // The text and its parsed cells are in memory together.
+    if (!unknown) requireMemoryForData(3 * std::min<std::uint64_t>(size, most), "the cells of " + path);
     auto read = beginningOf(place, std::min(most, kMostTableBytes + 1), watch);
     watch.at(0);  // else a file that was read in part would be taken for damaged
     if (!read) file.refuse(read.problems()[0].what + windowsPathHint(path));

@@ -13,6 +13,20 @@ bool isKind(const auto& choice) {
     return (std::holds_alternative<Kinds>(choice) || ...);
 }
 
+bool overridesSchema(const auto& /*other*/) {
+    return false;
+}
+bool overridesSchema(const CsvData& data) {
+    return !data.ignore.empty() || !data.numeric.empty() || !data.categorical.empty() ||
+           data.dateOrder != DateOrder::Auto || data.readAs != ReadAs::Auto || data.pixelMax;
+}
+bool overridesSchema(const NpyData& data) {
+    return data.standardise || data.readAs != ReadAs::Auto || data.pixelMax;
+}
+bool overridesSchema(const ImagesData& data) {
+    return data.pixelMax.has_value();
+}
+
 /// Ordered by prominence: a message names the first one that a run uses.
 constexpr std::array kCapabilities{
     Capability{"serving", "inference serving", "task", [](const RunSpec& run) { return serves(run); }},
@@ -42,6 +56,14 @@ constexpr std::array kCapabilities{
                [](const RunSpec& run) { return run.weights.frozen > 0; }},
     Capability{"custom_layers", "custom layers", "model.kind",
                [](const RunSpec& run) { return isKind<LayersModel>(run.model); }},
+    Capability{"column_split", "the split by column", "split",
+               [](const RunSpec& run) { return isKind<ColumnSplit>(run.split); }},
+    Capability{"cifar", "CIFAR datasets", "data.kind",
+               [](const RunSpec& run) { return isKind<CifarData>(run.data); }},
+    Capability{"schema_overrides", "overrides of the data schema", "data",
+               [](const RunSpec& run) {
+                   return std::visit([](const auto& kind) { return overridesSchema(kind); }, run.data);
+               }},
     Capability{"custom_data", "CSV, image and NumPy datasets", "data.kind",
                [](const RunSpec& run) { return isKind<CsvData, ImagesData, NpyData>(run.data); }},
     Capability{"non_iid_workers", "non-IID data for workers", "split",

@@ -31,6 +31,22 @@ void checkMissingParts(const RunSpec& spec, std::int64_t parts, RuleCheck& check
     }
 }
 
+void checkClientColumn(const RunSpec& spec, const ColumnSplit& split, const Owners& owners,
+                       RuleCheck& check) {
+    check.require(std::holds_alternative<CsvData>(spec.data), "split.kind",
+                  "column needs a table, so data.kind must be csv");
+    check.require(!split.column.empty(), "split.column",
+                  "name the column that says which client a row belongs to");
+    check.require(
+        spec.quantitySkew == 0, "split.quantity_skew",
+        "must be 0 with a split by column, because the table decides how many rows each client has");
+    const auto facts = factsOfFiles(dataOf(spec));
+    if (!facts || facts->clients == 0) return;
+    check.require(owners.count == facts->clients, owners.path,
+                  "is " + std::to_string(owners.count) + ", but the column " + split.column + " defines " +
+                      counted(facts->clients, owners.word) + "; set it to " + std::to_string(facts->clients));
+}
+
 /// Whether there are samples and labels enough for all owners.
 void checkAmounts(const RunSpec& spec, const SampleShape& shape, const Owners& owners, RuleCheck& check) {
     // A machine that is sent samples from files can't count their labels before.
@@ -77,6 +93,8 @@ void checkSplit(const RunSpec& spec, RuleCheck& check) {
     check.require(
         !std::holds_alternative<WritersSplit>(spec.split) || std::holds_alternative<DigitsData>(spec.data),
         "split.kind", "writers, expected another one unless data.kind is digits: other data has no writers");
+    if (const auto* column = std::get_if<ColumnSplit>(&spec.split))
+        checkClientColumn(spec, *column, owners, check);
     checkAmounts(spec, shape, owners, check);
 }
 

@@ -13,6 +13,7 @@
 #include "engine/core/text_file.h"
 #include "engine/core/typed_input.h"
 #include "engine/core/user_path.h"
+#include "engine/data/data_files.h"
 #include "engine/settings/validate.h"
 
 namespace rondo {
@@ -65,6 +66,25 @@ void chooseRunOn(RunSpec& spec, json::value given) {
     if (serves(spec) && modelled && !memberOf(given, "run_on")) spec.runOn = RunOn::Virtual;
 }
 
+/// With a split by column, the table says how many clients or workers there are, so the settings need not.
+void countClients(RunSpec& spec, json::value given) {
+    const auto facts =
+        std::holds_alternative<ColumnSplit>(spec.split) ? factsOfFiles(spec.data) : std::nullopt;
+    if (!facts || facts->clients == 0) return;
+    if (!clientsOf(spec)) {
+        if (!memberOf(given, "workers")) spec.workers = std::min(facts->clients, RunLimits::workers);
+        return;
+    }
+    json::value* algorithm = memberOf(given, "algorithm");
+    if (algorithm && memberOf(*algorithm, "clients")) return;
+    std::visit(
+        [&](auto& kind) {
+            if constexpr (requires { kind.clients; })
+                kind.clients.clients = std::min(facts->clients, RunLimits::clients);
+        },
+        spec.algorithm);
+}
+
 /// The window clears `from` to learn without a trained model; in a file that lacks it, it was forgotten.
 void checkTeacherIsNamed(json::value given, Problems& problems) {
     json::value* distill = memberOf(given, "distill");
@@ -89,6 +109,7 @@ Result<RunSpec> runSpecFrom(const json::value& value) {
     changePaths(spec.data, [](const std::string& path) { return resolvedPath(path); });
     for (std::string* path : {&spec.weights.startFrom, &spec.distill.from, &spec.requests.path})
         *path = resolvedPath(*path);
+    if (problems.empty()) countClients(spec, value);
     if (problems.empty()) problems = validate(spec);
     if (!problems.empty()) return problems;
     return spec;

@@ -16,12 +16,11 @@
 #include <algorithm>
 
 #include "engine/core/user_path.h"
+#include "engine/data/schema_text.h"
 #include "ui/draw/controls.h"
 #include "ui/draw/sample_picture.h"
 
 namespace rondo::ui {
-
-using Use = DataOverview::Column::Use;
 
 namespace {
 
@@ -49,6 +48,7 @@ DataPreviewBox::DataPreviewBox(QWidget* parent)
       pictures_(new QLabel(this)),
       icon_(new QLabel(this)),
       words_(new QLabel(this)),
+      warnings_(new QLabel(this)),
       columns_(new QCompleter(new QStringListModel(this), this)) {
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins(0, 2, 0, 4);
@@ -80,6 +80,13 @@ DataPreviewBox::DataPreviewBox(QWidget* parent)
     column->addWidget(table_);
     column->addWidget(pictures_);
     column->addLayout(line);
+    warnings_->setObjectName(QStringLiteral("dataWarnings"));
+    warnings_->setWordWrap(true);
+    warnings_->setTextFormat(Qt::PlainText);
+    warnings_->setTextInteractionFlags(Qt::TextSelectableByMouse);
+    restyle(*warnings_, "problem", true);
+    warnings_->hide();
+    column->addWidget(warnings_);
     for (QWidget* part :
          {static_cast<QWidget*>(table_), static_cast<QWidget*>(pictures_), static_cast<QWidget*>(icon_)})
         part->hide();
@@ -156,37 +163,42 @@ QString DataPreviewBox::words() const {
 
 /// As the setting of the label has it: its name if no other column has it, else its number.
 QString DataPreviewBox::nameOf(std::size_t column) const {
-    const auto& all = overview_->columns;
+    const auto& all = overview_->schema.columns;
     const std::string& name = all[column].name;
     const auto same =
         std::count_if(all.begin(), all.end(), [&](const auto& one) { return one.name == name; });
-    return QString::fromStdString(name.empty() || same > 1 ? std::to_string(all[column].place) : name);
+    return QString::fromStdString(name.empty() || same > 1 ? std::to_string(all[column].position) : name);
 }
 
 void DataPreviewBox::show(const std::shared_ptr<const DataOverview>& overview) {
     overview_ = overview;
     QStringList names;
-    for (std::size_t i = 0; i < overview->columns.size(); ++i) names << nameOf(i);
+    for (std::size_t i = 0; i < overview->schema.columns.size(); ++i) names << nameOf(i);
     columns_->setModel(new QStringListModel(names, columns_));
     showLabel();
     fillTable();
     drawPictures();
-    say(QString::fromStdString(overview->words), false);
+    say(QString::fromStdString(paragraphOf(overview->schema)), false);
+    QStringList warnings;
+    for (const std::string& warning : overview->schema.warnings)
+        warnings << tr("Warning: %1.").arg(QString::fromStdString(warning));
+    warnings_->setText(warnings.join('\n'));
+    warnings_->setVisible(!warnings.isEmpty());
 }
 
 /// In the empty field: the column that is the label if none is chosen.
 void DataPreviewBox::showLabel() {
     if (!label_) return;
     QString name;
-    for (std::size_t i = 0; overview_ && i < overview_->columns.size(); ++i)
-        if (overview_->columns[i].use == Use::Label) name = nameOf(i);
+    for (std::size_t i = 0; overview_ && i < overview_->schema.columns.size(); ++i)
+        if (overview_->schema.columns[i].role == ColumnRole::Label) name = nameOf(i);
     label_->setPlaceholderText(name);
 }
 
 void DataPreviewBox::fillTable() {
     table_->setVisible(overview_ && !overview_->rows.empty());
     if (!overview_ || overview_->rows.empty()) return;
-    const int columns = std::min(static_cast<int>(overview_->columns.size()), kMostColumns),
+    const int columns = std::min(static_cast<int>(overview_->schema.columns.size()), kMostColumns),
               rows = std::min(static_cast<int>(overview_->rows.size()), kRows);
     table_->clear();
     table_->setColumnCount(columns);
@@ -199,19 +211,19 @@ void DataPreviewBox::fillTable() {
     // Narrow enough for all to be seen, if they are few.
     const int widest = std::clamp(width() / columns, kNarrowest, kWidest);
     for (int i = 0; i < columns; ++i) {
-        const DataOverview::Column& column = overview_->columns[static_cast<std::size_t>(i)];
-        const bool label = column.use == Use::Label, out = column.use == Use::LeftOut;
+        const ColumnSchema& column = overview_->schema.columns[static_cast<std::size_t>(i)];
+        const bool label = column.role == ColumnRole::Label, out = column.role == ColumnRole::Ignored;
         const QString name =
-            column.name.empty() ? QString::number(column.place) : QString::fromStdString(column.name);
+            column.name.empty() ? QString::number(column.position) : QString::fromStdString(column.name);
         const auto dressed = [&](QTableWidgetItem* item) {
             item->setFont(label ? bold : out ? crossed : font);
             item->setForeground(label ? theme_.accent : out ? theme_.mutedText : theme_.text);
             return item;
         };
         auto* title = dressed(new QTableWidgetItem(label ? tr("%1 (label)").arg(name) : name));
-        title->setToolTip(plainTip(label ? tr("%1: what is to be predicted").arg(name)
-                                   : out ? tr("%1 is left out. Click: predict it").arg(name)
-                                         : tr("%1. Click: predict it").arg(name)));
+        const QString meaning =
+            QStringLiteral("%1: %2.").arg(name, QString::fromStdString(columnText(column, false)));
+        title->setToolTip(plainTip(label ? meaning : tr("%1 Click to make it the label.").arg(meaning)));
         table_->setHorizontalHeaderItem(i, title);
         int width = QFontMetrics(bold).horizontalAdvance(title->text());
         for (int row = 0; row < rows; ++row) {
@@ -231,7 +243,7 @@ void DataPreviewBox::fillTable() {
     head->setFixedHeight(height + 5);
     table_->setFixedHeight(head->height() + rows * table_->rowHeight(0) + kScrollWidth + 2);
     for (int i = 0; i < columns; ++i)
-        if (overview_->columns[static_cast<std::size_t>(i)].use == Use::Label)
+        if (overview_->schema.columns[static_cast<std::size_t>(i)].role == ColumnRole::Label)
             table_->scrollTo(table_->model()->index(0, i));
 }
 
@@ -263,7 +275,7 @@ void DataPreviewBox::drawPictures() {
         painter.drawImage(QRect(box.topLeft(), inside), samplePicture(pixels, layout, theme_));
         painter.setPen(theme_.text);
         const std::size_t label = samples.labels[static_cast<std::size_t>(i)];
-        const QString name = QString::fromStdString(overview_->classes[label]);
+        const QString name = QString::fromStdString(overview_->schema.classes[label]);
         painter.drawText(QRect(box.left(), box.bottom() + 1, kTile + kGap - 2, metrics.height()),
                          Qt::AlignLeft | Qt::AlignVCenter,
                          metrics.elidedText(name, Qt::ElideRight, kTile + kGap - 2));
@@ -292,6 +304,7 @@ void DataPreviewBox::showWords() {
 
 void DataPreviewBox::say(const QString& words, bool isProblem) {
     isProblem_ = isProblem;
+    warnings_->hide();
     words_->setText(words);
     restyle(*words_, "problem", isProblem);
     restyle(*words_, "muted", !isProblem);

@@ -66,7 +66,7 @@ class DataPreviewBox final : public QWidget {
     QString saidElsewhere_;
     Theme theme_ = Theme::light();
     QTableWidget* table_;
-    QLabel *pictures_, *icon_, *words_;
+    QLabel *pictures_, *icon_, *words_, *warnings_;
     QCompleter* columns_;
     QPointer<QLineEdit> label_;  ///< the form's field
 };

@@ -214,6 +214,9 @@ void MainWindow::connectParts() {
             [this] { panels_->show({QStringLiteral("serving")}); });
     connect(files_, &SettingsFiles::statusMessage, this, &MainWindow::showStatus);
     connect(files_, &SettingsFiles::replaced, this, &MainWindow::onReplaced);
+    connect(files_, &SettingsFiles::dataOpened, this, [this] {
+        if (starter_->mayBegin()) startRun();
+    });
     connect(files_, &SettingsFiles::takenFromRun, place_, &TrainingPlace::forgetSettings);
     for (const auto replaced : {&SettingsFiles::takenFromRun, &SettingsFiles::replaced})
         connect(files_, replaced, form_, &SetupForm::showTop);

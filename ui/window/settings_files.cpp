@@ -11,6 +11,7 @@
 #include <QRegularExpression>
 #include <utility>
 
+#include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
 #include "ui/curves/comparison_file.h"
 #include "ui/draw/save_file.h"
@@ -125,8 +126,8 @@ void SettingsFiles::open(const QString& file, bool play) {
         if (QFileInfo(file).absoluteDir() != QDir(controller_.recordings().path()))
             session_.keepFolderOf(file);
         wanted_ = controller_.openRecording(file, play) ? file : QString();
-    } else if (mayReplace()) {
-        openSettings(file);
+    } else if (mayReplace() && openSettings(file)) {
+        Q_EMIT dataOpened();
     }
 }
 
@@ -190,11 +191,23 @@ void SettingsFiles::showAside() {
     if (!aside_.isEmpty()) messages_.show(Severity::Warning, std::exchange(aside_, {}));
 }
 
-void SettingsFiles::openSettings(const QString& file) {
-    if (!load(file)) return;
+/// Also accepts a dataset. Returns true if the form now holds settings that were made for one.
+bool SettingsFiles::openSettings(const QString& file) {
+    const auto forData = settingsForData(file.toStdString());
+    if (forData) {
+        const auto spec = runSpecFrom(*forData);
+        if (!spec) {
+            messages_.show(Severity::Error, QString::fromStdString(spec.error()));
+            return false;
+        }
+        document_.load(*spec);
+    } else {
+        if (!load(file)) return false;
+        session_.addRecent(document_.file());
+    }
     session_.keepFolderOf(file);
-    session_.addRecent(document_.file());
     Q_EMIT replaced();
+    return forData.has_value();
 }
 
 bool SettingsFiles::load(const QString& file) {

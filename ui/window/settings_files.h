@@ -54,13 +54,15 @@ class SettingsFiles final : public QObject {
     void takenFromRun();
     /// All settings have been replaced.
     void replaced();
+    /// A dataset was opened or dropped, and the form now holds settings that train on it.
+    void dataOpened();
     void statusMessage(const QString& text);
 
   protected:
     bool eventFilter(QObject* watched, QEvent* event) override;
 
   private:
-    void openSettings(const QString& file);
+    bool openSettings(const QString& file);
     void onRecordingOpened(const QString& file, const QString& settings);
     QString takeSettings(const QString& settings);
     bool load(const QString& file);

@@ -1,0 +1,68 @@
+#include "engine/settings/quick_start.h"
+
+#include <algorithm>
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+#include <filesystem>
+
+#include "engine/core/typed_input.h"
+#include "engine/core/user_path.h"
+#include "engine/data/data_files.h"
+#include "engine/settings/run_spec_json.h"
+
+namespace rondo {
+
+namespace {
+
+std::optional<DataSpec> dataAt(const std::string& path) {
+    const CsvData table{.path = path, .missing = MissingCells::Fill};
+    const NpyData arrays{.path = path, .standardise = true};
+    const ImagesData images{.path = path, .side = 32, .colour = true};
+    if (std::error_code unknown; std::filesystem::is_directory(path, unknown)) {
+        for (const DataSpec& data : {DataSpec(CifarData{path}), DataSpec(IdxData{path}), DataSpec(arrays)})
+            if (factsOfFiles(data)) return data;
+        return images;
+    }
+    const std::string ending = std::filesystem::path(path).extension().string();
+    const auto endsWith = [&](std::initializer_list<const char*> endings) {
+        return std::ranges::any_of(endings, [&](const char* one) { return sameName(ending, one); });
+    };
+    if (endsWith({".npz", ".npy"})) return arrays;
+    // Settings may be saved under any name.
+    if (endsWith({".csv", ".tsv", ".tab", ".arff", ".data", ".xlsx"}) && !loadJson(path)) return table;
+    if (endsWith({".txt", ".dat"}) && !loadJson(path) && factsOfFiles(table)) return table;
+    return endsWith({".zip"}) ? std::optional<DataSpec>(images) : std::nullopt;
+}
+
+}  // namespace
+
+std::optional<boost::json::value> settingsForData(const std::string& path) {
+    const std::string place = resolvedPath(path);
+    std::error_code unknown;
+    const std::optional<DataSpec> data =
+        std::filesystem::exists(place, unknown) ? dataAt(place) : std::nullopt;
+    if (!data) return std::nullopt;
+    constexpr std::int64_t kWorkers = 2, kEpochs = 20, kMinSteps = 300, kMaxSteps = 3000, kLenetSide = 28;
+    const std::optional<FileFacts> facts = factsOfFiles(*data);
+    const std::int64_t samples = facts ? facts->train : 1000;
+    const std::int64_t batch = std::clamp<std::int64_t>(samples / (4 * kWorkers), 1, 32);
+    const std::int64_t steps =
+        std::clamp(kEpochs * samples / (kWorkers * batch), kMinSteps, kMaxSteps) / 20 * 20;
+    const bool largeImages = facts && facts->shape.dims.size() == 3 &&
+                             std::min(facts->shape.dims[1], facts->shape.dims[2]) >= kLenetSide;
+    RunSpec described;
+    described.data = *data;
+    const std::filesystem::path file(place);
+    return boost::json::object{
+        {"name", (file.has_filename() ? file : file.parent_path()).filename().string()},
+        {"workers", kWorkers},
+        {"batch", batch},
+        {"data", toJson(described).at("data")},
+        {"model", largeImages ? boost::json::object{{"kind", "lenet"}}
+                              : boost::json::object{{"kind", "mlp"}, {"hidden", boost::json::array{64, 32}}}},
+        {"optimizer", {{"kind", "adam"}, {"learning_rate", largeImages ? 0.001 : 0.002}}},
+        {"stop", boost::json::object{{"steps", steps}}},
+        {"evaluate_every", steps / 20}};
+}
+
+}  // namespace rondo
