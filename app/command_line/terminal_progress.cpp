@@ -102,8 +102,11 @@ void TerminalProgress::take(const Event& event) {
             [&](const Evaluated& e) {
                 if (modelled_) return;  // such weights learn nothing
                 accuracy_ = e.testAccuracy;
-                line(format("step %6d   train loss %8.4f   test loss %8.4f   test accuracy %6.2f %%", e.step,
-                            e.trainLoss, e.testLoss, 100 * e.testAccuracy));
+                // A secure private run withholds its training loss; a diverged run has no test loss either.
+                const bool withheld = std::isnan(e.trainLoss) && !std::isnan(e.testLoss);
+                line(format("step %6d   train loss %8s   test loss %8.4f   test accuracy %6.2f %%", e.step,
+                            withheld ? "-" : format("%.4f", e.trainLoss).c_str(), e.testLoss,
+                            100 * e.testAccuracy));
             },
             [&](const StepCompleted& e) {
                 step_ = std::int64_t{e.step} + 1;

@@ -124,6 +124,11 @@ void checkModel(const RunSpec& spec, RuleCheck& check) {
         "batch, expected none or group unless algorithm.kind is single, or federated with server.kind "
         "average, no correction, proximal_mu 0, no late or buffered answers and no compression; and "
         "without weight decay: means and variances are no weights to reckon with");
+    check.require(
+        !std::holds_alternative<TextData>(spec.data) || !std::holds_alternative<NoisePrivacy>(spec.privacy),
+        "privacy.kind",
+        "differential privacy cannot protect a text, because its vocabulary comes from the private text "
+        "itself");
     const auto* transformer = std::get_if<TransformerModel>(&spec.model);
     check.require(!shape.isSequence() || transformer, "model.kind",
                   "expected transformer with data.kind sequences or text, where every position is answered");

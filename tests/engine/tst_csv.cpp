@@ -247,8 +247,8 @@ class TestCsv : public QObject {
             << "data.label: column 2 (b) of FILE has the same value in all rows, expected a "
                "column with different labels";
         QTest::newRow("names") << names
-                               << "data.path: FILE: has no column to learn from beside the label. Column 1 "
-                                  "(name) is left out: its texts are too different for categories";
+                               << "data.path: FILE: has no feature column besides the label. Column name is "
+                                  "ignored because its texts are too varied to be categories";
     }
     void problems_nameFileAndPlace() {
         QFETCH(QByteArray, text);
@@ -263,15 +263,14 @@ class TestCsv : public QObject {
         CsvData data{.path = file(text)};
         const Dataset values = loadDataset(data, 1);
         QCOMPARE(values.train.shape, (SampleShape{{1}, 24}));
-        QCOMPARE(values.notes.size(), std::size_t{1});
-        QCOMPARE(values.notes[0],
-                 "Each of the 24 numbers in mpg is learned as a class of its own, not as an amount; the "
-                 "label \"mpg in 4 ranges\" cuts amounts into classes");
+        QCOMPARE(values.schema.warnings.size(), std::size_t{1});
+        QVERIFY(values.schema.warnings[0].find("24 numbers in mpg") != std::string::npos);
+        QVERIFY(values.schema.warnings[0].find("mpg in 4 ranges") != std::string::npos);
         data.label = "mpg in 4 ranges";
         const Dataset ranges = loadDataset(data, 1);
         QCOMPARE(ranges.train.shape, (SampleShape{{1}, 4}));
-        QVERIFY(ranges.notes.empty());
-        QCOMPARE(overviewOf(data, 1'000'000)->classes,
+        QVERIFY(ranges.schema.warnings.empty());
+        QCOMPARE(overviewOf(data, 1'000'000)->schema.classes,
                  (std::vector<std::string>{"10 to 15", "16 to 21", "22 to 27", "28 to 33"}));
         for (const char* wrong : {"mpg in 1 ranges", "mpg in 4000 ranges", "mpg in x ranges"}) {
             data.label = wrong;
@@ -286,15 +285,15 @@ class TestCsv : public QObject {
         for (int i = 0; i < 60; ++i)
             text += QByteArray::number(i) + ".5," + (i < 50 ? "2" : i < 55 ? "3.5" : "7") + '\n';
         CsvData data{.path = file(text), .label = "rooms in 2 ranges"};
-        QCOMPARE(overviewOf(data, 1'000'000)->classes, (std::vector<std::string>{"2", "3.5 to 7"}));
+        QCOMPARE(overviewOf(data, 1'000'000)->schema.classes, (std::vector<std::string>{"2", "3.5 to 7"}));
         data.label = "rooms in 5 ranges";
-        QCOMPARE(overviewOf(data, 1'000'000)->classes, (std::vector<std::string>{"2", "3.5", "7"}));
+        QCOMPARE(overviewOf(data, 1'000'000)->schema.classes, (std::vector<std::string>{"2", "3.5", "7"}));
     }
     void dates_areNamedAsDates() {
         QByteArray text("sold,day\n");
         for (int i = 0; i < 40; ++i)
             text += QByteArray::number(i % 9) + (i % 2 ? ",24.12.2025\n" : ",3.1.2026\n");
-        QCOMPARE(overviewOf(CsvData{.path = file(text)}, 1'000'000)->classes,
+        QCOMPARE(overviewOf(CsvData{.path = file(text)}, 1'000'000)->schema.classes,
                  (std::vector<std::string>{"2025-12-24", "2026-01-03"}));
     }
 
@@ -305,7 +304,7 @@ class TestCsv : public QObject {
         refuses(CsvData{.path = path, .label = "size"}, "data.label: size, expected a column of " + path +
                                                             ", by number from 1 to 3 or a name: a, b, kind");
         refuses(CsvData{.path = path, .testPath = other},
-                "data.test_path: " + other + ": has no column b, expected the columns of " + path);
+                "data.test_path: " + other + ": has no feature column b, which the training data has");
     }
 
     void label_isFound_whereTheLastColumnIsNone_data() {
@@ -331,9 +330,9 @@ class TestCsv : public QObject {
                     '\n';
         const std::string path = file(text);
         const auto overview = overviewOf(CsvData{.path = path}, 1'000'000);
-        QCOMPARE(overview->classes.size(), std::size_t{3});
-        for (const auto& column : overview->columns)
-            QCOMPARE(column.use == DataOverview::Column::Use::Label, column.name == label.toStdString());
+        QCOMPARE(overview->schema.classes.size(), std::size_t{3});
+        for (const auto& column : overview->schema.columns)
+            QCOMPARE(column.role == ColumnRole::Label, column.name == label.toStdString());
     }
 
     void columnsWithLongNames_areToldApart() {
@@ -342,7 +341,7 @@ class TestCsv : public QObject {
             file(question + "price," + question + "taste,size\n1,5,1.5\n2,5,2.5\n1,3,3.5\n2,3,4.5\n");
         const auto overview =
             overviewOf(CsvData{.path = path, .label = question.toStdString() + "taste"}, 1000);
-        QCOMPARE(overview->classes, (std::vector<std::string>{"3", "5"}));
+        QCOMPARE(overview->schema.classes, (std::vector<std::string>{"3", "5"}));
     }
     void numbersOfRows_withGaps_areLeftOutToo() {
         QByteArray text("Id,n,kind\n");
@@ -369,8 +368,8 @@ class TestCsv : public QObject {
         const Dataset data = loadDataset(CsvData{.path = file(text)}, 1);
         QCOMPARE(data.train.fingerprint(),
                  loadDataset(CsvData{.path = file(clean, "clean.csv")}, 1).train.fingerprint());
-        QCOMPARE(data.notes.size(), std::size_t{1});
-        QVERIFY(QString::fromStdString(data.notes[0]).endsWith("is left out: it only numbers the rows"));
+        QCOMPARE(data.schema.notes.size(), std::size_t{1});
+        QVERIFY(QString::fromStdString(data.schema.notes[0]).endsWith("it only numbers the rows"));
     }
 
     void missingCells_areFilledOrLeftOut_ifThatIsWanted() {
@@ -384,7 +383,7 @@ class TestCsv : public QObject {
         const Dataset whole = loadDataset(data, 1);
         QCOMPARE(whole.train.size(), 3);
         QCOMPARE(whole.train.shape, (SampleShape{{3}, 2}));
-        QCOMPARE(whole.notes, std::vector<std::string>{"3 rows are left out because of missing cells"});
+        QVERIFY(whole.schema.warnings.at(0).find("exclude 3 of 8 rows") != std::string::npos);
         data.missing = MissingCells::Fill;
         const Dataset filled = loadDataset(data, 1);
         QCOMPARE(filled.train.size(), 5);  // one has no label
@@ -428,9 +427,9 @@ class TestCsv : public QObject {
                 QByteArray::number(i % 7) + ",5;" + QByteArray::number(i % 5) + ";art" + "abc"[i % 3] + '\n';
         const auto overview = overviewOf(CsvData{.path = file(text)}, 1'000'000);
         QCOMPARE(
-            QString::fromStdString(overview->words),
-            QString("60 rows with 2 numbers each, 3 classes (arta, artb, artc) in column art; separated by "
-                    "semicolons, with decimal commas; 12 rows are held back for the test."));
+            QString::fromStdString(overview->schema.summary),
+            QString("60 rows with 2 numeric features, separated by semicolons, with decimal commas. The "
+                    "label is art, with 3 classes (arta, artb, artc). 12 rows are held out for testing."));
         QCOMPARE(overview->rows[1], (std::vector<std::string>{"1,5", "1", "artb"}));
         QVERIFY(overview->whole);
         QVERIFY(!overviewOf(DigitsData{}, 1));

@@ -1,3 +1,4 @@
+#include <QTemporaryFile>
 #include <QTest>
 #include <cmath>
 
@@ -17,9 +18,8 @@ namespace {
 QString plain(const Table& table) {
     std::vector<Table::Wanted> wanted;
     for (const Table::Column& column : table.columns())
-        wanted.push_back({wanted.size(), column.words > column.numbers ? CellKind::Word : CellKind::Number});
-    std::vector<TableColumn> columns(wanted.size());
-    table.addTo(columns, wanted);
+        wanted.push_back({wanted.size(), column.words > column.numbers});
+    const std::vector<TableColumn> columns = table.read(wanted);
     QStringList lines(table.hasHeader() ? 1 : 0);
     for (const Table::Column& column : table.columns())
         if (table.hasHeader()) lines[0] += QString::fromStdString(column.name) + ',';
@@ -27,7 +27,7 @@ QString plain(const Table& table) {
         lines += QString();
         for (const TableColumn& column : columns)
             lines.last() += (column.words.empty() ? QString::number(column.number(row), 'g', 17)
-                                                  : QString::fromStdString(column.words[column.bytes[row]])) +
+                                                  : QString::fromStdString(column.words[column.codes[row]])) +
                             ',';
     }
     return lines.join('\n');
@@ -196,11 +196,10 @@ class TestTable : public QObject {
         const Table table("a b\n\"r1\" 1 x\n\"r2\" 2 y\n\"r3\" 2 x\n");
         QCOMPARE(table.nameOf(1), std::string("column 2 (a)"));
     }
-    void missingCells_areGaps_ifTheyMay() {
-        std::vector<TableColumn> columns(2);
+    void missingCells_areGaps() {
         const Table table("a,b\n1,x\nNA,y\n,\"\"\n4,x\n5,y\n");
-        table.addTo(columns, std::vector<Table::Wanted>{{0, CellKind::Number}, {1, CellKind::Word}}, {},
-                    true);
+        const auto columns = table.read(std::vector<Table::Wanted>{{0}, {1, true}});
+        QCOMPARE(columns[0].gaps.line, std::size_t{3});
         QCOMPARE(columns[0].numbers.size(), std::size_t{4});
         QVERIFY(std::isnan(columns[0].numbers[1]));
     }
@@ -216,8 +215,8 @@ class TestTable : public QObject {
     void markBeforeThreeDigits_meansWhatOtherCellsProve() {
         QFETCH(QByteArray, text);
         QFETCH(double, value);
-        std::vector<TableColumn> columns(1);
-        Table(text.toStdString()).addTo(columns, std::vector<Table::Wanted>{{0, CellKind::Number}});
+        const auto columns = Table(text.toStdString()).read(std::vector<Table::Wanted>{{0}});
+        QCOMPARE(columns[0].ambiguous.count, 0);
         QCOMPARE(columns[0].numbers[0], value);
     }
 
@@ -252,10 +251,12 @@ class TestTable : public QObject {
         QFETCH(QByteArray, text);
         QFETCH(QString, problem);
         try {
-            plain(Table(text.toStdString()));
+            QTemporaryFile file;
+            QVERIFY(file.open() && file.write(text) == text.size() && file.flush());
+            loadDataset(CsvData{.path = file.fileName().toStdString()}, 1);
             QFAIL("taken");
         } catch (const BadInput& bad) {
-            QCOMPARE(QString(bad.what()), problem);
+            QVERIFY2(QString(bad.what()).contains(": " + problem), bad.what());
         }
     }
 
@@ -273,10 +274,8 @@ class TestTable : public QObject {
         const Table table(text, false, stop.get_token());
         stop.request_stop();
         QVERIFY_EXCEPTION_THROWN(Table(text, false, stop.get_token()), DataCancelled);
-        std::vector<TableColumn> columns(1);
-        QVERIFY_EXCEPTION_THROWN(
-            table.addTo(columns, std::vector<Table::Wanted>{{0, CellKind::Byte}}, stop.get_token()),
-            DataCancelled);
+        QVERIFY_EXCEPTION_THROWN(table.read(std::vector<Table::Wanted>{{0}}, stop.get_token()),
+                                 DataCancelled);
     }
 };
 

@@ -79,7 +79,7 @@ class TestDataPreview final : public QObject {
         QVERIFY(preview().isVisible());
         QTRY_VERIFY(!preview().looking());
         QVERIFY2(preview().words().startsWith(
-                     "60 rows with 2 numbers each, 2 classes (lily, rose) in column kind"),
+                     "60 rows with 2 numeric features. The label is kind, with 2 classes (lily, rose)"),
                  qPrintable(preview().words()));
         QCOMPARE(preview().table().horizontalHeaderItem(2)->text(), QString("kind (label)"));
         QCOMPARE(preview().table().item(1, 0)->text(), QString("1,5"));
@@ -94,9 +94,9 @@ class TestDataPreview final : public QObject {
         QTest::mouseClick(head.viewport(), Qt::LeftButton, {},
                           QPoint(head.sectionViewportPosition(1) + 5, 5));
         QCOMPARE(valueAt(document_->json(), "data.label"), json::value("width"));
-        QTRY_VERIFY(preview().words().contains("5 classes (0, 1, 2, 3, 4) in column width"));
+        QTRY_VERIFY(preview().words().contains("label is width, with 5 classes (0, 1, 2, 3, 4)"));
         document_->undoStack().undo();
-        QTRY_VERIFY(preview().words().contains("in column kind"));
+        QTRY_VERIFY(preview().words().contains("label is kind"));
     }
 
     void columnsAreListed_atTheLabelsField() {

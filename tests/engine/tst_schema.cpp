@@ -1,0 +1,261 @@
+#include <QTemporaryDir>
+#include <QTest>
+#include <algorithm>
+#include <boost/json/parse.hpp>
+#include <functional>
+
+#include "engine/data/client_split.h"
+#include "engine/data/local_date.h"
+#include "engine/data/released_guesses.h"
+#include "engine/data/table_samples.h"
+#include "engine/settings/quick_start.h"
+#include "engine/settings/run_spec_json.h"
+#include "tests/support/test_main.h"
+
+namespace tst_schema {
+
+using namespace rondo;
+
+namespace {
+
+using Row = std::function<QString(int)>;
+
+/// A number that has nothing to do with the row's class.
+QString noise(int row) {
+    return QString::number(row * 37 % 61) + ".5";
+}
+QString kindOf(int row) {
+    return row % 2 == 0 ? "herb" : "shrub";
+}
+bool mentions(const std::vector<std::string>& texts, const char* word) {
+    return std::ranges::any_of(texts,
+                               [&](const std::string& text) { return text.find(word) != std::string::npos; });
+}
+
+}  // namespace
+
+class TestSchema : public QObject {
+    Q_OBJECT
+    QTemporaryDir folder_;
+    int files_ = 0;
+
+    std::string table(const QString& header, int rows, const Row& row) {
+        QString text = header.isEmpty() ? header : header + '\n';
+        for (int i = 0; i < rows; ++i) text += row(i) + '\n';
+        QFile out(folder_.filePath(QString::number(++files_) + ".csv"));
+        if (!out.open(QIODevice::WriteOnly) || out.write(text.toUtf8()) < 0) qFatal("cannot write the table");
+        return out.fileName().toStdString();
+    }
+    std::string plants() {
+        return table("height,kind", 100, [](int i) { return noise(i) + ',' + kindOf(i); });
+    }
+    static DataSchema schemaOf(const CsvData& data) { return loadDataset(data, 1).schema; }
+
+  private Q_SLOTS:
+    void cleanTable_hasNoWarnings_andItsSchemaSurvivesJson() {
+        const DataSchema schema = schemaOf({.path = plants()});
+        QCOMPARE(schema.label, "kind");
+        QCOMPARE(schema.classes, (std::vector<std::string>{"herb", "shrub"}));
+        QVERIFY(schema.warnings.empty() && schema.notes.empty());
+        QVERIFY(*schemaFrom(toJson(schema), "file") == schema);
+    }
+
+    void label_followsItsName_andADoubtfulGuessIsReported() {
+        const auto row = [](int i) { return QString::number(i % 2) + ',' + noise(i) + ',' + "CQS"[i % 3]; };
+        QCOMPARE(schemaOf({.path = table("Survived,Age,Embarked", 100, row)}).label, "Survived");
+        const DataSchema doubtful = schemaOf({.path = table("lived,Age,Embarked", 100, row)});
+        QCOMPARE(doubtful.label, "Embarked");
+        QVERIFY(mentions(doubtful.warnings, "lived"));
+    }
+
+    void sameRows_giveSameSamples_data() {
+        QTest::addColumn<QString>("header");
+        QTest::addColumn<QString>("row");  // H: the height, K: the kind, I: an index with gaps
+        QTest::addColumn<QString>("middle");
+        QTest::newRow("index with gaps") << ",height,kind"
+                                         << "I,H,K"
+                                         << "";
+        QTest::newRow("empty column") << "depth,height,kind"
+                                      << ",H,K"
+                                      << "";
+        QTest::newRow("repeated header") << "height,kind"
+                                         << "H,K"
+                                         << "height,kind\n";
+        QTest::newRow("comments") << "# a; b; c\n# d; e; f\nheight,kind"
+                                  << "H,K"
+                                  << "# second day\n";
+        QTest::newRow("ARFF")
+            << "% plants\n@relation p\n@attribute height real\n@attribute 'kind' {herb, shrub}\n@data"
+            << "H, 'K'"
+            << "% second day\n";
+    }
+    void sameRows_giveSameSamples() {
+        QFETCH(QString, header);
+        QFETCH(QString, row);
+        QFETCH(QString, middle);
+        const std::string path = table(header, 100, [&](int i) {
+            return (i == 50 ? middle : "") + QString(row)
+                                                 .replace('I', QString::number(i + i / 9))
+                                                 .replace('H', noise(i))
+                                                 .replace('K', kindOf(i));
+        });
+        QCOMPARE(schemaOf({.path = path}).fingerprint, schemaOf({.path = plants()}).fingerprint);
+    }
+
+    void spellingsOfALabel_areOneClass_unlessOverridden() {
+        const QStringList spellings{"Herb", "herb.", "herb", "herb", "bl\u00FCte", "blu\u0308te"};
+        CsvData data{.path =
+                         table("height,kind", 120, [&](int i) { return noise(i) + ',' + spellings[i % 6]; })};
+        QCOMPARE(schemaOf(data).classes.size(), std::size_t{2});
+        QVERIFY(mentions(schemaOf(data).warnings, "\"Herb\" as \"herb\""));
+        data.categorical = {"kind"};
+        QCOMPARE(schemaOf(data).classes.size(), std::size_t{5});
+    }
+
+    void testLabels_thatTrainingLacks_areNamed() {
+        const std::string test = table("height,kind", 10, [](int i) { return noise(i) + ",tree"; });
+        QVERIFY(mentions(schemaOf({.path = plants(), .testPath = test}).warnings, "\"tree\""));
+    }
+
+    void textAmongNumbers_isMissing_andReported() {
+        const auto with = [&](const QString& gap) {
+            const auto row = [&](int i) { return (i % 5 == 1 ? gap : noise(i)) + ',' + kindOf(i); };
+            return schemaOf({.path = table("height,kind", 100, row), .missing = MissingCells::Fill});
+        };
+        QCOMPARE(with("#DIV/0!").fingerprint, with("").fingerprint);
+        QVERIFY(mentions(with("#DIV/0!").warnings, "#DIV/0!"));
+    }
+
+    void copyOfTheLabel_isALeak_untilIgnored() {
+        CsvData data{
+            .path = table("woody,height,kind", 100,
+                          [](int i) { return (i % 2 ? "yes," : "no,") + noise(i) + ',' + kindOf(i); }),
+            .label = "kind"};
+        QVERIFY(mentions(schemaOf(data).warnings, "woody"));
+        data.ignore = {"woody"};
+        QVERIFY(schemaOf(data).warnings.empty());
+        QCOMPARE(schemaOf(data).fingerprint, schemaOf({.path = plants()}).fingerprint);
+        data.ignore = {"wody"};
+        QVERIFY_EXCEPTION_THROWN(schemaOf(data), BadInput);
+    }
+
+    void dates_areReadInTheOrderThatTheColumnProves() {
+        const auto written = [&](const char* form, int days, DateOrder order = DateOrder::Auto) {
+            const auto row = [&](int i) {
+                return '"' + QLocale::c().toString(QDate(2021, 1 + i % 12, 1 + i % days), form) + "\"," +
+                       noise(i) + ',' + kindOf(i);
+            };
+            return schemaOf({.path = table("sown,height,kind", 100, row), .dateOrder = order});
+        };
+        for (const char* form : {"MM/dd/yyyy", "d/M/yy", "dd-MM-yyyy", "MMM d, yyyy", "dd-MMM-yy"})
+            QCOMPARE(written(form, 25).fingerprint, written("yyyy-MM-dd", 25).fingerprint);
+        QVERIFY(mentions(written("MM/dd/yyyy", 11).notes, "data.date_order"));
+        QCOMPARE(written("MM/dd/yyyy", 11, DateOrder::MonthFirst).fingerprint,
+                 written("yyyy-MM-dd", 11).fingerprint);
+        QCOMPARE(localDate("1/13/1970 6:00 PM").read(DateOrder::Auto), std::optional(12.75));
+        QVERIFY(!localDate("1.2.24").valid());
+    }
+
+    void squareTable_isAnImageOnlyWithEvidence_andIsScaledByItsRange() {
+        const auto named = [&](const QString& stem, int levels) {
+            QStringList names;
+            for (int i = 0; i < 64; ++i) names << stem + QString::number(i);
+            return table(names.join(',') + ",kind", 60, [&](int row) {
+                QString text;
+                for (int i = 0; i < 64; ++i)
+                    text += QString::number(qHash(row * 64 + i, 1) / 7 % static_cast<unsigned>(levels)) + ',';
+                return text + kindOf(row);
+            });
+        };
+        CsvData symptoms{.path = named("symptom_", 2)};
+        QVERIFY(loadDataset(symptoms, 1).train.shape.isPoint());
+        symptoms.readAs = ReadAs::Image;
+        QVERIFY(schemaOf(symptoms).image);
+        const CsvData digits{.path = named("pixel_", 17)};
+        QCOMPARE(schemaOf(digits).image->white, 16.0);
+        QCOMPARE(std::ranges::max(loadDataset(digits, 1).train.pixels), 255);
+        QCOMPARE(std::ranges::max(loadDataset(withReleasedGuesses(digits), 1).train.pixels), 16);
+    }
+
+    void releasedGuesses_keepTheLastColumnAsTheLabel() {
+        const auto row = [](int i) { return QString::number(i % 2) + ',' + noise(i) + ',' + "CQS"[i % 3]; };
+        QCOMPARE(schemaOf(withReleasedGuesses({.path = table("Survived,Age,Embarked", 100, row)})).label,
+                 "Embarked");
+    }
+
+    void inference_encodesRowsAsTrainingDid_inAnyColumnOrder() {
+        const auto soil = [](int i) { return QString(i % 3 ? "clay" : "sand"); };
+        const std::string path =
+            table("height,soil,kind", 50, [&](int i) { return noise(i) + ',' + soil(i) + ',' + kindOf(i); });
+        const Dataset data = loadDataset(CsvData{.path = path, .testPath = path}, 1);
+        const EncodedRows rows =
+            encodeTable(table("note,Soil,height", 50, [&](int i) { return "x," + soil(i) + ',' + noise(i); }),
+                        data.schema);
+        QCOMPARE(rows.inputs, data.test.values);
+        QVERIFY(rows.labels.empty() && rows.warnings.empty());
+        QVERIFY(
+            mentions(encodeTable(table("soil,height", 1, [](int) { return "peat,1"; }), data.schema).warnings,
+                     "peat"));
+        QVERIFY_EXCEPTION_THROWN(encodeTable(plants(), data.schema), BadInput);
+    }
+
+    void underDifferentialPrivacy_aTrainingRowChangesOnlyItsOwnSample() {
+        const auto with = [&](int changed, bool separateTest) {
+            const auto row = [&](int i) {
+                return i == changed ? "987654321,secret,herb"
+                                    : noise(i) + (i % 3 ? ",clay," : ",sand,") + kindOf(i);
+            };
+            CsvData data{
+                .path = table("pay,soil,kind", 100, row), .label = "kind", .use = {.privateRows = true}};
+            if (separateTest) data.testPath = table("pay,soil,kind", 30, [&](int i) { return row(i + 100); });
+            return loadDataset(data, 1);
+        };
+        for (const bool separateTest : {false, true}) {
+            const Dataset before = with(-1, separateTest);
+            int trainingRows = 0;
+            for (int changed = 0; changed < 10; ++changed) {
+                const Dataset after = with(changed, separateTest);
+                if (after.test.fingerprint() != before.test.fingerprint()) continue;  // a public row
+                ++trainingRows;
+                QVERIFY(after.schema.shareable() == before.schema.shareable());
+                int different = 0;
+                for (std::size_t i = 0; i < before.train.values.size(); i += 3)
+                    different += after.train.values[i] != before.train.values[i] ? 1 : 0;
+                QCOMPARE(different, 1);
+            }
+            QVERIFY(trainingRows > 0);
+        }
+    }
+
+    void splitByColumn_givesEachValueAClient_evenWithASingleRow() {
+        const std::string path = table("hospital,height,kind", 100, [](int i) {
+            return QString::number(i < 10 ? i + 3 : i % 3) + ',' + noise(i) + ',' + kindOf(i);
+        });
+        auto json = boost::json::parse(R"({"data": {"kind": "csv"}, "algorithm": {"kind": "federated"},
+            "split": {"kind": "column", "column": "hospital"}, "stop": {"rounds": 1}})");
+        json = withAssignment(json, "data.path=" + path).value();
+        const auto spec = runSpecFrom(json);
+        QVERIFY2(spec.ok(), spec.ok() ? "" : spec.error().c_str());
+        const Dataset data = loadDataset(spec->data, 1);
+        QCOMPARE(data.train.shape.features(), 1);
+        QCOMPARE(data.schema.columns[0].categories.at(10), "10");
+        const ClientSplit split = splitAmongClients(*spec, data.train);
+        QCOMPARE(split.clients(), 13);
+        for (std::size_t client = 3; client < 13; ++client) QCOMPARE(split.amounts()[client], 1);
+        const auto wrong = runSpecFrom(withAssignment(json, "algorithm.clients=5").value());
+        QVERIFY(!wrong.ok() && wrong.error().find("13 clients") != std::string::npos);
+    }
+
+    void dataFile_getsSettingsOfItsOwn() {
+        const auto spec = runSpecFrom(settingsForData(plants()).value());
+        QVERIFY2(spec.ok(), spec.ok() ? "" : spec.error().c_str());
+        QVERIFY(std::holds_alternative<CsvData>(spec->data));
+        QVERIFY(!settingsForData(table(R"({"workers": 2})", 0, {})));
+    }
+};
+
+RONDO_TEST(TestSchema)
+
+}  // namespace tst_schema
+
+#include "tst_schema.moc"
