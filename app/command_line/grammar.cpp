@@ -16,7 +16,8 @@ namespace {
 void addSettings(CLI::App& command, SettingsOptions& settings) {
     command
         .add_option("settings", settings.file,
-                    "Settings of the run: a JSON file, or the name of a preset such as welcome")
+                    "Settings of the run: a JSON file, the name of a preset such as welcome, or a dataset "
+                    "such as data.csv")
         ->type_name(kPresetOrFile)
         ->required();
     command
