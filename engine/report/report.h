@@ -13,6 +13,7 @@
 #include "engine/config/run_spec.h"
 #include "engine/data/schema.h"
 #include "engine/events/event.h"
+#include "engine/report/bottleneck.h"
 #include "engine/report/rank_figures.h"
 #include "engine/serving/serving_figures.h"
 
@@ -74,10 +75,12 @@ struct Report {
     /// Share of the test pictures of other classes that get the back door's label once they have its mark.
     std::optional<double> backdoorAccuracy;
     std::optional<double> epsilon;  ///< of differential privacy, that was spent
+    std::int64_t secureRounds = 0;  ///< for summarisePrivacy
     /// By number of client or worker: who lied, and who was left out by the defence more often than not. The
     /// latter only with a defence that leaves out whole updates.
     std::vector<std::int64_t> liars;
     std::optional<std::vector<std::int64_t>> leftOut;
+    Bottleneck bottleneck;
     boost::json::object predicted;
     std::uint64_t eventsDropped = 0;
 };
