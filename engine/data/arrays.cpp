@@ -20,6 +20,7 @@
 #include "engine/data/held_back.h"
 #include "engine/data/npy.h"
 #include "engine/data/overview.h"
+#include "engine/data/sample_summary.h"
 
 namespace rondo {
 
@@ -432,9 +433,8 @@ Dataset NpyData::load(const LoadOptions& options) const {
                 ", so that value is read as white. Set data.pixel_max to choose another white level");
         data.schema.classes = set.classes;
         data.schema.fromTestRows = use.privateRows;
-        data.schema.summary = counted(data.train.size(), "training sample") + " and " +
-                              counted(data.test.size(), "test sample") + ", " + classesText(set.classes) +
-                              ".";
+        data.schema.summary =
+            summaryOfSamples(data.train.shape, set.classes, {count, data.test.size(), !hasTest, train});
         if (set.layout.flat)
             describeArrayRows(data, standardise);
         else
@@ -454,7 +454,8 @@ ArrayBeginning beginningOfArrays(const NpyData& data, std::size_t samples, std::
                               set.classes,
                               static_cast<std::int64_t>(set.labels[0].size()),
                               set.pairs.size() > 1 ? static_cast<std::int64_t>(set.labels[1].size()) : 0,
-                              set.samples[0].dims[0] == static_cast<std::int64_t>(set.labels[0].size()),
+                              set.samples.front().dims[0] == std::ssize(set.labels.front()) &&
+                                  set.samples.back().dims[0] == std::ssize(set.labels.back()),
                               set.note()};
     });
 }

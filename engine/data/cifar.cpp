@@ -7,6 +7,7 @@
 #include "engine/core/user_path.h"
 #include "engine/data/data_memory.h"
 #include "engine/data/dataset.h"
+#include "engine/data/sample_summary.h"
 
 namespace rondo {
 
@@ -95,8 +96,7 @@ Dataset CifarData::load(const LoadOptions& /*options*/) const {
         data.schema.notes.push_back("The classes are numbered, because " + set.namesFile +
                                     " is missing or does not list their names");
     }
-    data.schema.summary = counted(set.trainSamples, "image") + ", " + classesText(names) + "; " +
-                          std::to_string(set.testSamples) + " more for the test.";
+    data.schema.summary = summaryOfSamples(data.train.shape, names, {set.trainSamples, set.testSamples});
     return data;
 }
 

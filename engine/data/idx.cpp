@@ -6,6 +6,7 @@
 #include "engine/core/user_path.h"
 #include "engine/data/data_files.h"
 #include "engine/data/dataset.h"
+#include "engine/data/sample_summary.h"
 
 namespace rondo {
 
@@ -123,10 +124,15 @@ Dataset IdxData::load(const LoadOptions&) const {
     return forDataPath(path, kExpectedFolder, [&] {
         Contents all = contentsOf(*this);
         const bool transposed = all.set.transposed();
-        return Dataset{samplesOf(all.set.trainImages, all.train, std::move(all.trainLabels), all.labelling,
-                                 train, transposed),
-                       samplesOf(all.set.testImages, all.test, std::move(all.testLabels), all.labelling, test,
-                                 transposed)};
+        Dataset data{samplesOf(all.set.trainImages, all.train, std::move(all.trainLabels), all.labelling,
+                               train, transposed),
+                     samplesOf(all.set.testImages, all.test, std::move(all.testLabels), all.labelling, test,
+                               transposed)};
+        for (std::int64_t label = 0; label < all.labelling.classes; ++label)
+            data.schema.classes.push_back(std::to_string(label));
+        data.schema.summary =
+            summaryOfSamples(data.train.shape, data.schema.classes, {data.train.size(), data.test.size()});
+        return data;
     });
 }
 

@@ -5,6 +5,7 @@
 #include <initializer_list>
 #include <map>
 #include <optional>
+#include <set>
 
 #include "engine/core/text.h"
 #include "engine/core/typed_input.h"
@@ -20,6 +21,7 @@ namespace fs = std::filesystem;
 constexpr std::size_t kMostImages = 1'000'000;
 constexpr std::size_t kMostImageClasses = 255;
 constexpr int kMostFoldersAbove = 3;
+constexpr int kMaxImageNesting = 16;
 
 class ImageSearch {
   public:
@@ -54,7 +56,10 @@ class ImageSearch {
             found_.classes.push_back(name);
             if (take(path, label, found_.train) == 0) refuseFile(path, "has no pictures");
         }
-        if (!train) return;
+        if (!train) {
+            warnAboutStrayImages(folder);
+            return;
+        }
         // Published tests may have no folders for the classes, since the answers are secret.
         Folders test;
         for (const auto& names : {testNames, otherNames})
@@ -74,6 +79,13 @@ class ImageSearch {
             if (known == found_.classes.end()) refuseFile(path, "is a class that " + root + " doesn't have");
             take(path, static_cast<std::uint8_t>(known - found_.classes.begin()), found_.test);
         }
+        for (const char* const name : otherNames)
+            if (const auto part = partOf(parts, {name});
+                part && !test.empty() && !test.begin()->second.starts_with(*part + '/'))
+                if (const UnusedImages unused = unusedImagesIn(*part); unused.count > 0)
+                    found_.warnings.push_back("Skipped " + unused.text() + " in the validation folder " +
+                                              *part + ", because another folder provides the test set");
+        warnAboutStrayImages(folder);
     }
 
     ImageFolder found() {
@@ -134,11 +146,11 @@ class ImageSearch {
     /// Adds the pictures of a class, in the order of their names, and returns how many there are.
     std::size_t take(const std::string& folder, std::uint8_t label, std::vector<LabelledImage>& into,
                      int depth = 0) {
-        constexpr int kMaxNesting = 16;
+        visited_.insert(folder);
         const std::size_t before = into.size();
         eachEntry(folder, [&](const FileTree::Entry& entry, const std::string& name) {
             // Links to folders are not followed here, because they can form a cycle.
-            if (entry.isFolder && !entry.isLink && depth < kMaxNesting) {
+            if (entry.isFolder && !entry.isLink && depth < kMaxImageNesting) {
                 take(entry.path, label, into, depth + 1);
                 return;
             }
@@ -154,7 +166,41 @@ class ImageSearch {
         return into.size() - before;
     }
 
+    struct UnusedImages {
+        std::size_t count = 0, entriesSeen = 0;
+        std::string first;
+
+        /// A large unrelated folder beside the data must not hold up the run.
+        bool gaveUp() const { return entriesSeen > kMostImages; }
+        std::string text() const { return (gaveUp() ? "at least " : "") + counted(count, "image"); }
+    };
+    /// Counts the images that were neither taken nor counted before. Unreadable folders are ignored.
+    UnusedImages unusedImagesIn(const std::string& folder) {
+        UnusedImages unused;
+        countUnused(folder, 0, unused);
+        return unused;
+    }
+    void countUnused(const std::string& folder, int depth, UnusedImages& unused) {
+        if (depth > kMaxImageNesting || unused.gaveUp() || !visited_.insert(folder).second) return;
+        const auto entries = found_.files->list(folder);
+        if (!entries) return;
+        unused.entriesSeen += entries->size();
+        for (const FileTree::Entry& entry : *entries) {
+            if (isHidden(entry)) continue;
+            // A link is followed only at the top, where it may stand for a class or a split.
+            if (entry.isFolder && (!entry.isLink || depth == 0)) countUnused(entry.path, depth + 1, unused);
+            if (!entry.isRegularFile || !hasPictureName(entry.name)) continue;
+            if (unused.count++ == 0 || entry.path < unused.first) unused.first = entry.path;
+        }
+    }
+    void warnAboutStrayImages(const std::string& folder) {
+        if (const UnusedImages unused = unusedImagesIn(folder); unused.count > 0)
+            found_.warnings.push_back("Skipped " + unused.text() + " outside the class folders, such as " +
+                                      unused.first + ". An image needs a class folder to get a label");
+    }
+
     ImageFolder found_;
+    std::set<std::string> visited_;  ///< folders whose images were taken or counted
     std::vector<std::string> skipped_;
 };
 

@@ -1,3 +1,7 @@
+#include "engine/data/images.h"
+
+#include <algorithm>
+#include <limits>
 #include <thread>
 
 #include "engine/core/plain_number.h"
@@ -9,8 +13,7 @@
 #include "engine/data/dataset.h"
 #include "engine/data/file_problem.h"
 #include "engine/data/held_back.h"
-#include "engine/data/image_folder.h"
-#include "engine/data/picture.h"
+#include "engine/data/sample_summary.h"
 
 namespace rondo {
 
@@ -42,7 +45,7 @@ std::vector<LabelledImage> pickImages(const std::vector<LabelledImage>& images, 
 }
 
 /// Sensors with 10, 12 or 14 bits store their values in 16-bit files. Empty if there are no such files.
-std::optional<double> guessedWhiteLevel(const FileTree& files, const std::vector<LabelledImage>& images,
+std::optional<double> guessedWhiteLevel(const FileTree& files, std::span<const LabelledImage> images,
                                         const LoadOptions& options) {
     std::vector<int> brightest(images.size());
     shareWork(images.size(), options.threads, [&](std::size_t i) {
@@ -56,58 +59,74 @@ std::optional<double> guessedWhiteLevel(const FileTree& files, const std::vector
     return PictureFormat{}.white;
 }
 
+std::uint64_t plannedPixelValues(const ImagePlan& plan) {
+    return static_cast<std::uint64_t>(plan.format.bytes()) *
+           (plan.folder.train.size() + plan.folder.test.size());
+}
+
 }  // namespace
+
+ImagePlan planImages(const ImagesData& spec, const LoadOptions& options, std::size_t maxProbed) {
+    const std::string expected(spec.expectedPath);
+    ImagePlan plan{forDataPath(spec.path, expected, [&] { return findImages(resolvedPath(spec.path)); }),
+                   {spec.side, spec.colour}};
+    ImageFolder& found = plan.folder;
+    const bool hasTest = !found.test.empty();
+    const auto count = static_cast<std::int64_t>(found.train.size());
+    const SampleChoice chosen = drawSamples(
+        count, hasTest ? 0 : heldBackOf(count, spec.test, spec.path, "picture"), spec.train, options.seed);
+    if (!hasTest) found.test = pickImages(found.train, chosen.test);
+    found.train = pickImages(found.train, chosen.train);
+
+    const std::uint64_t values = plannedPixelValues(plan);
+    if (values > kMostImageValues)
+        throw BadInput(Problem{"data.side", std::to_string(spec.side) + ": the pictures have " +
+                                                std::to_string(values) + " values, expected at most " +
+                                                std::to_string(kMostImageValues) +
+                                                ": choose a smaller size or fewer samples"});
+    DataSchema& schema = plan.data.schema;
+    schema.warnings = found.warnings;
+    std::optional<double> white = spec.pixelMax;
+    if (!white) {
+        const std::span<const LabelledImage> images = spec.use.privateRows ? found.test : found.train;
+        plan.whole = images.size() <= maxProbed;
+        white = forDataPath(spec.path, expected, [&] {
+            return guessedWhiteLevel(*found.files, plan.whole ? images : images.first(maxProbed), options);
+        });
+        if (white && *white != PictureFormat{}.white)
+            schema.warnings.push_back(
+                "The 16-bit images have no value above " + plainNumber(*white) +
+                ", so that value is read as white. Set data.pixel_max to choose another white level");
+    }
+    plan.format.white = white.value_or(plan.format.white);
+    const SampleShape shape{spec.shape().dims, std::ssize(found.classes)};
+    plan.data.train.shape = plan.data.test.shape = shape;
+    for (const LabelledImage& image : found.train) plan.data.train.labels.push_back(image.label);
+    for (const LabelledImage& image : found.test) plan.data.test.labels.push_back(image.label);
+    schema.classes = found.classes;
+    schema.fromTestRows = spec.use.privateRows;
+    schema.image = ImageSchema{.white = white.value_or(255)};
+    schema.summary =
+        summaryOfSamples(shape, found.classes, {count, std::ssize(found.test), !hasTest, spec.train});
+    checkClassCoverage(plan.data);
+    return plan;
+}
 
 /// All pictures of a folder as findImages() finds them, scaled to one size by readPicture(). They are in
 /// random order, and the seed chooses those that are held back.
 Dataset ImagesData::load(const LoadOptions& options) const {
-    const std::string expected(expectedPath);
-    ImageFolder found = forDataPath(path, expected, [&] { return findImages(resolvedPath(path)); });
-    const bool hasTest = !found.test.empty();
-    const auto count = static_cast<std::int64_t>(found.train.size());
-    const SampleChoice chosen =
-        drawSamples(count, hasTest ? 0 : heldBackOf(count, test, path, "picture"), train, options.seed);
-    if (!hasTest) found.test = pickImages(found.train, chosen.test);
-    found.train = pickImages(found.train, chosen.train);
-
-    PictureFormat format{side, colour};
-    const auto values = static_cast<std::uint64_t>(format.bytes()) * (found.train.size() + found.test.size());
-    if (values > kMostImageValues)
-        throw BadInput(Problem{"data.side", std::to_string(side) + ": the pictures have " +
-                                                std::to_string(values) + " values, expected at most " +
-                                                std::to_string(kMostImageValues) +
-                                                ": choose a smaller size or fewer samples"});
-    requireMemoryForData(values, "the images of " + path);
-    const std::optional<double> white = pixelMax ? pixelMax : forDataPath(path, expected, [&] {
-        return guessedWhiteLevel(*found.files, use.privateRows ? found.test : found.train, options);
-    });
-    format.white = white.value_or(format.white);
-    if (!pixelMax && format.white != PictureFormat{}.white)
-        found.warnings.push_back(
-            "The 16-bit images have no value above " + plainNumber(format.white) +
-            ", so that value is read as white. Set data.pixel_max to choose another white level");
+    ImagePlan plan = planImages(*this, options, std::numeric_limits<std::size_t>::max());
+    const ImageFolder& found = plan.folder;
+    requireMemoryForData(plannedPixelValues(plan), "the images of " + path);
     const double learned =
         static_cast<double>(found.train.size()) / static_cast<double>(found.train.size() + found.test.size());
-    const auto samplesOf = [&](const std::vector<LabelledImage>& images, double from, double to) {
-        Samples samples;
-        samples.shape = {shape().dims, static_cast<std::int64_t>(found.classes.size())};
-        samples.pixels =
-            readImages(*found.files, images, format, options.threads, options.watch.part(from, to));
-        for (const LabelledImage& image : images) samples.labels.push_back(image.label);
-        return samples;
-    };
-    return forDataPath(path, expected, [&] {
-        Dataset data{samplesOf(found.train, 0, learned), samplesOf(found.test, learned, 1)};
-        data.schema.classes = found.classes;
-        data.schema.warnings = found.warnings;
-        data.schema.fromTestRows = use.privateRows;
-        data.schema.image = ImageSchema{.white = white.value_or(255)};
-        data.schema.summary = counted(count, "image") + ", " + classesText(found.classes) + "; " +
-                              std::to_string(found.test.size()) +
-                              (hasTest ? " more for the test." : " of them held out for the test.");
-        checkClassCoverage(data);
-        return data;
+    forDataPath(path, std::string(expectedPath), [&] {
+        plan.data.train.pixels = readImages(*found.files, found.train, plan.format, options.threads,
+                                            options.watch.part(0, learned));
+        plan.data.test.pixels = readImages(*found.files, found.test, plan.format, options.threads,
+                                           options.watch.part(learned, 1));
     });
+    return std::move(plan.data);
 }
 
 OwnSamples lookAt(const ImagesData& data) {

@@ -11,9 +11,9 @@
 #include "engine/data/data_files.h"
 #include "engine/data/file_problem.h"
 #include "engine/data/held_back.h"
-#include "engine/data/image_folder.h"
-#include "engine/data/picture.h"
+#include "engine/data/images.h"
 #include "engine/data/row_reader.h"
+#include "engine/data/sample_summary.h"
 
 namespace rondo {
 
@@ -37,14 +37,6 @@ std::string characterName(char32_t character) {
     }
 }
 
-std::string sizeWords(const SampleShape& shape) {
-    return std::to_string(shape.dims[1]) + " × " + std::to_string(shape.dims[2]) + " pixels";
-}
-
-std::string testWords(std::int64_t test, const std::string& noun) {
-    return "; " + counted(test, noun) + (test == 1 ? " is" : " are") + " held back for the test";
-}
-
 DataOverview overview(const CsvData& data, std::size_t most, const LoadWatch& watch) {
     return tableOverview(data, most, watch);
 }
@@ -53,28 +45,20 @@ DataOverview overview(const CifarData& data, std::size_t, const LoadWatch& watch
     const CifarFiles files = findCifar(data);
     Dataset some = loadDataset(CifarData{data.path, kShownPictures, 1, data.coarse}, 1, 1, watch);
     some.schema.summary =
-        counted(files.trainSamples, "image") + ", " + classesText(some.schema.classes) + ".";
+        summaryOfSamples(some.train.shape, some.schema.classes, {files.trainSamples, files.testSamples});
     return {.schema = std::move(some.schema), .pictures = std::move(some.train)};
 }
 
 /// Some pictures of each class.
-DataOverview overview(const ImagesData& data, std::size_t, const LoadWatch& watch) {
-    const std::string expected(data.expectedPath);
-    const ImageFolder folder =
-        forDataPath(data.path, expected, [&] { return findImages(resolvedPath(data.path)); });
-    const auto count = static_cast<std::int64_t>(folder.train.size());
-    DataOverview found;
-    found.schema.classes = folder.classes;
-    found.schema.warnings = folder.warnings;
-    found.schema.summary = counted(count, "picture") + ", " + classesText(folder.classes) + "; scaled to " +
-                           sizeWords(data.shape()) + (data.colour ? "" : ", grey");
-    found.schema.summary +=
-        folder.test.empty() ? testWords(heldBackOf(count, data.test, data.path, "picture"), "picture") + "."
-                            : "; " + std::to_string(folder.test.size()) + " more for the test.";
-    forDataPath(data.path, expected, [&] {
+DataOverview overview(const ImagesData& data, std::size_t most, const LoadWatch& watch) {
+    constexpr std::size_t kBytesPerProbe = 8192;
+    ImagePlan plan = planImages(data, {.watch = watch}, most / kBytesPerProbe);
+    const ImageFolder& folder = plan.folder;
+    DataOverview found{.schema = std::move(plan.data.schema), .whole = plan.whole};
+    forDataPath(data.path, std::string(data.expectedPath), [&] {
         std::vector<std::vector<const LabelledImage*>> byClass(folder.classes.size());
         for (const LabelledImage& image : folder.train) byClass[image.label].push_back(&image);
-        const PictureFormat format{data.side, data.colour, data.pixelMax.value_or(PictureFormat{}.white)};
+        const PictureFormat& format = plan.format;
         const auto size = static_cast<std::size_t>(format.bytes());
         found.pictures.shape = {data.shape().dims, static_cast<std::int64_t>(folder.classes.size())};
         for (std::size_t i = 0; found.pictures.labels.size() < kShownPictures && i < kShownPictures; ++i)
@@ -96,10 +80,9 @@ DataOverview overview(const IdxData& data, std::size_t, const LoadWatch& watch) 
     Dataset some =
         IdxData{data.path, std::min<std::int64_t>(kShownPictures, facts.train), data.test}.load({});
     DataOverview found;
-    for (std::int64_t i = 0; i < facts.shape.classes; ++i) found.schema.classes.push_back(std::to_string(i));
-    found.schema.summary = counted(facts.train, "picture") + " of " + sizeWords(facts.shape) + ", " +
-                           std::to_string(facts.shape.classes) + " classes; " +
-                           std::to_string(some.test.size()) + " more for the test.";
+    found.schema.classes = std::move(some.schema.classes);
+    found.schema.summary =
+        summaryOfSamples(facts.shape, found.schema.classes, {facts.train, some.test.size()});
     found.pictures = std::move(some.train);
     return found;
 }
@@ -109,15 +92,21 @@ DataOverview overview(const NpyData& data, std::size_t most, const LoadWatch& wa
     const SampleShape& shape = arrays.samples.shape;
     DataOverview found;
     found.whole = arrays.whole;
+    if (arrays.whole) {
+        // Some warnings need every value, so the arrays are loaded as for a run.
+        DataSchema loaded = data.load({.watch = watch}).schema;
+        found.schema.summary = std::move(loaded.summary);
+        found.schema.notes = std::move(loaded.notes);
+        found.schema.warnings = std::move(loaded.warnings);
+    } else {
+        const bool heldOut = arrays.test == 0;
+        const std::int64_t test =
+            heldOut ? heldBackOf(arrays.train, data.test, data.path, "sample") : arrays.test;
+        found.schema.summary =
+            summaryOfSamples(shape, arrays.classes, {arrays.train, test, heldOut, data.train});
+        if (!arrays.note.empty()) found.schema.notes.push_back(arrays.note);
+    }
     found.schema.classes = std::move(arrays.classes);
-    found.schema.summary = (shape.isPoint() ? counted(arrays.train, "sample") + " with " +
-                                                  counted(shape.features(), "number") + " each"
-                                            : counted(arrays.train, "picture") + " of " + sizeWords(shape)) +
-                           ", " + classesText(found.schema.classes);
-    found.schema.summary +=
-        arrays.test > 0 ? "; " + std::to_string(arrays.test) + " more for the test."
-                        : testWords(heldBackOf(arrays.train, data.test, data.path, "sample"), "sample") + ".";
-    if (!arrays.note.empty()) found.schema.summary += " " + arrays.note + ".";
     if (!shape.isPoint()) found.pictures = std::move(arrays.samples);
     return found;
 }

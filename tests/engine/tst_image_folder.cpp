@@ -15,6 +15,7 @@
 #include "engine/data/data_files.h"
 #include "engine/data/dataset.h"
 #include "engine/data/image_folder.h"
+#include "engine/data/overview.h"
 #include "engine/data/picture.h"
 #include "tests/support/samples/zip_file.h"
 #include "tests/support/test_main.h"
@@ -349,6 +350,20 @@ class TestImageFolder : public QObject {
         test::ZipEntry huge{"b/1.png", good, 100};
         huge.body.resize(64'000'001);
         QVERIFY(problem(huge).contains(QRegularExpression("b/1.png: (is larger than 64 MB|can't be read)")));
+    }
+    void unusedImages_areCounted_inRunAndOverview() {
+        for (const char* name : {"train/cat", "train/dog", "val/cat", "val/dog"}) putClass(name, 3, 10);
+        QVERIFY(findImages(root()).warnings.empty());
+        putClass("test/cat", 1, 10);
+        putClass("train", 2, 10);
+        putClass("unlabelled/new", 5, 10);
+        const ImagesData spec{.path = root()};
+        const DataSchema run = loadDataset(spec, 1).schema, form = overviewOf(spec, 1'000'000)->schema;
+        QCOMPARE(run.warnings.size(), std::size_t{2});
+        QVERIFY(run.warnings[0].find("6 images in the validation folder") != std::string::npos);
+        QVERIFY(run.warnings[1].find("7 images outside") != std::string::npos);
+        QCOMPARE(form.warnings, run.warnings);
+        QCOMPARE(form.summary, run.summary);
     }
     void train_mayBeAClass() {
         for (const char* name : {"car", "ship", "train"}) putClass(name, 2, 10);

@@ -184,8 +184,9 @@ class TestNpy : public QObject {
         QCOMPARE(read.schema.notes,
                  (std::vector<std::string>{"Their values, -0.5 to 1.5, become 256 levels from "
                                            "black to white"}));
-        QVERIFY(overviewOf(NpyData{root() + "/set.npz"}, 1'000'000)
-                    ->schema.summary.ends_with(read.schema.notes[0] + "."));
+        for (const std::size_t bytes : {std::size_t{1}, std::size_t{1'000'000}})
+            QCOMPARE(overviewOf(NpyData{root() + "/set.npz"}, bytes)->schema.summary, read.schema.summary);
+        QCOMPARE(overviewOf(NpyData{root() + "/set.npz"}, 1'000'000)->schema.notes, read.schema.notes);
     }
     void quickLook_readsTheBeginningOfEachOrder_data() {
         QTest::addColumn<bool>("packed");
