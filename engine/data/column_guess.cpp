@@ -93,9 +93,8 @@ std::string whyUnusable(const ColumnSchema& column, const TableColumn& cells, co
     if (column.type != ColumnType::Category || !hasFreeText(cells.words.size(), cells.size())) return {};
     if (2 * surveyed.localDates > surveyed.words)
         return "its dates could have the day or the month first, so data.date_order must say which";
-    if (surveyed.numbers > surveyed.words)
-        return "it mixes numbers and text, which data.numeric with data.missing would read as numbers and "
-               "gaps";
+    if (surveyed.wordsAreExceptions)
+        return "it mixes numbers and text; with data.missing set to fill, the text counts as missing values";
     return "its texts are too varied to be categories";
 }
 

@@ -60,6 +60,7 @@ std::optional<boost::json::value> settingsForData(const std::string& path) {
         {"data", toJson(described).at("data")},
         {"model", largeImages ? boost::json::object{{"kind", "lenet"}}
                               : boost::json::object{{"kind", "mlp"}, {"hidden", boost::json::array{64, 32}}}},
+        {"algorithm", {{"kind", "all_reduce"}, {"overlap", false}}},
         {"optimizer", {{"kind", "adam"}, {"learning_rate", largeImages ? 0.001 : 0.002}}},
         {"stop", boost::json::object{{"steps", steps}}},
         {"evaluate_every", steps / 20}};

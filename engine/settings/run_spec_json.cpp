@@ -76,11 +76,15 @@ void countClients(RunSpec& spec, json::value given) {
         return;
     }
     json::value* algorithm = memberOf(given, "algorithm");
-    if (algorithm && memberOf(*algorithm, "clients")) return;
+    const auto isGiven = [&](const char* key) { return algorithm && memberOf(*algorithm, key); };
     std::visit(
         [&](auto& kind) {
-            if constexpr (requires { kind.clients; })
-                kind.clients.clients = std::min(facts->clients, RunLimits::clients);
+            if constexpr (requires { kind.clients; }) {
+                if (!isGiven("clients")) kind.clients.clients = std::min(facts->clients, RunLimits::clients);
+                // The default fraction suits many phones. Of a few hospitals it would sample none.
+                if (!isGiven("fraction") && kind.clients.fraction * static_cast<double>(facts->clients) < 1)
+                    kind.clients.fraction = 1;
+            }
         },
         spec.algorithm);
 }
