@@ -107,6 +107,7 @@ class TestIdx : public QObject {
         QCOMPARE(data.train.shape.classes, 10);
         QCOMPARE(int(data.test.labels[4]), 4);
         QCOMPARE(data.test.pixels.size(), std::size_t{30});
+        QVERIFY(data.schema.summary.starts_with("20 greyscale images of 2 × 3 pixels, 10 classes"));
     }
     void usualNames_areFoundAmongThousandsOfFiles() {
         putGoodFolder();
