@@ -134,8 +134,10 @@ void CsvData::describe(SpecVisitor& v) {
 }
 
 void ImagesData::describe(SpecVisitor& v) {
-    v.folder({"path", "Folder", "Has a folder for each class with its pictures: PNG or JPEG, of any size"},
-             path);
+    v.folder(
+        {"path", "Folder",
+         "A folder, or a zip file, with a subfolder of images for each class: PNG, JPEG, WebP, BMP or GIF"},
+        path);
     v.integer({"side", "Size", "All pictures are scaled to this height and width", "pixels"}, side, {4, 128});
     v.boolean({"colour", "Colour", "Three channels; without, pictures become grey"}, colour);
     ownSamples(v, test, train);

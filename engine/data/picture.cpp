@@ -172,10 +172,6 @@ bool hasReadableImageName(std::string_view file) {
            std::ranges::none_of(others, [&](const char* other) { return sameName(end, other); });
 }
 
-int brightest16BitValue(const std::string& file) {
-    return brightest16BitValue(*filesOnDisk(), file);
-}
-
 int brightest16BitValue(const FileTree& files, const std::string& file) {
     constexpr std::size_t kBitDepthAt = 24;
     const auto head = files.read(file, kBitDepthAt + 1);

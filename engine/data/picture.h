@@ -28,7 +28,6 @@ bool hasReadableImageName(std::string_view file);
 
 /// The largest colour value of a PNG file with 16 bits per channel; 0 for any other file. Throws like
 /// readPicture().
-int brightest16BitValue(const std::string& file);
 int brightest16BitValue(const FileTree& files, const std::string& file);
 
 /// Reads a picture and writes its `format.bytes()` bytes, channel by channel. It is scaled by the mean over

@@ -246,6 +246,29 @@ class TestSchema : public QObject {
         QVERIFY(!wrong.ok() && wrong.error().find("13 clients") != std::string::npos);
     }
 
+    void cifar100_hasFineAndCoarseLabels() {
+        const QTemporaryDir folder;
+        const auto write = [&](const char* name, const QByteArray& bytes) {
+            QFile out(folder.filePath(name));
+            QVERIFY(out.open(QIODevice::WriteOnly) && out.write(bytes) == bytes.size());
+        };
+        const QByteArray record =
+            QByteArray("\x13\x63") + QByteArray(1024, 'r') + QByteArray(1024, 'g') + QByteArray(1024, 'b');
+        write("train.bin", record.repeated(3));
+        write("test.bin", record);
+        write("coarse_label_names.txt", QByteArray("other\n").repeated(19) + "vehicles_2\n");
+        CifarData cifar{folder.path().toStdString()};
+        const Samples train = loadDataset(cifar, 1).train;
+        QCOMPARE(train.shape, (SampleShape{{3, 32, 32}, 100}));
+        QCOMPARE(train.labels, (std::vector<std::uint8_t>{99, 99, 99}));
+        QCOMPARE(train.pixels[1024], 'g');
+        cifar.coarse = true;
+        const Dataset coarse = loadDataset(cifar, 1);
+        QCOMPARE(coarse.schema.className(coarse.test.labels[0]), "vehicles_2");
+        write("test.bin", record.chopped(1));
+        QVERIFY_EXCEPTION_THROWN(loadDataset(cifar, 1), BadInput);
+    }
+
     void dataFile_getsSettingsOfItsOwn() {
         const auto spec = runSpecFrom(settingsForData(plants()).value());
         QVERIFY2(spec.ok(), spec.ok() ? "" : spec.error().c_str());
