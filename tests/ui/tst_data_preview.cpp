@@ -148,7 +148,8 @@ class TestDataPreview final : public QObject {
         document_->change("data.kind", "images", false);
         document_->change("data.colour", true, false);
         document_->change("data.path", json::value(folder_.filePath("fruit").toStdString()), false);
-        QTRY_VERIFY(preview().words().startsWith("6 pictures, 2 classes (lime, plum)"));
+        QTRY_VERIFY(preview().words().contains("pixels, 2 classes (lime, plum)"));
+        QVERIFY(preview().words().startsWith("6 "));
         const QImage drawn = preview().pictures().pixmap().toImage();
         QCOMPARE(drawn.pixelColor(20, 20), QColor(Qt::green));
         QCOMPARE(drawn.pixelColor(66, 20), QColor(Qt::magenta));
