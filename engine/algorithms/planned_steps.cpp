@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "engine/algorithms/federated/federated.h"
-#include "engine/algorithms/federated/private_round.h"
+#include "engine/algorithms/updates/private_round.h"
 
 namespace rondo {
 

@@ -6,13 +6,13 @@
 #include <numeric>
 
 #include "engine/algorithms/dry_run.h"
-#include "engine/algorithms/federated/private_round.h"
 #include "engine/algorithms/make_algorithm.h"
 #include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/predict_parts.h"
 #include "engine/algorithms/predict_rounds.h"
 #include "engine/algorithms/seen_by_server.h"
 #include "engine/algorithms/trust_theory.h"
+#include "engine/algorithms/updates/private_round.h"
 #include "engine/algorithms/warm_up.h"
 #include "engine/comm/cluster_links.h"
 #include "engine/compress/compression_cost.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "engine/algorithms/federated/client_choice.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/core/text.h"
 
 namespace rondo {

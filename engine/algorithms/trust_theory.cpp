@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "engine/algorithms/federated/client_choice.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/core/plain_number.h"
 #include "engine/core/text.h"
 #include "engine/trust/liars.h"

@@ -6,11 +6,11 @@
 #include <chrono>
 
 #include "engine/algorithms/doubts.h"
-#include "engine/algorithms/federated/client_choice.h"
-#include "engine/algorithms/federated/private_round.h"
 #include "engine/algorithms/make_algorithm.h"
 #include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/predict_delay.h"
+#include "engine/algorithms/updates/client_choice.h"
+#include "engine/algorithms/updates/private_round.h"
 #include "engine/checkpoint/model_data.h"
 #include "engine/checkpoint/resume.h"
 #include "engine/checkpoint/same_data.h"

@@ -3,7 +3,7 @@
 #include <cmath>
 #include <utility>
 
-#include "engine/algorithms/federated/private_round.h"
+#include "engine/algorithms/updates/private_round.h"
 #include "engine/ranks/torch_worker.h"
 #include "engine/tensors/evaluator.h"
 #include "engine/trust/poison.h"

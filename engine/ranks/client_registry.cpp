@@ -4,8 +4,8 @@
 #include <cmath>
 #include <limits>
 
-#include "engine/algorithms/federated/client_choice.h"
 #include "engine/algorithms/federated/client_devices.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/ranks/torch_worker.h"
 #include "engine/trust/robust_mean.h"
 

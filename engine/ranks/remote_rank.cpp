@@ -4,8 +4,8 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "engine/algorithms/federated/client_choice.h"
 #include "engine/algorithms/make_algorithm.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/control/fault_plan.h"
 #include "engine/core/functions.h"
 #include "engine/core/shape_words.h"

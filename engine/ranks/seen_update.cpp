@@ -5,9 +5,9 @@
 #include <numeric>
 #include <optional>
 
-#include "engine/algorithms/federated/aggregation.h"
-#include "engine/algorithms/federated/client_choice.h"
 #include "engine/algorithms/gradient_judge.h"
+#include "engine/algorithms/updates/aggregation.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/algorithms/updates/secure_aggregator.h"
 #include "engine/compress/compressor.h"
 #include "engine/data/batch_plan.h"

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <numeric>
 
-#include "engine/algorithms/federated/aggregation.h"
-#include "engine/algorithms/federated/client_choice.h"
 #include "engine/algorithms/federated/federated.h"
+#include "engine/algorithms/updates/aggregation.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/compress/residual.h"
 #include "engine/core/random.h"
 #include "engine/tensors/batch.h"

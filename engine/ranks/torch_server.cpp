@@ -4,7 +4,7 @@
 #include <cmath>
 #include <limits>
 
-#include "engine/algorithms/federated/private_round.h"
+#include "engine/algorithms/updates/private_round.h"
 #include "engine/checkpoint/rank_states.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/compress/tally.h"

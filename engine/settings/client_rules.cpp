@@ -1,6 +1,6 @@
 #include <cmath>
 
-#include "engine/algorithms/federated/client_choice.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/compress/residual.h"
 #include "engine/core/text.h"
 #include "engine/model/model_plan.h"

@@ -1,7 +1,7 @@
 #include <cmath>
 
-#include "engine/algorithms/federated/client_choice.h"
-#include "engine/algorithms/federated/private_round.h"
+#include "engine/algorithms/updates/client_choice.h"
+#include "engine/algorithms/updates/private_round.h"
 #include "engine/core/plain_number.h"
 #include "engine/model/model_plan.h"
 #include "engine/settings/rules.h"

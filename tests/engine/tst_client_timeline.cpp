@@ -2,8 +2,8 @@
 #include <QTest>
 #include <set>
 
-#include "engine/algorithms/federated/client_choice.h"
 #include "engine/algorithms/federated/client_timeline.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "tests/support/test_main.h"
 
 namespace tst_client_timeline {

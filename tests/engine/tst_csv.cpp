@@ -235,7 +235,7 @@ class TestCsv : public QObject {
             << prices
             << "data.label: column 2 (price) of FILE has more than 255 different values, so "
                "it is not a label: expected the name or number of another column; the label "
-               "\"price in 4 ranges\" cuts amounts into classes";
+               "\"price in 4 ranges\" bins it into classes";
         QTest::newRow("libsvm")
             << QByteArray("+1 1:0.5 7:1 \n-1 2:1e-3 # no\n")
             << "data.path: FILE: is in the format of libsvm, which isn't read, expected a "
@@ -383,7 +383,7 @@ class TestCsv : public QObject {
         const Dataset whole = loadDataset(data, 1);
         QCOMPARE(whole.train.size(), 3);
         QCOMPARE(whole.train.shape, (SampleShape{{3}, 2}));
-        QVERIFY(whole.schema.warnings.at(0).find("exclude 3 of 8 rows") != std::string::npos);
+        QVERIFY(whole.schema.warnings.back().find("exclude 3 of 8 rows") != std::string::npos);
         data.missing = MissingCells::Fill;
         const Dataset filled = loadDataset(data, 1);
         QCOMPARE(filled.train.size(), 5);  // one has no label

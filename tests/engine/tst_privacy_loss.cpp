@@ -2,8 +2,8 @@
 #include <QTest>
 #include <cmath>
 
-#include "engine/algorithms/federated/private_round.h"
 #include "engine/algorithms/predict.h"
+#include "engine/algorithms/updates/private_round.h"
 #include "engine/trust/privacy_loss.h"
 #include "tests/support/test_main.h"
 

@@ -4,9 +4,9 @@
 #include <numeric>
 #include <set>
 
-#include "engine/algorithms/federated/client_choice.h"
 #include "engine/algorithms/federated/client_timeline.h"
-#include "engine/algorithms/federated/private_round.h"
+#include "engine/algorithms/updates/client_choice.h"
+#include "engine/algorithms/updates/private_round.h"
 #include "tests/support/test_main.h"
 
 namespace tst_private_round {

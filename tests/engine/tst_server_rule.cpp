@@ -3,7 +3,7 @@
 #include <cmath>
 #include <map>
 
-#include "engine/algorithms/federated/aggregation.h"
+#include "engine/algorithms/updates/aggregation.h"
 #include "tests/support/test_main.h"
 
 namespace tst_server_rule {

@@ -3,7 +3,7 @@
 #include <cmath>
 #include <numeric>
 
-#include "engine/algorithms/federated/private_round.h"
+#include "engine/algorithms/updates/private_round.h"
 #include "engine/algorithms/updates/secure_aggregator.h"
 #include "engine/compress/tally.h"
 #include "tests/support/test_main.h"

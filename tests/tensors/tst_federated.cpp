@@ -4,7 +4,7 @@
 #include <mutex>
 #include <set>
 
-#include "engine/algorithms/federated/client_choice.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/comm/local/local_runtime.h"
 #include "engine/core/random.h"
 #include "engine/data/client_split.h"

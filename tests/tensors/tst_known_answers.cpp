@@ -3,8 +3,8 @@
 #include <functional>
 #include <numeric>
 
-#include "engine/algorithms/federated/client_choice.h"
 #include "engine/algorithms/make_algorithm.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/core/random.h"
 #include "engine/data/client_split.h"
 #include "engine/tensors/replica.h"

@@ -4,10 +4,10 @@
 #include <mutex>
 #include <set>
 
-#include "engine/algorithms/federated/client_choice.h"
-#include "engine/algorithms/federated/private_round.h"
 #include "engine/algorithms/federated/round.h"
 #include "engine/algorithms/predict.h"
+#include "engine/algorithms/updates/client_choice.h"
+#include "engine/algorithms/updates/private_round.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"

@@ -1,7 +1,7 @@
 #include <QDir>
 #include <QTest>
 
-#include "engine/algorithms/federated/client_choice.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "tests/places.h"

@@ -1,7 +1,7 @@
 
 #include "ui/draw/rank_words.h"
 
-#include "engine/algorithms/federated/client_choice.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/core/ids.h"
 #include "engine/serving/serving_parts.h"
 #include "ui/draw/number_text.h"

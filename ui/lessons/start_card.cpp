@@ -3,7 +3,7 @@
 #include <QPainter>
 #include <algorithm>
 
-#include "engine/algorithms/federated/client_choice.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "ui/topology/topology_layout.h"
 
 namespace rondo::ui {

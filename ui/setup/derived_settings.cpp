@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "engine/algorithms/federated/client_choice.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/compress/gradient_codec.h"
 #include "engine/config/layer_words.h"
 #include "engine/core/result.h"

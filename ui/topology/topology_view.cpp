@@ -7,9 +7,9 @@
 #include <cmath>
 #include <limits>
 
-#include "engine/algorithms/federated/client_choice.h"
 #include "engine/algorithms/graph.h"
 #include "engine/algorithms/make_algorithm.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "ui/draw/number_text.h"
 #include "ui/draw/phases.h"
 #include "ui/draw/strokes.h"

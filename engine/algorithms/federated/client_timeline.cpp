@@ -5,7 +5,7 @@
 #include <iterator>
 #include <tuple>
 
-#include "engine/algorithms/federated/client_choice.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/core/text.h"
 
 namespace rondo {

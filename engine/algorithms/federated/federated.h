@@ -2,9 +2,9 @@
 
 #include <memory>
 
-#include "engine/algorithms/federated/client_choice.h"
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/algorithms/ports/algorithm.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/compress/gradient_codec.h"
 #include "engine/model/model_plan.h"
 

@@ -2,7 +2,7 @@
 
 #include <cmath>
 
-#include "engine/algorithms/federated/private_round.h"
+#include "engine/algorithms/updates/private_round.h"
 #include "engine/core/plain_number.h"
 #include "engine/core/text.h"
 

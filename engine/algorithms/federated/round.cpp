@@ -5,9 +5,9 @@
 #include <limits>
 #include <utility>
 
-#include "engine/algorithms/federated/aggregation.h"
-#include "engine/algorithms/federated/client_choice.h"
 #include "engine/algorithms/federated/privacy_summary.h"
+#include "engine/algorithms/updates/aggregation.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/compress/gradient_codec.h"
 #include "engine/compress/tally.h"
 

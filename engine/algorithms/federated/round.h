@@ -7,11 +7,11 @@
 #include <span>
 #include <vector>
 
-#include "engine/algorithms/federated/aggregation.h"
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/algorithms/federated/masked_round.h"
 #include "engine/algorithms/ports/clients.h"
 #include "engine/algorithms/ports/server.h"
+#include "engine/algorithms/updates/aggregation.h"
 #include "engine/algorithms/updates/aggregator.h"
 
 namespace rondo {

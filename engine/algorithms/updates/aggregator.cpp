@@ -3,8 +3,8 @@
 #include <deque>
 #include <utility>
 
-#include "engine/algorithms/federated/aggregation.h"
-#include "engine/algorithms/federated/private_round.h"
+#include "engine/algorithms/updates/aggregation.h"
+#include "engine/algorithms/updates/private_round.h"
 #include "engine/algorithms/updates/secure_aggregator.h"
 #include "engine/trust/robust_mean.h"
 

@@ -26,7 +26,7 @@ struct ReceivedUpdate {
 };
 
 /// Combines the updates of one round into one. The aggregators are the weighted mean, robust aggregation,
-/// secure aggregation (secure_aggregator.h) and the Gaussian mechanism (federated/private_round.h). The
+/// secure aggregation (secure_aggregator.h) and the Gaussian mechanism (updates/private_round.h). The
 /// client side is UpdatePipeline.
 ///
 /// Each round has a new aggregator. Thread: the server's lane.

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cstring>
 
-#include "engine/algorithms/federated/aggregation.h"
-#include "engine/algorithms/federated/private_round.h"
+#include "engine/algorithms/updates/aggregation.h"
+#include "engine/algorithms/updates/private_round.h"
 #include "engine/algorithms/updates/secure_aggregator.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/compress/compressor.h"

@@ -1,11 +1,11 @@
-#include "engine/algorithms/federated/private_round.h"
+#include "engine/algorithms/updates/private_round.h"
 
 #include <algorithm>
 #include <cmath>
 #include <numbers>
 #include <utility>
 
-#include "engine/algorithms/federated/client_choice.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/compress/tally.h"
 #include "engine/trust/privacy_random.h"
 

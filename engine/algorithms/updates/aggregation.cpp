@@ -1,4 +1,4 @@
-#include "engine/algorithms/federated/aggregation.h"
+#include "engine/algorithms/updates/aggregation.h"
 
 #include <algorithm>
 #include <cmath>

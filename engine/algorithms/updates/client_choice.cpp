@@ -1,4 +1,4 @@
-#include "engine/algorithms/federated/client_choice.h"
+#include "engine/algorithms/updates/client_choice.h"
 
 #include <algorithm>
 #include <cmath>
