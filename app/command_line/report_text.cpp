@@ -72,7 +72,9 @@ std::string theoryOf(const Report& report) {
     const auto number = [&](const char* name) { return predictedOf(report, name); };
     const auto steps = static_cast<double>(report.steps);
     std::optional<double> seconds = number("seconds");
-    if (const auto each = number("step_seconds"); each && number("steps") != steps) seconds = *each * steps;
+    // The seconds of all planned steps say nothing about a run that ended early.
+    if (const auto each = number("step_seconds"); !report.serving && number("steps") != steps)
+        seconds = each ? std::optional(*each * steps) : std::nullopt;
     if (!seconds || *seconds <= 0) return {};
     char text[120];
     std::snprintf(text, sizeof text, "  (theory%s says %s s, %+.2f %%)",

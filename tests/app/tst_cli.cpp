@@ -68,7 +68,8 @@ class TestCli : public QObject {
     }
 
     void textReport_hasCompressionStalenessAndFaults() {
-        const QStringList base{"run", kRuns + "server-async.json", "--quiet", "--set", "stop.steps=20"};
+        const QStringList base{"run", kRuns + "server-async.json", "--quiet", "--set",
+                               R"(stop={"steps":20})"};
         const Outcome outcome =
             call(base + QStringList{"--set", "compression.kind=half", "--set",
                                     R"(faults=[{"kind":"pause","worker":2,"at_step":5,"for_seconds":0.1}])"});
@@ -159,7 +160,7 @@ class TestCli : public QObject {
         row("thousands of threads", quick({"--set", "workers=4000"}), "workers: 4000, expected at most 256");
         row("device slower than any", quick({"--set", "cluster.device_gflops=1e-12"}),
             "cluster.device_gflops: 1E-12, expected 0.001 to");
-        row("folder as settings", {"run", "/tmp"}, "/tmp: is a folder");
+        row("folder without images", {"run", kRuns}, "has 0 folders");
         row("bad assignment", quick({"--set", "workers"}), "expected path=value");
         row("report nowhere", quick({"--report", "/no/such/report.json"}), "--report: no such folder");
         row("interleaved, not whole groups",

@@ -47,7 +47,8 @@ class TestLiveCards : public QObject {
         QFETCH(bool, overlap);
         RunSpec spec = test::smallSpec(static_cast<RunOn>(runOn), 2, 32);
         spec.model = MlpModel{{200, 200}};
-        spec.algorithm = AllReduceAlgorithm{.overlap = overlap, .bucketMb = 0.25};
+        spec.algorithm = overlap ? AllReduceAlgorithm{.overlap = true, .bucketMb = 0.25}
+                                 : AllReduceAlgorithm{.overlap = false};
         spec.stop = {.steps = 60};
         spec.evaluateEvery = 0;
         RunControl control(2, spec.runOn == RunOn::Virtual);

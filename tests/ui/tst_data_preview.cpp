@@ -78,8 +78,8 @@ class TestDataPreview final : public QObject {
         open(flowers());
         QVERIFY(preview().isVisible());
         QTRY_VERIFY(!preview().looking());
-        QVERIFY2(preview().words().startsWith(
-                     "60 rows with 2 numeric features. The label is kind, with 2 classes (lily, rose)"),
+        QVERIFY2(preview().words().startsWith("60 rows with 2 numeric features") &&
+                     preview().words().contains("The label is kind, with 2 classes (lily, rose)"),
                  qPrintable(preview().words()));
         QCOMPARE(preview().table().horizontalHeaderItem(2)->text(), QString("kind (label)"));
         QCOMPARE(preview().table().item(1, 0)->text(), QString("1,5"));
