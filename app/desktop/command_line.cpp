@@ -12,7 +12,9 @@
 #include "engine/core/join_code.h"
 #include "engine/core/resources.h"
 #include "engine/core/typed_input.h"
+#include "engine/data/data_files.h"
 #include "engine/lessons/lesson.h"
+#include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
 #include "ui/bridge/recordings.h"
 #include "ui/curves/comparison_file.h"
@@ -30,8 +32,15 @@ std::string problemOf(const QString& file) {
     const QFileInfo info(file);
     if (!info.exists()) return file.toStdString() + ": no such file";
     if (!info.isReadable()) return file.toStdString() + ": can't be read";
+    if (const auto forData = settingsForData(file.toStdString())) {
+        const auto spec = runSpecFrom(*forData);
+        if (spec && (!info.isDir() || factsOfFiles(spec->data))) return {};
+        if (!spec) return spec.error();
+    }
     if (info.isDir())
-        return file.toStdString() + ": is a folder, expected settings, a recording or a comparison";
+        return file.toStdString() +
+               ": is a folder, expected settings, a recording or a comparison, or a folder of images for "
+               "each class";
     if (ui::looksLikeRecording(file)) return {};
     if (ui::looksLikeComparison(file) || file.endsWith('.' + ui::kComparisonSuffix)) {
         const auto runs = ui::readComparison(file);
@@ -108,10 +117,10 @@ void hideCode(int argc, char** argv, const std::string& code) {
 
 void addOptions(CLI::App& app, Arguments& arguments, Request& request) {
     app.set_version_flag("--version", std::string("Rondo ") + RONDO_VERSION);
-    app.add_option(
-           "file", arguments.file,
-           "What to open: settings (.json), a recording (.rondo), a comparison (.rondocmp), or a preset "
-           "such as welcome")
+    app.add_option("file", arguments.file,
+                   "What to open: settings (.json), a recording (.rondo), a comparison (.rondocmp), a "
+                   "dataset, or a preset "
+                   "such as welcome")
         ->type_name(kPresetOrFile);
     app.add_option("--lesson", arguments.lesson,
                    "Open a lesson, by its name such as ring, or a file of your own");

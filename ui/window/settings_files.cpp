@@ -248,7 +248,9 @@ void SettingsFiles::openAside(const Session::Settings& settings) {
 void SettingsFiles::openByDialog() {
     const QString file = QFileDialog::getOpenFileName(
         &window_, tr("Open settings, a recording or a comparison"), session_.folder(),
-        tr("Settings, recordings, comparisons (*.json *.rondo *.%1);;All files (*)").arg(kComparisonSuffix));
+        tr("Settings, recordings, comparisons (*.json *.rondo *.%1);;Datasets (*.csv *.tsv *.arff *.npz "
+           "*.npy *.zip);;All files (*)")
+            .arg(kComparisonSuffix));
     if (!file.isEmpty()) open(file);
 }
 
