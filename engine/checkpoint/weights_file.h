@@ -20,7 +20,7 @@ struct TrainedWith {
     /// The file has paths as others may see them (sharedPath). readModel looks for the data beside the file,
     /// then in the present folder; data that is in neither has a path where nothing is.
     DataSpec data;
-    std::int64_t seed = 1;         ///< of the data
+    std::int64_t seed = 1;  ///< of the data
     /// Measured on the training data, or on the test data under differential privacy; may be empty.
     ActivationRanges ranges = {};
     /// Empty in files of earlier releases. A weights file holds only the shareable part.

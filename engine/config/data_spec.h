@@ -185,8 +185,8 @@ struct NpyData {
     static constexpr std::string_view expectedPath = "an .npz file, or a folder with .npy files";
     static constexpr bool filesDecideShape = true;
     std::string path;
-    double test = 0.2;       ///< held back unless there are arrays for it: below 1 a share, else a number
-    std::int64_t train = 0;  ///< at most so many; 0 = all
+    double test = 0.2;         ///< held back unless there are arrays for it: below 1 a share, else a number
+    std::int64_t train = 0;    ///< at most so many; 0 = all
     bool standardise = false;  ///< scale each feature of a row to mean 0 and variance 1
     ReadAs readAs = ReadAs::Auto;
     std::optional<double> pixelMax = {};  ///< the pixel value that means white; guessed if not given

@@ -157,9 +157,9 @@ class World {
     struct Member {
         MemberId id = 0;
         bool server = false;
-        bool ended = false;   ///< at the end of the run
-        bool killed = false;  ///< by a fault
-        bool lost = false;    ///< its messages are ignored
+        bool ended = false;     ///< at the end of the run
+        bool killed = false;    ///< by a fault
+        bool lost = false;      ///< its messages are ignored
         bool returned = false;  ///< after an outage, in which its last reports may have been lost
         bool readyForEvaluation = false;
         std::optional<StateAtEnd> endState;

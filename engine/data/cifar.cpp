@@ -13,7 +13,7 @@ namespace rondo {
 
 namespace {
 
-constexpr std::int64_t kCifarPixels = 3 * 32 * 32;
+constexpr std::int64_t kCifarPixels = std::int64_t{3} * 32 * 32;
 
 std::int64_t cifarRecords(const std::vector<std::string>& files, std::int64_t labelBytes,
                           std::int64_t limit) {

@@ -43,7 +43,7 @@ struct Dataset {
     /// Each kind of data fills in what it knows. loadDataset() adds the rest: numbers as class names, the
     /// sample counts, the images' background and the fingerprint.
     DataSchema schema = {};
-    bool asFirstEdition = false;          ///< by readAsFirstEdition()
+    bool asFirstEdition = false;  ///< by readAsFirstEdition()
     /// Of a text: the character of each symbol; kNoCharacter for the one that rare characters share.
     std::u32string alphabet = {};
 };

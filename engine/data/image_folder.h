@@ -17,7 +17,7 @@ struct LabelledImage {
 /// The pictures of a folder in which each class has a folder of its own. Nothing of them is read yet.
 struct ImageFolder {
     std::shared_ptr<const FileTree> files;  ///< reads the images
-    std::vector<std::string> classes;  ///< 2 to 255 names of folders, in Unicode's order
+    std::vector<std::string> classes;       ///< 2 to 255 names of folders, in Unicode's order
     /// By class and name. `test` is empty unless there is a folder for it.
     std::vector<LabelledImage> train, test;
     /// The zip archive, or all folders that were looked into. The result holds until one of them changes.

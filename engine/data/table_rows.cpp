@@ -150,7 +150,7 @@ void TableRows::appendPixels(const DataSchema& schema, std::size_t row,
     for (std::size_t i = 0; i < cells_.size(); ++i) {
         if (schema.columns[i].role != ColumnRole::Feature) continue;
         const double level = (cells_[i].number(row) - image.black) * scale;
-        pixels.push_back(level > 0 ? static_cast<std::uint8_t>(std::min(level, 255.0) + 0.5) : 0);
+        pixels.push_back(level > 0 ? static_cast<std::uint8_t>(std::lround(std::min(level, 255.0))) : 0);
     }
 }
 

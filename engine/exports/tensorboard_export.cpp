@@ -217,7 +217,7 @@ class TensorboardExport final : public RunExport {
         });
     }
 
-    double began_ = 0;  ///< seconds since 1970
+    double began_ = 0;   ///< seconds since 1970
     double served_ = 0;  ///< responses until `servedUntil_`
     Nanoseconds servedUntil_{0};
 };

@@ -38,7 +38,7 @@ class Announcement {
     const Capability* firstMissing(const RunSpec& spec) const;
 
     /// Why the machine cannot work in this run: "runs an older Rondo without secure aggregation". A machine
-    /// that has announced nothing is not ruled out, because the later release of 0.1 has every capability of
+    /// that has announced nothing is not ruled out, because the later release of 0.1 has most capabilities of
     /// 0.2.0. For such a machine, whyRefused() explains a failure afterwards.
     std::optional<std::string> whyUnfit(const RunSpec& spec) const;
 

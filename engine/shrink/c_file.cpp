@@ -338,8 +338,13 @@ std::string avrLimitFor(const std::vector<FusedLayer>& layers, const ModelNeed& 
     for (const FusedLayer& layer : layers) {
         const std::int64_t bytes = precision == Precision::Int4 ? (layer.weights() + 1) / 2 : layer.weights();
         if (layer.weighted && bytes > kMaxArray)
-            return start + "the weights of " + layer.name + " take " + grouped(bytes) +
-                   " bytes, and an array can have at most 32,767" + advice;
+            return std::string(start)
+                .append("the weights of ")
+                .append(layer.name)
+                .append(" take ")
+                .append(grouped(bytes))
+                .append(" bytes, and an array can have at most 32,767")
+                .append(advice);
     }
     if (need.flash > kMaxFlash)
         return start + "its constants take " + grouped(need.flash) +

@@ -132,7 +132,10 @@ def resume():
     whole = answer(*run(table("t.csv", rows), steps=20))
     cli(*run(table("t.csv", rows), "--checkpoint", "c.safetensors", steps=10))
     os.remove("t.csv")
-    resumed = lambda data: run(data, "--resume", "c.safetensors", steps=20)
+
+    def resumed(data):
+        return run(data, "--resume", "c.safetensors", steps=20)
+
     assert answer(*resumed(table("renamed.csv", rows)))["weights_sha256"] == whole["weights_sha256"]
     assert "80 training samples instead of 96" in cli(*resumed(table("t.csv", rows[:100])), code=2).stderr
     edited = [[rows[0][0] + 1] + rows[0][1:]] + rows[1:]

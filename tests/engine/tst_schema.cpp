@@ -117,6 +117,11 @@ class TestSchema : public QObject {
         QVERIFY(mentions(schemaOf({.path = plants(), .testPath = test}).warnings, "\"tree\""));
     }
 
+    void testFile_thatRepeatsTrainingRows_isALeak() {
+        const std::string path = table("height,kind", 60, [](int i) { return noise(i) + ',' + kindOf(i); });
+        QVERIFY(mentions(schemaOf({.path = path, .testPath = path}).warnings, "60 of the 60 test samples"));
+    }
+
     void textAmongNumbers_isMissing_andReported() {
         const auto with = [&](const QString& gap) {
             const auto row = [&](int i) { return (i % 5 == 1 ? gap : noise(i)) + ',' + kindOf(i); };

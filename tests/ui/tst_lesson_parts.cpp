@@ -112,8 +112,8 @@ class TestLessonParts final : public QObject {
     }
 
     void worksheet_keepsMarkupAsText() {
-        const auto lesson =
-            parseLesson("# T\nGroup: servers\nMinutes: 2\nLearn: x\n## A\n```explain\nask: Why?\n```\n", "t.md");
+        const auto lesson = parseLesson(
+            "# T\nGroup: servers\nMinutes: 2\nLearn: x\n## A\n```explain\nask: Why?\n```\n", "t.md");
         LessonProgress progress;
         progress.sentences[0] = "title\n===\n\n    code $x$\rhttps://a";
         const QString text = worksheetText(*lesson, progress, {}, {});

@@ -17,8 +17,8 @@ using PenLine = std::vector<QPointF>;
 
 /// Where a data set has what is written in its pictures.
 struct Placing {
-    double size = 0;      ///< the longer side of the pen's path, in widths of the picture
-    bool byMass = false;  ///< the centre of mass of the ink is in the middle, else that of its outline
+    double size = 0;         ///< the longer side of the pen's path, in widths of the picture
+    bool byMass = false;     ///< the centre of mass of the ink is in the middle, else that of its outline
     ImageSchema image = {};  ///< the white level and background of the training images
 
     /// Generated digits, or all others, which are taken to be as MNIST's: 20 of 28 pixels high with the pen.

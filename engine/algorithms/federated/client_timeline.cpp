@@ -19,7 +19,7 @@ constexpr double kMeanCycle = 600;
 /// A round ends after this many tasks, even if too few clients answer to fill the buffer.
 constexpr std::size_t kMostReturns = 10'000;
 
-double secondsOf(const MaskTalk& talk, const DeviceProfile& device) {
+double maskSeconds(const MaskTalk& talk, const DeviceProfile& device) {
     return 2 * static_cast<double>(talk.twoWays) * device.latency +
            static_cast<double>(talk.bytesDown) / device.downPerSecond +
            static_cast<double>(talk.bytesUp) / device.upPerSecond;
@@ -110,9 +110,9 @@ ClientTask ClientTimeline::begin(std::int64_t number) {
     task.round = round_;
     task.begin = now_;
     const double down =
-        secondsOf(load.before, device) + device.latency + load.bytesDown / device.downPerSecond;
+        maskSeconds(load.before, device) + device.latency + load.bytesDown / device.downPerSecond;
     const double compute = load.gflop / device.gflops;
-    const double up = device.latency + load.bytesUp / device.upPerSecond + secondsOf(load.after, device);
+    const double up = device.latency + load.bytesUp / device.upPerSecond + maskSeconds(load.after, device);
     task.received = now_ + picosecondsOf(down);
     task.trained = task.received + picosecondsOf(compute);
     task.returned = task.trained + picosecondsOf(up);

@@ -90,7 +90,7 @@ class RoundServer {
   private:
     struct Answer {
         ClientWork done;
-        bool refused = false;  ///< it doesn't count
+        bool refused = false;   ///< it doesn't count
         bool diverged = false;  ///< an honest client's training ended in NaN or infinity
         DecodedUpdate update;
         std::vector<float> control;
