@@ -176,6 +176,10 @@ def released():
         asked = answer("ask", file, "plants.csv")
         assert asked["classes"] == ["north", "south"] and asked["accuracy"] > 0.95
         assert answer("shrink", file)["models"][0]["accuracy"] == 1
+    # Files with a schema need no guess, and their checkpoint resumes in any folder.
+    for file in "schema-weights.safetensors", "schema-checkpoint.safetensors":
+        assert answer("ask", file, "plants.csv")["classes"] == ["herb", "shrub"]
+    assert answer("run", "run.json", "--resume", "schema-checkpoint.safetensors", "--set", "stop.steps=50")["steps"] == 50
 
 
 def avr():
