@@ -91,11 +91,9 @@ bool numbersRows(const ColumnSchema& column, const TableColumn& cells, bool hasH
 /// Why a column cannot be a feature; empty if it can.
 std::string whyUnusable(const ColumnSchema& column, const TableColumn& cells, const Table::Column& surveyed) {
     if (column.type != ColumnType::Category || !hasFreeText(cells.words.size(), cells.size())) return {};
-    if (2 * surveyed.localDates > surveyed.words)
-        return "its dates could have the day or the month first, so data.date_order must say which";
-    if (surveyed.wordsAreExceptions)
-        return "it mixes numbers and text; with data.missing set to fill, the text counts as missing values";
-    return "its texts are too varied to be categories";
+    if (2 * surveyed.localDates > surveyed.words) return "dates that need data.date_order";
+    if (surveyed.wordsAreExceptions) return "numbers mixed with text, which needs data.missing set to fill";
+    return "free text";
 }
 
 /// Returns the label column, and warns if another one would be as plausible.
@@ -200,11 +198,11 @@ void guessRoles(DataSchema& schema, std::span<const TableColumn> cells,
         if (i == choices.client)
             columns[i].role = ColumnRole::Client;
         else if (choices.ignored[i])
-            ignore(i, "it is listed in data.ignore");
+            ignore(i, "listed in data.ignore");
         else if (guessed && numbersRows(columns[i], cells[i], hasHeader))
-            ignore(i, "it only numbers the rows");
+            ignore(i, "row numbers");
         else if (guessed && surveyed[i].numbers + surveyed[i].words == 0)
-            ignore(i, "it is empty");
+            ignore(i, "empty");
         else
             candidates.push_back(i);
     }

@@ -14,7 +14,7 @@ std::string paragraphOf(const DataSchema& schema) {
 
 std::string columnText(const ColumnSchema& column, bool withStatistics) {
     if (column.role == ColumnRole::Label) return "label";
-    if (column.role == ColumnRole::Ignored) return "ignored because " + column.reason;
+    if (column.role == ColumnRole::Ignored) return "ignored: " + column.reason;
     if (column.role == ColumnRole::Client)
         return counted(column.categories.size(), "client") + ": " + listOfNames(column.categories, 4);
     std::string text = "pixel";

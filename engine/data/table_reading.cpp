@@ -4,6 +4,7 @@
 #include <array>
 #include <cmath>
 #include <limits>
+#include <map>
 
 #include "engine/core/text.h"
 #include "engine/data/categories.h"
@@ -74,6 +75,23 @@ std::string spellingPairs(const std::vector<std::pair<std::string, std::string>>
     for (const auto& [one, other] : pairs)
         texts.push_back('"' + plainCell(one, 24) + '"' + between + '"' + plainCell(other, 24) + '"');
     return listOfNames(texts, 3);
+}
+
+/// Lists the columns that were ignored by a guess, grouped by reason.
+void noteIgnoredColumns(DataSchema& schema, const ColumnChoices& choices) {
+    std::map<std::string, std::vector<std::string>> byReason;
+    for (std::size_t i = 0; i < schema.columns.size(); ++i)
+        if (const ColumnSchema& column = schema.columns[i];
+            column.role == ColumnRole::Ignored && !choices.ignored[i])
+            byReason[column.reason].push_back(column.title());
+    std::string text;
+    for (const auto& [reason, names] : byReason)
+        text.append(text.empty() ? "" : "; ")
+            .append(listOfNames(names))
+            .append(" (")
+            .append(reason)
+            .append(")");
+    if (!text.empty()) schema.notes.push_back("Ignored: " + text);
 }
 
 void noteSkippedLines(DataSchema& schema, const TableFile& file) {
@@ -167,12 +185,7 @@ void TableReading::guessColumns(const ColumnChoices& choices, const LoadWatch& w
     first.require(schema_, ColumnRole::Feature);
     first.read(schema_, watch.part(0, 0.8), kMaxCategories);
     guessRoles(schema_, first.cells(), surveyed, choices, data_);
-    for (const ColumnSchema& column : columns)
-        if (column.role == ColumnRole::Ignored &&
-            !choices.ignored[static_cast<std::size_t>(&column - columns.data())])
-            schema_.notes.push_back(
-                "Column " + plainCell(column.name.empty() ? std::to_string(column.position) : column.name) +
-                " is ignored because " + column.reason);
+    noteIgnoredColumns(schema_, choices);
     if (std::ranges::count(columns, ColumnRole::Feature, &ColumnSchema::role) == 0)
         train_->file().refuse("has no feature column besides the label" +
                               (schema_.notes.empty() ? "" : ". " + schema_.notes.back()));

@@ -246,9 +246,8 @@ class TestCsv : public QObject {
             << QByteArray("a,b\n1,x\n2,x\n")
             << "data.label: column 2 (b) of FILE has the same value in all rows, expected a "
                "column with different labels";
-        QTest::newRow("names") << names
-                               << "data.path: FILE: has no feature column besides the label. Column name is "
-                                  "ignored because its texts are too varied to be categories";
+        QTest::newRow("names")
+            << names << "data.path: FILE: has no feature column besides the label. Ignored: name (free text)";
     }
     void problems_nameFileAndPlace() {
         QFETCH(QByteArray, text);
@@ -369,7 +368,7 @@ class TestCsv : public QObject {
         QCOMPARE(data.train.fingerprint(),
                  loadDataset(CsvData{.path = file(clean, "clean.csv")}, 1).train.fingerprint());
         QCOMPARE(data.schema.notes.size(), std::size_t{1});
-        QVERIFY(QString::fromStdString(data.schema.notes[0]).endsWith("it only numbers the rows"));
+        QVERIFY(QString::fromStdString(data.schema.notes[0]).endsWith("(row numbers)"));
     }
 
     void missingCells_areFilledOrLeftOut_ifThatIsWanted() {
