@@ -35,7 +35,6 @@ void whiteLevel(SpecVisitor& v, std::optional<double>& pixelMax) {
 }
 void columnList(SpecVisitor& v, Field field, std::vector<std::string>& columns) {
     constexpr std::size_t kMaxColumns = 10'000;
-    field.unit = "column";
     field.unset = columns.empty();
     v.texts(field, columns, kMaxColumns);
 }

@@ -99,6 +99,16 @@ class TestDataPreview final : public QObject {
         QTRY_VERIFY(preview().words().contains("label is kind"));
     }
 
+    void typedColumn_isIgnored() {
+        open(flowers());
+        auto* ignored = qobject_cast<QLineEdit*>(form_->editor("data.ignore")->field());
+        QVERIFY(ignored);
+        QTest::keyClicks(ignored, "width, ");
+        QTRY_VERIFY2(preview().words().startsWith("60 rows with 1 numeric feature"),
+                     qPrintable(preview().words()));
+        QCOMPARE(ignored->text(), QString("width, "));
+    }
+
     void columnsAreListed_atTheLabelsField() {
         open(flowers());
         QTRY_VERIFY(!preview().looking());

@@ -163,6 +163,7 @@ void SettingEditor::makeField() {
         case Editor::Pairs:
             return makeText(false);
         case Editor::Texts:
+            if (row_.path != "model.layers") return makeText(false);
             field_ = layers_ = new LayerList(this);
             connect(layers_, &LayerList::edited, this, &SettingEditor::edited);
             connect(layers_, &LayerList::finishedTyping, this, &SettingEditor::finishedTyping);
@@ -253,6 +254,12 @@ json::value SettingEditor::meaningOf(const QString& text) const {
             json::array items;
             for (const std::string& entry : typedList(text.toStdString()))
                 items.push_back(numberOf(entry, true));
+            return items;
+        }
+        case Editor::Texts: {
+            json::array items;
+            for (const std::string& entry : typedTexts(text.toStdString()))
+                if (!entry.empty()) items.emplace_back(entry);
             return items;
         }
         case Editor::Pairs: {
