@@ -137,9 +137,9 @@ struct CheckpointFormat : PlainJson {
         io("left_out", leftOut);
     }
     static void fields(auto& io, MaybeConst<RankFigures> auto& figures) {
-        auto& [firstStepBegan, lastStepEnded, phaseSeconds, sentTo, faults, compression, errorSum, errorSteps,
-               peakActivations, weightVersions, weightDelay, staleness, clockSpread, clients, judged, epsilon,
-               secureRounds] = figures;
+        auto& [firstStepBegan, lastStepEnded, phaseSeconds, transferSeconds, sentTo, faults, compression,
+               errorSum, errorSteps, peakActivations, weightVersions, weightDelay, staleness, clockSpread,
+               clients, judged, epsilon, secureRounds] = figures;
         io("first_step_began_ps", firstStepBegan);
         io("last_step_ended_ps", lastStepEnded);
         io("phase_seconds", phaseSeconds);

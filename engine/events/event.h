@@ -185,8 +185,12 @@ struct Span {
     std::int32_t microBatch = kNone;  ///< of a pipeline stage
     std::int32_t chunk = kNone;       ///< model chunk, of a stage that holds several
     Rank peer{kNone};                 ///< of a wait: whose message ended it
+    /// Of Synchronise: data is on its way for the whole span, and waiting has Wait spans of its own. Earlier
+    /// versions recorded both in one span. It is stored in the byte of `fused`.
+    bool transferOnly = false;
     static void fields(auto& io, auto& e) {
-        io(e.stamp, e.phase, e.lane, e.fused, e.step, e.bucket);
+        io(e.stamp, e.phase, e.lane);
+        io(e.phase == Phase::Synchronise ? e.transferOnly : e.fused, e.step, e.bucket);
         io.before(e.begin, e.stamp.at);
         io.since(2, e.microBatch, e.chunk, e.peer);
     }
@@ -546,12 +550,24 @@ struct VoteCast {
     bool operator==(const VoteCast&) const = default;
 };
 
+/// Where workers have weights of their own: each worker's weights as one coordinate, so that a view can show
+/// them converge. All events of a run use the same scale, and 0 is the mean of the workers.
+struct WeightsProjected {
+    static constexpr EventFacts facts{.is = EventClass::Evaluation};
+    Stamp stamp;
+    std::int32_t step = 0;
+    std::vector<float> positions;  ///< by worker
+    static void fields(auto& io, auto& e) { io(e.stamp, e.step, e.positions); }
+    bool operator==(const WeightsProjected&) const = default;
+};
+
 using AnyEvent =
     std::variant<RunStarted, RunStateChanged, RunEnded, Notice, Evaluated, DecisionBoundary, DataPreview,
                  Span, Message, StepCompleted, EventsDropped, Throughput, ConsensusMeasured, GradientApplied,
                  CompressionMeasured, FaultHappened, MemberChanged, WorldChanged, RouteChosen, RoomChanged,
                  ClientsDescribed, ClientReturned, ServingMeasured, ModelAnswered, ModelExamined,
-                 LiarsDescribed, UpdatesJudged, TrustMeasured, PictureGuessed, RespondentsChanged, VoteCast>;
+                 LiarsDescribed, UpdatesJudged, TrustMeasured, PictureGuessed, RespondentsChanged, VoteCast,
+                 WeightsProjected>;
 inline constexpr std::size_t kEventTypes = std::variant_size_v<AnyEvent>;
 
 /// One event of any type. Copies, moves and comparisons are compiled once, in event.cpp, not in every source

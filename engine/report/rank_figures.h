@@ -33,7 +33,9 @@ struct JudgedUpdates {
 struct RankFigures {
     Picoseconds firstStepBegan{0}, lastStepEnded{0};  ///< the latter 0 if it completed none
     std::array<double, kPhases> phaseSeconds{};       ///< both lanes together
-    std::map<Rank, LinkTraffic> sentTo;               ///< both lanes together
+    /// The time in which it sent or received data without computing. Earlier versions don't measure it.
+    std::optional<double> transferSeconds;
+    std::map<Rank, LinkTraffic> sentTo;  ///< both lanes together
     std::vector<FaultHappened> faults;
     std::optional<CompressionTally> compression;
     double compressionErrorSum = 0;  ///< over the steps

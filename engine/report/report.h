@@ -54,6 +54,12 @@ struct StagesReport {
     std::optional<double> bubbleFraction;
 };
 
+/// How one rank spent the run, in seconds. A transfer that overlaps with computation counts as compute.
+struct TimeSplit {
+    double compute = 0, transfer = 0, waiting = 0;
+    bool operator==(const TimeSplit&) const = default;
+};
+
 /// The result of a run. Scripts read it as JSON, so its keys and their meaning never change.
 /// resources/manual/reference-report.md describes each of them.
 struct Report {
@@ -72,6 +78,7 @@ struct Report {
     LinkTraffic traffic;                                 ///< the sum over all links
     std::vector<RankTraffic> rankTraffic;                ///< by rank
     std::vector<std::map<Phase, double>> phases;         ///< seconds, by rank
+    std::vector<TimeSplit> timeSplit;                    ///< by rank; empty in reports of earlier versions
     std::optional<std::vector<std::int64_t>> staleness;  ///< a histogram; parameter servers only
     std::int64_t clockSpreadMax = 0;
     std::optional<StagesReport> stages;

@@ -248,6 +248,7 @@ void RunStore::take(const Span& event, Changes&) {
     ++run_.spans;
     run_.phases |= 1u << static_cast<int>(event.phase);
     run_.splitBackward |= event.phase == Phase::BackwardInput && !event.fused;
+    run_.transferIncludesWaiting |= event.phase == Phase::Synchronise && !event.transferOnly;
     laneOf(rank, event.lane).add(LaneSpan::of(event));
     if (event.step != kNone) dataOf(rank).step = event.step;
     if (event.step > (run_.steps.points().empty() ? kNone : run_.steps.points().back().step))

@@ -66,7 +66,7 @@ class RunStore final : public QObject {
     struct Changes {
         bool reset = false;       ///< another run, or none: everything shown before is gone
         bool state = false;       ///< the run was paused, ended, interrupted …
-        std::uint32_t kinds = 0;  ///< a bit for each kind of event that came
+        std::uint64_t kinds = 0;  ///< a bit for each kind of event that came
 
         /// An event of one of these kinds came: `changes.has<Span, Message>()`.
         template <class... Kinds>
@@ -75,7 +75,7 @@ class RunStore final : public QObject {
         }
         template <class Kind>
         void add() {
-            kinds |= 1u << kKindIndex<Kind>;
+            kinds |= std::uint64_t{1} << kKindIndex<Kind>;
         }
     };
 
@@ -163,6 +163,10 @@ class RunStore final : public QObject {
     /// Backward passes of this run are split into the part for the input and the part for the weights.
     bool splitBackward() const { return run_.splitBackward; }
 
+    /// Synchronise spans include waiting, because an earlier version recorded them. Otherwise they are
+    /// transfers.
+    bool transferIncludesWaiting() const { return run_.transferIncludesWaiting; }
+
     quint64 eventsSeen() const { return run_.eventsSeen; }
     quint64 eventsDropped() const { return run_.eventsDropped; }
     bool ended() const { return run_.ended; }                 ///< RunEnded has come, with hasRun() or without
@@ -207,7 +211,7 @@ class RunStore final : public QObject {
         std::vector<SpanLane> lanes;
         std::size_t spans = 0;     ///< in all lanes
         std::uint32_t phases = 0;  ///< a bit for each
-        bool splitBackward = false;
+        bool splitBackward = false, transferIncludesWaiting = false;
 
         std::map<LinkId, LinkCounter> links;
         std::map<LinkId, LinkMeter> meters;
