@@ -61,7 +61,7 @@ rondo-cli trains a model with data parallelism, model parallelism or federated
 learning, on a simulated cluster, this computer or the machines of a class. It
 also predicts, replays, compares and exports runs.")
 set(CPACK_DEBIAN_DESKTOP_PACKAGE_NAME rondo)
-set(CPACK_DEBIAN_DESKTOP_PACKAGE_DEPENDS "rondo-worker (= ${CPACK_DEBIAN_PACKAGE_VERSION}), qt6-wayland, fonts-dejavu-core")
+set(CPACK_DEBIAN_DESKTOP_PACKAGE_DEPENDS "rondo-worker (= ${CPACK_DEBIAN_PACKAGE_VERSION}), qt6-wayland, fonts-inter, fonts-dejavu-core")
 if(Qt6_VERSION VERSION_GREATER_EQUAL 6.8)
     string(APPEND CPACK_DEBIAN_DESKTOP_PACKAGE_DEPENDS ", qt6-svg-plugins")
 endif()

@@ -23,7 +23,8 @@ QT_PLUGINS = [
     "imageformats/libqjpeg.so", "imageformats/libqsvg.so", "iconengines/libqsvgicon.so",
 ]
 COMPILED_IN = ["libcli11-dev", "libprotozero-dev", "libstb-dev"]
-FONTS = Path("/usr/share/fonts/truetype/dejavu")
+FONTS = [*(f"opentype/inter/Inter-{style}.otf" for style in ("Regular", "Italic", "SemiBold", "Bold")),
+         *(f"truetype/dejavu/DejaVuSans{style}.ttf" for style in ("", "-Bold", "Mono", "Mono-Bold"))]
 FONTS_CONF = """<?xml version="1.0"?>
 <fontconfig>
   <dir prefix="relative">.</dir>
@@ -121,8 +122,8 @@ class Bundle:
         plugins = [self.copy(system_libraries() / "qt6/plugins" / name, self.libraries / "plugins" / name) for name in QT_PLUGINS]
         self.add_libraries([self.tree / "bin/rondo", *plugins])
         (self.tree / "bin/qt.conf").write_text("[Paths]\nPrefix = ..\nPlugins = lib/rondo/plugins\n")
-        for font in ("DejaVuSans.ttf", "DejaVuSans-Bold.ttf", "DejaVuSansMono.ttf", "DejaVuSansMono-Bold.ttf"):
-            self.copy(FONTS / font, self.tree / "share/rondo/fonts" / font)
+        for font in map(Path, FONTS):
+            self.copy("/usr/share/fonts" / font, self.tree / "share/rondo/fonts" / font.name)
         (self.tree / "share/rondo/fonts/fonts.conf").write_text(FONTS_CONF)
 
     def add_licences(self, build: Path) -> None:

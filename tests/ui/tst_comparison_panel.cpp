@@ -218,7 +218,7 @@ class tst_comparison_panel : public QObject {
     void smallPane_losesNoButton() {
         QFETCH(QString, theme);
         panel_->setTheme(Theme::byName(theme));
-        panel_->setStyleSheet(styleSheetOf(Theme::byName(theme)));
+        panel_->setStyleSheet(windowSheet(Theme::byName(theme)));
         ComparedRun{}.keepIn(*kept_);
         panel_->resize(panel_->minimumSizeHint());
         for (const QToolButton* one : panel_->findChildren<QToolButton*>()) {

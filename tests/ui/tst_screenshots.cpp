@@ -205,7 +205,7 @@ void tst_screenshots::timelines_data() {
 }
 
 void tst_screenshots::timelines() {
-    dressed(styleSheetOf);
+    dressed(windowSheet);
     RunStore none, store, eight, many;
     store.apply(RingRun{}.all());
     eight.apply(RingRun{.workers = 8, .steps = 400, .virtualTime = false}.all());
@@ -232,7 +232,7 @@ void tst_screenshots::topologies_data() {
 }
 
 void tst_screenshots::topologies() {
-    dressed(styleSheetOf);
+    dressed(windowSheet);
     RunStore none, store, live, late, eight, many, single;
     RingRun ring, running{.steps = 60, .ended = false};
     store.apply(ring.all());
@@ -304,7 +304,7 @@ void tst_screenshots::curves_data() {
 }
 
 void tst_screenshots::curves() {
-    dressed(styleSheetOf);
+    dressed(windowSheet);
     RunStore none, store, live, sick;
     store.apply(RingRun{}.all());
     RingRun running{.steps = 60, .ended = false};
@@ -326,7 +326,7 @@ void tst_screenshots::comparisons_data() {
 }
 
 void tst_screenshots::comparisons() {
-    const Theme& colours = dressed(styleSheetOf);
+    const Theme& colours = dressed(windowSheet);
     KeptRuns empty, kept, many;
     for (const ComparedRun& run :
          {ComparedRun{.seed = 1}, ComparedRun{.seed = 2, .height = 2.4},
@@ -360,7 +360,7 @@ void tst_screenshots::charts_data() {
 }
 
 void tst_screenshots::charts() {
-    dressed(styleSheetOf);
+    dressed(windowSheet);
     RunStore store, live, eight, many;
     store.apply(RingRun{}.all());
     store.apply(std::vector<Event>{imagesPreview()});
@@ -547,7 +547,7 @@ void tst_screenshots::controls_data() {
 }
 
 void tst_screenshots::controls() {
-    dressed(styleSheetOf);
+    dressed(windowSheet);
     QWidget window;
     auto* row = new QHBoxLayout(&window);
     auto* run = new QPushButton(QStringLiteral("Run"));

@@ -141,7 +141,7 @@ class tst_theme : public QObject {
 
     void styleSheet_namesNoUnknownColour() {
         for (const Theme* theme : {&Theme::light(), &Theme::dark(), &Theme::projector()}) {
-            const QString sheet = styleSheetOf(*theme);
+            const QString sheet = windowSheet(*theme);
             QVERIFY(!sheet.contains(QLatin1Char('@')));
             QVERIFY(!sheet.contains(QLatin1Char('$')));
             QVERIFY(sheet.contains(theme->accent.name()));

@@ -40,7 +40,7 @@ static QIcon drawnIcon(const QString& name, const QColor& colour) {
         QByteArray tinted = drawing;
         tinted.replace("currentColor", ink.name().toLatin1());
         QSvgRenderer renderer(tinted);
-        for (const int size : {16, 20, 32, 40}) {
+        for (const int size : {16, 20, 32, 40, 64}) {
             QPixmap picture(size, size);
             picture.fill(Qt::transparent);
             QPainter painter(&picture);

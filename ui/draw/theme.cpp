@@ -1,4 +1,3 @@
-
 #include "ui/draw/theme.h"
 
 #include <QGuiApplication>
@@ -11,27 +10,31 @@ namespace {
 Theme makeLight() {
     Theme theme;
     theme.name = QStringLiteral("light");
-    theme.window = QColor::fromRgb(0xeef0f3);
+    theme.window = QColor::fromRgb(0xf3f5f9);
     theme.panel = QColor::fromRgb(0xffffff);
-    theme.raised = QColor::fromRgb(0xf6f7f9);
-    theme.text = QColor::fromRgb(0x1b1f24);
-    theme.mutedText = QColor::fromRgb(0x59626e);
-    theme.grid = QColor::fromRgb(0xe5e8ec);
-    theme.border = QColor::fromRgb(0xd0d5dc);
-    theme.accent = QColor::fromRgb(0x3451b2);
+    theme.raised = QColor::fromRgb(0xf3f5f9);
+    theme.text = QColor::fromRgb(0x17202e);
+    theme.mutedText = QColor::fromRgb(0x5d687a);
+    theme.grid = QColor::fromRgb(0xeaedf2);
+    theme.border = QColor::fromRgb(0xdde2ea);
+    theme.line = QColor::fromRgb(0xa3aec0);
+    theme.accent = QColor::fromRgb(0x2f55d4);
+    theme.accentSoft = QColor::fromRgb(0xe8edfc);
     theme.accentText = QColor::fromRgb(0xffffff);
     theme.fault = QColor::fromRgb(0xd55e00);
+    theme.faultSoft = QColor::fromRgb(0xfdeee3);
+    theme.faultText = QColor::fromRgb(0x964000);
     theme.good = QColor::fromRgb(0x007a5a);
     theme.forward = QColor::fromRgb(0x0072b2);
     theme.backwardInput = QColor::fromRgb(0xe69f00);
     theme.backwardWeight = QColor::fromRgb(0x56b4e9);
     theme.update = QColor::fromRgb(0x56b4e9);
-    theme.communication = QColor::fromRgb(0x1a1a1a);
+    theme.communication = QColor::fromRgb(0x6232b0);
     theme.load = QColor::fromRgb(0x009e73);
     theme.evaluate = QColor::fromRgb(0xcc79a7);
     theme.recompute = QColor::fromRgb(0x7fb2d6);
-    theme.wait = QColor::fromRgb(0xececec);
-    theme.waitHatch = QColor::fromRgb(0xb5bac1);
+    theme.wait = QColor::fromRgb(0xf0f2f6);
+    theme.waitHatch = QColor::fromRgb(0xc3cad6);
     theme.phaseOutline = QColor::fromRgb(0x3a424c);
     return theme;
 }
@@ -40,22 +43,26 @@ Theme makeDark() {
     Theme theme = makeLight();
     theme.name = QStringLiteral("dark");
     theme.isDark = true;
-    theme.window = QColor::fromRgb(0x14171c);
-    theme.panel = QColor::fromRgb(0x1b1f26);
-    theme.raised = QColor::fromRgb(0x252a33);
+    theme.window = QColor::fromRgb(0x10141b);
+    theme.panel = QColor::fromRgb(0x1a202a);
+    theme.raised = QColor::fromRgb(0x242b37);
     theme.text = QColor::fromRgb(0xe8eaee);
     theme.mutedText = QColor::fromRgb(0x9aa4b2);
-    theme.grid = QColor::fromRgb(0x2a303a);
-    theme.border = QColor::fromRgb(0x3a414d);
+    theme.grid = QColor::fromRgb(0x272f3c);
+    theme.border = QColor::fromRgb(0x333c4b);
+    theme.line = QColor::fromRgb(0x66738a);
     theme.accent = QColor::fromRgb(0x8da4ff);
+    theme.accentSoft = QColor::fromRgb(0x27304e);
     theme.accentText = QColor::fromRgb(0x10131a);
     theme.fault = QColor::fromRgb(0xff7f2a);
+    theme.faultSoft = QColor::fromRgb(0x3a281b);
+    theme.faultText = QColor::fromRgb(0xffb27d);
     theme.good = QColor::fromRgb(0x3fc79a);
     theme.forward = QColor::fromRgb(0x2f93d1);
-    theme.communication = QColor::fromRgb(0xf2f2f2);
+    theme.communication = QColor::fromRgb(0x8250e8);
     theme.load = QColor::fromRgb(0x17b88a);
-    theme.wait = QColor::fromRgb(0x2a2f38);
-    theme.waitHatch = QColor::fromRgb(0x5a6370);
+    theme.wait = QColor::fromRgb(0x232a35);
+    theme.waitHatch = QColor::fromRgb(0x4b5567);
     theme.phaseOutline = QColor::fromRgb(0x0c0e12);
     return theme;
 }
@@ -63,19 +70,23 @@ Theme makeDark() {
 Theme makeProjector() {
     Theme theme = makeLight();
     theme.name = QStringLiteral("projector");
-    theme.window = QColor::fromRgb(0xffffff);
-    theme.raised = QColor::fromRgb(0xf2f2f2);
+    theme.window = QColor::fromRgb(0xeceff4);
+    theme.raised = QColor::fromRgb(0xeceff4);
     theme.text = QColor::fromRgb(0x000000);
     theme.mutedText = QColor::fromRgb(0x333333);
-    theme.grid = QColor::fromRgb(0xcfcfcf);
-    theme.border = QColor::fromRgb(0x6b6b6b);
+    theme.grid = QColor::fromRgb(0xd5d9e0);
+    theme.border = QColor::fromRgb(0x9aa3b2);
+    theme.line = QColor::fromRgb(0x667082);
     theme.accent = QColor::fromRgb(0x0b2fa8);
+    theme.accentSoft = QColor::fromRgb(0xdfe6fb);
     theme.fault = QColor::fromRgb(0xb94700);
-    theme.communication = QColor::fromRgb(0x000000);
+    theme.faultSoft = QColor::fromRgb(0xfde6d5);
+    theme.faultText = QColor::fromRgb(0x7d3000);
     theme.waitHatch = QColor::fromRgb(0x8a8a8a);
     theme.phaseOutline = QColor::fromRgb(0x000000);
     theme.fontPixels = 19;
     theme.lineWidth = 3;
+    theme.sparse = true;
     return theme;
 }
 
@@ -85,12 +96,6 @@ double luminance(const QColor& colour) {
     };
     return 0.2126 * linear(colour.redF()) + 0.7152 * linear(colour.greenF()) +
            0.0722 * linear(colour.blueF());
-}
-
-QFont fontOf(int pixels) {
-    QFont font = QGuiApplication::font();
-    font.setPixelSize(pixels);
-    return font;
 }
 
 }  // namespace
@@ -159,16 +164,32 @@ QColor mixed(const QColor& a, const QColor& b, double share) {
     return {mix(a.red(), b.red()), mix(a.green(), b.green()), mix(a.blue(), b.blue())};
 }
 
+QFont fontOf(const Theme& theme, TextStyle style) {
+    // In the order of TextStyle, for 13-pixel body text.
+    constexpr std::array<std::pair<int, QFont::Weight>, 7> kScale{{{12, QFont::Normal},
+                                                                   {11, QFont::DemiBold},
+                                                                   {13, QFont::Normal},
+                                                                   {13, QFont::DemiBold},
+                                                                   {17, QFont::Bold},
+                                                                   {21, QFont::Bold},
+                                                                   {32, QFont::Bold}}};
+    const auto& [pixels, weight] = kScale[static_cast<std::size_t>(style)];
+    QFont font = QGuiApplication::font();
+    font.setFamilies({QStringLiteral("Inter"), font.family()});
+    font.setHintingPreference(QFont::PreferVerticalHinting);
+    font.setPixelSize(pixels * theme.fontPixels / 13);
+    font.setWeight(weight);
+    if (style == TextStyle::Section) font.setCapitalization(QFont::AllUppercase);
+    return font;
+}
 QFont bodyFont(const Theme& theme) {
-    return fontOf(theme.fontPixels);
+    return fontOf(theme, TextStyle::Body);
 }
 QFont captionFont(const Theme& theme) {
-    return fontOf(theme.fontPixels - 2);
+    return fontOf(theme, TextStyle::Caption);
 }
 QFont titleFont(const Theme& theme) {
-    QFont font = fontOf(theme.fontPixels);
-    font.setWeight(QFont::DemiBold);
-    return font;
+    return fontOf(theme, TextStyle::Title);
 }
 
 QPalette paletteOf(const Theme& theme) {

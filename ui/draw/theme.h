@@ -10,23 +10,31 @@
 
 namespace rondo::ui {
 
-/// Colours and fonts of the window. The colours of phases can be told apart with the three common kinds of
-/// colour blindness; even so a name, a hatch or a mark always goes with them (phases.h).
+/// The design tokens: colours, type size and spacing. Views take every colour and font from here. The phase
+/// colours stay distinct with the three common kinds of colour blindness, and always come with a name, hatch
+/// or mark (phases.h).
 struct Theme {
     QString name;                          ///< "light", "dark", "projector": as stored in settings
-    QColor window, panel, raised;          ///< from back to front
-    QColor text, mutedText, grid, border;  ///< mutedText has a contrast of 4.5:1 on `panel`
-    QColor accent, accentText;             ///< for the main action and the selection
-    QColor fault, good;                    ///< fault always comes with a mark or a word
-    QColor forward, backwardInput, backwardWeight,
-        update;  ///< of the phases, and of what stands for them elsewhere
-    QColor communication, load, evaluate, recompute;
+    QColor window, panel, raised;          ///< the page, the cards on it, and wells inside a card
+    QColor text, mutedText, grid, border;  ///< mutedText has a contrast of 4.5:1 on all three surfaces
+    QColor line;                           ///< idle links and node outlines in diagrams
+    QColor accent, accentText;             ///< the main action and the selection, and text on them
+    QColor accentSoft;                     ///< a background for text in `accent`
+    QColor fault, good;                    ///< `fault` marks bottlenecks, faults and errors
+    QColor faultSoft, faultText;           ///< a background for a warning, and text on it or on `panel`
+    QColor forward, backwardInput, backwardWeight, update;
+    QColor communication;  ///< transfers, in every view
+    QColor load, evaluate, recompute;
     QColor wait, waitHatch;  ///< background and lines of the hatch
     QColor phaseOutline;     ///< around the light phase colours
-    int fontPixels = 13;     ///< body text; captions are 2 smaller
+    int fontPixels = 13;     ///< body text; the other styles scale with it
     double lineWidth = 1.5;  ///< of a curve, in logical pixels
     bool isDark = false;
+    /// Read from the back of a room: views leave out secondary detail instead of shrinking or eliding it.
+    bool sparse = false;
 
+    /// The spacing scale: `steps` × 4 pixels at the usual type size. Cards are 2 apart and padded by 3.
+    int space(int steps) const { return (steps * 4 * fontPixels + 6) / 13; }
     QColor colourOf(Phase phase) const;
     /// Black or white, whichever is easier to read on `ground`.
     static QColor inkOn(const QColor& ground);
@@ -43,15 +51,26 @@ struct Theme {
 inline constexpr int kFrameMs = 16;      ///< milliseconds between frames of an animation
 inline constexpr int kScrollWidth = 10;  ///< pixels, for scroll bars beside painted views
 
+inline constexpr int kCardRadius = 10, kControlRadius = 7;
+
+/// The type scale, set in Inter.
+enum class TextStyle {
+    Caption,  ///< axes, legends and secondary text
+    Section,  ///< small capitals above a group of controls
+    Body,
+    Title,    ///< the title of a card, and values beside their labels
+    Heading,  ///< a section of a page
+    Metric,   ///< a large number
+    Display   ///< the title of a page
+};
+QFont fontOf(const Theme& theme, TextStyle style);
 QFont bodyFont(const Theme& theme);
-QFont captionFont(const Theme& theme);  ///< for axes and names of lanes
+QFont captionFont(const Theme& theme);
 QFont titleFont(const Theme& theme);
 
 QPalette paletteOf(const Theme& theme);
-/// For QApplication or the main window. A QPushButton or QToolButton with the property accent=true is the
-/// main action.
-QString styleSheetOf(const Theme& theme);
-/// The same with the main window's own rules (resources/themes/window.qss).
+/// The style sheets in resources/themes with the theme's tokens filled in. base.qss lists the properties that
+/// style a widget.
 QString windowSheet(const Theme& theme);
 
 /// The same colour with another opacity, 0–255.
