@@ -54,7 +54,7 @@ void RunStore::apply(std::span<const Event> batch) {
     double before = run_.duration;
     for (const Event& event : batch) {
         ++run_.told[event.index()];
-        changes.kinds |= 1u << event.index();
+        changes.kinds |= std::uint64_t{1} << event.index();
         std::visit(
             [&]<class Kind>(const Kind& one) {
                 if constexpr (std::is_same_v<Kind, FaultHappened>)
@@ -289,6 +289,7 @@ void RunStore::take(const ClientsDescribed& event, Changes&) {
 }
 
 void RunStore::take(const ClientReturned& event, Changes&) {
+    keepAtMost(most_.events, event, listOf<ClientReturned>());
     run_.clients.take(event);
     run_.trust.take(event);
 }

@@ -6,6 +6,7 @@
 
 #include "engine/lessons/lesson.h"
 #include "ui/bridge/run_controller.h"
+#include "ui/draw/theme.h"
 #include "ui/lessons/lesson_progress.h"
 #include "ui/lessons/lesson_runs.h"
 #include "ui/room/room_keeper.h"
