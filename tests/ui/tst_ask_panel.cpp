@@ -100,7 +100,7 @@ class tst_ask_panel : public QObject {
         QVERIFY2(says("Draw on the pad"), qPrintable(ask_->words()));  // nothing was asked
         drawLine();
         store_->apply(std::vector<Event>{answerOf(7, 0.97f)});
-        QCOMPARE(ask_->words(), QString("The model says 7"));
+        QCOMPARE(ask_->words(), QString("The model predicts 7"));
         QCOMPARE(bars()->stepWords(), QString("after step 120"));
         QCOMPARE(ask_->sheet().rows.size(), std::size_t{10});
         QCOMPARE(ask_->sheet().rows[7][0], QString("7"));
@@ -111,12 +111,12 @@ class tst_ask_panel : public QObject {
         drawLine();
         store_->apply(std::vector<Event>{answerOf(7, 0.9f, 0), answerOf(1, 0.6f, 1), answerOf(7, 0.8f, 2),
                                          answerOf(7, 0.5f, 3)});
-        QCOMPARE(ask_->words(), QString("3 of 4 workers say 7"));
+        QCOMPARE(ask_->words(), QString("3 of 4 workers predict 7"));
         store_->apply(std::vector<Event>{answerOf(7, 0.9f, 1)});
-        QCOMPARE(ask_->words(), QString("All 4 workers say 7"));
+        QCOMPARE(ask_->words(), QString("All 4 workers predict 7"));
         QCOMPARE(ask_->sheet().header.size(), 5);
         store_->apply(std::vector<Event>{answerOf(2, 0.9f)});
-        QCOMPARE(ask_->words(), QString("The model says 2"));
+        QCOMPARE(ask_->words(), QString("The model predicts 2"));
     }
 
     void step_asksAgain() {
@@ -193,7 +193,7 @@ class tst_ask_panel : public QObject {
         store_->apply(test::RingRun{}.step(0));
         store_->apply(std::vector<Event>{RunStateChanged{{}, RunState::Paused, ""}});
         QVERIFY(!wanted.isEmpty());
-        QVERIFY(says("can't be drawn"));
+        QVERIFY(says("Choose a test sample"));
         const qsizetype before = wanted.size();
         ModelExamined failed;
         failed.problem = "The run has diverged.";
@@ -218,8 +218,8 @@ class tst_ask_panel : public QObject {
     void mistakes_countAndShowTheSurestFirst() {
         begin();
         store_->apply(std::vector<Event>{test::digitsExamined()});
-        QVERIFY2(mistakes_->words().contains("97.3% right"), qPrintable(mistakes_->words()));
-        QVERIFY(mistakes_->words().contains("9 taken for 0 (10 of 200)"));
+        QVERIFY2(mistakes_->words().contains("97.3% test accuracy"), qPrintable(mistakes_->words()));
+        QVERIFY(mistakes_->words().contains("9 predicted as 0 (10 of 200)"));
         auto* list = mistakes_->findChild<SampleList*>();
         QCOMPARE(list->count(), 19);
         QVERIFY(list->item(0)->text().startsWith("9, not 0"));
@@ -282,7 +282,7 @@ class tst_ask_panel : public QObject {
         look.classes = 2;
         look.counts = {3, 1, 0, 4};
         store_->apply(std::vector<Event>{look});
-        QTRY_VERIFY2(mistakes_->words().contains("aster taken for rose"), qPrintable(mistakes_->words()));
+        QTRY_VERIFY2(mistakes_->words().contains("aster predicted as rose"), qPrintable(mistakes_->words()));
         QCOMPARE(mistakes_->sheet().header, (QStringList{"Label", "aster", "rose"}));
     }
 };

@@ -126,7 +126,7 @@ class tst_class_panel final : public QObject {
         QStringList words;
         for (const QLabel* label : room.panel.findChildren<QLabel*>())
             if (label->isVisible()) words << label->text();
-        QCOMPARE(words.filter("runs this command joins").size(), 1);
+        QCOMPARE(words.filter("join with a short code").size(), 1);
         QVERIFY(!room.part<QLabel>("hostProblem")->isVisible());
     }
 
@@ -242,7 +242,7 @@ class tst_class_panel final : public QObject {
         });
         room.hostAt(":2");
         QTRY_VERIFY_WITH_TIMEOUT(!lost.notice.isEmpty(), 30'000);
-        QVERIFY2(lost.notice.contains("opened again with the same code"), qPrintable(lost.notice));
+        QVERIFY2(lost.notice.contains("reopening with the same code"), qPrintable(lost.notice));
         QCOMPARE(lost.state, QString("reconnecting"));
         QVERIFY(lost.code);
         QVERIFY(room.full());  // the fake engine sends its members when a room opens with a code

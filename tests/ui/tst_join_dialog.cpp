@@ -200,7 +200,7 @@ class TestJoinDialog final : public QObject {
             edit(*dialog, "joinName")->setText("desk 7");
             dialog->accept();
             QTRY_COMPARE(card(*window, "joinCard").detail(),
-                         QString("Trains as Worker 2 of 4 in “Welcome”."));
+                         QString("Training as Worker 2 of 4 in “Welcome”."));
             QVERIFY(card(*window, "joinCard").isVisible());
             QVERIFY(card(*window, "joinCard").title().contains("in the class at train"));
             QTest::mouseClick(button(card(*window, "joinCard"), "leaveClass"), Qt::LeftButton);
@@ -240,7 +240,7 @@ class TestJoinDialog final : public QObject {
         const auto window = windowIn(folder);
         window->join({"left", "K7M-Q2X", {}, "desk 7"});
         QTRY_COMPARE(card(*window, "joinCard").detail(),
-                     QString("Waits for the next run. Its own data: samples of 8×8."));
+                     QString("Waiting for the next run. Its own data: samples of 8×8."));
     }
 
     void killedWorker_isReported_andCanJoinAgain() {
@@ -256,7 +256,7 @@ class TestJoinDialog final : public QObject {
         QCOMPARE(dialog->place().name, QString("desk 7"));
         edit(*dialog, "joinAddress")->setText("good");
         dialog->accept();
-        QTRY_COMPARE(shown.detail(), QString("Ready: waits for the host to begin a run."));
+        QTRY_COMPARE(shown.detail(), QString("Waiting for the host to start a run."));
     }
 
     void transport_isGreyWithAReasonWhileAClassIsWatched() {

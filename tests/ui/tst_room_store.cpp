@@ -58,7 +58,7 @@ class tst_room_store final : public QObject {
                      madeMember(3, "c", State::Training), madeMember(4, "d", State::Lost)});
         QCOMPARE(store.present(), 3);
         QCOMPARE(store.ready(), 2);
-        QCOMPARE(rosterWords(store), QString("3 machines: 1 ready, 1 trains, 1 joining, 1 gone"));
+        QCOMPARE(rosterWords(store), QString("3 machines: 1 ready, 1 training, 1 joining, 1 disconnected"));
     }
 
     void machinesOfARun_areKnownByRank() {
@@ -173,18 +173,18 @@ class tst_room_store final : public QObject {
         QTest::addColumn<int>("ready");
         QTest::addColumn<QString>("why");
         QTest::addColumn<QString>("line");
-        QTest::newRow("no class") << -1 << "no class is open"
+        QTest::newRow("no class") << -1 << "none is open"
                                   << "none is open";
-        QTest::newRow("none") << 0 << "need 4 machines, and none is ready"
+        QTest::newRow("none") << 0 << "need 4 machines, but none is ready"
                               << "0 of the 4 machines";
-        QTest::newRow("one") << 1 << "need 4 machines, and 1 is ready"
+        QTest::newRow("one") << 1 << "need 4 machines, but 1 is ready"
                              << "1 of the 4 machines it needs is";
         QTest::newRow("three") << 3 << "and 3 are ready"
                                << "3 of the 4 machines it needs are ready";
         QTest::newRow("all") << 4 << ""
                              << "All 4 machines are ready.";
         QTest::newRow("more") << 6 << ""
-                              << "6 machines are ready; it trains on the first 4.";
+                              << "6 machines are ready; The run uses the first 4.";
     }
     void missingMachinesOfALabRun_areCounted() {
         QFETCH(int, ready);

@@ -114,10 +114,10 @@ class TestRunList final : public QObject {
         write("broken", "hello", 3);
         show();
         QCOMPARE(texts(RunListModel::Name), QStringList({"broken", "lesson", "Ring", "Ring"}));
-        QCOMPARE(texts(RunListModel::Changed), QStringList({"–", "the same settings", "workers 8", "–"}));
+        QCOMPARE(texts(RunListModel::Changed), QStringList({"–", "same settings", "workers 8", "–"}));
         QCOMPARE(texts(RunListModel::Accuracy), QStringList({"–", "–", "–", percentText(0.5)}));
         QCOMPARE(texts(RunListModel::End),
-                 QStringList({"can't be read", "interrupted", "finished", "finished"}));
+                 QStringList({"unreadable", "interrupted", "finished", "finished"}));
     }
 
     void hundredsOfRuns_areThereAtOnce() {
@@ -209,10 +209,10 @@ class TestRunList final : public QObject {
         answer("&Delete");
         QTest::keyClick(&list()->table(), Qt::Key_Delete);
         QCOMPARE(files(), QStringList({"0.rondo", "3.rondo"}));
-        QTest::mouseClick(button("&Put back"), Qt::LeftButton);
+        QTest::mouseClick(button("&Undo delete"), Qt::LeftButton);
         QCOMPARE(files().size(), 4);
         QCOMPARE(list()->table().model()->rowCount(), 4);
-        QVERIFY(!button("&Put back")->isEnabled());
+        QVERIFY(!button("&Undo delete")->isEnabled());
     }
 
     void runThatAnotherProgramRecords_stays() {
@@ -224,7 +224,7 @@ class TestRunList final : public QObject {
         (*recorder)->publish(std::span<Event>(begin));
         QTRY_VERIFY(QFileInfo(QString::fromStdString(file)).size() > 100);
         show();
-        QCOMPARE(texts(RunListModel::End), QStringList("under way"));
+        QCOMPARE(texts(RunListModel::End), QStringList("running"));
         QVERIFY(!button("&Delete…")->isEnabled() && !button("&Rename")->isEnabled());
         QTest::keyClick(&list()->table(), Qt::Key_Delete);
         QCOMPARE(files(), QStringList("other.rondo"));
@@ -246,7 +246,7 @@ class TestRunList final : public QObject {
         QCOMPARE(texts(RunListModel::End), QStringList("interrupted"));
         QVERIFY(file.write("x") == 1 && file.flush());
         show();
-        QCOMPARE(texts(RunListModel::End), QStringList("under way"));
+        QCOMPARE(texts(RunListModel::End), QStringList("running"));
     }
 
     void nameThatBeginsWithADot_staysInTheList() {
@@ -278,8 +278,8 @@ class TestRunList final : public QObject {
             question_.contains("oldest 3 runs") && !details_.contains("\n0 ·") && details_.contains("\n1 ·"),
             qPrintable(question_ + details_));  // the first is kept for comparison
         QCOMPARE(files().size(), 4);
-        answer("&Delete for good");
-        QTest::mouseClick(button("&Make room…"), Qt::LeftButton);
+        answer("&Delete permanently");
+        QTest::mouseClick(button("&Free up space…"), Qt::LeftButton);
         QTRY_COMPARE(files(), QStringList({"0.rondo"}));
     }
 

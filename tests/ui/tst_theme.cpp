@@ -7,6 +7,7 @@
 #include <QPainter>
 #include <QTest>
 #include <QWidget>
+#include <numeric>
 
 #include "tests/support/test_main.h"
 #include "ui/draw/phases.h"
@@ -16,6 +17,45 @@ namespace tst_theme {
 
 using namespace rondo;
 using namespace rondo::ui;
+
+using Triple = std::array<double, 3>;
+using Matrix = std::array<Triple, 3>;
+
+/// Normal vision, then full protanopia, deuteranopia and tritanopia in linear RGB (Machado et al. 2009).
+constexpr std::array<Matrix, 4> kVisions{{
+    {{{1, 0, 0}, {0, 1, 0}, {0, 0, 1}}},
+    {{{0.152286, 1.052583, -0.204868}, {0.114503, 0.786281, 0.099216}, {-0.003882, -0.048116, 1.051998}}},
+    {{{0.367322, 0.860646, -0.227968}, {0.280085, 0.672501, 0.047413}, {-0.011820, 0.042940, 0.968881}}},
+    {{{1.255528, -0.076749, -0.178779}, {-0.078411, 0.930809, 0.147602}, {0.004733, 0.691367, 0.303900}}},
+}};
+
+Triple product(const Matrix& matrix, const Triple& v) {
+    Triple result{};
+    for (std::size_t i = 0; i < 3; ++i)
+        result[i] = std::clamp(std::inner_product(v.begin(), v.end(), matrix[i].begin(), 0.0), 0.0, 1.0);
+    return result;
+}
+
+/// The colour in CIELAB, as seen with that vision.
+Triple seen(const QColor& colour, const Matrix& vision) {
+    constexpr Matrix kRelativeXyz{
+        {{0.4339, 0.3762, 0.1899}, {0.2126, 0.7152, 0.0722}, {0.0177, 0.1095, 0.8728}}};
+    Triple c{colour.redF(), colour.greenF(), colour.blueF()};
+    for (double& x : c) x = x <= 0.04045 ? x / 12.92 : std::pow((x + 0.055) / 1.055, 2.4);
+    c = product(kRelativeXyz, product(vision, c));
+    for (double& x : c) x = x > 0.008856 ? std::cbrt(x) : 7.787 * x + 16.0 / 116;
+    return {116 * c[1] - 16, 500 * (c[0] - c[1]), 200 * (c[1] - c[2])};
+}
+
+/// The smallest CIE76 difference with any of the visions.
+double difference(const QColor& a, const QColor& b) {
+    double smallest = 100;
+    for (const Matrix& vision : kVisions) {
+        const Triple one = seen(a, vision), other = seen(b, vision);
+        smallest = std::min(smallest, std::hypot(one[0] - other[0], one[1] - other[1], one[2] - other[2]));
+    }
+    return smallest;
+}
 
 class tst_theme : public QObject {
     Q_OBJECT
@@ -35,11 +75,29 @@ class tst_theme : public QObject {
         }
         QVERIFY(Theme::contrast(theme.accentText, theme.accent) >= 4.5);
         QVERIFY(Theme::contrast(theme.fault, theme.panel) >= 3);
+        QVERIFY(Theme::contrast(theme.accent, theme.accentSoft) >= 4.5);
+        for (const QColor& ground : {theme.faultSoft, theme.panel})
+            QVERIFY(Theme::contrast(theme.faultText, ground) >= 4.5);
         for (int phase = 0; phase < kPhases; ++phase) {
             const QColor colour = theme.colourOf(static_cast<Phase>(phase));
             QVERIFY2(Theme::contrast(Theme::inkOn(colour), colour) >= 4.5,
                      qPrintable(phaseName(static_cast<Phase>(phase))));
         }
+    }
+
+    void coloursOfAStep_differWithColourBlindness_data() { texts_areReadable_data(); }
+    void coloursOfAStep_differWithColourBlindness() {
+        QFETCH(QString, name);
+        const Theme& theme = Theme::byName(name);
+        const QList<QColor> phases{theme.forward,   theme.backwardInput, theme.backwardWeight,
+                                   theme.recompute, theme.update,        theme.communication,
+                                   theme.wait};
+        const QList<QColor> links{theme.line, theme.communication, theme.fault};
+        for (const QList<QColor>& colours : {phases, links})
+            for (qsizetype i = 0; i < colours.size(); ++i)
+                for (qsizetype j = 0; j < i; ++j)
+                    QVERIFY2(difference(colours[i], colours[j]) >= 15,
+                             qPrintable(colours[i].name() + " and " + colours[j].name()));
     }
 
     void phases_differByMarkAndNameNotOnlyByColour() {

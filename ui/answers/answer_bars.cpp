@@ -33,7 +33,7 @@ int likeliest(const std::vector<float>& shares) {
 
 AnswerBars::AnswerBars(const RunStore& store, const ClassNames& names, QWidget* parent)
     : QWidget(parent), store_(store), names_(names) {
-    setAccessibleName(tr("What the model says"));
+    setAccessibleName(tr("Predicted probabilities"));
 }
 
 void AnswerBars::setTheme(const Theme& theme) {
@@ -65,12 +65,12 @@ QString AnswerBars::words() const {
     for (const ModelAnswered& answer : answers_) ++votes[likeliest(answer.shares)];
     const auto [label, count] =
         *std::ranges::max_element(votes, {}, [](const auto& vote) { return vote.second; });
-    if (label == kNone) return tr("The model has diverged: its answer is not a number");
+    if (label == kNone) return tr("The model has diverged: its output is NaN");
     const QString name = names_.of(label);
     const int workers = static_cast<int>(answers_.size());
-    if (workers == 1) return tr("The model says %1").arg(name);
-    return count == workers ? tr("All %1 workers say %2").arg(workers).arg(name)
-                            : tr("%1 of %2 workers say %3").arg(count).arg(workers).arg(name);
+    if (workers == 1) return tr("The model predicts %1").arg(name);
+    return count == workers ? tr("All %1 workers predict %2").arg(workers).arg(name)
+                            : tr("%1 of %2 workers predict %3").arg(count).arg(workers).arg(name);
 }
 
 QString AnswerBars::stepWords() const {

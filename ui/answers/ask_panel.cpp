@@ -38,9 +38,9 @@ AskPanel::AskPanel(const RunStore& store, ClassNames& names, QWidget* parent)
       samples_(new SampleList(store, names_, inputs_)),
       side_(new QWidget(this)),
       got_(new QLabel(side_)),
-      gotWords_(new QLabel(tr("The model gets"), side_)),
-      undo_(textButton(side_, tr("Undo"), tr("Takes back the last line (Backspace on the pad)"))),
-      clear_(textButton(side_, tr("Clear"), tr("An empty pad (Delete on the pad)"))),
+      gotWords_(new QLabel(tr("Model input"), side_)),
+      undo_(textButton(side_, tr("Undo"), tr("Removes the last stroke (Backspace)"))),
+      clear_(textButton(side_, tr("Clear"), tr("Clears the pad (Delete)"))),
       bars_(new AnswerBars(store, names_, this)) {
     setObjectName(QStringLiteral("sidePanel"));
     setAttribute(Qt::WA_StyledBackground);
@@ -80,7 +80,7 @@ void AskPanel::layOut() {
         label->setWordWrap(true);
     }
     for (QToolButton* button : {undo_, clear_}) button->setProperty("framed", true);
-    field_->setAccessibleName(tr("Beginning of a text"));
+    field_->setAccessibleName(tr("Prompt"));
     auto* lines = new QVBoxLayout(words_);
     lines->setContentsMargins(0, 6, 0, 6);
     lines->addWidget(field_);
@@ -175,7 +175,7 @@ void AskPanel::follow() {
     shareWidth();
     const auto* task = std::get_if<SequencesData>(store_.hasRun() ? &store_.spec().data : &next_.spec().data);
     fieldHint_->setText(task ? tr("%1 numbers from 0 to %2").arg(task->length).arg(task->symbols - 1)
-                             : tr("Type a beginning. The model goes on from there."));
+                             : tr("Type a prompt, and the model continues it."));
     wantSamples();
     listSamples();
     showAnswers();
@@ -250,16 +250,16 @@ void AskPanel::ask() {
 QString AskPanel::invitation() const {
     if (!refusal_.isEmpty()) return refusal_;
     if (!absence_.isEmpty()) return absence_;
-    if (question()) return tr("The model is being asked.");
+    if (question()) return tr("Running the model…");
     switch (by_) {
         case By::Drawing:
-            return tr("Draw on the pad, or drop a picture there: the model says what it takes it for.");
+            return tr("Draw on the pad or drop an image there to see the model's prediction.");
         case By::Place:
-            return tr("Click on a place in the plane: the model says which class it expects there.");
+            return tr("Click a point in the plane to see its predicted class.");
         case By::Words:
-            return tr("Type a beginning, and the model goes on from there.");
+            return tr("The model's continuation appears here.");
         case By::Sample:
-            return tr("This data can't be drawn. Choose a sample of the test set instead.");
+            return tr("Choose a test sample to see the model's prediction.");
     }
     Q_UNREACHABLE();
 }

@@ -17,7 +17,7 @@ namespace rondo::ui {
 namespace {
 
 QString cornerWords() {
-    return Confusion::tr("label ↓ answer →");
+    return Confusion::tr("true ↓ predicted →");
 }
 
 QRectF boxWithin(const QRectF& cells, int classes, Confusion::Cell cell) {
@@ -131,7 +131,7 @@ bool Confusion::event(QEvent* event) {
     if (!hit || !look) return QToolTip::hideText(), true;
     const auto [count, ofLabel] = countOf(*look, *hit);
     const QString words =
-        tr("Of %1 test samples of %2, the model takes %3 for %4")
+        tr("Of %1 test samples of %2, %3 are predicted as %4")
             .arg(countText(ofLabel), names_.of(hit->label), countText(count), names_.of(hit->answer));
     QToolTip::showText(help->globalPos(), plainTip(words), this);
     return true;

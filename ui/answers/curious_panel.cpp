@@ -72,8 +72,7 @@ QString CuriousPanel::reason() const {
     if (next_.spec().weights.modelled) return tr("A shape-only model has no gradients to invert.");
     if (!serverReceivesUpdates(next_.spec()))
         return tr(
-            "No server receives individual updates here. Choose FedAvg, FedSGD or a parameter server under "
-            "Topology.");
+            "No server receives individual updates here. Choose the federated or parameter server strategy.");
     return {};
 }
 

@@ -48,7 +48,7 @@ MistakesPanel::MistakesPanel(const RunStore& store, ClassNames& names, QWidget* 
     caption_ = new QLabel(picture);
     caption_->setTextFormat(Qt::PlainText);
     caption_->setWordWrap(true);
-    again_ = textButton(picture, tr("Look again"), tr("Ask the model as it is now"));
+    again_ = textButton(picture, tr("Refresh"), tr("Evaluates the current weights"));
     again_->setProperty("framed", true);
     auto* head = new QHBoxLayout;
     head->addWidget(caption_, 1);
@@ -102,17 +102,17 @@ void MistakesPanel::refresh() {
     const QString problem = all.empty() ? QString() : QString::fromStdString(all.back().problem);
     showPicture(totals.all > 0, !absence_.isEmpty()  ? absence_
                                 : !problem.isEmpty() ? problem
-                                                     : tr("The model is looking at its test set."));
+                                                     : tr("Evaluating on the test set…"));
     if (totals.all == 0) return;
     const double share = static_cast<double>(totals.right) / static_cast<double>(totals.all);
-    say(right_, tr("%1% right").arg(numberText(100 * share, 0.1)));
-    const QString part = tr("of %1 in the test set").arg(countText(totals.all));
+    say(right_, tr("%1% test accuracy").arg(numberText(100 * share, 0.1)));
+    const QString part = tr("%1 samples").arg(countText(totals.all));
     say(step_, serves(store_.spec()) ? part : tr("%1, after step %2").arg(part, countText(look->step)));
     say(worst_, totals.worstCount > 0
-                    ? tr("Most common: %1 taken for %2 (%3 of %4)")
+                    ? tr("Most common error: %1 predicted as %2 (%3 of %4)")
                           .arg(names_.of(totals.worst.label), names_.of(totals.worst.answer),
                                countText(totals.worstCount), countText(countOf(*look, totals.worst).ofLabel))
-                    : tr("No mistake"));
+                    : tr("No errors"));
     say(hint_, absence_);
     matrix_->setAccessibleDescription(words());
     matrix_->update();
@@ -133,12 +133,12 @@ void MistakesPanel::showSamples() {
                    ? look->shares[static_cast<std::size_t>(place)]
                    : 0;
     });
-    caption_->setText(cell ? tr("%1 taken for %2 (%3 of %4), the surest first")
+    caption_->setText(cell ? tr("%1 predicted as %2 (%3 of %4), most confident first")
                                  .arg(names_.of(cell->label), names_.of(cell->answer),
                                       countText(countOf(*look, *cell).count),
                                       countText(countOf(*look, *cell).ofLabel))
-                      : places.empty() ? tr("Choose a cell for its samples.")
-                                       : tr("Wrong answers, the surest first. Choose a cell for others."));
+                      : places.empty() ? tr("Click a cell to see its samples.")
+                                       : tr("Errors, most confident first. Click a cell to filter."));
     samples_->present(places);
 }
 

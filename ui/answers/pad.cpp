@@ -40,8 +40,8 @@ Pad::Pad(QWidget* parent) : QWidget(parent) {
     setAccessibleDescription(
         tr("Arrow keys move the pen, Return lowers and lifts it, Delete clears the pad"));
     setToolTip(
-        tr("Draw here, or drop a picture.\nKeys: arrows move the pen, Return lowers and lifts it,\n"
-           "Backspace takes back the last line, Delete clears, Ctrl+V pastes a picture"));
+        tr("Draw here, or drop an image.\nThe arrow keys move the pen, and Return lowers and lifts "
+           "it.\nBackspace removes the last stroke, Delete clears the pad, and Ctrl+V pastes an image."));
     refresh();
 }
 
@@ -235,7 +235,7 @@ bool Pad::take(const QMimeData& data) {
         // Uncompressed, which is much faster.
         QTemporaryFile file(QDir::tempPath() + QStringLiteral("/rondo-XXXXXX.png"));
         if (!file.open() || !image.save(&file, "PNG", 100) || !file.flush())
-            throw BadInput(Problem{"", "The picture can't be read: there is no room for temporary files."});
+            throw BadInput(Problem{"", "The image cannot be read: there is no space for temporary files."});
         return sampleOf(file.fileName(), layout, placing);
     });
     return true;
@@ -289,7 +289,7 @@ void Pad::paintEvent(QPaintEvent*) {
         painter.setFont(captionFont(theme_));
         painter.setPen(dark ? theme_.mutedText : Theme::light().mutedText);
         painter.drawText(area.adjusted(8, 8, -8, -8), Qt::AlignCenter | Qt::TextWordWrap,
-                         reader_.awaited() ? tr("Reading the picture") : tr("Draw here, or drop a picture"));
+                         reader_.awaited() ? tr("Reading the image…") : tr("Draw here, or drop an image"));
     }
     paintOutline(painter, area, theme_.border);
     if (hasFocus()) paintFocusFrame(painter, area.toAlignedRect(), theme_);

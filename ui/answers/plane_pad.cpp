@@ -12,8 +12,8 @@ namespace rondo::ui {
 PlanePad::PlanePad(const RunStore& store, QWidget* parent) : QWidget(parent), store_(store) {
     setFocusPolicy(Qt::StrongFocus);
     setCursor(Qt::CrossCursor);
-    setAccessibleName(tr("The plane of the data"));
-    setToolTip(tr("Click on a place to ask about it, or move there with the arrow keys"));
+    setAccessibleName(tr("Input plane"));
+    setToolTip(tr("Click a point to classify it, or move it with the arrow keys"));
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (changes.reset || changes.has<DecisionBoundary, DataPreview>()) setTheme(theme_);
     });

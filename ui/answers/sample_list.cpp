@@ -42,9 +42,10 @@ QString SampleList::wordsOf(const ModelExamined& look, std::size_t place) const 
     const QString label = names_.of(look.labels[place]), answer = names_.of(look.answers[place]);
     if (!answers_) return tr("Sample %1: %2").arg(countText(look.samples[place]), label);
     const QString percent = QString::number(qRound(100 * look.shares[place]));
-    const QString said = label == answer ? tr("%1, right").arg(label) : tr("%1, not %2").arg(label, answer);
-    return look.width > 0 ? tr("%1\n%2% sure").arg(said, percent)
-                          : tr("Sample %1: %2, %3% sure").arg(countText(look.samples[place]), said, percent);
+    const QString said = label == answer ? tr("%1, correct").arg(label) : tr("%1, not %2").arg(label, answer);
+    return look.width > 0
+               ? tr("%1\np = %2%").arg(said, percent)
+               : tr("Sample %1: %2, %3% confidence").arg(countText(look.samples[place]), said, percent);
 }
 
 void SampleList::present(const std::vector<int>& places, bool answers) {

@@ -27,12 +27,12 @@ Theme makeLight() {
     theme.good = QColor::fromRgb(0x007a5a);
     theme.forward = QColor::fromRgb(0x0072b2);
     theme.backwardInput = QColor::fromRgb(0xe69f00);
-    theme.backwardWeight = QColor::fromRgb(0x56b4e9);
-    theme.update = QColor::fromRgb(0x56b4e9);
+    theme.backwardWeight = QColor::fromRgb(0xf7d98a);
+    theme.update = QColor::fromRgb(0x3d4654);
     theme.communication = QColor::fromRgb(0x6232b0);
     theme.load = QColor::fromRgb(0x009e73);
     theme.evaluate = QColor::fromRgb(0xcc79a7);
-    theme.recompute = QColor::fromRgb(0x7fb2d6);
+    theme.recompute = QColor::fromRgb(0x7cc4ee);
     theme.wait = QColor::fromRgb(0xf0f2f6);
     theme.waitHatch = QColor::fromRgb(0xc3cad6);
     theme.phaseOutline = QColor::fromRgb(0x3a424c);
@@ -59,6 +59,7 @@ Theme makeDark() {
     theme.faultText = QColor::fromRgb(0xffb27d);
     theme.good = QColor::fromRgb(0x3fc79a);
     theme.forward = QColor::fromRgb(0x2f93d1);
+    theme.update = QColor::fromRgb(0xe4e8ee);
     theme.communication = QColor::fromRgb(0x8250e8);
     theme.load = QColor::fromRgb(0x17b88a);
     theme.wait = QColor::fromRgb(0x232a35);

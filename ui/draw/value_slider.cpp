@@ -63,6 +63,7 @@ ValueSlider::Scale scaleWithUnits(std::vector<double> stops, const std::vector<S
         if (!valid || (number == 0 && min > 0)) return {};
         QString typed = parts.captured(2).toLower();
         if (typed.isEmpty()) return number;
+        if (typed.endsWith(u'b')) return {};  // "MB" could mean bytes
         typed.replace(u'u', u'µ').replace(u'x', u'×').replace(QLatin1String("bps"), QLatin1String("bit/s"));
         for (const SliderUnit& unit : units)
             if (unit.name.trimmed().toLower().startsWith(typed)) return number * unit.factor;

@@ -119,7 +119,8 @@ void fitText(QLabel& label, QFont font, int room, int most) {
     const int wide = std::max(1, QFontMetrics(font).horizontalAdvance(label.text()));
     font.setPixelSize(std::clamp(room * 100 / wide, 10, most));
     // The window's style sheet sets a font size for everything, so this needs one of its own.
-    label.setStyleSheet(QStringLiteral("font-size: %1px;").arg(font.pixelSize()));
+    label.setStyleSheet(
+        QStringLiteral("font-family: \"%1\"; font-size: %2px;").arg(font.family()).arg(font.pixelSize()));
     label.setFont(font);
 }
 
@@ -176,12 +177,12 @@ void ClassBoard::refresh() {
     address_->setText(tr("at %1").arg(QString::fromStdString(place.url)));
     line_->setText(QString::fromStdString(place.joinLine));
     qr_->setText(QString::fromStdString(place.joinLine));
-    count_->setText(room_.open() ? rosterWords(room_) : tr("The class is being reopened …"));
+    count_->setText(room_.open() ? rosterWords(room_) : tr("The class is reopening…"));
     fit();
 }
 
 void ClassBoard::fit() {
-    const QFont plain = font();
+    const QFont plain = bodyFont(Theme::light());
     const int body = std::max(16, height() / 24), right = width() * 3 / 5 - 100;
     fitText(*title_, plain, right, body);
     fitText(*address_, plain, right, body * 3 / 2);

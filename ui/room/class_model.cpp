@@ -68,7 +68,7 @@ QString ClassModel::textOf(const RoomStore::Member& member, int column) const {
         case Address:
             return QString::fromStdString(known.address);
         case Detail:
-            return member.awaited ? tr("the host was restarted; this machine connects again by itself")
+            return member.awaited ? tr("the host restarted; this machine will reconnect automatically")
                                   : QString::fromStdString(known.detail);
         default:
             return {};
@@ -115,15 +115,15 @@ QVariant ClassModel::headerData(int section, Qt::Orientation orientation, int ro
     if (role == Qt::ToolTipRole) {
         switch (section) {
             case RankColumn:
-                return tr("Its number among the workers of the present run");
+                return tr("The machine's rank in the current run");
             case Speed:
-                return tr("Speed of one core at multiplying matrices, measured when it joined");
+                return tr("Matrix multiplication speed of one core, measured when the machine joined");
             case RoundTrip:
-                return tr("Time of a message to the machine and back, the shortest of the latest");
+                return tr("The shortest recent round-trip time to the machine");
             case Clock:
                 return tr(
-                    "Difference between its clock and this computer's, with the uncertainty. All times are "
-                    "shown on this computer's clock");
+                    "The offset of the machine's clock from the host's, and its uncertainty. All times are "
+                    "shown on the host's clock.");
             case Address:
                 return tr("As seen from this computer");
             default:
@@ -141,11 +141,11 @@ QVariant ClassModel::headerData(int section, Qt::Orientation orientation, int ro
         case Cores:
             return tr("Cores");
         case Speed:
-            return tr("Speed of a core");
+            return tr("Speed per core");
         case RoundTrip:
             return tr("Round trip");
         case Clock:
-            return tr("Clock");
+            return tr("Clock offset");
         case Address:
             return tr("Address");
         case Detail:

@@ -19,6 +19,7 @@
 #include <algorithm>
 
 #include "ui/draw/controls.h"
+#include "ui/draw/widgets.h"
 #include "ui/room/class_board.h"
 #include "ui/room/room_words.h"
 
@@ -59,6 +60,7 @@ QToolButton* ClassPanel::button(const QString& text, const QString& tip) {
     made->setText(text);
     made->setToolTip(tip);
     made->setFocusPolicy(Qt::StrongFocus);
+    made->setProperty("framed", true);
     return made;
 }
 
@@ -67,14 +69,13 @@ QWidget* ClassPanel::makeClosedPage() {
     listen_->setObjectName(QStringLiteral("listenAt"));
     listen_->setMaximumWidth(240);
     listen_->setToolTip(
-        tr("PORT or :PORT on all addresses of this computer, or ADDRESS:PORT; port 0 takes any "
-           "that is free"));
-    listen_->setAccessibleName(tr("Port, or address and port, to listen at"));
+        tr("Enter a port to listen on all addresses, or ADDRESS:PORT for one. Port 0 picks a free port."));
+    listen_->setAccessibleName(tr("Port, or address and port, to listen on"));
     secure_ = new QCheckBox(tr("&Encrypted"));
     secure_->setObjectName(QStringLiteral("encrypted"));
     secure_->setToolTip(
-        tr("Encrypts all connections (wss). The code gets ten more characters, by which machines recognise "
-           "this computer's certificate"));
+        tr("Encrypts all connections with TLS. The join code gets ten more characters, which identify this "
+           "computer's certificate."));
     host_ = new QPushButton(tr("&Host"));
     host_->setObjectName(QStringLiteral("hostButton"));
     host_->setProperty("accent", "true");
@@ -83,7 +84,7 @@ QWidget* ClassPanel::makeClosedPage() {
     problem_ = words({}, "problem");
     problem_->setObjectName(QStringLiteral("hostProblem"));
 
-    auto* listenName = new QLabel(tr("&Listen at"));
+    auto* listenName = new QLabel(tr("&Listen on"));
     listenName->setBuddy(listen_);
     auto* row = new QHBoxLayout;
     row->setSpacing(10);
@@ -97,12 +98,11 @@ QWidget* ClassPanel::makeClosedPage() {
     auto* column = new QVBoxLayout(page);
     column->setContentsMargins(16, 12, 16, 12);
     column->setSpacing(8);
-    column->addWidget(words(tr("Train together on the machines of a class"), "heading"));
-    column->addWidget(words(
-        tr("Host shows a code and a command. Each machine that runs this command joins, and is listed "
-           "here with its state, speed and clock. Then choose Run on: class in the settings, and Run: "
-           "the machines train, this computer coordinates. With the code, other computers can also watch."),
-        "muted"));
+    column->addWidget(styledLabel(tr("Host a class"), TextStyle::Heading));
+    column->addWidget(
+        words(tr("Train one model on the computers of a class. Students join with a short code, and each "
+                 "computer becomes a worker. Then choose Class under Cluster in the Lab and press Run."),
+              "muted"));
     column->addLayout(row);
     column->addWidget(problem_);
     column->addStretch(1);
@@ -125,10 +125,10 @@ QWidget* ClassPanel::makeCard() {
     line_->setAccessibleName(tr("Join command"));
     copy_ = button(tr("Copy"), tr("Copies the join command"));
     copy_->setObjectName(QStringLiteral("copyLine"));
-    board_ =
-        button(tr("Show to the class"), tr("Code, address and QR code over the whole screen (Esc closes)"));
+    board_ = button(tr("Show to the class"),
+                    tr("Shows the code, address and QR code in full screen. Esc closes it."));
     board_->setObjectName(QStringLiteral("showToClass"));
-    close_ = button(tr("Close the class"), tr("All machines leave; a run over them ends first"));
+    close_ = button(tr("Close the class"), tr("Stops the class's run and disconnects all machines"));
     close_->setObjectName(QStringLiteral("closeRoom"));
 
     auto* text = new QVBoxLayout;
@@ -150,11 +150,12 @@ QWidget* ClassPanel::makeCard() {
     buttons->addStretch(1);
     auto* card = new QWidget;
     auto* cardColumn = new QVBoxLayout(card);
-    cardColumn->setContentsMargins(10, 6, 6, 6);
-    cardColumn->setSpacing(4);
-    cardColumn->addLayout(top, 1);
+    cardColumn->setContentsMargins(12, 6, 12, 6);
+    cardColumn->setSpacing(6);
+    cardColumn->addLayout(top);
     cardColumn->addLayout(lineRow);
     cardColumn->addLayout(buttons);
+    cardColumn->addStretch(1);
     connect(copy_, &QToolButton::clicked, this, &ClassPanel::copyLine);
     connect(board_, &QToolButton::clicked, this, &ClassPanel::showToClass);
     connect(close_, &QToolButton::clicked, this, &ClassPanel::closeRoom);
@@ -165,7 +166,7 @@ QWidget* ClassPanel::makeCard() {
 QLayout* ClassPanel::makeRoster() {
     count_ = words({}, "heading");
     count_->setObjectName(QStringLiteral("rosterCount"));
-    rename_ = button(tr("Rename"), tr("Give the machine another name (F2, or double click)"));
+    rename_ = button(tr("Rename"), tr("Renames the machine (F2)"));
     remove_ = button(tr("Remove…"), tr("Disconnects the selected machines (Delete)"));
     auto* bar = new QHBoxLayout;
     bar->setContentsMargins(6, 4, 8, 2);
@@ -182,10 +183,9 @@ QLayout* ClassPanel::makeRoster() {
     table_->viewport()->installEventFilter(this);
     table_->setContextMenuPolicy(Qt::CustomContextMenu);
     table_->installEventFilter(this);
-    empty_ = words(
-        tr("No machine has joined yet. On each machine, type the command in a terminal, or choose Class → "
-           "Join a class in Rondo and enter the address and the code. This computer may join, too."),
-        "muted");
+    empty_ = words(tr("On each machine, run the command in a terminal, or choose Class → Join a class in "
+                      "Rondo and enter the address and code. This computer can join too."),
+                   "muted");
     empty_->setAlignment(Qt::AlignCenter);
     empty_->setMargin(12);
     roster_ = new QStackedWidget;
@@ -309,7 +309,7 @@ void ClassPanel::refresh() {
     pages_->setCurrentIndex(shown ? 1 : 0);
     const bool opening = room.state() == State::Opening;
     host_->setEnabled(!opening);
-    host_->setText(opening ? tr("Opening …") : tr("&Host"));
+    host_->setText(opening ? tr("Opening…") : tr("&Host"));
     for (QWidget* one : {static_cast<QWidget*>(listen_), static_cast<QWidget*>(secure_)})
         one->setEnabled(!opening);
     problem_->setText(!shown && !room.problem().isEmpty() ? tr("The class isn't open: %1").arg(room.problem())
@@ -323,16 +323,16 @@ void ClassPanel::refresh() {
     line_->setCursorPosition(0);
     QString address = QString::fromStdString(place.url);
     const QString others = QString::fromStdString(place.others);
-    if (!others.isEmpty()) address += tr("  (or another)");
+    if (!others.isEmpty()) address += tr(" (and other addresses)");
     address_->setText(address);
     address_->setToolTip(others.isEmpty() ? QString() : tr("Also at\n%1").arg(others));
     QString notice;
     if (room.state() == State::Lost)
-        notice = tr("%1 The class is opened again with the same code; its machines reconnect by themselves.")
-                     .arg(room.problem());
+        notice =
+            tr("%1 The class is reopening with the same code, and its machines will reconnect automatically.")
+                .arg(room.problem());
     else if (room.codeIsNew())
-        notice = tr(
-            "The class was opened again with a new certificate: machines have to join with the new command.");
+        notice = tr("The class reopened with a new certificate, so machines must join with the new command.");
     else if (room.open() && onlyHere(place))
         notice = tr("Only this computer can reach this address.");
     notice_->setText(notice);
@@ -380,12 +380,12 @@ void ClassPanel::fitColumns() {
 void ClassPanel::fitCard() {
     // The QR code is square and takes the height that is left. If that is too little, the board still shows
     // it.
-    const int left = height() - line_->sizeHint().height() - close_->sizeHint().height() - 20;
-    const int side = std::clamp(left, 0, 240);
+    const int left = height() - line_->sizeHint().height() - close_->sizeHint().height() - 24;
+    card_->setFixedWidth(std::clamp(width() * 2 / 5, 26 * theme_.fontPixels, 46 * theme_.fontPixels));
+    const int side = std::clamp(left, 0, card_->width() * 2 / 5);
     const int least = qrCode(line_->text()).width() * 2;
     qr_->setVisible(side >= least);
     qr_->setFixedSize(side, side);
-    card_->setFixedWidth(std::clamp(width() * 2 / 5, 26 * theme_.fontPixels, 46 * theme_.fontPixels));
 }
 
 void ClassPanel::resizeEvent(QResizeEvent*) {
@@ -413,11 +413,8 @@ void ClassPanel::removeSelected() {
     QList<QPersistentModelIndex> kept(rows.begin(), rows.end());
     if (present > 0) {
         const QString question =
-            rows.size() == 1
-                ? tr("Remove %1? It leaves the class, and its run goes on without it.")
-                      .arg(nameOf(rows.first()))
-                : tr("Remove %1 machines? They leave the class, and their run goes on without them.")
-                      .arg(rows.size());
+            rows.size() == 1 ? tr("Remove %1? The run continues without it.").arg(nameOf(rows.first()))
+                             : tr("Remove %1 machines? The run continues without them.").arg(rows.size());
         QMessageBox box(QMessageBox::Question, tr("Remove"), question, QMessageBox::NoButton, this);
         box.setTextFormat(Qt::PlainText);  // machines choose their own names
         auto* yes = box.addButton(tr("Remove"), QMessageBox::AcceptRole);

@@ -23,8 +23,7 @@ class ClassBoard;
 class ClassCode;
 class QrPicture;
 
-/// The Class tab: opens a room on this computer, shows how to join it, and lists its machines. Thread: GUI
-/// only.
+/// Hosts a class on this computer, shows how to join it, and lists its machines. Thread: GUI only.
 class ClassPanel final : public QWidget {
     Q_OBJECT
   public:

@@ -15,20 +15,22 @@ JoinCard::JoinCard(JoinProcess& process, QWidget* parent) : QFrame(parent), proc
     setObjectName(worker ? QStringLiteral("joinCard") : QStringLiteral("watchCard"));
     setProperty("card", true);
     setAttribute(Qt::WA_StyledBackground);
-    auto* line = new QHBoxLayout(this);
-    line->setContentsMargins(12, 4, 8, 4);
-    line->setSpacing(8);
+    auto* column = new QVBoxLayout(this);
+    column->setContentsMargins(12, 8, 8, 8);
+    auto *line = new QHBoxLayout, *buttons = new QHBoxLayout;
+    column->addLayout(line);
+    column->addLayout(buttons);
     icon_ = new QLabel;
     text_ = new QLabel;
     text_->setTextFormat(Qt::RichText);
     text_->setWordWrap(true);
     text_->setTextInteractionFlags(Qt::TextSelectableByMouse);
-    line->addWidget(icon_);
+    line->addWidget(icon_, 0, Qt::AlignTop);
     line->addWidget(text_, 1);
     const auto button = [&](const QString& words, const char* name) {
         auto* made = new QPushButton(words);
         made->setObjectName(QLatin1String(name));
-        line->addWidget(made);
+        buttons->addWidget(made);
         return made;
     };
     now_ = button(tr("Connect now"), "dialNow");
@@ -36,11 +38,12 @@ JoinCard::JoinCard(JoinProcess& process, QWidget* parent) : QFrame(parent), proc
     watch_->setToolTip(tr("Show the class's runs in this window"));
     again_ = button(worker ? tr("Join again…") : tr("Watch again…"), "joinAgain");
     leave_ = button({}, "leaveClass");
+    buttons->addStretch(1);
     close_ = new QToolButton;
     close_->setAutoRaise(true);
     close_->setToolTip(tr("Hide this message"));
     close_->setAccessibleName(tr("Hide this message"));
-    line->addWidget(close_);
+    line->addWidget(close_, 0, Qt::AlignTop);
     connect(now_, &QPushButton::clicked, &process_, &JoinProcess::dialNow);
     connect(watch_, &QPushButton::clicked, this, &JoinCard::watchWanted);
     connect(again_, &QPushButton::clicked, this, &JoinCard::againWanted);
@@ -82,7 +85,7 @@ void JoinCard::refresh() {
     const CardWords words = cardWords(process_, lost_);
     setVisible(!words.title.isEmpty());
     text_->setText(
-        QStringLiteral("<b>%1</b> &nbsp;%2").arg(words.title.toHtmlEscaped(), words.detail.toHtmlEscaped()));
+        QStringLiteral("<b>%1</b><br>%2").arg(words.title.toHtmlEscaped(), words.detail.toHtmlEscaped()));
     setAccessibleName(words.title + QStringLiteral(". ") + words.detail);
     icon_->setPixmap(icon(words.trouble ? QStringLiteral("warning") : QStringLiteral("topology"),
                           words.trouble ? theme_.fault : theme_.accent)

@@ -26,10 +26,10 @@ JoinDialog::JoinDialog(JoinProcess::Role role, const JoinPlace& known, const QSt
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins(18, 16, 18, 14);
     column->setSpacing(12);
-    auto* what = new QLabel(worker ? tr("This computer will train for another computer's class. Its host "
-                                        "shows the address and the code.")
-                                   : tr("This window will show the runs of another computer's class, without "
-                                        "controlling them. Its host shows the address and the code."));
+    auto* what = new QLabel(worker ? tr("This computer will be a worker in the class. Enter the address and "
+                                        "code that the host shows.")
+                                   : tr("Watch the class's runs without taking part. Enter the address and "
+                                        "code that the host shows."));
     what->setWordWrap(true);
     what->setProperty("muted", true);
     column->addWidget(what);

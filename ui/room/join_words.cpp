@@ -30,13 +30,13 @@ QString moreCharacters(qsizetype count) {
 
 Judged judgeAddress(const QString& typed) {
     const QString address = typed.trimmed();
-    if (address.isEmpty()) return {Entry::Incomplete, tr("As the host shows it: ws://192.168.1.20:7077")};
+    if (address.isEmpty()) return {Entry::Incomplete, tr("Enter the address that the host shows.")};
     static const QRegularExpression blank(QStringLiteral("\\s"));
-    if (address.contains(blank)) return {Entry::Wrong, tr("An address contains no spaces")};
+    if (address.contains(blank)) return {Entry::Wrong, tr("An address cannot contain spaces.")};
     const qsizetype scheme = address.indexOf(QStringLiteral("://"));
     const QString word = address.left(std::max<qsizetype>(scheme, 0)).toLower();
     if (scheme >= 0 && word != QStringLiteral("ws") && word != QStringLiteral("wss"))
-        return {Entry::Wrong, tr("It begins with ws:// or wss://, not with %1://").arg(word)};
+        return {Entry::Wrong, tr("The address must start with ws:// or wss://, not %1://.").arg(word)};
     if (scheme >= 0 && address.size() == scheme + 3)
         return {Entry::Incomplete, tr("The host's name or IP address is missing")};
     return {Entry::Right, {}};
@@ -56,9 +56,8 @@ Judged judgeCode(const QString& typed, bool secure, bool hasFingerprint) {
     const auto size = static_cast<qsizetype>(characters->size());
     const qsizetype shortOne = JoinCode::kSecret, longOne = shortOne + JoinCode::kFingerprint;
     if (size == 0)
-        return {Entry::Incomplete, secure
-                                       ? tr("Sixteen characters, or six and the fingerprint; without 0 O 1 I")
-                                       : tr("Six characters, as the host shows them; without 0 O 1 I")};
+        return {Entry::Incomplete, secure ? tr("Enter 16 characters, or six and the fingerprint.")
+                                          : tr("Six characters. Codes never contain 0, O, 1 or I.")};
     if (size < shortOne) return {Entry::Incomplete, moreCharacters(shortOne - size)};
     if (size > longOne) return {Entry::Wrong, tr("Too long for a code")};
     if (size > shortOne && !secure)
@@ -66,7 +65,7 @@ Judged judgeCode(const QString& typed, bool secure, bool hasFingerprint) {
                                   ? tr("This is an encrypted host's code: its address begins with wss://")
                                   : tr("A code has six characters")};
     if (size == shortOne && secure && !hasFingerprint)
-        return {Entry::Incomplete, tr("An encrypted host's code has ten more; or give its fingerprint")};
+        return {Entry::Incomplete, tr("Enter ten more characters, or the host's fingerprint.")};
     if (size != shortOne && size != longOne) return {Entry::Incomplete, moreCharacters(longOne - size)};
     const auto code = readJoinCode(typed.toStdString());
     return {Entry::Right, QString::fromStdString(shown(*code))};
@@ -74,7 +73,7 @@ Judged judgeCode(const QString& typed, bool secure, bool hasFingerprint) {
 
 Judged judgeFingerprint(const QString& typed) {
     const QString text = typed.trimmed();
-    if (text.isEmpty()) return {Entry::Right, tr("Only if the code has six characters")};
+    if (text.isEmpty()) return {Entry::Right, tr("Needed only with a six-character code")};
     if (QFileInfo(text).isFile()) return {Entry::Right, tr("A file")};
     QString digits = text;
     digits.remove(QRegularExpression(QStringLiteral("[\\s:]")));
@@ -93,9 +92,9 @@ Judged judgeName(const QString& typed) {
 
 Judged judgeFolder(const QString& typed) {
     if (typed.trimmed().isEmpty())
-        return {Entry::Right, tr("For federated runs: a folder whose samples stay here")};
+        return {Entry::Right, tr("Optional: a folder of private data for federated learning")};
     if (!QFileInfo(typed.trimmed()).isDir()) return {Entry::Wrong, tr("There is no such folder")};
-    return {Entry::Right, tr("Its samples stay on this computer")};
+    return {Entry::Right, tr("The data never leaves this computer")};
 }
 
 JoinLine readJoinLine(const QString& pasted) {
@@ -112,7 +111,7 @@ CardWords cardWords(const JoinProcess& process, quint64 lost) {
         case State::Dialling:
             return {
                 worker ? tr("Joining the class at %1").arg(host) : tr("Watching the class at %1").arg(host),
-                tr("Waiting for the host to accept this computer …")};
+                tr("Waiting for the host to accept this computer…")};
         case State::Joined: {
             if (!worker) {
                 QString detail = tr("Its runs are shown here, but can't be controlled.");
@@ -127,18 +126,18 @@ CardWords cardWords(const JoinProcess& process, quint64 lost) {
             const QString title = tr("This computer is “%1” in the class at %2").arg(process.name(), host);
             if (!process.part() && !process.whyWithoutPart().isEmpty())
                 return {title,
-                        tr("Waits for the next run. %1").arg(closed(sentence(process.whyWithoutPart())))};
-            if (!process.part()) return {title, tr("Ready: waits for the host to begin a run.")};
+                        tr("Waiting for the next run. %1").arg(closed(sentence(process.whyWithoutPart())))};
+            if (!process.part()) return {title, tr("Waiting for the host to start a run.")};
             const auto& part = *process.part();
             const QString as = rankName(part.rank, part.workers);
             return {title, part.run.isEmpty()
-                               ? tr("Trains as %1 of %2.").arg(as).arg(part.workers)
-                               : tr("Trains as %1 of %2 in “%3”.").arg(as).arg(part.workers).arg(part.run)};
+                               ? tr("Training as %1 of %2.").arg(as).arg(part.workers)
+                               : tr("Training as %1 of %2 in “%3”.").arg(as).arg(part.workers).arg(part.run)};
         }
         case State::Lost:
             return {worker ? tr("This computer has lost the connection to the class at %1").arg(host)
                            : tr("The connection to the class at %1 is lost").arg(host),
-                    tr("%1 This computer connects again within %2 s.")
+                    tr("%1 Reconnecting in %2 s.")
                         .arg(closed(sentence(process.whyLost())))
                         .arg(process.againIn()),
                     true};

@@ -41,11 +41,11 @@ QString stateWords(const RoomStore::Member& member) {
         case MemberChanged::State::Ready:
             return tr("ready");
         case MemberChanged::State::Training:
-            return tr("trains");
+            return tr("training");
         case MemberChanged::State::Lost:
             return tr("lost");
         case MemberChanged::State::Left:
-            return tr("has left");
+            return tr("left");
         case MemberChanged::State::Removed:
             return tr("removed");
     }
@@ -84,28 +84,26 @@ QString rosterWords(const RoomStore& room) {
     }
     QStringList parts;
     if (ready > 0) parts << tr("%1 ready").arg(ready);
-    if (training > 0) parts << (training == 1 ? tr("1 trains") : tr("%1 train").arg(training));
+    if (training > 0) parts << tr("%1 training").arg(training);
     if (joining > 0) parts << tr("%1 joining").arg(joining);
     if (awaited > 0) parts << tr("%1 reconnecting").arg(awaited);
-    if (gone > 0) parts << tr("%1 gone").arg(gone);
+    if (gone > 0) parts << tr("%1 disconnected").arg(gone);
     const QString here = machines(joining + ready + training);
     return parts.isEmpty() ? tr("No machine has joined yet")
                            : here + QStringLiteral(": ") + parts.join(tr(", "));
 }
 
 QString whyNoLab(const RoomStore& room, int workers) {
-    if (room.state() == RoomStore::State::Opening)
-        return tr("The class is being opened. Try again in a moment.");
+    if (room.state() == RoomStore::State::Opening) return tr("The class is opening. Try again in a moment.");
     if (room.state() == RoomStore::State::Lost)
-        return tr("The class is being reopened. Its machines reconnect by themselves; try again then.");
+        return tr("The class is reopening. Try again when its machines have reconnected.");
     if (!room.open())
         return tr(
-            "These settings train on the machines of a class (Run on: class), and no class is open. Press "
-            "Host "
-            "in the Class tab and let the machines join with the command that it shows; then Run.");
+            "This run needs a class, but none is open. Press Host on the Class page, let the machines join, "
+            "and press Run again.");
     if (room.ready() >= workers) return {};
-    return tr("These settings need %1, and %2 ready. Let more join with the command in the Class tab, or set "
-              "fewer workers.")
+    return tr("This run needs %1, but %2 ready. Let more machines join from the Class page, or use fewer "
+              "workers.")
         .arg(machines(workers), room.ready() == 0   ? tr("none is")
                                 : room.ready() == 1 ? tr("1 is")
                                                     : tr("%1 are").arg(room.ready()));
@@ -114,22 +112,19 @@ QString whyNoLab(const RoomStore& room, int workers) {
 QString labWords(const RoomStore& room, int workers) {
     switch (room.state()) {
         case RoomStore::State::Closed:
-            return tr("Runs on the machines of a class, and none is open: press Host in the Class tab.");
+            return tr("No class is open. Press Host on the Class page.");
         case RoomStore::State::Opening:
         case RoomStore::State::Lost:
-            return tr("Runs on the machines of the class, which is being opened.");
+            return tr("The class is opening.");
         case RoomStore::State::Open:
             break;
     }
     const int ready = room.ready();
     if (ready < workers)
-        return tr("%1 of the %2 it needs %3 ready.")
-            .arg(ready)
-            .arg(machines(workers), ready == 1 ? tr("is") : tr("are"));
+        return tr("%1 of %2 %3 ready.").arg(ready).arg(machines(workers), ready == 1 ? tr("is") : tr("are"));
     if (ready == workers)
-        return ready == 1 ? tr("The machine it needs is ready.")
-                          : tr("All %1 are ready.").arg(machines(ready));
-    return tr("%1 are ready; it trains on the first %2.").arg(machines(ready)).arg(workers);
+        return ready == 1 ? tr("The machine is ready.") : tr("All %1 are ready.").arg(machines(ready));
+    return tr("%1 are ready. The run uses the first %2.").arg(machines(ready)).arg(workers);
 }
 
 bool onlyHere(const RoomChanged& place) {
@@ -149,8 +144,8 @@ LabOffer labOfferOf(const RunSpec& spec, int ready) {
         return {{},
                 elsewhereWords(spec, ready) + QLatin1Char(' ') +
                     tr("It can't run there: %1").arg(QString::fromStdString(problems.front().text()))};
-    const QString machines =
-        countedText(ready, tr("A machine of the class is ready."), tr("%1 machines of the class are ready."));
+    const QString machines = countedText(ready, tr("One machine in the class is ready."),
+                                         tr("%1 machines in the class are ready."));
     if (there.workers == spec.workers) return {there, machines + QLatin1Char(' ') + tr("Train on them?")};
     return {there, machines + QLatin1Char(' ') +
                        countedText(there.workers, tr("Train there, with 1 worker instead of %2?"),
@@ -159,10 +154,10 @@ LabOffer labOfferOf(const RunSpec& spec, int ready) {
 }
 
 QString elsewhereWords(const RunSpec& spec, int ready) {
-    const QString here = spec.runOn == RunOn::Virtual ? tr("Trains in simulated time, on this computer")
-                                                      : tr("Trains on this computer");
-    return here + countedText(ready, tr(", not on the machine of the class that is ready."),
-                              tr(", not on the %1 machines of the class that are ready."));
+    const QString here = spec.runOn == RunOn::Virtual ? tr("This run is simulated on this computer")
+                                                      : tr("This run trains on this computer");
+    return here + countedText(ready, tr(", although one machine in the class is ready."),
+                              tr(", although %1 machines in the class are ready."));
 }
 
 }  // namespace rondo::ui

@@ -28,13 +28,13 @@ std::vector<RecordedRun> oldestBeyond(qint64 most, std::vector<RecordedRun> runs
 QString spaceWords(qint64 taken, int gigabytes, qint64 free) {
     const QString size = bytesText(static_cast<double>(taken));
     if (taken > gigabytes * kGigabyte)
-        return tr("The recorded runs take %1, more than the %2 GB that you allow. Nothing is deleted unless "
-                  "you say so.")
+        return tr("Recorded runs use %1, which is above your limit of %2 GB. Nothing is deleted without "
+                  "asking.")
             .arg(size)
             .arg(gigabytes);
     // Where recordings take little, deleting some would be of no use.
     if (free >= 0 && free < kLittleSpace && taken > free / 4)
-        return tr("Only %1 are free on the disk that holds the recorded runs. They take %2.")
+        return tr("Only %1 of disk space is left. Recorded runs use %2.")
             .arg(bytesText(static_cast<double>(free)), size);
     return {};
 }

@@ -8,7 +8,6 @@
 #include <QLineEdit>
 #include <QMessageBox>
 #include <QPushButton>
-#include <QScreen>
 #include <QSpinBox>
 #include <QTableView>
 #include <QUrl>
@@ -54,7 +53,7 @@ bool asked(QWidget& parent, const QString& title, const QString& text, const QSt
 }  // namespace
 
 RunList::RunList(RunController& controller, const KeptRuns& kept, int gigabytes, QWidget* parent)
-    : QDialog(parent),
+    : QWidget(parent),
       controller_(controller),
       kept_(kept),
       model_(new RunListModel(this)),
@@ -64,25 +63,28 @@ RunList::RunList(RunController& controller, const KeptRuns& kept, int gigabytes,
       summary_(plainLabel(this)),
       space_(plainLabel(this)),
       problem_(plainLabel(this)),
+      empty_(plainLabel(this)),
       limit_(new QSpinBox(this)),
-      open_(runButton(this, tr("&Open"), tr("Show the run, with its settings in the form (Return)"))),
-      rename_(runButton(this, tr("&Rename"), tr("Give the run another name; its file gets it, too (F2)"))),
-      delete_(runButton(this, tr("&Delete…"), tr("Move the selected runs to the trash (Delete)"))),
-      putBack_(runButton(this, tr("&Put back"), tr("Take the latest deleted runs out of the trash"))),
-      folder_(runButton(this, tr("Show in &folder"), tr("Open the folder that holds the files"))),
-      room_(runButton(this, tr("&Make room…"), tr("Names the oldest runs beyond the limit, and asks"))) {
-    setWindowTitle(tr("Recorded runs"));
+      open_(runButton(this, tr("&Open"), tr("Opens the run and its settings in the Lab (Return)"))),
+      rename_(runButton(this, tr("&Rename"), tr("Renames the run and its file (F2)"))),
+      delete_(runButton(this, tr("&Delete…"), tr("Moves the selected runs to the trash (Delete)"))),
+      putBack_(runButton(this, tr("&Undo delete"), tr("Restores the runs that were deleted last"))),
+      folder_(runButton(this, tr("Show in &folder"), tr("Opens the folder of recordings"))),
+      room_(runButton(this, tr("&Free up space…"), tr("Offers to delete the oldest runs above the limit"))) {
     setObjectName(QStringLiteral("runList"));
     filter_->setSourceModel(model_);
     prepareTable();
-    search_->setPlaceholderText(tr("Search: name, date, settings, algorithm"));
+    search_->setPlaceholderText(tr("Search by name, date, setting or strategy"));
     search_->setAccessibleName(tr("Search"));
     search_->setClearButtonEnabled(true);
     search_->installEventFilter(this);
     summary_->setProperty("muted", true);
     summary_->setWordWrap(false);
     problem_->setProperty("problem", true);
-    open_->setDefault(true);
+    open_->setProperty("accent", true);
+    empty_->setProperty("muted", true);
+    empty_->setAlignment(Qt::AlignCenter);
+    setFocusProxy(table_);
 
     auto* top = new QHBoxLayout;
     top->addWidget(search_, 1);
@@ -94,6 +96,7 @@ RunList::RunList(RunController& controller, const KeptRuns& kept, int gigabytes,
     column->addLayout(top);
     column->addLayout(warning);
     column->addWidget(table_, 1);
+    column->addWidget(empty_, 1);
     column->addWidget(problem_);
     column->addWidget(makeBottom());
     limit_->setValue(gigabytes);
@@ -143,8 +146,9 @@ QWidget* RunList::makeBottom() {
     limit_->setRange(1, 100'000);
     limit_->setSuffix(tr(" GB"));
     limit_->setKeyboardTracking(false);
-    limit_->setToolTip(tr("Nothing is deleted by itself: beyond this, the window asks what may go"));
-    auto* words = new QLabel(tr("&Ask beyond"));
+    limit_->setToolTip(
+        tr("Above this limit, Rondo offers to delete the oldest runs. It never deletes one without asking."));
+    auto* words = new QLabel(tr("&Storage limit"));
     words->setBuddy(limit_);
     auto* bottom = new QWidget(this);
     auto* line = new QHBoxLayout(bottom);
@@ -161,8 +165,7 @@ void RunList::setTheme(const Theme& theme) {
     setFont(bodyFont(theme));
     dress(*table_, theme);
     const int em = theme.fontPixels;
-    resize(QSize(83 * em, 43 * em).boundedTo(screen()->availableSize() * 0.95));
-    table_->setColumnWidth(RunListModel::Name, 16 * em);
+    table_->setColumnWidth(RunListModel::Name, (theme.sparse ? 18 : 26) * em);
     table_->setColumnWidth(RunListModel::Date, 11 * em);
     table_->setColumnWidth(RunListModel::Accuracy, 6 * em);
     table_->setColumnWidth(RunListModel::End, 7 * em);
@@ -173,9 +176,11 @@ void RunList::present() {
     showProblem({});
     refresh();
     show();
-    raise();
-    activateWindow();
     table_->setFocus();
+}
+
+void RunList::showEvent(QShowEvent* /*event*/) {
+    refresh();
 }
 
 void RunList::refresh() {
@@ -200,6 +205,11 @@ void RunList::refreshButtons() {
     rename_->setEnabled(files.size() == 1 && !live);
     delete_->setEnabled(!files.isEmpty() && !live);
     putBack_->setEnabled(deleted_.canPutBack());
+    empty_->setText(model_->runs().empty()
+                        ? tr("No runs yet. Every run in the Lab is recorded and listed here.")
+                        : tr("No run matches your search."));
+    empty_->setVisible(filter_->rowCount() == 0);
+    table_->setVisible(filter_->rowCount() > 0);
 }
 
 void RunList::refreshSpace() {
@@ -239,7 +249,6 @@ QStringList RunList::selected() const {
 void RunList::openCurrent() {
     const QStringList files = selected();
     if (files.size() != 1 || isOwnLive(files.front())) return;
-    hide();
     Q_EMIT chosen(files.front());
 }
 
@@ -275,9 +284,9 @@ void RunList::deleteSelected() {
     if (!asked(*this, tr("Delete runs"), question, listed(files), tr("&Delete"))) return;
     const int row = table_->currentIndex().row();
     const QStringList left = deleted_.remove(files);
-    if (!left.isEmpty() &&
-        asked(*this, tr("Delete runs"), tr("These can't be moved to the trash. Delete them for good?"),
-              listed(left), tr("&Delete for good")))
+    if (!left.isEmpty() && asked(*this, tr("Delete runs"),
+                                 tr("These runs cannot be moved to the trash. Delete them permanently?"),
+                                 listed(left), tr("&Delete permanently")))
         removeForGood(left);
     for (const QString& file : files)
         if (!QFile::exists(file)) controller_.recordingMoved(file, {});
@@ -295,13 +304,13 @@ void RunList::removeForGood(const QStringList& files) {
         else
             left << file;
     }
-    if (!left.isEmpty()) showProblem(tr("These can't be deleted:\n%1").arg(left.join('\n')));
+    if (!left.isEmpty()) showProblem(tr("These runs cannot be deleted:\n%1").arg(left.join('\n')));
 }
 
 void RunList::putBack() {
     const QStringList missing = deleted_.putBack();
     if (!missing.isEmpty())
-        showProblem(tr("These are no longer in the trash, or other files have their names now:\n%1")
+        showProblem(tr("These runs are no longer in the trash, or their names are taken:\n%1")
                         .arg(missing.join('\n')));
     refresh();
 }
@@ -327,22 +336,25 @@ void RunList::askForRoom() {
         bytes += run.bytes;
     }
     if (files.isEmpty()) return;
-    const QString question = countedText(files.size(), tr("Delete the oldest run for good?"),
-                                         tr("Delete the oldest %1 runs for good?"));
-    const QString more =
-        tr("That frees %1 of the disk. The run on the screen and those that are kept for comparison "
-           "stay. You can also choose others in the list, or raise the limit.\n\n%2")
-            .arg(bytesText(static_cast<double>(bytes)), listed(files));
-    if (!asked(*this, tr("Make room"), question, more, tr("&Delete for good"))) return;
+    const QString question = countedText(files.size(), tr("Permanently delete the oldest run?"),
+                                         tr("Permanently delete the oldest %1 runs?"));
+    const QString more = tr("This frees %1. The current run and the runs kept for comparison are not "
+                            "deleted. You can also delete other runs, or raise the limit.\n\n%2")
+                             .arg(bytesText(static_cast<double>(bytes)), listed(files));
+    if (!asked(*this, tr("Free up space"), question, more, tr("&Delete permanently"))) return;
     removeForGood(files);
     refresh();
 }
 
 bool RunList::eventFilter(QObject* watched, QEvent* event) {
-    if (event->type() != QEvent::KeyPress) return QDialog::eventFilter(watched, event);
+    if (event->type() != QEvent::KeyPress) return QWidget::eventFilter(watched, event);
     auto* key = static_cast<QKeyEvent*>(event);
     if (watched == search_ && key->key() == Qt::Key_Down) {
         table_->setFocus();
+        return true;
+    }
+    if (key->key() == Qt::Key_Return || key->key() == Qt::Key_Enter) {
+        openCurrent();
         return true;
     }
     if (watched != table_) return false;

@@ -1,6 +1,6 @@
 #pragma once
 
-#include <QDialog>
+#include <QWidget>
 
 #include "ui/bridge/run_controller.h"
 #include "ui/curves/kept_runs.h"
@@ -16,9 +16,9 @@ class QTableView;
 
 namespace rondo::ui {
 
-/// The runs that this computer has recorded: to be found, opened, renamed and deleted. A window of its own,
-/// which closes when a run is opened. Thread: GUI only.
-class RunList final : public QDialog {
+/// The runs that this computer has recorded, to search, open, rename and delete. The folder is read whenever
+/// the list is shown. Thread: GUI only.
+class RunList final : public QWidget {
     Q_OBJECT
   public:
     RunList(RunController& controller, const KeptRuns& kept, int gigabytes, QWidget* parent);
@@ -36,6 +36,7 @@ class RunList final : public QDialog {
 
   protected:
     bool eventFilter(QObject* watched, QEvent* event) override;
+    void showEvent(QShowEvent* event) override;
 
   private:
     void prepareTable();
@@ -65,7 +66,7 @@ class RunList final : public QDialog {
     bool wantsRoom_ = false;  ///< offerRoom() waits until all runs are read
     QLineEdit* search_;
     QTableView* table_;
-    QLabel *summary_, *space_, *problem_;
+    QLabel *summary_, *space_, *problem_, *empty_;
     QSpinBox* limit_;
     QPushButton *open_, *rename_, *delete_, *putBack_, *folder_, *room_;
 };

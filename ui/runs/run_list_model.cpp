@@ -80,7 +80,7 @@ QString RunListModel::differenceOf(std::size_t row) const {
     if (before == runs_.end()) return kNotInFile;
     QString& words = differences_[{spec.get(), before->spec.get()}];
     if (words.isEmpty()) words = differenceWords(*spec, *before->spec);
-    if (words.isEmpty()) words = tr("the same settings");
+    if (words.isEmpty()) words = tr("same settings");
     return words;
 }
 
@@ -94,12 +94,12 @@ QString RunListModel::textOf(std::size_t row, int column) const {
         case Changed:
             return differenceOf(row);
         case Accuracy:
-            if (run.latencyMs) return tr("95% in %1").arg(millisecondsText(*run.latencyMs));
+            if (run.latencyMs) return tr("p95 %1").arg(millisecondsText(*run.latencyMs));
             return run.accuracy ? percentText(*run.accuracy) : run.read ? kNotInFile : QString();
         case End:
-            if (isLive(run)) return tr("under way");
+            if (isLive(run)) return tr("running");
             if (!run.read) return {};
-            if (!run.problem.isEmpty()) return tr("can't be read");
+            if (!run.problem.isEmpty()) return tr("unreadable");
             return !run.end                        ? tr("interrupted")
                    : *run.end == RunState::Failed  ? tr("failed")
                    : *run.end == RunState::Stopped ? tr("stopped")
@@ -166,8 +166,8 @@ bool RunListModel::setData(const QModelIndex& index, const QVariant& value, int 
 
 QVariant RunListModel::headerData(int section, Qt::Orientation orientation, int role) const {
     if (orientation != Qt::Horizontal) return {};
-    const QString names[] = {tr("Name"),     tr("Begun"), tr("Changed since the run before"),
-                             tr("Accuracy"), tr("End"),   tr("Size")};
+    const QString names[] = {tr("Name"),     tr("Started"), tr("Changes from the previous run"),
+                             tr("Accuracy"), tr("Status"),  tr("Size")};
     if (role == Qt::DisplayRole) return names[section];
     if (role == Qt::TextAlignmentRole) return runAlignment(section);
     return {};
