@@ -148,7 +148,7 @@ void RunSpec::describe(SpecVisitor& v) {
                optimizer);
     chooseKind(v,
                {"algorithm",
-                "Algorithm",
+                "Strategy",
                 "How training is distributed: data parallelism, model parallelism or federated learning. "
                 "large_batch is FedSGD: each client sends the gradient of one batch",
                 {},

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/json/value_from.hpp>
+#include <utility>
 
 #include "engine/config/spec_visitor.h"
 #include "engine/settings/run_spec_json.h"
@@ -12,6 +13,7 @@ namespace {
 
 class FormLister final : public SpecVisitor {
   public:
+    bool listsAll = false;
     std::vector<FormRow> rows;
     std::vector<std::string> idle;  ///< paths of what is given and doesn't apply
     using Editor = FormRow::Editor;
@@ -24,10 +26,10 @@ class FormLister final : public SpecVisitor {
         if (!unwanted(field, !value.empty())) add(Editor::File, field).value = value;
     }
     void integer(const Field& field, std::int64_t& value, const IntegerLimits& limits) override {
-        if (field.applies) limited(Editor::Integer, field, limits).value = value;
+        if (field.applies || listsAll) limited(Editor::Integer, field, limits).value = value;
     }
     void real(const Field& field, double& value, const RealLimits& limits) override {
-        if (field.applies) limited(Editor::Real, field, limits).value = value;
+        if (field.applies || listsAll) limited(Editor::Real, field, limits).value = value;
     }
     void boolean(const Field& field, bool& value) override { add(Editor::Boolean, field).value = value; }
     void optionalInteger(const Field& field, std::optional<std::int64_t>& value,
@@ -64,7 +66,7 @@ class FormLister final : public SpecVisitor {
         row.allowed = "at most " + std::to_string(most) + " pairs such as 0-1, each number " + row.allowed;
     }
     void choice(const Field& field, std::size_t& index, std::span<const std::string_view> names) override {
-        if (!field.applies) return;
+        if (!field.applies && !listsAll) return;
         FormRow& row = add(Editor::Choice, field);
         row.choices.assign(names.begin(), names.end());
         row.value = boost::json::value(names[index]);
@@ -103,12 +105,12 @@ class FormLister final : public SpecVisitor {
     /// Not to be listed; noted where it is given.
     bool unwanted(const Field& field, bool given) {
         if (!field.applies && given) idle.push_back(prefix_ + std::string(field.key));
-        return !field.applies && !given;
+        return !field.applies && !given && !listsAll;
     }
     /// A whole group. Older ones may be given with any task.
     bool unwanted(const Field& field) {
         if (!field.applies && field.newer && !field.unset) idle.push_back(prefix_ + std::string(field.key));
-        return !field.applies;
+        return !field.applies && !listsAll;
     }
     FormRow& add(Editor editor, const Field& field) {
         FormRow& row = rows.emplace_back();
@@ -118,6 +120,7 @@ class FormLister final : public SpecVisitor {
         row.help = field.help;
         row.unit = field.unit;
         row.depth = depth_;
+        row.applies = field.applies && groupApplies_;
         return row;
     }
     FormRow& limited(Editor editor, const Field& field, const auto& limits) {
@@ -130,13 +133,16 @@ class FormLister final : public SpecVisitor {
     void within(const Field& field, const std::function<void()>& inside) {
         const std::string outer = prefix_;
         prefix_ += std::string(field.key) + ".";
+        const bool outerApplies = std::exchange(groupApplies_, groupApplies_ && field.applies);
         ++depth_;
         inside();
         --depth_;
+        groupApplies_ = outerApplies;
         prefix_ = outer;
     }
     std::string prefix_;
     int depth_ = 0;
+    bool groupApplies_ = true;
 };
 
 }  // namespace
@@ -144,6 +150,14 @@ class FormLister final : public SpecVisitor {
 std::vector<FormRow> formRows(const RunSpec& spec) {
     FormLister lister;
     RunSpec copy = spec;  // visitors may change what they visit; this one doesn't
+    copy.describe(lister);
+    return std::move(lister.rows);
+}
+
+std::vector<FormRow> allFormRows(const RunSpec& spec) {
+    FormLister lister;
+    lister.listsAll = true;
+    RunSpec copy = spec;
     copy.describe(lister);
     return std::move(lister.rows);
 }

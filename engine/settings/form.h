@@ -39,12 +39,16 @@ struct FormRow {
     std::string allowed;               ///< limits in words, "1 to 4096"
     double low = 0, high = 0;          ///< numeric limits (±infinity where there is none)
     int depth = 0;                     ///< 0 for top-level rows
+    bool applies = true;               ///< false if the setting, or a group around it, has no effect
 };
 
 /// The rows of `spec` in order. Settings of other kinds are left out, and so are settings without effect,
 /// unless they have a value. A List row is followed by its items, each with an Item row, and an index in the
 /// path ("cluster.overrides.0.speed").
 std::vector<FormRow> formRows(const RunSpec& spec);
+
+/// The same, including the settings without effect.
+std::vector<FormRow> allFormRows(const RunSpec& spec);
 
 /// A new item for the list at `path`, with values that these settings can run with.
 boost::json::value freshItem(const RunSpec& spec, std::string_view path);

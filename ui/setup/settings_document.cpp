@@ -1,14 +1,16 @@
 #include "ui/setup/settings_document.h"
 
-#include <QFile>
 #include <QFileInfo>
-#include <charconv>
+#include <algorithm>
+#include <utility>
 
 #include "engine/data/data_files.h"
 #include "engine/json/read_json.h"
 #include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "ui/draw/save_file.h"
+#include "ui/setup/adjustment.h"
+#include "ui/setup/setting_labels.h"
 
 namespace rondo::ui {
 
@@ -16,79 +18,61 @@ namespace json = boost::json;
 
 namespace {
 
-/// The place at a dotted path; null pointer when there is none.
-template <class Value>
-Value* placeOf(Value& root, std::string_view path) {
-    Value* place = &root;
-    while (!path.empty()) {
-        const std::size_t dot = path.find('.');
-        const std::string_view key = path.substr(0, dot);
-        path = dot == std::string_view::npos ? std::string_view{} : path.substr(dot + 1);
-        if (auto* object = place->if_object()) {
-            place = object->if_contains(key);
-            if (!place) return nullptr;
-        } else if (auto* items = place->if_array()) {
-            std::size_t index = items->size();
-            std::from_chars(key.data(), key.data() + key.size(), index);
-            if (index >= items->size()) return nullptr;
-            place = &(*items)[index];
-        } else {
-            return nullptr;
-        }
-    }
-    return place;
-}
-
-std::string_view parentOf(std::string_view path) {
-    const std::size_t dot = path.rfind('.');
-    return dot == std::string_view::npos ? std::string_view{} : path.substr(0, dot);
-}
-
-/// The settings as far as they can be read; a value with a problem is left at its default.
-RunSpec specFrom(const json::value& settings) {
-    RunSpec spec;
-    Problems ignored;
-    if (settings.is_object()) readInto(spec, settings.as_object(), ignored);
-    return spec;
-}
+constexpr std::string_view kTypedNameMark = "named_by_user";
 
 std::string folderOf(const QString& file) {
     return file.isEmpty() ? std::string() : QFileInfo(file).absolutePath().toStdString();
 }
 
-json::value without(json::value settings, std::string_view path) {
-    const std::size_t dot = path.rfind('.');
-    const std::string_view key = dot == std::string_view::npos ? path : path.substr(dot + 1);
-    if (json::value* place = placeOf(settings, parentOf(path)))
-        if (json::object* object = place->if_object()) object->erase(key);
+/// Settings as far as they can be read; a value with a problem is left at its default.
+struct ReadSettings {
+    ReadSettings(const json::value& settings, const QString& file) {
+        if (settings.is_object())
+            readInto(spec, withPathsFrom(settings, folderOf(file)).as_object(), problems);
+    }
+    RunSpec spec;
+    Problems problems;
+};
+
+/// Applies the differences between `was` and `will` to `target`. Other values stay as they were typed.
+void applyDifferences(json::object& target, const json::object& was, const json::object& will) {
+    for (const auto& member : was)
+        if (!will.contains(member.key())) target.erase(member.key());
+    for (const auto& member : will) {
+        const json::value* old = was.if_contains(member.key());
+        if (!old || *old != member.value()) target[member.key()] = member.value();
+    }
+}
+
+json::value withDifferences(json::value settings, const RunSpec& was, const RunSpec& will) {
+    if (was != will)
+        applyDifferences(settings.as_object(), toStandardJson(was).as_object(),
+                         toStandardJson(will).as_object());
     return settings;
+}
+
+NameSource sourceOfName(const RunSpec& spec, const QString& file) {
+    if (spec.name == automaticName(spec).toStdString()) return NameSource::Automatic;
+    return file.isEmpty() ? NameSource::Example : NameSource::File;
 }
 
 }  // namespace
 
-json::value valueAt(const json::value& root, std::string_view path) {
-    const json::value* place = placeOf(root, path);
-    return place ? *place : json::value();
-}
-
-class ChangeSettings final : public QUndoCommand {
+class SettingsDocument::Edit final : public QUndoCommand {
   public:
-    ChangeSettings(SettingsDocument& document, json::value after, std::string path, int typing)
+    Edit(SettingsDocument& document, State after, std::string path, int typing)
         : document_(document),
-          before_(document.json()),
+          before_(document.state_),
           after_(std::move(after)),
           path_(std::move(path)),
           typing_(typing) {
-        setText(QString::fromStdString(path_));
+        setText(SettingsDocument::tr("change of settings"));
     }
-    void undo() override { apply(before_, true); }
-    void redo() override {
-        apply(after_, !first_);
-        first_ = false;
-    }
+    void undo() override { repeat(before_); }
+    void redo() override { std::exchange(first_, false) ? document_.set(after_) : repeat(after_); }
     int id() const override { return typing_ < 0 ? -1 : 1; }
     bool mergeWith(const QUndoCommand* other) override {
-        const auto* next = static_cast<const ChangeSettings*>(other);
+        const auto* next = static_cast<const Edit*>(other);
         if (next->path_ != path_ || next->typing_ != typing_) return false;
         after_ = next->after_;
         setObsolete(after_ == before_);  // typed and taken back
@@ -96,123 +80,200 @@ class ChangeSettings final : public QUndoCommand {
     }
 
   private:
-    void apply(const json::value& value, bool show) {
-        document_.set(value);
-        if (show) Q_EMIT document_.changedAt(QString::fromStdString(path_));
+    void repeat(const State& state) {
+        document_.endTyping();
+        document_.set(state);
+        document_.announce({});
+        Q_EMIT document_.changedAt(QString::fromStdString(path_));
     }
     SettingsDocument& document_;
-    json::value before_, after_;
+    State before_, after_;
     std::string path_;
     int typing_;
     bool first_ = true;
 };
 
 /// Replaces all settings, together with their file and what was saved in it.
-class LoadSettings final : public QUndoCommand {
+class SettingsDocument::Load final : public QUndoCommand {
   public:
-    LoadSettings(SettingsDocument& document, json::value after, const QString& file)
-        : document_(document), other_{after, after, file} {
-        setText(QObject::tr("loading settings"));
+    Load(SettingsDocument& document, const RunSpec& spec, const QString& file)
+        : document_(document),
+          state_{toStandardJson(spec), sourceOfName(spec, file)},
+          saved_(state_.json),
+          file_(file),
+          name_(QString::fromStdString(spec.name)) {
+        setText(SettingsDocument::tr("loading settings"));
     }
     void undo() override { exchange(); }
     void redo() override { exchange(); }
 
   private:
     void exchange() {
-        State now{document_.json_, document_.saved_, document_.file_};
-        document_.saved_ = std::move(other_.saved);
-        document_.file_ = std::move(other_.file);
+        std::swap(document_.saved_, saved_);
+        std::swap(document_.file_, file_);
+        std::swap(document_.loadedName_, name_);
         document_.endTyping();
-        document_.set(other_.json);
-        other_ = std::move(now);
+        document_.set(std::exchange(state_, document_.state_));
+        document_.announce({});
         Q_EMIT document_.titleChanged();
     }
-    struct State {
-        json::value json, saved;
-        QString file;
-    };
     SettingsDocument& document_;
-    State other_;  ///< what the next undo or redo brings back
+    // What the next undo or redo brings back.
+    State state_;
+    json::value saved_;
+    QString file_, name_;
 };
 
 SettingsDocument::SettingsDocument(QObject* parent) : QObject(parent) {
     readable_ = valid_ = valid_.with({.stop = {.steps = 300}});
-    saved_ = json_ = toStandardJson(validSpec());
+    saved_ = state_.json = toStandardJson(validSpec());
 }
 
-void SettingsDocument::set(const json::value& value) {
+void SettingsDocument::set(const State& state) {
     const bool wasDirty = dirty();
-    json_ = value;
-    const json::value placed = withPathsFrom(json_, folderOf(file_));
-    auto run = resolvedRunFrom(placed);
+    state_ = state;
+    auto run = resolvedRunFrom(withPathsFrom(json(), folderOf(file_)));
     problems_ = run ? Problems{} : run.problems();
-    readable_ = run ? std::move(*run) : resolveRun(specFrom(placed));
+    readable_ = run ? std::move(*run) : resolveRun(ReadSettings(json(), file_).spec);
     if (run) valid_ = readable_;
     Q_EMIT changed();
     if (dirty() != wasDirty) Q_EMIT titleChanged();
 }
 
+void SettingsDocument::announce(const QString& sentence) {
+    if (!std::exchange(adjustment_, sentence).isEmpty() || !sentence.isEmpty())
+        Q_EMIT settingsAdjusted(sentence);
+}
+
+QString SettingsDocument::problemText() const {
+    QStringList lines;
+    for (const Problem& problem : problems_) lines << labelledProblem(problem, readable_.spec());
+    return lines.join('\n');
+}
+
 std::vector<FormRow> SettingsDocument::rows() const {
-    const bool readable = problems_.empty() || !json_.is_object();
-    std::vector<FormRow> rows = formRows(readable ? validSpec() : specFrom(json_));
+    std::vector<FormRow> rows = allFormRows(readable_.spec());
     for (FormRow& row : rows) {
         using Editor = FormRow::Editor;
         if (row.editor == Editor::Heading || row.editor == Editor::List || row.editor == Editor::Item)
             continue;
-        json::value present = valueAt(json_, row.path);
+        json::value present = valueAt(json(), row.path);
         if (!present.is_null()) row.value = std::move(present);
     }
     return rows;
 }
 
-void SettingsDocument::change(const std::string& path, const json::value& value, bool typing) {
-    if (valueAt(json_, path) == value) return;
-    json::value after;
-    if (value.is_null()) {
-        after = without(json_, path);
-    } else {
-        auto changed = withValue(json_, path, value);
-        if (!changed) return;  // no row of the form has such a path
-        after = std::move(*changed);
-        // Settings beside it that mean nothing with this choice are removed: else they'd be reported as
-        // wrong.
-        if (!typing && value.is_string())
-            for (const std::string& idle : idlePaths(specFrom(after)))
-                if (parentOf(idle) == parentOf(path)) after = without(std::move(after), idle);
-    }
-    undo_.push(new ChangeSettings(*this, std::move(after), path, typing ? typing_ : -1));
+void SettingsDocument::commit(const State& start, json::value requested, const std::string& path, bool typing,
+                              bool withDefaults) {
+    const RunSpec before = ReadSettings(start.json, file_).spec;
+    const ReadSettings read(requested, file_);
+    // Nothing is adjusted to a value that can't be read.
+    const bool isRead = std::ranges::none_of(read.problems, [&](const Problem& problem) {
+        return isWithin(problem.where, path) || isWithin(path, problem.where);
+    });
+    RunSpec next = read.spec;
+    if (withDefaults) applyStrategyDefaults(readable_, next);
+    if (isRead) next = adjusted(before, std::move(next), path);
+    const QString sentence = next == read.spec ? QString() : adjustmentSentence(read.spec, next);
+
+    NameSource source = start.nameSource;
+    if (path == "name")
+        source =
+            QString::fromStdString(next.name).trimmed().isEmpty() ? NameSource::Automatic : NameSource::User;
+    else if (next.name != before.name)
+        source = NameSource::Example;
+    else if (isRead && outdatesName(source, before, next))
+        source = NameSource::Automatic;
+    if (isRead && source == NameSource::Automatic) next.name = automaticName(next).toStdString();
+
+    State after{withDifferences(std::move(requested), read.spec, next), source};
+    if (after == state_) return;
+    gesture_ = typing ? std::optional(Gesture{path, typing_, start}) : std::nullopt;
+    undo_.push(new Edit(*this, std::move(after), path, typing ? typing_ : -1));
+    announce(sentence);
 }
 
-void SettingsDocument::changeTo(const RunSpec& next, const std::string& where) {
-    const json::value was = toStandardJson(validSpec()), will = toStandardJson(next);
-    json::value after = json_;
-    if (!after.is_object()) after = was;
-    for (const auto& [key, value] : will.as_object())
-        if (valueAt(was, key) != value) after.as_object()[key] = value;
-    if (after != json_) undo_.push(new ChangeSettings(*this, std::move(after), where, -1));
+void SettingsDocument::change(const std::string& path, const json::value& value, bool typing) {
+    if (valueAt(json(), path) == value && path != "name") return;
+    if (path == "task" && value == "serve") return chooseStrategy(Strategy::Serving);
+    const auto& kinds = KindsOf<AlgorithmSpec>::names;
+    for (std::size_t i = 0; path == "algorithm.kind" && i < kinds.size(); ++i)
+        if (value == json::value(kinds[i])) return chooseStrategy(static_cast<Strategy>(i));
+
+    const bool continues = typing && gesture_ && gesture_->path == path && gesture_->typing == typing_;
+    const State start = continues ? gesture_->start : state_;
+    if (value.is_null()) return commit(start, withoutValue(start.json, path), path, typing);
+    auto after = withValue(start.json, path, value);
+    if (!after) return;  // no row of the form has such a path
+    // A choice takes the settings with it that only the previous option had.
+    if (!typing && value.is_string())
+        for (const std::string& idle : idlePaths(ReadSettings(*after, file_).spec))
+            if (!parentPath(path).empty() && parentPath(idle) == parentPath(path))
+                *after = withoutValue(std::move(*after), idle);
+    commit(start, std::move(*after), path, typing);
+}
+
+void SettingsDocument::changeTo(const RunSpec& next, const std::string& where, bool typing) {
+    commit(State(state_), withDifferences(json(), validSpec(), next), where, typing);
+}
+
+void SettingsDocument::modify(const std::string& where, const std::function<void(RunSpec&)>& edit) {
+    RunSpec next = readable_.spec();
+    edit(next);
+    commit(State(state_), withDifferences(json(), readable_.spec(), next), where, false);
+}
+
+void SettingsDocument::removeWorker(int worker) {
+    if (readable_.spec().workers < 2) return;
+    modify("workers", [worker](RunSpec& spec) {
+        spec = withWorkerLast(spec, worker);
+        --spec.workers;
+    });
+}
+
+void SettingsDocument::chooseAlgorithm(const AlgorithmSpec& algorithm) {
+    RunSpec next = readable_.spec();
+    next.task = Task::Train;
+    next.algorithm = algorithm;
+    commit(State(state_), withDifferences(json(), readable_.spec(), next), "algorithm", false, true);
+}
+
+void SettingsDocument::chooseStrategy(Strategy strategy) {
+    if (strategy != Strategy::Serving) return chooseAlgorithm(algorithmFor(strategy, readable_.spec()));
+    commit(State(state_), *withValue(json(), "task", "serve"), "task", false, true);
+}
+
+void SettingsDocument::startNew() {
+    RunSpec spec = newExperiment();
+    spec.name = automaticName(spec).toStdString();
+    load(spec);
+}
+
+void SettingsDocument::reset(const State& state, const QString& file, bool dirty) {
+    undo_.clear();
+    endTyping();
+    file_ = file;
+    saved_ = dirty ? json::value() : state.json;
+    loadedName_ = QString::fromStdString(ReadSettings(state.json, file).spec.name);
+    set(state);
+    announce({});
+    Q_EMIT titleChanged();
 }
 
 void SettingsDocument::replace(const RunSpec& spec, const QString& file) {
-    undo_.clear();
-    file_ = file;
-    endTyping();
-    saved_ = toStandardJson(spec);
-    set(saved_);
-    Q_EMIT titleChanged();
+    reset({toStandardJson(spec), sourceOfName(spec, file)}, file, false);
 }
 
 void SettingsDocument::load(const RunSpec& spec, const QString& file) {
-    undo_.push(new LoadSettings(*this, toStandardJson(spec), file));
+    undo_.push(new Load(*this, spec, file));
 }
 
 bool SettingsDocument::restore(const QString& text, const QString& file, bool dirty) {
-    const json::value value = withStandardNames(readJson(text.toStdString()).value);
+    json::value value = withStandardNames(readJson(text.toStdString()).value);
     if (!value.is_object()) return false;
-    undo_.clear();
-    file_ = file;
-    saved_ = dirty ? json::value() : value;
-    set(value);
-    Q_EMIT titleChanged();
+    const bool typed = value.as_object().erase(kTypedNameMark) > 0;
+    reset({value, typed ? NameSource::User : sourceOfName(ReadSettings(value, file).spec, file)}, file,
+          dirty);
     return true;
 }
 
@@ -225,24 +286,27 @@ Result<RunSpec> SettingsDocument::open(const QString& file) {
 QString SettingsDocument::save(const QString& file) {
     // Paths in the file are relative to its folder where they lie below it, else absolute: the data is found
     // wherever the settings are saved.
-    const json::value placed = withPathsFrom(json_, folderOf(file_));
+    const json::value placed = withPathsFrom(json(), folderOf(file_));
     const std::string written = prettyPrint(withPathsFor(placed, folderOf(file))) + '\n';
     QString problem = saveFile(file, QByteArray::fromStdString(written));
     if (!problem.isEmpty()) return problem;
     file_ = QFileInfo(file).absoluteFilePath();
-    if (placed != json_) set(placed);
-    saved_ = json_;
+    endTyping();
+    if (placed != json()) set({placed, state_.nameSource});
+    saved_ = json();
     Q_EMIT titleChanged();
     return {};
 }
 
 QString SettingsDocument::name() const {
-    const json::value name = valueAt(json_, "name");
+    const json::value name = valueAt(json(), "name");
     return name.is_string() ? QString::fromUtf8(name.as_string().c_str()) : QString();
 }
 
 QString SettingsDocument::text() const {
-    return QString::fromStdString(prettyPrint(json_)) + '\n';
+    json::value marked = json();
+    if (state_.nameSource == NameSource::User) marked.as_object()[kTypedNameMark] = true;
+    return QString::fromStdString(prettyPrint(marked)) + '\n';
 }
 
 }  // namespace rondo::ui

@@ -114,6 +114,7 @@ void SetupForm::refresh() {
     failure_.clear();
     const auto row = held();
     std::vector<FormRow> rows = document_.rows();
+    std::erase_if(rows, [](const FormRow& one) { return !one.applies; });
     if (!hidden_.empty())
         std::erase_if(rows, [this](const FormRow& one) { return firstKey(one.path) == hidden_; });
     const bool same = rows.size() == editors_.size() &&

@@ -1,7 +1,9 @@
 #include "ui/setup/topologies.h"
 
 #include "engine/settings/validate.h"
-#include "ui/setup/derived_settings.h"
+#include "ui/setup/adjustment.h"
+#include "ui/setup/setting_labels.h"
+#include "ui/setup/strategies.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -51,27 +53,11 @@ StagesSpec stagesWith(StagesSpec stages, ScheduleChoice schedule) {
     return stages;
 }
 
-/// Replicas of two stages, each of two tensor ranks: as many as there are workers for.
-HybridAlgorithm meshFor(const RunSpec& now) {
-    HybridAlgorithm mesh;
-    if (now.workers >= 4 && now.workers % 4 == 0) mesh.data = now.workers / 4;
-    if (const StagesSpec* stages = stagesOf(now)) mesh.stages = *stages;
-    return mesh;
-}
-
 void addParts(const RunSpec& now, std::vector<Topology>& all) {
     const QString family = tr("Model parallelism");
-    StagesSpec stages;
-    if (const StagesSpec* set = stagesOf(now))
-        stages = *set;
-    else
-        stages.microBatches = 0;  // chosen below to suit the batch
+    const StagesSpec stages = std::get<PipelineAlgorithm>(algorithmFor(Strategy::Pipeline, now)).stages;
     const auto pipes = [&](const char* name, ScheduleChoice schedule) {
-        PipelineAlgorithm one{stagesWith(stages, schedule)};
-        if (one.stages.microBatches == 0)
-            one.stages.microBatches = std::max<std::int64_t>(
-                1, microBatchesFor(now.batch, std::max<std::int64_t>(2, now.workers), schedule));
-        all.push_back({family, tr(name), one});
+        all.push_back({family, tr(name), PipelineAlgorithm{stagesWith(stages, schedule)}});
     };
     pipes("Pipeline, GPipe", ScheduleChoice::GPipe);
     pipes("Pipeline, 1F1B", ScheduleChoice::OneFOneB);
@@ -79,17 +65,13 @@ void addParts(const RunSpec& now, std::vector<Topology>& all) {
     pipes("Pipeline, zero bubble", ScheduleChoice::ZbH1);
     pipes("Pipeline, PipeDream", ScheduleChoice::PipeDream);
     all.push_back({family, tr("Tensor parallelism"), TensorAlgorithm{}});
-    const auto* hybrid = std::get_if<HybridAlgorithm>(&now.algorithm);
-    all.push_back({family, tr("Hybrid"), hybrid ? *hybrid : meshFor(now)});
+    all.push_back({family, tr("Hybrid"), algorithmFor(Strategy::Hybrid, now)});
 }
 
 void addClients(const RunSpec& now, std::vector<Topology>& all) {
-    auto averaging = startingFrom<FederatedAlgorithm>(now);
-    auto large = startingFrom<LargeBatchAlgorithm>(now);
-    // Changing between the two keeps the clients.
-    if (const ClientsSpec* clients = clientsOf(now)) averaging.clients = large.clients = *clients;
-    all.push_back({tr("Federated learning"), tr("Federated averaging"), averaging});
-    all.push_back({tr("Federated learning"), tr("Large batch (FedSGD)"), large});
+    const QString family = tr("Federated learning");
+    all.push_back({family, tr("Federated averaging"), algorithmFor(Strategy::Federated, now)});
+    all.push_back({family, tr("Large batch (FedSGD)"), algorithmFor(Strategy::FedSgd, now)});
 }
 
 }  // namespace
@@ -138,14 +120,14 @@ QString glossaryName(const AlgorithmSpec& algorithm) {
 RunSpec settingsWith(const ResolvedRun& now, const AlgorithmSpec& algorithm) {
     RunSpec next = now.spec();
     next.algorithm = algorithm;
-    fitClients(next, now.data());
-    fitParts(next, now.data().shape);
-    return next;
+    applyStrategyDefaults(now, next);
+    return adjusted(now.spec(), std::move(next), "algorithm");
 }
 
 QString whyNot(const ResolvedRun& now, const AlgorithmSpec& algorithm) {
-    const Problems problems = validate(now.with(settingsWith(now, algorithm)));
-    return problems.empty() ? QString() : QString::fromStdString(problems.front().text());
+    const RunSpec next = settingsWith(now, algorithm);
+    const Problems problems = validate(now.with(next));
+    return problems.empty() ? QString() : labelledProblem(problems.front(), next);
 }
 
 }  // namespace rondo::ui

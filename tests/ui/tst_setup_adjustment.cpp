@@ -1,0 +1,219 @@
+// An edit keeps the settings valid, says what it adjusted, and names the run.
+#include <QSignalSpy>
+#include <QTest>
+#include <algorithm>
+#include <boost/json/parse.hpp>
+
+#include "engine/settings/run_spec_json.h"
+#include "tests/places.h"
+#include "tests/support/test_main.h"
+#include "ui/setup/presets.h"
+#include "ui/setup/setting_labels.h"
+#include "ui/setup/settings_document.h"
+#include "ui/setup/stage_table.h"
+
+namespace tst_setup_adjustment {
+
+using namespace rondo;
+using namespace rondo::ui;
+namespace json = boost::json;
+
+struct Choice {
+    std::string path, value;
+};
+
+std::vector<Choice> mainChoices() {
+    std::vector<Choice> all{{"task", "serve"}};
+    for (const FormRow& row : allFormRows({}))
+        for (const char* path : {"algorithm.kind", "data.kind", "model.kind", "compression.kind", "run_on"})
+            for (const std::string& choice : row.choices)
+                if (row.path == path) all.push_back({path, choice});
+    return all;
+}
+
+/// Only the user can name a file.
+bool isValidButForFiles(const SettingsDocument& document) {
+    return std::ranges::all_of(document.problems(),
+                               [](const Problem& one) { return one.where == "data.path"; });
+}
+
+class TestSetupAdjustment final : public QObject {
+    Q_OBJECT
+    std::unique_ptr<SettingsDocument> document_;
+    const RunSpec& spec() const { return document_->validSpec(); }
+    void loadPreset(const QString& name) {
+        document_->load(*loadRunSpec(RONDO_ROOT "/resources/runs/" + name.toStdString() + ".json"));
+    }
+
+  private Q_SLOTS:
+    void init() {
+        document_ = std::make_unique<SettingsDocument>();
+        document_->startNew();
+    }
+
+    void everyPairOfMainChoices_isValid_andKeepsTheLastChoice() {
+        QStringList wrong;
+        for (const Choice& first : mainChoices()) {
+            document_->startNew();
+            document_->change(first.path, json::value(first.value), false);
+            const json::value start = document_->json();
+            for (const Choice& second : mainChoices()) {
+                if (second.path == first.path && first.path != "algorithm.kind") continue;
+                document_->change(second.path, json::value(second.value), false);
+                if (!isValidButForFiles(*document_) ||
+                    valueAt(document_->json(), second.path) != json::value(second.value))
+                    wrong << QString::fromStdString(first.value + ", then " + second.value + ": ") +
+                                 document_->problemText();
+                if (document_->json() != start) document_->undoStack().undo();
+                QVERIFY(document_->json() == start);
+            }
+        }
+        QVERIFY2(wrong.isEmpty(), qPrintable(wrong.join('\n')));
+    }
+
+    void everyPreset_acceptsEveryStrategyAndSize() {
+        QStringList wrong;
+        for (const Preset& preset : findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"))) {
+            const RunSpec start = *loadRunSpec(preset.file.toStdString());
+            const auto attempt = [&](const QString& what, const auto& edit) {
+                document_->replace(start, {});
+                edit();
+                if (!document_->problems().empty())
+                    wrong << preset.title + ", " + what + ": " + document_->problemText();
+            };
+            for (int i = 0; i <= static_cast<int>(Strategy::Serving); ++i)
+                attempt(QString("strategy %1").arg(i),
+                        [&] { document_->chooseStrategy(static_cast<Strategy>(i)); });
+            for (const int workers : {1, 3, 12})
+                attempt(QString("%1 workers").arg(workers), [&] { document_->setWorkers(workers); });
+            attempt("threads", [&] { document_->change("run_on", "threads", false); });
+        }
+        QVERIFY2(wrong.isEmpty(), qPrintable(wrong.join('\n')));
+    }
+
+    void points_needNoLenet_andOneUndoRestoresBoth() {
+        document_->change("model.kind", "lenet", false);
+        const RunSpec before = spec();
+        QSignalSpy said(document_.get(), &SettingsDocument::settingsAdjusted);
+        document_->change("data.kind", "spirals", false);
+        QVERIFY(document_->problems().empty() && std::holds_alternative<MlpModel>(spec().model));
+        QCOMPARE(said.last().first().toString(), QString("Rondo also set Model to MLP."));
+        document_->undoStack().undo();
+        QVERIFY(spec() == before);
+        QCOMPARE(said.last().first().toString(), QString());
+    }
+
+    void ownMistake_isNotAdjustedAway() {
+        document_->change("faults", json::parse(R"([{"kind": "slow", "worker": 1, "at_step": 3}])"), false);
+        document_->change("faults.0.worker", 9, false);
+        document_->change("batch", 16, false);
+        QCOMPARE(document_->problemText(), QString("Fault 1, Worker: Expected 0 to 3, not 9."));
+    }
+
+    void newPipeline_isBalanced_andStaysSo() {
+        document_->chooseStrategy(Strategy::Pipeline);
+        QCOMPARE(document_->name(), QString("1F1B pipeline · 4 stages · 8 micro-batches"));
+        QVERIFY2(document_->adjustment().contains("Hidden layers"), qPrintable(document_->adjustment()));
+        for (const int stages : {4, 2, 6, 8}) {
+            document_->setWorkers(stages);
+            const std::vector<StageRow> rows = stageRows(document_->resolved());
+            QCOMPARE(std::ssize(rows), stages);
+            const auto [fastest, slowest] = std::ranges::minmax(rows, {}, &StageRow::seconds);
+            QVERIFY(slowest.seconds < 1.1 * fastest.seconds);
+            QVERIFY(fastest.seconds > 20 * spec().cluster.link.latencyUs * 1e-6);
+        }
+    }
+
+    void dragThatComesBack_losesNothing() {
+        document_->change("cluster.overrides", json::parse(R"([{"worker": 3, "speed": 0.5}])"), false);
+        const int steps = document_->undoStack().index();
+        document_->setWorkers(2, true);
+        QCOMPARE(document_->adjustment(), QString("Rondo also removed a worker override."));
+        document_->setWorkers(6, true);
+        QCOMPARE(spec().cluster.overrides.size(), std::size_t(1));
+        QCOMPARE(document_->undoStack().index(), steps + 1);
+    }
+
+    void removedWorker_takesItsOverridesAlong_andServerLinksFollow() {
+        document_->chooseStrategy(Strategy::ParameterServer);
+        RunSpec next = spec();
+        next.cluster.overrides = {{.worker = 1, .speed = 0.5}, {.worker = 3, .speed = 0.25}};
+        next.faults = {{.kind = FaultKind::CutLink, .worker = 2, .peer = 4, .atStep = 5}};
+        document_->changeTo(next, "cluster");
+        document_->removeWorker(1);
+        QCOMPARE(spec().workers, 3);
+        QVERIFY((spec().cluster.overrides == std::vector<WorkerOverride>{{.worker = 2, .speed = 0.25}}));
+        QVERIFY(spec().faults.at(0).worker == 1 && spec().faults.at(0).peer == 3);
+    }
+
+    void manualChoices_startFromThePreviousOnes() {
+        document_->chooseStrategy(Strategy::Gossip);
+        document_->change("algorithm.graph", "edges", false);
+        QCOMPARE(std::get<GossipAlgorithm>(spec().algorithm).edges.size(), std::size_t(4));
+        document_->chooseStrategy(Strategy::Pipeline);
+        document_->change("algorithm.partition", "manual", false);
+        document_->change("algorithm.schedule", "manual", false);
+        QCOMPARE(document_->problemText(), QString());
+        QCOMPARE(stagesOf(spec())->cutAt.size(), std::size_t(3));
+    }
+
+    void name_followsTheSettings_untilTheUserTypesOne() {
+        document_->chooseStrategy(Strategy::ParameterServer);
+        document_->setWorkers(6);
+        document_->change("cluster.overrides", json::parse(R"([{"worker": 0, "gbit_per_s": 0.01}])"), false);
+        QCOMPARE(document_->name(), QString("Parameter server · 6 workers · one slow link"));
+        document_->rename("Six workers");
+        SettingsDocument nextSession;
+        QVERIFY(nextSession.restore(document_->text(), {}, true) && nextSession.problems().empty());
+        nextSession.chooseStrategy(Strategy::Gossip);
+        QCOMPARE(nextSession.name(), QString("Six workers"));
+        nextSession.rename({});
+        QCOMPARE(nextSession.name(), QString("Gossip (ring) · 6 workers · one slow link"));
+    }
+
+    void nameOfAnExampleOrFile_lastsUntilItIsWrong() {
+        loadPreset("welcome");
+        const RunSpec welcome = spec();
+        document_->change("seed", 2, false);
+        QCOMPARE(spec().name, welcome.name);
+        document_->change("algorithm.collective", "tree", false);
+        QCOMPARE(document_->name(), QString("Tree all-reduce · 4 workers"));
+        QCOMPARE(document_->loadedName().toStdString(), welcome.name);
+        for (const auto& [name, kept] : {std::pair("Homework 2", true), std::pair("My ring", false)}) {
+            RunSpec own = welcome;
+            own.name = name;
+            document_->load(own, "own.json");
+            document_->chooseStrategy(Strategy::ParameterServer);
+            QCOMPARE(document_->name() == name, kept);
+        }
+    }
+
+    void messages_useTheLabelsOfTheForm_data() {
+        QTest::addColumn<QString>("where");
+        QTest::addColumn<QString>("what");
+        QTest::addColumn<QString>("shown");
+        QTest::newRow("limits") << "batch"
+                                << "-1, expected 1 to 10"
+                                << "Expected 1 to 10, not -1.";
+        QTest::newRow("setting and option") << "algorithm.collective"
+                                            << "send_first needs run_on simulated"
+                                            << "Send-first ring needs “Run on” Simulated.";
+        QTest::newRow("own options") << "model.kind"
+                                     << "convolutions need image data; use logistic or mlp"
+                                     << "Convolutions need image data; use Logistic regression or MLP.";
+        QTest::newRow("file") << "data.path"
+                              << "top_k.csv in /tmp/run_on/x: no such file"
+                              << "top_k.csv in /tmp/run_on/x: no such file.";
+    }
+    void messages_useTheLabelsOfTheForm() {
+        QFETCH(QString, where);
+        QFETCH(QString, what);
+        QTEST(problemSentence({where.toStdString(), what.toStdString()}), "shown");
+    }
+};
+
+RONDO_TEST(TestSetupAdjustment)
+
+}  // namespace tst_setup_adjustment
+
+#include "tst_setup_adjustment.moc"
