@@ -4,26 +4,37 @@
 #include <QPainter>
 #include <QPolygonF>
 #include <algorithm>
+#include <array>
 #include <cmath>
 
-#include "ui/curves/kept_curves.h"
 #include "ui/draw/faults.h"
 #include "ui/draw/number_text.h"
-#include "ui/draw/strokes.h"
 #include "ui/store/fault_times.h"
 
 namespace rondo::ui {
 
 namespace {
 
-struct Share {
-    const char* words;
+struct Percentile {
+    QString name;
     double ServingPoint::*latency;
-    Qt::PenStyle line;
+    RunStyle style;
 };
-constexpr Share kShares[] = {{"99%", &ServingPoint::p99, Qt::DotLine},
-                             {"95%", &ServingPoint::p95, Qt::SolidLine},
-                             {"50%", &ServingPoint::p50, Qt::DashLine}};
+
+/// The projector shows only the first.
+std::vector<Percentile> percentilesIn(const Theme& theme) {
+    std::vector<Percentile> all{
+        {QStringLiteral("p95"), &ServingPoint::p95, RunStyle::current(theme)},
+        {QStringLiteral("p50"), &ServingPoint::p50, {theme.good, {3, 1.5}, theme.lineWidth}},
+        {QStringLiteral("p99"), &ServingPoint::p99, {faded(theme.accent, 110), {}, 1}}};
+    if (theme.sparse) all.resize(1);
+    return all;
+}
+
+RunStyle queueTheoryStyle(const Theme& theme) {
+    return {theme.text, {5, 3}, theme.lineWidth * 0.7};
+}
+
 constexpr double kLeastMs = 1e-6;
 
 double stepHeight(const ServingPoint& point, bool replicas) {
@@ -36,11 +47,14 @@ LoadView::LoadView(const RunStore& store, Focus& focus, QWidget* parent)
     : QWidget(parent), store_(store), focus_(focus) {
     setMouseTracking(true);
     setAttribute(Qt::WA_OpaquePaintEvent);
-    setAccessibleName(tr("Latency and waiting requests over time"));
+    setAccessibleName(tr("Latency and queue length over time"));
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (changes.reset || changes.state || changes.has<ServingMeasured, FaultHappened>()) update();
     });
-    connect(&focus_, &Focus::cursorChanged, this, [this] { update(); });
+    connect(&focus_, &Focus::cursorChanged, this, [this] {
+        setAccessibleDescription(focus_.cursor() ? wordsAt(*focus_.cursor()) : QString());
+        update();
+    });
 }
 
 void LoadView::setTheme(const Theme& theme) {
@@ -56,17 +70,55 @@ std::vector<LoadView::Band> LoadView::bands() const {
     return all;
 }
 
+std::optional<double> LoadView::theoryOf(Band band) const {
+    const auto& theory = store_.prediction().serving;
+    if (!theory || band == Band::Replicas) return {};
+    const auto value = band == Band::Latency ? theory->latencyMs.mean : theory->meanQueue;
+    return value && std::isfinite(*value) && *value > 0 ? value : std::nullopt;
+}
+
+RunLegend LoadView::legend() const {
+    if (store_.serving().empty()) return {};
+    std::vector<RunLegend::Entry> entries;
+    for (const Percentile& one : percentilesIn(theme_)) entries.push_back({{one.name}, one.style});
+    if (theoryOf(Band::Latency) || theoryOf(Band::Waiting))
+        entries.push_back({{tr("mean in theory")}, queueTheoryStyle(theme_)});
+    return {entries, width() - 2.0 * theme_.space(3), 2, theme_};
+}
+
+ChartHeader LoadView::headerOf(Band band) const {
+    const std::array titles{tr("Latency"), tr("Queue length"), tr("Replicas")};
+    ChartHeader header{{titles[static_cast<std::size_t>(band)]}};
+    const ServingHistory& serving = store_.serving();
+    if (serving.empty()) return header;
+    const ServingPoint* chosen = focus_.cursor() ? serving.at(*focus_.cursor()) : nullptr;
+    // The last moments of a run, in which the queue drains, say little about it.
+    if (const auto whole = servingFigures(store_);
+        !chosen && store_.over() && whole && band != Band::Replicas) {
+        const auto value = band == Band::Latency ? whole->latencyMs.p95 : whole->meanQueue;
+        if (value) header.value = band == Band::Latency ? millisecondsText(*value) : numberText(*value, 0.1);
+        header.details = {band == Band::Latency ? tr("p95 of the run") : tr("mean")};
+        return header;
+    }
+    const ServingPoint& point = chosen ? *chosen : serving.points().back();
+    header.value = band == Band::Latency ? millisecondsText(point.p95)
+                                         : wholeText(stepHeight(point, band == Band::Replicas));
+    if (band == Band::Latency) header.details = {tr("p95 at %1").arg(durationText(point.end)), tr("p95")};
+    return header;
+}
+
 PlotFrame LoadView::frameOf(Band band) const {
     const auto all = bands();
     const auto place = static_cast<double>(std::find(all.begin(), all.end(), band) - all.begin());
     const QFontMetricsF metrics(captionFont(theme_));
-    const double title = theme_.fontPixels + 7, axis = metrics.height() + 5;
-    const double left = metrics.horizontalAdvance(QStringLiteral("000 ms")) + 12;
-    const double right = metrics.horizontalAdvance(QStringLiteral("95%")) + 12;
-    const double each = (height() - axis - 4) / static_cast<double>(all.size());
+    const double title = ChartHeader::heightIn(theme_) + metrics.height() / 2 + 1, top = theme_.space(2);
+    const double left = theme_.space(3) + metrics.horizontalAdvance(QStringLiteral("500 ms")) + 7;
+    const double below = metrics.height() + legend().height() + theme_.space(1);
+    const double each = (height() - top - below) / static_cast<double>(all.size());
     PlotFrame frame;
-    frame.area = QRectF(left, place * each + title, std::max(1.0, width() - left - right),
-                        std::max(1.0, each - title - 3));
+    frame.area = QRectF(left, top + place * each + title, std::max(1.0, width() - left - theme_.space(4)),
+                        std::max(1.0, each - title - theme_.space(3)))
+                     .toRect();
     const auto& points = store_.serving().points();
     if (points.empty()) return frame;
     frame.xHigh = std::max(points.back().end, 1e-9);
@@ -92,41 +144,45 @@ PlotFrame LoadView::frameOf(Band band) const {
 void LoadView::paintEvent(QPaintEvent*) {
     QPainter painter(this);
     painter.fillRect(rect(), theme_.panel);
-    if (store_.serving().empty()) {
-        painter.setFont(bodyFont(theme_));
-        painter.setPen(theme_.mutedText);
-        painter.drawText(rect().adjusted(12, 0, -12, 0), Qt::AlignCenter | Qt::TextWordWrap,
-                         tr("How long answers take and how many requests wait appears here."));
-        return;
-    }
     const auto all = bands();
     for (const Band band : all) paintBand(painter, band, frameOf(band));
-    const PlotFrame top = frameOf(all.front()), bottom = frameOf(all.back());
-    const QRectF whole(top.area.topLeft(), bottom.area.bottomRight());
-    const auto xOf = [&](double seconds) { return top.xOf(seconds); };
-    paintFaults(painter,
-                FaultLayout::of(timesOf(store_.faults()), xOf, top.xHigh, whole.left(), whole.right()),
-                store_.faults(), RankNames::of(store_), whole, theme_);
-    if (focus_.cursor() && *focus_.cursor() <= top.xHigh)
-        paintCursor(painter, whole, top.xOf(*focus_.cursor()));
+    if (store_.serving().empty()) return;
+    const RunLegend key = legend();
+    key.paint(painter, QPointF(theme_.space(3), height() - theme_.space(2) - key.height()), theme_);
 }
 
 void LoadView::paintBand(QPainter& painter, Band band, const PlotFrame& frame) const {
     const bool last = band == bands().back();
-    const QString titles[] = {tr("Latency of the answers"), tr("Waiting requests"), tr("Replicas")};
-    painter.setFont(captionFont(theme_));
-    painter.setPen(theme_.text);
-    painter.drawText(QRectF(8, frame.area.top() - theme_.fontPixels - 6, width() - 12, theme_.fontPixels + 4),
-                     Qt::AlignLeft | Qt::AlignVCenter, titles[static_cast<int>(band)]);
+    const double header = ChartHeader::heightIn(theme_), margin = theme_.space(3);
+    const QRectF row(margin, frame.area.top() - header - QFontMetricsF(captionFont(theme_)).height() / 2 - 1,
+                     width() - 2 * margin, header);
+    headerOf(band).paint(painter, row, theme_);
+    if (store_.serving().empty())
+        return paintEmptyPlot(
+            painter, QRectF(margin, frame.area.top(), row.width(), frame.area.height()),
+            store_.hasRun() ? tr("Waiting for the first response") : tr("Press Run to see this curve."),
+            theme_);
     frame.paintAxes(
         painter, theme_,
-        [last](double seconds, double step) { return last ? timeText(seconds, step) : QString(); },
+        [last](double seconds, double step) {
+            return !last ? QString() : seconds == 0 ? QStringLiteral("0") : timeText(seconds, step);
+        },
         [&](double value, double step) {
             if (frame.yIsPower) return millisecondsText(std::pow(10, value));
             return step < 1 && value != std::floor(value) ? QString() : countText(std::llround(value));
         });
     band == Band::Latency ? paintLatencies(painter, frame) : paintSteps(painter, frame, band);
     paintTheory(painter, frame, band);
+    const QRectF& area = frame.area;
+    if (band == Band::Latency) {
+        const auto xOf = [&](double seconds) { return frame.xOf(seconds); };
+        paintFaults(painter,
+                    FaultLayout::of(timesOf(store_.faults()), xOf, frame.xHigh, area.left(), area.right()),
+                    store_.faults(), RankNames::of(store_), area, theme_);
+    }
+    if (focus_.cursor() && *focus_.cursor() <= frame.xHigh)
+        painter.fillRect(QRectF(std::round(frame.xOf(*focus_.cursor())), area.top(), 1, area.height()),
+                         theme_.accent);
 }
 
 void LoadView::paintLatencies(QPainter& painter, const PlotFrame& frame) const {
@@ -134,39 +190,22 @@ void LoadView::paintLatencies(QPainter& painter, const PlotFrame& frame) const {
     const auto& points = store_.serving().points();
     painter.save();
     painter.setRenderHint(QPainter::Antialiasing);
-    std::vector<double> ends;
-    std::vector<const char*> named;
-    for (const Share& share : kShares) {
+    for (const Percentile& percentile : percentilesIn(theme_)) {
         QPolygonF line;
-        painter.setPen(QPen(theme_.backwardInput, theme_.lineWidth, share.line));
-        double end = NAN;
-        for (const ServingPoint& point : points) {
-            const double ms = point.*share.latency;
-            if (!std::isfinite(ms)) continue;  // no answer came in it
-            end = frame.yOf(std::log10(std::max(ms, kLeastMs)));
-            line << QPointF(frame.xOf((point.begin + point.end) / 2), end);
-        }
+        for (const ServingPoint& point : points)
+            if (const double ms = point.*percentile.latency; std::isfinite(ms))
+                line << QPointF(frame.xOf((point.begin + point.end) / 2),
+                                frame.yOf(std::log10(std::max(ms, kLeastMs))));
+        painter.setPen(percentile.style.pen());
         if (line.size() > 1) painter.drawPolyline(line);
         if (line.size() == 1) painter.drawEllipse(line.first(), 1, 1);
-        if (std::isnan(end)) continue;
-        ends.push_back(end);
-        named.push_back(share.words);
     }
-    const QFontMetricsF metrics(painter.font());
-    const auto places =
-        spreadApart(ends, metrics.height() - 2, frame.area.top(), frame.area.bottom() + metrics.height() / 2);
-    painter.setPen(theme_.text);
-    for (std::size_t i = 0; i < places.size(); ++i)
-        if (places[i])
-            painter.drawText(
-                QRectF(frame.area.right() + 4, *places[i] - metrics.height() / 2, 60, metrics.height()),
-                Qt::AlignLeft | Qt::AlignVCenter, QString::fromLatin1(named[i]));
     painter.restore();
 }
 
 void LoadView::paintSteps(QPainter& painter, const PlotFrame& frame, Band band) const {
     const bool replicas = band == Band::Replicas;
-    const QColor colour = replicas ? theme_.update : theme_.forward;
+    const QColor colour = replicas ? theme_.load : theme_.accent;
     QPolygonF line;
     for (const ServingPoint& point : store_.serving().points()) {
         const double y = frame.yOf(stepHeight(point, replicas));
@@ -175,7 +214,7 @@ void LoadView::paintSteps(QPainter& painter, const PlotFrame& frame, Band band) 
     QPolygonF under = line;
     under << QPointF(line.last().x(), frame.area.bottom()) << QPointF(line.first().x(), frame.area.bottom());
     painter.setPen(Qt::NoPen);
-    painter.setBrush(faded(colour, 70));
+    painter.setBrush(faded(colour, 50));
     painter.drawPolygon(under);
     painter.setPen(QPen(colour, theme_.lineWidth));
     painter.setBrush(Qt::NoBrush);
@@ -183,21 +222,13 @@ void LoadView::paintSteps(QPainter& painter, const PlotFrame& frame, Band band) 
 }
 
 void LoadView::paintTheory(QPainter& painter, const PlotFrame& frame, Band band) const {
-    const auto& theory = store_.prediction().serving;
-    if (!theory || band == Band::Replicas) return;
-    const auto value = band == Band::Latency ? theory->latencyMs.mean : theory->meanQueue;
-    if (!value || !std::isfinite(*value) || *value <= 0) return;
+    const auto value = theoryOf(band);
+    if (!value) return;
     const double at = frame.yIsPower ? std::log10(*value) : *value;
     if (at < frame.yLow || at > frame.yHigh) return;
     const double y = std::round(frame.yOf(at)) + 0.5;
-    painter.setPen(QPen(theme_.text, 1, Qt::DashDotLine));
+    painter.setPen(queueTheoryStyle(theme_).pen());
     painter.drawLine(QPointF(frame.area.left(), y), QPointF(frame.area.right(), y));
-    const QFontMetricsF metrics(painter.font());
-    const QString words = tr("theory: mean");
-    QRectF plate(frame.area.left() + 3, y - metrics.height() - 1, metrics.horizontalAdvance(words) + 4,
-                 metrics.height());
-    if (plate.top() < frame.area.top()) plate.moveTop(y + 1);
-    paintPlate(painter, plate, words, theme_);
 }
 
 QString LoadView::wordsAt(double seconds) const {
@@ -206,24 +237,10 @@ QString LoadView::wordsAt(double seconds) const {
     QString words =
         tr("At %1: %2 waiting")
             .arg(timeText(seconds, std::max(store_.duration(), 1e-6) / 1000), countText(point->waiting));
-    if (std::isfinite(point->p95)) words += tr(", 95% within %1").arg(millisecondsText(point->p95));
+    if (std::isfinite(point->p95)) words += tr(", p95 latency %1").arg(millisecondsText(point->p95));
     if (bands().size() > 2)
         words += QStringLiteral(", ") + countedText(point->replicas, tr("1 replica"), tr("%1 replicas"));
     return words;
-}
-
-void LoadView::paintCursor(QPainter& painter, const QRectF& area, double x) const {
-    painter.fillRect(QRectF(std::round(x), area.top(), 1, area.height()), theme_.accent);
-    const QString words = wordsAt(*focus_.cursor());
-    if (words.isEmpty()) return;
-    painter.setFont(captionFont(theme_));
-    const QFontMetricsF metrics(painter.font());
-    const double wide = metrics.horizontalAdvance(words) + 10;
-    const QRectF plate(std::clamp(x + 4, 2.0, std::max(2.0, width() - wide - 2)), area.top(), wide,
-                       metrics.height() + 2);
-    painter.fillRect(plate, theme_.raised);
-    painter.setPen(theme_.text);
-    painter.drawText(plate, Qt::AlignCenter, words);
 }
 
 void LoadView::mouseMoveEvent(QMouseEvent* event) {

@@ -1,8 +1,11 @@
 #pragma once
 
 #include <QWidget>
+#include <optional>
 #include <vector>
 
+#include "ui/curves/run_legend.h"
+#include "ui/draw/chart_text.h"
 #include "ui/draw/plot_frame.h"
 #include "ui/draw/sheet.h"
 #include "ui/draw/theme.h"
@@ -10,8 +13,8 @@
 
 namespace rondo::ui {
 
-/// A run that answers requests, over its time: latency, waiting requests and, if their number changes, the
-/// replicas. It stands where a run that trains has its loss. Thread: GUI only.
+/// A serving run over time: latency, queue length and, if their number changes, the replicas. It takes the
+/// place of the loss and accuracy plots. Thread: GUI only.
 class LoadView final : public QWidget {
     Q_OBJECT
   public:
@@ -19,9 +22,9 @@ class LoadView final : public QWidget {
     void setTheme(const Theme& theme);
     /// A row for each stretch of the run.
     Sheet sheet() const;
-    QSize sizeHint() const override { return {480, 270}; }
+    QSize sizeHint() const override { return {theme_.space(85), theme_.space(85)}; }
     QSize minimumSizeHint() const override { return {12 * theme_.fontPixels, 140}; }
-    /// "At 12.3 s: 14 waiting, 95% within 23 ms"; empty outside of the run.
+    /// "At 12.3 s: 14 waiting, p95 latency 23 ms"; empty outside of the run.
     QString wordsAt(double seconds) const;
 
   protected:
@@ -32,12 +35,14 @@ class LoadView final : public QWidget {
   private:
     enum class Band { Latency, Waiting, Replicas };
     std::vector<Band> bands() const;
+    RunLegend legend() const;
+    ChartHeader headerOf(Band band) const;
+    std::optional<double> theoryOf(Band band) const;
     PlotFrame frameOf(Band band) const;
     void paintBand(QPainter& painter, Band band, const PlotFrame& frame) const;
     void paintLatencies(QPainter& painter, const PlotFrame& frame) const;
     void paintSteps(QPainter& painter, const PlotFrame& frame, Band band) const;
     void paintTheory(QPainter& painter, const PlotFrame& frame, Band band) const;
-    void paintCursor(QPainter& painter, const QRectF& area, double x) const;
 
     const RunStore& store_;
     Focus& focus_;

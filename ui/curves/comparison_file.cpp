@@ -21,7 +21,8 @@ namespace rondo::ui {
 namespace {
 
 constexpr std::string_view kMagic = "rondocmp";
-constexpr std::uint32_t kVersion = 1;
+/// Version 2 only allows more runs, so it is written only when they are needed.
+constexpr std::uint32_t kVersion = 1, kLargeVersion = 2;
 constexpr std::size_t kHeaderBytes = 16, kPrefixBytes = 8;
 constexpr std::size_t kMostBytes = 256u << 20;
 constexpr std::size_t kLeastPointBytes = 2 + 3 * sizeof(double);
@@ -75,13 +76,18 @@ struct RunFields {
             if (io.rest().empty()) return;  // written before runs could serve
         for (auto* some : {&run.serving, &run.predictedServing}) figures(io, *some);
         if constexpr (std::remove_cvref_t<decltype(io)>::reads)
-            if (io.rest().empty()) return;  // written before clients could lie
+            if (io.rest().empty()) return;  // written before there were attacks
         for (auto* figure : {&run.backdoorAccuracy, &run.epsilon})
             optional(io, *figure, [&](double& v) { io.value(v); });
         if constexpr (std::remove_cvref_t<decltype(io)>::reads)
             if (io.rest().empty()) return;  // written before pipelines had columns
         for (auto* figure : {&run.bubble, &run.activations})
             optional(io, *figure, [&](double& v) { io.value(v); });
+        if constexpr (std::remove_cvref_t<decltype(io)>::reads)
+            if (io.rest().empty()) return;  // written before there were experiments
+        for (auto* curve : {&run.backdoor, &run.privacy, &run.progress}) points(io, *curve);
+        whole(io, entry.archive);
+        text(io, entry.experiment);
     }
 
   private:
@@ -140,7 +146,7 @@ const char* whyImpossible(const KeptRuns::Entry& entry, const KeptRun& run) {
     if (entry.slot < 0 || entry.slot > kMostSlot) return "its style has an impossible number";
     if (!(run.stepsPerEpoch >= 1) || !std::isfinite(run.stepsPerEpoch) || run.stepsAPoint < 1)
         return "its steps are impossible";
-    for (const auto* points : {&run.loss, &run.accuracy})
+    for (const auto* points : {&run.loss, &run.accuracy, &run.backdoor, &run.privacy, &run.progress})
         for (const CurvePoint& point : *points)
             if (!std::isfinite(point.seconds) || !std::isfinite(point.bytes))
                 return "its curves are impossible";
@@ -158,7 +164,7 @@ Result<KeptRuns::Entry> runFrom(std::span<const std::byte> bytes) {
     if (const char* why = whyImpossible(entry, *run)) return Problem{{}, why};
     // Not validated: rules may change, and this run has been.
     const JsonText json = readJson(settings);
-    if (!json || !json.value.is_object()) return Problem{{}, "its settings are no JSON"};
+    if (!json || !json.value.is_object()) return Problem{{}, "its settings are not valid JSON"};
     Problems problems;
     readInto(run->spec, json.value.as_object(), problems);
     if (!problems.empty()) return problems;
@@ -175,7 +181,7 @@ Problem runProblem(const QString& file, std::size_t run, const std::string& why)
 std::vector<std::byte> comparisonBytes(const std::vector<KeptRuns::Entry>& runs) {
     Bytes bytes;
     for (const char c : kMagic) bytes.push_back(static_cast<std::byte>(c));
-    putNumber(bytes, kVersion);
+    putNumber(bytes, runs.size() > KeptRuns::kMost ? kLargeVersion : kVersion);
     putNumber(bytes, static_cast<std::uint32_t>(runs.size()));
     for (KeptRuns::Entry entry : runs) {
         Bytes fields;
@@ -207,12 +213,13 @@ Result<std::vector<KeptRuns::Entry>> readComparison(const QString& file) {
         return Problem{name, "not a comparison of runs: it doesn't begin with \"rondocmp\""};
     rest = rest.subspan(kMagic.size());
     const std::uint32_t version = takeNumber(rest), count = takeNumber(rest);
-    if (version != kVersion)
+    if (version != kVersion && version != kLargeVersion)
         return Problem{name, "this comparison has format version " + std::to_string(version) +
-                                 ", this program reads version " + std::to_string(kVersion)};
-    if (count > KeptRuns::kMost)
+                                 ", but this program reads versions up to " + std::to_string(kLargeVersion)};
+    const std::size_t allowed = version == kVersion ? KeptRuns::kMost : KeptRuns::kMaxStored;
+    if (count > allowed)
         return Problem{name, "it says it has " + std::to_string(count) + " runs, at most " +
-                                 std::to_string(KeptRuns::kMost) + " are allowed"};
+                                 std::to_string(allowed) + " are allowed"};
     std::vector<KeptRuns::Entry> runs;
     for (std::size_t i = 0; i < count; ++i) {
         if (rest.size() < kPrefixBytes) return runProblem(file, i, "the file is cut before it");

@@ -1,7 +1,6 @@
 #include "ui/curves/curve_points.h"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <limits>
 
@@ -19,6 +18,8 @@ void ThinnedCurve::Bucket::take(const CurvePoint& point) {
 void ThinnedCurve::Bucket::take(const Bucket& next) {
     for (const auto& point : {next.least, next.most, next.broken})
         if (point) take(*point);
+    last = next.last;
+    sum += next.sum;
     count += next.count;
 }
 
@@ -32,9 +33,12 @@ void ThinnedCurve::add(const CurvePoint& point) {
         buckets_.resize((buckets_.size() + 1) / 2);
         wide_ *= 2;
     }
-    if (buckets_.empty() || buckets_.back().count >= wide_) buckets_.emplace_back();
-    buckets_.back().take(point);
-    ++buckets_.back().count;
+    if (buckets_.empty() || buckets_.back().count >= wide_) buckets_.emplace_back().first = point;
+    Bucket& bucket = buckets_.back();
+    bucket.take(point);
+    bucket.last = point;
+    bucket.sum += point.value;
+    ++bucket.count;
 }
 
 void ThinnedCurve::clear() {
@@ -56,27 +60,37 @@ std::vector<CurvePoint> ThinnedCurve::points() const {
     return all;
 }
 
-double keptShare(double steps) {
-    return 1 - 1 / std::max(1.0, steps);
-}
-
-double Smoother::add(double value) {
-    if (!std::isfinite(value)) {
-        reset();
-        return std::numeric_limits<double>::quiet_NaN();
-    }
-    // Dividing by the sum of weights keeps the first values from being pulled towards zero.
-    sum_ = keep_ * sum_ + (1 - keep_) * value;
-    weight_ = keep_ * weight_ + (1 - keep_);
-    return sum_ / weight_;
-}
-
-std::vector<double> smoothed(const std::vector<double>& values, double steps) {
-    Smoother smoother(keptShare(steps));
-    std::vector<double> all;
-    all.reserve(values.size());
-    for (const double value : values) all.push_back(smoother.add(value));
+std::vector<CurveXY> ThinnedCurve::means(const std::function<double(const CurvePoint&)>& xOf) const {
+    std::vector<CurveXY> all;
+    if (empty()) return all;
+    if (buckets_.front().count > 1)
+        all.push_back({xOf(buckets_.front().first), buckets_.front().first.value});
+    for (const Bucket& bucket : buckets_)
+        all.push_back(
+            {(xOf(bucket.first) + xOf(bucket.last)) / 2, bucket.sum / static_cast<double>(bucket.count)});
+    if (buckets_.back().count > 1) all.push_back({xOf(last()), last().value});
     return all;
+}
+
+std::vector<CurveXY> smoothed(const std::vector<CurveXY>& curve, double ceiling) {
+    const auto isUsable = [ceiling](const CurveXY& point) {
+        return std::isfinite(point.y) && point.y <= ceiling;
+    };
+    std::vector<CurveXY> result = curve;
+    const auto maxRadius = std::ssize(curve) / 40;
+    for (auto begin = std::ranges::find_if(curve, isUsable); begin != curve.end();) {
+        const auto end = std::find_if_not(begin, curve.end(), isUsable);
+        for (auto at = begin; at != end; ++at) {
+            // A loss falls fastest at its start, where a wide window would lift it.
+            const auto radius = std::min({maxRadius, (at - begin) / 4, end - 1 - at});
+            double sum = 0;
+            for (auto other = at - radius; other <= at + radius; ++other) sum += other->y;
+            result[static_cast<std::size_t>(at - curve.begin())].y =
+                sum / static_cast<double>(2 * radius + 1);
+        }
+        begin = std::find_if(end, curve.end(), isUsable);
+    }
+    return result;
 }
 
 namespace {

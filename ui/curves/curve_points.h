@@ -1,7 +1,7 @@
 #pragma once
 
-#include <array>
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -15,6 +15,10 @@ struct CurvePoint {
     int done = 0;                   ///< steps that were finished by then
 };
 
+struct CurveXY {
+    double x = 0, y = 0;
+};
+
 /// Reduces a curve of any length to a few thousand points. Neighbours share a bucket, which keeps its
 /// smallest and its largest value and, as a gap, the first one that is not finite. Exact while there are no
 /// more points than buckets.
@@ -26,10 +30,17 @@ class ThinnedCurve {
     void clear();
     /// In order of steps; at most three for each bucket.
     std::vector<CurvePoint> points() const;
+    /// The mean of each bucket, between the exact first and last points. NaN where a value is not finite.
+    std::vector<CurveXY> means(const std::function<double(const CurvePoint&)>& xOf) const;
+    bool empty() const { return buckets_.empty(); }
+    /// The latest point. The curve must not be empty.
+    const CurvePoint& last() const { return buckets_.back().last; }
 
   private:
     struct Bucket {
         std::optional<CurvePoint> least, most, broken;
+        CurvePoint first, last;
+        double sum = 0;
         std::size_t count = 0;
         void take(const CurvePoint& point);
         void take(const Bucket& next);
@@ -38,31 +49,10 @@ class ThinnedCurve {
     std::vector<Bucket> buckets_;
 };
 
-/// The smoothing lengths, in steps, that the slider offers.
-inline constexpr std::array<int, 11> kSmoothing{1, 2, 3, 5, 8, 12, 20, 35, 60, 100, 200};
-inline constexpr int kUsualSmoothing = 3;  ///< the index of 5 steps
-
-/// The weight of the past in an exponential mean over about so many steps; 0 for 1.
-double keptShare(double steps);
-
-/// An exponential mean. A value that is not finite restarts it, so that a gap stays a gap.
-class Smoother {
-  public:
-    explicit Smoother(double keep) : keep_(keep) {}
-    double add(double value);  ///< NaN for a value that is not finite
-    void reset() { weight_ = 0, sum_ = 0; }
-
-  private:
-    double keep_, sum_ = 0, weight_ = 0;
-};
-
-/// Each value averaged with those before it. A value that is not finite stays a gap, after which smoothing
-/// starts again.
-std::vector<double> smoothed(const std::vector<double>& values, double steps);
-
-struct CurveXY {
-    double x = 0, y = 0;
-};
+/// A centred moving average over at most 5% of the points, so it has no lag and leaves short runs as they
+/// are. The window shrinks towards both ends, where the values stay exact. A value that is not finite or
+/// exceeds `ceiling` stays as it is, and does not affect its neighbours.
+std::vector<CurveXY> smoothed(const std::vector<CurveXY>& curve, double ceiling);
 
 /// Several curves combined: at every x their mean, smallest and largest value.
 struct MeanAndRange {

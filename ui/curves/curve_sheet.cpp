@@ -1,5 +1,6 @@
 // CurvePlot: its curves as a table.
 #include <cmath>
+#include <limits>
 #include <span>
 
 #include "ui/curves/curve_plot.h"
@@ -9,7 +10,7 @@ namespace rondo::ui {
 
 namespace {
 
-constexpr qsizetype kBackdoor = 7;  ///< its column; that of ε follows
+constexpr qsizetype kBackdoor = 7;  ///< the column of the backdoor; ε follows it
 
 struct Curves {
     QString run;
@@ -55,8 +56,11 @@ Sheet CurvePlot::sheet() const {
          QStringLiteral("backdoor_accuracy"), QStringLiteral("epsilon")},
         {}};
     if (store_.hasRun()) {
-        Curves curves{
-            QString::fromStdString(store_.spec().name), perEpoch_, {}, {}, store_.all<TrustMeasured>()};
+        Curves curves{QString::fromStdString(store_.spec().name),
+                      stepsPerEpoch(store_),
+                      {},
+                      {},
+                      store_.all<TrustMeasured>()};
         if (!store_.spec().weights.modelled)
             for (const StepPoint& one : store_.steps())
                 curves.loss.push_back(

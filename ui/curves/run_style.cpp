@@ -6,36 +6,43 @@ namespace rondo::ui {
 
 namespace {
 
-// Colours that differ enough from each other, and from the blue and orange of the current run, also with the
-// three common kinds of colour blindness (tst_run_style measures it), and have enough contrast for text.
-constexpr std::array<QRgb, RunStyle::kColours> kOnLight{0xff008060, 0xffb8458f, 0xff6b4a00, 0xff4b3fa8,
-                                                        0xff1b1f24};
-constexpr std::array<QRgb, RunStyle::kColours> kOnDark{0xff2fd0a0, 0xfff08cc8, 0xffc8a878, 0xffa79bff,
-                                                       0xffe8eaee};
+// These differ from each other and from the current and previous runs, also with the three common kinds of
+// colour blindness (tst_run_style measures it).
+constexpr std::array<QRgb, RunStyle::kColours> kOnLight{0xff008060, 0xffb8458f, 0xffa86800, 0xff1b1f24,
+                                                        0xff5a3a10};
+constexpr std::array<QRgb, RunStyle::kColours> kOnDark{0xff2fd0a0, 0xfff08cc8, 0xfff0c030, 0xffe8eaee,
+                                                       0xffe07060};
 
 }  // namespace
 
-RunStyle RunStyle::of(int slot, const Theme& theme) {
-    static const std::array<QVector<qreal>, kLines> dashes{
-        QVector<qreal>{5, 2.5}, {1.5, 2}, {8, 2.5, 1.5, 2.5}, {11, 4}, {2.5, 2.5}, {6, 2, 1.5, 2, 1.5, 2}};
-    using Style = QCPScatterStyle;
-    static constexpr std::array<Style::ScatterShape, kLines> marks{
-        Style::ssCircle, Style::ssSquare, Style::ssTriangle,
-        Style::ssCross,  Style::ssPlus,   Style::ssTriangleInverted};
-    const auto line = static_cast<std::size_t>(slot % kLines);
-    const auto colour = static_cast<std::size_t>(slot % kColours);
-    return {QColor::fromRgb(theme.isDark ? kOnDark[colour] : kOnLight[colour]), dashes[line], marks[line]};
+RunStyle RunStyle::current(const Theme& theme) {
+    return {theme.accent, {}, theme.lineWidth + 0.7};
 }
 
-QPen RunStyle::pen(double width) const {
-    QPen pen(colour, width);
-    pen.setDashPattern(dashes);
-    pen.setCapStyle(Qt::FlatCap);
+RunStyle RunStyle::previous(const Theme& theme) {
+    // The projector's darker grey would look like a kept run.
+    return {theme.isDark ? theme.line : Theme::light().line, {3, 2.2}, theme.lineWidth + 0.3};
+}
+
+RunStyle RunStyle::of(int slot, const Theme& theme) {
+    static const std::array<QVector<qreal>, kLines> dashes{
+        QVector<qreal>{6, 1.5},  {1.2, 1.2}, {5, 1.5, 1.2, 1.5}, {10, 2}, {2.5, 1.5},
+        {4, 1.2, 1, 1.2, 1, 1.2}};
+    const auto colour = static_cast<std::size_t>(slot % kColours);
+    return {QColor::fromRgb(theme.isDark ? kOnDark[colour] : kOnLight[colour]),
+            dashes[static_cast<std::size_t>(slot % kLines)], theme.lineWidth + 0.3};
+}
+
+QPen RunStyle::pen() const {
+    QPen pen(colour, width, Qt::SolidLine, Qt::FlatCap, Qt::BevelJoin);
+    if (!dashes.isEmpty()) pen.setDashPattern(dashes);
     return pen;
 }
 
-QCPScatterStyle RunStyle::scatter(const Theme& theme) const {
-    return {mark, QPen(colour, 1.3), QBrush(theme.panel), theme.fontPixels * 0.5};
+void RunStyle::paintSwatch(QPainter& painter, const QRectF& box, bool band) const {
+    if (band) painter.fillRect(box.adjusted(0, box.height() / 5, 0, -box.height() / 5), faded(colour, 60));
+    painter.setPen(pen());
+    painter.drawLine(QPointF(box.left(), box.center().y()), QPointF(box.right(), box.center().y()));
 }
 
 QPixmap RunStyle::swatch(const Theme& theme, double ratio, bool band) const {
@@ -43,18 +50,9 @@ QPixmap RunStyle::swatch(const Theme& theme, double ratio, bool band) const {
     QPixmap picture(size * ratio);
     picture.setDevicePixelRatio(ratio);
     picture.fill(Qt::transparent);
-    QCPPainter painter(&picture);
+    QPainter painter(&picture);
     painter.setRenderHint(QPainter::Antialiasing);
-    if (band) {
-        QColor faint = colour;
-        faint.setAlpha(70);
-        painter.fillRect(QRectF(0, size.height() * 0.15, size.width(), size.height() * 0.7), faint);
-    }
-    painter.setPen(pen(theme.lineWidth + 0.3));
-    painter.drawLine(QPointF(0, size.height() / 2.0), QPointF(size.width(), size.height() / 2.0));
-    const QCPScatterStyle style = scatter(theme);
-    style.applyTo(&painter, painter.pen());
-    style.drawShape(&painter, size.width() / 2.0, size.height() / 2.0);
+    paintSwatch(painter, QRectF(QPointF(), size), band);
     return picture;
 }
 

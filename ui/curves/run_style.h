@@ -1,25 +1,28 @@
 #pragma once
 
+#include <QPainter>
 #include <QPixmap>
 #include <QVector>
 
-#include "ui/curves/custom_plot.h"
 #include "ui/draw/theme.h"
 
 namespace rondo::ui {
 
-/// How a kept run is drawn, by its slot: colour, dashes and markers. Thirty slots differ in more than their
-/// colour. The current run is drawn without dashes.
+/// How a run is drawn. The current run is solid, the previous one grey and dashed, and each of thirty kept
+/// runs has its own pair of colour and dashes.
 struct RunStyle {
     QColor colour;
-    QVector<qreal> dashes;  ///< in multiples of the line width
-    QCPScatterStyle::ScatterShape mark = QCPScatterStyle::ssCircle;
+    QVector<qreal> dashes;  ///< in multiples of the line width; empty for a solid line
+    double width = 1;
 
     static constexpr int kColours = 5, kLines = 6;
+    static RunStyle current(const Theme& theme);
+    static RunStyle previous(const Theme& theme);
     static RunStyle of(int slot, const Theme& theme);
-    QPen pen(double width) const;
-    QCPScatterStyle scatter(const Theme& theme) const;
-    /// A sample of the line with its marker; for a group also the band of its range.
+
+    QPen pen() const;
+    /// A sample of the line across `box`; with `band`, also the range of a group of seeds.
+    void paintSwatch(QPainter& painter, const QRectF& box, bool band) const;
     QPixmap swatch(const Theme& theme, double ratio, bool band = false) const;
 };
 

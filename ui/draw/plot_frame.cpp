@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "ui/draw/chart_text.h"
+
 namespace rondo::ui {
 
 double tickStep(double range, int most) {
@@ -64,11 +66,14 @@ std::vector<double> powerTicks(double low, double high, int most) {
 
 void paintTitle(QPainter& painter, const QRect& view, const QString& title, const Theme& theme) {
     painter.fillRect(view, theme.panel);
+    const double width = view.width() - 10;
+    painter.setFont(titleFont(theme));
+    if (firstFitting({title}, painter.font(), width).isEmpty()) painter.setFont(captionFont(theme));
+    painter.setPen(theme.text);
+    painter.drawText(QPointF(8, 2 + QFontMetricsF(painter.font()).ascent()),
+                     firstFitting({title, title.section(u':', 0, 0)}, painter.font(), width));
     painter.setFont(captionFont(theme));
     painter.setPen(theme.mutedText);
-    const double width = view.width() - 10;
-    painter.drawText(QRectF(8, 2, width, theme.fontPixels + 4), Qt::AlignLeft | Qt::AlignVCenter,
-                     QFontMetricsF(painter.font()).elidedText(title, Qt::ElideRight, width));
 }
 
 QRectF PlotFrame::areaWithin(QRectF outer, const Theme& theme, double gutter) {

@@ -21,7 +21,8 @@ std::vector<double> ticksBetween(double low, double high, double step);
 /// else every second one, and so on. Empty unless 0 < low < high.
 std::vector<double> logTicks(double low, double high, int most);
 
-/// The ground of a chart and its title, whose font and colour stay chosen.
+/// Fills a chart's background and writes its title, or only the part before a colon if it is too long. Leaves
+/// the painter set up for muted captions.
 void paintTitle(QPainter& painter, const QRect& view, const QString& title, const Theme& theme);
 
 /// A plot area with an x and a y axis: maps values to pixels and back, and draws grid lines and tick labels.

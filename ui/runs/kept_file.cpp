@@ -31,7 +31,7 @@ void KeptFile::restore() {
     auto runs = readComparison(file_);
     if (runs) {
         restoring_ = true;
-        kept_.add(std::move(runs.value()));
+        kept_.restore(std::move(runs.value()));
         restoring_ = false;
         return;
     }
@@ -41,7 +41,7 @@ void KeptFile::restore() {
         QDateTime::currentDateTime().toString(QStringLiteral("'kept until 'yyyy-MM-dd HH-mm-ss.")) +
         old.suffix());
     if (stores_ && !QFile::rename(file_, aside)) stores_ = false;  // else the next change would replace it
-    Q_EMIT failed(tr("The runs that were kept for comparison can't be read: %1. Their file stays: %2")
+    Q_EMIT failed(tr("The runs that were kept for comparison can't be read: %1. The file was left at %2")
                       .arg(why, stores_ ? aside : file_));
 }
 
@@ -58,14 +58,14 @@ bool KeptFile::mayStore() {
     }
     if (!std::exchange(told_, true))
         Q_EMIT failed(
-            tr("Another window of Rondo stores its kept runs. Those of this one are gone when it closes, "
-               "unless you save them: File → Save comparison as…"));
+            tr("Another window of Rondo is storing its kept runs. The runs kept in this window will be lost "
+               "when it closes, unless you choose File → Save comparison as…"));
     return false;
 }
 
 void KeptFile::onChanged() {
     if (restoring_ || !mayStore()) return;
-    latest_ = kept_.entries();  // the runs themselves are shared
+    latest_ = kept_.stored();  // the runs themselves are shared
     waiting_ = true;
     if (!writer_.busy()) write();
 }

@@ -56,9 +56,8 @@ Comparison::Comparison(QWidget& window, RunSeries& series, RunStarter& starter, 
                windowAction(window, tr("Find the knee"))} {
     actions_.keep->setAutoRepeat(false);
     actions_.baseline->setToolTip(
-        tr("The same training by one worker alone, with all the samples of a step in its batch; it is kept "
-           "when it has ended"));
-    actions_.all->setToolTip(tr("Runs them one after the other with these settings, and keeps each"));
+        tr("Trains the same model on a single worker with the whole global batch, and keeps that run"));
+    actions_.all->setToolTip(tr("Runs each variant of these settings in turn, and keeps the results"));
     connect(actions_.keep, &QAction::triggered, &series_, &RunSeries::keep);
     connect(actions_.baseline, &QAction::triggered, this, [this] {
         if (!starter_.mayBegin()) return;
@@ -110,15 +109,16 @@ void Comparison::setSweep(const QStringList& sweep) {
 void Comparison::refresh() {
     const auto& [keep, baseline, all, knee] = actions_;
     keep->setEnabled(store_.over() && !kept_.has(store_) && KeptRun::canBeKept(store_));
-    keep->setToolTip(kept_.has(store_)   ? tr("This run is kept already")
-                     : keep->isEnabled() ? tr("Its curves stay in the plot, its results in the table (K)")
-                                         : tr("A run can be kept when it is over (K)"));
+    keep->setToolTip(kept_.has(store_) ? tr("This run is already kept")
+                     : keep->isEnabled()
+                         ? tr("Keeps this run's curves in the plots and its results in the Compare tab (K)")
+                         : tr("You can keep a run once it has ended (K)"));
     baseline->setEnabled(starter_.mayBegin() && !isBaseline(compared().spec()) && !serves(compared().spec()));
     const bool serving = serves(document_.validSpec());
     knee->setEnabled(serving && starter_.mayBegin() && !series_.underWay());
     knee->setToolTip(
         serving ? tr("Sweeps the load from 10% to 110% of capacity in simulated time, and keeps each run")
-                : tr("For settings with the task serve"));
+                : tr("Available for inference serving"));
     const auto axes = sweepOf(sweep_);
     const std::size_t runs = axes ? axes->runs() : 0;
     all->setVisible(!sweep_.isEmpty());

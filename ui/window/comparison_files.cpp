@@ -24,7 +24,7 @@ ComparisonFiles::ComparisonFiles(QWidget& window, KeptRuns& kept, Session& sessi
     const auto refresh = [this] {
         save_->setEnabled(!kept_.entries().empty());
         save_->setToolTip(kept_.entries().empty() ? tr("No runs are kept for comparison yet (K)")
-                                                  : tr("All runs that are kept under Compare, as one file"));
+                                                  : tr("Saves the runs in the Compare tab as one file"));
     };
     connect(save_, &QAction::triggered, this, &ComparisonFiles::saveAs);
     connect(&kept_, &KeptRuns::changed, this, refresh);
@@ -49,15 +49,15 @@ void ComparisonFiles::open(const QString& file) {
     if (!added)
         return messages_.show(
             Severity::Warning,
-            tr("%1 has %2 runs, and there is room for %3 more. Remove some under Compare first.")
+            tr("%1 has %2 runs, but there is room for only %3 more. Remove some in the Compare tab first.")
                 .arg(name)
                 .arg(there)
-                .arg(KeptRuns::kMost - kept_.entries().size()));
+                .arg(kept_.room()));
     session_.keepFolderOf(file);
     Q_EMIT opened();
     const QString words =
         *added > 0 ? countedText(static_cast<qint64>(*added), tr("1 run was added"), tr("%1 runs were added"))
-                   : tr("all its runs are in the comparison already");
+                   : tr("all its runs are already in the comparison");
     Q_EMIT statusMessage(tr("%1: %2").arg(name, words));
 }
 

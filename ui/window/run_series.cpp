@@ -13,6 +13,7 @@ RunSeries::RunSeries(RunStarter& starter, const RunController& controller, const
     : QObject(parent), starter_(starter), store_(store), kept_(kept), messages_(messages) {
     connect(&starter_, &RunStarter::starting, this,
             [this](bool forComparison) { keepsLatest_ = forComparison; });
+    kept_.follow(store_);
     connect(&controller, &RunController::runEnded, this, &RunSeries::onRunEnded);
 }
 
@@ -22,10 +23,12 @@ void RunSeries::keep() {
             Q_EMIT kept(kept_.entries().back().name);
             break;
         case KeptRuns::Answer::Full:
-            messages_.show(Severity::Warning,
-                           tr("%1 runs are kept, which is all there is room for. Remove some under "
-                              "Compare first.")
-                               .arg(KeptRuns::kMost));
+            messages_.show(
+                Severity::Warning,
+                tr("There is no room for another run: an experiment can keep %1, and all experiments "
+                   "together %2. Remove some in the Compare tab first.")
+                    .arg(KeptRuns::kMost)
+                    .arg(KeptRuns::kMaxStored));
             break;
         case KeptRuns::Answer::Already:
         case KeptRuns::Answer::Nothing:
@@ -46,9 +49,9 @@ bool RunSeries::runBaselineOf(const ResolvedRun& compared) {
 }
 
 bool RunSeries::run(std::vector<RunSpec> runs) {
-    if (kept_.entries().size() + runs.size() > KeptRuns::kMost) {
-        messages_.show(Severity::Warning, tr("There is no room for %1 more runs. Remove some under "
-                                             "Compare first.")
+    if (runs.size() > kept_.room()) {
+        messages_.show(Severity::Warning, tr("There is no room for %1 more runs. Remove some in the "
+                                             "Compare tab first.")
                                               .arg(runs.size()));
         return false;
     }

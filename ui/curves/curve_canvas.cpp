@@ -1,0 +1,235 @@
+#include "ui/curves/curve_canvas.h"
+
+#include <QHelpEvent>
+#include <QMouseEvent>
+#include <QToolTip>
+#include <algorithm>
+#include <cmath>
+#include <iterator>
+#include <utility>
+
+#include "ui/draw/faults.h"
+#include "ui/draw/number_text.h"
+#include "ui/draw/strokes.h"
+
+namespace rondo::ui {
+
+namespace {
+
+/// The latest point of a line at or before x.
+const CurveXY* pointUpTo(const std::vector<CurveXY>& line, double x) {
+    const auto after = std::ranges::upper_bound(line, x, {}, &CurveXY::x);
+    return after == line.begin() ? nullptr : &*std::prev(after);
+}
+
+}  // namespace
+
+CurveCanvas::CurveCanvas(const RunStore& store, Focus& focus, QWidget* parent)
+    : QWidget(parent), store_(store), focus_(focus), curves_(std::make_unique<RunCurves>()) {
+    setAccessibleName(tr("Plots of loss and accuracy"));
+    setAttribute(Qt::WA_OpaquePaintEvent);
+    setMouseTracking(true);
+    curves_->follow(store_);
+    connect(&store_, &RunStore::changed, this, &CurveCanvas::onChanged);
+    connect(&focus_, &Focus::cursorChanged, this, qOverload<>(&QWidget::update));
+    connect(&focus_, &Focus::liarsHiddenChanged, this, [this] { invalidate(true); });
+}
+
+void CurveCanvas::setTheme(const Theme& theme) {
+    theme_ = theme;
+    invalidate(true);
+}
+
+void CurveCanvas::setSettings(const Settings& settings) {
+    settings_ = settings;
+    invalidate(true);
+}
+
+void CurveCanvas::setKept(const KeptRuns& kept) {
+    kept_ = &kept;
+    for (const auto signal : {&KeptRuns::changed, &KeptRuns::previousForgotten})
+        connect(&kept, signal, this, [this] { invalidate(true); });
+    invalidate(true);
+}
+
+void CurveCanvas::onChanged(const RunStore::Changes& changes) {
+    if (changes.reset) curves_ = std::make_unique<RunCurves>();
+    if (!changes.reset && !changes.state &&
+        !changes.has<StepCompleted, Evaluated, TrustMeasured, FaultHappened>())
+        return;
+    curves_->follow(store_);
+    invalidate(changes.reset);
+}
+
+void CurveCanvas::invalidate(bool compared) {
+    currentIsStale_ = true;
+    comparedAreStale_ |= compared;
+    if (compared) background_ = {};
+    update();
+}
+
+double CurveCanvas::xOfStep(std::size_t index) const {
+    const StepPoint& step = store_.steps()[index];
+    return curves_->xOf({step.step, step.seconds, 0, static_cast<double>(step.payloadBytes), step.step + 1},
+                        settings_.options.along);
+}
+
+double CurveCanvas::xOfMoment(double seconds) const {
+    const auto index = stepIndexAt(store_.steps(), seconds);
+    if (settings_.options.along == Along::Seconds || !index) return seconds;
+    const StepPoint& step = store_.steps()[*index];
+    const double before = *index == 0 ? 0 : xOfStep(*index - 1);
+    const double part = (seconds - step.begin) / std::max(step.seconds - step.begin, 1e-12);
+    return std::lerp(before, xOfStep(*index), std::clamp(part, 0.0, 1.0));
+}
+
+double CurveCanvas::momentAt(double x) const {
+    if (settings_.options.along == Along::Seconds) return x;
+    const auto& steps = store_.steps();
+    const auto step = std::partition_point(steps.begin(), steps.end() - 1, [&](const StepPoint& one) {
+        const auto index = static_cast<std::size_t>(&one - steps.data());
+        return (xOfStep(index) + xOfStep(index + 1)) / 2 < x;
+    });
+    return (step->begin + step->seconds) / 2;
+}
+
+ChartHeader CurveCanvas::headerOf(const CurveChart& chart) const {
+    ChartHeader header{chart.titles()};
+    const ThinnedCurve& curve = (*curves_)[chart.quantity];
+    if (curve.empty()) return header;
+    double value = curve.last().value;
+    if (const auto index = focus_.cursor() ? stepIndexAt(store_.steps(), *focus_.cursor()) : std::nullopt) {
+        const StepPoint& step = store_.steps()[*index];
+        const CurveXY* point = pointUpTo(scene().current[chart.quantity].line, xOfStep(*index) * (1 + 1e-9));
+        if (!point) return header;
+        value = chart.quantity == Quantity::Loss ? step.loss : point->y;
+        const QString when =
+            (curves_->countsRounds() ? tr("round %1") : tr("step %1")).arg(countText(stepNumber(step.step)));
+        if (&chart == &scene_.charts.front())
+            header.details = {tr("%1 · %2").arg(when, durationText(step.seconds)), when};
+    }
+    header.value = chart.valueText(value);
+    header.warning = chart.quantity == Quantity::Backdoor ||
+                     (chart.quantity == Quantity::Loss && !(value <= curves_->ceiling()));
+    return header;
+}
+
+QStringList CurveCanvas::shapeOnlyNote() const {
+    if (theme_.sparse) return {tr("A shape-only model has no loss or accuracy.")};
+    return {tr(
+        "This model is shape-only: its time and traffic are simulated, but it does not learn, so it has no "
+        "loss or accuracy.")};
+}
+
+void CurveCanvas::paintEvent(QPaintEvent*) {
+    QPainter painter(this);
+    const Scene& drawn = scene();
+    takesPixels(painter, *this) ? paintCachedBackground(painter) : paintBackground(painter);
+    for (const CurveChart& chart : drawn.charts) paintForeground(painter, chart);
+    paintFooter(painter);
+    if (store_.over() || !store_.hasRun()) setAccessibleDescription(summary());
+}
+
+void CurveCanvas::paintCachedBackground(QPainter& painter) {
+    const double ratio = devicePixelRatioF();
+    std::vector<double> axes{ratio, static_cast<double>(width()), static_cast<double>(height()),
+                             scene_.current.empty() ? 0.0 : 1.0};
+    for (const CurveChart& chart : scene_.charts) {
+        const PlotFrame& frame = chart.frame;
+        axes.insert(axes.end(), {frame.xHigh, frame.yLow, frame.yHigh, frame.area.left(), frame.area.top(),
+                                 frame.area.bottom(), static_cast<double>(chart.quantity)});
+    }
+    if (background_.isNull() || axes != backgroundAxes_) {
+        backgroundAxes_ = std::move(axes);
+        background_ = QPixmap(size() * ratio);
+        background_.setDevicePixelRatio(ratio);
+        background_.fill(theme_.panel);
+        QPainter cache(&background_);
+        paintBackground(cache);
+    }
+    painter.drawPixmap(0, 0, background_);
+}
+
+void CurveCanvas::paintBackground(QPainter& painter) const {
+    painter.fillRect(rect(), theme_.panel);
+    if (scene_.current.empty() && scene_.compared.empty()) return;
+    for (const CurveChart& chart : scene_.charts) {
+        chart.paintAxes(painter, settings_.options.along, theme_);
+        for (const PlottedRun& run : scene_.compared) chart.paintRun(painter, run, false, theme_);
+    }
+}
+
+void CurveCanvas::paintForeground(QPainter& painter, const CurveChart& chart) const {
+    const auto runs = allRuns();
+    const QRectF& area = chart.frame.area;
+    headerOf(chart).paint(painter, chart.header, theme_);
+    if (scene_.current.empty() && scene_.compared.empty()) {
+        const QRectF well(QPointF(chart.header.left(), area.top()),
+                          QPointF(chart.header.right(), area.bottom()));
+        paintEmptyPlot(painter, well,
+                       store_.over()     ? tr("The run ended before its first step.")
+                       : store_.hasRun() ? tr("Waiting for the first step")
+                                         : tr("Press Run to see this curve."),
+                       theme_);
+    }
+    if (!store_.steps().empty() && &chart == &scene_.charts.front()) {
+        const auto pixelOf = [&](double seconds) { return chart.frame.xOf(xOfMoment(seconds)); };
+        const auto faults = FaultLayout::of(timesOf(store_.faults()), pixelOf, store_.steps().back().seconds,
+                                            area.left(), area.right());
+        paintFaults(painter, faults, store_.faults(), RankNames::of(store_), area, theme_);
+    }
+    chart.paintRun(painter, scene_.current, true, theme_);
+    if (chart.quantity == Quantity::Loss) chart.paintFlags(painter, runs, theme_);
+    if (const auto index = focus_.cursor() ? stepIndexAt(store_.steps(), *focus_.cursor()) : std::nullopt) {
+        const double x = settings_.options.along == Along::Seconds ? *focus_.cursor() : xOfStep(*index);
+        const double pixel = std::min(std::round(chart.frame.xOf(x)), area.right());
+        painter.fillRect(QRectF(pixel, area.top(), 1, area.height()), theme_.accent);
+    }
+}
+
+void CurveCanvas::paintFooter(QPainter& painter) const {
+    painter.setRenderHint(QPainter::Antialiasing);
+    scene_.legend.paint(painter, scene_.legendAt, theme_);
+    if (settings_.shapeOnly) paintPlaceholder(painter, scene_.note, shapeOnlyNote(), theme_);
+    if (!settings_.axisTitle.isEmpty())
+        paintPlaceholder(painter, scene_.axisTitle, {settings_.axisTitle}, theme_);
+}
+
+QString CurveCanvas::summary() const {
+    QStringList lines;
+    for (const CurveChart& chart : scene_.charts)
+        if (const ChartHeader header = headerOf(chart); !header.value.isEmpty())
+            lines << tr("%1: %2").arg(header.titles.first(), header.value);
+    if (scene_.current.flag) lines << scene_.current.flag->words.first();
+    if (settings_.shapeOnly) lines << shapeOnlyNote();
+    return (lines << scene_.legend.texts()).join(u'\n');
+}
+
+QString CurveCanvas::tipAt(QPointF point) const {
+    const PlotFrame& frame = scene().charts.front().frame;
+    if (store_.steps().empty() || !frame.area.contains(point)) return {};
+    const auto pixelOf = [&](double seconds) { return frame.xOf(xOfMoment(seconds)); };
+    const auto which = faultsAt(timesOf(store_.faults()), pixelOf, store_.steps().back().seconds, point.x());
+    return faultTips(store_.faults(), which, store_.spec(), RankNames::of(store_));
+}
+
+bool CurveCanvas::event(QEvent* event) {
+    if (event->type() != QEvent::ToolTip) return QWidget::event(event);
+    const auto* help = static_cast<QHelpEvent*>(event);
+    QToolTip::showText(help->globalPos(), tipAt(help->pos()), this);
+    return true;
+}
+
+void CurveCanvas::mouseMoveEvent(QMouseEvent* event) {
+    std::optional<double> moment;
+    for (const CurveChart& chart : scene().charts)
+        if (chart.frame.area.contains(event->position()) && !store_.steps().empty())
+            moment = momentAt(chart.frame.xAt(event->position().x()));
+    focus_.setCursor(moment);
+}
+
+void CurveCanvas::leaveEvent(QEvent*) {
+    focus_.setCursor({});
+}
+
+}  // namespace rondo::ui

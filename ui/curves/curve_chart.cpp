@@ -1,0 +1,198 @@
+#include "ui/curves/curve_chart.h"
+
+#include <QFontMetricsF>
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "ui/draw/chart_text.h"
+#include "ui/draw/number_text.h"
+#include "ui/draw/outcome_words.h"
+#include "ui/tr.h"
+
+namespace rondo::ui {
+
+namespace {
+
+bool isFraction(Quantity quantity) {
+    return quantity == Quantity::Accuracy || quantity == Quantity::Backdoor;
+}
+
+/// The smallest and largest loss that the axis covers; 0 if there is none.
+std::pair<double, double> lossRange(CurveChart::Runs runs) {
+    // A run that starts far above the others is on another scale, whether or not it diverges.
+    constexpr double kMaxStartRatio = 100;
+    double lowestStart = HUGE_VAL, low = 0, high = 0;
+    for (const PlottedRun* run : runs)
+        if (run->startLoss > 0) lowestStart = std::min(lowestStart, std::max(1.0, run->startLoss));
+    for (const PlottedRun* run : runs) {
+        if (run->startLoss > kMaxStartRatio * lowestStart && run != runs.front()) continue;
+        high = std::max(high, run->maxLoss);
+        if (run->minLoss > 0) low = low > 0 ? std::min(low, run->minLoss) : run->minLoss;
+    }
+    return {low, high};
+}
+
+/// Rounded up to a coarse grid, so that a growing curve rarely moves the axis.
+double roundedUp(double value) {
+    const double step = tickStep(value, 12);
+    return step > 0 ? std::ceil(value / step) * step : 1;
+}
+
+}  // namespace
+
+void CurveChart::fitY(Runs runs, bool logarithmic) {
+    if (isFraction(quantity)) return;
+    if (quantity != Quantity::Loss) {
+        double high = 0;
+        for (const PlottedRun* run : runs)
+            for (const CurveXY& point : (*run)[quantity].line)
+                if (std::isfinite(point.y)) high = std::max(high, point.y);
+        frame.yHigh = roundedUp(high);
+        return;
+    }
+    const auto [low, high] = lossRange(runs);
+    frame.yHigh = roundedUp(high);
+    if (!logarithmic) return;
+    frame.yIsPower = true;
+    frame.yHigh = std::log10(frame.yHigh) + 0.05;
+    frame.yLow = std::min(frame.yHigh - 1, low > 0 ? std::floor(std::log10(low) * 4) / 4 : -2.0);
+}
+
+QString CurveChart::tickText(double value, double step) const {
+    if (frame.yIsPower) return significantText(std::pow(10, value));
+    if (isFraction(quantity)) return wholeText(value * 100) + u'%';
+    if (value == 0) return QStringLiteral("0");
+    return quantity == Quantity::Progress && value != std::floor(value) ? QString() : numberText(value, step);
+}
+
+double CurveChart::gutter(const Theme& theme) const {
+    const QFontMetricsF metrics(captionFont(theme));
+    const QString longest =
+        frame.yIsPower ? QStringLiteral("0.0005") : tickText(frame.yHigh, tickStep(frame.yHigh, 20));
+    return std::ceil(std::max(metrics.horizontalAdvance(longest),
+                              metrics.horizontalAdvance(QStringLiteral("100%")))) +
+           7;
+}
+
+QStringList CurveChart::titles() const {
+    switch (quantity) {
+        case Quantity::Loss:
+            return {tr("Training loss"), tr("Loss")};
+        case Quantity::Accuracy:
+            return {tr("Test accuracy"), tr("Accuracy")};
+        case Quantity::Backdoor:
+            return {tr("Backdoor success rate (lower is safer)"), tr("Backdoor success rate"),
+                    tr("Backdoor")};
+        case Quantity::Epsilon:
+            return {tr("Privacy loss ε"), tr("ε")};
+        case Quantity::Progress:
+            return {tr("Steps completed"), tr("Steps")};
+    }
+    return {};
+}
+
+QString CurveChart::valueText(double value) const {
+    if (isFraction(quantity)) return percentText(value);
+    if (quantity == Quantity::Epsilon) return epsilonText(value);
+    if (quantity == Quantity::Progress) return wholeText(value);
+    if (!std::isfinite(value)) return std::isnan(value) ? tr("NaN") : QStringLiteral("∞");
+    return value >= 1000 || value < 1e-3 ? significantText(value) : lossText(value);
+}
+
+void CurveChart::paintAxes(QPainter& painter, Along along, const Theme& theme) const {
+    if (quantity == Quantity::Backdoor) painter.fillRect(frame.area, theme.faultSoft);
+    const auto xText = [&](double value, double step) {
+        if (!labelsX) return QString();
+        if (value == 0) return QStringLiteral("0");
+        if (along == Along::Seconds) return timeText(value, step);
+        if (along == Along::Bytes) return bytesText(value);
+        return along == Along::Steps && value != std::floor(value)
+                   ? QString()
+                   : numberText(value, std::max(step, along == Along::Steps ? 1.0 : 0.0));
+    };
+    frame.paintAxes(painter, theme, xText,
+                    [this](double value, double step) { return tickText(value, step); });
+}
+
+/// The parts of a line between its gaps, without those that lie entirely above the plot.
+std::vector<QPolygonF> CurveChart::strokesOf(const std::vector<CurveXY>& line) const {
+    const double far = 20 * frame.area.height(), outside = frame.area.top() - 10;
+    std::vector<QPolygonF> strokes(1);
+    for (const CurveXY& point : line) {
+        const double value = frame.yIsPower ? std::log10(point.y) : point.y;
+        if (!std::isfinite(value)) {
+            if (!strokes.back().isEmpty()) strokes.emplace_back();
+            continue;
+        }
+        const QPointF at(frame.xOf(point.x),
+                         std::clamp(frame.yOf(value), outside - far, frame.area.bottom() + far));
+        if (at.y() < outside && !strokes.back().isEmpty() && strokes.back().last().y() < outside) {
+            if (strokes.back().size() > 1) strokes.emplace_back();
+            strokes.back().clear();
+        }
+        strokes.back() << at;
+        if (at.x() > frame.area.right() + 1) break;
+    }
+    return strokes;
+}
+
+void CurveChart::paintRun(QPainter& painter, const PlottedRun& run, bool emphasised,
+                          const Theme& theme) const {
+    const PlottedRun::Series& series = run[quantity];
+    if (series.line.empty()) return;
+    const double dot = run.style.width * 1.6;
+    painter.save();
+    painter.setRenderHint(QPainter::Antialiasing);
+    painter.setClipRect(frame.area.adjusted(-dot, isFraction(quantity) ? -dot : -1, dot, dot),
+                        Qt::IntersectClip);
+    painter.setPen(Qt::NoPen);
+    painter.setBrush(faded(run.style.colour, 50));
+    const auto lows = strokesOf(series.low), highs = strokesOf(series.high);
+    for (std::size_t i = 0; i < std::min(lows.size(), highs.size()); ++i) {
+        QPolygonF band = highs[i];
+        std::ranges::reverse(band);
+        painter.drawPolygon(band << lows[i]);
+    }
+    painter.setPen(QPen(faded(run.style.colour, 70), 1));
+    if (emphasised && !theme.sparse)
+        for (const QPolygonF& stroke : strokesOf(series.raw)) painter.drawPolyline(stroke);
+    const auto strokes = strokesOf(series.line);
+    painter.setPen(run.style.pen());
+    for (const QPolygonF& stroke : strokes) painter.drawPolyline(stroke);
+    painter.setPen(Qt::NoPen);
+    painter.setBrush(run.style.colour);
+    for (const QPolygonF& stroke : strokes)
+        if (stroke.size() == 1 || (emphasised && !stroke.isEmpty() && &stroke == &strokes.back()))
+            painter.drawEllipse(stroke.last(), dot, dot);
+    painter.restore();
+}
+
+void CurveChart::paintFlags(QPainter& painter, Runs runs, const Theme& theme) const {
+    std::vector<std::pair<double, const PlottedRun*>> marks;
+    for (const PlottedRun* run : runs)
+        if (run->flag) marks.emplace_back(std::min(frame.xOf(run->flag->x), frame.area.right()), run);
+    std::ranges::stable_sort(marks, {}, [](const auto& mark) { return mark.first; });
+    painter.save();
+    painter.setRenderHint(QPainter::Antialiasing);
+    painter.setFont(captionFont(theme));
+    const QFontMetricsF metrics(painter.font());
+    const double half = metrics.ascent() * 0.42, bottom = frame.area.top() - 3, gap = half + theme.space(1);
+    double free = frame.area.left();
+    for (std::size_t i = 0; i < marks.size(); ++i) {
+        const auto [x, run] = marks[i];
+        painter.setPen(Qt::NoPen);
+        painter.setBrush(run->style.colour);
+        painter.drawPolygon(QPolygonF({{x - half, bottom}, {x + half, bottom}, {x, bottom - 2 * half}}));
+        const double after = (i + 1 < marks.size() ? marks[i + 1].first - 2 * gap : header.right()) - x - gap;
+        const double before = x - gap - free;
+        const QString words = firstFitting(run->flag->words, painter.font(), std::max(after, before));
+        const double wide = metrics.horizontalAdvance(words);
+        painter.setPen(theme.faultText);
+        painter.drawText(QPointF(wide <= after ? x + gap : x - gap - wide, bottom), words);
+        free = x + 2 * gap + (wide <= after ? wide : 0);
+    }
+    painter.restore();
+}
+
+}  // namespace rondo::ui

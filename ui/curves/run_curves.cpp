@@ -1,0 +1,103 @@
+#include "ui/curves/run_curves.h"
+
+#include <algorithm>
+#include <cmath>
+#include <span>
+#include <utility>
+
+#include "ui/curves/kept_runs.h"
+#include "ui/store/run_store.h"
+
+namespace rondo::ui {
+
+namespace {
+
+/// The items that were added since the last call, as far as the list still has them.
+template <class Item>
+std::span<const Item> addedSince(const std::vector<Item>& items, quint64 ever, quint64& taken) {
+    const auto added = std::min<quint64>(ever - std::exchange(taken, ever), items.size());
+    return std::span(items).last(static_cast<std::size_t>(added));
+}
+
+}  // namespace
+
+RunCurves::RunCurves(const KeptRun& run) : stepsPerEpoch_(run.stepsPerEpoch) {
+    start(run.spec);
+    for (const CurvePoint& point : run.loss) addLoss(point);
+    for (const CurvePoint& point : run.accuracy) curve(Quantity::Accuracy).add(point);
+    for (const CurvePoint& point : run.backdoor) curve(Quantity::Backdoor).add(point);
+    for (const CurvePoint& point : run.privacy) curve(Quantity::Epsilon).add(point);
+    for (const CurvePoint& point : run.progress) curve(Quantity::Progress).add(point);
+}
+
+void RunCurves::start(const RunSpec& spec) {
+    countsRounds_ = traitsOf(spec).hasClients();
+    trainsLocally_ = traitsOf(spec).trainsLocally();
+}
+
+void RunCurves::follow(const RunStore& store) {
+    if (!store.hasRun()) return;
+    if (stepsTaken_ == 0) start(store.spec());
+    stepsPerEpoch_ = ui::stepsPerEpoch(store);
+    const bool learns = !store.spec().weights.modelled;
+    for (const StepPoint& step : addedSince(store.steps(), store.stepHistory().ever(), stepsTaken_)) {
+        const CurvePoint point{step.step, step.seconds, learns ? step.loss : step.step + 1,
+                               static_cast<double>(step.payloadBytes), step.step + 1};
+        learns ? addLoss(point) : curve(Quantity::Progress).add(point);
+    }
+    if (!learns) return;
+    for (const Evaluated& one : addedSince(store.evaluations(), store.evaluationsEver(), evaluationsTaken_))
+        curve(Quantity::Accuracy)
+            .add({one.step, secondsOf(one.stamp.at), one.testAccuracy, static_cast<double>(one.payloadBytes),
+                  one.step});
+    followTrust(store);
+}
+
+void RunCurves::followTrust(const RunStore& store) {
+    const auto& measured = store.all<TrustMeasured>();
+    const auto& tests = store.evaluations();
+    for (auto next = std::ranges::upper_bound(measured, trustStep_, {}, &TrustMeasured::step);
+         next != measured.end(); ++next) {
+        trustStep_ = next->step;
+        // Only the evaluation, which comes first, has the bytes.
+        const auto test = std::ranges::lower_bound(tests, next->step, {}, &Evaluated::step);
+        const double bytes = test == tests.end() ? 0 : static_cast<double>(test->payloadBytes);
+        const auto add = [&](Quantity quantity, double value) {
+            if (!std::isnan(value))
+                curve(quantity).add({next->step, secondsOf(next->stamp.at), value, bytes, next->step});
+        };
+        add(Quantity::Backdoor, next->backdoorAccuracy);
+        add(Quantity::Epsilon, next->epsilon);
+    }
+}
+
+void RunCurves::addLoss(const CurvePoint& point) {
+    constexpr double kUntrainedLoss = 3;  // about ln(classes)
+    constexpr double kDivergedGrowth = 1000, kLocalBaseline = 10;
+    if (curve(Quantity::Loss).empty() && std::isfinite(point.value) && point.value > 0)
+        startLoss_ = trainsLocally_ ? std::min(point.value, kUntrainedLoss) : point.value;
+    curve(Quantity::Loss).add(point);
+    const double limit = kDivergedGrowth * (trainsLocally_ ? kLocalBaseline : std::max(1.0, startLoss_));
+    if (!divergence_ && !(std::abs(point.value) <= limit)) divergence_ = point;
+    if (point.value > (spike_ ? spike_->value : ceiling())) spike_ = point;
+}
+
+double RunCurves::ceiling() const {
+    return 4 * std::max(1.0, startLoss_);
+}
+
+double RunCurves::xOf(const CurvePoint& point, Along along) const {
+    switch (along) {
+        case Along::Steps:
+            return point.done;
+        case Along::Seconds:
+            return point.seconds;
+        case Along::Epochs:
+            return point.done / stepsPerEpoch_;
+        case Along::Bytes:
+            return point.bytes;
+    }
+    return 0;
+}
+
+}  // namespace rondo::ui

@@ -1,0 +1,63 @@
+#pragma once
+
+#include <QtGlobal>
+#include <array>
+#include <optional>
+
+#include "engine/config/run_spec.h"
+#include "ui/curves/curve_points.h"
+
+namespace rondo::ui {
+
+class RunStore;
+struct KeptRun;
+
+/// What a plot shows. Accuracy and Backdoor are fractions. Progress counts the steps of a shape-only run.
+enum class Quantity { Loss, Accuracy, Backdoor, Epsilon, Progress };
+inline constexpr std::size_t kQuantities = 5;
+
+/// The x axis of the plots.
+enum class Along { Steps, Seconds, Epochs, Bytes };
+
+/// The curves of one run, in a few hundred points each whatever its length, and where its loss went wrong.
+class RunCurves {
+  public:
+    RunCurves() = default;
+    explicit RunCurves(const KeptRun& run);
+    /// Reads what is new in the store. Another run needs another object.
+    void follow(const RunStore& store);
+
+    const ThinnedCurve& operator[](Quantity quantity) const {
+        return curves_[static_cast<std::size_t>(quantity)];
+    }
+    double xOf(const CurvePoint& point, Along along) const;
+    double stepsPerEpoch() const { return stepsPerEpoch_; }
+    bool countsRounds() const { return countsRounds_; }
+
+    /// The loss at the start, or that of an untrained model if the first round already blew up.
+    double startLoss() const { return startLoss_; }
+    /// Losses above this would flatten all others, so the axis doesn't follow them.
+    double ceiling() const;
+    /// The first loss that is not finite or has grown a thousandfold, as in the engine's warning.
+    const std::optional<CurvePoint>& divergence() const { return divergence_; }
+    /// The highest loss above ceiling().
+    const std::optional<CurvePoint>& spike() const { return spike_; }
+
+  private:
+    static constexpr std::size_t kBuckets = 512;
+    ThinnedCurve& curve(Quantity quantity) { return curves_[static_cast<std::size_t>(quantity)]; }
+    void start(const RunSpec& spec);
+    void addLoss(const CurvePoint& point);
+    void followTrust(const RunStore& store);
+
+    std::array<ThinnedCurve, kQuantities> curves_{ThinnedCurve(kBuckets), ThinnedCurve(kBuckets),
+                                                  ThinnedCurve(kBuckets), ThinnedCurve(kBuckets),
+                                                  ThinnedCurve(kBuckets)};
+    std::optional<CurvePoint> divergence_, spike_;
+    double stepsPerEpoch_ = 1, startLoss_ = 1;
+    bool countsRounds_ = false, trainsLocally_ = false;
+    quint64 stepsTaken_ = 0, evaluationsTaken_ = 0;
+    int trustStep_ = -1;
+};
+
+}  // namespace rondo::ui

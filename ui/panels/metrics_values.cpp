@@ -1,0 +1,265 @@
+#include "ui/panels/metrics_values.h"
+
+#include <algorithm>
+#include <cmath>
+#include <optional>
+#include <vector>
+
+#include "engine/algorithms/federated/federated.h"
+#include "ui/draw/number_text.h"
+#include "ui/draw/outcome_words.h"
+#include "ui/store/run_store.h"
+#include "ui/tr.h"
+
+namespace rondo::ui {
+
+namespace {
+
+/// Everything that the card can show, either measured or predicted.
+struct MetricNumbers {
+    std::optional<double> stepSeconds, stepBytes, efficiency, bubble, compression, epsilon, updates;
+    ServingFigures serving;
+};
+
+constexpr std::size_t kRecentSteps = 9;  ///< that a live value is taken from
+constexpr int kSampledWorkers = 64;
+
+bool isOutsideOfSteps(Phase phase) {
+    return phase == Phase::Evaluate || phase == Phase::Preprocess;
+}
+
+std::optional<double> computeFraction(double compute, double time) {
+    return compute > 0 && time > 0 ? std::optional(std::min(1.0, compute / time)) : std::nullopt;
+}
+
+std::optional<double> recentEfficiency(const RunStore& store, const StepPoint& first, const StepPoint& last) {
+    const auto from = static_cast<std::int64_t>(first.begin * 1e9);
+    const auto to = static_cast<std::int64_t>(last.seconds * 1e9);
+    double compute = 0, time = 0;
+    for (int rank = 0; rank < store.workers(); rank += store.workers() / kSampledWorkers + 1) {
+        const SpanLane* lane = laneOf(store, rank, Lane::Compute);
+        if (!lane) continue;
+        time += static_cast<double>(to - from);
+        for (const LaneSpan& span : lane->visible(from, to)) {
+            const auto inside =
+                std::max<std::int64_t>(0, std::min(span.end, to) - std::max(span.begin, from));
+            if (computesIn(span.phase)) compute += static_cast<double>(inside);
+            if (isOutsideOfSteps(span.phase)) time -= static_cast<double>(inside);
+        }
+    }
+    return computeFraction(compute, time);
+}
+
+std::optional<double> reportedEfficiency(const Report& report, int workers) {
+    const auto count = std::min(report.phases.size(), static_cast<std::size_t>(workers));
+    double compute = 0;
+    for (std::size_t rank = 0; rank < count; ++rank)
+        for (const auto& [phase, seconds] : report.phases[rank])
+            if (computesIn(phase)) compute += seconds;
+    return computeFraction(compute, report.seconds * static_cast<double>(count));
+}
+
+std::optional<double> predictedEfficiency(const ResolvedRun& run, double stepSeconds) {
+    if (!run.spec().cluster.overrides.empty()) return {};
+    return computeFraction(predict(run).computeSeconds.value_or(0), stepSeconds);
+}
+
+void takeRecentSteps(MetricNumbers& numbers, const RunStore& store) {
+    const std::span<const StepPoint> all = store.steps();
+    if (all.empty()) return;
+    const auto recent = all.last(std::min(all.size(), kRecentSteps));
+    // The median, because a step that is followed by an evaluation takes longer.
+    std::vector<double> seconds;
+    for (const StepPoint& step : recent) seconds.push_back(step.seconds - step.begin);
+    std::ranges::sort(seconds);
+    numbers.stepSeconds = seconds[(seconds.size() - 1) / 2];
+    numbers.stepBytes = static_cast<double>(all.back().payloadBytes) / (all.back().step + 1);
+    if (store.eventsDropped() == 0)
+        numbers.efficiency = recentEfficiency(store, recent.front(), recent.back());
+}
+
+void takeReportedNumbers(MetricNumbers& numbers, const Report& report, int workers) {
+    if (report.steps <= 0 || !(report.seconds > 0)) return;
+    const auto steps = static_cast<double>(report.steps);
+    numbers.stepSeconds = report.seconds / steps;
+    numbers.stepBytes = static_cast<double>(report.traffic.payloadBytes) / steps;
+    if (const auto efficiency = reportedEfficiency(report, workers)) numbers.efficiency = efficiency;
+    if (report.stages) numbers.bubble = report.stages->bubbleFraction;
+    if (report.compression) numbers.compression = report.compression->ratio();
+    if (report.epsilon) numbers.epsilon = report.epsilon;
+}
+
+MetricNumbers measuredNumbers(const RunStore& store) {
+    MetricNumbers numbers;
+    numbers.serving = servingFigures(store).value_or(ServingFigures{});
+    takeRecentSteps(numbers, store);
+    if (const auto& sent = store.all<CompressionMeasured>(); !sent.empty() && sent.back().encodedBytes > 0)
+        numbers.compression =
+            static_cast<double>(sent.back().denseBytes) / static_cast<double>(sent.back().encodedBytes);
+    if (const auto& trust = store.all<TrustMeasured>(); !trust.empty() && !std::isnan(trust.back().epsilon))
+        numbers.epsilon = trust.back().epsilon;
+    if (const ClientHistory::Round& round = store.clients().round(); round.all() > 0)
+        numbers.updates = round.counted + round.masked;
+    if (store.result()) takeReportedNumbers(numbers, *store.result(), store.workers());
+    return numbers;
+}
+
+MetricNumbers predictedNumbers(const Prediction& prediction) {
+    MetricNumbers numbers;
+    numbers.stepSeconds = prediction.stepSeconds;
+    if (!numbers.stepSeconds && prediction.seconds && prediction.steps > 0)
+        numbers.stepSeconds = *prediction.seconds / static_cast<double>(*prediction.steps);
+    if (!prediction.sentPerStep.empty()) numbers.stepBytes = static_cast<double>(prediction.payloadPerStep());
+    if (prediction.parts) numbers.bubble = prediction.parts->bubbleFraction;
+    numbers.compression = prediction.compressionRatio;
+    numbers.epsilon = prediction.epsilon;
+    numbers.serving = prediction.serving.value_or(ServingFigures{});
+    return numbers;
+}
+
+QString roundedPercent(double fraction) {
+    return fraction > 0 && fraction < 0.0095 ? percentText(fraction) : wholeText(fraction * 100) + u'%';
+}
+
+QString ratioText(double ratio) {
+    return numberText(ratio, ratio >= 9.95 ? 1 : 0.1) + QChar(0x00d7);
+}
+
+QString perSecondText(double rate) {
+    return numberText(rate, rate >= 9.95 ? 1 : 0.1) + QStringLiteral("/s");
+}
+
+struct MetricChoice {
+    QStringList names;
+    std::optional<double> measured, predicted;
+    QString (*text)(double);
+    QString unit;  ///< the note of a measured value; if empty, the note compares it with theory
+    QString tip;
+
+    HeadlineMetric made() const {
+        if (measured) {
+            const QString note = unit.isEmpty() && predicted ? tr("theory %1").arg(text(*predicted)) : unit;
+            return {
+                names, text(*measured), {note.isEmpty() ? tr("measured") : note, tr("measured")}, tip, true};
+        }
+        if (predicted) return {names, text(*predicted), {tr("predicted")}, tip};
+        return {names,
+                QStringLiteral("–"),
+                {tr("no prediction"), tr("unknown")},
+                tip + u' ' + tr("There is no prediction for these settings, so run them to measure it.")};
+    }
+};
+
+HeadlineMetrics servingMetrics(const ServingFigures& measured, const ServingFigures& theory) {
+    const bool tail = measured.latencyMs.p95 || theory.latencyMs.p95 || !theory.latencyMs.mean;
+    const auto latency = tail ? &RequestTimes::p95 : &RequestTimes::mean;
+    return {MetricChoice{tail ? QStringList{tr("p95 latency"), tr("p95")}
+                              : QStringList{tr("Mean latency"), tr("Latency")},
+                         measured.latencyMs.*latency,
+                         theory.latencyMs.*latency,
+                         millisecondsText,
+                         {},
+                         tail ? tr("95% of the requests get their response within this time.")
+                              : tr("The mean time from a request to its response.")}
+                .made(),
+            MetricChoice{{tr("Throughput")},
+                         measured.answersPerSecond,
+                         theory.answersPerSecond,
+                         perSecondText,
+                         {},
+                         tr("Requests served per second.")}
+                .made(),
+            MetricChoice{{tr("Utilisation")},
+                         measured.utilisation,
+                         theory.utilisation,
+                         roundedPercent,
+                         {},
+                         tr("The fraction of time in which the replicas compute.")}
+                .made()};
+}
+
+/// What limits or distinguishes this kind of run.
+MetricChoice characteristicMetric(const RunSpec& spec, const MetricNumbers& measured,
+                                  const MetricNumbers& theory) {
+    if (measured.epsilon || theory.epsilon)
+        return {{tr("Privacy loss ε"), tr("ε")},
+                measured.epsilon,
+                theory.epsilon,
+                epsilonText,
+                tr("spent"),
+                tr("The differential privacy budget that the run spends. A lower ε reveals less.")};
+    if (!std::holds_alternative<NoCompression>(spec.compression))
+        return {{tr("Compression"), tr("Ratio")},
+                measured.compression,
+                theory.compression,
+                ratioText,
+                {},
+                tr("The size of a dense gradient divided by its compressed size.")};
+    if (meshOf(spec).pipeline > 1 && (measured.bubble || theory.bubble))
+        return {{tr("Bubble")},
+                measured.bubble,
+                theory.bubble,
+                roundedPercent,
+                {},
+                tr("The fraction of a step in which a pipeline stage is idle.")};
+    if (traitsOf(spec).hasClients())
+        return {{tr("Updates")},  measured.updates,
+                theory.updates,   wholeText,
+                tr("aggregated"), tr("The client updates that the server aggregated in the latest round.")};
+    return {{tr("Efficiency")},
+            measured.efficiency,
+            theory.efficiency,
+            roundedPercent,
+            tr("compute / step"),
+            tr("The fraction of a step in which a worker computes, averaged over the workers.")};
+}
+
+HeadlineMetrics chosenMetrics(const RunSpec& spec, const MetricNumbers& measured,
+                              const MetricNumbers& theory) {
+    if (serves(spec)) return servingMetrics(measured.serving, theory.serving);
+    const bool rounds = traitsOf(spec).hasClients();
+    return {MetricChoice{{rounds ? tr("Round time") : tr("Step time")},
+                         measured.stepSeconds,
+                         theory.stepSeconds,
+                         durationText,
+                         {},
+                         rounds ? tr("The duration of one round.") : tr("The duration of one step.")}
+                .made(),
+            MetricChoice{{tr("Traffic")},
+                         measured.stepBytes,
+                         theory.stepBytes,
+                         bytesText,
+                         rounds ? tr("per round") : tr("per step"),
+                         rounds ? tr("The bytes that the server and the clients send in one round.")
+                                : tr("The bytes that all ranks together send in one step.")}
+                .made(),
+            characteristicMetric(spec, measured, theory).made()};
+}
+
+}  // namespace
+
+HeadlineMetrics measuredMetrics(const RunStore& store) {
+    MetricNumbers theory = predictedNumbers(store.prediction());
+    // The report's mean includes shorter steps at the end of an epoch, so theory has to as well.
+    if (const auto& report = store.result(); report && report->steps > 0)
+        if (const auto seconds = predictedSeconds(store.prediction(), *report))
+            theory.stepSeconds = *seconds / static_cast<double>(report->steps);
+    return chosenMetrics(store.spec(), measuredNumbers(store), theory);
+}
+
+HeadlineMetrics predictedMetrics(const ResolvedRun& run) {
+    const RunSpec& spec = run.spec();
+    MetricNumbers theory;
+    try {
+        theory = predictedNumbers(predict(run));
+        if (traitsOf(spec).hasClients())
+            theory.updates = static_cast<double>(updatesPerRound(spec));
+        else if (theory.stepSeconds && !theory.bubble && !theory.compression)
+            theory.efficiency = predictedEfficiency(run, *theory.stepSeconds);
+    } catch (const BadInput&) {
+        // The model does not fit the data, which the form reports.
+    }
+    return chosenMetrics(spec, {}, theory);
+}
+
+}  // namespace rondo::ui

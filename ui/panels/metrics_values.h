@@ -1,0 +1,28 @@
+#pragma once
+
+#include <QStringList>
+#include <array>
+
+#include "engine/model/resolved_run.h"
+
+namespace rondo::ui {
+
+class RunStore;
+
+/// One large number of the metrics card. The lists hold alternative wordings, longest first.
+struct HeadlineMetric {
+    QStringList names;
+    QString value;  ///< "–" if it is unknown
+    QStringList notes;
+    QString tip;
+    bool measured = false;
+};
+using HeadlineMetrics = std::array<HeadlineMetric, 3>;
+
+/// The three numbers that describe the run best. One that has not been measured yet is the run's prediction,
+/// and its note says so. Cost: the spans of the latest steps of a few workers.
+HeadlineMetrics measuredMetrics(const RunStore& store);
+/// The same numbers for settings that have not run.
+HeadlineMetrics predictedMetrics(const ResolvedRun& run);
+
+}  // namespace rondo::ui
