@@ -1,0 +1,183 @@
+// The labels that diagram_painting.h declares.
+#include <algorithm>
+#include <cmath>
+#include <set>
+#include <utility>
+
+#include "ui/draw/faults.h"
+#include "ui/draw/number_text.h"
+#include "ui/topology/diagram_painting.h"
+#include "ui/tr.h"
+
+namespace rondo::ui {
+
+namespace {
+
+constexpr int kMaxAlerts = 12;  ///< of each kind; further ones are only marked
+
+QString threeDigits(double value) {
+    return value >= 100 ? wholeText(value) : QString::number(value, 'g', 3);
+}
+
+QString activityWord(const DiagramScene& scene, Activity activity) {
+    switch (activity) {
+        case Activity::Computing:
+            return tr("computing");
+        case Activity::Transferring:
+            return scene.run().transferIncludesWaiting() ? tr("synchronising") : tr("transferring");
+        case Activity::Waiting:
+            return tr("waiting");
+        case Activity::Unknown:
+            break;
+    }
+    return {};
+}
+
+QStringList activityWordings(const DiagramScene& scene, const DiagramNode& node) {
+    if (!scene.isPresent(node.rank)) return {tr("not in the run"), tr("absent")};
+    if (scene.showsMoment() && node.count == 1) return {activityWord(scene, scene.activityOf(node.rank))};
+    const TimeSplit shares = scene.sharesOf(node.rank, node.count);
+    const auto [fraction, activity] = std::max({std::pair(shares.compute, Activity::Computing),
+                                                std::pair(shares.transfer, Activity::Transferring),
+                                                std::pair(shares.waiting, Activity::Waiting)});
+    if (fraction <= 0) return {};
+    const QString noun = activity == Activity::Computing         ? tr("compute")
+                         : activity == Activity::Waiting         ? tr("waiting")
+                         : scene.run().transferIncludesWaiting() ? tr("sync")
+                                                                 : tr("transfer");
+    return {tr("%1 %2").arg(percentLabel(fraction), noun), tr("%1\n%2").arg(percentLabel(fraction), noun)};
+}
+
+QStringList workerAlertWordings(const DiagramScene& scene, int rank) {
+    QStringList parts;
+    if (const FaultHappened* fault = scene.faultOf(rank)) parts << faultBadge(fault->kind, fault->factor);
+    if (scene.isByzantine(rank)) parts << tr("Byzantine");
+    if (const double speed = scene.speedOf(rank); speed != 1)
+        parts << tr("%1× speed").arg(threeDigits(speed));
+    if (parts.isEmpty()) return {};
+    return {parts.join(QStringLiteral(" · ")), parts.front()};
+}
+
+QStringList slowLinkWordings(const DiagramScene& scene, const DiagramLink& link) {
+    if (!hasKnownBandwidth(scene.spec())) return {};
+    const LinkTerms terms = ClusterLinks(scene.spec().cluster).between(link.link.from, link.link.to);
+    const bool latencyLimits =
+        scene.bottleneck.kind == BottleneckKind::Latency && scene.isBottleneck(link.link);
+    const bool onlyDistant = terms.bytesPerSecond >= scene.spec().cluster.link.gbitPerS * 1e9 / 8 &&
+                             (scene.hasSlowNic(link.link.from) || scene.hasSlowNic(link.link.to));
+    if (!latencyLimits && !onlyDistant)
+        return linkWordings({}, terms.bytesPerSecond, utilisationOf(scene, link));
+    const QString latency = terms.latency < 1e-3 ? tr("%1 µs").arg(threeDigits(terms.latency * 1e6))
+                                                 : tr("%1 ms").arg(threeDigits(terms.latency * 1e3));
+    return {tr("%1 latency per message").arg(latency), tr("%1 latency").arg(latency), latency};
+}
+
+void paintLinkAlerts(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
+                     const DiagramLayout& layout) {
+    // Each cause is named once, although it may affect several links.
+    std::set<const FaultHappened*> namedFaults;
+    std::set<int> namedNics;
+    int attempts = 0;
+    for (const DiagramLink& link : layout.links) {
+        const auto label = [&](const QStringList& wordings) {
+            return ++attempts <= kMaxAlerts &&
+                   labels.paintBeside(painter, scene.theme, link, wordings, LabelTone::Alert);
+        };
+        if (const FaultHappened* fault = scene.faultOf(link.link)) {
+            if (!namedFaults.contains(fault) && label({faultBadge(fault->kind, fault->factor)}))
+                namedFaults.insert(fault);
+            continue;
+        }
+        const int slow = scene.hasSlowNic(link.link.from) ? link.link.from
+                         : scene.hasSlowNic(link.link.to) ? link.link.to
+                                                          : kNone;
+        const bool general =
+            !scene.bottleneck.rank && scene.isBottleneck(link.link) && !scene.crossesRacks(link.link);
+        if ((slow != kNone || general) && !namedNics.contains(slow) && label(slowLinkWordings(scene, link)))
+            namedNics.insert(slow);
+    }
+}
+
+}  // namespace
+
+QString bandwidthLabel(double bytesPerSecond) {
+    const double bits = 8 * bytesPerSecond;
+    return bits >= 0.9995e9   ? tr("%1 Gbit/s").arg(threeDigits(bits / 1e9))
+           : bits >= 0.9995e6 ? tr("%1 Mbit/s").arg(threeDigits(bits / 1e6))
+                              : tr("%1 kbit/s").arg(threeDigits(bits / 1e3));
+}
+
+QString percentLabel(double fraction) {
+    return fraction > 0 && fraction < 0.005 ? tr("<1%") : tr("%1%").arg(std::lround(100 * fraction));
+}
+
+QStringList linkWordings(const QString& name, double bytesPerSecond, std::optional<double> utilisation) {
+    const QString bandwidth = bandwidthLabel(bytesPerSecond);
+    const QString named = name.isEmpty() ? bandwidth : tr("%1 %2").arg(name, bandwidth);
+    if (!utilisation) return {named, bandwidth};
+    const QString used = tr("%1 used").arg(percentLabel(*utilisation));
+    return {tr("%1 · %2").arg(named, used), tr("%1\n%2").arg(named, used), tr("%1\n%2").arg(bandwidth, used),
+            bandwidth};
+}
+
+void paintAlerts(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
+                 const DiagramLayout& layout) {
+    int attempts = 0;
+    for (const DiagramNode& node : layout.nodes) {
+        const QStringList wordings = node.count == 1 ? workerAlertWordings(scene, node.rank) : QStringList();
+        if (wordings.isEmpty() || ++attempts > kMaxAlerts) continue;
+        const bool harmless = scene.speedOf(node.rank) > 1 && wordings.front() == wordings.back();
+        DiagramLabel label{.wordings = wordings, .tone = harmless ? LabelTone::Pill : LabelTone::Alert};
+        for (const double distance : {2.0, scene.unit(), 2 * scene.unit()}) {
+            label.anchor = node.box.adjusted(-distance, -distance, distance, distance);
+            if (labels.paint(painter, scene.theme, label)) break;
+        }
+    }
+    paintLinkAlerts(painter, labels, scene, layout);
+}
+
+void paintWorkerCaption(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
+                        const DiagramNode& node, std::vector<LabelSide> sides, double maxWidth) {
+    const QString name = node.count > 1   ? tr("%1–%2").arg(node.rank).arg(node.rank + node.count - 1)
+                         : scene.hasRun() ? scene.focus.machineOf(node.rank)
+                                          : QString();
+    QStringList wordings = activityWordings(scene, node);
+    if (!name.isEmpty()) {
+        wordings = wordings.mid(0, 1);
+        for (QString& text : wordings) text = text.isEmpty() ? name : tr("%1\n%2").arg(name, text);
+        wordings << name;
+    }
+    labels.paint(painter, scene.theme,
+                 {wordings, node.box.adjusted(-1, -1, 1, 1), std::move(sides), LabelTone::Muted, maxWidth});
+}
+
+void paintLinkCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
+                       const DiagramLayout& layout) {
+    std::vector<const DiagramLink*> ordinary;
+    for (const DiagramLink& link : layout.links) {
+        if (scene.run().isRelayed(link.link))
+            labels.paintBeside(painter, scene.theme, link, {tr("relayed")}, LabelTone::Pill);
+        else if (link.link.from != link.link.to && !scene.crossesRacks(link.link) &&
+                 arrowStyleOf(scene, link).colour != scene.theme.fault)
+            ordinary.push_back(&link);
+    }
+    // Rates are rounded for the comparison, so that the label doesn't jump between links that are alike.
+    const auto magnitude = [&](const DiagramLink* link) {
+        return std::floor(std::log10(1 + scene.load.bytesPerSecond(link->link)));
+    };
+    std::ranges::stable_sort(ordinary, std::greater<>(), magnitude);
+    ordinary.resize(std::min<std::size_t>(ordinary.size(), 8));
+    const ClusterLinks cluster(scene.spec().cluster);
+    for (const DiagramLink* link : ordinary) {
+        const double rate = scene.load.bytesPerSecond(link->link);
+        QStringList wordings;
+        if (hasKnownBandwidth(scene.spec()))
+            wordings = linkWordings({}, cluster.between(link->link.from, link->link.to).bytesPerSecond,
+                                    utilisationOf(scene, *link));
+        else if (rate > 0 && scene.hasRun())
+            wordings << rateText(rate);
+        if (labels.paintBeside(painter, scene.theme, *link, wordings, LabelTone::Muted)) return;
+    }
+}
+
+}  // namespace rondo::ui

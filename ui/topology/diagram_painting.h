@@ -1,0 +1,66 @@
+#pragma once
+
+#include <QPainter>
+#include <QString>
+#include <optional>
+
+#include "ui/topology/diagram_layout.h"
+#include "ui/topology/diagram_scene.h"
+#include "ui/topology/label_placer.h"
+
+// The shapes that all diagrams share. A typical live layer is paintLinks, paintWorker for each node, then
+// paintAlerts, paintWorkerCaption and paintLinkCaptions.
+
+namespace rondo::ui {
+
+struct ArrowStyle {
+    QColor colour;
+    double width = 1.5;
+    bool head = true;   ///< at both ends of a two-way link
+    bool halo = false;  ///< the glow around a bottleneck
+    bool dashed = false;
+    bool cut = false;  ///< a gap with a cross in the middle
+};
+void paintArrow(QPainter& painter, const DiagramLink& link, const ArrowStyle& style);
+/// Grey and thin when idle, purple and thick when busy, and in the fault colour if `alert` is set.
+ArrowStyle arrowStyleFor(const Theme& theme, std::optional<double> utilisation, bool alert = false);
+/// The style for the link's utilisation, faults and part in the bottleneck.
+ArrowStyle arrowStyleOf(const DiagramScene& scene, const DiagramLink& link);
+std::optional<double> utilisationOf(const DiagramScene& scene, const DiagramLink& link);
+/// Paints all links of the layout in their styles, and reserves their lines.
+void paintLinks(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
+                const DiagramLayout& layout);
+
+/// A circle with the rank's number, inside a ring of its compute, transfer and waiting time. A group is a
+/// stack of circles. With a valid `fill`, the circle has that colour and no ring. Includes paintNodeMarks.
+void paintWorker(QPainter& painter, const DiagramScene& scene, const DiagramNode& node,
+                 const QColor& fill = {});
+/// The marks of a node of any shape: a halo for the bottleneck, and badges for faults and attackers.
+void paintNodeMarks(QPainter& painter, const DiagramScene& scene, const DiagramNode& node);
+/// Three stacked units that fill `box`, which should be about 5:4.
+void paintServer(QPainter& painter, const QRectF& box, const Theme& theme, bool alert = false);
+/// A filled circle with an exclamation mark, drawn without text.
+void paintAlertBadge(QPainter& painter, QPointF centre, double radius, const Theme& theme);
+/// The small rounded square that stands for a message.
+void paintMessageDot(QPainter& painter, QPointF centre, const QColor& colour, const Theme& theme);
+/// The small box in which links meet.
+void paintSwitch(QPainter& painter, const QRectF& box, const Theme& theme);
+QColor activityColour(const Theme& theme, Activity activity);
+
+/// Labels for stragglers ("0.25× speed"), attackers, faults and slow links ("10 Mbit/s · 100% used").
+void paintAlerts(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
+                 const DiagramLayout& layout);
+/// What a worker is doing ("computing") or mostly does ("waiting 94%"), and its machine or its group's ranks.
+void paintWorkerCaption(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
+                        const DiagramNode& node, std::vector<LabelSide> sides = DiagramLabel{}.sides,
+                        double maxWidth = DiagramLabel{}.maxWidth);
+/// The utilisation or rate of the busiest ordinary link, and of relayed links.
+void paintLinkCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
+                       const DiagramLayout& layout);
+
+/// Wordings such as "uplink 1 Gbit/s · 87% used", longest first. `name` may be empty.
+QStringList linkWordings(const QString& name, double bytesPerSecond, std::optional<double> utilisation);
+QString bandwidthLabel(double bytesPerSecond);  ///< "10 Mbit/s"
+QString percentLabel(double fraction);          ///< "94%", or "<1%"
+
+}  // namespace rondo::ui
