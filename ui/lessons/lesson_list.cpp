@@ -17,7 +17,8 @@ std::vector<LessonEntry> findLessons(const QString& folder) {
         if (!lesson) continue;
         lessons.push_back({dir.filePath(name), QString::fromStdString(lesson->name),
                            QString::fromStdString(lesson->title), QString::fromStdString(lesson->group),
-                           QString::fromStdString(lesson->learn), lesson->minutes});
+                           QString::fromStdString(lesson->learn), lesson->minutes,
+                           static_cast<int>(lesson->pages.size())});
     }
     return lessons;
 }

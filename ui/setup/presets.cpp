@@ -10,6 +10,38 @@
 
 namespace rondo::ui {
 
+namespace {
+
+Preset presetFrom(const QJsonObject& entry, const QString& file) {
+    const auto text = [&](const char* key) { return entry[QLatin1String(key)].toString(); };
+    const auto list = [&](const char* key) { return entry[QLatin1String(key)].toVariant().toStringList(); };
+    return {.file = file,
+            .title = text("title"),
+            .hint = text("hint"),
+            .show = list("show"),
+            .field = text("field"),
+            .group = text("group"),
+            .sweep = list("sweep"),
+            .subtitle = text("subtitle"),
+            .topic = text("topic"),
+            .keywords = list("keywords"),
+            .featured = entry[QLatin1String("featured")].toInt(),
+            .feature = text("feature"),
+            .speed = entry[QLatin1String("speed")].toDouble()};
+}
+
+}  // namespace
+
+std::vector<Topic> presetTopics() {
+    return {{"data parallel", QObject::tr("Data parallel")},
+            {"model parallel", QObject::tr("Model parallel")},
+            {"federated", QObject::tr("Federated")},
+            {"compression", QObject::tr("Compression")},
+            {"privacy", QObject::tr("Privacy and robustness")},
+            {"inference", QObject::tr("Inference")},
+            {"mistakes", QObject::tr("Common mistakes")}};
+}
+
 QString groupTitle(const QString& group) {
     static const QMap<QString, QString> titles{
         {"gradients", QObject::tr("Data parallelism")},
@@ -34,12 +66,7 @@ std::vector<Preset> findPresets(const QString& folder) {
             const QString name = words[QStringLiteral("file")].toString();
             if (name.isEmpty() || !dir.exists(name)) continue;
             seen.insert(name);
-            presets.push_back({dir.filePath(name), words[QStringLiteral("title")].toString(),
-                               words[QStringLiteral("hint")].toString(),
-                               words[QStringLiteral("show")].toVariant().toStringList(),
-                               words[QStringLiteral("field")].toString(),
-                               words[QStringLiteral("group")].toString(),
-                               words[QStringLiteral("sweep")].toVariant().toStringList()});
+            presets.push_back(presetFrom(words, dir.filePath(name)));
         }
     }
     for (const QString& name : dir.entryList({QStringLiteral("*.json")}, QDir::Files, QDir::Name))

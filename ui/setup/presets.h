@@ -1,17 +1,31 @@
 #pragma once
 
 #include <QString>
+#include <QStringList>
 #include <vector>
 
 namespace rondo::ui {
 
+/// An example: a settings file and its entry in presets.json.
 struct Preset {
     QString file, title, hint;
     QStringList show = {};   ///< names of the panels that show what the hint is about
     QString field = {};      ///< path of the setting that the hint names first; may be empty
     QString group = {};      ///< one of kGroups (engine/lessons/lesson.h); empty for files that aren't listed
     QStringList sweep = {};  ///< the runs it compares, in the syntax of `rondo-cli run --sweep`
+    QString subtitle = {};   ///< what to watch for, in a few words
+    QString topic = {};      ///< the name of one of presetTopics()
+    QStringList keywords = {};  ///< standard terms and synonyms, for the search
+    int featured = 0;           ///< its place among the featured examples, from 1; 0 if it is not featured
+    QString feature = {};       ///< the panel that makes its point and is shown large; empty for the topology
+    double speed = 0;           ///< simulated seconds per second to watch it at; 0 is as fast as possible
 };
+
+/// A filter for the examples on Home.
+struct Topic {
+    QString name, title;
+};
+std::vector<Topic> presetTopics();
 
 /// The heading of one of kGroups, whose names are part of the lesson format.
 QString groupTitle(const QString& group);

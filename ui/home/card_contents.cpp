@@ -1,0 +1,95 @@
+#include "ui/home/card_contents.h"
+
+#include <QHash>
+#include <algorithm>
+
+#include "engine/lessons/lesson.h"
+#include "engine/settings/run_spec_json.h"
+#include "ui/tr.h"
+
+namespace rondo::ui {
+
+namespace {
+
+/// Does not validate the settings, so it reads no data files and works where they are missing.
+std::optional<ThumbnailSubject> subjectOfPreset(const Preset& preset) {
+    const auto json = loadJson(preset.file.toStdString());
+    if (!json || !json->is_object()) return std::nullopt;
+    ThumbnailSubject subject{{}, preset.sweep, preset.field, preset.feature};
+    Problems problems;
+    readInto(subject.spec, json->as_object(), problems);
+    if (!problems.empty()) return std::nullopt;
+    return subject;
+}
+
+/// The last settings that the lesson opens, where it has reached its point.
+std::optional<ThumbnailSubject> subjectOfLesson(const QString& file, const QString& resources) {
+    const std::string presets = (resources + QStringLiteral("/runs")).toStdString();
+    const auto lesson = readLesson(file.toStdString(), presets);
+    if (!lesson) return std::nullopt;
+    const auto last = std::find_if(lesson->pages.rbegin(), lesson->pages.rend(),
+                                   [](const LessonPage& page) { return page.open.has_value(); });
+    if (last == lesson->pages.rend()) return std::nullopt;
+    return ThumbnailSubject{settingsOf(*last->open, presets)};
+}
+
+QString learningGoal(const LessonEntry& lesson) {
+    return tr("Learn %1.").arg(lesson.learn);
+}
+
+QString briefGoal(const LessonEntry& lesson) {
+    const QHash<QString, QString> goals{{"workers", tr("When do more workers help?")},
+                                        {"server", tr("Why one server saturates")},
+                                        {"ring", tr("Bounded traffic per worker")},
+                                        {"straggler", tr("Wait, skip or accept stale gradients")},
+                                        {"pipeline", tr("GPipe, 1F1B and the bubble")},
+                                        {"gossip", tr("Consensus without a server")},
+                                        {"bytes", tr("Top-k and error feedback")},
+                                        {"clients", tr("FedAvg and non-IID data")},
+                                        {"faults", tr("What happens when a worker fails?")},
+                                        {"device", tr("From training to an offline device")}};
+    return goals.value(lesson.name, learningGoal(lesson));
+}
+
+Card::LessonRow lessonRowOf(const Course& course, std::size_t index) {
+    const LessonEntry& lesson = course.lessons()[index];
+    const Course::Status& status = course.status(index);
+    Card::LessonRow row{.number = static_cast<int>(index) + 1, .finished = status.finished};
+    row.note = tr("%1 min").arg(lesson.minutes);
+    if (status.finished) {
+        row.note = tr("Lesson %1 completed").arg(row.number);
+    } else if (status.started && lesson.pages > 0) {
+        const int page = std::clamp(status.page, 0, lesson.pages - 1);
+        row.progress = 1.0 * page / lesson.pages;
+        row.note = tr("Page %1 of %2").arg(page + 1).arg(lesson.pages);
+    }
+    if (index == course.next()) row.action = status.started ? tr("Continue") : tr("Start");
+    return row;
+}
+
+}  // namespace
+
+Card::Content exampleContent(const Preset& preset) {
+    return {preset.title, preset.subtitle, [preset] { return subjectOfPreset(preset); }};
+}
+
+Card::Content briefLessonContent(const Course& course, std::size_t index) {
+    const LessonEntry& lesson = course.lessons()[index];
+    return {lesson.title, briefGoal(lesson), {}, lessonRowOf(course, index)};
+}
+
+Card::Content fullLessonContent(const Course& course, std::size_t index, const QString& resources) {
+    const LessonEntry& lesson = course.lessons()[index];
+    return {lesson.title, learningGoal(lesson),
+            [file = lesson.file, resources] { return subjectOfLesson(file, resources); },
+            lessonRowOf(course, index)};
+}
+
+Card::Content foundLessonContent(const Course& course, std::size_t index, const QString& resources) {
+    Card::Content content = fullLessonContent(course, index, resources);
+    content.subtitle = tr("Lesson %1 · %2 min").arg(index + 1).arg(course.lessons()[index].minutes);
+    content.lesson.reset();
+    return content;
+}
+
+}  // namespace rondo::ui

@@ -1,0 +1,20 @@
+#pragma once
+
+#include "ui/home/card.h"
+#include "ui/home/course.h"
+#include "ui/setup/presets.h"
+
+namespace rondo::ui {
+
+// What the cards of examples and lessons show. `resources` is the folder that holds runs/.
+
+Card::Content exampleContent(const Preset& preset);
+
+/// For Home: the number, progress, title and a short subtitle.
+Card::Content briefLessonContent(const Course& course, std::size_t index);
+/// For the Course page: with a thumbnail and the full learning goal.
+Card::Content fullLessonContent(const Course& course, std::size_t index, const QString& resources);
+/// For search results, where lessons have the same shape as examples.
+Card::Content foundLessonContent(const Course& course, std::size_t index, const QString& resources);
+
+}  // namespace rondo::ui

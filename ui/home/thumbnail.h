@@ -1,0 +1,26 @@
+#pragma once
+
+#include <QStringList>
+
+#include "engine/config/run_spec.h"
+#include "ui/draw/theme.h"
+
+class QPainter;
+
+namespace rondo::ui {
+
+/// The settings of an example or lesson, and what its entry in presets.json says about them.
+struct ThumbnailSubject {
+    RunSpec spec;
+    QStringList sweep = {};
+    QString field = {}, feature = {};
+
+    /// True if the example compares values of this setting, or asks the user to change it.
+    bool varies(const char* path) const;
+};
+
+/// Draws the topology and, beside it, a symbol for what is special about the settings. It shows no results.
+void paintThumbnail(QPainter& painter, const QRectF& area, const ThumbnailSubject& subject,
+                    const Theme& theme);
+
+}  // namespace rondo::ui
