@@ -92,8 +92,10 @@ int main(int argc, char** argv) {
     const bool recording = !request->file.isEmpty() && rondo::ui::looksLikeRecording(request->file);
     if (!request->file.isEmpty()) window.openFirst(request->file, request->start);
     if (!request->lesson.isEmpty()) window.openLesson(request->lesson);
-    const bool asked = !request->file.isEmpty() || request->start || request->join || request->watch;
-    if (!asked && !window.inLesson()) window.showStart();
+    // --screenshot starts a run after the first frame, so without a file start.png shows Home.
+    const bool asked =
+        !request->file.isEmpty() || (request->start && !pictures) || request->join || request->watch;
+    if (!asked && !window.inLesson()) window.showPlace(rondo::ui::Place::Home);
 
     QObject::connect(&window, &rondo::ui::MainWindow::firstFramePainted, &window, [&] {
         if (request->startupTime)

@@ -2,50 +2,47 @@
 
 #include <QAction>
 #include <QHBoxLayout>
-#include <QLabel>
 #include <QToolButton>
+#include <utility>
 
 #include "ui/draw/controls.h"
+#include "ui/draw/widgets.h"
+#include "ui/panels/fitting_label.h"
 
 namespace rondo::ui {
 
-PresetHint::PresetHint(QAction& compare, QWidget* parent) : QFrame(parent) {
+PresetHint::PresetHint(QAction& compare, QWidget* parent)
+    : QWidget(parent),
+      text_(new FittingLabel(this)),
+      more_(styledButton(tr("More"), ButtonStyle::Link, this)),
+      compare_(new QToolButton(this)) {
     setObjectName(QStringLiteral("presetHint"));
-    setAttribute(Qt::WA_StyledBackground);
-    auto* line = new QHBoxLayout(this);
-    line->setContentsMargins(12, 3, 6, 3);
-    line->setSpacing(8);
-    icon_ = new QLabel(this);
-    text_ = new QLabel(this);
     text_->setWordWrap(true);
-    text_->setTextFormat(Qt::RichText);
-    text_->setTextInteractionFlags(Qt::TextSelectableByMouse);
-    compare_ = new QToolButton(this);
+    text_->setProperty("textStyle", "caption");
+    more_->setObjectName(QStringLiteral("moreHint"));
+    more_->setAccessibleName(tr("Show the full hint"));
+    QSizePolicy reserved = more_->sizePolicy();
+    reserved.setRetainSizeWhenHidden(true);
+    more_->setSizePolicy(reserved);
     compare_->setObjectName(QStringLiteral("compareAll"));
     compare_->setDefaultAction(&compare);
     compare_->setToolButtonStyle(Qt::ToolButtonTextOnly);
-    close_ = new QToolButton(this);
-    close_->setObjectName(QStringLiteral("closeHint"));
-    close_->setAutoRaise(true);
-    close_->setToolTip(tr("Close this hint; choosing the preset again shows it"));
-    close_->setAccessibleName(tr("Close the hint"));
-    connect(close_, &QToolButton::clicked, this, &PresetHint::clear);
-    line->addWidget(icon_);
-    line->addWidget(text_, 1);
-    line->addWidget(compare_);
-    line->addWidget(close_);
+    compare_->setFocusPolicy(Qt::StrongFocus);
+    auto* row = new QHBoxLayout(this);
+    row->setContentsMargins(0, 0, 0, 0);
+    row->addWidget(text_, 1);
+    row->addWidget(more_);
+    row->addWidget(compare_);
+    connect(text_, &FittingLabel::fitted, this, [this] { more_->setVisible(text_->isShortened()); });
+    connect(more_, &QPushButton::clicked, this, &PresetHint::showFullText);
     refresh();
-}
-
-void PresetHint::setTheme(const Theme& theme) {
-    icon_->setPixmap(icon(QStringLiteral("presets"), theme.accent).pixmap(16, 16));
-    close_->setIcon(icon(QStringLiteral("close"), theme.mutedText));
 }
 
 void PresetHint::set(const Preset& preset, const QString& name) {
     preset_ = preset;
     presetName_ = name_ = name;
     refresh();
+    Q_EMIT changed();
 }
 
 void PresetHint::clear() {
@@ -53,18 +50,23 @@ void PresetHint::clear() {
 }
 
 void PresetHint::showFor(const QString& name) {
-    name_ = name;
+    if (std::exchange(name_, name) == name) return;
     refresh();
+    Q_EMIT changed();
 }
 
 void PresetHint::setForNextRun(bool on) {
-    if (forNextRun_ == on) return;
     forNextRun_ = on;
     refresh();
 }
 
-void PresetHint::giveWay(bool on) {
-    givesWay_ = on;
+void PresetHint::setNote(const QString& note) {
+    note_ = note;
+    refresh();
+}
+
+void PresetHint::setFallback(const QString& text) {
+    fallback_ = text;
     refresh();
 }
 
@@ -73,16 +75,33 @@ QStringList PresetHint::sweep() const {
 }
 
 QString PresetHint::text() const {
-    return isHidden() ? QString() : preset_.hint;
+    return name_ == presetName_ ? preset_.hint : QString();
+}
+
+QStringList PresetHint::wordings() const {
+    if (!note_.isEmpty()) return leadingSentences(note_);
+    if (text().isEmpty()) return leadingSentences(fallback_);
+    if (forNextRun_) return leadingSentences(tr("For the next run: %1. %2").arg(preset_.title, text()));
+    return leadingSentences(text());
 }
 
 void PresetHint::refresh() {
-    const QString title = forNextRun_ ? tr("For the next run, %1").arg(preset_.title) : preset_.title;
-    text_->setText(QStringLiteral("<b>%1:</b> %2").arg(title.toHtmlEscaped(), preset_.hint.toHtmlEscaped()));
-    setAccessibleName(title + QStringLiteral(": ") + preset_.hint);
-    compare_->setVisible(!preset_.sweep.isEmpty());
-    setVisible(!preset_.hint.isEmpty() && name_ == presetName_ && !givesWay_);
-    Q_EMIT changed();
+    compare_->setVisible(!sweep().isEmpty());
+    restyle(*text_, "note", !note_.isEmpty());
+    text_->setWordings(wordings());
+}
+
+void PresetHint::showFullText() {
+    auto* popup = new QFrame(this, Qt::Popup);
+    popup->setObjectName(QStringLiteral("fullHint"));
+    popup->setAttribute(Qt::WA_DeleteOnClose);
+    QLabel* label = styledLabel(text_->fullText(), TextStyle::Body);
+    label->setWordWrap(true);
+    (new QHBoxLayout(popup))->addWidget(label);
+    popup->ensurePolished();
+    popup->resize(width(), popup->heightForWidth(width()));
+    popup->move(mapToGlobal(QPoint()));
+    popup->show();
 }
 
 }  // namespace rondo::ui

@@ -1,49 +1,56 @@
 #pragma once
 
-#include <QFrame>
+#include <QWidget>
 
-#include "ui/draw/theme.h"
 #include "ui/setup/presets.h"
 
 class QAction;
-class QLabel;
+class QPushButton;
 class QToolButton;
 
 namespace rondo::ui {
 
-/// What to look for in the preset that is open. Stays before, during and after its run, until the user closes
-/// it or opens other settings.
-class PresetHint final : public QFrame {
+class FittingLabel;
+
+/// The line above the Lab's cards. It says what to watch for in the open example, with a button for the
+/// example's comparison. A note about the next run takes the hint's place. Its size never depends on its
+/// text.
+class PresetHint final : public QWidget {
     Q_OBJECT
   public:
-    /// `compare`: the action that runs all that a preset compares. It must outlive the hint.
+    /// `compare` runs all the variants that an example compares. It must outlive the hint.
     explicit PresetHint(QAction& compare, QWidget* parent = nullptr);
-    void setTheme(const Theme& theme);
-    /// `name`: what the preset calls its run.
+    /// `name` is the example's name for its run.
     void set(const Preset& preset, const QString& name);
     void clear();
-    /// The settings now have this name. The hint hides while it isn't its preset's, as after an undo.
+    /// The settings now have this name. The hint is hidden unless it is the example's, as after an undo.
     void showFor(const QString& name);
-    /// The run on the screen is another one: the hint says that it is about the next.
+    /// While another run is on screen, the hint says that it is about the next run.
     void setForNextRun(bool on);
-    /// Hides it while there are messages: together they would leave too little room for the panes below.
-    void giveWay(bool on);
+    /// Shown instead of the hint, unless it is empty.
+    void setNote(const QString& note);
+    /// Shown when there is neither a hint nor a note.
+    void setFallback(const QString& text);
+    /// The example's hint; empty if the settings are not an example's.
     QString text() const;
-    /// The runs that the preset compares, as `rondo-cli run --sweep` takes them; empty for one run.
+    /// The runs that the example compares, in the syntax of `rondo-cli run --sweep`; empty for a single run.
     QStringList sweep() const;
 
   Q_SIGNALS:
-    /// It was shown, hidden or given another text.
+    /// The example, or whether it matches the settings, has changed.
     void changed();
 
   private:
+    QStringList wordings() const;
     void refresh();
+    void showFullText();
 
     Preset preset_;
-    QString presetName_, name_;
-    bool forNextRun_ = false, givesWay_ = false;
-    QLabel *icon_, *text_;
-    QToolButton *compare_, *close_;
+    QString presetName_, name_, note_, fallback_;
+    bool forNextRun_ = false;
+    FittingLabel* text_;
+    QPushButton* more_;
+    QToolButton* compare_;
 };
 
 }  // namespace rondo::ui

@@ -1,9 +1,9 @@
 #include "ui/window/hosted_class.h"
 
-#include <QLabel>
 #include <QMenu>
 
 #include "ui/draw/controls.h"
+#include "ui/draw/widgets.h"
 #include "ui/room/class_panel.h"
 #include "ui/room/room_words.h"
 
@@ -18,14 +18,10 @@ HostedClass::HostedClass(QWidget& window, RoomKeeper& keeper, ClassPanel& panel,
       showCode_(windowAction(window, tr("&Show the code to the class"))),
       copyLine_(windowAction(window, tr("&Copy the join command"))),
       close_(windowAction(window, tr("C&lose the class"))),
-      roster_(new QLabel(&window)),
-      machines_(new QLabel(&window)) {
+      roster_(styledButton({}, ButtonStyle::Link, &window)) {
     roster_->setObjectName(QStringLiteral("roomText"));
-    machines_->setObjectName(QStringLiteral("labText"));
-    machines_->setProperty("muted", true);
-    machines_->setWordWrap(true);
+    connect(roster_, &QPushButton::clicked, this, &HostedClass::panelWanted);
     connect(&room_, &RoomStore::changed, this, &HostedClass::refresh);
-    connect(&document_, &SettingsDocument::changed, this, &HostedClass::refresh);
     panel.setListen(session.text("room/listen"), session.text("room/secure") == QStringLiteral("true"));
     connect(&panel, &ClassPanel::hosted, this, [&session](const QString& listen, bool secure) {
         session.keep("room/listen", listen);
@@ -38,7 +34,7 @@ HostedClass::HostedClass(QWidget& window, RoomKeeper& keeper, ClassPanel& panel,
     connect(showCode_, &QAction::triggered, &panel, &ClassPanel::showToClass);
     connect(copyLine_, &QAction::triggered, this, [this, &panel] {
         panel.copyLine();
-        Q_EMIT statusMessage(tr("The join command is on the clipboard."));
+        Q_EMIT statusMessage(tr("Copied the join command."));
     });
     connect(close_, &QAction::triggered, &panel, &ClassPanel::closeRoom);
     refresh();
@@ -56,12 +52,13 @@ void HostedClass::refresh() {
     roster_->setVisible(room_.open() || room_.state() == RoomStore::State::Lost);
     roster_->setText(
         room_.open() ? tr("Class %1 · %2").arg(QString::fromStdString(room_.place().code), rosterWords(room_))
-                     : tr("Class: reopening …"));
+                     : tr("Reopening the class"));
+}
+
+QString HostedClass::note() const {
     const RunSpec& next = document_.validSpec();
-    const bool elsewhere = next.runOn != RunOn::Lab && room_.open() && room_.ready() > 0;
-    machines_->setVisible(next.runOn == RunOn::Lab || elsewhere);
-    machines_->setText(elsewhere ? elsewhereWords(next, room_.ready())
-                                 : labWords(room_, static_cast<int>(next.workers)));
+    if (next.runOn == RunOn::Lab) return labWords(room_, static_cast<int>(next.workers));
+    return room_.open() && room_.ready() > 0 ? elsewhereWords(next, room_.ready()) : QString();
 }
 
 }  // namespace rondo::ui

@@ -7,15 +7,15 @@
 #include "ui/window/session.h"
 
 class QAction;
-class QLabel;
 class QMenu;
+class QPushButton;
 class QWidget;
 
 namespace rondo::ui {
 
 class ClassPanel;
 
-/// The class that is open on this computer, in the window's menu, status bar and beside the form. Thread: GUI
+/// The class that is open on this computer, as the menus, the menu bar and the Lab show it. Thread: GUI
 /// only.
 class HostedClass final : public QObject {
     Q_OBJECT
@@ -23,10 +23,10 @@ class HostedClass final : public QObject {
     HostedClass(QWidget& window, RoomKeeper& keeper, ClassPanel& panel, const SettingsDocument& document,
                 Session& session);
     void fillMenu(QMenu& menu);
-    /// The text in the status bar: code and machines.
-    QLabel* roster() const { return roster_; }
-    /// The text below the form: whether enough machines are ready for the settings.
-    QLabel* machines() const { return machines_; }
+    /// The link in the menu bar with the class's code and machines. It is hidden while no class is open.
+    QPushButton* roster() const { return roster_; }
+    /// Says whether enough machines are ready for the settings; empty if the class doesn't matter to them.
+    QString note() const;
 
   Q_SIGNALS:
     void panelWanted();
@@ -38,7 +38,7 @@ class HostedClass final : public QObject {
     const RoomStore& room_;
     const SettingsDocument& document_;
     QAction *host_, *showCode_, *copyLine_, *close_;
-    QLabel *roster_, *machines_;
+    QPushButton* roster_;
 };
 
 }  // namespace rondo::ui

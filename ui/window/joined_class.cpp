@@ -2,10 +2,13 @@
 
 #include <QMenu>
 #include <QSysInfo>
+#include <utility>
 
 #include "ui/draw/controls.h"
+#include "ui/draw/widgets.h"
 #include "ui/room/join_card.h"
 #include "ui/room/join_dialog.h"
+#include "ui/room/join_words.h"
 
 namespace rondo::ui {
 
@@ -15,11 +18,18 @@ JoinedClass::JoinedClass(QWidget& window, RunController& controller, JoinProcess
       controller_(controller),
       worker_(worker),
       session_(session),
-      join_(windowAction(window, tr("&Join a class…"), {}, tr("Train for the class of another computer"))),
+      join_(windowAction(window, tr("&Join a class…"), {},
+                         tr("Train as a worker in another computer's class"))),
       watch_(
           windowAction(window, tr("&Watch a class…"), {}, tr("Show the runs of another computer's class"))),
       watchCard_(new JoinCard(controller.watcher(), &window)),
-      joinCard_(new JoinCard(worker, &window)) {
+      joinCard_(new JoinCard(worker, &window)),
+      link_(styledButton({}, ButtonStyle::Link, &window)) {
+    link_->setObjectName(QStringLiteral("joinedLink"));
+    link_->hide();
+    connect(link_, &QPushButton::clicked, this, &JoinedClass::cardsWanted);
+    for (const JoinProcess* process : {&worker, &controller.watcher()})
+        connect(process, &JoinProcess::changed, this, &JoinedClass::refresh);
     connect(join_, &QAction::triggered, this, [this] { ask(JoinProcess::Role::Worker); });
     connect(watch_, &QAction::triggered, this, [this] { ask(JoinProcess::Role::Viewer); });
     connect(joinCard_, &JoinCard::againWanted, this, [this] { ask(JoinProcess::Role::Worker); });
@@ -32,6 +42,25 @@ JoinedClass::JoinedClass(QWidget& window, RunController& controller, JoinProcess
     connect(&controller_, &RunController::stateChanged, joinCard_,
             [this] { joinCard_->offerWatching(!controller_.watching() && !controller_.busy()); });
     joinCard_->offerWatching(true);
+}
+
+void JoinedClass::refresh() {
+    const JoinProcess& watcher = controller_.watcher();
+    const CardWords working = cardWords(worker_), viewing = cardWords(watcher);
+    const CardWords& shown = viewing.trouble || (!working.trouble && !watcher.away()) ? viewing : working;
+    const bool joined =
+        worker_.state() == JoinProcess::State::Joined || watcher.state() == JoinProcess::State::Joined;
+    link_->setText(shown.trouble    ? tr("Not connected to the class")
+                   : !joined        ? tr("Connecting to a class")
+                   : watcher.away() ? tr("Joined a class")
+                                    : tr("Watching a class"));
+    link_->setToolTip(plainTip(shown.title + '\n' + shown.detail));
+    link_->setVisible(shown.trouble || !worker_.away() || !watcher.away());
+    const QString title = shown.trouble ? shown.title : QString();
+    if (std::exchange(troubleTitle_, title) == title) return;
+    if (!trouble_.isEmpty()) Q_EMIT recovered(trouble_);
+    trouble_ = shown.trouble ? shown.title + '\n' + shown.detail : QString();
+    if (shown.trouble) Q_EMIT troubled(trouble_);
 }
 
 void JoinedClass::setTheme(const Theme& theme) {
@@ -48,6 +77,7 @@ void JoinedClass::join(const JoinPlace& place) {
     remember(place);
     JoinPlace named = place;
     if (named.name.isEmpty()) named.name = QSysInfo::machineHostName();
+    Q_EMIT cardsWanted();
     worker_.join(named);
 }
 

@@ -8,6 +8,7 @@
 
 class QAction;
 class QMenu;
+class QPushButton;
 class QWidget;
 
 namespace rondo::ui {
@@ -25,6 +26,9 @@ class JoinedClass final : public QObject {
     void setTheme(const Theme& theme);
     void fillMenu(QMenu& menu);
     QAction* joinAction() const { return join_; }
+    QAction* watchAction() const { return watch_; }
+    /// The link in the menu bar that says which class this computer is in. It is hidden outside a class.
+    QPushButton* link() const { return link_; }
     /// The state of the connection as a viewer, and of the one as a worker.
     JoinCard* watchCard() const { return watchCard_; }
     JoinCard* joinCard() const { return joinCard_; }
@@ -32,11 +36,18 @@ class JoinedClass final : public QObject {
   Q_SIGNALS:
     /// From now on the window shows the runs of a class.
     void watching();
+    /// The join cards should be shown.
+    void cardsWanted();
+    /// A connection has failed or was lost. `text` says why.
+    void troubled(const QString& text);
+    /// The trouble with this text is over.
+    void recovered(const QString& text);
 
   private:
     void ask(JoinProcess::Role role);
     JoinPlace suggested(JoinProcess::Role role) const;
     void remember(const JoinPlace& place);
+    void refresh();
 
     QWidget& window_;
     RunController& controller_;
@@ -45,6 +56,8 @@ class JoinedClass final : public QObject {
     Theme theme_ = Theme::light();
     QAction *join_, *watch_;
     JoinCard *watchCard_, *joinCard_;
+    QPushButton* link_;
+    QString troubleTitle_, trouble_;  ///< as last reported by troubled()
 };
 
 }  // namespace rondo::ui

@@ -15,51 +15,61 @@ LearnMenu::LearnMenu(LessonGuide& lessons, const Glossary& glossary, QString fol
     : QMenu(tr("&Learn"), window),
       lessons_(lessons),
       folder_(std::move(folder)),
-      words_(new GlossaryWindow(glossary, window)),
-      start_(windowAction(*window, tr("&Start page"), {QKeySequence(Qt::CTRL | Qt::Key_Home)},
-                          tr("Lessons and examples to choose from"))),
-      worksheet_(windowAction(*window, tr("Save wor&ksheet…"), {},
-                              tr("Predictions, outcomes and sentences of the latest lesson"))),
-      explain_(windowAction(*window, tr("&Glossary"), {Qt::Key_F1},
-                            tr("Explains the setting or panel that has the focus"))) {
+      words_(new GlossaryWindow(glossary, window)) {
     setToolTipsVisible(true);
-    back_ = windowAction(*window, tr("Keyboard to the &lesson"), {QKeySequence(Qt::CTRL | Qt::Key_L)},
-                         tr("From a setting or panel back to the page, where Return leads on"));
+    addAction(tr("&Home"), this, &LearnMenu::homeWanted)->setToolTip(tr("Choose a lesson or an example"));
+    addSeparator();
+    lessonsEnd_ = addSeparator();
+    back_ = windowAction(*window, tr("Focus the &lesson"), {QKeySequence(Qt::CTRL | Qt::Key_L)},
+                         tr("Move the keyboard focus back to the lesson, where Return continues"));
     back_->setEnabled(false);
+    addAction(back_);
+    restart_ = addAction(tr("&Restart lesson"), &lessons_, &LessonGuide::beginAnew);
+    worksheet_ = addAction(tr("Save wor&ksheet…"), &lessons_, &LessonGuide::saveWorksheet);
+    worksheet_->setToolTip(tr("Save your predictions, results and notes from the latest lesson"));
+    QAction* terms = windowAction(*window, tr("&Glossary"), {Qt::Key_F1},
+                                  tr("Explain the setting or panel that has the focus"));
+    addAction(terms);
+    connect(back_, &QAction::triggered, &lessons_, &LessonGuide::pageEntered);
     connect(back_, &QAction::triggered, lessons_.pane(), &LessonPane::focusTask);
     for (const auto change : {&LessonGuide::opened, &LessonGuide::closed})
         connect(&lessons_, change, this, [this] { back_->setEnabled(lessons_.isOpen()); });
-    connect(this, &QMenu::aboutToShow, this, &LearnMenu::fill);
-    connect(explain_, &QAction::triggered, this, &LearnMenu::explain);
-    connect(worksheet_, &QAction::triggered, &lessons_, &LessonGuide::saveWorksheet);
-    connect(start_, &QAction::triggered, this, &LearnMenu::startWanted);
+    connect(this, &QMenu::aboutToShow, this, &LearnMenu::refresh);
+    connect(terms, &QAction::triggered, this, &LearnMenu::explain);
     connect(words_, &GlossaryWindow::lessonWanted, &lessons_, &LessonGuide::open);
-    addAction(start_);  // the lessons are read when the menu opens
 }
 
 void LearnMenu::setTheme(const Theme& theme) {
     words_->setTheme(theme);
 }
 
-void LearnMenu::fill() {
-    clear();
-    addAction(start_);
-    addSeparator();
-    for (const LessonEntry& lesson : findLessons(folder_)) {
-        QAction* entry = addAction(tr("%1 (%2 min)").arg(lesson.title).arg(lesson.minutes));
-        entry->setToolTip(plainTip(tr("Afterwards you know %1").arg(lesson.learn)));
-        entry->setCheckable(true);
-        entry->setChecked(lessons_.progressOf(lesson.name).finished);
-        connect(entry, &QAction::triggered, this, [this, file = lesson.file] { lessons_.open(file); });
-    }
-    addSeparator();
-    addAction(back_);
-    addAction(tr("&Restart lesson"), &lessons_, &LessonGuide::beginAnew)->setEnabled(lessons_.isOpen());
-    worksheet_->setEnabled(lessons_.hasWorksheet());
-    addActions({worksheet_, explain_});
+void LearnMenu::showTerm(const QString& name) {
+    words_->explain(name);
 }
 
-/// The nearest word from the keyboard outwards.
+/// The lessons are read when the menu first opens, to keep the program's start fast.
+void LearnMenu::addLessons() {
+    for (const LessonEntry& lesson : findLessons(folder_)) {
+        auto* entry = new QAction(tr("%1 (%2 min)").arg(lesson.title).arg(lesson.minutes), this);
+        entry->setToolTip(plainTip(tr("You will learn %1").arg(lesson.learn)));
+        entry->setCheckable(true);
+        entry->setData(lesson.name);
+        connect(entry, &QAction::triggered, this, [this, file = lesson.file] { lessons_.open(file); });
+        lessonEntries_ << entry;
+    }
+    insertActions(lessonsEnd_, lessonEntries_);
+}
+
+/// Doesn't rebuild the menu: QMenu::clear() would disconnect the actions that stay in the window.
+void LearnMenu::refresh() {
+    if (lessonEntries_.isEmpty()) addLessons();
+    for (QAction* entry : std::as_const(lessonEntries_))
+        entry->setChecked(lessons_.progressOf(entry->data().toString()).finished);
+    restart_->setEnabled(lessons_.isOpen());
+    worksheet_->setEnabled(lessons_.hasWorksheet());
+}
+
+/// Looks for a term in the focused widget, then in its ancestors.
 void LearnMenu::explain() {
     QString word;
     for (const QWidget* one = QApplication::focusWidget(); one && word.isEmpty(); one = one->parentWidget())

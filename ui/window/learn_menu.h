@@ -10,26 +10,29 @@ namespace rondo::ui {
 class GlossaryWindow;
 class LessonGuide;
 
-/// The menu Learn: the start page, the lessons, with a tick behind those that were finished, and the
-/// glossary, which F1 opens at the word that has the keyboard. Thread: GUI only.
+/// The Learn menu: Home, the lessons (completed ones are ticked) and the glossary, which F1 opens at the term
+/// that has the keyboard focus. Thread: GUI only.
 class LearnMenu final : public QMenu {
     Q_OBJECT
   public:
     /// `folder`: with the lessons.
     LearnMenu(LessonGuide& lessons, const Glossary& glossary, QString folder, QWidget* window);
     void setTheme(const Theme& theme);
+    void showTerm(const QString& name);
 
   Q_SIGNALS:
-    void startWanted();
+    void homeWanted();
 
   private:
-    void fill();
+    void refresh();
+    void addLessons();
     void explain();
 
     LessonGuide& lessons_;
     const QString folder_;
     GlossaryWindow* words_;
-    QAction *start_, *worksheet_, *explain_, *back_;
+    QAction *lessonsEnd_, *back_, *restart_, *worksheet_;
+    QList<QAction*> lessonEntries_;
 };
 
 }  // namespace rondo::ui

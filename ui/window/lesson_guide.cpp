@@ -75,8 +75,8 @@ LessonGuide::LessonGuide(const Parts& parts, QString resources, QString folder, 
         if (const auto& asked = answerTo(*page().question).asked;
             asked && asked->poll.named != named_.isChecked())
             pane_->showHint(
-                tr("This question has answers already. The change holds from the next one on, or if you ask "
-                   "again."));
+                tr("This question already has answers. The change applies from the next question, or when "
+                   "you ask again."));
     });
     connect(&parts_.controller, &RunController::runEnded, this, &LessonGuide::onRunEnded);
     connect(&parts_.document, &SettingsDocument::changed, this, &LessonGuide::onSettings);
@@ -160,10 +160,11 @@ void LessonGuide::begin() {
 
 void LessonGuide::open(const QString& lesson) {
     if (!read(lesson)) return;
+    Q_EMIT started(QString::fromStdString(lesson_.title));
     begin();
     if (progress_.finished)
         parts_.messages.offer(
-            tr("You have been through this lesson, and your answers are still there."), tr("Begin anew"),
+            tr("You have completed this lesson. Your answers are saved."), tr("Restart lesson"),
             [this, name = lesson_.name] {
                 if (name == lesson_.name) beginAnew();
             },
@@ -189,7 +190,7 @@ void LessonGuide::close() {
 void LessonGuide::beginAnew() {
     if (!open_) return;
     noteSettings();
-    offerUndo(tr("The lesson begins anew, without your answers."));
+    offerUndo(tr("The lesson was restarted and your answers were cleared."));
     progress_ = {};
     runs_.clear();
     setup_ = kNone;
@@ -260,7 +261,7 @@ void LessonGuide::updatePoll() {
 }
 
 void LessonGuide::askAgain() {
-    offerUndo(tr("The question is asked anew, without its earlier answers."));
+    offerUndo(tr("The question was reopened and its answers were cleared."));
     answerTo(*page().question) = {};
     progress_.done.remove(runPageOf(lesson_, progress_.page));
     present();
@@ -281,8 +282,7 @@ void LessonGuide::goTo(int page) {
         keep();
         close();
         return parts_.messages.offer(
-            tr("You have finished the lesson. A worksheet has your predictions, the outcomes and your "
-               "sentences."),
+            tr("Lesson complete. You can save your predictions, results and notes as a worksheet."),
             tr("Save worksheet…"), [this] { saveWorksheet(); }, Severity::Information);
     }
     progress_.page = std::max(0, page);
@@ -290,6 +290,7 @@ void LessonGuide::goTo(int page) {
 }
 
 void LessonGuide::enter() {
+    Q_EMIT pageEntered();
     if (setup_ != setupPageOf(lesson_, progress_.page)) openSettings();
     for (const std::string& name : page().outcomes)
         addOutcome(*lesson_.question(name), answerTo(*lesson_.question(name)));
@@ -325,7 +326,6 @@ void LessonGuide::noteSettings() {
 void LessonGuide::point() {
     if (!open_ || !spotlight_) return;
     spotlight_->end();
-    Q_EMIT chartWanted(false);
     const bool toSet = awaitsSetting();
     const std::string& show = toSet ? page().task->path : page().show;
     if (show.empty()) return;
@@ -333,7 +333,6 @@ void LessonGuide::point() {
     for (const Panel& panel : parts_.panels.table()) {
         if (name != QLatin1String(panel.name)) continue;
         parts_.panels.show({name});
-        if (panel.place == PanelPlace::Charts) Q_EMIT chartWanted(true);
         return spotlight_->pointAt(panel.widget);
     }
     toSet ? parts_.form.goTo(name) : parts_.form.reveal(name);
@@ -360,7 +359,7 @@ void LessonGuide::onRunEnded() {
     if (parts_.controller.source() != RunController::Source::Live || parts_.store.report().isEmpty()) return;
     if (parts_.store.state() == RunState::Stopped) {
         if (!progress_.done.contains(began))
-            pane_->showHint(tr("The run was stopped. Let it reach its end, or skip it."));
+            pane_->showHint(tr("The run was stopped. Run it to the end, or skip this step."));
         return;
     }
     const QString problem =

@@ -65,12 +65,14 @@ class LessonGuide final : public QObject {
     bool hasWorksheet() const { return !lesson_.pages.empty(); }
 
   Q_SIGNALS:
+    /// The user opened a lesson, as opposed to a session restoring it.
+    void started(const QString& title);
     void opened();
     void closed();
     /// Whether all settings are shown beside the lesson.
     void formWanted(bool on);
-    /// Whether the page speaks of one of those below the curves.
-    void chartWanted(bool on);
+    /// A page of the lesson is shown, which needs the Lab.
+    void pageEntered();
 
   private:
     const LessonPage& page() const { return lesson_.pages[static_cast<std::size_t>(progress_.page)]; }

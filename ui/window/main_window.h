@@ -9,7 +9,8 @@
 #include "ui/setup/class_names.h"
 #include "ui/store/focus.h"
 #include "ui/window/joined_class.h"
-#include "ui/window/panes.h"
+#include "ui/window/panel_tabs.h"
+#include "ui/window/place.h"
 #include "ui/window/run_starter.h"
 #include "ui/window/settings_files.h"
 #include "ui/window/transport.h"
@@ -20,27 +21,30 @@ class ClassQuestions;
 class Comparison;
 class ComparisonFiles;
 class EditMenu;
-class GuessKeeper;
-class GuessPanel;
+class Frame;
+class HomePlaces;
 class HostedClass;
+class LabPage;
 class LastRecording;
 class LearnMenu;
 class LessonGuide;
 class MessageBar;
+class MetricsCard;
 class PictureMenu;
 class PresetGuide;
 class PresetsMenu;
 class RecordedRuns;
 class RunSeries;
 class SetupForm;
-class StartPage;
 class StatusFigures;
 class TopologyMenu;
 class TrainingPlace;
 class TransportKeys;
 class ViewMenu;
+struct Preset;
 
-/// The window: makes its parts and connects them. Each part has its own file in this folder.
+/// The window. It creates its parts, each of which has its own file in this folder. main_window_menus.cpp
+/// fills the menu bar, and main_window_wiring.cpp connects the parts.
 class MainWindow final : public QMainWindow {
     Q_OBJECT
   public:
@@ -54,17 +58,18 @@ class MainWindow final : public QMainWindow {
     explicit MainWindow(Places places, QWidget* parent = nullptr);
     ~MainWindow() override;
 
-    /// Restores the last session, or shows the welcome run. The recording is loaded in the background; not if
-    /// `recording` is false, because another file or a run is about to replace it.
+    /// Restores the last session; a first launch gets the settings of the first example and no run. The last
+    /// recording is loaded in the background, unless `recording` is false because something will replace it.
     void restoreSession(bool recording = true);
     void openFile(const QString& file, bool play = false) { files_->open(file, play); }
     /// A file from the command line: nothing is asked. The file of a preset opens as from the menu, so that
     /// saving doesn't replace it.
     void openFirst(const QString& file, bool play = false);
-    void fitScreen() { panes_->fitScreen(); }
+    /// Sizes the window for its screen. Call it after restoreSession() and before the window is shown.
+    void fitScreen();
     void openLesson(const QString& lesson);
-    /// Covers the lab with lessons and presets to choose from, until one is chosen or a run starts.
-    void showStart(bool on = true);
+    void showPlace(Place place);
+    Place place() const;
     bool inLesson() const;
     void startRun();
     void join(const JoinPlace& place) { joined_->join(place); }
@@ -77,7 +82,7 @@ class MainWindow final : public QMainWindow {
     RoomKeeper& room() { return room_; }
     SettingsDocument& document() { return document_; }
     MessageBar& messages() { return *messages_; }
-    GuessPanel& guess() { return *guess_; }
+    PanelTabs& panels() { return *panels_; }
     SetupForm& setup() { return *form_; }
     KeptRuns& kept() { return kept_; }
     const Session& session() const { return session_; }
@@ -94,11 +99,18 @@ class MainWindow final : public QMainWindow {
 
   private:
     void makeParts();
-    void makePanes();
+    void makeFrame();
+    void makePlaces();
     void makeMenus();
-    void makeStart();
-    void connectParts();
+    void makeMenuCorner();
+    void connectRuns();
+    void connectFiles();
+    void connectLessons();
+    void connectClass();
+    void connectWindow();
     void connectPanels();
+    void onExampleOpened(const Preset& preset);
+    void showNote();
     void showStatus(const QString& text);
     void onStarting(bool forComparison);
     void onReplaced();
@@ -122,7 +134,7 @@ class MainWindow final : public QMainWindow {
     // Its parts, in the order in which they are made.
     MessageBar* messages_ = nullptr;
     SetupForm* form_ = nullptr;
-    TrainingPlace* place_ = nullptr;
+    TrainingPlace* trainingPlace_ = nullptr;
     RunStarter* starter_ = nullptr;
     RunSeries* series_ = nullptr;
     Comparison* comparison_ = nullptr;
@@ -134,8 +146,6 @@ class MainWindow final : public QMainWindow {
     PanelTabs* panels_ = nullptr;
     LessonGuide* lessons_ = nullptr;
     PictureMenu* pictures_ = nullptr;
-    GuessPanel* guess_ = nullptr;
-    GuessKeeper* guessKeeper_ = nullptr;
     HostedClass* hosted_ = nullptr;
     JoinedClass* joined_ = nullptr;
     ClassQuestions* questions_ = nullptr;
@@ -143,8 +153,10 @@ class MainWindow final : public QMainWindow {
     LearnMenu* learn_ = nullptr;
     PresetsMenu* presetsMenu_ = nullptr;
     Transport* transport_ = nullptr;
-    Panes* panes_ = nullptr;
-    StartPage* start_ = nullptr;  ///< made when it is first shown
+    MetricsCard* metrics_ = nullptr;
+    LabPage* lab_ = nullptr;
+    Frame* frame_ = nullptr;
+    HomePlaces* home_ = nullptr;
     StatusFigures* figures_ = nullptr;
     EditMenu* edit_ = nullptr;
     ViewMenu* view_ = nullptr;

@@ -85,7 +85,7 @@ void TopologyMenu::fillServing(const RunSpec& now) {
 }
 
 void TopologyMenu::choose(const Topology& topology) {
-    document_.changeTo(settingsWith(document_.resolved(), topology.algorithm), "algorithm");
+    document_.chooseAlgorithm(topology.algorithm);
     Q_EMIT chosen(QStringLiteral("algorithm"));
 }
 
@@ -110,7 +110,6 @@ void PresetsMenu::add(const Preset& preset, QMenu& menu) {
     menu.setToolTipsVisible(true);
     QAction* entry = menu.addAction(preset.title);
     entry->setToolTip(preset.hint.isEmpty() ? preset.file : preset.hint);
-    entry->setStatusTip(preset.hint);
     connect(entry, &QAction::triggered, this, [this, preset] { Q_EMIT chosen(preset); });
 }
 
@@ -205,7 +204,7 @@ ViewMenu::ViewMenu(QMainWindow& window, Session& session, Focus& focus)
         focus.hideLiars(on);
     });
     liars_.setChecked(session.text("hideLiars") == QLatin1String("true"));
-    health_.setToolTip(tr("In the status bar: whether the window keeps up with the run"));
+    health_.setToolTip(tr("Show in the menu bar whether the window keeps up with the run"));
     health_.setCheckable(true);
     health_.setChecked(session.text("health") == QLatin1String("true"));
     connect(&health_, &QAction::toggled, this, [this, &session](bool on) {

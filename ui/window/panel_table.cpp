@@ -47,14 +47,20 @@ auto ofRun(const RunStore& store, ClassNames& names) {
     return [&store, &names](Focus&) { return new View(store, names); };
 }
 
+Panel onlyIf(bool (*concerns)(const RunSpec&), Panel panel) {
+    panel.concerns = concerns;
+    return panel;
+}
+
 }  // namespace
 
 std::vector<Panel> panelTable(const RunStore& store, Focus& focus, KeptRuns& kept, ClassNames& names,
                               RoomKeeper& room, const QString& engine, const PanelActions& actions) {
     using enum PanelPlace;
-    const auto curves = [&store, &kept](Focus& of) {
+    const auto curves = [&store, &kept, actions](Focus& of) {
         auto* made = new CurvePlot(store, of);
         made->setKept(kept);
+        made->setKeepAction(actions.keep);
         return made;
     };
     const auto compare = [&kept, actions](Focus&) {
@@ -66,29 +72,33 @@ std::vector<Panel> panelTable(const RunStore& store, Focus& focus, KeptRuns& kep
     const auto compression = [&store, &kept](Focus&) { return new CompressionPanel(store, kept); };
     const auto schedules = [engine](Focus&) { return new RacePanel(engine); };
     const auto classes = [&room](Focus&) { return new ClassPanel(room); };
+    const auto hasLinks = [](const RunSpec& spec) { return traitsOf(spec).layout != RankLayout::Alone; };
+    const auto hasSteps = [](const RunSpec& spec) { return !serves(spec); };
+    const auto hasWeights = [](const RunSpec& spec) { return !spec.weights.modelled; };
     return {
         panel("topology", {}, Picture, focus, ofRun<TopologyView>(store)),
         panel("curves", {}, Curves, focus, curves),
         panel("load", {}, Curves, focus, ofRun<LoadView>(store)),
-        panel("bandwidth", tr("Bandwidth"), Charts, focus, ofRun<BandwidthView>(store)),
-        panel("stepTime", tr("Step time"), Charts, focus, ofRun<StepTimeView>(store)),
-        panel("data", tr("Data"), Charts, focus, ofRun<BoundaryView>(store, names)),
-        panel("results", tr("Results"), Charts, focus, ofRun<ResultsPanel>(store)),
-        panel("why", tr("Why"), Charts, focus, ofRun<WhyView>(store)),
         panel("timeline", tr("Timeline"), Lower, focus, ofRun<TimelineView>(store)),
-        panel("compare", tr("Compare"), Lower, focus, compare),
-        panel("chunks", tr("Chunks"), Lower, focus, ofRun<ChunkView>(store)),
-        panel("compression", tr("Compression"), Lower, focus, compression),
-        panel("staleness", tr("Staleness"), Lower, focus, ofRun<StalenessPanel>(store)),
-        panel("consensus", tr("Consensus"), Lower, focus, ofRun<ConsensusView>(store)),
-        panel("schedules", tr("Schedules"), Lower, focus, schedules),
-        panel("class", tr("Class"), Lower, focus, classes),
-        panel("clients", tr("Clients"), Lower, focus, ofRun<ClientPanel>(store)),
-        panel("ask", tr("Ask"), Lower, focus, ofRun<AskPanel>(store, names)),
-        panel("mistakes", tr("Mistakes"), Lower, focus, ofRun<MistakesPanel>(store, names)),
         panel("serving", tr("Serving"), Lower, focus, serving),
+        panel("clients", tr("Clients"), Lower, focus, ofRun<ClientPanel>(store)),
+        panel("schedules", tr("Schedules"), Lower, focus, schedules),
+        panel("consensus", tr("Consensus"), Lower, focus, ofRun<ConsensusView>(store)),
+        panel("staleness", tr("Staleness"), Lower, focus, ofRun<StalenessPanel>(store)),
+        panel("compression", tr("Compression"), Lower, focus, compression),
+        panel("chunks", tr("Chunks"), Lower, focus, ofRun<ChunkView>(store)),
         panel("updates", tr("Updates"), Lower, focus, ofRun<UpdateView>(store)),
+        panel("compare", tr("Compare"), Lower, focus, compare),
+        panel("results", tr("Results"), Lower, focus, ofRun<ResultsPanel>(store)),
+        onlyIf(hasLinks, panel("bandwidth", tr("Bandwidth"), Lower, focus, ofRun<BandwidthView>(store))),
+        onlyIf(hasSteps, panel("stepTime", tr("Step time"), Lower, focus, ofRun<StepTimeView>(store))),
+        onlyIf(hasSteps, panel("why", tr("Why"), Lower, focus, ofRun<WhyView>(store))),
+        onlyIf(hasWeights, panel("data", tr("Data"), Lower, focus, ofRun<BoundaryView>(store, names))),
+        onlyIf(hasWeights, panel("ask", tr("Ask"), Lower, focus, ofRun<AskPanel>(store, names))),
+        onlyIf(hasWeights,
+               panel("mistakes", tr("Mistakes"), Lower, focus, ofRun<MistakesPanel>(store, names))),
         panel("curious", tr("Gradient inversion"), Lower, focus, ofRun<CuriousPanel>(store)),
+        panel("class", tr("Class"), Class, focus, classes),
     };
 }
 

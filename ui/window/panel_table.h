@@ -21,11 +21,12 @@ class KeptRuns;
 class RoomKeeper;
 class RunStore;
 
+/// Where a panel is unless it is featured.
 enum class PanelPlace {
-    Picture,  ///< in the middle, without a tab
-    Curves,   ///< beside it, without a tab: the first for a run that trains, the second for one that serves
-    Charts,   ///< under the curves
-    Lower     ///< along the lower edge, by Ctrl+1 to Ctrl+0, then Ctrl+Shift+1, …
+    Picture,  ///< the Lab's centre card
+    Curves,   ///< to the right of it: the first panel for a training run, the second for a serving run
+    Lower,    ///< a tab of the bottom card
+    Class     ///< the Class place
 };
 
 /// An entry of the window's table of panels. Tabs, the menu View with its keys, themes, the order of the Tab

@@ -1,29 +1,31 @@
 #include "ui/window/panel_tabs.h"
 
 #include <QMenu>
-#include <QTabBar>
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "ui/tr.h"
 
 namespace rondo::ui {
 
 namespace {
 
-/// Limits the minimum size of pages, so that the window fits on a small screen, with a lesson beside them.
-constexpr QSize kMostOfAChart{312, 155}, kMostOfALowerPanel{900, 155};
+constexpr int kMaxLowerTabs = 7, kMaxProjectorTabs = 3;
 
-QTabWidget* makeTabs(const char* name) {
-    auto* tabs = new QTabWidget;
-    tabs->setObjectName(QLatin1String(name));
-    // Only the tab bar takes the keyboard focus. If the QTabWidget did as well, Tab would return to the bar.
-    tabs->setFocusProxy(nullptr);
-    tabs->setFocusPolicy(Qt::NoFocus);
-    tabs->setDocumentMode(true);
-    tabs->tabBar()->setDrawBase(false);
-    tabs->tabBar()->setUsesScrollButtons(false);  // they'd hide a tab instead of shortening its name
-    tabs->tabBar()->setElideMode(Qt::ElideRight);
-    return tabs;
-}
+/// The panels behind Ctrl+1 to Ctrl+9, Ctrl+0 and then Ctrl+Shift+1 onwards. Users rely on this order.
+constexpr std::array kPanelShortcuts{"timeline",  "compare",   "chunks",  "compression", "staleness",
+                                     "consensus", "schedules", "class",   "clients",     "ask",
+                                     "mistakes",  "serving",   "updates", "curious",     "bandwidth",
+                                     "stepTime",  "why",       "results", "data"};
 
 }  // namespace
+
+QString panelTitle(const Panel& panel) {
+    if (panel.place == PanelPlace::Picture) return tr("Topology");
+    if (panel.place == PanelPlace::Curves) return tr("Curves");
+    return panel.tab;
+}
 
 PanelTabs::PanelTabs(std::vector<Panel> table, const SettingsDocument& document, const RunStore& store,
                      const RunController& controller, QObject* parent)
@@ -32,19 +34,18 @@ PanelTabs::PanelTabs(std::vector<Panel> table, const SettingsDocument& document,
       document_(document),
       store_(store),
       controller_(controller),
-      charts_(makeTabs("chartTabs")),
-      lower_(makeTabs("lowerTabs")),
-      curves_(new QStackedWidget) {
+      centre_(new QStackedWidget),
+      curves_(new QStackedWidget),
+      lower_(new LowerTabs),
+      featured_(&table_.front()) {
     for (const Panel& panel : table_) {
         panel.widget->setProperty("view", panel.name);
+        if (panel.place == PanelPlace::Picture) centre_->addWidget(panel.widget);
         if (panel.place == PanelPlace::Curves) curves_->addWidget(panel.widget);
-        if (panel.tab.isEmpty()) continue;
-        QTabWidget* row = tabs(panel.place);
-        row->setTabToolTip(row->addTab(panel.widget, panel.tab), panel.tab);
-        connect(panel.widget, &QWidget::windowTitleChanged, row, [row, panel](const QString& title) {
-            row->setTabText(row->indexOf(panel.widget), title);
-            row->setTabToolTip(row->indexOf(panel.widget), title);
-        });
+        if (panel.place != PanelPlace::Lower) continue;
+        insertTab(panel);
+        connect(panel.widget, &QWidget::windowTitleChanged, lower_,
+                [tabs = lower_, page = panel.widget](const QString& title) { tabs->setTitle(page, title); });
     }
     connect(&document_, &SettingsDocument::changed, this, &PanelTabs::forwardSettings);
     connect(&controller_, &RunController::stateChanged, this, &PanelTabs::forwardState);
@@ -54,47 +55,54 @@ PanelTabs::PanelTabs(std::vector<Panel> table, const SettingsDocument& document,
     forwardSettings();
 }
 
-QWidget* PanelTabs::at(PanelPlace place) const {
-    if (place == PanelPlace::Curves) return curves_;
+const Panel* PanelTabs::find(const QString& name) const {
     for (const Panel& panel : table_)
-        if (panel.place == place) return panel.widget;
+        if (name == QLatin1String(panel.name)) return &panel;
     return nullptr;
 }
 
+/// Either of the two panels of curves stands for the one that suits the run.
+const Panel& PanelTabs::current(const Panel& panel) const {
+    if (panel.place != PanelPlace::Curves) return panel;
+    return *std::ranges::find(table_, curves_->currentWidget(), &Panel::widget);
+}
+
+const Panel& PanelTabs::featured() const {
+    return current(*featured_);
+}
+
+const Panel& PanelTabs::alternative() const {
+    return current(alternative_ ? *alternative_
+                                : *std::ranges::find(table_, PanelPlace::Curves, &Panel::place));
+}
+
+std::vector<const Panel*> PanelTabs::featurable() const {
+    std::vector<const Panel*> panels = concerning_;
+    std::erase_if(panels, [this](const Panel* panel) {
+        return panel->place == PanelPlace::Class || panel != &current(*panel);
+    });
+    return panels;
+}
+
 QWidget* PanelTabs::inFront(const Panel& panel) const {
-    if (panel.place == PanelPlace::Curves) return curves_->currentWidget();
-    return panel.tab.isEmpty() ? panel.widget : tabs(panel.place)->currentWidget();
+    if (panel.place == PanelPlace::Picture) return featured().widget;
+    return lower_->indexOf(panel.widget) < 0 ? current(panel).widget : lower_->currentWidget();
+}
+
+void PanelTabs::showServing(bool on) {
+    curves_->setCurrentIndex(on ? 1 : 0);
 }
 
 void PanelTabs::setTheme(const Theme& theme) {
-    for (const Panel& panel : table_) {
+    for (const Panel& panel : table_)
         if (panel.setTheme) panel.setTheme(theme);
-        if (panel.tab.isEmpty()) continue;
-        const QSize most = panel.place == PanelPlace::Charts ? kMostOfAChart : kMostOfALowerPanel;
-        panel.widget->setMinimumSize(panel.widget->minimumSizeHint().boundedTo(most).expandedTo({0, 0}));
-    }
+    lower_->setMaxTabs(theme.sparse ? kMaxProjectorTabs : kMaxLowerTabs);
 }
 
 void PanelTabs::forwardSettings() {
     for (const Panel& panel : table_)
         if (panel.setPreview) panel.setPreview(document_.resolved());
     chooseTabs();
-}
-
-void PanelTabs::chooseTabs() {
-    for (const Panel& panel : table_) {
-        if (panel.tab.isEmpty() || !panel.concerns) continue;
-        QTabWidget* row = tabs(panel.place);
-        row->setTabVisible(row->indexOf(panel.widget),
-                           row->currentWidget() == panel.widget || panel.concerns(document_.validSpec()) ||
-                               (store_.hasRun() && panel.concerns(store_.spec())));
-    }
-}
-
-void PanelTabs::toFront(const Panel& panel) {
-    QTabWidget* row = tabs(panel.place);
-    row->setTabVisible(row->indexOf(panel.widget), true);
-    row->setCurrentWidget(panel.widget);
 }
 
 void PanelTabs::forwardState() {
@@ -104,24 +112,98 @@ void PanelTabs::forwardState() {
     }
 }
 
-void PanelTabs::show(const QStringList& names) {
+bool PanelTabs::concernsRun(const Panel& panel) const {
+    return !panel.concerns || panel.concerns(document_.validSpec()) ||
+           (store_.hasRun() && panel.concerns(store_.spec()));
+}
+
+void PanelTabs::chooseTabs() {
+    const std::vector<const Panel*> before = std::exchange(concerning_, {});
     for (const Panel& panel : table_)
-        if (!panel.tab.isEmpty() && names.contains(QLatin1String(panel.name))) toFront(panel);
+        if (concernsRun(panel)) concerning_.push_back(&panel);
+    // A panel that the user asked for stays, unless it has just stopped concerning the run.
+    for (const Panel* panel : before) {
+        if (concernsRun(*panel)) continue;
+        if (panel == featured_) setFeatured(table_.front());
+        if (panel->widget == lower_->currentWidget()) lower_->bringToFront(lower_->widget(0));
+        if (panel != alternative_) continue;
+        alternative_ = nullptr;
+        Q_EMIT featureChanged();
+    }
+    QList<QWidget*> pages;
+    for (const Panel* panel : concerning_)
+        if (lower_->indexOf(panel->widget) >= 0) pages << panel->widget;
+    std::stable_partition(pages.begin(), pages.end(), [this](const QWidget* page) {
+        return page == lower_->widget(0) || wanted_.contains(page->property("view").toString());
+    });
+    lower_->offer(pages);
+}
+
+void PanelTabs::insertTab(const Panel& panel) {
+    const auto index = std::count_if(std::as_const(table_).data(), &panel, [this](const Panel& other) {
+        return lower_->indexOf(other.widget) >= 0;
+    });
+    const QString renamed = panel.widget->windowTitle();
+    lower_->insertTab(static_cast<int>(index), panel.widget, renamed.isEmpty() ? panel.tab : renamed);
+}
+
+void PanelTabs::setFeatured(const Panel& panel) {
+    if (&panel == featured_) return;
+    const Panel& previous = *std::exchange(featured_, &panel);
+    centre_->setCurrentIndex(0);
+    if (previous.place == PanelPlace::Lower) {
+        centre_->removeWidget(previous.widget);
+        insertTab(previous);
+    }
+    if (panel.place == PanelPlace::Lower) {
+        if (lower_->currentWidget() == panel.widget)
+            lower_->bringToFront(lower_->widget(lower_->currentIndex() == 0 ? 1 : 0));
+        lower_->removeTab(lower_->indexOf(panel.widget));
+        centre_->setCurrentIndex(centre_->addWidget(panel.widget));
+    }
+    if (panel.place != PanelPlace::Picture) alternative_ = &panel;
+    Q_EMIT featureChanged();
+}
+
+void PanelTabs::feature(const QString& name) {
+    const Panel* panel = find(name);
+    setFeatured(panel && panel->place != PanelPlace::Class ? *panel : table_.front());
+    chooseTabs();
+}
+
+void PanelTabs::reset() {
+    alternative_ = nullptr;
+    wanted_.clear();
+    feature({});
+    lower_->bringToFront(lower_->widget(0));
+    Q_EMIT featureChanged();
+}
+
+void PanelTabs::toFront(const Panel& panel) {
+    if (panel.place == PanelPlace::Picture) feature({});
+    if (lower_->indexOf(panel.widget) >= 0) lower_->bringToFront(panel.widget);
+    Q_EMIT placeWanted(panel.place == PanelPlace::Class ? Place::Class : Place::Lab);
+}
+
+void PanelTabs::show(const QStringList& names) {
+    wanted_ = names;
+    chooseTabs();
+    for (auto name = names.crbegin(); name != names.crend(); ++name)
+        if (const Panel* panel = find(*name)) toFront(*panel);
 }
 
 void PanelTabs::fillMenu(QMenu& menu) {
     int number = 0;
-    for (const Panel& panel : table_) {
-        if (panel.place != PanelPlace::Lower) continue;
-        QAction* show = menu.addAction(panel.tab);
-        // The tenth has 0, those after it Shift as well.
+    for (const char* name : kPanelShortcuts) {
         const auto shift = ++number > 10 ? Qt::ShiftModifier : Qt::NoModifier;
         const auto digit = static_cast<Qt::Key>(Qt::Key_0 + number % 10);
-        show->setShortcut(QKeyCombination(Qt::ControlModifier | shift, digit));
-        connect(show, &QAction::triggered, this, [this, &panel] {
-            toFront(panel);
-            panel.widget->setFocus(Qt::ShortcutFocusReason);
+        const Panel* panel = find(QLatin1String(name));
+        if (!panel) continue;
+        QAction* entry = menu.addAction(panel->tab, this, [this, panel] {
+            toFront(*panel);
+            panel->widget->setFocus(Qt::ShortcutFocusReason);
         });
+        entry->setShortcut(QKeyCombination(Qt::ControlModifier | shift, digit));
     }
 }
 

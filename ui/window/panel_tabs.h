@@ -2,37 +2,52 @@
 
 #include <QObject>
 #include <QStackedWidget>
-#include <QTabWidget>
 
 #include "ui/bridge/run_controller.h"
 #include "ui/setup/settings_document.h"
+#include "ui/window/lower_tabs.h"
 #include "ui/window/panel_table.h"
+#include "ui/window/place.h"
 
 class QMenu;
 
 namespace rondo::ui {
 
-/// The panels of the table, most of them in two rows of tabs. Passes theme, settings and the state of the run
-/// on to those that want them. A panel that sets its window title renames its tab. A tab that neither
-/// concerns the run that is shown nor the next one is hidden until it's asked for. Thread: GUI only.
+/// Arranges the panels of the table: one is featured in the Lab's centre card (usually the topology), the
+/// curves are beside it, and the others are tabs below. A tab appears only if it concerns the run on screen
+/// or the next run, or if the user asks for it. Passes the theme, the settings and the run's state on to the
+/// panels. A panel that sets its window title renames its tab. Thread: GUI only.
 class PanelTabs final : public QObject {
     Q_OBJECT
   public:
+    /// The first panel of `table` is the topology.
     PanelTabs(std::vector<Panel> table, const SettingsDocument& document, const RunStore& store,
               const RunController& controller, QObject* parent);
-    /// `place`: Charts or Lower.
-    QTabWidget* tabs(PanelPlace place) const { return place == PanelPlace::Charts ? charts_ : lower_; }
-    /// What stands without a tab at `place`: Picture or Curves.
-    QWidget* at(PanelPlace place) const;
-    /// The panel that is in front where this one stands.
-    QWidget* inFront(const Panel& panel) const;
-    /// Whether the curves are those of a run that answers requests.
-    void showServing(bool on) { curves_->setCurrentIndex(on ? 1 : 0); }
+    // The three containers, which the caller has to give a parent.
+    QStackedWidget* centre() const { return centre_; }
+    QStackedWidget* curves() const { return curves_; }
+    LowerTabs* tabs(PanelPlace = PanelPlace::Lower) const { return lower_; }
+
     const std::vector<Panel>& table() const { return table_; }
+    /// The widget that is in front in this panel's card.
+    QWidget* inFront(const Panel& panel) const;
+    /// Switches the curves between those of a training run and those of a serving run.
+    void showServing(bool on);
     void setTheme(const Theme& theme);
-    /// Brings panels to the front.
+    /// Brings panels to the front. Within a card, the first name wins.
     void show(const QStringList& names);
-    /// An entry and a key for each lower panel.
+
+    /// Shows this panel large. An empty or unknown name means the topology.
+    void feature(const QString& name);
+    const Panel& featured() const;
+    /// The panel other than the topology that was featured last; the curves by default.
+    const Panel& alternative() const;
+    /// The panels that concern the run and can be featured.
+    std::vector<const Panel*> featurable() const;
+    /// Goes back to the topology and the first tab, for new settings.
+    void reset();
+
+    /// Adds an entry for each panel that has a tab, with its shortcut.
     void fillMenu(QMenu& menu);
     /// The panel of that class.
     template <class Widget>
@@ -42,18 +57,36 @@ class PanelTabs final : public QObject {
         Q_UNREACHABLE();
     }
 
+  Q_SIGNALS:
+    /// featured() or alternative() has changed.
+    void featureChanged();
+    /// A panel was brought to the front in this place.
+    void placeWanted(rondo::ui::Place place);
+
   private:
+    const Panel* find(const QString& name) const;
+    const Panel& current(const Panel& panel) const;
+    bool concernsRun(const Panel& panel) const;
     void forwardSettings();
     void forwardState();
     void chooseTabs();
     void toFront(const Panel& panel);
+    void setFeatured(const Panel& panel);
+    void insertTab(const Panel& panel);
 
     std::vector<Panel> table_;
     const SettingsDocument& document_;
     const RunStore& store_;
     const RunController& controller_;
-    QTabWidget *charts_, *lower_;
-    QStackedWidget* curves_;
+    QStackedWidget *centre_, *curves_;
+    LowerTabs* lower_;
+    const Panel* featured_;
+    const Panel* alternative_ = nullptr;
+    QStringList wanted_;                    ///< the names of the last show(), whose tabs go first
+    std::vector<const Panel*> concerning_;  ///< the panels that concerned the run at the last change
 };
+
+/// A panel's name in menus and tabs.
+QString panelTitle(const Panel& panel);
 
 }  // namespace rondo::ui

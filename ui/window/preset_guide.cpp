@@ -1,6 +1,5 @@
 #include "ui/window/preset_guide.h"
 
-#include "ui/panels/message_bar.h"
 #include "ui/panels/preset_hint.h"
 #include "ui/window/comparison.h"
 #include "ui/window/settings_files.h"
@@ -9,7 +8,7 @@ namespace rondo::ui {
 
 PresetGuide::PresetGuide(SettingsFiles& files, const SettingsDocument& document,
                          const RunController& controller, const RunStarter& starter, Comparison& comparison,
-                         const MessageBar& messages, QObject* parent)
+                         QObject* parent)
     : QObject(parent),
       files_(files),
       document_(document),
@@ -18,17 +17,19 @@ PresetGuide::PresetGuide(SettingsFiles& files, const SettingsDocument& document,
       comparison_(comparison),
       hint_(new PresetHint(*comparison.actions().all)) {
     connect(&files_, &SettingsFiles::replaced, hint_, &PresetHint::clear);
-    connect(&messages, &MessageBar::countChanged, hint_, [this](int count) { hint_->giveWay(count > 0); });
     connect(hint_, &PresetHint::changed, this, [this] {
         comparison_.setSweep(hint_->sweep());
         refresh();
     });
-    connect(&document_, &SettingsDocument::changed, this, [this] { hint_->showFor(document_.name()); });
+    connect(&document_, &SettingsDocument::changed, this, [this] { hint_->showFor(document_.loadedName()); });
     connect(&controller_, &RunController::stateChanged, this, &PresetGuide::refresh);
+    refresh();
 }
 
-void PresetGuide::open(const Preset& preset) {
-    if (files_.openTemplate(preset.file)) show(preset);
+bool PresetGuide::open(const Preset& preset) {
+    if (!files_.openTemplate(preset.file)) return false;
+    show(preset);
+    return true;
 }
 
 void PresetGuide::openFirst(const Preset& preset, bool play) {
@@ -36,13 +37,18 @@ void PresetGuide::openFirst(const Preset& preset, bool play) {
 }
 
 void PresetGuide::show(const Preset& preset) {
-    hint_->set(preset, document_.name());
+    hint_->set(preset, document_.loadedName());
     Q_EMIT opened(preset);
 }
 
 void PresetGuide::refresh() {
     const bool ran = controller_.source() == RunController::Source::Live;
     hint_->setForNextRun(controller_.watching() || (ran && !comparison_.isOfPreset(starter_.latest().name)));
+    const bool recording = controller_.source() == RunController::Source::Replay;
+    hint_->setFallback(
+        recording ? tr("This is a recording. Press P to replay it, or Run to start a new run.")
+        : ran     ? tr("Change a setting and run again to compare the two runs.")
+                  : tr("These are predictions. Change the settings, then press Run to measure them."));
 }
 
 }  // namespace rondo::ui

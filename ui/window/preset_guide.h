@@ -9,7 +9,6 @@
 namespace rondo::ui {
 
 class Comparison;
-class MessageBar;
 class PresetHint;
 class RunStarter;
 class SettingsFiles;
@@ -20,9 +19,9 @@ class PresetGuide final : public QObject {
     Q_OBJECT
   public:
     PresetGuide(SettingsFiles& files, const SettingsDocument& document, const RunController& controller,
-                const RunStarter& starter, Comparison& comparison, const MessageBar& messages,
-                QObject* parent);
-    void open(const Preset& preset);
+                const RunStarter& starter, Comparison& comparison, QObject* parent);
+    /// False if the user cancels or the file cannot be read.
+    bool open(const Preset& preset);
     /// The same for a preset from the command line: as SettingsFiles::openFirst(), without a question.
     void openFirst(const Preset& preset, bool play);
     PresetHint* hint() const { return hint_; }

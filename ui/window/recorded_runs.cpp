@@ -22,10 +22,10 @@ RecordedRuns::RecordedRuns(QWidget& window, RunController& controller, const Kep
       room_(room),
       session_(session),
       messages_(messages),
-      show_(windowAction(window, tr("Recorded ru&ns…"), {QKeySequence(Qt::CTRL | Qt::Key_R)},
-                         tr("All runs on this computer: find, open, rename, delete"))),
+      show_(windowAction(window, tr("Recorded ru&ns"), {QKeySequence(Qt::CTRL | Qt::Key_R)},
+                         tr("Find, open, rename and delete the runs on this computer"))),
       save_(new QAction(tr("Sa&ve run as…"), this)) {
-    connect(show_, &QAction::triggered, this, [this] { list().present(); });
+    connect(show_, &QAction::triggered, this, &RecordedRuns::listWanted);
     connect(save_, &QAction::triggered, this, &RecordedRuns::saveAs);
     connect(&controller_, &RunController::stateChanged, this, &RecordedRuns::refresh);
     connect(&controller_, &RunController::runEnded, this, [this] {
@@ -35,9 +35,10 @@ RecordedRuns::RecordedRuns(QWidget& window, RunController& controller, const Kep
     connect(&copy_, &RunCopy::done, this, [this](const QString& to, const QString& problem) {
         if (!problem.isEmpty()) return messages_.show(Severity::Error, problem);
         const QString name = QFileInfo(to).fileName();
-        Q_EMIT statusMessage(copiesOfLive_.contains(to)
-                                 ? tr("Saved so far: %1. It is completed when the run has ended.").arg(name)
-                                 : tr("Saved: %1").arg(name));
+        Q_EMIT statusMessage(
+            copiesOfLive_.contains(to)
+                ? tr("Saved the run so far as %1. The rest is added when the run ends.").arg(name)
+                : tr("Saved: %1").arg(name));
     });
     refresh();
 }
@@ -74,11 +75,10 @@ RunList& RecordedRuns::list() {
 void RecordedRuns::refresh() {
     const bool watching = controller_.source() == RunController::Source::Watch;
     save_->setEnabled(!controller_.recordingFile().isEmpty());
-    save_->setToolTip(watching
-                          ? tr("This computer doesn't record the runs of a class that it watches; their host "
-                               "does. In a terminal, rondo-cli watch --record does it, too")
-                      : save_->isEnabled() ? tr("A copy of the recording on the screen")
-                                           : tr("There is no recorded run on the screen"));
+    save_->setToolTip(watching ? tr("Only the host records the runs of a class. To record them here, use "
+                                    "rondo-cli watch --record")
+                      : save_->isEnabled() ? tr("Save a copy of this recording")
+                                           : tr("No recorded run is open"));
 }
 
 void RecordedRuns::saveAs() {
@@ -114,8 +114,10 @@ void RecordedRuns::checkSpace() {
     if (words.isEmpty()) return;
     toldSpace_ = true;
     const bool beyond = taken > limit() * kGigabyte;
-    messages_.offer(words, beyond ? tr("Make room…") : tr("Show runs…"),
-                    [this, beyond] { beyond ? list().offerRoom() : list().present(); });
+    messages_.offer(words, beyond ? tr("Free up space…") : tr("Show runs"), [this, beyond] {
+        Q_EMIT listWanted();
+        if (beyond) list().offerRoom();
+    });
 }
 
 }  // namespace rondo::ui

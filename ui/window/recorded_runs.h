@@ -27,18 +27,19 @@ class RecordedRuns final : public QObject {
                  Session& session, MessageBar& messages);
     ~RecordedRuns() override { completeCopies(); }  // the run ends with the window
     void fillMenu(QMenu& menu);
-    QAction* listAction() const { return show_; }
+    /// Created when it is first needed. The caller gives it a place in the window.
+    RunList& list();
     void setTheme(const Theme& theme);
     /// Says once if the recordings take more than the limit or the disk is nearly full, and offers to make
     /// room. Not while this computer takes part in a class.
     void checkSpace();
 
   Q_SIGNALS:
+    void listWanted();
     void chosen(const QString& file);
     void statusMessage(const QString& text);
 
   private:
-    RunList& list();
     void refresh();
     void saveAs();
     void completeCopies();

@@ -1,7 +1,5 @@
 #include "ui/window/run_starter.h"
 
-#include <QLabel>
-
 #include "ui/panels/message_bar.h"
 #include "ui/setup/setup_form.h"
 #include "ui/window/training_place.h"
@@ -15,11 +13,7 @@ RunStarter::RunStarter(RunController& controller, SettingsDocument& document, Tr
       document_(document),
       place_(place),
       form_(form),
-      messages_(messages),
-      note_(new QLabel(&window)) {
-    note_->setProperty("muted", true);
-    note_->hide();
-    connect(&controller_, &RunController::stateChanged, this, &RunStarter::refreshNote);
+      messages_(messages) {
     connect(&document_, &SettingsDocument::changed, this, &RunStarter::onSettings);
     connect(&controller_, &RunController::runEnded, this, &RunStarter::markFailure);
 }
@@ -32,8 +26,7 @@ bool RunStarter::mayBegin() const {
 bool RunStarter::canRun() {
     if (document_.problems().empty()) return place_.ready();
     messages_.withdraw(problems_);
-    problems_ =
-        tr("These settings can't run yet.\n%1").arg(QString::fromStdString(textOf(document_.problems())));
+    problems_ = tr("Fix these settings before you run.\n%1").arg(document_.problemText());
     messages_.show(Severity::Error, problems_);
     form_.focusFirstProblem();
     return false;
@@ -41,16 +34,12 @@ bool RunStarter::canRun() {
 
 void RunStarter::onSettings() {
     if (document_.problems().empty()) messages_.withdraw(problems_);
-    refreshNote();
 }
 
-void RunStarter::refreshNote() {
-    const bool watching = controller_.watching();
-    const bool live = controller_.busy() && controller_.source() == RunController::Source::Live;
+QString RunStarter::note() const {
+    if (controller_.watching()) return tr("You are watching a class. The form shows your own settings.");
     const bool changed = !document_.problems().empty() || !(document_.validSpec() == latest_);
-    note_->setText(watching ? tr("These are your own settings, not the class's.")
-                            : tr("Changes are for the next run."));
-    note_->setVisible(watching || (live && !forComparison_ && changed));
+    return !mayBegin() && !forComparison_ && changed ? tr("Your changes apply to the next run.") : QString();
 }
 
 void RunStarter::prepare(const std::function<void()>& begin) {

@@ -6,7 +6,6 @@
 #include "ui/bridge/run_controller.h"
 #include "ui/setup/settings_document.h"
 
-class QLabel;
 class QWidget;
 
 namespace rondo::ui {
@@ -17,7 +16,7 @@ class TrainingPlace;
 
 /// Starts runs in the training process, and remembers the settings of the latest. Settings that can't run are
 /// named in a message and marked in the form, before the run or after it has failed because of them. During a
-/// run, a line below the form says that changed settings are for the next run. Thread: GUI only.
+/// run, note() says that changed settings are for the next run. Thread: GUI only.
 class RunStarter final : public QObject {
     Q_OBJECT
   public:
@@ -36,8 +35,8 @@ class RunStarter final : public QObject {
     /// Whether a run can start: none is under way, and no class is watched.
     bool mayBegin() const;
     const RunSpec& latest() const { return latest_; }
-    /// The line below the form.
-    QLabel* note() const { return note_; }
+    /// Says that the settings in the form are not those of the run; empty if they are.
+    QString note() const;
 
   Q_SIGNALS:
     /// A run with the settings latest() is about to start, so the messages about the previous one can be
@@ -48,7 +47,6 @@ class RunStarter final : public QObject {
     bool canRun();
     void start(const RunSpec& spec, bool forComparison);
     void onSettings();
-    void refreshNote();
     void markFailure();
 
     RunController& controller_;
@@ -56,7 +54,6 @@ class RunStarter final : public QObject {
     TrainingPlace& place_;
     SetupForm& form_;
     MessageBar& messages_;
-    QLabel* note_;
     RunSpec latest_;
     bool forComparison_ = false;  ///< the latest was not started from the form
     QString problems_;            ///< the message that names them, while they are there

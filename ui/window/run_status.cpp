@@ -2,111 +2,94 @@
 
 #include "ui/draw/number_text.h"
 #include "ui/draw/outcome_words.h"
+#include "ui/panels/fitting_label.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
 
 namespace {
 
-/// " · 1,200 of 10,000 answered · 14 waiting"; empty before the first answer.
-QString servingStatus(const RunStore& store) {
-    const ServingHistory& serving = store.serving();
-    if (serving.empty()) return {};
-    return tr(" · %1 of %2 answered · %3 waiting")
-        .arg(countText(serving.answered()), countText(store.spec().requests.count),
-             countText(serving.points().back().waiting));
-}
-
-/// "95% within 12 ms"; empty where that isn't known.
-QString latencyStatus(const Report& report) {
-    const auto most = report.serving ? report.serving->latencyMs.p95 : std::nullopt;
-    return most ? tr("95% within %1").arg(millisecondsText(*most)) : QString();
-}
-
-/// " · step 12 of 300 · loss 0.41"; empty before the first step.
-QString stepStatus(const RunStore& store) {
-    if (serves(store.spec())) return servingStatus(store);
-    if (store.steps().empty()) return {};
-    const StepPoint& last = store.steps().back();
-    const qint64 planned = store.started() ? store.started()->plannedSteps : 0;
-    const QString words = planned > 0 ? tr(" · step %1 of %2").arg(stepNumber(last.step)).arg(planned)
-                                      : tr(" · step %1").arg(stepNumber(last.step));
-    return store.spec().weights.modelled ? words : words + tr(" · loss %1").arg(last.loss, 0, 'g', 3);
-}
-
-QString idleStatus(const RunController& controller, const RunStore& store) {
-    if (!store.ended()) {
-        if (store.hasRun()) return tr("Interrupted") + stepStatus(store);
-        if (!controller.watching()) return tr("Ready");
-        return controller.watcher().state() == JoinProcess::State::Joined
-                   ? tr("Waiting for the class's next run")
-                   : tr("Connecting to the class …");
+/// "step 12 of 300" or "1,200 of 10,000 served"; empty before the first step or response.
+QString progressStatus(const RunStore& store) {
+    if (serves(store.spec())) {
+        if (store.serving().empty()) return {};
+        return tr("%1 of %2 served")
+            .arg(countText(store.serving().answered()), countText(store.spec().requests.count));
     }
-    QString words = store.state() == RunState::Finished  ? tr("Finished")
-                    : store.state() == RunState::Stopped ? tr("Stopped")
-                                                         : tr("Failed");
-    if (!store.result()) return words;
-    const Report& report = *store.result();
-    if (!report.error.empty()) words += tr(": %1").arg(QString::fromStdString(report.error));
-    if (report.testAccuracy) words += tr(" · test accuracy %1").arg(percentText(*report.testAccuracy));
+    if (store.steps().empty()) return {};
+    const QString unit = traitsOf(store.spec()).hasClients() ? tr("round") : tr("step");
+    const QString step = tr("%1 %2").arg(unit).arg(stepNumber(store.steps().back().step));
+    const qint64 planned = store.started() ? store.started()->plannedSteps : 0;
+    return planned > 0 ? tr("%1 of %2").arg(step).arg(planned) : step;
+}
+
+QStringList statusWithProgress(const QString& state, const RunStore& store) {
+    const QString progress = progressStatus(store);
+    if (progress.isEmpty()) return {state};
+    return {state + QStringLiteral(" · ") + progress, progress.front().toUpper() + progress.mid(1), state};
+}
+
+QString runningStatus(const RunController& controller, const RunStore& store) {
+    if (controller.source() == RunController::Source::Replay) return tr("Replaying");
+    if (controller.source() == RunController::Source::Watch) return tr("Watching the class");
+    return store.virtualTime() ? tr("Simulated time") : tr("Real time");
+}
+
+QString resultStatus(const Report& report) {
+    QString text;
+    if (report.testAccuracy) text += tr(" · %1 test accuracy").arg(percentText(*report.testAccuracy));
+    if (report.serving && report.serving->latencyMs.p95)
+        text += tr(" · p95 latency %1").arg(millisecondsText(*report.serving->latencyMs.p95));
     if (report.serving && report.serving->answersPerSecond)
-        words += tr(" · %1 answers/s").arg(numberText(*report.serving->answersPerSecond, 1));
-    if (const QString latency = latencyStatus(report); !latency.isEmpty())
-        words += QStringLiteral(" · ") + latency;
-    if (report.seconds > 0) words += tr(" · %1").arg(durationText(report.seconds));
-    return words;
+        text += tr(" · %1 requests/s").arg(numberText(*report.serving->answersPerSecond, 1));
+    if (report.seconds > 0) text += tr(" · %1").arg(durationText(report.seconds));
+    return text;
+}
+
+QStringList endedStatus(const RunController& controller, const RunStore& store) {
+    const bool recording = controller.source() == RunController::Source::Replay;
+    const QString state = store.state() == RunState::Stopped    ? tr("Stopped")
+                          : store.state() != RunState::Finished ? tr("Failed")
+                          : recording                           ? tr("Recording")
+                                                                : tr("Finished");
+    const auto& report = store.result();
+    if (!report) return {state};
+    if (report->error.empty()) return leadingParts(state + resultStatus(*report));
+    return {tr("%1: %2").arg(state, QString::fromStdString(report->error)) + resultStatus(*report), state};
+}
+
+QStringList idleStatus(const RunController& controller, const RunStore& store) {
+    if (store.ended()) return endedStatus(controller, store);
+    if (store.hasRun()) return leadingParts(statusWithProgress(tr("Interrupted"), store).front());
+    if (!controller.watching()) return {tr("Ready")};
+    if (controller.watcher().state() != JoinProcess::State::Joined)
+        return {tr("Connecting to the class"), tr("Connecting")};
+    return {tr("Waiting for the class's next run"), tr("Waiting")};
+}
+
+QStringList preparingStatus(const RunController& controller, const RunStore& store, const QString& state) {
+    const QString detail = store.stateDetail();
+    const QString full = detail.isEmpty() ? state : tr("%1: %2").arg(state, detail);
+    return {controller.willPause() ? tr("%1, then pausing").arg(full) : full, state};
 }
 
 }  // namespace
 
-QString runStatus(const RunController& controller, const RunStore& store, const QString& series) {
+QStringList runStatus(const RunController& controller, const RunStore& store, const QString& series) {
     using State = RunController::State;
-    const bool replay = controller.source() == RunController::Source::Replay;
     switch (controller.state()) {
-        case State::Preparing: {
-            const QString detail = store.stateDetail();
-            const QString words =
-                series + (detail.isEmpty() ? tr("Preparing …") : tr("Preparing: %1 …").arg(detail));
-            return controller.willPause() ? words + tr(" then pausing") : words;
-        }
+        case State::Preparing:
+            return preparingStatus(controller, store, series + tr("Preparing"));
         case State::Running:
-            return series + (replay ? tr("Replaying") : tr("Running")) + stepStatus(store);
+            return statusWithProgress(series + runningStatus(controller, store), store);
         case State::Paused:
-            return series + tr("Paused") + stepStatus(store);
+            return statusWithProgress(series + tr("Paused"), store);
         case State::Stopping:
-            return tr("Stopping …") + stepStatus(store);
+            return statusWithProgress(tr("Stopping"), store);
         case State::Idle:
             break;
     }
     return idleStatus(controller, store);
-}
-
-QString runStatusBrief(const RunController& controller, const RunStore& store) {
-    if (controller.state() == RunController::State::Running && !store.steps().empty())
-        return tr("Step %1").arg(stepNumber(store.steps().back().step));
-    if (controller.state() == RunController::State::Running && !store.serving().empty())
-        return tr("%1 answered").arg(countText(store.serving().answered()));
-    if (controller.state() != RunController::State::Idle || store.state() != RunState::Finished) return {};
-    const auto& report = store.result();
-    if (report && report->serving) return latencyStatus(*report);
-    return report && report->testAccuracy ? tr("Test: %1").arg(percentText(*report->testAccuracy))
-                                          : QString();
-}
-
-TopBar::Badge runBadge(const RunController& controller) {
-    const bool moving = controller.state() == RunController::State::Running ||
-                        controller.state() == RunController::State::Preparing;
-    switch (controller.source()) {
-        case RunController::Source::None:
-            return TopBar::Badge::None;
-        case RunController::Source::Replay:
-            return TopBar::Badge::Replay;
-        case RunController::Source::Watch:
-            return TopBar::Badge::Watch;
-        case RunController::Source::Live:
-            break;
-    }
-    return controller.slowed() && moving ? TopBar::Badge::Slow : TopBar::Badge::Live;
 }
 
 }  // namespace rondo::ui

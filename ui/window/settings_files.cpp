@@ -14,6 +14,7 @@
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
 #include "ui/curves/comparison_file.h"
+#include "ui/draw/controls.h"
 #include "ui/draw/save_file.h"
 #include "ui/panels/message_bar.h"
 
@@ -126,6 +127,7 @@ void SettingsFiles::open(const QString& file, bool play) {
         if (QFileInfo(file).absoluteDir() != QDir(controller_.recordings().path()))
             session_.keepFolderOf(file);
         wanted_ = controller_.openRecording(file, play) ? file : QString();
+        if (!wanted_.isEmpty()) Q_EMIT recordingChosen();
     } else if (mayReplace() && openSettings(file)) {
         Q_EMIT dataOpened();
     }
@@ -245,6 +247,13 @@ void SettingsFiles::openAside(const Session::Settings& settings) {
     Q_EMIT replaced();
 }
 
+void SettingsFiles::startNew() {
+    if (!mayReplace()) return;
+    Q_EMIT opening();
+    document_.startNew();
+    Q_EMIT replaced();
+}
+
 void SettingsFiles::openByDialog() {
     const QString file = QFileDialog::getOpenFileName(
         &window_, tr("Open settings, a recording or a comparison"), session_.folder(),
@@ -301,6 +310,7 @@ bool SettingsFiles::mayReplace() {
 }
 
 void SettingsFiles::fillMenu(QMenu& menu, QMenu& presets) {
+    menu.addAction(tr("&New"), this, &SettingsFiles::startNew)->setShortcut(QKeySequence::New);
     menu.addAction(tr("&Open…"), this, &SettingsFiles::openByDialog)->setShortcut(QKeySequence::Open);
     QMenu* recent = menu.addMenu(tr("Open &recent"));
     connect(recent, &QMenu::aboutToShow, this, [this, recent] { fillRecent(*recent); });
@@ -313,9 +323,10 @@ void SettingsFiles::fillMenu(QMenu& menu, QMenu& presets) {
 
 void SettingsFiles::fillRecent(QMenu& menu) {
     menu.clear();
+    menu.setToolTipsVisible(true);
     const auto add = [this, &menu](const QString& file) {
         QAction* entry = menu.addAction(asMenuText(QFileInfo(file).fileName()));
-        entry->setStatusTip(file);
+        entry->setToolTip(plainTip(file));
         connect(entry, &QAction::triggered, this, [this, file] { open(file); });
     };
     for (const QString& file : session_.recent()) add(file);
@@ -323,7 +334,7 @@ void SettingsFiles::fillRecent(QMenu& menu) {
     if (!aside.empty()) menu.addSection(tr("Changes that were not saved"));
     for (const Session::Settings& one : aside) {
         QAction* entry = menu.addAction(tr("%1, as you left it").arg(asMenuText(nameOfSettings(one))));
-        entry->setStatusTip(one.file);
+        entry->setToolTip(plainTip(one.file));
         connect(entry, &QAction::triggered, this, [this, one] { openAside(one); });
     }
     const QStringList runs = controller_.recordings().newestFirst().mid(0, kRecentRuns);

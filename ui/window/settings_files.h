@@ -31,6 +31,8 @@ class SettingsFiles final : public QObject {
     /// The same for a file from the command line, but without a question, because a script can't answer it:
     /// unsaved settings of the last session are set aside, and a message says where they are.
     void openFirst(const QString& file, bool play = false);
+    /// Replaces the settings with those of a new experiment, after asking about unsaved changes.
+    void startNew();
     /// Asks for the file.
     void openByDialog();
     /// Loads settings as a template: saving them asks for a file name. False when the user cancels or they
@@ -43,12 +45,14 @@ class SettingsFiles final : public QObject {
     void showAside();
     /// Writes the settings into the session.
     void keep();
-    /// Open, Open recent, `presets`, Save and Save as.
+    /// New, Open, Open recent, `presets`, Save and Save as.
     void fillMenu(QMenu& menu, QMenu& presets);
 
   Q_SIGNALS:
     /// A file that the user chose is opened: settings, or a recording.
     void opening();
+    /// The recording that the user chose is being read.
+    void recordingChosen();
     void comparisonChosen(const QString& file);
     /// Those of the recording on the screen are in the form.
     void takenFromRun();

@@ -1,19 +1,16 @@
 #pragma once
 
 #include <QElapsedTimer>
-#include <QObject>
+#include <QLabel>
 #include <QTimer>
 #include <array>
 #include <cstddef>
 
 #include "ui/store/run_store.h"
 
-class QLabel;
-class QStatusBar;
-
 namespace rondo::ui {
 
-/// How long the window takes to paint a frame: the median of the last `kFrames`. Milliseconds.
+/// The median time that the window took to paint its last `kFrames` frames, in milliseconds.
 class FrameClock {
   public:
     static constexpr std::size_t kFrames = 61;
@@ -28,19 +25,16 @@ class FrameClock {
     std::size_t count_ = 0;
 };
 
-/// Whether the window keeps up with the run, at the right of the status bar: time of a frame, events that
-/// arrived, events that are missing. Four times a second.
-class StatusFigures final : public QObject {
+/// Shows whether the window keeps up with the run: the frame time and the events received and dropped. It
+/// updates four times a second.
+class StatusFigures final : public QLabel {
     Q_OBJECT
   public:
-    StatusFigures(QStatusBar& bar, const RunStore& store, QObject* parent);
+    StatusFigures(const RunStore& store, QWidget* parent);
     FrameClock& frames() { return frames_; }
-    /// Only those who ask see them.
-    void setVisible(bool on);
 
   Q_SIGNALS:
-    /// `dropped`: events that are missing.
-    void refreshed(quint64 dropped);
+    void refreshed(quint64 droppedEvents);
 
   private:
     void refresh();
@@ -48,7 +42,6 @@ class StatusFigures final : public QObject {
     const RunStore& store_;
     FrameClock frames_;
     QTimer timer_;
-    QLabel *frameText_, *eventsText_, *droppedText_;
 };
 
 }  // namespace rondo::ui

@@ -1,72 +1,68 @@
 #pragma once
 
 #include <QFrame>
-#include <QMenu>
 
 #include "ui/draw/theme.h"
+#include "ui/window/place.h"
 
 class QAction;
-class QHBoxLayout;
 class QLabel;
+class QLineEdit;
 class QPushButton;
-class QSlider;
+class QTabBar;
 class QToolButton;
 
 namespace rondo::ui {
 
-/// The bar at the top: Run, Step, Stop, Reset, Replay, the speed, a badge for where the picture comes from,
-/// and what the run does. The actions belong to the caller.
+class FittingLabel;
+class RunName;
+class SpeedButton;
+
+/// The bar at the top: the logo and a tab for each place. On the right, Home and Course have the search
+/// field, and the places that show a run have its name, status and controls. The actions belong to the
+/// caller.
 class TopBar final : public QFrame {
     Q_OBJECT
   public:
     struct Actions {
         QAction *run, *step, *stop, *reset, *replay;
     };
-    enum class Badge { None, Live, Slow, Replay, Watch };
 
-    TopBar(const Actions& actions, QMenu* topologies, QMenu* presets, QWidget* parent = nullptr);
+    explicit TopBar(const Actions& actions, QWidget* parent = nullptr);
     void setTheme(const Theme& theme);
+    void setPlace(Place place);
+    /// The full status first, then shorter wordings for a narrow bar.
+    void setStatus(const QStringList& wordings);
+    QString status() const;
 
-    /// Factor on run time; 0 is "max".
-    double speed() const;
-    void setSpeed(double factor);  ///< the nearest there is
-    /// Off, the slider stands at "max", the speed that holds then; on again, it shows the chosen speed.
-    void setSpeedEnabled(bool on, const QString& why);
-    /// `moving`: a run or replay is going on.
-    void setBadge(Badge badge, bool moving);
-    /// `brief` takes the place of words that don't fit.
-    void setStatus(const QString& words, const QString& brief = {});
+    QTabBar* placeTabs() const { return places_; }
+    QLineEdit* search() const { return search_; }
+    RunName* runName() const { return name_; }
     QPushButton* runButton() const { return run_; }
-    QSlider* speedSlider() const { return slider_; }
-    QLabel* badge() const { return badge_; }
-    QString status() const { return statusWords_; }
-
-    static QString speedText(double factor);  ///< "1/100×", "1×", "max"
-    /// The width with icons only on its buttons, as it shows them when it is narrow.
-    QSize minimumSizeHint() const override;
+    SpeedButton* speedButton() const { return speed_; }
 
   Q_SIGNALS:
-    void speedChanged(double factor);
+    void placeChosen(rondo::ui::Place place);
 
   protected:
-    bool eventFilter(QObject* watched, QEvent* event) override;
     void resizeEvent(QResizeEvent* event) override;
 
   private:
-    QToolButton* buttonFor(QAction* action);
-    void showSpeed();
-    void elideStatus();
-    void fitButtons();
-    QToolButton* buttonFor(QMenu* menu, const QString& text, const QString& tip);
+    QWidget* makeRunControls();
+    void fitToWidth();
 
-    QPushButton* run_;
-    QSlider* slider_;
-    int chosen_;  ///< the slider's place for the chosen speed, also while it is off
-    int fontPixels_ = 13;
-    QLabel *speedText_, *badge_, *status_;
-    QString statusWords_, statusBrief_;  ///< in full; the label shows what fits
-    QToolButton *topologies_, *presets_;
-    Actions actions_;
+    const Actions actions_;
+    Theme theme_ = Theme::light();
+    QLabel *logo_, *wordmark_;
+    QTabBar* places_;
+    QLineEdit* search_;
+    QAction* searchIcon_;
+    QWidget* controls_ = nullptr;
+    RunName* name_ = nullptr;
+    FittingLabel* status_ = nullptr;
+    QPushButton* run_ = nullptr;
+    QToolButton *step_ = nullptr, *stop_ = nullptr, *replay_ = nullptr;
+    SpeedButton* speed_ = nullptr;
 };
 
 }  // namespace rondo::ui

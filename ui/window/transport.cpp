@@ -6,8 +6,10 @@
 #include <algorithm>
 
 #include "ui/draw/controls.h"
+#include "ui/window/run_name.h"
 #include "ui/window/run_series.h"
 #include "ui/window/run_status.h"
+#include "ui/window/speed_button.h"
 
 namespace rondo::ui {
 
@@ -16,8 +18,7 @@ constexpr double kReplaySeconds = 4;  ///< how long a short run is played at lea
 }
 
 Transport::Transport(QMainWindow& window, RunController& controller, const RunStore& store,
-                     const SettingsDocument& document, const RunSeries& series, QMenu& topologies,
-                     QMenu& presets)
+                     SettingsDocument& document, const RunSeries& series)
     : QObject(&window),
       window_(window),
       controller_(controller),
@@ -28,7 +29,7 @@ Transport::Transport(QMainWindow& window, RunController& controller, const RunSt
           windowAction(window, tr("Run"), {Qt::Key_Space}), windowAction(window, tr("Step"), {Qt::Key_N}),
           windowAction(window, tr("Stop"), {Qt::Key_Period | Qt::CTRL}),
           windowAction(window, tr("Reset"), {Qt::Key_R}), windowAction(window, tr("Replay"), {Qt::Key_P})},
-      bar_(new TopBar(actions_, &topologies, &presets, &window)) {
+      bar_(new TopBar(actions_, &window)) {
     // A key that is held down repeats, which is of use for steps only.
     for (QAction* one : {actions_.run, actions_.stop, actions_.reset, actions_.replay})
         one->setAutoRepeat(false);
@@ -37,7 +38,8 @@ Transport::Transport(QMainWindow& window, RunController& controller, const RunSt
     connect(actions_.stop, &QAction::triggered, &controller_, &RunController::stop);
     connect(actions_.reset, &QAction::triggered, this, &Transport::reset);
     connect(actions_.replay, &QAction::triggered, this, &Transport::replay);
-    connect(bar_, &TopBar::speedChanged, this, &Transport::onSpeedChosen);
+    connect(bar_->speedButton(), &SpeedButton::speedChanged, this, &Transport::onSpeedChosen);
+    connect(bar_->runName(), &RunName::renamed, &document_, &SettingsDocument::rename);
     connect(&controller_, &RunController::stateChanged, this, &Transport::refresh);
     connect(&controller_, &RunController::runEnded, this, &Transport::refresh);
     connect(&store_, &RunStore::changed, this, &Transport::onStore);
@@ -63,14 +65,20 @@ void Transport::refresh() {
     refreshActions();
     refreshTips();
     refreshStatus();
-    if (actions_.run->isEnabled() && !window_.focusWidget()) bar_->runButton()->setFocus();
+    refreshName();
+    if (actions_.run->isEnabled() && bar_->runButton()->isVisible() && !window_.focusWidget())
+        bar_->runButton()->setFocus();
 }
 
 void Transport::refreshStatus() {
-    const RunController::State state = controller_.state();
-    bar_->setBadge(runBadge(controller_),
-                   state == RunController::State::Running || state == RunController::State::Preparing);
-    bar_->setStatus(runStatus(controller_, store_, series_.text()), runStatusBrief(controller_, store_));
+    bar_->setStatus(runStatus(controller_, store_, series_.text()));
+}
+
+/// The form's settings name the run, unless the run on screen is a class's or part of a series.
+void Transport::refreshName() {
+    const bool foreign = store_.hasRun() && (controller_.watching() || series_.underWay());
+    bar_->runName()->setName(foreign ? QString::fromStdString(store_.spec().name) : document_.name(),
+                             !foreign);
 }
 
 void Transport::runOrPause() {
@@ -92,13 +100,13 @@ void Transport::runOrPause() {
 }
 
 void Transport::replay() {
-    if (bar_->speed() <= 0) {
+    if (bar_->speedButton()->speed() <= 0) {
         // At "max" the replay would be over at once.
         const double seconds = std::max(controller_.replaySeconds(), store_.duration());
         if (speedOfRecording_.second > 0 && speedOfRecording_.first == controller_.recordingFile())
-            bar_->setSpeed(speedOfRecording_.second);
+            bar_->speedButton()->setSpeed(speedOfRecording_.second);
         else if (seconds > 0)
-            bar_->setSpeed(std::min(1.0, seconds / kReplaySeconds));
+            bar_->speedButton()->setSpeed(std::min(1.0, seconds / kReplaySeconds));
     }
     controller_.replay();
 }
@@ -109,8 +117,8 @@ void Transport::reset() {
     const bool recorded = !controller_.recordingFile().isEmpty();
     if (!replay && !recorded && !(store_.steps().empty() && store_.serving().empty())) {
         QMessageBox box(QMessageBox::Question, tr("Reset"),
-                        tr("This run isn't recorded. Clear what is shown of it for good?"),
-                        QMessageBox::Cancel, &window_);
+                        tr("This run was not recorded. Clear it permanently?"), QMessageBox::Cancel,
+                        &window_);
         const QPushButton* clear = box.addButton(tr("C&lear"), QMessageBox::AcceptRole);
         box.setDefaultButton(QMessageBox::Cancel);
         box.exec();
@@ -118,7 +126,7 @@ void Transport::reset() {
     }
     controller_.reset();
     if (!replay && recorded)
-        window_.statusBar()->showMessage(tr("The run is still there: File → Recorded runs (Ctrl+R)"), 8000);
+        window_.statusBar()->showMessage(tr("The run is saved under Runs (Ctrl+R)."), 8000);
 }
 
 void Transport::onSpeedChosen(double factor) {
@@ -129,15 +137,15 @@ void Transport::onSpeedChosen(double factor) {
 
 void Transport::refreshSpeed() {
     const bool inUse = controller_.busy() || controller_.playing() || series_.underWay();
-    if (std::exchange(speedInUse_, inUse) && !inUse) bar_->setSpeed(0);
+    if (std::exchange(speedInUse_, inUse) && !inUse) bar_->speedButton()->setSpeed(0);
     if (controller_.watching())
-        return bar_->setSpeedEnabled(false, tr("The host of the class sets the speed of its run"));
+        return bar_->speedButton()->setAvailable(false, tr("The host of the class sets the speed"));
     const bool replay = controller_.source() == RunController::Source::Replay;
     const bool virtualNext = document_.validSpec().runOn == RunOn::Virtual;
     const bool works =
         replay || virtualNext || (controller_.busy() ? store_.virtualTime() : controller_.canReplay());
-    bar_->setSpeedEnabled(
-        works, works ? tr("How fast simulated time or a recording goes, until this run or replay ends")
+    bar_->speedButton()->setAvailable(
+        works, works ? tr("The speed of simulated time or of a recording, until this run or replay ends")
                      : tr("Real workers run as fast as they can; simulated time and recordings can be slowed "
                           "down"));
 }
@@ -158,7 +166,7 @@ void Transport::refreshActions() {
     run->setEnabled(state != State::Stopping && !watching);
     step->setEnabled(state != State::Stopping && state != State::Preparing && !watching);
     stop->setEnabled(live || watching || (replay && controller_.busy()));
-    stop->setText(state == State::Stopping && live ? tr("End now") : tr("Stop"));
+    stop->setText(state == State::Stopping && live ? tr("Kill") : tr("Stop"));
     reset->setEnabled(!live && !watching && (store_.hasRun() || store_.ended() || replay));
     again->setEnabled(controller_.canReplay() && !(replay && moving));
 }
@@ -169,14 +177,14 @@ void Transport::refreshTips() {
     const bool replay = controller_.source() == RunController::Source::Replay;
     const bool watching = controller_.watching();
     const auto& [run, step, stop, reset, again] = actions_;
-    stop->setToolTip(watching ? tr("Stop watching the class; its run goes on (Ctrl+.)")
+    stop->setToolTip(watching ? tr("Stop watching the class; its run continues (Ctrl+.)")
                      : replay ? tr("End the replay and show the whole recording (Ctrl+.)")
                      : state == State::Stopping
-                         ? tr("End the training process at once, without a report (Ctrl+.)")
-                         : tr("End the run cleanly, with its report (Ctrl+.)"));
+                         ? tr("Kill the training process without waiting for a report (Ctrl+.)")
+                         : tr("Stop the run and keep its results (Ctrl+.)"));
     if (watching) {
         const QString why =
-            tr("You watch another computer's class: only its host starts, pauses and ends runs. "
+            tr("You are watching a class, and only its host controls the runs. "
                "Stop watching first (Ctrl+.)");
         for (QAction* one : {run, step, reset, again}) one->setToolTip(why);
         return;
@@ -184,11 +192,11 @@ void Transport::refreshTips() {
     const bool moving = state == State::Running || state == State::Preparing;
     run->setToolTip(state == State::Paused || controller_.willPause() ? tr("Resume (Space)")
                     : moving                                          ? tr("Pause (Space)")
-                    : serves(document_.validSpec()) ? tr("Answer requests with these settings (Space)")
+                    : serves(document_.validSpec()) ? tr("Serve requests with these settings (Space)")
                                                     : tr("Train with these settings (Space)"));
-    step->setToolTip(tr("One step of all workers, then pause (N)"));
-    reset->setToolTip(tr("Put a recording back to its start, or clear what a finished run left (R)"));
-    again->setToolTip(tr("Play what is shown again, at the chosen speed (P)"));
+    step->setToolTip(tr("Run one step, then pause (N)"));
+    reset->setToolTip(tr("Rewind a recording, or clear a finished run (R)"));
+    again->setToolTip(tr("Replay this run at the chosen speed (P)"));
 }
 
 }  // namespace rondo::ui

@@ -11,16 +11,14 @@ namespace rondo::ui {
 
 class RunSeries;
 
-/// Run, Step, Stop, Reset and Replay as actions, and the bar that shows them beside the state of the run and
-/// the speed of virtual time and of recordings. Both follow the controller, the run and the settings by
-/// themselves. A speed that was set for a run, a replay or a series ends with it; a recording that is played
-/// again has the speed that was chosen for it. Thread: GUI only.
+/// The actions Run, Step, Stop, Reset and Replay, and the top bar that shows them with the run's name, status
+/// and speed. A chosen speed lasts until its run, replay or series ends; a recording that is replayed gets
+/// the speed that was last chosen for it. Thread: GUI only.
 class Transport final : public QObject {
     Q_OBJECT
   public:
-    /// `topologies` and `presets` are opened by the last two buttons of the bar.
     Transport(QMainWindow& window, RunController& controller, const RunStore& store,
-              const SettingsDocument& document, const RunSeries& series, QMenu& topologies, QMenu& presets);
+              SettingsDocument& document, const RunSeries& series);
     TopBar& bar() const { return *bar_; }
     const TopBar::Actions& actions() const { return actions_; }
     void setTheme(const Theme& theme);
@@ -40,11 +38,12 @@ class Transport final : public QObject {
     void refreshActions();
     void refreshTips();
     void refreshStatus();
+    void refreshName();
 
     QMainWindow& window_;
     RunController& controller_;
     const RunStore& store_;
-    const SettingsDocument& document_;
+    SettingsDocument& document_;
     const RunSeries& series_;
     Theme theme_ = Theme::light();
     TopBar::Actions actions_;

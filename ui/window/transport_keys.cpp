@@ -63,6 +63,7 @@ void TransportKeys::onFocus(QWidget* old) {
     if (!old || !window_.isAncestorOf(old) || (old->isEnabled() && old->isVisible())) return;
     // A control that is disabled or hidden passes the keyboard to its neighbour, and the next Space would
     // press that one. Run gets it instead; while Run is disabled, no control does.
+    if (!runButton_.isVisible()) return;
     if (run_.isEnabled())
         runButton_.setFocus();
     else if (QWidget* neighbour = window_.focusWidget())

@@ -1,0 +1,94 @@
+#include "ui/window/frame.h"
+
+#include <QBoxLayout>
+#include <QMenu>
+#include <QStackedWidget>
+#include <QTabBar>
+#include <algorithm>
+#include <utility>
+
+#include "ui/lessons/side_pane.h"
+#include "ui/window/lab_page.h"
+#include "ui/window/notice_overlay.h"
+#include "ui/window/tab_stops.h"
+#include "ui/window/top_bar.h"
+
+namespace rondo::ui {
+
+Frame::Frame(Parts parts)
+    : parts_(std::move(parts)),
+      side_(new QWidget(this)),
+      stack_(new QStackedWidget(this)),
+      notices_(new NoticeOverlay(*this, *parts_.messages)) {
+    setObjectName(QStringLiteral("centre"));
+    setAttribute(Qt::WA_StyledBackground);
+    auto* side = new QHBoxLayout(side_);
+    auto* below = new QHBoxLayout;
+    auto* column = new QVBoxLayout(this);
+    for (QBoxLayout* box : std::initializer_list<QBoxLayout*>{side, below, column}) {
+        box->setContentsMargins(0, 0, 0, 0);
+        box->setSpacing(0);
+    }
+    for (SidePane* pane : parts_.sidePanes) {
+        side->addWidget(pane);
+        connect(pane, &SidePane::rebuilt, this, &Frame::orderTabStops);
+    }
+    below->addWidget(side_);
+    below->addWidget(stack_, 1);
+    column->addWidget(parts_.bar);
+    column->addLayout(below, 1);
+    // The pages' own minimum sizes would add up to a window that is too large for a small screen.
+    stack_->setMinimumSize(640, 420);
+    parts_.bar->setMinimumWidth(900);
+    stack_->addWidget(parts_.lab);
+    pages_[static_cast<std::size_t>(Place::Lab)].widget = parts_.lab;
+    connect(parts_.bar, &TopBar::placeChosen, this, &Frame::showPlace);
+    connect(parts_.lab, &LabPage::rebuilt, this, &Frame::orderTabStops);
+    orderTabStops();
+}
+
+void Frame::setPage(Place place, std::function<QWidget*()> make) {
+    pages_[static_cast<std::size_t>(place)].make = std::move(make);
+}
+
+void Frame::showPlace(Place place) {
+    if (std::exchange(place_, place) == place) return;
+    Page& page = pages_[static_cast<std::size_t>(place)];
+    if (!page.widget) page.widget = page.make();
+    if (stack_->indexOf(page.widget) < 0) stack_->addWidget(page.widget);
+    parts_.bar->setPlace(place);
+    side_->setVisible(showsRun(place));
+    stack_->setCurrentWidget(page.widget);
+    Q_EMIT placeChanged(place);
+}
+
+bool Frame::hasSidePane() const {
+    return !std::ranges::all_of(parts_.sidePanes, &QWidget::isHidden);
+}
+
+void Frame::fillMenu(QMenu& menu) {
+    const QTabBar& tabs = *parts_.bar->placeTabs();
+    for (int i = 0; i < tabs.count(); ++i) {
+        const auto place = static_cast<Place>(i);
+        QAction* entry = menu.addAction(tabs.tabText(i), this, [this, place] { showPlace(place); });
+        QList<QKeySequence> keys{QKeyCombination(Qt::AltModifier, static_cast<Qt::Key>(Qt::Key_1 + i))};
+        if (place == Place::Home) keys << QKeySequence(Qt::CTRL | Qt::Key_Home);
+        entry->setShortcuts(keys);
+    }
+}
+
+/// Tab follows the reading order. The other places come after the Lab, in the order of their widgets.
+void Frame::orderTabStops() {
+    std::vector<QWidget*> stops;
+    for (QWidget* part : std::initializer_list<QWidget*>{parts_.bar, parts_.messages, side_})
+        addTabStops(part, stops);
+    for (QWidget* stop : parts_.lab->tabStops()) stops.push_back(stop);
+    for (std::size_t i = 1; i < stops.size(); ++i) setTabOrder(stops[i - 1], stops[i]);
+}
+
+void Frame::paintEvent(QPaintEvent* event) {
+    QWidget::paintEvent(event);
+    if (!std::exchange(painted_, true)) Q_EMIT painted();
+}
+
+}  // namespace rondo::ui

@@ -1,0 +1,67 @@
+#pragma once
+
+#include <QWidget>
+#include <array>
+#include <functional>
+#include <vector>
+
+#include "ui/draw/theme.h"
+#include "ui/window/place.h"
+
+class QMenu;
+class QStackedWidget;
+
+namespace rondo::ui {
+
+class LabPage;
+class NoticeOverlay;
+class SidePane;
+class TopBar;
+
+/// The window's central widget: the top bar above a stack of the five places, with messages floating over
+/// them. A hidden place doesn't paint and takes no Tab stops. Thread: GUI only.
+class Frame final : public QWidget {
+    Q_OBJECT
+  public:
+    struct Parts {
+        TopBar* bar;
+        LabPage* lab;
+        std::vector<SidePane*> sidePanes;  ///< a lesson and a class's question, left of the Lab or the Class
+        QWidget* messages;
+    };
+    explicit Frame(Parts parts);
+    /// `make` is called when the place is first shown.
+    void setPage(Place place, std::function<QWidget*()> make);
+    void showPlace(Place place);
+    Place place() const { return place_; }
+    NoticeOverlay& notices() const { return *notices_; }
+    /// True while a lesson or a question is open.
+    bool hasSidePane() const;
+    /// Adds an entry and a shortcut for each place.
+    void fillMenu(QMenu& menu);
+
+  Q_SIGNALS:
+    void placeChanged(rondo::ui::Place place);
+    /// Emitted once, for the first frame.
+    void painted();
+
+  protected:
+    void paintEvent(QPaintEvent* event) override;
+
+  private:
+    struct Page {
+        QWidget* widget = nullptr;
+        std::function<QWidget*()> make;
+    };
+    void orderTabStops();
+
+    const Parts parts_;
+    QWidget* side_;
+    QStackedWidget* stack_;
+    NoticeOverlay* notices_;
+    std::array<Page, 5> pages_;
+    Place place_ = Place::Lab;
+    bool painted_ = false;
+};
+
+}  // namespace rondo::ui

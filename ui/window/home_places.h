@@ -1,0 +1,56 @@
+#pragma once
+
+#include <QObject>
+
+#include "ui/draw/theme.h"
+#include "ui/setup/presets.h"
+
+class QLineEdit;
+
+namespace rondo::ui {
+
+class CoursePage;
+class Frame;
+class HomePage;
+class LessonGuide;
+class Session;
+
+/// Creates the Home and Course places when they are first shown, connects the top bar's search field to them,
+/// and reports what the user chooses there. Thread: GUI only.
+class HomePlaces final : public QObject {
+    Q_OBJECT
+  public:
+    HomePlaces(Frame& frame, QLineEdit& search, const LessonGuide& lessons, const Session& session,
+               QString resources);
+    void setTheme(const Theme& theme);
+    /// Goes to Home and puts the keyboard focus in the search field.
+    void startSearch();
+
+  Q_SIGNALS:
+    void firstRunWanted(const rondo::ui::Preset& preset);
+    void newExperimentWanted();
+    void presetChosen(const rondo::ui::Preset& preset);
+    void lessonChosen(const QString& file);
+    void fileChosen(const QString& file);
+    void termChosen(const QString& name);
+
+  protected:
+    bool eventFilter(QObject* watched, QEvent* event) override;
+
+  private:
+    QWidget* makeHome();
+    QWidget* makeCourse();
+    void onQuery(const QString& query);
+    void onPlaceChanged();
+
+    Frame& frame_;
+    QLineEdit& search_;
+    const LessonGuide& lessons_;
+    const Session& session_;
+    const QString resources_;
+    Theme theme_ = Theme::light();
+    HomePage* home_ = nullptr;
+    CoursePage* course_ = nullptr;
+};
+
+}  // namespace rondo::ui

@@ -1,0 +1,220 @@
+#include "ui/window/lab_page.h"
+
+#include <QBoxLayout>
+#include <QMenu>
+#include <QSplitter>
+#include <QTabBar>
+#include <algorithm>
+
+#include "ui/draw/widgets.h"
+#include "ui/setup/setup_form.h"
+#include "ui/window/tab_stops.h"
+#include "ui/window/view_switch.h"
+
+namespace rondo::ui {
+
+namespace {
+
+constexpr int kCardGap = 8;
+constexpr double kTallBottomFraction = 0.68;
+constexpr const char *kRightFractionKey = "lab/right", *kBottomFractionKey = "lab/bottom";
+
+QWidget* labCard(const char* name, QWidget* content) {
+    QFrame* card = surfaceFrame(Surface::Card);
+    card->setObjectName(QLatin1String(name));
+    auto* layout = new QVBoxLayout(card);
+    constexpr int kInset = 3;  // keeps the content's square corners inside the round ones
+    layout->setContentsMargins(kInset, kInset, kInset, kInset);
+    layout->addWidget(content);
+    return card;
+}
+
+QBoxLayout* gaplessBox(QBoxLayout::Direction direction, QWidget* parent, int spacing) {
+    auto* box = new QBoxLayout(direction, parent);
+    box->setContentsMargins(0, 0, 0, 0);
+    box->setSpacing(spacing);
+    return box;
+}
+
+QSplitter* splitterOf(Qt::Orientation orientation, QWidget* first, QWidget* second) {
+    auto* splitter = new QSplitter(orientation);
+    splitter->addWidget(first);
+    splitter->addWidget(second);
+    splitter->setChildrenCollapsible(false);
+    return splitter;
+}
+
+/// QSplitter scales these sizes to its length, also when it is resized.
+void setSecondFraction(QSplitter& splitter, double fraction) {
+    constexpr int kTotal = 10'000;
+    const int second = static_cast<int>(fraction * kTotal);
+    splitter.setSizes({kTotal - second, second});
+}
+
+std::optional<double> secondFraction(const QSplitter& splitter) {
+    const QList<int> sizes = splitter.sizes();
+    if (sizes.contains(0)) return {};
+    return static_cast<double>(sizes[1]) / (sizes[0] + sizes[1]);
+}
+
+}  // namespace
+
+LabPage::LabPage(const Parts& parts, Session& session)
+    : parts_(parts),
+      session_(session),
+      switch_(new ViewSwitch(*parts.panels)),
+      formShown_(tr("&Settings")),
+      metricsShown_(tr("&Metrics")) {
+    setObjectName(QStringLiteral("labPage"));
+    makeCards();
+    watchDoubleClicks();
+    for (QAction* shown : {&formShown_, &metricsShown_}) {
+        shown->setCheckable(true);
+        shown->setChecked(true);
+        connect(shown, &QAction::toggled, this, &LabPage::showCards);
+    }
+    for (QSplitter* splitter : {columns_, rows_})
+        connect(splitter, &QSplitter::splitterMoved, this, &LabPage::onDragged);
+    connect(parts_.panels, &PanelTabs::featureChanged, this, [this] {
+        enlarge({});
+        Q_EMIT rebuilt();
+    });
+    connect(parts_.form, &SetupForm::rebuilt, this, &LabPage::rebuilt);
+}
+
+void LabPage::makeCards() {
+    formCard_ = labCard("formCard", parts_.form);
+    centreCard_ = labCard("centreCard", parts_.panels->centre());
+    metricsCard_ = labCard("metricsCard", parts_.metrics);
+    bottomCard_ = labCard("bottomCard", parts_.panels->tabs());
+    rightColumn_ = new QWidget;
+    QBoxLayout* right = gaplessBox(QBoxLayout::TopToBottom, rightColumn_, kCardGap);
+    right->addWidget(labCard("curvesCard", parts_.panels->curves()), 1);
+    right->addWidget(metricsCard_);
+    columns_ = splitterOf(Qt::Horizontal, centreCard_, rightColumn_);
+    rows_ = splitterOf(Qt::Vertical, columns_, bottomCard_);
+    // Explicit minimum sizes keep a card's contents from moving its neighbours.
+    centreCard_->setMinimumSize(280, 200);
+    rightColumn_->setMinimumSize(240, 200);
+    bottomCard_->setMinimumSize(400, 140);
+
+    strip_ = new QWidget;
+    strip_->setMinimumWidth(1);
+    QBoxLayout* strip = gaplessBox(QBoxLayout::LeftToRight, strip_, kCardGap);
+    strip->addWidget(switch_);
+    strip->addWidget(parts_.hint, 1);
+
+    auto* stage = new QVBoxLayout;
+    stage->setSpacing(kCardGap / 2);
+    stage->addWidget(strip_);
+    stage->addWidget(rows_, 1);
+    auto* row = new QHBoxLayout(this);
+    row->setContentsMargins(kCardGap, kCardGap, kCardGap, kCardGap);
+    row->setSpacing(kCardGap);
+    row->addWidget(formCard_);
+    row->addLayout(stage, 1);
+}
+
+void LabPage::watchDoubleClicks() {
+    parts_.panels->tabs()->tabBar()->installEventFilter(this);
+    parts_.panels->table().front().widget->installEventFilter(this);
+    for (QWidget* inner : parts_.panels->curves()->findChildren<QWidget*>()) inner->installEventFilter(this);
+}
+
+std::vector<QWidget*> LabPage::tabStops() const {
+    std::vector<QWidget*> stops = parts_.form->tabOrder();
+    for (QWidget* part : {strip_, centreCard_, rightColumn_}) addTabStops(part, stops);
+    const QTabWidget* tabs = parts_.panels->tabs();
+    stops.push_back(tabs->tabBar());
+    addTabStops(tabs->cornerWidget(), stops);
+    for (int i = 0; i < tabs->count(); ++i) addTabStops(tabs->widget(i), stops);
+    return stops;
+}
+
+void LabPage::setTheme(const Theme& theme) {
+    const bool otherLayout = theme.sparse != theme_.sparse;
+    theme_ = theme;
+    switch_->setTheme(theme);
+    // Two lines of the hint, or one on a projector.
+    const int twoLines = 2 * QFontMetrics(captionFont(theme)).lineSpacing() + 2;
+    strip_->setFixedHeight(theme.sparse ? theme.space(7) : twoLines);
+    if (otherLayout) {
+        showUsualForm();
+        metricsShown_.setChecked(!theme.sparse);
+    }
+    sizeCards();
+}
+
+void LabPage::fillMenu(QMenu& menu) {
+    menu.addActions({&formShown_, &metricsShown_});
+}
+
+void LabPage::restore() {
+    const auto read = [this](const char* key, double& fraction) {
+        if (const double stored = session_.text(key).toDouble(); stored > 0 && stored < 1) fraction = stored;
+    };
+    read(kRightFractionKey, usual_.right);
+    read(kBottomFractionKey, usual_.bottom);
+    sizeCards();
+}
+
+void LabPage::onDragged() {
+    tallBottom_ = false;
+    Proportions& now = proportions();
+    now = {secondFraction(*columns_).value_or(now.right), secondFraction(*rows_).value_or(now.bottom)};
+    session_.keep(kRightFractionKey, usual_.right);
+    session_.keep(kBottomFractionKey, usual_.bottom);
+}
+
+void LabPage::sizeCards() {
+    const bool roomy = window()->width() >= theme_.space(500);
+    formCard_->setFixedWidth(theme_.space(roomy ? 78 : 68));
+    formCard_->setMinimumHeight(1);
+    setSecondFraction(*columns_, proportions().right);
+    setSecondFraction(*rows_, tallBottom_ ? kTallBottomFraction : proportions().bottom);
+}
+
+void LabPage::resizeEvent(QResizeEvent*) {
+    sizeCards();
+}
+
+void LabPage::enlarge(std::optional<PanelPlace> place) {
+    enlarged_ = place;
+    showCards();
+}
+
+void LabPage::makeRoomFor(const QWidget& panel, bool on) {
+    if (centreCard_->isAncestorOf(&panel))
+        return enlarge(on ? std::optional(PanelPlace::Picture) : std::nullopt);
+    tallBottom_ = on;
+    sizeCards();
+}
+
+/// Featured curves take the centre card's room as well as their own.
+void LabPage::showCards() {
+    const bool wideCurves = parts_.panels->featured().place == PanelPlace::Curves;
+    const auto allows = [this](PanelPlace place) { return enlarged_.value_or(place) == place; };
+    formCard_->setVisible(!enlarged_ && formShown_.isChecked());
+    centreCard_->setVisible(allows(PanelPlace::Picture) && !wideCurves);
+    rightColumn_->setVisible(allows(PanelPlace::Curves));
+    metricsCard_->setVisible(!enlarged_ && !wideCurves && metricsShown_.isChecked());
+    columns_->setVisible(enlarged_ != PanelPlace::Lower);
+    bottomCard_->setVisible(allows(PanelPlace::Lower));
+    sizeCards();
+}
+
+bool LabPage::eventFilter(QObject* watched, QEvent* event) {
+    if (event->type() != QEvent::MouseButtonDblClick || !watched->isWidgetType()) return false;
+    const auto* clicked = static_cast<QWidget*>(watched);
+    const bool inCurves = rightColumn_->isAncestorOf(clicked);
+    // A button or field keeps its own double click.
+    if (inCurves && clicked->focusPolicy() & Qt::TabFocus && clicked->parent() != parts_.panels->curves())
+        return false;
+    const PanelPlace place = inCurves                             ? PanelPlace::Curves
+                             : centreCard_->isAncestorOf(clicked) ? PanelPlace::Picture
+                                                                  : PanelPlace::Lower;
+    enlarge(enlarged_ ? std::nullopt : std::optional(place));
+    return true;
+}
+
+}  // namespace rondo::ui

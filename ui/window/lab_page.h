@@ -1,0 +1,84 @@
+#pragma once
+
+#include <QAction>
+#include <QWidget>
+#include <optional>
+#include <vector>
+
+#include "ui/draw/theme.h"
+#include "ui/window/panel_tabs.h"
+#include "ui/window/session.h"
+
+class QSplitter;
+
+namespace rondo::ui {
+
+class SetupForm;
+class ViewSwitch;
+
+/// The Lab's cards: the form on the left; the main view, the curves and the metrics beside it; the tabs below
+/// them. Sizes depend only on the window, the theme and the user's dragging, never on a card's contents. The
+/// projector theme leaves out the form and the metrics. Thread: GUI only.
+class LabPage final : public QWidget {
+    Q_OBJECT
+  public:
+    struct Parts {
+        SetupForm* form;
+        QWidget* hint;  ///< beside the switch of the main view
+        QWidget* metrics;
+        PanelTabs* panels;
+    };
+    LabPage(const Parts& parts, Session& session);
+    void setTheme(const Theme& theme);
+    /// Adds the entries that show or hide the form and the metrics.
+    void fillMenu(QMenu& menu);
+    /// Reads the cards' proportions from the session, where every drag stores them.
+    void restore();
+
+    bool showsForm() const { return formShown_.isChecked(); }
+    void showForm(bool on) { formShown_.setChecked(on); }
+    /// Shows the form unless the theme leaves it out.
+    void showUsualForm() { showForm(!theme_.sparse); }
+    /// Lets one card fill the Lab; without a place, shows all cards again. A double click on a tab, the
+    /// topology or the curves does the same.
+    void enlarge(std::optional<PanelPlace> place);
+    bool enlarged() const { return enlarged_.has_value(); }
+    /// Gives the card that holds this panel more room, or takes that room back.
+    void makeRoomFor(const QWidget& panel, bool on);
+    /// The widgets that Tab stops at, in reading order.
+    std::vector<QWidget*> tabStops() const;
+
+  Q_SIGNALS:
+    /// tabStops() has changed.
+    void rebuilt();
+
+  protected:
+    bool eventFilter(QObject* watched, QEvent* event) override;
+    void resizeEvent(QResizeEvent* event) override;
+
+  private:
+    /// The fractions of the width and the height that the right column and the bottom card take.
+    struct Proportions {
+        double right, bottom;
+    };
+    void makeCards();
+    void watchDoubleClicks();
+    void showCards();
+    void sizeCards();
+    void onDragged();
+    Proportions& proportions() { return theme_.sparse ? projected_ : usual_; }
+
+    const Parts parts_;
+    Session& session_;
+    Theme theme_ = Theme::light();
+    ViewSwitch* switch_;
+    QWidget *formCard_ = nullptr, *strip_ = nullptr, *centreCard_ = nullptr, *rightColumn_ = nullptr;
+    QWidget *metricsCard_ = nullptr, *bottomCard_ = nullptr;
+    QSplitter *columns_ = nullptr, *rows_ = nullptr;
+    Proportions usual_{0.335, 0.34}, projected_{0.34, 0.33};
+    std::optional<PanelPlace> enlarged_;
+    bool tallBottom_ = false;
+    QAction formShown_, metricsShown_;
+};
+
+}  // namespace rondo::ui

@@ -1,0 +1,85 @@
+#include <QHBoxLayout>
+#include <QMenuBar>
+#include <QPushButton>
+
+#include "ui/window/comparison.h"
+#include "ui/window/comparison_files.h"
+#include "ui/window/frame.h"
+#include "ui/window/home_places.h"
+#include "ui/window/hosted_class.h"
+#include "ui/window/lab_page.h"
+#include "ui/window/learn_menu.h"
+#include "ui/window/lesson_guide.h"
+#include "ui/window/main_window.h"
+#include "ui/window/manual_window.h"
+#include "ui/window/menus.h"
+#include "ui/window/picture_menu.h"
+#include "ui/window/recorded_runs.h"
+#include "ui/window/speed_button.h"
+#include "ui/window/status_figures.h"
+
+namespace rondo::ui {
+
+void MainWindow::makeMenus() {
+    QMenu* file = menuBar()->addMenu(tr("&File"));
+    file->setToolTipsVisible(true);
+    files_->fillMenu(*file, *presetsMenu_);
+    file->addSeparator();
+    recordedRuns_->fillMenu(*file);
+    comparisonFiles_->fillMenu(*file);
+    file->addSeparator();
+    pictures_->fillMenu(*file);
+    file->addSeparator();
+    file->addAction(tr("&Quit"), this, &MainWindow::close)->setShortcut(QKeySequence::Quit);
+    edit_ = new EditMenu(document_, this);
+    menuBar()->addMenu(edit_);
+    QMenu* run = menuBar()->addMenu(tr("&Run"));
+    run->setToolTipsVisible(true);
+    const auto& [go, step, stop, reset, replay] = transport_->actions();
+    run->addActions({go, step, stop, reset, replay});
+    run->addMenu(topBar().speedButton()->menu());
+    run->addSeparator();
+    run->addMenu(topologies_);
+    run->addSeparator();
+    (new CheckpointActions(*this, controller_, *starter_, session_))->fillMenu(*run);
+    run->addSeparator();
+    const auto& [keep, baseline, all, knee] = comparison_->actions();
+    run->addActions({keep, baseline, all, knee});
+    QMenu* room = menuBar()->addMenu(tr("&Class"));
+    room->setObjectName(QStringLiteral("classMenu"));
+    hosted_->fillMenu(*room);
+    room->addAction(lessons_->namesAction());
+    room->addSeparator();
+    joined_->fillMenu(*room);
+    QMenu* view = menuBar()->addMenu(tr("&View"));
+    frame_->fillMenu(*view);
+    view->addAction(tr("S&earch"), home_, &HomePlaces::startSearch)->setShortcut(Qt::CTRL | Qt::Key_K);
+    view->addSeparator();
+    panels_->fillMenu(*view->addMenu(tr("P&anels")));
+    lab_->fillMenu(*view);
+    view->addSeparator();
+    view_ = new ViewMenu(*this, session_, focus_);
+    view_->fill(*view);
+    learn_ = new LearnMenu(*lessons_, glossary_, places_.resources + QStringLiteral("/lessons"), this);
+    menuBar()->addMenu(learn_);
+    connect(learn_, &LearnMenu::homeWanted, this, [this] { showPlace(Place::Home); });
+    QMenu* help = menuBar()->addMenu(tr("&Help"));
+    help->addAction(tr("&Manual"), this,
+                    [this] { (new ManualWindow(places_.resources + "/manual", theme_, this))->show(); });
+    fillHelpMenu(*help, *this);
+}
+
+/// The free end of the menu bar shows the class and the frame times in every place, without taking any room.
+void MainWindow::makeMenuCorner() {
+    figures_ = new StatusFigures(store_, this);
+    auto* corner = new QWidget(menuBar());
+    corner->setObjectName(QStringLiteral("menuCorner"));
+    auto* row = new QHBoxLayout(corner);
+    row->setContentsMargins(0, 0, 8, 0);
+    for (QWidget* part : std::initializer_list<QWidget*>{joined_->link(), hosted_->roster(), figures_})
+        row->addWidget(part);
+    menuBar()->setNativeMenuBar(false);
+    menuBar()->setCornerWidget(corner);
+}
+
+}  // namespace rondo::ui

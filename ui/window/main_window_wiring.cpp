@@ -1,0 +1,187 @@
+#include <QPushButton>
+#include <QStatusBar>
+#include <QTabBar>
+
+#include "ui/panels/comparison_panel.h"
+#include "ui/panels/message_bar.h"
+#include "ui/panels/metrics_card.h"
+#include "ui/panels/race_panel.h"
+#include "ui/room/join_card.h"
+#include "ui/setup/layer_measurement.h"
+#include "ui/setup/setup_form.h"
+#include "ui/timeline/timeline_view.h"
+#include "ui/window/canvas_menu.h"
+#include "ui/window/class_questions.h"
+#include "ui/window/comparison.h"
+#include "ui/window/comparison_files.h"
+#include "ui/window/fault_menu.h"
+#include "ui/window/frame.h"
+#include "ui/window/home_places.h"
+#include "ui/window/hosted_class.h"
+#include "ui/window/lab_page.h"
+#include "ui/window/last_recording.h"
+#include "ui/window/learn_menu.h"
+#include "ui/window/lesson_guide.h"
+#include "ui/window/main_window.h"
+#include "ui/window/menus.h"
+#include "ui/window/model_questions.h"
+#include "ui/window/picture_menu.h"
+#include "ui/window/preset_guide.h"
+#include "ui/window/recorded_runs.h"
+#include "ui/window/status_figures.h"
+#include "ui/window/training_place.h"
+
+namespace rondo::ui {
+
+void MainWindow::connectRuns() {
+    connect(&controller_, &RunController::message, messages_, &MessageBar::show);
+    connect(&controller_, &RunController::stateChanged, comparison_, &Comparison::refresh);
+    connect(&controller_, &RunController::stateChanged, this, &MainWindow::showNote);
+    connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
+        if (!changes.reset) return;
+        focus_.clear();  // the next run may not have that worker or moment
+        showTask();
+    });
+    connect(&document_, &SettingsDocument::changed, this, [this] {
+        metrics_->setPreview(document_.resolved());
+        showTask();
+        showNote();
+    });
+    connect(&document_, &SettingsDocument::settingsAdjusted, this,
+            [this, last = QString()](const QString& text) mutable {
+                if (!text.isEmpty() || statusBar()->currentMessage() == last) showStatus(text);
+                last = text;
+            });
+    connect(transport_, &Transport::runWanted, this, &MainWindow::startRun);
+    connect(transport_, &Transport::stepWanted, this, [this] {
+        if (!lessons_->holdsRun()) starter_->step();
+    });
+    connect(starter_, &RunStarter::starting, this, &MainWindow::onStarting);
+    connect(series_, &RunSeries::kept, this, [this](const QString& name) {
+        panels_->get<ComparisonPanel>().showLatest();
+        showStatus(tr("Kept %1 for comparison.").arg(name));
+    });
+    connect(comparison_, &Comparison::started, this, [this](double target) {
+        panels_->show({QStringLiteral("compare")});
+        if (target > 0) panels_->get<ComparisonPanel>().setTarget(target);
+    });
+    connect(comparison_, &Comparison::loadStarted, this,
+            [this] { panels_->show({QStringLiteral("serving")}); });
+    connect(topologies_, &TopologyMenu::chosen, this, [this] { showPlace(Place::Lab); });
+}
+
+void MainWindow::connectFiles() {
+    const auto open = [this](const QString& file) { files_->open(file); };
+    connect(files_, &SettingsFiles::statusMessage, this, &MainWindow::showStatus);
+    connect(files_, &SettingsFiles::replaced, this, &MainWindow::onReplaced);
+    connect(files_, &SettingsFiles::dataOpened, this, [this] {
+        if (starter_->mayBegin()) startRun();
+    });
+    connect(files_, &SettingsFiles::takenFromRun, trainingPlace_, &TrainingPlace::forgetSettings);
+    for (const auto replaced : {&SettingsFiles::takenFromRun, &SettingsFiles::replaced})
+        connect(files_, replaced, form_, &SetupForm::showTop);
+    connect(files_, &SettingsFiles::opening, recording_, &LastRecording::forget);
+    connect(files_, &SettingsFiles::recordingChosen, this, [this] { showPlace(Place::Lab); });
+    connect(files_, &SettingsFiles::comparisonChosen, comparisonFiles_, &ComparisonFiles::open);
+    connect(comparisonFiles_, &ComparisonFiles::opened, this,
+            [this] { panels_->show({QStringLiteral("compare")}); });
+    connect(comparisonFiles_, &ComparisonFiles::statusMessage, this, &MainWindow::showStatus);
+    connect(recordedRuns_, &RecordedRuns::statusMessage, this, &MainWindow::showStatus);
+    connect(recordedRuns_, &RecordedRuns::chosen, this, open);
+    connect(recordedRuns_, &RecordedRuns::listWanted, this, [this] { showPlace(Place::Runs); });
+    connect(presetsMenu_, &PresetsMenu::chosen, presets_, &PresetGuide::open);
+    connect(presets_, &PresetGuide::opened, this, &MainWindow::onExampleOpened);
+    connect(home_, &HomePlaces::fileChosen, this, open);
+    connect(home_, &HomePlaces::newExperimentWanted, files_, &SettingsFiles::startNew);
+    connect(home_, &HomePlaces::presetChosen, presets_, &PresetGuide::open);
+    connect(home_, &HomePlaces::firstRunWanted, this, [this](const Preset& preset) {
+        if (presets_->open(preset) && starter_->mayBegin()) startRun();
+    });
+}
+
+void MainWindow::connectLessons() {
+    const auto showUsualForm = [this] {
+        if (!frame_->hasSidePane()) lab_->showUsualForm();
+    };
+    connect(home_, &HomePlaces::lessonChosen, this, &MainWindow::openLesson);
+    connect(home_, &HomePlaces::termChosen, learn_, &LearnMenu::showTerm);
+    connect(lessons_, &LessonGuide::opened, this, [this] {
+        panels_->reset();
+        lab_->showForm(false);
+    });
+    connect(lessons_, &LessonGuide::started, this,
+            [this](const QString& title) { kept_.startExperiment(title); });
+    connect(lessons_, &LessonGuide::pageEntered, this, [this] { showPlace(Place::Lab); });
+    connect(lessons_, &LessonGuide::closed, this, showUsualForm);
+    connect(lessons_, &LessonGuide::formWanted, lab_, &LabPage::showForm);
+    connect(questions_, &ClassQuestions::asked, this, [this] {
+        if (!showsRun(place())) showPlace(Place::Lab);
+        lab_->showForm(false);
+    });
+    connect(questions_, &ClassQuestions::paneHidden, this, showUsualForm);
+}
+
+void MainWindow::connectClass() {
+    const auto showClass = [this] { showPlace(Place::Class); };
+    connect(&controller_, &RunController::roomEvents, &room_, &RoomKeeper::take);
+    connect(&room_.store(), &RoomStore::changed, this, [this] {
+        focus_.setMachines(room_.store().machines());
+        showNote();
+    });
+    connect(trainingPlace_, &TrainingPlace::classWanted, this, showClass);
+    connect(hosted_, &HostedClass::panelWanted, this, showClass);
+    connect(hosted_, &HostedClass::statusMessage, this, &MainWindow::showStatus);
+    connect(joined_, &JoinedClass::cardsWanted, this, showClass);
+    connect(joined_, &JoinedClass::watching, this, [this] {
+        showPlace(Place::Lab);
+        panels_->get<TimelineView>().follow();
+    });
+    connect(joined_, &JoinedClass::troubled, this, [this, showClass](const QString& text) {
+        if (place() != Place::Class) messages_->offer(text, tr("Show class"), showClass);
+    });
+    connect(joined_, &JoinedClass::recovered, messages_, &MessageBar::withdraw);
+    connect(figures_, &StatusFigures::refreshed, joined_->watchCard(), &JoinCard::setLost);
+}
+
+void MainWindow::connectWindow() {
+    connect(frame_, &Frame::painted, this, &MainWindow::firstFramePainted, Qt::QueuedConnection);
+    connect(this, &MainWindow::firstFramePainted, recordedRuns_, &RecordedRuns::checkSpace);
+    connect(this, &MainWindow::firstFramePainted, &controller_, &RunController::warmUp);
+    connect(frame_, &Frame::placeChanged, this, [this](Place now) {
+        if (now == Place::Lab && focusWidget() != topBar().placeTabs()) topBar().runButton()->setFocus();
+    });
+    connect(panels_, &PanelTabs::placeWanted, frame_, &Frame::showPlace);
+    connect(form_, &SetupForm::settingWanted, this, [this] {
+        showPlace(Place::Lab);
+        lab_->showForm(true);
+    });
+    connect(view_, &ViewMenu::themeChosen, this, &MainWindow::setTheme);
+    connect(view_, &ViewMenu::healthWanted, figures_, &StatusFigures::setVisible);
+    figures_->setVisible(view_->showsHealth());
+    const auto hideAttack = [this] { form_->hideSection(focus_.liarsHidden() ? "attack" : ""); };
+    connect(&focus_, &Focus::liarsHiddenChanged, form_, hideAttack);
+    hideAttack();
+}
+
+void MainWindow::connectPanels() {
+    const auto showError = [this](const QString& why) { messages_->show(Severity::Error, why); };
+    auto* faults = new FaultMenu({store_, focus_, controller_, document_}, this);
+    connect(faults, &FaultMenu::statusMessage, this, &MainWindow::showStatus);
+    connect(faults, &FaultMenu::added, form_, &SetupForm::reveal);
+    new CanvasMenu(*this, *panels_, *faults, document_, focus_);
+    for (const Panel& panel : panels_->table())
+        if (const auto* compare = qobject_cast<ComparisonPanel*>(panel.widget))
+            connect(compare, &ComparisonPanel::exportWanted, pictures_,
+                    [this, &panel] { pictures_->saveTable(panel); });
+    auto* race = &panels_->get<RacePanel>();
+    connect(race, &RacePanel::saveWanted, pictures_, [this](const QString& name, const QByteArray& bytes) {
+        pictures_->askAndSave(tr("schedule"), name, bytes);
+    });
+    connect(race, &RacePanel::enlargeWanted, lab_, [this, race](bool on) { lab_->makeRoomFor(*race, on); });
+    new ModelQuestions(*panels_, controller_, this);
+    auto* measurement = new LayerMeasurement(places_.engine.file, document_, this);
+    measurement->serve(form_->stages());
+    connect(measurement, &LayerMeasurement::failed, this, showError);
+}
+
+}  // namespace rondo::ui
