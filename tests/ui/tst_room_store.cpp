@@ -174,17 +174,17 @@ class tst_room_store final : public QObject {
         QTest::addColumn<QString>("why");
         QTest::addColumn<QString>("line");
         QTest::newRow("no class") << -1 << "none is open"
-                                  << "none is open";
-        QTest::newRow("none") << 0 << "need 4 machines, but none is ready"
-                              << "0 of the 4 machines";
-        QTest::newRow("one") << 1 << "need 4 machines, but 1 is ready"
-                             << "1 of the 4 machines it needs is";
-        QTest::newRow("three") << 3 << "and 3 are ready"
-                               << "3 of the 4 machines it needs are ready";
+                                  << "No class is open";
+        QTest::newRow("none") << 0 << "needs 4 machines, but none is ready"
+                              << "0 of 4 machines";
+        QTest::newRow("one") << 1 << "needs 4 machines, but 1 is ready"
+                             << "1 of 4 machines is";
+        QTest::newRow("three") << 3 << "but 3 are ready"
+                               << "3 of 4 machines are ready";
         QTest::newRow("all") << 4 << ""
                              << "All 4 machines are ready.";
         QTest::newRow("more") << 6 << ""
-                              << "6 machines are ready; The run uses the first 4.";
+                              << "6 machines are ready. The run uses the first 4.";
     }
     void missingMachinesOfALabRun_areCounted() {
         QFETCH(int, ready);
