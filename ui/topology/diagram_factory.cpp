@@ -1,9 +1,20 @@
 #include "ui/topology/data_parallel_diagram.h"
 #include "ui/topology/diagram.h"
+#include "ui/topology/federated_diagram.h"
+#include "ui/topology/gossip_diagram.h"
+#include "ui/topology/mesh_diagram.h"
+#include "ui/topology/pipeline_diagram.h"
+#include "ui/topology/serving_diagram.h"
 
 namespace rondo::ui {
 
 std::unique_ptr<Diagram> makeDiagram(const DiagramScene& scene) {
+    const AlgorithmTraits traits = traitsOf(scene.spec());
+    if (traits.layout == RankLayout::Dispatcher) return makeServingDiagram(scene);
+    if (traits.hasClients()) return makeFederatedDiagram(scene);
+    if (traits.layout == RankLayout::Neighbours) return makeGossipDiagram(scene);
+    if (traits.shardsLayers && traits.mesh.data * traits.mesh.tensor == 1) return makePipelineDiagram(scene);
+    if (traits.shardsModel()) return makeMeshDiagram(scene);
     return makeDataParallelDiagram(scene);
 }
 

@@ -1,0 +1,279 @@
+#include "ui/topology/federated_diagram.h"
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+
+#include "engine/algorithms/updates/client_choice.h"
+#include "engine/robustness/attacks.h"
+#include "ui/draw/number_text.h"
+#include "ui/topology/federated_devices.h"
+#include "ui/tr.h"
+
+namespace rondo::ui {
+
+namespace {
+
+class FederatedDiagram final : public Diagram {
+  public:
+    explicit FederatedDiagram(const DiagramScene& scene)
+        : Diagram(scene), settings_(*clientsOf(scene.spec())), clients_(static_cast<int>(settings_.clients)) {
+        if (scene.thumbnail) thumbnailAttackers_ = selectAttackers(scene.spec());
+    }
+
+    bool follow(const RunStore::Changes& changes) override { return changes.has<ClientsDescribed>(); }
+
+    void paintStatic(QPainter& painter, LabelPlacer& labels) const override {
+        for (int client = 0; client < grid_.shown; ++client)
+            paintDevice(painter, scene_.theme, grid_.boxOf(client),
+                        {.samples = samplesOf(client), .dimmed = true});
+        labels.reserve(grid_.bounds());
+    }
+
+    void paintLive(QPainter& painter, LabelPlacer& labels) const override {
+        const FederatedRound round = this->round();
+        paintBottleneck(painter);
+        paintWires(painter, round);
+        paintClients(painter, round);
+        paintServer(painter, server_, scene_.theme, scene_.bottleneck.kind == BottleneckKind::Server);
+        paintServerLabels(painter, labels, round);
+        paintNotes(painter, labels);
+        paintClientKey(painter, labels, round);
+    }
+
+    QStringList title() const override {
+        const QString method = federatedMethodName(scene_.spec());
+        const bool local = traitsOf(scene_.spec()).trainsLocally();
+        return {(local ? tr("Federated learning (%1)") : tr("Large-batch training (%1)")).arg(method),
+                method};
+    }
+
+    QStringList status() const override {
+        const FederatedRound round = this->round();
+        const QString all = countText(clients_);
+        if (round.number == kNone)
+            return {tr("%1 of %2 clients per round").arg(countText(chosenPerRound(settings_)), all)};
+        const QString number = countText(stepNumber(round.number)),
+                      selected = countText(std::ssize(round.results));
+        // The results of old rounds may have been forgotten, so an empty round says nothing about selection.
+        if (round.results.empty()) return {tr("Round %1").arg(number)};
+        return {tr("Round %1 · %2 of %3 clients selected").arg(number, selected, all),
+                tr("Round %1 · %2 of %3").arg(number, selected, all), tr("Round %1").arg(number)};
+    }
+
+    QStringList legend() const override {
+        if (history().count() == 0)
+            return {tr("Each client keeps its own data; its labels appear when the run starts"),
+                    tr("Each client keeps its own data")};
+        if (scene_.theme.sparse) return {};
+        return {tr("Each device shows the label distribution of its data, which never leaves it"),
+                tr("Each device shows its label distribution")};
+    }
+
+    std::optional<std::vector<TravellingMessage>> messages() const override {
+        return std::vector<TravellingMessage>{};  // paintWires draws them along its own paths
+    }
+
+  protected:
+    DiagramLayout arrange(const QRectF& whole) override {
+        const double unit = scene_.unit();
+        QRectF area = whole;
+        keyRow_ = scene_.hasRun() ? takeKeyRow(area, scene_) : QRectF();
+        const double serverHeight = 2.5 * unit,
+                     wires = std::clamp(0.17 * area.height(), 1.6 * unit, 5 * unit);
+        grid_ = DeviceGrid::within(area.adjusted(0, serverHeight + wires, 0, 0), clients_,
+                                   scene_.theme.sparse ? 0.85 * unit : unit);
+        const double top = std::max(area.top(), grid_.origin.y() - 1.6 * wires - serverHeight);
+        server_ = QRectF(area.center().x() - 0.625 * serverHeight, top, 1.25 * serverHeight, serverHeight);
+        DiagramLayout layout;
+        layout.nodes.push_back({scene_.workers(), server_, 1, false});
+        // In real time, the ranks are the workers that host the clients.
+        if (!scene_.names().clients) return layout;
+        for (int client = 0; client < grid_.shown; ++client)
+            layout.nodes.push_back({client, grid_.boxOf(client), 1, false});
+        if (grid_.shown < clients_)
+            layout.nodes.push_back({grid_.shown, grid_.group, clients_ - grid_.shown, false});
+        return layout;
+    }
+
+  private:
+    const ClientHistory& history() const { return scene_.run().clients(); }
+    FederatedRound round() const { return FederatedRound::at(scene_.run(), scene_.focus.cursor()); }
+    std::span<const std::int32_t> samplesOf(int client) const {
+        return client < history().count() ? history().samplesOf(client) : std::span<const std::int32_t>();
+    }
+    bool isAttacker(int client) const {
+        return scene_.isByzantine(client) || std::ranges::binary_search(thumbnailAttackers_, client);
+    }
+    int attackers() const { return scene_.focus.liarsHidden() ? 0 : scene_.run().trust().tally().liars(); }
+    bool isLimitedByLinks() const {
+        const BottleneckKind kind = scene_.bottleneck.kind;
+        return !scene_.bottleneck.rank && (kind == BottleneckKind::Link || kind == BottleneckKind::Latency);
+    }
+    std::optional<int> slowestClient() const {
+        const std::optional<int> rank = scene_.bottleneck.rank;
+        return scene_.names().clients && rank && *rank >= 0 && *rank < clients_ ? rank : std::nullopt;
+    }
+    /// Where the wires merge, just below the server.
+    QPointF junction() const { return {server_.center().x(), server_.bottom() + 0.75 * scene_.unit()}; }
+
+    void paintBottleneck(QPainter& painter) const {
+        const std::optional<int> client = slowestClient();
+        if (!client) return;
+        const double margin = 0.2 * scene_.unit();
+        const QRectF halo = grid_.boxOf(*client).adjusted(-margin, -margin, margin, margin);
+        paintRoundedBox(painter, halo, 2 * margin, {}, faded(scene_.theme.fault, 150), 1.2 * margin);
+    }
+
+    void paintWires(QPainter& painter, const FederatedRound& round) const {
+        const Theme& theme = scene_.theme;
+        const double width = std::ssize(round.results) > 30 ? 1 : theme.lineWidth;
+        const auto stroke = [&](int client, const QColor& colour, Qt::PenStyle style) {
+            const QPainterPath wire = grid_.wire(client, junction());
+            if (isLimitedByLinks()) painter.strokePath(wire, QPen(theme.faultSoft, 4 * width));
+            painter.strokePath(wire, QPen(colour, width, style));
+        };
+        if (round.results.empty())
+            for (int client = 0; client < grid_.columns; ++client) stroke(client, theme.line, Qt::SolidLine);
+        std::set<int> drawn;
+        for (const ClientReturned& result : round.results) {
+            const UpdateFate fate = fateOf(result);
+            const int client = std::min(result.client, grid_.shown);
+            if (fate == UpdateFate::Late || fate == UpdateFate::DroppedOut || !drawn.insert(client).second)
+                continue;
+            const bool alone = client < grid_.shown, rejected = alone && fate == UpdateFate::Rejected;
+            const QColor colour = alone && isAttacker(client) ? theme.fault
+                                  : rejected                  ? theme.line
+                                                              : theme.communication;
+            stroke(client, colour, rejected ? Qt::DashLine : Qt::SolidLine);
+            if (alone && scene_.showsMoment()) paintTransfer(painter, result);
+        }
+        const QColor trunk = isLimitedByLinks() ? theme.fault
+                             : drawn.empty()    ? theme.line
+                                                : theme.communication;
+        paintArrow(painter, {{}, junction(), {junction().x(), server_.bottom() + 2}},
+                   {trunk, 1.6 * theme.lineWidth});
+    }
+
+    /// The model on its way to the client, or the update on its way back.
+    void paintTransfer(QPainter& painter, const ClientReturned& result) const {
+        const auto progress = [this](Nanoseconds begin, Nanoseconds end) {
+            return end > begin ? (scene_.moment() - secondsOf(begin)) / secondsOf(end - begin) : -1;
+        };
+        for (const double along :
+             {1 - progress(result.begin, result.received), progress(result.trained, result.stamp.at)})
+            if (along > 0 && along < 1)
+                paintMessageDot(painter, grid_.wire(result.client, junction()).pointAtPercent(along),
+                                scene_.theme.communication, scene_.theme);
+    }
+
+    void paintClients(QPainter& painter, const FederatedRound& round) const {
+        std::vector<std::optional<UpdateFate>> fates(static_cast<std::size_t>(grid_.shown));
+        int selectedInGroup = 0, attackersInGroup = attackers();
+        for (const ClientReturned& result : round.results) {
+            if (result.client >= grid_.shown)
+                ++selectedInGroup;
+            else if (result.client >= 0)
+                fates[static_cast<std::size_t>(result.client)] = fateOf(result);
+        }
+        for (int client = 0; client < grid_.shown; ++client) {
+            const std::optional<UpdateFate> fate = fates[static_cast<std::size_t>(client)];
+            const bool attacker = isAttacker(client);
+            attackersInGroup -= attacker ? 1 : 0;
+            if (fate || attacker)
+                paintDevice(painter, scene_.theme, grid_.boxOf(client),
+                            {samplesOf(client), fate, attacker, !fate || fate == UpdateFate::DroppedOut});
+        }
+        if (grid_.group.isEmpty()) return;
+        QStringList wordings{countedText(clients_ - grid_.shown, tr("1 more client"), tr("%1 more clients"))};
+        if (selectedInGroup > 0)
+            wordings.prepend(tr("%1 · %2 selected").arg(wordings.first(), countText(selectedInGroup)));
+        if (attackersInGroup > 0)
+            wordings.prepend(tr("%1 · %2 Byzantine").arg(wordings.first(), countText(attackersInGroup)));
+        paintNodeCard(painter, scene_, grid_.group, true);
+        paintNodeText(painter, scene_, grid_.group, wordings, TextStyle::Caption, scene_.theme.text);
+    }
+
+    /// One of the two lines of text beside the server.
+    QRectF serverLine(int line) const {
+        const double height = server_.height() / 2, margin = 0.3 * scene_.unit();
+        return {server_.left() - margin, server_.top() + line * height, server_.width() + 2 * margin, height};
+    }
+
+    void paintServerLabels(QPainter& painter, LabelPlacer& labels, const FederatedRound& round) const {
+        const QString rule = aggregationName(scene_.spec());
+        labels.paint(
+            painter, scene_.theme,
+            {{tr("Server · %1").arg(rule), rule}, serverLine(0), {LabelSide::Right}, LabelTone::Strong});
+        if (round.results.empty()) return;
+        const QString used = countText(round.count(UpdateFate::Aggregated)),
+                      all = countText(std::ssize(round.results));
+        labels.paint(
+            painter, scene_.theme,
+            {{tr("%1 of %2 updates aggregated").arg(used, all), tr("%1 of %2 aggregated").arg(used, all)},
+             serverLine(1),
+             {LabelSide::Right}});
+    }
+
+    /// The two most important facts about attackers, privacy and the bottleneck, left of the server.
+    void paintNotes(QPainter& painter, LabelPlacer& labels) const {
+        std::vector<std::pair<QStringList, LabelTone>> notes;
+        const QString attack = attackName(scene_.spec());
+        if (const int count = attackers(); count > 0) {
+            const QString who = countedText(count, tr("1 Byzantine client"), tr("%1 Byzantine clients"));
+            notes.push_back({{tr("%1 · %2").arg(attack, who), who}, LabelTone::Alert});
+        } else if (!scene_.hasRun() && !attack.isEmpty()) {
+            notes.push_back({{tr("Attack: %1").arg(attack)}, LabelTone::Alert});
+        }
+        if (std::holds_alternative<DifferentialPrivacySpec>(scene_.spec().privacy))
+            notes.emplace_back(privacyWordings(), LabelTone::Pill);
+        if (const std::optional<int> client = slowestClient())
+            notes.push_back({{tr("Slowest: client %1").arg(*client)}, LabelTone::Alert});
+        if (isLimitedByLinks())
+            notes.push_back({{tr("Limited by the clients' links"), tr("Slow links")}, LabelTone::Alert});
+        for (int line = 0; line < std::min<int>(2, std::ssize(notes)); ++line) {
+            const auto& [wordings, tone] = notes[static_cast<std::size_t>(line)];
+            // Plates are higher than a line, so the second one moves down a little.
+            const QRectF anchor = serverLine(line).translated(0, (0.1 + 0.25 * line) * scene_.unit());
+            labels.paint(painter, scene_.theme, {wordings, anchor, {LabelSide::Left}, tone});
+        }
+    }
+
+    QStringList privacyWordings() const {
+        const auto& measured = scene_.run().all<TrustMeasured>();
+        const auto after = std::partition_point(measured.begin(), measured.end(), [this](const auto& one) {
+            return !scene_.focus.cursor() || secondsOf(one.stamp.at) <= *scene_.focus.cursor();
+        });
+        if (after == measured.begin() || !std::isfinite(std::prev(after)->epsilon))
+            return {tr("Differential privacy")};
+        const QString epsilon = significantText(std::prev(after)->epsilon);
+        return {tr("Differential privacy · ε = %1").arg(epsilon), tr("DP · ε = %1").arg(epsilon)};
+    }
+
+    void paintClientKey(QPainter& painter, LabelPlacer& labels, const FederatedRound& round) const {
+        std::vector<KeyEntry> entries;
+        if (history().count() > 0) entries.push_back(labelKey(scene_, history().labels()));
+        if (attackers() > 0) entries.push_back(byzantineKey(scene_.theme));
+        for (const UpdateFate fate :
+             {UpdateFate::Rejected, UpdateFate::DroppedOut, UpdateFate::Late, UpdateFate::Aggregated}) {
+            if (round.count(fate) > 0) fatesSeen_.insert(fate);
+            if (fatesSeen_.contains(fate)) entries.push_back(fateKey(scene_.theme, fate));
+        }
+        paintKey(painter, labels, scene_, keyRow_, entries);
+    }
+
+    const ClientsSpec settings_;
+    const int clients_;
+    std::vector<std::int32_t> thumbnailAttackers_;
+    DeviceGrid grid_;
+    QRectF server_, keyRow_;
+    mutable std::set<UpdateFate> fatesSeen_;  ///< they stay in the key, so that it does not flicker
+};
+
+}  // namespace
+
+std::unique_ptr<Diagram> makeFederatedDiagram(const DiagramScene& scene) {
+    return std::make_unique<FederatedDiagram>(scene);
+}
+
+}  // namespace rondo::ui

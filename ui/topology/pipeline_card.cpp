@@ -1,0 +1,164 @@
+#include "ui/topology/pipeline_card.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "ui/draw/number_text.h"
+#include "ui/draw/phases.h"
+#include "ui/topology/diagram_key.h"
+#include "ui/tr.h"
+
+namespace rondo::ui {
+
+StageCard::StageCard(const DiagramScene& scene, const PipelineStages& stages, const DiagramNode& node,
+                     int layerRows)
+    : scene_(scene), stages_(stages), node_(node) {
+    const double unit = scene.unit(), pad = std::min(0.55 * unit, 0.08 * node.box.width());
+    QRectF rest = node.box.adjusted(pad, 0.2 * unit, -pad, -0.2 * unit);
+    const auto take = [&](double height, double gap) {
+        const QRectF row(rest.topLeft(), QSizeF(rest.width(), height * unit));
+        rest.setTop(row.bottom() + gap * unit);
+        return row;
+    };
+    const double text = scene.thumbnail ? 0.2 : 1.25;
+    name_ = take(text, 0.1);
+    // The layers may use half of what the other rows leave; the stack gets the rest.
+    rows_ = std::clamp(static_cast<int>((rest.height() / unit - 2.7 - text) / 2 / 1.3), 1,
+                       std::max(1, layerRows));
+    layers_ = take(1.3 * rows_, 0.3);
+    pass_ = take(1.25, 0.15);
+    bar_ = take(0.45, 0.45);
+    bytes_ = QRectF(rest.left() - pad, rest.bottom() - text * unit, rest.width() + 2 * pad, text * unit);
+    stack_ = QRectF(rest.topLeft(), QPointF(rest.right(), std::max(rest.top(), bytes_.top())));
+}
+
+LayerRange StageCard::layersOf(int chunk) const {
+    return {stages_.layersOf(node_.rank, chunk).first,
+            stages_.layersOf(node_.rank + node_.count - 1, chunk).end};
+}
+
+int StageCard::rowsOf(int chunk) const {
+    const LayerRange layers = layersOf(chunk);
+    return std::clamp(rows_ / chunks(), 1, std::max(1, layers.end - layers.first));
+}
+
+QRectF StageCard::chunkBox(int chunk) const {
+    const double height = layers_.height() / chunks();
+    return {layers_.left(), layers_.top() + chunk * height, layers_.width(),
+            std::min(height, rowsOf(chunk) * layers_.height() / rows_)};
+}
+
+double StageCard::boundaryAt(int chunk, int layer) const {
+    const LayerRange layers = layersOf(chunk);
+    const QRectF box = chunkBox(chunk);
+    return box.top() + box.height() * (layer - layers.first) / std::max(1, layers.end - layers.first);
+}
+
+PipelineStages::Stored StageCard::stored() const {
+    PipelineStages::Stored most;
+    for (int stage = node_.rank; stages_.plan() && node_.holds(stage); ++stage) {
+        const PipelineStages::Stored one = stages_.storedBy(stage);
+        most = {std::max(most.now, one.now), std::max(most.peak, one.peak),
+                std::max(most.peakBytes, one.peakBytes)};
+    }
+    return most;
+}
+
+void StageCard::paintStatic(QPainter& painter) const {
+    paintNodeCard(painter, scene_, node_.box, node_.count > 1);
+    const QString range = rangeLabel(node_);
+    paintNodeText(painter, scene_, name_,
+                  {(node_.count > 1 ? tr("Stages %1") : tr("Stage %1")).arg(range), range}, TextStyle::Title,
+                  scene_.theme.text);
+}
+
+void StageCard::paintLive(QPainter& painter, double tallestStack) const {
+    paintNodeMarks(painter, scene_, node_);
+    if (!stages_.plan()) return;
+    paintLayers(painter);
+    paintPass(painter);
+    paintStack(painter, tallestStack);
+}
+
+void StageCard::paintLayers(QPainter& painter) const {
+    const Theme& theme = scene_.theme;
+    if (chunks() > rows_) {
+        paintRoundedBox(painter, layers_.adjusted(0, 1.5, 0, -1.5), 4, theme.accentSoft);
+        return paintNodeText(painter, scene_, layers_, {tr("%1 chunks").arg(chunks())}, TextStyle::Caption,
+                             theme.accent);
+    }
+    for (int chunk = 0; chunk < chunks(); ++chunk) {
+        const LayerRange layers = layersOf(chunk);
+        const int rows = rowsOf(chunk), count = layers.end - layers.first;
+        const QRectF box = chunkBox(chunk);
+        for (int row = 0; row < rows; ++row)
+            paintChip(painter,
+                      {box.left(), box.top() + row * box.height() / rows, box.width(), box.height() / rows},
+                      {layers.first + row * count / rows, layers.first + (row + 1) * count / rows});
+    }
+}
+
+void StageCard::paintChip(QPainter& painter, const QRectF& row, LayerRange layers) const {
+    const Theme& theme = scene_.theme;
+    const int count = layers.end - layers.first;
+    QStringList wordings{stages_.layerName(layers.first)};
+    if (count > 1)
+        wordings = {tr("%1–%2").arg(wordings.first(), stages_.layerName(layers.end - 1)),
+                    tr("%1 layers").arg(count), tr("×%1").arg(count)};
+    const bool frozen = stages_.isFrozen(layers.end - 1);
+    if (frozen) wordings.prepend(tr("%1 frozen").arg(wordings.first()));
+    paintRoundedBox(painter, row.adjusted(0, 1.5, 0, -1.5), 4, frozen ? theme.raised : theme.accentSoft,
+                    frozen ? theme.line : QColor(), 1, Qt::DashLine);
+    paintNodeText(painter, scene_, row, wordings, TextStyle::Caption,
+                  frozen ? theme.mutedText : theme.accent);
+}
+
+void StageCard::paintPass(QPainter& painter) const {
+    const Theme& theme = scene_.theme;
+    const TimeSplit shares = scene_.sharesOf(node_.rank, node_.count);
+    const bool known = shares.compute + shares.transfer + shares.waiting > 0;
+    const bool bubble = scene_.bottleneck.kind == BottleneckKind::Bubble,
+               slow = scene_.isBottleneck(node_.rank);
+    if (known) paintBusyBar(painter, theme, bar_, shares.compute, slow ? theme.fault : theme.forward, bubble);
+    if (!scene_.hasRun() || !scene_.showsMoment() || node_.count > 1) {
+        if (!known) return;
+        const QString percent = percentLabel(bubble ? 1 - shares.compute : shares.compute);
+        return paintNodeText(painter, scene_, pass_.adjusted(-2, 0, 2, 0),
+                             {(bubble ? tr("%1 idle") : tr("%1 busy")).arg(percent), percent},
+                             TextStyle::Caption, bubble || slow ? theme.faultText : theme.mutedText);
+    }
+    const std::optional<LaneSpan> span = scene_.spanOf(node_.rank);
+    if (!span || !isPass(span->phase)) {
+        const QString word = span && span->phase == Phase::Update ? tr("updating") : tr("idle");
+        return paintNodeText(painter, scene_, pass_, {word}, TextStyle::Caption, theme.mutedText);
+    }
+    const QRectF pill = boxAround(pass_.center(), std::min(pass_.width(), 3 * scene_.unit()), pass_.height());
+    const QString initial = phaseInitial(span->phase, span->fused);
+    paintRoundedBox(painter, pill, pill.height() / 2, theme.colourOf(span->phase));
+    paintNodeText(
+        painter, scene_, pill,
+        {span->microBatch == kNone ? initial : tr("%1 %2").arg(initial).arg(span->microBatch), initial},
+        TextStyle::Title, Theme::inkOn(theme.colourOf(span->phase)));
+}
+
+void StageCard::paintStack(QPainter& painter, double tallestStack) const {
+    const Theme& theme = scene_.theme;
+    const PipelineStages::Stored stored = this->stored();
+    const double slot = std::min(0.95 * scene_.unit(), stack_.height() / std::max(1.0, tallestStack));
+    const auto paintLevel = [&](double level, const QColor& colour) {
+        // Slabs that would be too thin to count merge into one bar.
+        const double slab = slot >= 3.5 ? 1 : std::max(1.0, level), gap = slot >= 3.5 ? 0.18 * slot : 0;
+        for (int i = 0; i * slab < level; ++i) {
+            const double height = std::min(slab, level - i * slab) * slot - gap;
+            const double bottom = stack_.bottom() - i * slab * slot;
+            paintRoundedBox(painter, {stack_.left(), bottom - height, stack_.width(), height}, 2, colour);
+        }
+    };
+    if (stored.now < stored.peak) paintLevel(std::min(stored.peak, tallestStack), theme.grid);
+    paintLevel(std::min(stored.now, tallestStack), theme.recompute);
+    const QString bytes = bytesText(stored.peakBytes);
+    paintNodeText(painter, scene_, bytes_.adjusted(2, 0, -2, 0), {tr("peak %1").arg(bytes), bytes},
+                  TextStyle::Caption, theme.text);
+}
+
+}  // namespace rondo::ui

@@ -1,0 +1,205 @@
+#include "ui/topology/pipeline_diagram.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "ui/draw/number_text.h"
+#include "ui/topology/diagram_key.h"
+#include "ui/topology/pipeline_card.h"
+#include "ui/tr.h"
+
+namespace rondo::ui {
+
+namespace {
+
+class PipelineDiagram final : public Diagram {
+  public:
+    explicit PipelineDiagram(const DiagramScene& scene)
+        : Diagram(scene), settings_(*stagesOf(scene.spec())), stages_(scene) {}
+
+    bool follow(const RunStore::Changes& changes) override {
+        if (changes.has<Span>()) stages_.follow();
+        return false;
+    }
+
+    void paintStatic(QPainter& painter, LabelPlacer& labels) const override {
+        for (const StageCard& card : cards_) card.paintStatic(painter);
+        const Theme& theme = scene_.theme;
+        const auto slab = [&theme](QPainter& on, const QRectF& box) {
+            paintRoundedBox(on, boxAround(box.center(), box.width(), box.height() / 2), 2, theme.recompute);
+        };
+        paintKey(painter, labels, scene_, keyRow_,
+                 {{tr("Stored activations"), slab},
+                  arrowKey(tr("Forward"), {theme.forward, theme.lineWidth}),
+                  arrowKey(tr("Backward"), {theme.backwardInput, theme.lineWidth})});
+    }
+
+    void paintLive(QPainter& painter, LabelPlacer& labels) const override {
+        double tallest = 1;
+        for (const StageCard& card : cards_) tallest = std::max(tallest, card.stored().peak);
+        for (const StageCard& card : cards_) card.paintLive(painter, tallest);
+        for (const DiagramLink& link : layout().links) paintStageLink(painter, link);
+        if (scene_.editable)
+            for (const DiagramHandle& handle : layout().handles) paintGrip(painter, handle.box);
+        paintAlerts(painter, labels, scene_, layout());
+        for (const DiagramNode& node : layout().nodes)
+            if (scene_.bottleneck.rank && scene_.isBottleneck(node.rank))
+                labels.paint(painter, scene_.theme,
+                             {{tr("Slowest stage")}, node.box, {LabelSide::Above}, LabelTone::Alert});
+        if (!layout().links.empty() && layout().links.back().twoWay)
+            labels.paintBeside(painter, scene_.theme, layout().links.back(), {tr("next chunk")},
+                               LabelTone::Pill);
+    }
+
+    QStringList title() const override {
+        const QString schedule = scheduleTitle(settings_.schedule);
+        QStringList titles{tr("Pipeline parallelism · %1").arg(schedule), tr("Pipeline · %1").arg(schedule),
+                           schedule};
+        if (settings_.recompute) titles.prepend(tr("Pipeline · %1 with recomputation").arg(schedule));
+        return titles;
+    }
+
+    QStringList status() const override {
+        const QString stages = countedText(stageCount(), tr("1 stage"), tr("%1 stages"));
+        const QString microBatches =
+            countedText(settings_.microBatches, tr("1 micro-batch"), tr("%1 micro-batches"));
+        return {tr("%1 · %2").arg(stages, microBatches), microBatches};
+    }
+
+    QStringList legend() const override {
+        if (scene_.theme.sparse) return {};
+        if (scene_.editable && !layout().handles.empty())
+            return {tr("Drag a grip onto a layer to move the boundary between two stages")};
+        return {tr("A stage stores each micro-batch's activations until its backward pass")};
+    }
+
+    QString tipAt(QPointF point) const override {
+        const DiagramNode* node = layout().nodeAt(point);
+        if (!node || node->count > 1 || !stages_.plan()) return {};
+        QStringList layers;
+        for (int chunk = 0; chunk < stages_.plan()->chunks(); ++chunk)
+            layers << layersText(scene_.resolved().model(), stages_.layersOf(node->rank, chunk));
+        const PipelineStages::Stored stored = stages_.storedBy(node->rank);
+        return tr("%1\nLayers: %2\nPeak activations: %3 (micro-batches: %4)")
+            .arg(scene_.nameOf(node->rank), layers.join(QStringLiteral(" + ")), bytesText(stored.peakBytes))
+            .arg(stored.peak);
+    }
+
+  protected:
+    DiagramLayout arrange(const QRectF& whole) override {
+        const double unit = scene_.unit();
+        QRectF area = whole;
+        keyRow_ = takeKeyRow(area, scene_);
+        area.adjust(0.6 * unit, scene_.thumbnail && !wraps() ? 0 : 1.7 * unit, -0.6 * unit, 0);
+        DiagramLayout layout;
+        layout.nodes =
+            groupIndices(stageCount(), static_cast<int>(area.width() / (4.4 * unit)), scene_.outliers());
+        const auto count = static_cast<double>(layout.nodes.size());
+        const double gap = std::clamp(0.27 * area.width() / count, unit, 4 * unit);
+        const double width = std::clamp((area.width() - (count - 1) * gap) / count, 1.0, 10 * unit);
+        const QRectF row =
+            boxAround(area.center(), count * (width + gap) - gap, std::min(area.height(), 23 * unit));
+        QRectF box(row.topLeft(), QSizeF(width, row.height()));
+        const int layerRows = maxLayersOfAStage();
+        cards_.clear();
+        for (DiagramNode& node : layout.nodes) {
+            node.box = box;
+            node.round = false;
+            cards_.emplace_back(scene_, stages_, node, layerRows);
+            box.translate(width + gap, 0);
+        }
+        addLinks(layout);
+        if (stages_.plan() && std::ssize(layout.nodes) == stageCount()) addHandles(layout, gap);
+        return layout;
+    }
+
+  private:
+    int stageCount() const { return meshOf(scene_.spec()).pipeline; }
+
+    /// True if the last stage passes its output back to the first, which holds the next chunk.
+    bool wraps() const { return stages_.plan() && stages_.plan()->chunks() > 1 && stageCount() > 1; }
+
+    int maxLayersOfAStage() const {
+        if (!stages_.plan()) return 1;
+        int most = 1;
+        for (const LayerRange& part : stages_.plan()->parts) most = std::max(most, part.end - part.first);
+        return most * stages_.plan()->chunks();
+    }
+
+    void addLinks(DiagramLayout& layout) const {
+        const double unit = scene_.unit(), y = cards_.front().passBox().center().y();
+        for (std::size_t i = 1; i < layout.nodes.size(); ++i) {
+            const int stage = layout.nodes[i].rank;
+            const double left = layout.nodes[i - 1].box.right() + 3, right = layout.nodes[i].box.left() - 3;
+            layout.links.push_back({{stage - 1, stage}, {left, y}, {right, y}});
+            layout.links.push_back({{stage, stage - 1}, {right, y + 1.3 * unit}, {left, y + 1.3 * unit}});
+        }
+        if (!wraps() || layout.nodes.size() < 2) return;
+        const auto above = [](const DiagramNode& node) {
+            return QPointF(node.box.center().x(), node.box.top() - 7);
+        };
+        layout.links.push_back({{stageCount() - 1, 0},
+                                above(layout.nodes.back()),
+                                above(layout.nodes.front()),
+                                {0, -0.65 * unit},
+                                true});
+    }
+
+    /// A grip rests between two cards. Its other stops lie between the layers that these cards list.
+    void addHandles(DiagramLayout& layout, double gap) const {
+        const StagePlan& plan = *stages_.plan();
+        const double unit = scene_.unit();
+        const auto cardOf = [&](int part) -> const StageCard& {
+            return cards_[static_cast<std::size_t>(plan.stageOf(part))];
+        };
+        for (int part = 0; part + 1 < std::ssize(plan.parts); ++part) {
+            const LayerRange before = plan.parts[static_cast<std::size_t>(part)];
+            const LayerRange after = plan.parts[static_cast<std::size_t>(part) + 1];
+            if (after.end - before.first <= 2) continue;  // every part needs a layer
+            const int stage = plan.stageOf(part);
+            const double edge = layout.nodes[static_cast<std::size_t>(stage)].box.right();
+            const QPointF centre(edge + (stage + 1 < plan.mesh.pipeline ? gap / 2 : 0),
+                                 cardOf(part).chunkBox(part / plan.mesh.pipeline).top() + 0.65 * unit);
+            DiagramHandle handle{part, after.first, boxAround(centre, 0.75 * unit, 1.2 * unit),
+                                 tr("Boundary before layer %1").arg(stages_.layerName(after.first))};
+            for (int layer = before.first + 1; layer < after.end; ++layer) {
+                const int holder = layer < after.first ? part : part + 1, chunk = holder / plan.mesh.pipeline;
+                const QRectF box = cardOf(holder).chunkBox(chunk);
+                const QPointF cut(box.center().x(), cardOf(holder).boundaryAt(chunk, layer));
+                handle.stops.push_back(
+                    {layer, layer == after.first ? handle.box : boxAround(cut, box.width(), 4)});
+            }
+            layout.handles.push_back(std::move(handle));
+        }
+    }
+
+    void paintStageLink(QPainter& painter, const DiagramLink& link) const {
+        ArrowStyle style = arrowStyleOf(scene_, link);
+        if (style.colour != scene_.theme.fault) {
+            const bool forward = link.twoWay || link.link.from < link.link.to;
+            style.colour = forward ? scene_.theme.forward : scene_.theme.backwardInput;
+        }
+        paintArrow(painter, link, style);
+    }
+
+    void paintGrip(QPainter& painter, const QRectF& box) const {
+        const Theme& theme = scene_.theme;
+        paintRoundedBox(painter, box, box.width() / 3, theme.panel, theme.accent);
+        for (const double side : {-0.14, 0.14})
+            painter.fillRect(boxAround(box.center() + QPointF(side * box.width(), 0), 1.2, box.height() / 2),
+                             theme.accent);
+    }
+
+    const StagesSpec settings_;
+    PipelineStages stages_;
+    std::vector<StageCard> cards_;  ///< by node
+    QRectF keyRow_;
+};
+
+}  // namespace
+
+std::unique_ptr<Diagram> makePipelineDiagram(const DiagramScene& scene) {
+    return std::make_unique<PipelineDiagram>(scene);
+}
+
+}  // namespace rondo::ui

@@ -1,0 +1,45 @@
+#pragma once
+
+#include <QStringList>
+#include <optional>
+#include <vector>
+
+#include "engine/algorithms/pipeline/stage_plan.h"
+#include "ui/timeline/stage_memory.h"
+#include "ui/topology/diagram_scene.h"
+
+namespace rondo::ui {
+
+/// What the stages of a pipeline hold: their layers from the settings, and their activations from the events.
+class PipelineStages {
+  public:
+    explicit PipelineStages(const DiagramScene& scene);
+    /// Reads the run's new spans, at a cost in proportion to their number.
+    void follow();
+
+    /// Null if the model cannot be divided as the settings ask. The functions below need a plan.
+    const StagePlan* plan() const { return plan_ ? &*plan_ : nullptr; }
+    LayerRange layersOf(int stage, int chunk) const;
+    QString layerName(int layer) const;
+    bool isFrozen(int layer) const;  ///< at the scene's moment
+
+    struct Stored {
+        double now = 0, peak = 0;  ///< in micro-batches; equal unless the scene shows a moment
+        double peakBytes = 0;
+    };
+    /// The peak is the report's once the run has ended, and the schedule's until then.
+    Stored storedBy(int stage) const;
+
+  private:
+    double storedNow(int stage) const;
+
+    const DiagramScene& scene_;
+    std::optional<StagePlan> plan_;
+    std::vector<StageFigures> figures_;
+    std::vector<StageMemory> memory_;  ///< by stage
+};
+
+/// "1F1B", "Zero bubble H1".
+QString scheduleTitle(ScheduleChoice schedule);
+
+}  // namespace rondo::ui
