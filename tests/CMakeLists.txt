@@ -79,7 +79,7 @@ target_compile_definitions(app_tests PRIVATE RONDO_SHIFTED_CLOCK="$<TARGET_FILE:
 add_dependencies(app_tests rondo-cli rondo-bench shifted_clock)
 if(RONDO_UI)
     rondo_tests(ui LIBRARIES rondo_ui HEADERS_OF rondo_ui)
-    rondo_tests(e2e LIBRARIES rondo_ui HEADERS_OF rondo_ui)
+    rondo_tests(e2e LIBRARIES rondo_ui HEADERS_OF rondo_ui QUARTERED tst_examples_legible)
     rondo_tests(hints LIBRARIES rondo_ui $<LINK_ONLY:rondo_training> HEADERS_OF rondo_ui QUARTERED tst_hints)
     # Each makes all runs of all lessons.
     set_tests_properties(e2e/tst_lesson_played training/tst_lessons PROPERTIES TIMEOUT 600 COST 100)

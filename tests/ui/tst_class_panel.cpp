@@ -126,7 +126,7 @@ class tst_class_panel final : public QObject {
         QStringList words;
         for (const QLabel* label : room.panel.findChildren<QLabel*>())
             if (label->isVisible()) words << label->text();
-        QCOMPARE(words.filter("join with a short code").size(), 1);
+        QCOMPARE(words.filter("shows a short code").size(), 1);
         QVERIFY(!room.part<QLabel>("hostProblem")->isVisible());
     }
 

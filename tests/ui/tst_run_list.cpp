@@ -267,10 +267,10 @@ class TestRunList final : public QObject {
         ComparedRun{.begun = 1'000'000'000'000}.keepIn(window_->kept());
         MessageBar& messages = window_->messages();
         while (messages.count() > 1) messages.dismiss();  // those about the missing training process
-        QVERIFY2(messages.text().contains("more than the 1 GB"), qPrintable(messages.text()));
+        QVERIFY2(messages.text().contains("above your limit of 1 GB"), qPrintable(messages.text()));
         QCOMPARE(files().size(), 4);  // nothing goes by itself
         auto* offer = messages.findChild<QPushButton*>();
-        QVERIFY(offer && offer->text() == "Make room…");
+        QVERIFY(offer && offer->text() == "Free up space…");
         answer("Cancel");
         QTest::mouseClick(offer, Qt::LeftButton);
         QTRY_VERIFY(!question_.isEmpty());
@@ -317,7 +317,7 @@ class TestRunList final : public QObject {
         for (auto* action : window_->findChildren<QAction*>())
             if (action->text() == "Sa&ve run as…") save = action;
         QVERIFY(save && !save->isEnabled());
-        QVERIFY(save->toolTip().contains("no recorded run"));
+        QVERIFY(save->toolTip().contains("No recorded run"));
         window_->openFile(folder_->path("recordings/Ring.rondo"));
         QTRY_VERIFY(window_->store().over());
         QVERIFY(save->isEnabled());

@@ -27,6 +27,7 @@ QHash<QString, QString> tokensOf(const Theme& theme) {
         {"@disabled", mixed(theme.mutedText, theme.panel, 0.4).name()},
         {"@accent", theme.accent.name()},
         {"@accentHover", mixed(theme.accent, theme.text, 0.15).name()},
+        {"@accentRing", mixed(theme.accent, theme.text, theme.isDark ? 0.9 : 0.55).name()},
         {"@accentSoft", theme.accentSoft.name()},
         {"@accentText", theme.accentText.name()},
         {"@good", theme.good.name()},

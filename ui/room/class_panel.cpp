@@ -35,6 +35,31 @@ QLabel* words(const QString& text, const char* look = nullptr) {
     return made;
 }
 
+QLayout* hostingSteps() {
+    const std::pair<QString, QString> steps[]{
+        {ClassPanel::tr("Open the class"),
+         ClassPanel::tr("Press Host. Rondo shows a short code and a QR code that you can project.")},
+        {ClassPanel::tr("Let students join"),
+         ClassPanel::tr("They choose Join a class and enter the address and code. Each computer is listed "
+                        "here with its speed.")},
+        {ClassPanel::tr("Train together"),
+         ClassPanel::tr(
+             "In the Lab, choose Class under Cluster and press Run. Each computer trains as one worker.")}};
+    auto* row = new QHBoxLayout;
+    row->setSpacing(12);
+    for (const auto& [title, text] : steps) {
+        QFrame* step = surfaceFrame(Surface::Well);
+        auto* column = new QVBoxLayout(step);
+        column->setContentsMargins(16, 14, 16, 14);
+        column->setSpacing(6);
+        column->addWidget(styledLabel(QString::number(row->count() + 1), TextStyle::Metric));
+        column->addWidget(styledLabel(title, TextStyle::Title));
+        column->addWidget(words(text, "muted"), 1, Qt::AlignTop);
+        row->addWidget(step, 1);
+    }
+    return row;
+}
+
 }  // namespace
 
 ClassPanel::ClassPanel(RoomKeeper& keeper, QWidget* parent)
@@ -96,15 +121,11 @@ QWidget* ClassPanel::makeClosedPage() {
     row->addStretch(1);
     auto* page = new QWidget;
     auto* column = new QVBoxLayout(page);
-    column->setContentsMargins(16, 12, 16, 12);
-    column->setSpacing(8);
-    column->addWidget(styledLabel(tr("Host a class"), TextStyle::Heading));
-    column->addWidget(
-        words(tr("Train one model on the computers of a class. Students join with a short code, and each "
-                 "computer becomes a worker. Then choose Class under Cluster in the Lab and press Run."),
-              "muted"));
+    column->setContentsMargins(0, 4, 0, 0);
+    column->setSpacing(16);
     column->addLayout(row);
     column->addWidget(problem_);
+    column->addLayout(hostingSteps());
     column->addStretch(1);
     connect(host_, &QPushButton::clicked, this, &ClassPanel::host);
     connect(listen_, &QLineEdit::returnPressed, this, &ClassPanel::host);
@@ -150,7 +171,7 @@ QWidget* ClassPanel::makeCard() {
     buttons->addStretch(1);
     auto* card = new QWidget;
     auto* cardColumn = new QVBoxLayout(card);
-    cardColumn->setContentsMargins(12, 6, 12, 6);
+    cardColumn->setContentsMargins(0, 6, 12, 6);
     cardColumn->setSpacing(6);
     cardColumn->addLayout(top);
     cardColumn->addLayout(lineRow);

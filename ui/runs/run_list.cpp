@@ -87,12 +87,14 @@ RunList::RunList(RunController& controller, const KeptRuns& kept, int gigabytes,
     setFocusProxy(table_);
 
     auto* top = new QHBoxLayout;
+    top->setSpacing(16);
     top->addWidget(search_, 1);
     top->addWidget(summary_);
     auto* warning = new QHBoxLayout;
     warning->addWidget(space_, 1);
     warning->addWidget(room_);
     auto* column = new QVBoxLayout(this);
+    column->setContentsMargins(0, 0, 0, 0);
     column->addLayout(top);
     column->addLayout(warning);
     column->addWidget(table_, 1);
@@ -353,7 +355,9 @@ bool RunList::eventFilter(QObject* watched, QEvent* event) {
         table_->setFocus();
         return true;
     }
-    if (key->key() == Qt::Key_Return || key->key() == Qt::Key_Enter) {
+    // Return also reaches the table from the editor of a name.
+    if ((key->key() == Qt::Key_Return || key->key() == Qt::Key_Enter) &&
+        !table_->indexWidget(table_->currentIndex().siblingAtColumn(RunListModel::Name))) {
         openCurrent();
         return true;
     }

@@ -1,0 +1,162 @@
+// No text is elided, clipped or overlapping: in every example, theme and window size, before, during and
+// after its run. To look at the examples, set RONDO_SCREENSHOTS to a folder: each then runs to its end, and
+// the window is saved there.
+#include <QDir>
+#include <QTabWidget>
+#include <QTest>
+
+#include "tests/support/test_main.h"
+#include "tests/support/window/text_audit.h"
+#include "tests/support/window/window_folder.h"
+#include "ui/panels/message_bar.h"
+#include "ui/setup/presets.h"
+#include "ui/window/lower_tabs.h"
+#include "ui/window/panel_tabs.h"
+
+namespace tst_examples_legible {
+
+using namespace rondo;
+using namespace rondo::ui;
+using State = RunController::State;
+
+/// This process checks every `count`-th example, starting with the one at `index`.
+struct Part {
+    int index = 0, count = 1;
+};
+
+class TestExamplesLegible final : public QObject {
+    Q_OBJECT
+  public:
+    explicit TestExamplesLegible(Part part) : part_(part) {}
+
+  private:
+    void open() {
+        window_.reset();
+        folder_ = std::make_unique<test::WindowFolder>(test::kEngine);
+        window_ = folder_->open(false);
+        window_->show();
+        QVERIFY(QTest::qWaitForWindowExposed(window_.get()));
+        problems_.clear();
+    }
+    bool reaches(State state) const {
+        return QTest::qWaitFor([&] { return window_->controller().state() == state; }, 250'000);
+    }
+    void audit(const QString& what) {
+        QCoreApplication::processEvents();
+        for (const QString& problem : test::textProblems(*window_)) problems_ << what + ": " + problem;
+    }
+    void auditTabs(const QString& what) {
+        LowerTabs& tabs = *window_->panels().tabs();
+        QWidget* front = tabs.currentWidget();
+        for (const Panel* panel : window_->panels().featurable()) {
+            if (panel->widget == front || tabs.indexOf(panel->widget) < 0) continue;
+            tabs.bringToFront(panel->widget);
+            QCoreApplication::processEvents();
+            for (const QString& problem : test::textProblems(tabs))
+                problems_ << what + ", tab " + panel->name + ": " + problem;
+        }
+        tabs.bringToFront(front);
+    }
+    /// Calls `check` with the name of each theme and size, once the window has them.
+    void inEveryLook(const std::function<void(const QString&)>& check) {
+        for (const Theme* theme : {&Theme::projector(), &Theme::dark(), &Theme::light()}) {
+            window_->setTheme(*theme);
+            for (const QSize size : {QSize(1920, 1080), QSize(1366, 768)}) {
+                window_->resize(size);
+                QCoreApplication::processEvents();
+                if (window_->size() != size ||
+                    window_->minimumSizeHint().boundedTo(size) != window_->minimumSizeHint())
+                    problems_ << theme->name + ": the window doesn't fit";
+                check(QStringLiteral("%1-%2").arg(theme->name).arg(size.width()));
+            }
+        }
+    }
+    void verifyNoProblems() const {
+        for (const QString& problem : problems_) qInfo("%s", qUtf8Printable(problem));
+        QCOMPARE(problems_.size(), 0);
+    }
+    void save(const QString& name) const {
+        if (!screenshots_.isEmpty())
+            QVERIFY(window_->grab().save(QDir(screenshots_).filePath(name + ".png")));
+    }
+
+    const Part part_;
+    const QString screenshots_ = qEnvironmentVariable("RONDO_SCREENSHOTS");
+    std::unique_ptr<test::WindowFolder> folder_;
+    std::unique_ptr<MainWindow> window_;
+    QStringList problems_;
+
+  private Q_SLOTS:
+    void cleanupTestCase() { window_.reset(); }
+
+    void places() {
+        if (part_.index != 0) QSKIP("The first part checks them.");
+        open();
+        const std::pair<Place, QString> places[]{{Place::Home, "home"},
+                                                 {Place::Course, "course"},
+                                                 {Place::Lab, "lab"},
+                                                 {Place::Class, "class"},
+                                                 {Place::Runs, "runs"}};
+        inEveryLook([&](const QString& look) {
+            for (const auto& place : places) {
+                window_->showPlace(place.first);
+                audit(place.second + ", " + look);
+                save(place.second + "-" + look);
+            }
+        });
+        verifyNoProblems();
+    }
+
+    void examples_data() {
+        QTest::addColumn<QString>("file");
+        const std::vector<Preset> presets = findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"));
+        QVERIFY(presets.size() > 40);
+        for (int i = part_.index; i < std::ssize(presets); i += part_.count) {
+            const QString& file = presets[static_cast<std::size_t>(i)].file;
+            QTest::newRow(qPrintable(QFileInfo(file).baseName())) << file;
+        }
+    }
+    void examples() {
+        QFETCH(QString, file);
+        open();
+        window_->openFirst(file);
+        window_->showPlace(Place::Lab);
+        inEveryLook([&](const QString& look) { audit("before the run, " + look); });
+        // One example asks for a folder of data first.
+        if (!std::holds_alternative<IdxData>(window_->document().readable().spec().data)) {
+            RunController& controller = window_->controller();
+            controller.setSpeed(0);
+            for (int step = 0; step < 3 && !window_->store().over(); ++step) {
+                controller.step(window_->document().validSpec());
+                QVERIFY(QTest::qWaitFor(
+                    [&] { return controller.state() == State::Paused || !controller.busy(); }, 60'000));
+            }
+            audit("paused");
+            screenshots_.isEmpty() ? controller.stop() : controller.resume();
+            QVERIFY(reaches(State::Idle));
+            QVERIFY(window_->store().hasRun());
+            window_->messages().dismissAll();
+            inEveryLook([&](const QString& look) {
+                audit("after the run, " + look);
+                save(QFileInfo(file).baseName() + "-" + look);
+                auditTabs(look);
+            });
+        }
+        verifyNoProblems();
+    }
+};
+
+/// "2/4" checks the second of four parts.
+RONDO_TEST_MAIN(int argc, char** argv) {
+    const QApplication application(argc, argv);
+    QApplication::setStyle(QStringLiteral("Fusion"));
+    QStringList arguments = QApplication::arguments();
+    const QStringList part = arguments.value(1).split('/');
+    if (part.size() == 2) arguments.removeAt(1);
+    TestExamplesLegible test(part.size() == 2 ? Part{part[0].toInt() - 1, part[1].toInt()} : Part{});
+    return QTest::qExec(&test, arguments);
+}
+
+}  // namespace tst_examples_legible
+
+#include "tst_examples_legible.moc"
