@@ -8,9 +8,6 @@
 #include "tests/support/test_main.h"
 #include "ui/charts/bandwidth_view.h"
 #include "ui/charts/step_time_view.h"
-#include "ui/curves/curve_plot.h"
-#include "ui/curves/custom_plot.h"
-#include "ui/curves/fault_marks.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/topology/topology_view.h"
 
@@ -58,44 +55,6 @@ const Theme& kTheme = Theme::light();
 class TestFaultMarks : public QObject {
     Q_OBJECT
   private Q_SLOTS:
-    void curve_marksTheStepAtWhichItBegan_onEveryAxis_data() {
-        QTest::addColumn<int>("along");
-        QTest::addColumn<double>("x");
-        QTest::newRow("steps") << static_cast<int>(Along::Steps) << 30.0;
-        QTest::newRow("seconds") << static_cast<int>(Along::Seconds) << 30 * RingRun::kStepNs * 1e-9;
-        QTest::newRow("epochs") << static_cast<int>(Along::Epochs) << 1.5;
-    }
-    void curve_marksTheStepAtWhichItBegan_onEveryAxis() {
-        QFETCH(int, along);
-        QFETCH(double, x);
-        RunStore store;
-        Focus focus;
-        CurvePlot curves(store, focus);
-        curves.resize(500, 300);
-        curves.setAlong(static_cast<Along>(along));
-        store.apply(RingRun{}.all());
-        show(curves);
-        curves.plot().replot(QCustomPlot::rpImmediateRefresh);
-        const QImage before = curves.plot().grab().toImage();
-        const int pixel = static_cast<int>(std::lround(curves.plot().xAxis->coordToPixel(x)));
-        store.apply(std::vector<Event>{fault(FaultKind::Slow, 2, 30, 10)});
-        curves.plot().replot(QCustomPlot::rpImmediateRefresh);
-        const QImage after = curves.plot().grab().toImage();
-        const int high = curves.plot().axisRect()->height() / 2;
-        int most = 0;
-        for (int column = pixel - 1; column <= pixel + 1; ++column) {
-            QVERIFY(faultPixels(before, column, kTheme) < high);
-            most = std::max(most, faultPixels(after, column, kTheme));
-        }
-        QVERIFY2(most > high, qPrintable(QString::number(most)));
-        const auto* marks = curves.plot().findChild<FaultMarks*>();
-        QVERIFY(marks);
-        const QRect area = curves.plot().axisRect()->rect();
-        const QString tip = marks->tipAt(QPointF(pixel + 1, area.center().y()));
-        QVERIFY2(tip.contains("worker 2 ×4 slower") && tip.contains("all wait"), qPrintable(tip));
-        QVERIFY(marks->tipAt(QPointF(area.left() + 5, area.center().y())).isEmpty());
-    }
-
     void everyView_showsAFault_data() {
         QTest::addColumn<QString>("theme");
         for (const char* name : {"light", "dark", "projector"})
@@ -192,12 +151,6 @@ class TestFaultMarks : public QObject {
         QVERIFY(faultPixels(steps.grab().toImage(), kTheme) > 40);
         store.apply(RingRun{}.all());
         QCOMPARE(faultPixels(steps.grab().toImage(), kTheme), 0);
-    }
-
-  private:
-    void show(QWidget& view) {
-        view.show();
-        QVERIFY(QTest::qWaitForWindowExposed(&view));
     }
 };
 

@@ -1,6 +1,5 @@
 // One name for one rank, wherever it is shown.
 #include <QApplication>
-#include <QFontMetricsF>
 #include <QHelpEvent>
 #include <QTest>
 #include <QToolTip>
@@ -97,36 +96,6 @@ class tst_rank_names : public QObject {
         store.apply(test::RingRun{}.all());
         QVERIFY(cardTip(store, 2).startsWith("Worker 2"));
         QVERIFY(laneTip(store, 2).startsWith("Worker 2: Forward"));
-    }
-
-    void nameAndStepOfACard_neverTouch_data() {
-        QTest::addColumn<QString>("theme");
-        for (const char* theme : {"light", "dark", "projector"}) QTest::newRow(theme) << theme;
-    }
-    void nameAndStepOfACard_neverTouch() {
-        QFETCH(QString, theme);
-        const Theme& look = Theme::byName(theme);
-        const QFontMetricsF name(titleFont(look)), step(captionFont(look));
-        const double unit = QFontMetricsF(bodyFont(look)).height();
-        for (const QString& fullName :
-             {rankName(0, 4), rankName(127, 200), rankName(4, 4), rankName(7, {0, true})})
-            for (double width = unit; width < 14 * unit; width += unit / 4)
-                for (const int number : {kNone, 0, 99, 12'345, 123'456, 9'999'999, INT_MAX}) {
-                    const CardHead head = CardHead::of(fullName, number, width, name, step);
-                    const double free =
-                        width - name.horizontalAdvance(head.name) - step.horizontalAdvance(head.step);
-                    QVERIFY2(free >= (head.step.isEmpty() ? 0 : step.averageCharWidth()),
-                             qPrintable(head.name + head.step));
-                    // Numbers are shown whole or not at all.
-                    QVERIFY(head.step.isEmpty() || head.step.endsWith(QString::number(number + 1LL)));
-                    QVERIFY(head.step.isEmpty() || head.name == fullName);
-                }
-        // The width inside a card.
-        const double inner = 9.2 * unit - unit;
-        QCOMPARE(CardHead::of("Worker 0", 42, inner, name, step).step, QString("step 43"));
-        const CardHead long6 = CardHead::of("Worker 0", 123'456, inner, name, step);
-        QCOMPARE(long6.name, QString("Worker 0"));
-        QVERIFY2(long6.step.endsWith("123457"), qPrintable(long6.step));
     }
 
   private:

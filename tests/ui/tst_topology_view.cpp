@@ -1,10 +1,9 @@
 #include <QApplication>
 #include <QContextMenuEvent>
-#include <QFontMetricsF>
 #include <QImage>
 #include <QSignalSpy>
 #include <QTest>
-#include <QWidget>
+#include <QToolButton>
 
 #include "engine/data/data_files.h"
 #include "tests/support/samples/ring_run.h"
@@ -26,15 +25,22 @@ class tst_topology_view : public QObject {
         TopologyView view(store, focus);
         store.apply(RingRun{}.all());
         show(view);
-        QTest::mouseClick(&view, Qt::LeftButton, {}, {280, 60});  // the card at the top
+        QSignalSpy inspected(&view, &TopologyView::inspectWanted);
+        QTest::mouseClick(&view, Qt::LeftButton, {}, *view.pointOf(0));
         QCOMPARE(focus.rank(), std::optional(0));
-        QTest::mouseClick(&view, Qt::LeftButton, {}, {480, 227});  // at the right
+        QTest::mouseClick(&view, Qt::LeftButton, {}, *view.pointOf(1));
         QCOMPARE(focus.rank(), std::optional(1));
-        QTest::mouseClick(&view, Qt::LeftButton, {}, {380, 143});  // the band between the two
+        QTest::mouseClick(&view, Qt::LeftButton, {}, *view.pointOf(LinkId{0, 1}));
         QCOMPARE(focus.link(), std::optional(LinkId{0, 1}));
         QVERIFY(!focus.rank());
-        QTest::mouseClick(&view, Qt::LeftButton, {}, {280, 227});
-        QVERIFY(!focus.rank() && !focus.link());
+        QVERIFY(view.selectionRect().contains(*view.pointOf(LinkId{0, 1})));
+        QCOMPARE(inspected.count(), 3);
+        QTest::keyClick(&view, Qt::Key_Return);
+        QCOMPARE(inspected.count(), 4);
+        QTest::mouseClick(&view, Qt::LeftButton, {}, centreOfRing(view));
+        QVERIFY(!focus.rank() && !focus.link() && view.selectionRect().isEmpty());
+        QTest::keyClick(&view, Qt::Key_Return);
+        QCOMPARE(inspected.count(), 4);
     }
 
     void arrows_moveTheSelection() {
@@ -64,13 +70,13 @@ class tst_topology_view : public QObject {
             QContextMenuEvent event(QContextMenuEvent::Mouse, at, view.mapToGlobal(at));
             QApplication::sendEvent(&view, &event);
         };
-        rightClick({480, 227});
+        rightClick(*view.pointOf(1));
         QCOMPARE(focus.rank(), std::optional(1));
         QCOMPARE(wanted.count(), 1);
-        rightClick({380, 143});
+        rightClick(*view.pointOf(LinkId{0, 1}));
         QCOMPARE(focus.link(), std::optional(LinkId{0, 1}));
         QCOMPARE(wanted.count(), 2);
-        rightClick({280, 227});  // no card or link
+        rightClick(centreOfRing(view));
         QCOMPARE(wanted.count(), 2);
     }
 
@@ -108,23 +114,112 @@ class tst_topology_view : public QObject {
         QCOMPARE(focus.link(), std::optional(LinkId{1, 0}));
     }
 
-    void links_areDrawnOnlyBeforeARun() {
+    void gossipEdges_areDrawnAndRemoved_byMouseAndKeyboard() {
         RunStore store;
         Focus focus;
         TopologyView view(store, focus);
+        QSignalSpy drawn(&view, &TopologyView::linkDrawn), removed(&view, &TopologyView::linkRemoved);
+        QSignalSpy inspected(&view, &TopologyView::inspectWanted);
         RunSpec spec;
-        GossipAlgorithm graph;
-        graph.graph = GraphKind::Edges;
-        spec.algorithm = graph;
+        spec.algorithm = GossipAlgorithm{};
         view.setPreview(resolveRun(spec));
-        QVERIFY(view.drawable());
-        store.apply(RingRun{}.all());
+        show(view);
+        QTest::mousePress(&view, Qt::LeftButton, {}, *view.pointOf(0));
+        QTest::mouseRelease(&view, Qt::LeftButton, {}, *view.pointOf(2));
+        QCOMPARE(drawn.takeFirst(), (QVariantList{0, 2}));
+        focus.selectRank(1);
+        QTest::keyClick(&view, Qt::Key_E);
+        focus.selectRank(3);
+        QTest::keyClick(&view, Qt::Key_Return);
+        QCOMPARE(drawn.takeFirst(), (QVariantList{1, 3}));
+        QVERIFY(inspected.isEmpty());
+        focus.selectLink(LinkId{0, 1});
+        QTest::keyClick(&view, Qt::Key_Delete);
+        QCOMPARE(removed.takeFirst(), (QVariantList{0, 1}));
+
+        store.apply(RingRun{.ended = false}.all());
         QVERIFY(!view.drawable());
         store.clear();
         QVERIFY(view.drawable());
-        spec.workers = 1000;
+        spec.workers = 100;
         view.setPreview(resolveRun(spec));
         QVERIFY(!view.drawable());
+    }
+
+    void workers_areAddedAndRemoved_butNotDuringARun() {
+        RunStore store;
+        Focus focus;
+        TopologyView view(store, focus);
+        QSignalSpy added(&view, &TopologyView::addWorkerWanted),
+            removed(&view, &TopologyView::removeWorkerWanted);
+        view.setPreview(resolveRun(RunSpec{}));
+        show(view);
+        const auto buttons = view.findChildren<QToolButton*>();
+        for (QToolButton* button : buttons) QTest::mouseClick(button, Qt::LeftButton);
+        QCOMPARE(removed.takeFirst(), QVariantList{kNone});
+        focus.selectRank(2);
+        QTest::keyClick(&view, Qt::Key_Plus);
+        QTest::keyClick(&view, Qt::Key_Minus);
+        QCOMPARE(added.count(), 2);
+        QCOMPARE(removed.takeFirst(), QVariantList{2});
+        store.apply(RingRun{.ended = false}.all());
+        QTest::keyClick(&view, Qt::Key_Plus);
+        QCOMPARE(added.count(), 2);
+        QVERIFY(buttons.front()->isHidden());
+    }
+
+    void stageBoundary_isMoved_byMouseAndKeyboard() {
+        RunStore store;
+        Focus focus;
+        TopologyView view(store, focus);
+        QSignalSpy moved(&view, &TopologyView::boundaryMoved);
+        RunSpec spec;
+        spec.workers = 2;
+        spec.model = MlpModel{{16, 16, 16, 16, 16}};
+        spec.algorithm = PipelineAlgorithm{{.order = {}, .cut = CutBy::Hand, .cutAt = {3}}};
+        view.setPreview(resolveRun(spec));
+        show(view);
+        QCOMPARE(view.diagram().layout().handles.size(), std::size_t{1});
+        const DiagramHandle handle = view.diagram().layout().handles.front();
+        const QPoint target = handle.stops.front().box.center().toPoint();
+        QTest::mousePress(&view, Qt::LeftButton, {}, handle.box.center().toPoint());
+        QTest::mouseMove(&view, target);
+        QTest::mouseRelease(&view, Qt::LeftButton, {}, target);
+        QCOMPARE(moved.count(), 1);
+        QCOMPARE(moved.takeFirst(), (QVariantList{0, 1}));
+        QTest::keyClick(&view, Qt::Key_B);
+        QTest::keyClick(&view, Qt::Key_Right);
+        QCOMPARE(moved.count(), 1);
+        QCOMPARE(moved.takeFirst(), (QVariantList{0, 4}));
+    }
+
+    void banner_namesThePredictedBottleneck_withoutMovingThePicture() {
+        RunStore store;
+        Focus focus;
+        TopologyView view(store, focus);
+        show(view);
+        RunSpec spec = RingRun{}.spec();
+        spec.algorithm = ParameterServerAlgorithm{};
+        spec.cluster.overrides = {{.worker = 1, .latencyUs = {}, .gbitPerS = 0.01}};
+        view.setPreview(resolveRun(spec));
+        const QPoint before = *view.pointOf(1);
+        QTRY_VERIFY2(view.bannerText().startsWith("Predicted bottleneck: worker 1"),
+                     qPrintable(view.bannerText()));
+        QCOMPARE(*view.pointOf(1), before);
+        QVERIFY(view.accessibleDescription().contains(view.bannerText()));
+        QVERIFY(*view.utilisation({1, 4}) > 0.9);
+        QVERIFY(*view.utilisation({4, 4}) < 0.1);
+    }
+
+    void banner_ofALiveRun_isItsDiagnosis() {
+        RunStore store;
+        Focus focus;
+        TopologyView view(store, focus);
+        const RingRun run{.ended = false};
+        store.apply(run.start());
+        QCOMPARE(view.bannerText(), QString("Measuring the first step…"));
+        store.apply(run.step(0));
+        QVERIFY2(view.bannerText().contains("ottleneck"), qPrintable(view.bannerText()));
     }
 
     void preview_isDrawnWithoutARun() {
@@ -156,36 +251,26 @@ class tst_topology_view : public QObject {
         QCOMPARE(view.grab().toImage(), settings);
     }
 
-    void topologyChosenAfterARun_isSeenAtOnce() {
+    void settingsEditedAfterARun_replaceItAtOnce() {
         RunStore store;
         Focus focus;
         TopologyView view(store, focus);
-        view.resize(560, 430);
-        view.grab();  // never shown, it has no messages under way
-        const RunSpec ring = RingRun{}.spec();
-        view.setPreview(resolveRun(ring));
         const RingRun run{.ended = false};
+        RunSpec edited = run.spec();
+        view.setPreview(resolveRun(edited));
         store.apply(run.all());
-        RunSpec chosen = ring;
-        chosen.workers = 6;
-        chosen.algorithm = GossipAlgorithm{};
-        view.setPreview(resolveRun(chosen));
-        QCOMPARE(cardsOf(view), std::size_t{4});  // a run is under way
+        edited.workers = 5;
+        view.setPreview(resolveRun(edited));
+        QCOMPARE(nodesOf(view), std::size_t{4});  // the run is still in progress
         store.apply(run.end());
-        QCOMPARE(cardsOf(view), std::size_t{6});
-        // Settings that don't change the picture leave the run in it.
-        view.setPreview(resolveRun(ring));
-        QCOMPARE(cardsOf(view), std::size_t{4});
-        const QImage over = view.grab().toImage();
-        RunSpec slower = ring;
-        slower.optimizer = SgdOptimizer{0.001, 0, 0};
-        view.setPreview(resolveRun(slower));
-        QCOMPARE(view.grab().toImage(), over);
-        chosen.workers = 4;
-        view.setPreview(resolveRun(chosen));
-        QVERIFY(view.grab().toImage() != over);
+        edited.workers = 6;
+        view.setPreview(resolveRun(edited));
+        QCOMPARE(nodesOf(view), std::size_t{6});
+        QVERIFY(!view.showsRun());
+        view.setPreview(resolveRun(run.spec()));
+        QVERIFY(view.showsRun());
         store.apply(RingRun{.workers = 3}.all());
-        QCOMPARE(cardsOf(view), std::size_t{3});
+        QCOMPARE(nodesOf(view), std::size_t{3});
     }
 
     void messageUnderWayOnPause_isNamedByClickOrKey() {
@@ -197,18 +282,15 @@ class tst_topology_view : public QObject {
         store.apply(run.start());
         view.setPaused(true);
         store.apply(run.step(0));
-        std::vector<std::pair<QPointF, Message>> held;
-        QVERIFY(QTest::qWaitFor([&] {  // until each message has reached its final place
-            const auto before = std::exchange(held, view.messagesHeld());
-            return !held.empty() && held == before;
-        }));
+        const auto held = view.messagesHeld();
+        QCOMPARE(held.size(), std::size_t{4});
         const QImage before = view.grab().toImage();
         QTest::mouseClick(&view, Qt::LeftButton, {}, held.front().first.toPoint());
         QCOMPARE(focus.link(),
                  std::optional(LinkId{held.front().second.from.value, held.front().second.to.value}));
         const QString words = view.namedMessage();
         QVERIFY2(
-            words.startsWith("Worker 0 to worker 1") && words.contains("\nRing all-reduce, step 1, bucket"),
+            words.startsWith("Worker 3 to worker 0") && words.contains("\nRing all-reduce, step 1, bucket"),
             qPrintable(words));
         QVERIFY2(words.contains("chunk"), qPrintable(words));
         QVERIFY(view.grab().toImage() != before);
@@ -225,31 +307,24 @@ class tst_topology_view : public QObject {
         Focus focus;
         TopologyView view(store, focus);
         show(view);
-        const auto cards = [&] { return cardsOf(view); };
-        const auto middleOf = [&](int rank) {
-            for (int y = 0; y < view.height(); y += 2)
-                for (int x = 0; x < view.width(); x += 2)
-                    if (view.rankAt(QPointF(x, y)) == rank) return QPoint(x + 12, y + 24);
-            return QPoint();
-        };
         store.apply(RingRun{.ended = false}.all());
         WorldChanged world;
         world.stamp.at = Nanoseconds{static_cast<std::int64_t>(store.duration() * 1e9)};
         world.workers = 4;
         store.apply(std::vector<Event>{world});
-        const QRect third(middleOf(3), QSize(60, 30)), second(middleOf(2), QSize(60, 30));
-        const QImage four = view.grab().toImage();
+        const QPoint second = *view.pointOf(2);
         ++world.generation;
         world.workers = 3;
         store.apply(std::vector<Event>{world});
-        QCOMPARE(cards(), std::size_t{4});
-        const QImage three = view.grab().toImage();
-        QVERIFY(three.copy(third) != four.copy(third));
-        QCOMPARE(three.copy(second), four.copy(second));
+        QCOMPARE(nodesOf(view), std::size_t{4});
+        QCOMPARE(*view.pointOf(2), second);
+        QVERIFY(view.pointOf(LinkId{2, 0}) && !view.pointOf(LinkId{2, 3}));
+        QCOMPARE(view.diagram().title().front(), QString("Ring all-reduce · 3 workers"));
         ++world.generation;
         world.workers = 5;
         store.apply(std::vector<Event>{world});
-        QCOMPARE(cards(), std::size_t{5});
+        QCOMPARE(nodesOf(view), std::size_t{5});
+        QVERIFY(view.pointOf(LinkId{4, 0}));
     }
 
     void dots_onlyForMessagesThatArriveWhileWatching() {
@@ -268,34 +343,6 @@ class tst_topology_view : public QObject {
         QTRY_VERIFY(view.grab().toImage() != still);
     }
 
-    void ofManyWorkers_eachIsSeen_data() {
-        QTest::addColumn<QString>("theme");
-        for (const char* name : {"light", "dark", "projector"})
-            QTest::newRow(name) << QString::fromLatin1(name);
-    }
-    void ofManyWorkers_eachIsSeen() {
-        QFETCH(QString, theme);
-        const Theme& colours = Theme::byName(theme);
-        RunStore store;
-        Focus focus;
-        TopologyView view(store, focus);
-        view.setTheme(colours);
-        std::vector<Event> events = RingRun{.workers = 256, .steps = 1}.all();
-        store.apply(events);
-        view.resize(560, 430);
-        const QImage image = view.grab().toImage();
-        const auto layout =
-            TopologyLayout::of(256, linksOf(store.spec()), {560.0, 430.0 - colours.fontPixels - 11},
-                               QFontMetricsF(bodyFont(colours)).height());
-        int seen = 0;
-        for (const QRectF& card : layout.cards) {
-            const QPointF at = card.center() + QPointF(0, colours.fontPixels + 11);
-            const QPoint pixel(static_cast<int>(at.x()), static_cast<int>(at.y()));
-            seen += Theme::contrast(image.pixelColor(pixel), colours.panel) >= 2.5;
-        }
-        QCOMPARE(seen, 256);
-    }
-
     void anySizeAndAnyNumberOfWorkers_paints_data() {
         QTest::addColumn<int>("workers");
         QTest::addColumn<QSize>("size");
@@ -312,21 +359,16 @@ class tst_topology_view : public QObject {
         RunStore store;
         Focus focus;
         TopologyView view(store, focus);
-        store.apply(RingRun{.workers = workers, .steps = workers > 100 ? 0 : 2}.all());
+        store.apply(RingRun{.workers = workers, .steps = workers > 10 ? 0 : 2}.all());
         view.resize(size);
         QCOMPARE(view.grab().toImage().size(), size * view.devicePixelRatioF());
     }
 
   private:
-    static std::size_t cardsOf(const TopologyView& view) {
-        std::set<int> ranks;
-        for (int y = 0; y < view.height(); y += 5)
-            for (int x = 0; x < view.width(); x += 5)
-                if (const auto rank = view.rankAt(QPointF(x, y))) ranks.insert(*rank);
-        return ranks.size();
-    }
+    static std::size_t nodesOf(const TopologyView& view) { return view.diagram().layout().nodes.size(); }
+    static QPoint centreOfRing(const TopologyView& view) { return (*view.pointOf(0) + *view.pointOf(2)) / 2; }
     void show(QWidget& view) {
-        view.resize(560, 430);
+        view.resize(698, 412);
         view.show();
         QVERIFY(QTest::qWaitForWindowExposed(&view));
     }

@@ -4,7 +4,6 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/core/ids.h"
 #include "engine/serving/serving_parts.h"
-#include "ui/draw/number_text.h"
 #include "ui/store/run_store.h"
 #include "ui/tr.h"
 
@@ -121,17 +120,6 @@ QString StageWords::tip(int rank) const {
     if (mesh.pipeline > 1) where << tr("stage %1").arg(place.stage);
     if (mesh.tensor > 1) where << tr("tensor rank %1 of %2").arg(place.tensor).arg(mesh.tensor);
     return tr("%1: %2\n%3").arg(title(rank), where.join(QStringLiteral(", ")), layers[place.stage]);
-}
-
-CardHead CardHead::of(const QString& name, int step, double width, const QFontMetricsF& nameFont,
-                      const QFontMetricsF& stepFont) {
-    if (step != kNone) {
-        const double left = width - nameFont.horizontalAdvance(name) - stepFont.averageCharWidth();
-        const QString number = QString::number(stepNumber(step));
-        for (const QString& words : {tr("step %1").arg(number), number})
-            if (stepFont.horizontalAdvance(words) <= left) return {name, words};
-    }
-    return {nameFont.elidedText(name, Qt::ElideRight, width), {}};
 }
 
 }  // namespace rondo::ui

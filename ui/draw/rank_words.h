@@ -1,6 +1,5 @@
 #pragma once
 
-#include <QFontMetricsF>
 #include <QString>
 #include <QStringList>
 #include <limits>
@@ -43,7 +42,7 @@ QString rankWord(int rank, const RankNames& names);
 /// "fc3", "fc3, fc4"; for more layers "block2 … block5".
 QString layersText(const ModelPlan& model, const LayerRange& part);
 
-/// Which layers each rank holds when a model is split, for the cards in the topology.
+/// Which layers each rank holds when a model is split, for the topology's tooltips.
 struct StageWords {
     MeshShape mesh;
     QStringList layers;  ///< by stage; chunks of one stage joined by " + "
@@ -54,16 +53,6 @@ struct StageWords {
     QString holds(int rank) const;  ///< "fc3, fc4"; when several ranks share a stage, "stage 2 · fc3, fc4"
     QString layersOf(int rank) const { return layers[placeOf(mesh, Rank{rank}).stage]; }
     QString tip(int rank) const;  ///< "Worker 5: replica 1, stage 2, tensor rank 0 of 2\nfc3, fc4"
-};
-
-/// The first line of a worker's card: its name at the left, its current step at the right.
-struct CardHead {
-    QString name, step;
-
-    /// Shortens both to fit into `width`: first the word before the step number goes, then the number, then
-    /// the end of the name.
-    static CardHead of(const QString& name, int step, double width, const QFontMetricsF& nameFont,
-                       const QFontMetricsF& stepFont);
 };
 
 }  // namespace rondo::ui

@@ -20,7 +20,7 @@ namespace rondo::ui {
 class MessageDots {
   public:
     static constexpr std::int64_t kTravelMs = 400;
-    static constexpr int kMostPerLink = 8;
+    static constexpr int kMostPerLink = 4;
     struct Dot {
         LinkId link;
         double progress = 0;               ///< 0 at the sender, 1 at the receiver

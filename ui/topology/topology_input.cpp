@@ -1,241 +1,288 @@
-// TopologyView: mouse, keys, selected messages and tool tips.
-#include <QApplication>
+// TopologyView: mouse, keyboard and tooltips.
 #include <QContextMenuEvent>
 #include <QHelpEvent>
 #include <QKeyEvent>
+#include <QToolButton>
 #include <QToolTip>
 #include <algorithm>
-#include <cmath>
-#include <limits>
 #include <utility>
 
 #include "ui/draw/controls.h"
-#include "ui/draw/number_text.h"
-#include "ui/draw/phases.h"
+#include "ui/topology/diagram_tips.h"
 #include "ui/topology/topology_view.h"
 
 namespace rondo::ui {
 
+namespace {
+
+constexpr double kLinkReach = 8;  ///< pixels from a link within which a click selects it
+
+/// The item after `current`, or the first one after the last or without a current one.
+template <class Items, class IsCurrent>
+const auto& nextInCycle(const Items& items, IsCurrent isCurrent) {
+    const auto current = std::find_if(items.begin(), items.end(), isCurrent);
+    return current == items.end() || current + 1 == items.end() ? items.front() : *(current + 1);
+}
+
+}  // namespace
+
+bool TopologyView::selectAt(QPointF point) {
+    if (const auto rank = rankAt(point))
+        focus_.selectRank(*rank);
+    else if (const DiagramLink* link = shapes().linkAt(point, kLinkReach))
+        focus_.selectLink(link->link);
+    else
+        return false;
+    return true;
+}
+
 void TopologyView::mousePressEvent(QMouseEvent* event) {
     if (event->button() != Qt::LeftButton) return;
-    selectedMessage_ = messageAt(event->position());
-    update();
-    if (selectedMessage_)
-        return focus_.selectLink(LinkId{selectedMessage_->from.value, selectedMessage_->to.value});
-    if (const auto card = scene_.layout.cardAt(event->position())) {
-        focus_.selectRank(*card);
-        if (scene_.drawable()) {
-            newLinkFrom_ = *card;
-            newLinkTo_ = event->position();
-        }
-    } else if (const auto link = linkAt(event->position())) {
-        focus_.selectLink(*link);
+    const QPointF point = event->position();
+    const DiagramHandle* handle = scene().editable ? shapes().handleAt(point) : nullptr;
+    heldBoundary_.reset();
+    newEdge_.reset();
+    pressedOnSelection_ = false;
+    selectedMessage_ = messageAt(point);
+    if (handle) {
+        heldBoundary_ = {handle->boundary, DiagramHandle::Stop{handle->firstLayer, handle->box}};
+    } else if (selectedMessage_) {
+        focus_.selectLink(LinkId{selectedMessage_->from.value, selectedMessage_->to.value});
+    } else if (selectAt(point)) {
+        pressedOnSelection_ = true;
+        if (focus_.rank() && drawable()) newEdge_ = {*focus_.rank(), point};
     } else {
         focus_.selectRank({});
     }
+    update();
 }
 
 void TopologyView::mouseMoveEvent(QMouseEvent* event) {
-    if (newLinkFrom_) {
-        newLinkTo_ = event->position();
+    const QPointF point = event->position();
+    const DiagramHandle* handle = heldHandle();
+    if (handle && heldBoundary_->stop && !handle->stops.empty()) {
+        heldBoundary_->stop = std::ranges::min(handle->stops, {}, [point](const DiagramHandle::Stop& stop) {
+            return distanceBetween(stop.box.center(), point);
+        });
+        update();
+    } else if (newEdge_ && newEdge_->pointer) {
+        newEdge_->pointer = point;
         setCursor(Qt::CrossCursor);
         update();
-        return;
+    } else if (scene().editable && shapes().handleAt(point)) {
+        setCursor(Qt::SplitHCursor);
+    } else {
+        const bool clickable = rankAt(point) || shapes().linkAt(point, kLinkReach) || messageAt(point);
+        setCursor(clickable ? Qt::PointingHandCursor : Qt::ArrowCursor);
     }
-    const bool hit =
-        scene_.layout.cardAt(event->position()) || linkAt(event->position()) || messageAt(event->position());
-    setCursor(hit ? Qt::PointingHandCursor : Qt::ArrowCursor);
 }
 
 void TopologyView::mouseReleaseEvent(QMouseEvent* event) {
-    if (event->button() != Qt::LeftButton || !newLinkFrom_) return;
-    const int from = *std::exchange(newLinkFrom_, std::nullopt);
-    setCursor(Qt::PointingHandCursor);
+    if (event->button() != Qt::LeftButton) return;
     update();
-    const auto to = scene_.layout.cardAt(event->position());
-    // The settings may have changed, or a run may have begun, since the mouse was pressed.
-    if (to && *to != from && from < scene_.workers && *to < scene_.workers && scene_.drawable())
-        Q_EMIT linkDrawn(from, *to);
+    if (const DiagramHandle* handle = heldHandle(); handle && heldBoundary_->stop) {
+        const int boundary = handle->boundary, firstLayer = heldBoundary_->stop->firstLayer;
+        const bool moved = firstLayer != handle->firstLayer;
+        heldBoundary_.reset();
+        if (moved) Q_EMIT boundaryMoved(boundary, firstLayer);
+        return;
+    }
+    const auto rank = rankAt(event->position());
+    const bool dragged = newEdge_ && rank != newEdge_->from;
+    finishEdge(rank);
+    if (std::exchange(pressedOnSelection_, false) && !dragged) Q_EMIT inspectWanted();
+}
+
+void TopologyView::finishEdge(std::optional<int> to) {
+    const auto edge = std::exchange(newEdge_, std::nullopt);
+    unsetCursor();
+    if (edge && to && *to != edge->from && std::max(*to, edge->from) < scene().workers())
+        Q_EMIT linkDrawn(edge->from, *to);
 }
 
 void TopologyView::contextMenuEvent(QContextMenuEvent* event) {
     if (event->reason() == QContextMenuEvent::Keyboard) return openMenuByKey();
-    if (const auto card = scene_.layout.cardAt(event->pos()))
-        focus_.selectRank(*card);
-    else if (const auto link = linkAt(event->pos()))
-        focus_.selectLink(*link);
-    else
-        return openActions(*this, event->globalPos());
+    if (!selectAt(event->pos())) return openActions(*this, event->globalPos());
     Q_EMIT menuWanted(event->globalPos());
 }
 
 void TopologyView::openMenuByKey() {
-    if (scene_.layout.cards.empty()) return openActions(*this, mapToGlobal(rect().center()));
+    if (shapes().nodes.empty()) return openActions(*this, mapToGlobal(rect().center()));
     if (!focus_.rank() && !focus_.link()) focus_.selectRank(0);
-    QPointF at = scene_.canvas().center();
-    if (focus_.rank() && static_cast<std::size_t>(*focus_.rank()) < scene_.layout.cards.size())
-        at = scene_.layout.cards[static_cast<std::size_t>(*focus_.rank())].center();
-    for (const LinkBand& band : scene_.layout.bands)
-        if (focus_.link() == band.link) at = band.at(0.5);
-    Q_EMIT menuWanted(mapToGlobal(at.toPoint()));
-}
-
-bool TopologyView::removeSelectedLink() {
-    const auto link = focus_.link();
-    if (!link || !scene_.drawable()) return false;
-    focus_.selectLink({});
-    Q_EMIT linkRemoved(link->from, link->to);
-    return true;
+    const QRect selection = selectionRect();
+    Q_EMIT menuWanted(mapToGlobal((selection.isEmpty() ? rect() : selection).center()));
 }
 
 void TopologyView::keyPressEvent(QKeyEvent* event) {
     if (isMenuKey(*event)) return openMenuByKey();
-    switch (event->key()) {
+    update();
+    const int key = event->key();
+    if (event->modifiers() & (Qt::ControlModifier | Qt::AltModifier | Qt::MetaModifier))
+        return event->ignore();
+    if (scene().editable && handleEditingKey(key)) return describeForScreenReaders();
+    switch (key) {
         case Qt::Key_Left:
         case Qt::Key_Right:
         case Qt::Key_Up:
         case Qt::Key_Down:
-            moveSelection(static_cast<Qt::Key>(event->key()));
-            break;
+            return moveSelection(key);
         case Qt::Key_L:
-            selectNextLink();
-            break;
+            return selectNextLink();
         case Qt::Key_M:
-            selectNextMessage();
-            break;
-        case Qt::Key_Delete:
-        case Qt::Key_Backspace:
-            event->setAccepted(removeSelectedLink());
-            break;
+            return selectNextMessage();
+        case Qt::Key_Return:
+        case Qt::Key_Enter:
+            if (selectionRect().isEmpty()) return event->ignore();
+            Q_EMIT inspectWanted();
+            return;
         case Qt::Key_Escape:
-            if (newLinkFrom_) {
-                newLinkFrom_.reset();
-                unsetCursor();
-                update();
-                break;
-            }
-            event->setAccepted(std::exchange(selectedMessage_, std::nullopt).has_value() || focus_.clear());
-            update();
-            break;
+            return event->setAccepted(std::exchange(selectedMessage_, std::nullopt).has_value() ||
+                                      focus_.clear());
         default:
             QWidget::keyPressEvent(event);
     }
 }
 
-void TopologyView::moveSelection(Qt::Key key) {
-    if (scene_.layout.cards.empty()) return;
-    if (!focus_.rank()) {
-        focus_.selectRank(focus_.link() ? focus_.link()->from : 0);
-        return;
+bool TopologyView::handleEditingKey(int key) {
+    switch (key) {
+        case Qt::Key_Plus:
+        case Qt::Key_Equal:
+            addWorker_->click();
+            return true;
+        case Qt::Key_Minus:
+            removeWorker_->click();
+            return true;
+        case Qt::Key_Delete:
+        case Qt::Key_Backspace:
+            return removeSelection();
+        case Qt::Key_E:
+            if (drawable() && focus_.rank()) newEdge_ = {*focus_.rank()};
+            return newEdge_.has_value();
+        case Qt::Key_B:
+            selectNextBoundary();
+            return heldBoundary_.has_value();
+        case Qt::Key_Left:
+        case Qt::Key_Right:
+            return moveBoundaryBy(key == Qt::Key_Left ? -1 : 1);
+        case Qt::Key_Return:
+        case Qt::Key_Enter:
+        case Qt::Key_Escape: {
+            const bool wasEditing = newEdge_ || heldBoundary_;
+            heldBoundary_.reset();
+            pressedOnSelection_ = false;
+            finishEdge(key == Qt::Key_Escape ? std::nullopt : focus_.rank());
+            return wasEditing;
+        }
+        default:
+            return false;
     }
-    const QPointF way = key == Qt::Key_Left    ? QPointF(-1, 0)
-                        : key == Qt::Key_Right ? QPointF(1, 0)
-                        : key == Qt::Key_Up    ? QPointF(0, -1)
-                                               : QPointF(0, 1);
-    focus_.selectRank(scene_.layout.neighbourTowards(*focus_.rank(), way));
+}
+
+bool TopologyView::removeSelection() {
+    if (const auto link = focus_.link(); link && drawable()) {
+        focus_.selectLink({});
+        Q_EMIT linkRemoved(link->from, link->to);
+        return true;
+    }
+    if (!focus_.rank() || *focus_.rank() >= scene().workers()) return false;
+    removeWorker_->click();
+    return true;
+}
+
+const DiagramHandle* TopologyView::heldHandle() const {
+    if (!heldBoundary_ || !scene().editable) return nullptr;
+    const auto found = std::ranges::find(shapes().handles, heldBoundary_->boundary, &DiagramHandle::boundary);
+    return found == shapes().handles.end() ? nullptr : &*found;
+}
+
+void TopologyView::selectNextBoundary() {
+    if (shapes().handles.empty()) return;
+    const DiagramHandle* held = heldHandle();
+    heldBoundary_ = {
+        nextInCycle(shapes().handles, [held](const DiagramHandle& one) { return &one == held; }).boundary};
+}
+
+bool TopologyView::moveBoundaryBy(int stops) {
+    const DiagramHandle* handle = heldHandle();
+    if (!handle) return false;
+    const auto index =
+        std::ranges::find(handle->stops, handle->firstLayer, &DiagramHandle::Stop::firstLayer) -
+        handle->stops.begin() + stops;
+    if (index >= 0 && index < std::ssize(handle->stops))
+        Q_EMIT boundaryMoved(handle->boundary, handle->stops[static_cast<std::size_t>(index)].firstLayer);
+    return true;
+}
+
+void TopologyView::moveSelection(int key) {
+    if (shapes().nodes.empty()) return;
+    if (!focus_.rank()) return focus_.selectRank(focus_.link() ? focus_.link()->from : 0);
+    const QPointF direction = key == Qt::Key_Left    ? QPointF(-1, 0)
+                              : key == Qt::Key_Right ? QPointF(1, 0)
+                              : key == Qt::Key_Up    ? QPointF(0, -1)
+                                                     : QPointF(0, 1);
+    focus_.selectRank(shapes().neighbourTowards(*focus_.rank(), direction));
+}
+
+void TopologyView::selectNextLink() {
+    if (shapes().links.empty()) return;
+    const auto selected = focus_.link();
+    const DiagramNode* node =
+        shapes().nodeOf(selected ? selected->from : focus_.rank().value_or(shapes().links.front().link.from));
+    if (!node) return;
+    std::vector<LinkId> links;
+    for (const DiagramLink& line : shapes().links) {
+        if (node->holds(line.link.from))
+            links.push_back(line.link);
+        else if (line.twoWay && node->holds(line.link.to) && !scene().names().isServer(line.link.to))
+            links.push_back({line.link.to, line.link.from});
+    }
+    std::ranges::sort(links);
+    if (!links.empty())
+        focus_.selectLink(nextInCycle(links, [selected](LinkId link) { return link == selected; }));
 }
 
 void TopologyView::selectNextMessage() {
     const auto held = messagesHeld();
     if (held.empty()) return;
-    const auto now = std::find_if(held.begin(), held.end(), [this](const auto& one) {
-        return selectedMessage_ && one.second == *selectedMessage_;
-    });
-    selectedMessage_ = (now == held.end() || now + 1 == held.end() ? held.begin() : now + 1)->second;
+    selectedMessage_ =
+        nextInCycle(held, [this](const auto& one) { return one.second == selectedMessage_; }).second;
     focus_.selectLink(LinkId{selectedMessage_->from.value, selectedMessage_->to.value});
-    update();
-}
-
-void TopologyView::selectNextLink() {
-    if (scene_.layout.bands.empty()) return;
-    const int from =
-        focus_.link() ? focus_.link()->from : focus_.rank().value_or(scene_.layout.bands[0].link.from);
-    std::vector<LinkId> links;
-    for (const LinkBand& band : scene_.layout.bands)
-        if (band.link.from == from) links.push_back(band.link);
-    if (links.empty()) return;
-    const auto next = std::find_if(links.begin(), links.end(), [&](LinkId link) {
-        return !focus_.link() || link.to > focus_.link()->to;
-    });
-    focus_.selectLink(next == links.end() ? links.front() : *next);
-}
-
-std::vector<std::pair<QPointF, Message>> TopologyView::messagesHeld() {
-    std::vector<std::pair<QPointF, Message>> held;
-    if (!paused_) return held;  // a moving dot would be gone before its text is read
-    for (const MessageDots::Dot& dot : dots_.at(clock_.elapsed()))
-        if (const LinkBand* band = scene_.layout.bandOf(dot.link))
-            held.emplace_back(band->at(dot.progress), *dot.message);
-    return held;
 }
 
 std::optional<Message> TopologyView::messageAt(QPointF point) {
     std::optional<Message> nearest;
-    double least = dotReach();
-    for (const auto& [at, message] : messagesHeld()) {
-        const double distance = std::hypot(at.x() - point.x(), at.y() - point.y());
-        if (distance > least) continue;
-        least = distance;
+    double reach = 0.6 * scene().theme.fontPixels;
+    for (const auto& [position, message] : messagesHeld()) {
+        const double distance = distanceBetween(position, point);
+        if (distance > reach) continue;
+        reach = distance;
         nearest = message;
     }
     return nearest;
 }
 
-QString TopologyView::namedMessage() const {
-    return selectedMessage_ ? messageWords(scene_.run().resolved(), *selectedMessage_, scene_.names())
-                            : QString();
-}
-
-double TopologyView::dotReach() const {
-    return scene_.theme.fontPixels * 0.31 + 3;
-}
-
 bool TopologyView::event(QEvent* event) {
     if (event->type() != QEvent::ToolTip) return QWidget::event(event);
     const auto* help = static_cast<QHelpEvent*>(event);
-    QToolTip::showText(help->globalPos(), tipAt(help->pos()), this);
+    QToolTip::showText(help->globalPos(), plainTip(tipAt(help->pos())), this);
     return true;
 }
 
 QString TopologyView::tipAt(QPointF point) {
+    if (frame_.banner.contains(point)) return bannerText();
     if (const auto message = messageAt(point))
-        return messageWords(scene_.run().resolved(), *message, scene_.names());
-    const QString more = invites_ ? tr("\nRight-click: faults to try") : QString();
-    if (const auto card = scene_.layout.cardAt(point)) return cardTip(*card) + more;
-    if (const auto link = linkAt(point)) return linkTip(*link) + more;
+        return messageWords(scene().resolved(), *message, scene().names());
+    if (const DiagramHandle* handle = scene().editable ? shapes().handleAt(point) : nullptr)
+        return tr("%1\nDrag it, or press B and the arrow keys, to move layers between stages")
+            .arg(handle->name);
+    if (QString own = diagram_->tipAt(point); !own.isEmpty()) return own;
+    if (const DiagramNode* node = shapes().nodeAt(point))
+        return describeNode(scene(), *node) +
+               (drawable() ? tr("\nDrag to another worker to add an edge") : QString());
+    if (const DiagramLink* link = shapes().linkAt(point, kLinkReach))
+        return describeLink(scene(), *link) +
+               (drawable() ? tr("\nSelect it and press Delete to remove it") : QString());
     return {};
-}
-
-QString TopologyView::cardTip(int rank) const {
-    const StageWords* parts = scene_.partsOf(rank);
-    QString tip = (parts ? parts->tip(rank) : scene_.nameOf(rank)) + faultTipOf(scene_, rank);
-    const RunStore& run = scene_.run();
-    const SpanLane* lane = laneOf(run, rank, Lane::Compute);
-    if (!lane) return tip;
-    const PhaseShares shares =
-        sharesOfStep(*lane, run.currentStep(rank), std::numeric_limits<std::int64_t>::max());
-    for (int phase = 0; phase < kPhases; ++phase) {
-        const double share = shares.of[static_cast<std::size_t>(phase)];
-        if (share < 0.005) continue;
-        tip += tr("\n%1: %2, %3%")
-                   .arg(phaseName(static_cast<Phase>(phase), !run.splitBackward()),
-                        durationText(share * shares.total))
-                   .arg(std::lround(share * 100));
-    }
-    return tip;
-}
-
-QString TopologyView::linkTip(LinkId link) const {
-    const RunStore& run = scene_.run();
-    QString tip =
-        tr("%1 to %2").arg(scene_.nameOf(link.from), scene_.nameOf(link.to)) + faultTipOf(scene_, link);
-    if (run.isRelayed(link)) tip += tr("\nRelayed through the host: they can't reach each other directly");
-    const auto sent = run.links().find(link);
-    if (sent == run.links().end()) return tip + tr("\nNothing sent yet");
-    return tip + tr("\n%1 payload in %2\n%3")
-                     .arg(bytesText(static_cast<double>(sent->second.payloadBytes)),
-                          countedText(sent->second.messages, tr("1 message"), tr("%1 messages")),
-                          rateText(scene_.rateOf(link)));
 }
 
 }  // namespace rondo::ui

@@ -4,59 +4,73 @@
 #include <QPixmap>
 #include <QTimer>
 #include <QWidget>
+#include <memory>
 #include <optional>
 #include <utility>
 #include <vector>
 
+#include "ui/topology/diagram_frame.h"
 #include "ui/topology/message_dots.h"
-#include "ui/topology/topology_parts.h"
+#include "ui/topology/scene_feed.h"
 
-class QPushButton;
+class QToolButton;
 
 namespace rondo::ui {
 
-/// The ranks of a run and the links between them: on a circle, or as stages in rows when the model is split.
-/// A card shows what its rank is doing, the width of a link its rate, and dots show messages that really
-/// arrived. With a time cursor the cards show that moment. Faults have badges, and the last line says what
-/// follows from the latest one. Places of workers that left stay empty; workers that join get new ones.
+/// Shows the Diagram of the run's strategy, or of the settings in the form, under a banner that names the
+/// bottleneck. It never changes the settings itself: edits on the picture are signals.
 ///
-/// A click or the arrow keys select a worker, L goes through its links, and M through the messages on their
-/// way while the run is paused. While no run is shown, the links of a gossip graph can be edited: dragging
-/// from worker to worker adds one, Delete removes the selected one. Thread: GUI only.
+/// A click or the arrow keys select a worker, L steps through its links, and Enter inspects the selection. M
+/// steps through the messages in flight while the run is paused. + and − add and remove workers. In a gossip
+/// graph, dragging between workers (or E, arrows, Enter) adds an edge and Delete removes one. B picks a stage
+/// boundary for the arrow keys to move. Thread: GUI only.
 class TopologyView final : public QWidget {
     Q_OBJECT
   public:
     TopologyView(const RunStore& store, Focus& focus, QWidget* parent = nullptr);
     void setTheme(const Theme& theme);
-    /// Whether the empty picture invites the user to press Run.
+    /// False if this window only watches another computer's run, which it cannot edit.
     void setInvites(bool toRun);
-    /// The settings of the next run. Their topology is shown while there is no run, and replaces that of a
-    /// finished run when it differs.
+    /// The settings in the form. ShownRun decides when they replace the run.
     void setPreview(const ResolvedRun& next);
-    /// Dots stay on their links while the run is paused.
+    /// Messages stay on their links while the run is paused.
     void setPaused(bool on);
-    /// Shows what `shown` shows, for a picture: without words about what can be done.
+    void setWorkerButtons(bool canAdd, bool canRemove);
+    /// Shows what `shown` shows, without controls and hints, for an exported image.
     void mirror(const TopologyView& shown);
-    QSize pictureSize() const;
-    QSize sizeHint() const override { return {560, 430}; }
+    QSize pictureSize() const { return size(); }
+    QSize sizeHint() const override { return {690, 440}; }
     QSize minimumSizeHint() const override { return {280, 200}; }
 
+    bool showsRun() const { return scene().hasRun(); }
+    /// True if gossip edges can be added and removed now.
+    bool drawable() const;
+    const Diagram& diagram() const { return *diagram_; }
+    QString bannerText() const;
+    std::optional<int> rankAt(QPointF point) const;
+    /// Where a click selects it; empty if it isn't drawn.
+    std::optional<QPoint> pointOf(int rank) const;
+    std::optional<QPoint> pointOf(LinkId link) const;
+    /// The selected node, or a small square on the selected link; empty without a selection.
+    QRect selectionRect() const;
+    /// From 0 to 1, and predicted before a run. Empty on real links, whose bandwidth is unknown.
+    std::optional<double> utilisation(LinkId link) const;
+    /// While the run is paused or the time cursor is set: the messages in flight, with their positions.
+    std::vector<std::pair<QPointF, Message>> messagesHeld();
+    /// The description of the selected message; empty without one.
+    QString namedMessage() const;
+
   Q_SIGNALS:
-    /// The context menu of the selected worker or link was asked for.
+    // Focus holds the worker or link that these two refer to.
+    void inspectWanted();
     void menuWanted(const QPoint& globalPlace);
-    /// The user added or removed a link; the settings have to be changed.
+    void addWorkerWanted();
+    void removeWorkerWanted(int rank);  ///< kNone for the last one
     void linkDrawn(int a, int b);
     void linkRemoved(int a, int b);
-    /// The user wants to edit a graph that is not a list of links yet.
-    void editWanted();
-
-  public:
-    bool drawable() const { return scene_.drawable(); }
-    std::optional<int> rankAt(QPointF point) const { return scene_.layout.cardAt(point); }
-    /// While the run is paused: the messages on their links, with their places.
-    std::vector<std::pair<QPointF, Message>> messagesHeld();
-    /// The text about the selected message; empty without one.
-    QString namedMessage() const;
+    void boundaryMoved(int boundary, int firstLayer);  ///< as in StagesSpec::cutAt
+    void layoutChanged();
+    void editWanted();  ///< never emitted
 
   protected:
     void paintEvent(QPaintEvent* event) override;
@@ -69,57 +83,83 @@ class TopologyView final : public QWidget {
     bool event(QEvent* event) override;
 
   private:
-    void onChanged(const RunStore::Changes& changes);
-    void readSettings();  ///< takes long for a thousand workers, so only when they changed
-    void relayout();
-    void placeEditButton();
-    void refreshDots();
+    /// An edge that is being drawn. Without a `pointer` it ends at the selected worker.
+    struct NewEdge {
+        int from = 0;
+        std::optional<QPointF> pointer = {};
+    };
+    /// A stage boundary that the keyboard has picked, or that the mouse has dragged to `stop`.
+    struct HeldBoundary {
+        int boundary = 0;
+        std::optional<DiagramHandle::Stop> stop = {};
+    };
+    /// What the layout depends on, apart from the size and the diagram's own state.
+    struct LayoutInputs {
+        std::vector<int> outliers;
+        int workers = 0;
+        bool editable = false;
+        bool operator==(const LayoutInputs&) const = default;
+    };
 
-    void moveSelection(Qt::Key key);
+    const DiagramScene& scene() const { return feed_.scene(); }
+    const DiagramLayout& shapes() const { return diagram_->layout(); }
+    DiagramBanner banner() const { return DiagramBanner::of(scene(), feed_.isPredicting()); }
+
+    // topology_view.cpp
+    void rebuild();
+    void relayout();
+    void refresh();
+    LayoutInputs layoutInputs() const;
+    void placeButtons();
+    void describeForScreenReaders();
+    void onChanged(const RunStore::Changes& changes);
+    void launchDots();
+    void onFrame();
+    std::vector<TravellingMessage> travellingMessages();
+
+    // topology_painting.cpp
+    LabelPlacer paintBackground(QPainter& painter) const;
+    void paintSelection(QPainter& painter) const;
+    void paintEditing(QPainter& painter) const;
+    void paintMessages(QPainter& painter, LabelPlacer& labels);
+    QStringList hint() const;
+
+    // topology_input.cpp
+    bool selectAt(QPointF point);
+    std::optional<Message> messageAt(QPointF point);
+    const DiagramHandle* heldHandle() const;
+    bool handleEditingKey(int key);
+    bool moveBoundaryBy(int stops);
+    bool removeSelection();
+    void finishEdge(std::optional<int> to);
+    void moveSelection(int key);
     void selectNextLink();
     void selectNextMessage();
+    void selectNextBoundary();
     void openMenuByKey();
-    bool removeSelectedLink();
-
-    std::optional<LinkId> linkAt(QPointF point) const { return scene_.layout.bandAt(point, 8); }
-    std::optional<Message> messageAt(QPointF point);
-    double dotReach() const;  ///< the distance from a dot at which a click selects it
     QString tipAt(QPointF point);
-    QString cardTip(int rank) const;
-    QString linkTip(LinkId link) const;
-
-    void drawBackground(QPainter& painter) const;
-    void keepPixels();  ///< background and dot
-    void paintDot(QPainter& painter, QPointF middle) const;
-    void paintDots(QPainter& painter);
-    void paintSelectedMessage(QPainter& painter);
-    void paintNewLink(QPainter& painter) const;
-    void paintTitle(QPainter& painter) const;
-    void paintEmptyText(QPainter& painter) const;
-    void paintNotes(QPainter& painter) const;
 
     const RunStore& store_;
     Focus& focus_;
-    TopologyScene scene_;
-    TopologyLinks links_;
-    TopologyCards cards_;
-    std::vector<LinkId> plannedLinks_;  ///< the links that the algorithm uses by its description
-    QString picture_;                   ///< how the ranks are connected, in words
-    std::size_t linksUsed_ = 0;
-    QPushButton* edit_;
+    SceneFeed feed_;
+    std::unique_ptr<Diagram> diagram_;
+    DiagramFrame frame_;
+    LayoutInputs laidOutFor_;
+    QPixmap background_;            ///< null if it must be painted again
+    LabelPlacer backgroundLabels_;  ///< with what the background has reserved
+    QToolButton *removeWorker_, *addWorker_;
     bool invites_ = true;
 
-    std::optional<int> newLinkFrom_;  ///< the worker at which a new link begins
-    QPointF newLinkTo_;
-    QPixmap background_, dot_;
-    bool backgroundChanged_ = true;
-
-    bool paused_ = false;
+    std::optional<NewEdge> newEdge_;
+    std::optional<HeldBoundary> heldBoundary_;
+    bool pressedOnSelection_ = false;
     std::optional<Message> selectedMessage_;
-    quint64 messagesTaken_ = 0;
+
     MessageDots dots_;
+    quint64 messagesTaken_ = 0;
     QElapsedTimer clock_;
-    QTimer frame_;  ///< runs only while dots move
+    qint64 lastFrameMs_ = 0;
+    QTimer frameTimer_;  ///< runs only while something moves
 };
 
 }  // namespace rondo::ui

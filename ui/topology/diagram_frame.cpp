@@ -1,0 +1,203 @@
+#include "ui/topology/diagram_frame.h"
+
+#include <QFontMetricsF>
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <utility>
+
+#include "ui/draw/faults.h"
+#include "ui/draw/number_text.h"
+#include "ui/draw/strokes.h"
+#include "ui/topology/diagram_painting.h"
+#include "ui/tr.h"
+
+namespace rondo::ui {
+
+namespace {
+
+QString bottleneckNoun(const DiagramScene& scene) {
+    const auto rank = scene.bottleneck.rank;
+    const QString who = rank ? rankWord(*rank, scene.names()) : QString();
+    switch (scene.bottleneck.kind) {
+        case BottleneckKind::Worker:
+            return rank ? who : tr("the workers");
+        case BottleneckKind::Link:
+            return rank ? tr("%1's link").arg(who) : tr("bandwidth");
+        case BottleneckKind::Server:
+            return tr("the server");
+        case BottleneckKind::Latency:
+            return tr("latency");
+        case BottleneckKind::Bubble:
+            return tr("the pipeline bubble");
+        case BottleneckKind::Cpu:
+            return tr("the CPU");
+        case BottleneckKind::None:
+            break;
+    }
+    return {};
+}
+
+QString firstSentenceOf(const QString& text) {
+    const qsizetype end = text.indexOf(QStringLiteral(". "));
+    return end < 0 ? text : text.left(end + 1);
+}
+
+QString withLowerInitial(const QString& text) {
+    return text.size() > 1 && text[1].isUpper() ? text : text.left(1).toLower() + text.mid(1);
+}
+
+QStringList undiagnosedWordings(const DiagramScene& scene, bool predicting) {
+    if (!scene.hasRun()) {
+        if (predicting && scene.spec().runOn == RunOn::Virtual) return {tr("Predicting the bottleneck…")};
+        return {tr("Not run yet. The bottleneck appears here once it has been measured."), tr("Not run yet")};
+    }
+    if (scene.run().over())
+        return {tr("The run ended before its bottleneck was measured."), tr("No measurement")};
+    if (scene.run().state() == RunState::Preparing) return {tr("Preparing the run…")};
+    if (serves(scene.spec()))
+        return {tr("The bottleneck appears here when the run finishes."), tr("Measuring…")};
+    return {tr("Measuring the first step…")};
+}
+
+/// The latest fault in effect, and what follows from it.
+QStringList faultNoteWordings(const DiagramScene& scene) {
+    const double moment = scene.focus.cursor().value_or(scene.run().duration());
+    const FaultHappened* latest = nullptr;
+    int active = 0;
+    for (const FaultHappened& fault : scene.run().faults()) {
+        if (!activeAt(fault, moment)) continue;
+        if (!latest || fault.stamp.at >= latest->stamp.at) latest = &fault;
+        ++active;
+    }
+    if (!latest) return {};
+    QString name = faultName(*latest, scene.names());
+    name[0] = name[0].toUpper();
+    if (active > 1) name = tr("%1 (and %2 more)").arg(name).arg(active - 1);
+    const QString effect = whatFollows(scene.spec(), *latest).section(QStringLiteral(": "), 1);
+    return {effect.isEmpty() ? name : tr("%1: %2").arg(name, effect), name};
+}
+
+/// Paints the colours of the workers' rings from the left of `row`, if they fit, and returns the width used.
+double paintTimeSplitKey(QPainter& painter, const QRectF& row, const DiagramScene& scene) {
+    const Theme& theme = scene.theme;
+    const std::array entries{
+        std::pair(Activity::Computing, tr("Compute")),
+        std::pair(Activity::Transferring,
+                  scene.run().transferIncludesWaiting() ? tr("Synchronise") : tr("Transfer")),
+        std::pair(Activity::Waiting, tr("Waiting"))};
+    const QFontMetricsF metrics(painter.font());
+    const double side = std::round(0.8 * theme.fontPixels), lead = side + theme.space(1),
+                 gap = theme.space(3);
+    double width = 0;
+    for (const auto& entry : entries) width += lead + metrics.horizontalAdvance(entry.second) + gap;
+    if (width > row.width()) return 0;
+    double x = row.left();
+    for (const auto& [activity, name] : entries) {
+        const QRectF swatch(std::round(x), std::round(row.center().y() - side / 2), side, side);
+        painter.setPen(Qt::NoPen);
+        painter.setBrush(activityColour(theme, activity));
+        painter.drawRoundedRect(swatch, 2, 2);
+        if (activity == Activity::Waiting) paintHatch(painter, swatch, theme.waitHatch, 4);
+        painter.setPen(theme.mutedText);
+        const QRectF rest(x + lead, row.top(), row.right() - x - lead, row.height());
+        x += lead + paintFittingText(painter, rest, {name}, Qt::AlignLeft | Qt::AlignVCenter) + gap;
+    }
+    return width;
+}
+
+}  // namespace
+
+DiagramBanner DiagramBanner::of(const DiagramScene& scene, bool predicting) {
+    if (scene.hasRun() && scene.run().state() == RunState::Failed) {
+        const QString detail = scene.run().stateDetail().simplified();
+        if (detail.isEmpty()) return {{tr("The run failed.")}, true};
+        const QString failed = tr("The run failed: %1");
+        return {{failed.arg(detail), failed.arg(firstSentenceOf(detail)), tr("The run failed.")}, true};
+    }
+    const QString text = QString::fromStdString(scene.bottleneck.text);
+    if (text.isEmpty()) return {undiagnosedWordings(scene, predicting)};
+    if (scene.bottleneck.kind == BottleneckKind::None) {
+        if (scene.hasRun()) return {{text, firstSentenceOf(text), tr("No bottleneck")}};
+        return {{tr("Predicted: %1").arg(withLowerInitial(text)), tr("No bottleneck predicted")}};
+    }
+    const QString lead = scene.hasRun() ? tr("Bottleneck: %1") : tr("Predicted bottleneck: %1");
+    const auto introduced = [&](const QString& sentence) {
+        if (!sentence.contains(QStringLiteral("bottleneck"))) return lead.arg(withLowerInitial(sentence));
+        return scene.hasRun() ? sentence : tr("Predicted: %1").arg(withLowerInitial(sentence));
+    };
+    return {{introduced(text), introduced(firstSentenceOf(text)), lead.arg(bottleneckNoun(scene))}, true};
+}
+
+DiagramFrame DiagramFrame::of(const QRectF& view, const Theme& theme, bool hasKey) {
+    const double line = std::ceil(QFontMetricsF(titleFont(theme)).height());
+    const QRectF inner = view.adjusted(theme.space(2), theme.space(1), -theme.space(2), -theme.space(1));
+    const bool tall = inner.height() >= 22 * line;
+    const int bannerLines = inner.width() < 72 * theme.fontPixels && inner.height() >= 15 * line ? 2 : 1;
+    const double row = line + theme.space(2);
+    DiagramFrame frame;
+    frame.heading = {inner.left(), inner.top(), inner.width(), row};
+    frame.banner = {inner.left(), frame.heading.bottom() + 2, inner.width(),
+                    bannerLines * line + theme.space(2) + 2};
+    frame.legend = {inner.left(), inner.bottom() - row, inner.width(), row};
+    frame.buttons = frame.legend.adjusted(inner.width() - 2 * row - theme.space(1), 0, 0, 0);
+    if (hasKey) frame.key = frame.legend;
+    if (hasKey && tall && !theme.sparse)
+        frame.legend = {inner.left(), frame.key.top() - line, inner.width(), line};
+    const double top = frame.banner.bottom() + theme.space(1);
+    frame.picture = {inner.left(), top, inner.width(), std::max(1.0, frame.legend.top() - 2 - top)};
+    return frame;
+}
+
+void DiagramFrame::paintHeading(QPainter& painter, const Theme& theme, const Diagram& diagram) const {
+    const QRectF row = heading.adjusted(theme.space(1), 0, -theme.space(1), 0);
+    painter.setFont(titleFont(theme));
+    painter.setPen(theme.text);
+    const double used = paintFittingText(painter, row, diagram.title(), Qt::AlignLeft | Qt::AlignVCenter);
+    painter.setFont(captionFont(theme));
+    painter.setPen(theme.mutedText);
+    paintFittingText(painter, row.adjusted(used + theme.space(4), 0, 0, 0), diagram.status(),
+                     Qt::AlignRight | Qt::AlignVCenter);
+}
+
+void DiagramFrame::paintBanner(QPainter& painter, const Theme& theme, const DiagramBanner& text) const {
+    painter.setPen(Qt::NoPen);
+    painter.setBrush(text.alert ? theme.faultSoft : theme.raised);
+    painter.drawRoundedRect(banner, kControlRadius, kControlRadius);
+    painter.setFont(text.alert ? titleFont(theme) : bodyFont(theme));
+    painter.setPen(text.alert ? theme.faultText : theme.mutedText);
+    const QRectF inside = banner.adjusted(theme.space(3), 1, -theme.space(3), -1);
+    constexpr int kFlags = Qt::TextWordWrap | int{Qt::AlignVCenter};
+    for (const QString& wording : text.wordings) {
+        const QRectF needed = QFontMetricsF(painter.font()).boundingRect(inside, kFlags, wording);
+        if (needed.height() <= inside.height() && needed.width() <= inside.width())
+            return painter.drawText(inside, kFlags, wording);
+    }
+}
+
+void DiagramFrame::paintFooter(QPainter& painter, const DiagramScene& scene, const Diagram& diagram,
+                               const QStringList& hint, bool hasButtons) const {
+    const Theme& theme = scene.theme;
+    const auto besideButtons = [&](QRectF row) {
+        row.adjust(theme.space(1), 0, -theme.space(1), 0);
+        if (hasButtons && row.intersects(buttons)) row.setRight(buttons.left() - theme.space(2));
+        return row;
+    };
+    const QStringList fault = faultNoteWordings(scene);
+    const bool sharesRow = key.isEmpty() || key == legend;
+    QRectF legendRow = besideButtons(legend), keyRow = besideButtons(key);
+    painter.setFont(captionFont(theme));
+    const bool hasRings = !scene.timeSplit.empty() || scene.showsMoment();
+    if (!key.isEmpty() && hasRings && (!sharesRow || fault.isEmpty())) {
+        const double used = paintTimeSplitKey(painter, keyRow, scene);
+        (sharesRow ? legendRow : keyRow).adjust(used, 0, 0, 0);
+    }
+    painter.setPen(theme.mutedText);
+    if (!sharesRow) paintFittingText(painter, keyRow, hint, Qt::AlignRight | Qt::AlignVCenter);
+    const bool afterKey = legendRow.left() > besideButtons(legend).left();
+    painter.setPen(fault.isEmpty() ? theme.mutedText : theme.faultText);
+    paintFittingText(painter, legendRow, fault.isEmpty() ? diagram.legend() : fault,
+                     afterKey ? Qt::AlignRight | Qt::AlignVCenter : Qt::AlignCenter);
+}
+
+}  // namespace rondo::ui
