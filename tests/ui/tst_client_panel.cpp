@@ -7,6 +7,7 @@
 
 #include "tests/support/samples/made_events.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/text_audit.h"
 #include "ui/charts/client_map.h"
 #include "ui/draw/theme.h"
 #include "ui/panels/client_panel.h"
@@ -37,15 +38,15 @@ class TestClientPanel final : public QObject {
         spec.stop.steps = 10;
         started.spec = toText(spec);
         store_->apply(std::vector<Event>{started});
-        QVERIFY(panel_->words().contains("Choose Federated averaging under Topology"));
+        QVERIFY(panel_->words().contains("Choose the Federated strategy"));
     }
 
     void rounds_areDescribed() {
         store_->apply(madeClients(100, 0));
         QVERIFY(panel_->words().startsWith("100 clients"));
-        QVERIFY(panel_->words().contains("differ by 0.80"));
+        QVERIFY(panel_->words().contains("Label skew: 0.80"));
         store_->apply(madeClients(100, 3));
-        QVERIFY2(panel_->words().startsWith("Round 3: 4 of 5 answers counted, 1 dropped out"),
+        QVERIFY2(panel_->words().startsWith("Round 3: 4 of 5 updates aggregated, 1 dropped out"),
                  qPrintable(panel_->words()));
     }
 
@@ -56,13 +57,13 @@ class TestClientPanel final : public QObject {
         const auto cell = [&](int row, int column) { return model.index(row, column).data().toString(); };
         QCOMPARE(cell(13, ClientModel::Device), QString("Raspberry Pi"));
         QCOMPARE(cell(13, ClientModel::Samples), QString("93"));
-        QCOMPARE(cell(13, ClientModel::Latest), QString("counted"));
+        QCOMPARE(cell(13, ClientModel::Latest), QString("aggregated"));
         QCOMPARE(cell(13, ClientModel::Sent), QString("800\u00a0kB"));
         QCOMPARE(cell(52, ClientModel::Latest), QString("dropped out"));
         QCOMPARE(cell(1, ClientModel::Latest), QString("–"));
     }
 
-    void refusedAnswer_givesTheReason() {
+    void invalidUpdate_givesTheReason() {
         ClientReturned noNumber, impossible;
         noNumber.outcome = impossible.outcome = ClientReturned::Outcome::Refused;
         noNumber.updateNorm = std::numeric_limits<double>::quiet_NaN();
@@ -71,9 +72,9 @@ class TestClientPanel final : public QObject {
         store_->apply(madeClients(4, 0));
         store_->apply(std::vector<Event>{noNumber, impossible});
         const QAbstractItemModel& model = *panel_->table().model();
-        QCOMPARE(model.index(0, ClientModel::Latest).data().toString(), QString("refused: not a number"));
+        QCOMPARE(model.index(0, ClientModel::Latest).data().toString(), QString("not finite"));
         QCOMPARE(model.index(1, ClientModel::Latest).data().toString(),
-                 QString("refused: impossible number of samples"));
+                 QString("invalid size"));
     }
 
     // A machine of the room with a folder of its own.
@@ -85,7 +86,7 @@ class TestClientPanel final : public QObject {
         returned.samples = 321;
         store_->apply(events);
         store_->apply(std::vector<Event>{described, returned});
-        QVERIFY(panel_->words().contains("1 client has data of its own"));
+        QVERIFY(panel_->words().contains("1 client keeps its labels private"));
         QVERIFY(store_->clients().hasOwnData(0) && !store_->clients().hasOwnData(1));
         QCOMPARE(store_->clients().samples(0), 321);
         QCOMPARE(panel_->table().model()->index(0, ClientModel::Samples).data().toString(), QString("321"));
@@ -94,9 +95,9 @@ class TestClientPanel final : public QObject {
                     ->index(0, 0)
                     .data(Qt::ToolTipRole)
                     .toString()
-                    .contains("only this client knows"));
+                    .contains("labels are private"));
         const QColor middle =
-            panel_->map().grab().toImage().pixelColor(panel_->map().cellOf(0).center().toPoint());
+            panel_->map().grab().toImage().pixelColor(panel_->map().samplesBox(0).center().toPoint());
         for (int label = 0; label < 10; ++label) QVERIFY(middle != classColour(label));
     }
 
@@ -108,10 +109,10 @@ class TestClientPanel final : public QObject {
         QVERIFY(model.index(6, 0).data(Qt::ToolTipRole).toString().contains("Byzantine client"));
         QVERIFY(!model.index(6, 0).data(Qt::DecorationRole).isNull());
         QVERIFY(model.index(1, 0).data(Qt::DecorationRole).isNull());
-        QCOMPARE(model.index(5, ClientModel::Latest).data().toString(), QString("left out"));
+        QCOMPARE(model.index(5, ClientModel::Latest).data().toString(), QString("rejected"));
         const QImage map = panel_->map().grab().toImage();
         const auto middleOf = [&](int client) {
-            return map.pixelColor(panel_->map().cellOf(client).center().toPoint());
+            return map.pixelColor(panel_->map().markBox(client).center().toPoint());
         };
         QCOMPARE(middleOf(6), Theme::light().fault);  // filled: it counts
         QCOMPARE(middleOf(2), Theme::light().panel);  // hollow: left out
@@ -138,27 +139,44 @@ class TestClientPanel final : public QObject {
     void clickOnTheMap_selectsTheRow() {
         store_->apply(madeClients(100, 1));
         QCoreApplication::processEvents();
-        QTest::mouseClick(&panel_->map(), Qt::LeftButton, {}, panel_->map().cellOf(42).center().toPoint());
+        QTest::mouseClick(&panel_->map(), Qt::LeftButton, {}, panel_->map().samplesBox(42).center().toPoint());
         QCOMPARE(panel_->table().currentIndex().row(), 42);
     }
 
-    void latestRound_isHighlighted() {
-        store_->apply(madeClients(20, 1));
+    void map_showsWhichRoundsSelectedAClient() {
+        store_->apply(madeClients(20, 2));
         QCoreApplication::processEvents();
         const QImage picture = panel_->map().grab().toImage();
-        const auto colourIn = [&](int client) {
-            const QRectF cell = panel_->map().cellOf(client);
-            return picture.pixelColor(QPointF(cell.left() + cell.width() * 0.8, cell.bottom() - 5).toPoint());
+        const auto colourIn = [&](int client, int round) {
+            return picture.pixelColor(panel_->map().roundBox(client, round).center().toPoint());
         };
-        // Clients 0 and 13 answered, 14 wasn't asked.
-        QCOMPARE(colourIn(13), classColour(6));
-        QVERIFY(colourIn(14) != classColour(4) && colourIn(14).lightness() > 150);
+        // The first round selects client 13, and the second selects client 7.
+        QCOMPARE(colourIn(13, 0), Theme::light().communication);
+        QCOMPARE(colourIn(7, 0), Theme::light().raised);
+        QCOMPARE(colourIn(7, 1), Theme::light().communication);
+        const QRectF bar = panel_->map().samplesBox(13);
+        QCOMPARE(picture.pixelColor(QPointF(bar.center().x(), bar.bottom() - 3).toPoint()), classColour(6));
+    }
+
+    void text_fitsTheCards() {
+        store_->apply(madeLiars());
+        for (const auto& [theme, size] :
+             {std::pair(Theme::light(), QSize(1062, 182)), std::pair(Theme::light(), QSize(698, 412)),
+              std::pair(Theme::projector(), QSize(1342, 165)), std::pair(Theme::projector(), QSize(885, 405))}) {
+            panel_->setStyleSheet(windowSheet(theme));
+            panel_->setFont(bodyFont(theme));
+            panel_->setTheme(theme);
+            panel_->resize(size);
+            QCoreApplication::processEvents();
+            QCOMPARE(panel_->size(), size);
+            QCOMPARE(test::textProblems(*panel_), QStringList());
+        }
     }
 
     void tenThousandClients_areDrawn() {
         store_->apply(madeClients(10'000, 3));
         QVERIFY(!panel_->map().grab().isNull());
-        QVERIFY(panel_->map().cellOf(9'999).right() <= panel_->map().width());
+        QVERIFY(panel_->map().samplesBox(9'999).right() <= panel_->map().width());
     }
 
   private:

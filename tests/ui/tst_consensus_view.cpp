@@ -7,6 +7,7 @@
 #include "engine/algorithms/theory/predict.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/text_audit.h"
 #include "ui/charts/consensus_view.h"
 
 namespace tst_consensus_view {
@@ -20,11 +21,11 @@ class tst_consensus_view : public QObject {
     void eigenvalue_isExplained_data() {
         QTest::addColumn<double>("value");
         QTest::addColumn<QString>("words");
-        QTest::newRow("ring of eight") << 0.80474 << "averaging alone multiplies it by λ₂ = 0.805 per round";
-        QTest::newRow("in parts") << 1.0 << "the graph is not connected: no consensus";
-        QTest::newRow("in parts, rounded") << 1 - 1e-15 << "the graph is not connected: no consensus";
+        QTest::newRow("ring of eight") << 0.80474 << "Averaging alone multiplies it by λ₂ = 0.805 per round";
+        QTest::newRow("in parts") << 1.0 << "The graph is not connected, so there is no consensus";
+        QTest::newRow("in parts, rounded") << 1 - 1e-15 << "The graph is not connected, so there is no consensus";
         QTest::newRow("barely connected")
-            << 0.9999 << "averaging alone multiplies it by λ₂ = 1.000 per round";
+            << 0.9999 << "Averaging alone multiplies it by λ₂ = 1.000 per round";
         QTest::newRow("full graph") << 1e-17 << "λ₂ = 0: consensus after one round";
         QTest::newRow("no number") << std::nan("") << "";
     }
@@ -41,10 +42,10 @@ class tst_consensus_view : public QObject {
         spec.algorithm = GossipAlgorithm{.graph = GraphKind::Edges, .edges = {{0, 1}, {2, 3}}};
         spec.stop.steps = 1;
         QCOMPARE(ConsensusView::words(predict(spec).secondEigenvalue),
-                 QString("the graph is not connected: no consensus"));
+                 QString("The graph is not connected, so there is no consensus"));
         spec.algorithm = GossipAlgorithm{};
         QVERIFY(
-            ConsensusView::words(predict(spec).secondEigenvalue).startsWith("averaging alone multiplies"));
+            ConsensusView::words(predict(spec).secondEigenvalue).startsWith("Averaging alone multiplies"));
     }
 
     void view_isForGossipOnly() {
@@ -102,6 +103,20 @@ class tst_consensus_view : public QObject {
         QVERIFY(view.grab().toImage() != empty);
         view.resize(1, 1);
         view.grab();
+    }
+
+    void text_fitsTheCards() {
+        RunStore store;
+        Focus focus;
+        store.apply(runOf({1, 0.1, std::nan("")}));
+        focus.setCursor(2.5);
+        ConsensusView view(store, focus);
+        for (const Theme& theme : {Theme::light(), Theme::projector()})
+            for (const QSize size : {QSize(1062, 165), QSize(698, 412)}) {
+                view.setTheme(theme);
+                view.resize(size);
+                QCOMPARE(test::textProblems(view), QStringList());
+            }
     }
 
     void otherAlgorithms_showTheReasonInstead() {

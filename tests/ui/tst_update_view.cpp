@@ -4,6 +4,7 @@
 
 #include "tests/support/samples/made_events.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/text_audit.h"
 #include "ui/charts/update_view.h"
 
 namespace tst_update_view {
@@ -76,7 +77,7 @@ class TestUpdateView final : public QObject {
         };
         QCOMPARE(colourThere(), Theme::light().fault);
         QVERIFY(view_->tipAt(view_->placeOf(liar))
-                    .contains("Client 6: cosine -0.42, length 13, Byzantine, accepted"));
+                    .contains("Client 6: cosine -0.42, L2 norm 13, Byzantine, accepted"));
         focus_.hideLiars(true);
         QCOMPARE(colourThere(), Theme::light().mutedText);
         QVERIFY(!view_->tipAt(view_->placeOf(liar)).contains("Byzantine"));
@@ -101,9 +102,9 @@ class TestUpdateView final : public QObject {
                                          judged(2, 0, {1, 3}, {0, 0}), judged(2, 1, {1, 3}, {0, 0})});
         QCOMPARE(store_->trust().rounds().size(), std::size_t{2});
         QCOMPARE(store_->trust().rounds()[0].updates.size(), std::size_t{4});
-        QCOMPARE(view_->words(), QString("1 Byzantine worker; this defence rejects no whole updates"));
+        QCOMPARE(view_->words(), QString("1 Byzantine worker; this defence never rejects a whole update"));
         const auto& update = store_->trust().rounds()[1].updates[1];
-        QVERIFY(view_->tipAt(view_->placeOf(update)).startsWith("Worker 3 as worker 0 has it"));
+        QVERIFY(view_->tipAt(view_->placeOf(update)).startsWith("Worker 3, as seen by worker 0"));
     }
 
     void report_decidesWhereEventsWereDropped() {
@@ -118,7 +119,7 @@ class TestUpdateView final : public QObject {
         QTest::addColumn<bool>("defended");
         QTest::addColumn<QString>("words");
         QTest::newRow("mean") << false << "4 Byzantine clients; all updates are accepted";
-        QTest::newRow("median") << true << "4 Byzantine clients; this defence rejects no whole updates";
+        QTest::newRow("median") << true << "4 Byzantine clients; this defence never rejects a whole update";
     }
     void values_areJudgedWithoutSenders() {
         QFETCH(bool, defended);
@@ -132,6 +133,16 @@ class TestUpdateView final : public QObject {
         store_->apply(events);
         QFETCH(QString, words);
         QCOMPARE(view_->words().split('\n').first(), words);
+    }
+
+    void text_fitsTheCards() {
+        store_->apply(madeLiars());
+        for (const Theme& theme : {Theme::light(), Theme::projector()})
+            for (const QSize size : {QSize(1062, 165), QSize(698, 412)}) {
+                view_->setTheme(theme);
+                view_->resize(size);
+                QCOMPARE(test::textProblems(*view_), QStringList());
+            }
     }
 
     void impossibleNumbers_areIgnored() {

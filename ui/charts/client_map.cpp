@@ -1,5 +1,6 @@
 #include "ui/charts/client_map.h"
 
+#include <QFontMetricsF>
 #include <QHelpEvent>
 #include <QMouseEvent>
 #include <QPainter>
@@ -7,10 +8,13 @@
 #include <QToolTip>
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "ui/charts/trust_marks.h"
 #include "ui/draw/number_text.h"
-#include "ui/draw/theme.h"
+#include "ui/draw/plot_frame.h"
+#include "ui/topology/federated_round.h"
+#include "ui/topology/label_placer.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -32,18 +36,18 @@ QString outcomeWords(const ClientHistory::Client& client) {
     if (!client.latest) return QStringLiteral("–");
     switch (client.latest->outcome) {
         case ClientReturned::Outcome::Counted:
-            return client.latest->staleness > 0 ? tr("counted late") : tr("counted");
+            return client.latest->staleness > 0 ? tr("stale") : tr("aggregated");
         case ClientReturned::Outcome::Late:
-            return tr("too late");
+            return tr("late");
         case ClientReturned::Outcome::Dropped:
             return tr("dropped out");
         case ClientReturned::Outcome::Refused:
-            return std::isfinite(client.latest->updateNorm) ? tr("refused: impossible number of samples")
-                                                            : tr("refused: not a number");
+            return std::isfinite(client.latest->updateNorm) ? tr("invalid size")
+                                                            : tr("not finite");
         case ClientReturned::Outcome::LeftOut:
-            return tr("left out");
+            return tr("rejected");
         case ClientReturned::Outcome::Masked:
-            return tr("stayed masked");
+            return tr("still masked");
     }
     return {};
 }
@@ -58,62 +62,42 @@ QString clientTip(const RunStore& store, int number, bool secret) {
     QStringList labels;
     const auto samples = clients.samplesOf(number);
     for (std::size_t label = 0; label < samples.size(); ++label)
-        if (samples[label] > 0) labels << tr("%1 of label %2").arg(countText(samples[label])).arg(label);
-    if (clients.hasOwnData(number)) lines << tr("Has its own data, whose labels only this client knows");
-    if (!labels.isEmpty()) lines << labels.join(QStringLiteral(", "));
+        if (samples[label] > 0) labels << tr("%1 with label %2").arg(countText(samples[label])).arg(label);
+    if (clients.hasOwnData(number)) lines << tr("Its labels are private");
+    if (!labels.isEmpty()) lines << tr("Samples: %1").arg(labels.join(QStringLiteral(", ")));
     if (!secret && store.trust().lies(number)) lines << tr("Byzantine client");
-    if (!client.latest) return (lines << tr("not chosen yet")).join(QLatin1Char('\n'));
+    if (!client.latest) return (lines << tr("Not selected yet")).join(QLatin1Char('\n'));
     lines << tr("Round %1: %2").arg(client.latest->round + 1).arg(outcomeWords(client));
     if (std::isfinite(client.latest->updateNorm) && client.latest->updateNorm > 0)
-        lines << tr("Norm of its update: %1").arg(numberText(client.latest->updateNorm, 0.001));
+        lines << tr("L2 norm of its update: %1").arg(numberText(client.latest->updateNorm, 0.001));
     if (std::isfinite(client.latest->cosine))
-        lines << tr("Cosine similarity to the mean update: %1").arg(numberText(client.latest->cosine, 0.01));
+        lines << tr("Cosine similarity to the aggregate: %1").arg(numberText(client.latest->cosine, 0.01));
     if (client.leftOut > 0)
-        lines << tr("Left out by the defence in %1 of %2 rounds").arg(client.leftOut).arg(client.rounds);
+        lines << tr("Rejected in %1 of %2 rounds").arg(client.leftOut).arg(client.rounds);
     return lines.join(QLatin1Char('\n'));
 }
 
-CellGrid CellGrid::within(const QRectF& room, int count, double aspect) {
-    CellGrid grid;
-    grid.count = count;
-    grid.origin = room.topLeft();
-    if (count <= 0 || room.isEmpty()) return grid;
-    double best = 0;
-    for (int columns = 1; columns <= count; ++columns) {
-        const int rows = (count + columns - 1) / columns;
-        const double height = std::min(room.height() / rows, room.width() / columns);
-        if (height <= best) continue;
-        best = height;
-        grid.columns = columns;
-        grid.cell = {std::min(room.width() / columns, height * aspect), height};
-    }
-    return grid;
-}
-
-QRectF CellGrid::rect(int index) const {
-    const int column = index % columns, row = index / columns;
-    return {origin + QPointF(column * cell.width(), row * cell.height()), cell};
-}
-
-int CellGrid::at(QPointF point) const {
-    const QPointF inside = point - origin;
-    if (cell.isEmpty() || inside.x() < 0 || inside.y() < 0) return -1;
-    const int column = static_cast<int>(inside.x() / cell.width());
-    const int index = static_cast<int>(inside.y() / cell.height()) * columns + column;
-    return column < columns && index < count ? index : -1;
-}
-
 namespace {
-constexpr double kAspect = 2.2;
-/// Pixels; smaller cells show only the most frequent label, without a border.
-constexpr double kSmall = 9;
-constexpr double kUnlit = 0.3;
+
+constexpr int kMaxMapResults = 8000;  // bounds the cost of a frame with thousands of clients per round
+constexpr int kMinMapRows = 8;
+
+/// Aggregated updates fill their cell, rejected ones are hollow, and lost ones are a dash.
+void paintRoundCell(QPainter& painter, const Theme& theme, const QRectF& cell, UpdateFate fate) {
+    if (fate == UpdateFate::Aggregated) return painter.fillRect(cell, theme.communication);
+    if (fate != UpdateFate::Rejected)
+        return painter.fillRect(boxAround(cell.center(), cell.width(), std::max(1.0, cell.height() / 3)),
+                                theme.fault);
+    painter.fillRect(cell, theme.line);
+    if (std::min(cell.width(), cell.height()) >= 3) painter.fillRect(cell.adjusted(1, 1, -1, -1), theme.panel);
+}
+
 }  // namespace
 
 ClientMap::ClientMap(const RunStore& store, Focus& focus, QWidget* parent)
     : QWidget(parent), store_(store), focus_(focus) {
     setAttribute(Qt::WA_OpaquePaintEvent);
-    setAccessibleName(tr("Map of the clients and their labels"));
+    setAccessibleName(tr("Samples and rounds of each client"));
 }
 
 void ClientMap::setTheme(const Theme& theme) {
@@ -126,121 +110,192 @@ void ClientMap::select(int client) {
     if (std::exchange(selected_, client) != client) update();
 }
 
-CellGrid ClientMap::grid() const {
-    return CellGrid::within(QRectF(rect()).adjusted(6, 6, -6, -6 - legendHeight()), store_.clients().count(),
-                            kAspect);
+ClientMap::Bands ClientMap::bands() const {
+    const QFontMetricsF metrics(captionFont(theme_));
+    const double line = metrics.height() + 3;
+    const double gutter = metrics.horizontalAdvance(tr("Round %1").arg(888)) + theme_.space(2);
+    QRectF rest = QRectF(rect()).adjusted(gutter, theme_.space(1), -theme_.space(3), 0);
+    const auto takeBottom = [&rest](double height) {
+        rest.setBottom(rest.bottom() - height);
+        return QRectF(rest.bottomLeft(), QSizeF(rest.width(), height));
+    };
+    const TrustHistory::Tally tally = store_.trust().tally();
+    const bool marked = tally.accused + tally.found > 0 || (tally.liars() > 0 && !focus_.liarsHidden());
+    const double marks = marked ? line : theme_.space(1);
+    Bands bands;
+    bands.key = takeBottom(line).adjusted(-gutter + theme_.space(1), 0, 0, 0);
+    bands.axis = takeBottom(line);
+    const bool roomy = rest.height() - marks >= 4.5 * line;
+    bands.rounds = takeBottom((rest.height() - marks) * (roomy ? 0.66 : 1));
+    bands.marks = takeBottom(marks);
+    bands.samples = rest;
+    const ClientHistory::Round& latest = store_.clients().round();
+    const int fitting = std::min(static_cast<int>(bands.rounds.height() / 4), kMaxMapResults / std::max(1, latest.all()));
+    bands.rows = std::max(1, std::min(fitting, std::max(kMinMapRows, latest.number + 1)));
+    bands.firstRound = std::max(0, latest.number + 1 - bands.rows);
+    return bands;
 }
 
-double ClientMap::legendHeight() const {
-    const TrustHistory::Tally tally = store_.trust().tally();
-    const bool any = tally.accused + tally.found > 0 || (tally.liars() > 0 && !focus_.liarsHidden());
-    return any ? theme_.fontPixels + 5 : 0;
+QRectF ClientMap::columnIn(const QRectF& band, int client) const {
+    const double step = band.width() / std::max(1, store_.clients().count());
+    const double gap = step >= 4 ? std::max(1.0, std::floor(step / 8)) : 0;
+    const double left = std::floor(band.left() + client * step);
+    return {left, band.top(), std::max(1.0, std::floor(band.left() + (client + 1) * step) - left - gap),
+            band.height()};
+}
+
+QRectF ClientMap::cellIn(const Bands& bands, int client, int round) const {
+    const double step = bands.rounds.height() / bands.rows;
+    const double top = std::floor(bands.rounds.top() + (round - bands.firstRound) * step);
+    const double bottom = std::floor(bands.rounds.top() + (round - bands.firstRound + 1) * step);
+    return columnIn({bands.rounds.left(), top, bands.rounds.width(), bottom - top - 1}, client);
+}
+
+int ClientMap::clientAt(QPointF point) const {
+    const QRectF band = bands().rounds;
+    const double along = (point.x() + 0.5 - band.left()) / std::max(1.0, band.width());
+    const int client = static_cast<int>(std::floor(along * store_.clients().count()));
+    return client >= 0 && client < store_.clients().count() ? client : -1;
 }
 
 void ClientMap::paintEvent(QPaintEvent*) {
     QPainter painter(this);
     painter.fillRect(rect(), theme_.panel);
-    const ClientHistory& clients = store_.clients();
-    const CellGrid grid = this->grid();
-    qint64 most = 1;
-    for (int i = 0; i < clients.count(); ++i) most = std::max(most, clients.samples(i));
-    for (int i = 0; i < clients.count(); ++i) paintCell(painter, i, grid.rect(i), most);
-    if (legendHeight() > 0) paintLegend(painter);
-}
-
-void ClientMap::paintLegend(QPainter& painter) const {
-    const bool secret = focus_.liarsHidden();
-    const double side = theme_.fontPixels * 0.7;
+    const Bands bands = this->bands();
+    if (store_.clients().count() == 0 || bands.rounds.isEmpty()) return;
+    if (bands.samples.height() >= 1) paintSamples(painter, bands.samples);
+    paintRounds(painter, bands);
+    paintMarks(painter, bands.marks);
     painter.setFont(captionFont(theme_));
-    QRectF place(8, height() - legendHeight() - 2, width() - 8, legendHeight());
-    for (const TrustMark mark : kTrustMarks) {
-        if (mark == TrustMark::Honest) continue;
-        int count = 0;
-        for (int i = 0; i < store_.clients().count(); ++i)
-            count += trustMarkOf(store_.trust(), i, secret) == mark ? 1 : 0;
-        if (count == 0) continue;
-        paintTrustMark(painter, {place.left() + side / 2, place.center().y()}, side, mark, theme_);
-        place.setLeft(place.left() + side + 5);
-        const QString words = QStringLiteral("%1 %2").arg(count).arg(trustWords(mark, secret));
-        painter.setPen(theme_.text);
-        painter.drawText(place, Qt::AlignVCenter, words);
-        place.setLeft(place.left() + QFontMetricsF(painter.font()).horizontalAdvance(words) + 14);
+    paintAxes(painter, bands);
+    paintLegend(painter, bands.key);
+    if (selected_ < 0 || selected_ >= store_.clients().count()) return;
+    painter.setPen(QPen(theme_.accent, 2));
+    painter.setBrush(Qt::NoBrush);
+    const QRectF all(bands.samples.topLeft(), bands.rounds.bottomRight());
+    painter.drawRect(columnIn(all, selected_).adjusted(-1, -1, 1, 1));
+}
+
+void ClientMap::paintSamples(QPainter& painter, const QRectF& band) const {
+    const ClientHistory& clients = store_.clients();
+    const int stride = std::max(1, static_cast<int>(clients.count() / band.width()));  // a client per pixel
+    qint64 most = 1;
+    for (int client = 0; client < clients.count(); client += stride)
+        most = std::max(most, clients.samples(client));
+    const double scale = band.height() / static_cast<double>(most);
+    for (int client = 0; client < clients.count(); client += stride) {
+        QRectF bar = columnIn(band, client);
+        bar.setTop(bar.bottom() - scale * static_cast<double>(clients.samples(client)));
+        if (clients.hasOwnData(client)) {
+            painter.fillRect(bar, theme_.line);
+            continue;
+        }
+        const auto samples = clients.samplesOf(client);
+        for (std::size_t label = 0; label < samples.size(); ++label) {
+            if (samples[label] <= 0) continue;
+            painter.fillRect(bar, classColour(static_cast<int>(label)));
+            bar.setTop(bar.top() + scale * samples[label]);
+        }
     }
 }
 
-void ClientMap::paintLabels(QPainter& painter, int number, const QRectF& inner, bool small,
-                            qint64 most) const {
-    const ClientHistory& clients = store_.clients();
-    const auto labels = clients.samplesOf(number);
-    const qint64 samples = std::max<qint64>(1, clients.samples(number));
-    if (clients.hasOwnData(number)) {
-        painter.fillRect(inner, QBrush(theme_.mutedText, small ? Qt::SolidPattern : Qt::BDiagPattern));
-        return;
-    }
-    if (small) {
-        const auto largest = std::max_element(labels.begin(), labels.end());
-        painter.fillRect(inner, classColour(static_cast<int>(largest - labels.begin())));
-        return;
-    }
-    // The square root keeps clients with few samples visible.
-    const double share = std::sqrt(static_cast<double>(samples) / static_cast<double>(most));
-    const double height = std::max(3.0, inner.height() * share);
-    double x = inner.left();
-    for (std::size_t label = 0; label < labels.size(); ++label) {
-        const double width = inner.width() * labels[label] / static_cast<double>(samples);
-        if (width <= 0) continue;
-        painter.fillRect(QRectF(x, inner.bottom() - height, width, height),
-                         classColour(static_cast<int>(label)));
-        x += width;
+void ClientMap::paintMarks(QPainter& painter, const QRectF& band) const {
+    if (band.height() < theme_.fontPixels) return;
+    double free = 0;  // marks that would cover each other are left out
+    for (int client = 0; client < store_.clients().count(); ++client) {
+        const TrustMark mark = trustMarkOf(store_.trust(), client, focus_.liarsHidden());
+        const QRectF box = columnIn(band, client);
+        if (mark == TrustMark::Honest || box.left() < free) continue;
+        const double side = std::clamp(box.width(), 5.0, 0.75 * theme_.fontPixels);
+        paintTrustMark(painter, box.center(), side, mark, theme_);
+        free = box.left() + 0.6 * side;
     }
 }
 
-void ClientMap::paintCell(QPainter& painter, int number, const QRectF& cell, qint64 most) const {
-    const ClientHistory& clients = store_.clients();
-    const bool lit = clients.inRound(number);
-    const bool small = cell.height() < kSmall;
-    const double gap = small ? 0.5 : 1.5;
-    const QRectF inner = cell.adjusted(gap, gap, -gap, -gap);
-    if (!small) painter.fillRect(inner, theme_.raised);
+void ClientMap::paintRounds(QPainter& painter, const Bands& bands) const {
+    painter.fillRect(bands.rounds, theme_.raised);
+    const auto& results = store_.all<ClientReturned>();
+    const std::size_t first = results.size() - std::min<std::size_t>(results.size(), 2 * std::size_t{kMaxMapResults});
+    for (std::size_t i = first; i < results.size(); ++i) {
+        const ClientReturned& result = results[i];
+        const int round = result.round + result.staleness;
+        if (round >= bands.firstRound && result.client >= 0 && result.client < store_.clients().count())
+            paintRoundCell(painter, theme_, cellIn(bands, result.client, round), fateOf(result));
+    }
+}
 
-    painter.setOpacity(lit ? 1 : kUnlit);
-    paintLabels(painter, number, inner, small, most);
-    painter.setOpacity(1);
-    const TrustMark mark = trustMarkOf(store_.trust(), number, focus_.liarsHidden());
-    const double side = std::min({inner.height() * 0.7, inner.width() * 0.7, 1.0 * theme_.fontPixels});
-    const auto paintMark = [&] {
-        if (mark != TrustMark::Honest) paintTrustMark(painter, inner.center(), side, mark, theme_);
+void ClientMap::paintAxes(QPainter& painter, const Bands& bands) const {
+    const QFontMetricsF metrics(painter.font());
+    const auto label = [&](const QRectF& band, const QStringList& wordings, Qt::Alignment vertical) {
+        paintFittingText(painter, QRectF(0, band.top(), band.left() - theme_.space(1), band.height()), wordings,
+                         Qt::AlignRight | vertical);
     };
-    if (small) return paintMark();
-    const auto& latest = clients.client(number).latest;
-    // A mark of trust tells more than a cross.
-    const bool failed =
-        lit && latest->outcome != ClientReturned::Outcome::Counted && mark == TrustMark::Honest;
-    if (lit || number == selected_) {
-        const QColor colour = number == selected_ ? theme_.accent : failed ? theme_.fault : theme_.text;
-        painter.setPen(QPen(colour, number == selected_ ? 2.5 : 1.5));
-        painter.drawRect(inner);
+    const auto roundNames = [](int round) {
+        return QStringList{tr("Round %1").arg(stepNumber(round)), QString::number(stepNumber(round))};
+    };
+    painter.setPen(theme_.mutedText);
+    label(bands.samples, {tr("Samples")}, Qt::AlignVCenter);
+    label(bands.rounds, roundNames(bands.firstRound), Qt::AlignTop);
+    if (bands.rounds.height() >= 2 * metrics.height() && bands.rows > 1)
+        label(bands.rounds, roundNames(bands.firstRound + bands.rows - 1), Qt::AlignBottom);
+    label(bands.axis.adjusted(-theme_.space(1), 0, 0, 0), {tr("Client")}, Qt::AlignVCenter);
+    const int count = store_.clients().count();
+    const double widest = metrics.horizontalAdvance(QString::number(count)) + theme_.space(3);
+    const int step = std::max(1, static_cast<int>(tickStep(count, std::max(1, static_cast<int>(bands.axis.width() / widest)))));
+    for (int client = 0; client < count; client += step) {
+        const QRectF box = boxAround(columnIn(bands.axis, client).center(), widest, bands.axis.height());
+        if (box.right() <= width() + theme_.space(1)) painter.drawText(box, Qt::AlignCenter, QString::number(client));
     }
-    if (!failed) return paintMark();
-    // With its own background, to be visible on every label.
-    QRectF plate(0, 0, side, side);
-    plate.moveCenter(inner.center());
-    painter.fillRect(plate, theme_.panel);
-    painter.setPen(QPen(theme_.fault, 2));
-    const QRectF cross = plate.adjusted(2, 2, -2, -2);
-    painter.drawLine(cross.topLeft(), cross.bottomRight());
-    painter.drawLine(cross.topRight(), cross.bottomLeft());
+}
+
+void ClientMap::paintLegend(QPainter& painter, const QRectF& row) const {
+    const double side = 0.7 * theme_.fontPixels;
+    QRectF rest = row;
+    // Returns the box for the entry's swatch, which is empty if the entry does not fit.
+    const auto addEntry = [&](const QString& text) {
+        const QRectF swatch = boxAround({rest.left() + side / 2, rest.center().y()}, side, side);
+        painter.setPen(theme_.mutedText);
+        const double used = paintFittingText(painter, rest.adjusted(side + theme_.space(1), 0, 0, 0), {text},
+                                             Qt::AlignLeft | Qt::AlignVCenter);
+        if (used == 0) return QRectF();
+        rest.setLeft(rest.left() + side + used + theme_.space(4));
+        return swatch;
+    };
+    const auto addFate = [&](UpdateFate fate, const QString& text) {
+        if (const QRectF swatch = addEntry(text); !swatch.isEmpty()) paintRoundCell(painter, theme_, swatch, fate);
+    };
+    const ClientHistory& clients = store_.clients();
+    bool rejected = false, lost = false;
+    for (int i = 0; i < clients.count(); ++i) {
+        const ClientHistory::Client& client = clients.client(i);
+        rejected |= client.leftOut > 0 || (client.latest && fateOf(*client.latest) == UpdateFate::Rejected);
+        lost |= client.rounds > client.counted + client.leftOut;
+    }
+    addFate(UpdateFate::Aggregated, tr("Aggregated"));
+    if (rejected) addFate(UpdateFate::Rejected, tr("Rejected"));
+    if (lost) addFate(UpdateFate::Late, tr("Late or dropped out"));
+    const TrustHistory::Tally tally = store_.trust().tally();
+    const bool secret = focus_.liarsHidden();
+    for (const auto& [mark, count] : {std::pair(TrustMark::Missed, secret ? 0 : tally.missed),
+                                      std::pair(TrustMark::Found, secret ? 0 : tally.found),
+                                      std::pair(TrustMark::Accused, tally.accused + (secret ? tally.found : 0))}) {
+        const QString text = mark == TrustMark::Accused ? tr("Mostly rejected")
+                             : mark == TrustMark::Found ? tr("Byzantine, found")
+                                                        : tr("Byzantine");
+        if (const QRectF swatch = count > 0 ? addEntry(text) : QRectF(); !swatch.isEmpty())
+            paintTrustMark(painter, swatch.center(), side, mark, theme_);
+    }
 }
 
 void ClientMap::mousePressEvent(QMouseEvent* event) {
-    const int client = grid().at(event->position());
+    const int client = clientAt(event->position());
     if (event->button() == Qt::LeftButton && client >= 0) Q_EMIT clicked(client);
 }
 
 bool ClientMap::event(QEvent* event) {
     if (event->type() != QEvent::ToolTip) return QWidget::event(event);
     const auto* help = static_cast<QHelpEvent*>(event);
-    const int client = grid().at(help->pos());
+    const int client = clientAt(help->pos());
     QToolTip::showText(help->globalPos(),
                        client >= 0 ? clientTip(store_, client, focus_.liarsHidden()) : QString(), this);
     return true;

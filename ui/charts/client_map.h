@@ -1,7 +1,6 @@
 #pragma once
 
 #include <QRectF>
-#include <QSizeF>
 #include <QString>
 #include <QWidget>
 
@@ -13,37 +12,26 @@
 namespace rondo::ui {
 
 QString deviceName(std::optional<DeviceKind> device);
-/// "counted", "too late", …; a dash for a client that was never chosen.
+/// What became of the latest update: "aggregated", "late"; a dash if the client was never selected.
 QString outcomeWords(const ClientHistory::Client& client);
-/// All that is known of a client, in a few lines; with `secret` not whether it lies.
+/// A few lines about a client. With `secret`, they don't reveal whether it is Byzantine.
 QString clientTip(const RunStore& store, int number, bool secret);
 
-/// A grid of equal cells that fills an area with cells as large as possible. Pure geometry.
-struct CellGrid {
-    int count = 0, columns = 1;
-    QSizeF cell;
-    QPointF origin;
-
-    /// `aspect`: the largest width over height of a cell.
-    static CellGrid within(const QRectF& room, int count, double aspect);
-    QRectF rect(int index) const;
-    /// The index of the cell at a point; kNone (−1) outside.
-    int at(QPointF point) const;
-};
-
-/// A cell for each client, with its labels in their colours, filled higher the more samples it has. Clients
-/// that answered in the latest round are bright; those whose answer didn't count have a cross. Liars, and
-/// those that the defence left out more often than not, have the marks of trust_marks.h, with a legend below.
-/// Thread: GUI only.
+/// A column for each client: its samples stacked by label, its mark from trust_marks.h, and below them its
+/// part in each of the latest rounds. The topology shows a single round; this shows their history. Thread: GUI
+/// only.
 class ClientMap final : public QWidget {
     Q_OBJECT
   public:
     ClientMap(const RunStore& store, Focus& focus, QWidget* parent = nullptr);
     void setTheme(const Theme& theme);
-    void select(int client);  ///< −1: none
-    /// The cell of a client.
-    QRectF cellOf(int client) const { return grid().rect(client); }
-    QSize minimumSizeHint() const override { return {14 * theme_.fontPixels, 8 * theme_.fontPixels}; }
+    void select(int client);  ///< −1 selects none
+    QSize minimumSizeHint() const override { return {16 * theme_.fontPixels, 7 * theme_.fontPixels}; }
+
+    // The three parts of a client's column.
+    QRectF samplesBox(int client) const { return columnIn(bands().samples, client); }
+    QRectF markBox(int client) const { return columnIn(bands().marks, client); }
+    QRectF roundBox(int client, int round) const { return cellIn(bands(), client, round); }
 
   Q_SIGNALS:
     void clicked(int client);
@@ -54,11 +42,20 @@ class ClientMap final : public QWidget {
     bool event(QEvent* event) override;
 
   private:
-    CellGrid grid() const;
-    void paintCell(QPainter& painter, int client, const QRectF& cell, qint64 most) const;
-    void paintLabels(QPainter& painter, int client, const QRectF& inner, bool small, qint64 most) const;
-    void paintLegend(QPainter& painter) const;
-    double legendHeight() const;  ///< 0 where no client has a mark of trust
+    /// From top to bottom. `samples` and `marks` may have no height.
+    struct Bands {
+        QRectF samples, marks, rounds, axis, key;
+        int firstRound = 0, rows = 1;
+    };
+    Bands bands() const;
+    QRectF columnIn(const QRectF& band, int client) const;
+    QRectF cellIn(const Bands& bands, int client, int round) const;
+    int clientAt(QPointF point) const;  ///< −1 beside the columns
+    void paintSamples(QPainter& painter, const QRectF& band) const;
+    void paintMarks(QPainter& painter, const QRectF& band) const;
+    void paintRounds(QPainter& painter, const Bands& bands) const;
+    void paintAxes(QPainter& painter, const Bands& bands) const;
+    void paintLegend(QPainter& painter, const QRectF& row) const;
 
     const RunStore& store_;
     Focus& focus_;

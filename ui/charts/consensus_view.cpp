@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "ui/draw/chart_text.h"
 #include "ui/draw/number_text.h"
 
 namespace rondo::ui {
@@ -42,9 +43,9 @@ bool ConsensusView::concerns(const RunSpec& spec) {
 
 QString ConsensusView::words(std::optional<double> secondEigenvalue) {
     if (!secondEigenvalue || !std::isfinite(*secondEigenvalue)) return {};
-    if (*secondEigenvalue >= kConnected) return tr("the graph is not connected: no consensus");
+    if (*secondEigenvalue >= kConnected) return tr("The graph is not connected, so there is no consensus");
     if (*secondEigenvalue < 5e-4) return tr("λ₂ = 0: consensus after one round");
-    return tr("averaging alone multiplies it by λ₂ = %1 per round").arg(*secondEigenvalue, 0, 'f', 3);
+    return tr("Averaging alone multiplies it by λ₂ = %1 per round").arg(*secondEigenvalue, 0, 'f', 3);
 }
 
 std::optional<double> ConsensusView::secondEigenvalue() const {
@@ -86,17 +87,7 @@ void ConsensusView::paintEvent(QPaintEvent*) {
     QPainter painter(this);
     painter.fillRect(rect(), theme_.panel);
     painter.setRenderHint(QPainter::Antialiasing);
-    painter.setFont(titleFont(theme_));
-    painter.setPen(theme_.text);
-    const QRect top(10, 0, width() - 18, theme_.fontPixels + 11);
-    const QString title = tr("Consensus distance");
-    painter.drawText(top, Qt::AlignVCenter, title);
-    const double used = QFontMetricsF(painter.font()).horizontalAdvance(title) + 14;
-    painter.setFont(captionFont(theme_));
-    painter.setPen(theme_.mutedText);
-    painter.drawText(QRectF(top).adjusted(used, 0, 0, 0), Qt::AlignVCenter | Qt::AlignRight,
-                     QFontMetricsF(painter.font())
-                         .elidedText(words(secondEigenvalue()), Qt::ElideRight, top.width() - used));
+    paintHead(painter);
     const PlotFrame frame = this->frame();
     if (store_.all<ConsensusMeasured>().empty()) return paintEmpty(painter);
     if (frame.area.width() < 20 || frame.area.height() < 20) return;
@@ -110,13 +101,29 @@ void ConsensusView::paintEvent(QPaintEvent*) {
     paintCursor(painter, frame);
 }
 
+void ConsensusView::paintHead(QPainter& painter) const {
+    QRectF top(theme_.space(2), 0, width() - theme_.space(4), theme_.fontPixels + 11);
+    painter.setFont(titleFont(theme_));
+    painter.setPen(theme_.text);
+    const QString title = firstFitting({tr("Consensus distance by step"), tr("Consensus distance")}, painter.font(), top.width());
+    painter.drawText(top, Qt::AlignVCenter, title);
+    top.setLeft(top.left() + QFontMetricsF(painter.font()).horizontalAdvance(title) + theme_.space(4));
+    painter.setFont(captionFont(theme_));
+    painter.setPen(theme_.mutedText);
+    const QString sentence = words(secondEigenvalue());
+    if (sentence.isEmpty()) return;
+    const QString value = tr("λ₂ = %1").arg(*secondEigenvalue(), 0, 'f', 3);
+    painter.drawText(top, Qt::AlignVCenter | Qt::AlignRight, firstFitting({sentence, value}, painter.font(), top.width()));
+}
+
 void ConsensusView::paintEmpty(QPainter& painter) const {
     painter.setFont(bodyFont(theme_));
+    painter.setPen(theme_.mutedText);
     painter.drawText(
         rect().adjusted(10, theme_.fontPixels + 11, -10, 0), Qt::AlignCenter | Qt::TextWordWrap,
         store_.hasRun() && !concerns(store_.spec())
             ? tr("All workers have the same weights after every step.")
-            : tr("How far the workers' weights are from their mean appears here, at every evaluation."));
+            : tr("At every evaluation, this view plots how far the workers' weights are from their mean."));
 }
 
 void ConsensusView::paintCurve(QPainter& painter, const PlotFrame& frame) const {
@@ -152,10 +159,11 @@ void ConsensusView::paintCurve(QPainter& painter, const PlotFrame& frame) const 
     painter.setPen(QPen(theme_.fault, theme_.lineWidth, Qt::DashLine));
     painter.drawLine(QPointF(x, frame.area.top()), QPointF(x, frame.area.bottom()));
     painter.setFont(captionFont(theme_));
-    const QString text = tr("⚑ not a number at step %1").arg(lost->step);
+    const QString text = tr("⚑ Diverged at step %1").arg(lost->step);
     const double wide = QFontMetricsF(painter.font()).horizontalAdvance(text);
+    painter.setPen(theme_.faultText);
     painter.drawText(QPointF(std::max(frame.area.left(), std::min(x + 4, frame.area.right() - wide)),
-                             frame.area.top() + theme_.fontPixels),
+                             frame.area.bottom() - theme_.space(1)),
                      text);
 }
 
@@ -171,7 +179,7 @@ void ConsensusView::paintCursor(QPainter& painter, const PlotFrame& frame) const
     painter.fillRect(QRectF(x, frame.area.top(), 1, frame.area.height()), theme_.accent);
     painter.setFont(captionFont(theme_));
     const QFontMetricsF metrics(painter.font());
-    const QString text = tr("step %1: %2").arg(one.step).arg(significantText(one.distance));
+    const QString text = tr("Step %1: %2").arg(one.step).arg(significantText(one.distance));
     const double wide = metrics.horizontalAdvance(text) + 10;
     const double left =
         std::clamp(x + 4, frame.area.left(), std::max(frame.area.left(), frame.area.right() - wide));

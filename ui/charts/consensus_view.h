@@ -35,6 +35,7 @@ class ConsensusView final : public QWidget {
     std::optional<double> secondEigenvalue() const;
     PlotFrame frame() const;  ///< y: powers of ten
     double yOf(const PlotFrame& frame, double distance) const;
+    void paintHead(QPainter& painter) const;
     void paintCurve(QPainter& painter, const PlotFrame& frame) const;
     void paintCursor(QPainter& painter, const PlotFrame& frame) const;
     void paintEmpty(QPainter& painter) const;

@@ -93,7 +93,7 @@ QString trustSentence(const RunStore& store, bool secret) {
         if (choosing) return lie;
         return std::holds_alternative<NoDefence>(spec.defence)
                    ? tr("%1; all updates are accepted").arg(lie)
-                   : tr("%1; this defence rejects no whole updates").arg(lie);
+                   : tr("%1; this defence never rejects a whole update").arg(lie);
     }
     QString words = tr("%1 of %2 found")
                         .arg(tally.found)

@@ -10,8 +10,8 @@
 
 namespace rondo::ui {
 
-/// Two signs in one: a diamond lies, a circle is honest; filled it counts, hollow it was left out by the
-/// defence. While it is a secret who lies, all are circles.
+/// A diamond is Byzantine and a circle is honest; a filled mark was accepted and a hollow one rejected. While
+/// attackers are hidden, all marks are circles.
 enum class TrustMark { Honest, Accused, Missed, Found };
 inline constexpr std::array kTrustMarks{TrustMark::Missed, TrustMark::Found, TrustMark::Accused,
                                         TrustMark::Honest};
@@ -22,13 +22,13 @@ constexpr TrustMark trustMark(bool lies, bool leftOut) {
 }
 /// Of a client or worker in the run so far.
 TrustMark trustMarkOf(const TrustHistory& trust, int number, bool secret);
-/// "Lies, and was missed": for a legend or a tool tip.
+/// "Byzantine, accepted": for a legend or a tool tip.
 QString trustWords(TrustMark mark, bool secret);
 
 /// With an edge in the colour of the panel, so that it is visible on every ground. `side`: of its box.
 void paintTrustMark(QPainter& painter, QPointF centre, double side, TrustMark mark, const Theme& theme);
 
-/// "3 of 4 liars found, 1 missed, 2 honest clients left out"; empty where there is nothing to say.
+/// "3 of 4 attackers found, 1 missed, 2 honest clients rejected"; empty where there is nothing to say.
 QString trustSentence(const RunStore& store, bool secret);
 
 }  // namespace rondo::ui

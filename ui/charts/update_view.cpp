@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "ui/draw/chart_text.h"
 #include "ui/draw/number_text.h"
 
 namespace rondo::ui {
@@ -19,7 +20,7 @@ constexpr int kMostInTip = 4;  ///< updates in one tool tip
 UpdateView::UpdateView(const RunStore& store, Focus& focus, QWidget* parent)
     : QWidget(parent), store_(store), focus_(focus) {
     setAttribute(Qt::WA_OpaquePaintEvent);
-    setAccessibleName(tr("Updates by direction and length"));
+    setAccessibleName(tr("Updates by cosine similarity and L2 norm"));
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (changes.reset || changes.state || changes.has<LiarsDescribed, ClientReturned, UpdatesJudged>())
             update();
@@ -41,7 +42,7 @@ QString UpdateView::senderOf(const TrustHistory::Update& update) const {
     if (traitsOf(store_.spec()).hasClients()) return tr("Client %1").arg(update.from);
     // In gossip each worker judges its neighbours.
     return traitsOf(store_.spec()).layout == RankLayout::Neighbours
-               ? tr("Worker %1 as worker %2 has it").arg(update.from).arg(update.judge)
+               ? tr("Worker %1, as seen by worker %2").arg(update.from).arg(update.judge)
                : tr("Worker %1").arg(update.from);
 }
 
@@ -60,11 +61,11 @@ PlotFrame UpdateView::frame() const {
     outer.setRight(outer.right() - besidePlot());
     PlotFrame frame;
     frame.area =
-        PlotFrame::areaWithin(outer, theme_, metrics.horizontalAdvance(QStringLiteral("0.00e-00")) + 12);
+        PlotFrame::areaWithin(outer, theme_, metrics.horizontalAdvance(QStringLiteral("0.00000")) + 12);
     frame.xLow = -1.05;
     frame.xHigh = 1.05;
     frame.yIsPower = true;
-    // Of all rounds, so that points move and not the axis.
+    // The range covers all rounds, so that the points move and the axis does not.
     double low = 0, high = 0;
     for (const TrustHistory::Round& round : store_.trust().rounds())
         for (const TrustHistory::Update& update : round.updates) {
@@ -87,28 +88,31 @@ QPointF UpdateView::placeIn(const PlotFrame& frame, const TrustHistory::Update& 
 
 QString UpdateView::emptyWords() const {
     if (!store_.hasRun() || traitsOf(store_.spec()).hasClients())
-        return tr("The updates of a round appear here, by their direction and length.");
+        return tr("This view plots each client's update by its L2 norm and direction.");
     if (!sendsUpdates(store_.spec()))
         return tr("This run has no server or neighbour that could compare updates.");
     if (traitsOf(store_.spec()).layout == RankLayout::Neighbours)
         return tr("Neighbours exchange weights, not updates, and aggregate them coordinate-wise.");
     return std::holds_alternative<NoDefence>(store_.spec().defence)
-               ? tr("Without a defence, updates are added up and none is looked at.")
-               : tr("The updates of a step appear here, by their direction and length.");
+               ? tr("Without robust aggregation, gradients are summed and not compared.")
+               : tr("This view plots each worker's gradient by its L2 norm and direction.");
 }
 
 void UpdateView::paintHead(QPainter& painter) const {
     painter.fillRect(rect(), theme_.panel);
+    QRectF top(theme_.space(2), 0, width() - theme_.space(4), theme_.fontPixels + 11);
+    const QString verdict = firstFitting({trustSentence(store_, focus_.liarsHidden())}, titleFont(theme_), 0.68 * top.width());
     painter.setFont(titleFont(theme_));
     painter.setPen(theme_.text);
-    QRectF top(10, 0, width() - 18, theme_.fontPixels + 11);
-    painter.drawText(top, Qt::AlignVCenter, tr("Updates"));
-    top.setLeft(top.left() + QFontMetricsF(painter.font()).horizontalAdvance(tr("Updates")) + 14);
+    painter.drawText(top, Qt::AlignVCenter | Qt::AlignRight, verdict);
+    if (!round()) return;
+    top.setRight(top.right() - QFontMetricsF(painter.font()).horizontalAdvance(verdict) - theme_.space(4));
     painter.setFont(captionFont(theme_));
     painter.setPen(theme_.mutedText);
-    const QString said = trustSentence(store_, focus_.liarsHidden());
-    painter.drawText(top, Qt::AlignVCenter | Qt::AlignRight,
-                     QFontMetricsF(painter.font()).elidedText(said, Qt::ElideRight, top.width()));
+    painter.drawText(top, Qt::AlignVCenter,
+                     firstFitting({tr("L2 norm of each update (y) against its cosine similarity to the aggregate (x)"),
+                                   tr("L2 norm (y) against cosine similarity (x)"), tr("Norm against cosine")},
+                                  painter.font(), top.width()));
 }
 
 void UpdateView::paintEvent(QPaintEvent*) {
@@ -117,6 +121,7 @@ void UpdateView::paintEvent(QPaintEvent*) {
     const TrustHistory::Round* round = this->round();
     if (!round) {
         painter.setFont(bodyFont(theme_));
+        painter.setPen(theme_.mutedText);
         painter.drawText(rect().adjusted(10, theme_.fontPixels + 11, -10, 0),
                          Qt::AlignCenter | Qt::TextWordWrap, emptyWords());
         return;
@@ -126,10 +131,7 @@ void UpdateView::paintEvent(QPaintEvent*) {
     frame.paintAxes(
         painter, theme_, [](double cosine, double) { return QString::number(cosine, 'g', 2); },
         [](double power, double) { return significantText(std::pow(10.0, power)); });
-    painter.setPen(theme_.mutedText);
-    painter.drawText(frame.area.adjusted(4, 1, -4, -1), Qt::AlignTop | Qt::AlignLeft, tr("length"));
-    painter.drawText(frame.area.adjusted(4, 1, -4, -1), Qt::AlignBottom | Qt::AlignRight, tr("cosine"));
-    // Liars last, so that none is covered by the many.
+    // Attackers come last, so that the many honest updates don't cover them.
     for (auto mark = kTrustMarks.rbegin(); mark != kTrustMarks.rend(); ++mark)
         for (const TrustHistory::Update& update : round->updates)
             if (markOf(update) == *mark)
@@ -140,9 +142,9 @@ void UpdateView::paintEvent(QPaintEvent*) {
 void UpdateView::paintLegend(QPainter& painter, const PlotFrame& frame) const {
     const TrustHistory::Round* round = this->round();
     painter.setFont(captionFont(theme_));
-    const double line = QFontMetricsF(painter.font()).height() * 1.15;
+    const double line = QFontMetricsF(painter.font()).height() * 1.1;
     const double left = width() - besidePlot() + 0.4 * theme_.fontPixels;
-    QRectF row(left, frame.area.top(), width() - left, line);
+    QRectF row(left, frame.area.top() - line / 3, width() - left, line);
     painter.setPen(theme_.text);
     painter.drawText(row, Qt::AlignVCenter,
                      traitsOf(store_.spec()).hasClients() ? tr("Round %1").arg(countText(round->number + 1))
@@ -150,7 +152,7 @@ void UpdateView::paintLegend(QPainter& painter, const PlotFrame& frame) const {
     for (const TrustMark mark : kTrustMarks) {
         const auto count = std::count_if(round->updates.begin(), round->updates.end(),
                                          [&](const auto& update) { return markOf(update) == mark; });
-        if (count == 0) continue;
+        if (count == 0 || row.bottom() + line > height()) continue;
         row.translate(0, line);
         paintTrustMark(painter, {row.left() + markSide() / 2 + 1, row.center().y()}, markSide(), mark,
                        theme_);
@@ -178,7 +180,7 @@ QString UpdateView::tipAt(QPointF point) const {
             ++more;
             continue;
         }
-        lines << tr("%1: cosine %2, length %3, %4")
+        lines << tr("%1: cosine %2, L2 norm %3, %4")
                      .arg(senderOf(update), numberText(update.cosine, 0.01), significantText(update.length),
                           trustWords(markOf(update), focus_.liarsHidden()));
     }

@@ -10,8 +10,8 @@
 
 namespace rondo::ui {
 
-/// The updates of a round as points: the cosine of the angle to what the server made of all, and the length.
-/// So a server sees its clients, or workers. It shows the round under the time cursor, else the latest.
+/// A scatter plot of one round's updates as the server sees them: their L2 norm against their cosine
+/// similarity to the aggregate. It shows the round under the time cursor, else the latest.
 /// Thread: GUI only.
 class UpdateView final : public QWidget {
     Q_OBJECT
@@ -23,7 +23,7 @@ class UpdateView final : public QWidget {
     QSize minimumSizeHint() const override { return {260, 110}; }
     /// A row for each update of all rounds.
     Sheet sheet() const;
-    /// What stands above the points, or in their place.
+    /// The text above the plot, or in its place.
     QString words() const;
     /// What is known of the update under a point, or of several; empty where there is none.
     QString tipAt(QPointF point) const;
@@ -40,7 +40,7 @@ class UpdateView final : public QWidget {
     QString senderOf(const TrustHistory::Update& update) const;
     QString emptyWords() const;
     double besidePlot() const;  ///< width of the legend
-    double markSide() const { return theme_.fontPixels * 0.6; }
+    double markSide() const { return theme_.fontPixels * 0.75; }
     PlotFrame frame() const;  ///< y: powers of ten
     static QPointF placeIn(const PlotFrame& frame, const TrustHistory::Update& update);
     void paintHead(QPainter& painter) const;

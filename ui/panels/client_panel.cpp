@@ -2,8 +2,8 @@
 
 #include <QHeaderView>
 #include <QLabel>
-#include <QLayout>
-#include <QSplitter>
+#include <QBoxLayout>
+#include <QScrollBar>
 #include <QTableView>
 #include <cmath>
 
@@ -18,6 +18,11 @@ namespace {
 QString figure(double value, double step) {
     if (!std::isfinite(value)) return QStringLiteral("–");
     return numberText(std::abs(value) < step / 2 ? 0 : value, step);  // no "-0.00"
+}
+
+QVariant alignmentOfColumn(int column) {
+    const bool text = column == ClientModel::Device || column == ClientModel::Latest;
+    return QVariant((text ? Qt::AlignLeft : Qt::AlignRight) | Qt::AlignVCenter);
 }
 }  // namespace
 
@@ -92,13 +97,11 @@ QVariant ClientModel::data(const QModelIndex& index, int role) const {
         case Qt::DecorationRole:
             return index.column() == Number ? markOf(index.row()) : QVariant();
         case Qt::TextAlignmentRole:
-            return QVariant(
-                (index.column() == Device || index.column() == Latest ? Qt::AlignLeft : Qt::AlignRight) |
-                Qt::AlignVCenter);
+            return alignmentOfColumn(index.column());
         case Qt::ForegroundRole:
             if (index.column() == Latest && client.latest &&
                 client.latest->outcome != ClientReturned::Outcome::Counted)
-                return theme_.fault;
+                return theme_.faultText;
             return client.latest ? QVariant() : QVariant(theme_.mutedText);
         default:
             return {};
@@ -110,51 +113,49 @@ QVariant ClientModel::headerData(int section, Qt::Orientation orientation, int r
     const struct {
         QString name, meaning;
     } columns[kColumns]{
-        {tr("Client"), tr("Its number")},
-        {tr("Device"), tr("What it trains on")},
-        {tr("Samples"), tr("Of its own, which never leave it")},
-        {tr("Chosen"), tr("Rounds in which it took part")},
-        {tr("Latest"), tr("What became of its latest answer")},
-        {tr("Update"), tr("Length of its latest answer")},
-        {tr("Cosine"), tr("Between its latest answer and the mean of that round: 1 is the same "
-                          "direction, 0 a right angle to it")},
-        {tr("Sent"), tr("To the server, in all")},
-        {tr("Energy"), tr("For computing and sending, in all")}};
+        {tr("Client"), tr("The client's number")},
+        {tr("Device"), tr("The kind of device that it trains on")},
+        {tr("Samples"), tr("The size of its local data set")},
+        {tr("Rounds"), tr("The number of rounds that selected it")},
+        {tr("Last update"), tr("What became of its latest update")},
+        {tr("Norm"), tr("The L2 norm of its latest update")},
+        {tr("Cosine"), tr("The cosine similarity between its latest update and the aggregate of that round")},
+        {tr("Uploaded"), tr("The total that it has sent to the server")},
+        {tr("Energy"), tr("The total energy for computing and communicating")}};
     if (role == Qt::DisplayRole) return columns[section].name;
     if (role == Qt::ToolTipRole) return columns[section].meaning;
-    if (role == Qt::TextAlignmentRole) return QVariant(Qt::AlignCenter);
+    if (role == Qt::TextAlignmentRole) return alignmentOfColumn(section);
     return {};
 }
 
 namespace {
 
-/// "9 of 10 answers counted, 1 dropped out".
+/// "9 of 10 updates aggregated, 1 dropped out".
 QString roundWords(const ClientHistory::Round& round) {
-    QString words = ClientPanel::tr("Round %1: %2 of %3 answers counted")
+    QString words = ClientPanel::tr("Round %1: %2 of %3 updates aggregated")
                         .arg(countText(round.number + 1))
                         .arg(round.counted)
                         .arg(round.all());
-    if (round.late > 0) words += ClientPanel::tr(", %1 too late").arg(round.late);
+    if (round.late > 0) words += ClientPanel::tr(", %1 late").arg(round.late);
     if (round.dropped > 0) words += ClientPanel::tr(", %1 dropped out").arg(round.dropped);
-    if (round.refused > 0) words += ClientPanel::tr(", %1 refused").arg(round.refused);
-    if (round.leftOut > 0) words += ClientPanel::tr(", %1 left out").arg(round.leftOut);
-    if (round.masked > 0) words += ClientPanel::tr(", %1 stayed masked").arg(round.masked);
+    if (round.refused > 0) words += ClientPanel::tr(", %1 invalid").arg(round.refused);
+    if (round.leftOut > 0) words += ClientPanel::tr(", %1 rejected").arg(round.leftOut);
+    if (round.masked > 0) words += ClientPanel::tr(", %1 still masked").arg(round.masked);
     return words;
 }
 
 }  // namespace
 
 ClientPanel::ClientPanel(const RunStore& store, Focus& focus, QWidget* parent)
-    : RunPanel(store, tr("Clients"), {.words = 22, .whole = 60}, parent),
+    : RunPanel(store, tr("Clients"), {.words = 17, .whole = 36}, parent),
       focus_(focus),
       map_(new ClientMap(store, focus)),
       model_(new ClientModel(store, focus, this)),
       table_(new QTableView),
       round_(addLine("title")),
       trust_(addLine()),
-      labels_(addLine()),
-      traffic_(addLine()),
-      meaning_(addLine("muted")) {
+      labels_(addLine("muted")),
+      traffic_(addLine("muted")) {
     setPicture(makePicture());
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (changes.reset) table_->setCurrentIndex({});  // the selected client belonged to the run before
@@ -167,7 +168,6 @@ ClientPanel::ClientPanel(const RunStore& store, Focus& focus, QWidget* parent)
     connect(table_->selectionModel(), &QItemSelectionModel::currentRowChanged, this,
             [this](const QModelIndex& current) { map_->select(current.isValid() ? current.row() : -1); });
     setTheme(Theme::light());
-    refreshInSight();
 }
 
 QWidget* ClientPanel::makePicture() {
@@ -176,14 +176,40 @@ QWidget* ClientPanel::makePicture() {
     table_->setSelectionMode(QAbstractItemView::SingleSelection);
     table_->setAccessibleName(tr("Clients"));
     table_->setModel(model_);
-    splitter_ = new QSplitter(Qt::Horizontal, this);
-    splitter_->addWidget(map_);
-    splitter_->addWidget(table_);
-    splitter_->setStretchFactor(0, 2);
-    splitter_->setStretchFactor(1, 3);
-    splitter_->setChildrenCollapsible(false);
-    splitter_->setSizes({2000, 3000});  // shares
-    return splitter_;
+    table_->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Ignored);
+    table_->setHorizontalScrollBarPolicy(Qt::ScrollBarAlwaysOff);
+    auto* picture = new QWidget(this);
+    parts_ = new QHBoxLayout(picture);
+    parts_->setContentsMargins(0, 0, 0, 0);
+    parts_->addWidget(map_, 1);
+    parts_->addWidget(table_, 1);
+    return picture;
+}
+
+void ClientPanel::resizeEvent(QResizeEvent* event) {
+    RunPanel::resizeEvent(event);
+    arrangeParts();
+}
+
+void ClientPanel::arrangeParts() {
+    const int em = theme_.fontPixels;
+    const bool stacked = height() >= 24 * em, beside = !stacked && width() >= 64 * em && !theme_.sparse;
+    parts_->setDirection(stacked ? QBoxLayout::TopToBottom : QBoxLayout::LeftToRight);
+    table_->setVisible(stacked || beside);
+    layout()->activate();
+    parts_->activate();
+    // The most important columns come first, with their widths in multiples of the font size.
+    constexpr std::pair<int, double> kWidths[]{
+        {ClientModel::Number, 5.2}, {ClientModel::Latest, 7.6}, {ClientModel::Samples, 5.8},
+        {ClientModel::Rounds, 5.4}, {ClientModel::Update, 5.6}, {ClientModel::Cosine, 5},
+        {ClientModel::Device, 7.6}, {ClientModel::Sent, 6.4},   {ClientModel::Energy, 6.4}};
+    int left = table_->width() - table_->verticalScrollBar()->sizeHint().width();
+    for (const auto& [column, ems] : kWidths) {
+        const int wide = static_cast<int>(ems * em);
+        left -= wide;
+        table_->setColumnHidden(column, left < 0);
+        table_->setColumnWidth(column, wide);
+    }
 }
 
 void ClientPanel::setTheme(const Theme& theme) {
@@ -192,27 +218,15 @@ void ClientPanel::setTheme(const Theme& theme) {
     map_->setTheme(theme);
     model_->setTheme(theme);
     dress(*table_, theme);
-    const int widths[]{5, 7, 6, 6, 7, 6, 6, 6};
-    for (int column = 0; column < static_cast<int>(std::size(widths)); ++column)
-        table_->setColumnWidth(column, widths[column] * theme.fontPixels);
+    arrangeParts();
+    refreshInSight();
 }
 
 void ClientPanel::mirror(const ClientPanel& shown) {
     RunPanel::mirror(shown);
-    if (width() < 60 * theme_.fontPixels) splitter_->setOrientation(Qt::Vertical);
-    layout()->activate();
-    leaveOut(*table_, {ClientModel::Energy, ClientModel::Sent, ClientModel::Cosine, ClientModel::Update,
-                       ClientModel::Device, ClientModel::Rounds});
+    arrangeParts();
     if (shown.table_->currentIndex().isValid()) table_->selectRow(shown.table_->currentIndex().row());
     table_->scrollTo(model_->index(shown.table_->rowAt(0), 0), QAbstractItemView::PositionAtTop);
-}
-
-QSize ClientPanel::pictureSize() const {
-    const QSize least = RunPanel::pictureSize();
-    // Below the map there is room for some rows.
-    return splitter_->orientation() == Qt::Vertical && model_->rowCount() > 0
-               ? least + QSize(0, 20 * theme_.fontPixels)
-               : least;
 }
 
 Sheet ClientPanel::sheet() const {
@@ -238,14 +252,15 @@ void ClientPanel::refresh() {
     model_->refresh();
     map_->update();
     const bool any = store_.clients().count() > 0;
+    const bool wasShown = map_->isVisible();
     showWords(any);
     showPicture(
         any,
         store_.hasRun() && !traitsOf(store_.spec()).hasClients()
-            ? tr("The workers of this run have no samples of their own. Choose Federated averaging under "
-                 "Topology to train on clients that keep theirs.")
-            : tr("In a federated run, the samples of each client and the rounds in which it takes part "
-                 "appear here."));
+            ? tr("This run has no clients. Choose the Federated strategy to train on clients that keep their "
+                 "own data.")
+            : tr("In a federated run, this view shows each client's samples and the rounds that selected it."));
+    if (any && !wasShown) arrangeParts();
     if (any) sayAll();
 }
 
@@ -258,18 +273,14 @@ void ClientPanel::sayAll() {
     for (int i = 0; i < clients.count(); ++i) withOwnData += clients.hasOwnData(i) ? 1 : 0;
     QStringList labels;
     if (withOwnData > 0)
-        labels << countedText(withOwnData, tr("1 client has data of its own: only it knows their labels."),
-                              tr("%1 clients have data of their own: only they know their labels."));
+        labels << countedText(withOwnData, tr("1 client keeps its labels private."),
+                              tr("%1 clients keep their labels private."));
     if (withOwnData < clients.count())
-        labels << tr("Labels differ by %1 from client to client: 0 is all alike, 1 nothing in common.")
+        labels << (theme_.sparse ? tr("Label skew: %1") : tr("Label skew: %1 (0\u00a0=\u00a0IID, 1\u00a0=\u00a0disjoint)"))
                       .arg(numberText(clients.divergence(), 0.01));
     say(labels_, labels.join(QLatin1Char(' ')));
-    const Prediction& theory = store_.prediction();
-    say(traffic_, theory.payloadPerStep() > 0
-                      ? tr("A round moves %1.").arg(bytesText(static_cast<double>(theory.payloadPerStep())))
-                      : QString());
-    say(meaning_, tr("A cell is a client: a colour for each label, the higher the more samples. Lit: it "
-                     "answered in the latest round; crossed out: the answer didn't count."));
+    const auto traffic = static_cast<double>(store_.prediction().payloadPerStep());
+    say(traffic_, traffic > 0 && !theme_.sparse ? tr("Traffic per round: %1").arg(bytesText(traffic)) : QString());
     map_->setAccessibleDescription(words());
 }
 

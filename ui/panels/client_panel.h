@@ -6,8 +6,8 @@
 #include "ui/panels/run_panel.h"
 #include "ui/store/focus.h"
 
+class QBoxLayout;
 class QLabel;
-class QSplitter;
 class QTableView;
 
 namespace rondo::ui {
@@ -40,8 +40,8 @@ class ClientModel final : public QAbstractTableModel {
 
 class ClientMap;
 
-/// The clients of a federated run: which samples each has, in which rounds it took part, and what became of
-/// its answers. Thread: GUI only.
+/// The clients of a federated run: their samples, the rounds that selected them, and what became of their
+/// updates. Thread: GUI only.
 class ClientPanel final : public RunPanel {
     Q_OBJECT
   public:
@@ -49,7 +49,6 @@ class ClientPanel final : public RunPanel {
     void setTheme(const Theme& theme) override;
     static bool concerns(const RunSpec& spec) { return traitsOf(spec).hasClients(); }
     void mirror(const ClientPanel& shown);
-    QSize pictureSize() const;
     Sheet sheet() const;
     ClientMap& map() { return *map_; }
     QTableView& table() { return *table_; }
@@ -59,9 +58,12 @@ class ClientPanel final : public RunPanel {
         return changes.state || changes.has<ClientsDescribed, ClientReturned, LiarsDescribed>();
     }
     void refresh() override;
+    void resizeEvent(QResizeEvent* event) override;
 
   private:
     QWidget* makePicture();
+    /// Puts the table beside or below the map if there is room, with the columns that fit.
+    void arrangeParts();
     void sayAll();
 
     Focus& focus_;
@@ -69,8 +71,8 @@ class ClientPanel final : public RunPanel {
     ClientMap* map_;
     ClientModel* model_;
     QTableView* table_;
-    QSplitter* splitter_ = nullptr;
-    QLabel *round_, *trust_, *labels_, *traffic_, *meaning_;
+    QBoxLayout* parts_ = nullptr;  ///< the map and the table
+    QLabel *round_, *trust_, *labels_, *traffic_;
 };
 
 }  // namespace rondo::ui
