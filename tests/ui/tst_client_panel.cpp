@@ -73,8 +73,7 @@ class TestClientPanel final : public QObject {
         store_->apply(std::vector<Event>{noNumber, impossible});
         const QAbstractItemModel& model = *panel_->table().model();
         QCOMPARE(model.index(0, ClientModel::Latest).data().toString(), QString("not finite"));
-        QCOMPARE(model.index(1, ClientModel::Latest).data().toString(),
-                 QString("invalid size"));
+        QCOMPARE(model.index(1, ClientModel::Latest).data().toString(), QString("invalid size"));
     }
 
     // A machine of the room with a folder of its own.
@@ -139,7 +138,8 @@ class TestClientPanel final : public QObject {
     void clickOnTheMap_selectsTheRow() {
         store_->apply(madeClients(100, 1));
         QCoreApplication::processEvents();
-        QTest::mouseClick(&panel_->map(), Qt::LeftButton, {}, panel_->map().samplesBox(42).center().toPoint());
+        QTest::mouseClick(&panel_->map(), Qt::LeftButton, {},
+                          panel_->map().samplesBox(42).center().toPoint());
         QCOMPARE(panel_->table().currentIndex().row(), 42);
     }
 
@@ -162,7 +162,8 @@ class TestClientPanel final : public QObject {
         store_->apply(madeLiars());
         for (const auto& [theme, size] :
              {std::pair(Theme::light(), QSize(1062, 182)), std::pair(Theme::light(), QSize(698, 412)),
-              std::pair(Theme::projector(), QSize(1342, 165)), std::pair(Theme::projector(), QSize(885, 405))}) {
+              std::pair(Theme::projector(), QSize(1342, 165)),
+              std::pair(Theme::projector(), QSize(885, 405))}) {
             panel_->setStyleSheet(windowSheet(theme));
             panel_->setFont(bodyFont(theme));
             panel_->setTheme(theme);

@@ -23,7 +23,8 @@ class tst_consensus_view : public QObject {
         QTest::addColumn<QString>("words");
         QTest::newRow("ring of eight") << 0.80474 << "Averaging alone multiplies it by λ₂ = 0.805 per round";
         QTest::newRow("in parts") << 1.0 << "The graph is not connected, so there is no consensus";
-        QTest::newRow("in parts, rounded") << 1 - 1e-15 << "The graph is not connected, so there is no consensus";
+        QTest::newRow("in parts, rounded")
+            << 1 - 1e-15 << "The graph is not connected, so there is no consensus";
         QTest::newRow("barely connected")
             << 0.9999 << "Averaging alone multiplies it by λ₂ = 1.000 per round";
         QTest::newRow("full graph") << 1e-17 << "λ₂ = 0: consensus after one round";

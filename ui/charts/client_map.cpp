@@ -42,8 +42,7 @@ QString outcomeWords(const ClientHistory::Client& client) {
         case ClientReturned::Outcome::Dropped:
             return tr("dropped out");
         case ClientReturned::Outcome::Refused:
-            return std::isfinite(client.latest->updateNorm) ? tr("invalid size")
-                                                            : tr("not finite");
+            return std::isfinite(client.latest->updateNorm) ? tr("invalid size") : tr("not finite");
         case ClientReturned::Outcome::LeftOut:
             return tr("rejected");
         case ClientReturned::Outcome::Masked:
@@ -72,8 +71,7 @@ QString clientTip(const RunStore& store, int number, bool secret) {
         lines << tr("L2 norm of its update: %1").arg(numberText(client.latest->updateNorm, 0.001));
     if (std::isfinite(client.latest->cosine))
         lines << tr("Cosine similarity to the aggregate: %1").arg(numberText(client.latest->cosine, 0.01));
-    if (client.leftOut > 0)
-        lines << tr("Rejected in %1 of %2 rounds").arg(client.leftOut).arg(client.rounds);
+    if (client.leftOut > 0) lines << tr("Rejected in %1 of %2 rounds").arg(client.leftOut).arg(client.rounds);
     return lines.join(QLatin1Char('\n'));
 }
 
@@ -89,7 +87,8 @@ void paintRoundCell(QPainter& painter, const Theme& theme, const QRectF& cell, U
         return painter.fillRect(boxAround(cell.center(), cell.width(), std::max(1.0, cell.height() / 3)),
                                 theme.fault);
     painter.fillRect(cell, theme.line);
-    if (std::min(cell.width(), cell.height()) >= 3) painter.fillRect(cell.adjusted(1, 1, -1, -1), theme.panel);
+    if (std::min(cell.width(), cell.height()) >= 3)
+        painter.fillRect(cell.adjusted(1, 1, -1, -1), theme.panel);
 }
 
 }  // namespace
@@ -130,7 +129,8 @@ ClientMap::Bands ClientMap::bands() const {
     bands.marks = takeBottom(marks);
     bands.samples = rest;
     const ClientHistory::Round& latest = store_.clients().round();
-    const int fitting = std::min(static_cast<int>(bands.rounds.height() / 4), kMaxMapResults / std::max(1, latest.all()));
+    const int fitting =
+        std::min(static_cast<int>(bands.rounds.height() / 4), kMaxMapResults / std::max(1, latest.all()));
     bands.rows = std::max(1, std::min(fitting, std::max(kMinMapRows, latest.number + 1)));
     bands.firstRound = std::max(0, latest.number + 1 - bands.rows);
     return bands;
@@ -215,7 +215,8 @@ void ClientMap::paintMarks(QPainter& painter, const QRectF& band) const {
 void ClientMap::paintRounds(QPainter& painter, const Bands& bands) const {
     painter.fillRect(bands.rounds, theme_.raised);
     const auto& results = store_.all<ClientReturned>();
-    const std::size_t first = results.size() - std::min<std::size_t>(results.size(), 2 * std::size_t{kMaxMapResults});
+    const std::size_t first =
+        results.size() - std::min<std::size_t>(results.size(), 2 * std::size_t{kMaxMapResults});
     for (std::size_t i = first; i < results.size(); ++i) {
         const ClientReturned& result = results[i];
         const int round = result.round + result.staleness;
@@ -227,8 +228,8 @@ void ClientMap::paintRounds(QPainter& painter, const Bands& bands) const {
 void ClientMap::paintAxes(QPainter& painter, const Bands& bands) const {
     const QFontMetricsF metrics(painter.font());
     const auto label = [&](const QRectF& band, const QStringList& wordings, Qt::Alignment vertical) {
-        paintFittingText(painter, QRectF(0, band.top(), band.left() - theme_.space(1), band.height()), wordings,
-                         Qt::AlignRight | vertical);
+        paintFittingText(painter, QRectF(0, band.top(), band.left() - theme_.space(1), band.height()),
+                         wordings, Qt::AlignRight | vertical);
     };
     const auto roundNames = [](int round) {
         return QStringList{tr("Round %1").arg(stepNumber(round)), QString::number(stepNumber(round))};
@@ -241,10 +242,12 @@ void ClientMap::paintAxes(QPainter& painter, const Bands& bands) const {
     label(bands.axis.adjusted(-theme_.space(1), 0, 0, 0), {tr("Client")}, Qt::AlignVCenter);
     const int count = store_.clients().count();
     const double widest = metrics.horizontalAdvance(QString::number(count)) + theme_.space(3);
-    const int step = std::max(1, static_cast<int>(tickStep(count, std::max(1, static_cast<int>(bands.axis.width() / widest)))));
+    const int step = std::max(
+        1, static_cast<int>(tickStep(count, std::max(1, static_cast<int>(bands.axis.width() / widest)))));
     for (int client = 0; client < count; client += step) {
         const QRectF box = boxAround(columnIn(bands.axis, client).center(), widest, bands.axis.height());
-        if (box.right() <= width() + theme_.space(1)) painter.drawText(box, Qt::AlignCenter, QString::number(client));
+        if (box.right() <= width() + theme_.space(1))
+            painter.drawText(box, Qt::AlignCenter, QString::number(client));
     }
 }
 
@@ -262,7 +265,8 @@ void ClientMap::paintLegend(QPainter& painter, const QRectF& row) const {
         return swatch;
     };
     const auto addFate = [&](UpdateFate fate, const QString& text) {
-        if (const QRectF swatch = addEntry(text); !swatch.isEmpty()) paintRoundCell(painter, theme_, swatch, fate);
+        if (const QRectF swatch = addEntry(text); !swatch.isEmpty())
+            paintRoundCell(painter, theme_, swatch, fate);
     };
     const ClientHistory& clients = store_.clients();
     bool rejected = false, lost = false;
@@ -276,9 +280,10 @@ void ClientMap::paintLegend(QPainter& painter, const QRectF& row) const {
     if (lost) addFate(UpdateFate::Late, tr("Late or dropped out"));
     const TrustHistory::Tally tally = store_.trust().tally();
     const bool secret = focus_.liarsHidden();
-    for (const auto& [mark, count] : {std::pair(TrustMark::Missed, secret ? 0 : tally.missed),
-                                      std::pair(TrustMark::Found, secret ? 0 : tally.found),
-                                      std::pair(TrustMark::Accused, tally.accused + (secret ? tally.found : 0))}) {
+    for (const auto& [mark, count] :
+         {std::pair(TrustMark::Missed, secret ? 0 : tally.missed),
+          std::pair(TrustMark::Found, secret ? 0 : tally.found),
+          std::pair(TrustMark::Accused, tally.accused + (secret ? tally.found : 0))}) {
         const QString text = mark == TrustMark::Accused ? tr("Mostly rejected")
                              : mark == TrustMark::Found ? tr("Byzantine, found")
                                                         : tr("Byzantine");

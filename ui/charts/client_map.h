@@ -18,8 +18,8 @@ QString outcomeWords(const ClientHistory::Client& client);
 QString clientTip(const RunStore& store, int number, bool secret);
 
 /// A column for each client: its samples stacked by label, its mark from trust_marks.h, and below them its
-/// part in each of the latest rounds. The topology shows a single round; this shows their history. Thread: GUI
-/// only.
+/// part in each of the latest rounds. The topology shows a single round; this shows their history. Thread:
+/// GUI only.
 class ClientMap final : public QWidget {
     Q_OBJECT
   public:

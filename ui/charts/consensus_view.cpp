@@ -105,7 +105,8 @@ void ConsensusView::paintHead(QPainter& painter) const {
     QRectF top(theme_.space(2), 0, width() - theme_.space(4), theme_.fontPixels + 11);
     painter.setFont(titleFont(theme_));
     painter.setPen(theme_.text);
-    const QString title = firstFitting({tr("Consensus distance by step"), tr("Consensus distance")}, painter.font(), top.width());
+    const QString title = firstFitting({tr("Consensus distance by step"), tr("Consensus distance")},
+                                       painter.font(), top.width());
     painter.drawText(top, Qt::AlignVCenter, title);
     top.setLeft(top.left() + QFontMetricsF(painter.font()).horizontalAdvance(title) + theme_.space(4));
     painter.setFont(captionFont(theme_));
@@ -113,7 +114,8 @@ void ConsensusView::paintHead(QPainter& painter) const {
     const QString sentence = words(secondEigenvalue());
     if (sentence.isEmpty()) return;
     const QString value = tr("λ₂ = %1").arg(*secondEigenvalue(), 0, 'f', 3);
-    painter.drawText(top, Qt::AlignVCenter | Qt::AlignRight, firstFitting({sentence, value}, painter.font(), top.width()));
+    painter.drawText(top, Qt::AlignVCenter | Qt::AlignRight,
+                     firstFitting({sentence, value}, painter.font(), top.width()));
 }
 
 void ConsensusView::paintEmpty(QPainter& painter) const {

@@ -101,7 +101,8 @@ QString UpdateView::emptyWords() const {
 void UpdateView::paintHead(QPainter& painter) const {
     painter.fillRect(rect(), theme_.panel);
     QRectF top(theme_.space(2), 0, width() - theme_.space(4), theme_.fontPixels + 11);
-    const QString verdict = firstFitting({trustSentence(store_, focus_.liarsHidden())}, titleFont(theme_), 0.68 * top.width());
+    const QString verdict =
+        firstFitting({trustSentence(store_, focus_.liarsHidden())}, titleFont(theme_), 0.68 * top.width());
     painter.setFont(titleFont(theme_));
     painter.setPen(theme_.text);
     painter.drawText(top, Qt::AlignVCenter | Qt::AlignRight, verdict);
@@ -109,10 +110,11 @@ void UpdateView::paintHead(QPainter& painter) const {
     top.setRight(top.right() - QFontMetricsF(painter.font()).horizontalAdvance(verdict) - theme_.space(4));
     painter.setFont(captionFont(theme_));
     painter.setPen(theme_.mutedText);
-    painter.drawText(top, Qt::AlignVCenter,
-                     firstFitting({tr("L2 norm of each update (y) against its cosine similarity to the aggregate (x)"),
-                                   tr("L2 norm (y) against cosine similarity (x)"), tr("Norm against cosine")},
-                                  painter.font(), top.width()));
+    painter.drawText(
+        top, Qt::AlignVCenter,
+        firstFitting({tr("L2 norm of each update (y) against its cosine similarity to the aggregate (x)"),
+                      tr("L2 norm (y) against cosine similarity (x)"), tr("Norm against cosine")},
+                     painter.font(), top.width()));
 }
 
 void UpdateView::paintEvent(QPaintEvent*) {

@@ -1,8 +1,8 @@
 #include "ui/panels/client_panel.h"
 
+#include <QBoxLayout>
 #include <QHeaderView>
 #include <QLabel>
-#include <QBoxLayout>
 #include <QScrollBar>
 #include <QTableView>
 #include <cmath>
@@ -259,7 +259,8 @@ void ClientPanel::refresh() {
         store_.hasRun() && !traitsOf(store_.spec()).hasClients()
             ? tr("This run has no clients. Choose the Federated strategy to train on clients that keep their "
                  "own data.")
-            : tr("In a federated run, this view shows each client's samples and the rounds that selected it."));
+            : tr("In a federated run, this view shows each client's samples and the rounds that selected "
+                 "it."));
     if (any && !wasShown) arrangeParts();
     if (any) sayAll();
 }
@@ -276,11 +277,13 @@ void ClientPanel::sayAll() {
         labels << countedText(withOwnData, tr("1 client keeps its labels private."),
                               tr("%1 clients keep their labels private."));
     if (withOwnData < clients.count())
-        labels << (theme_.sparse ? tr("Label skew: %1") : tr("Label skew: %1 (0\u00a0=\u00a0IID, 1\u00a0=\u00a0disjoint)"))
+        labels << (theme_.sparse ? tr("Label skew: %1")
+                                 : tr("Label skew: %1 (0\u00a0=\u00a0IID, 1\u00a0=\u00a0disjoint)"))
                       .arg(numberText(clients.divergence(), 0.01));
     say(labels_, labels.join(QLatin1Char(' ')));
     const auto traffic = static_cast<double>(store_.prediction().payloadPerStep());
-    say(traffic_, traffic > 0 && !theme_.sparse ? tr("Traffic per round: %1").arg(bytesText(traffic)) : QString());
+    say(traffic_,
+        traffic > 0 && !theme_.sparse ? tr("Traffic per round: %1").arg(bytesText(traffic)) : QString());
     map_->setAccessibleDescription(words());
 }
 
