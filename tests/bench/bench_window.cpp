@@ -1,0 +1,105 @@
+// Frame times of the whole window during live runs with 1,024 ranks, and the time from an edit to its
+// repainted preview, each against its limit. Run it by hand, alone on the machine: QT_QPA_PLATFORM=offscreen
+// build/tests/bench_window
+#include <QApplication>
+#include <QElapsedTimer>
+#include <QTimer>
+#include <algorithm>
+#include <boost/json/parse.hpp>
+#include <cstdio>
+#include <vector>
+
+#include "engine/settings/run_spec_json.h"
+#include "tests/support/window/window_folder.h"
+
+namespace {
+
+using namespace rondo;
+using namespace rondo::ui;
+
+constexpr double kFrameLimitMs = 16, kEditLimitMs = 100;
+
+/// Times every repaint of a window.
+class TimedApplication final : public QApplication {
+  public:
+    using QApplication::QApplication;
+    bool notify(QObject* receiver, QEvent* event) override {
+        if (event->type() != QEvent::UpdateRequest || !receiver->isWidgetType())
+            return QApplication::notify(receiver, event);
+        QElapsedTimer timer;
+        timer.start();
+        const bool handled = QApplication::notify(receiver, event);
+        frames.push_back(static_cast<double>(timer.nsecsElapsed()) / 1e6);
+        return handled;
+    }
+    std::vector<double> frames;
+};
+
+void printTimes(const char* what, std::vector<double> milliseconds, double limit) {
+    std::ranges::sort(milliseconds);
+    if (milliseconds.empty()) milliseconds.push_back(0);
+    const double p95 = milliseconds[(milliseconds.size() - 1) * 95 / 100];
+    std::printf("  %-7s %5zu samples   p50 %6.1f ms   p95 %6.1f ms   max %6.1f ms   p95 / limit %.2f\n", what,
+                milliseconds.size(), milliseconds[milliseconds.size() / 2], p95, milliseconds.back(),
+                p95 / limit);
+}
+
+std::vector<double> editTimes(MainWindow& window) {
+    std::vector<double> times;
+    for (int i = 1; i <= 20; ++i) {
+        QElapsedTimer timer;
+        timer.start();
+        window.document().change("cluster.link.gbit_per_s", 0.5 * i, true);
+        for (int pass = 0; pass < 3; ++pass)
+            QCoreApplication::processEvents();  // previews, layouts, painting
+        times.push_back(static_cast<double>(timer.nsecsElapsed()) / 1e6);
+    }
+    window.document().undoStack().undo();
+    return times;
+}
+
+void runForAWhile(MainWindow& window) {
+    QEventLoop loop;
+    QObject::connect(&window.controller(), &RunController::runEnded, &loop, &QEventLoop::quit);
+    QTimer::singleShot(8'000, &loop, &QEventLoop::quit);
+    window.startRun();
+    loop.exec();
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+    TimedApplication application(argc, argv);
+    QApplication::setStyle(QStringLiteral("Fusion"));
+    const std::pair<const char*, const char*> runs[]{
+        {"ring of 8", R"({"workers": 8})"},
+        {"ring", R"({"algorithm": {"kind": "all_reduce", "overlap": false}})"},
+        {"tree", R"({"algorithm": {"kind": "all_reduce", "collective": "tree"}})"},
+        {"parameter server", R"({"algorithm": {"kind": "parameter_server"}})"},
+        {"gossip", R"({"algorithm": {"kind": "gossip", "graph": "torus"}})"},
+        {"hybrid", R"({"algorithm": {"kind": "hybrid", "data": 128, "pipeline": 4, "tensor": 2}})"},
+    };
+    for (const auto& [name, changes] : runs) {
+        boost::json::value settings =
+            boost::json::parse(R"({"run_on": "simulated", "workers": 1024, "batch": 8,
+            "data": {"kind": "digits", "train": 16384}, "stop": {"steps": 5000}, "evaluate_every": 0,
+            "model": {"kind": "mlp", "hidden": [256, 256, 256, 256, 256, 256, 256], "weights": "shape_only"}})");
+        const boost::json::value changed = boost::json::parse(changes);
+        for (const auto& change : changed.as_object()) settings.as_object()[change.key()] = change.value();
+        const auto spec = parseRunSpec(boost::json::serialize(settings));
+        if (!spec) return std::fprintf(stderr, "%s: %s\n", name, spec.error().c_str()), 1;
+
+        const test::WindowFolder folder(test::kEngine);
+        const auto window = folder.open(false);
+        window->resize(1920, 1080);
+        window->document().load(*spec);
+        window->showPlace(Place::Lab);
+        window->show();
+        QCoreApplication::processEvents();
+        std::printf("%s, %d workers\n", name, static_cast<int>(spec->workers));
+        printTimes("edits", editTimes(*window), kEditLimitMs);
+        application.frames.clear();
+        runForAWhile(*window);
+        printTimes("frames", application.frames, kFrameLimitMs);
+    }
+}
