@@ -5,7 +5,7 @@
 #include "tests/support/test_main.h"
 #include "ui/draw/faults.h"
 #include "ui/draw/number_text.h"
-#include "ui/window/fault_menu.h"
+#include "ui/inspector/fault_choices.h"
 
 namespace tst_fault_choices {
 
@@ -101,7 +101,7 @@ class TestFaultChoices : public QObject {
         const RunSpec spec = specOf(RunOn::Virtual);
         for (const FaultChoice& choice : faultChoices(7, {spec, false, {}, 0.01, 20})) {
             QVERIFY(!choice.possible);
-            QVERIFY(choice.tip.contains("4 workers"));
+            QVERIFY(choice.tip.contains("only 4 workers"));
         }
     }
 

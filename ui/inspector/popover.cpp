@@ -1,0 +1,216 @@
+#include "ui/inspector/popover.h"
+
+#include <QBoxLayout>
+#include <QLineEdit>
+#include <QPainter>
+#include <QPainterPath>
+#include <QSlider>
+#include <algorithm>
+#include <cmath>
+#include <limits>
+
+#include "ui/draw/controls.h"
+#include "ui/draw/value_slider.h"
+#include "ui/draw/widgets.h"
+
+namespace rondo::ui {
+
+namespace {
+
+/// A triangle from the side of `card` that faces `subject`. It is empty if no side does.
+QPolygonF popoverPointer(const QRectF& card, QPointF subject, double length) {
+    const QRectF straight = card.adjusted(kCardRadius + length, kCardRadius + length, -kCardRadius - length,
+                                          -kCardRadius - length);
+    const QPointF nearest(std::clamp(subject.x(), card.left(), card.right()),
+                          std::clamp(subject.y(), card.top(), card.bottom()));
+    const QPointF away = subject - nearest;
+    if (away.isNull()) return {};
+    const bool sideways = std::abs(away.x()) > std::abs(away.y());
+    const QPointF base =
+        sideways ? QPointF(nearest.x(), std::clamp(subject.y(), straight.top(), straight.bottom()))
+                 : QPointF(std::clamp(subject.x(), straight.left(), straight.right()), nearest.y());
+    const QPointF out =
+        sideways ? QPointF(std::copysign(length, away.x()), 0) : QPointF(0, std::copysign(length, away.y()));
+    const QPointF along(out.y(), out.x()), inside = base - out / length;
+    return QPolygonF({inside + along, base + out, inside - along});
+}
+
+}  // namespace
+
+QRect placeBesideSubject(QSize size, const QRect& subject, const QRect& bounds) {
+    const QPoint centred = subject.center() - QPoint(size.width() / 2, size.height() / 2);
+    QPoint outer(subject.left() - size.width(), centred.y()), inner(subject.right() + 1, centred.y());
+    if (subject.center().x() > bounds.center().x()) std::swap(outer, inner);
+    const QPoint above(centred.x(), subject.top() - size.height()), below(centred.x(), subject.bottom() + 1);
+    QRect best;
+    int leastCovered = std::numeric_limits<int>::max();
+    for (const QPoint corner : {outer, above, below, inner}) {
+        const int x = std::max(bounds.left(), std::min(corner.x(), bounds.right() + 1 - size.width()));
+        const int y = std::max(bounds.top(), std::min(corner.y(), bounds.bottom() + 1 - size.height()));
+        const QRect box({x, y}, size), overlap = box & subject;
+        if (const int covered = overlap.width() * overlap.height(); covered < leastCovered) {
+            leastCovered = covered;
+            best = box;
+        }
+    }
+    return best;
+}
+
+Popover::Popover(QWidget* picture) : QWidget(picture), note_(styledLabel({}, TextStyle::Caption, this)) {
+    setAttribute(Qt::WA_NoMousePropagation);
+    setCursor(Qt::ArrowCursor);
+    sliders_ = {new ValueSlider(tr("Compute speed"), ValueSlider::Scale::speed(), this),
+                new ValueSlider(tr("Bandwidth"), ValueSlider::Scale::bandwidth(), this),
+                new ValueSlider(tr("Latency"), ValueSlider::Scale::latency(), this)};
+    note_->setWordWrap(true);
+    auto* column = new QVBoxLayout(this);
+    column->setSizeConstraint(QLayout::SetNoConstraint);
+    column->addLayout(makeHead());
+    for (ValueSlider* one : sliders_) column->addWidget(one);
+    column->addLayout(makeActions());
+    column->addWidget(note_);
+    column->addStretch(1);
+    for (QWidget* control : findChildren<QWidget*>()) control->installEventFilter(this);
+    setTheme(theme_);
+    hide();
+}
+
+QLayout* Popover::makeHead() {
+    title_ = styledLabel({}, TextStyle::Title, this);
+    title_->setWordWrap(true);
+    utilisation_ = styledLabel({}, TextStyle::Caption, this);
+    close_ = new QToolButton(this);
+    close_->setObjectName(QStringLiteral("popoverClose"));
+    close_->setAccessibleName(tr("Close"));
+    close_->setToolTip(tr("Close (Esc)"));
+    connect(close_, &QToolButton::clicked, this, &Popover::closeWanted);
+    auto* row = new QHBoxLayout;
+    row->addWidget(title_, 1);
+    row->addWidget(utilisation_);
+    row->addWidget(close_);
+    return row;
+}
+
+QLayout* Popover::makeActions() {
+    const QStringList texts{tr("Pause"),           tr("Kill"),   tr("Cut link"), tr("Remove edge"),
+                            tr("Client devices…"), tr("Remove"), tr("Reset")};
+    auto* row = new QHBoxLayout;
+    for (const Action action : kActions) {
+        const auto index = static_cast<int>(action);
+        const bool isReset = action == Action::Reset;
+        QPushButton* made =
+            styledButton(texts[index], isReset ? ButtonStyle::Link : ButtonStyle::Secondary, this);
+        if (isReset) row->addStretch(1);
+        row->addWidget(made);
+        buttons_[static_cast<std::size_t>(index)] = made;
+    }
+    button(Action::RemoveWorker).setAccessibleName(tr("Remove worker"));
+    return row;
+}
+
+void Popover::setTheme(const Theme& theme) {
+    theme_ = theme;
+    const int side = rim() + theme.space(3), end = rim() + theme.space(2);
+    layout()->setContentsMargins(side, end, side, end);
+    layout()->setSpacing(theme.space(1));
+    close_->setIcon(icon(QStringLiteral("close"), theme.mutedText));
+    close_->setIconSize({theme.space(3), theme.space(3)});
+    update();
+}
+
+void Popover::setTitle(const QString& title) {
+    title_->setText(title);
+    setAccessibleName(title);
+}
+
+void Popover::setUtilisation(const QString& text, bool saturated) {
+    utilisation_->setText(text);
+    restyle(*utilisation_, "problem", saturated);
+}
+
+void Popover::setNote(const QString& text) {
+    note_->setText(text);
+    note_->setVisible(!text.isEmpty());
+    setAccessibleDescription(text);
+}
+
+QString Popover::note() const {
+    return note_->text();
+}
+
+bool Popover::isDragging() const {
+    return std::ranges::any_of(sliders_, [](const ValueSlider* one) { return one->slider().isSliderDown(); });
+}
+
+void Popover::placeBeside(const QRect& subject, bool stay) {
+    if (!subject.isEmpty()) subject_ = subject;
+    ensurePolished();
+    layout()->invalidate();
+    const int wide = std::max(theme_.space(68), layout()->totalMinimumSize().width());
+    const QSize needed(wide, layout()->totalHeightForWidth(wide));
+    const QRect bounds = parentWidget()->rect(), here(pos(), needed);
+    const bool fits = bounds.contains(here) && !here.intersects(subject_);
+    setGeometry(stay && fits ? here : placeBesideSubject(needed, subject_, bounds));
+    layout()->activate();
+    update();
+}
+
+std::vector<QWidget*> Popover::tabStops() const {
+    std::vector<QWidget*> stops;
+    for (const ValueSlider* one : sliders_) stops.insert(stops.end(), {&one->slider(), &one->field()});
+    stops.insert(stops.end(), buttons_.begin(), buttons_.end());
+    stops.push_back(close_);
+    std::erase_if(stops,
+                  [this](const QWidget* stop) { return !stop->isVisibleTo(this) || !stop->isEnabled(); });
+    return stops;
+}
+
+void Popover::focusFirstControl() {
+    tabStops().front()->setFocus(Qt::TabFocusReason);
+}
+
+bool Popover::focusNextPrevChild(bool next) {
+    const std::vector<QWidget*> stops = tabStops();
+    const auto current = std::ranges::find(stops, window()->focusWidget());
+    const auto index = static_cast<std::size_t>(current - stops.begin()) + (next ? 1 : stops.size() - 1);
+    // A control that was just disabled is no longer a stop. Closing is the safe place to go from there.
+    (current == stops.end() ? close_ : stops[index % stops.size()])->setFocus(Qt::TabFocusReason);
+    return true;
+}
+
+void Popover::keyPressEvent(QKeyEvent* event) {
+    // No key may reach the picture, where Delete would remove a worker.
+    auto* focused = qobject_cast<QAbstractButton*>(focusWidget());
+    if (event->key() == Qt::Key_Escape) Q_EMIT closeWanted();
+    if (focused && (event->key() == Qt::Key_Return || event->key() == Qt::Key_Enter)) focused->click();
+}
+
+bool Popover::eventFilter(QObject* watched, QEvent* event) {
+    if (event->type() != QEvent::ShortcutOverride) return false;
+    // These keys operate the controls, even if the window has them as shortcuts.
+    const int key = static_cast<QKeyEvent*>(event)->key();
+    const bool moves = key >= Qt::Key_Home && key <= Qt::Key_PageDown;
+    const bool presses = key == Qt::Key_Space && qobject_cast<QAbstractButton*>(watched);
+    if (moves || presses || key == Qt::Key_Escape) event->accept();
+    return false;
+}
+
+void Popover::paintEvent(QPaintEvent*) {
+    QPainter painter(this);
+    painter.setRenderHint(QPainter::Antialiasing);
+    const QRectF card = QRectF(rect()).adjusted(rim() + 0.5, rim() + 0.5, -rim() - 0.5, -rim() - 0.5);
+    painter.setPen(Qt::NoPen);
+    painter.setBrush(faded(theme_.phaseOutline, 7));
+    for (int spread = 1; spread < rim() - 1; ++spread)
+        painter.drawRoundedRect(card.adjusted(-spread, 2 - spread, spread, spread + 2), kCardRadius + spread,
+                                kCardRadius + spread);
+    QPainterPath shape, pointer;
+    shape.addRoundedRect(card, kCardRadius, kCardRadius);
+    pointer.addPolygon(popoverPointer(card, QRectF(subject_).center() - QPointF(pos()), rim()));
+    pointer.closeSubpath();
+    painter.setPen(theme_.line);
+    painter.setBrush(theme_.panel);
+    painter.drawPath(shape.united(pointer));
+}
+
+}  // namespace rondo::ui
