@@ -128,7 +128,7 @@ class TestAsk final : public QObject {
         QVERIFY(right >= 8);
 
         auto& mistakes = *window_->findChild<MistakesPanel*>();
-        window_->findChild<QTabWidget*>("lowerTabs")->setCurrentWidget(&mistakes);
+        window_->panels().show({"mistakes"});
         auto& list = *mistakes.findChild<SampleList*>();
         QTRY_VERIFY_WITH_TIMEOUT(list.count() > 0, 60'000);  // read with low priority
         QTest::mouseClick(list.viewport(), Qt::LeftButton, {}, list.visualItemRect(list.item(0)).center());

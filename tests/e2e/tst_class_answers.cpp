@@ -100,20 +100,20 @@ class TestClassAnswers final : public QObject {
         QVERIFY(!front().controller().busy());
         QVERIFY(!lesson().findChild<QWidget*>("pollChart") && !both.pane().findChild<QWidget*>("pollChart"));
         QVERIFY(clickOn(lesson(), "Reveal"));
-        QVERIFY(comesToShow(both.pane(), "3 answers. Their median is 3.5 times. You said 3.5 times."));
-        QVERIFY(!labelsOf(both.pane()).contains("runs show"));
+        QVERIFY(comesToShow(both.pane(), "3 answers. The median is 3.5 times. You predicted 3.5 times."));
+        QVERIFY(!labelsOf(both.pane()).contains("measured value"));
         run();
         for (const SidePane* pane :
              std::initializer_list<SidePane*>{&lesson(), &both.pane(), &watching.pane()}) {
-            QVERIFY(comesToShow(*pane, "The runs show 8 times."));
-            QVERIFY(labelsOf(*pane).contains("without names") && !labelsOf(*pane).contains("desk-"));
+            QVERIFY(comesToShow(*pane, "The measured value is 8 times."));
+            QVERIFY(labelsOf(*pane).contains("anonymous") && !labelsOf(*pane).contains("desk-"));
         }
         QVERIFY(worker.prints("Outcome: 8 times"));
         QVERIFY(!front().session().text("lessons/server").contains("desk-"));
         QVERIFY(clickOn(lesson(), "Next") && clickOn(lesson(), "Next"));
         QTRY_VERIFY(both.pane().isHidden());
         QVERIFY(clickOn(lesson(), "Back"));
-        QVERIFY(comesToShow(both.pane(), "You said 3.5 times. The runs show 8 times."));
+        QVERIFY(comesToShow(both.pane(), "You predicted 3.5 times. The measured value is 8 times."));
         front().room().close();
         QTRY_VERIFY_WITH_TIMEOUT(both.pane().isHidden(), 60'000);
     }
@@ -126,7 +126,7 @@ class TestClassAnswers final : public QObject {
         QVERIFY(comesToShow(lesson(), "1 of 1"));
         front().findChild<LessonGuide*>()->namesAction()->trigger();
         QVERIFY(clickOn(lesson(), "Reveal"));
-        QVERIFY(labelsOf(lesson()).contains("without names"));
+        QVERIFY(labelsOf(lesson()).contains("anonymous"));
         QVERIFY(clickOn(lesson(), "Ask again"));
         QVERIFY(comesToShow(lesson(), "will be shown with names"));
         QVERIFY(comesToShow(student.pane(), "with your name, desk-7"));
@@ -149,7 +149,7 @@ class TestClassAnswers final : public QObject {
         student.window->watch(place_);
         QVERIFY(comesToShow(student.pane(), "Counted") && student.types("5"));
         QVERIFY(clickOn(lesson(), "Reveal"));
-        QVERIFY(comesToShow(student.pane(), "1 answer. You said 5 times."));
+        QVERIFY(comesToShow(student.pane(), "1 answer. You predicted 5 times."));
         teacher_->start();
         front().openLesson("server");
         QVERIFY(comesToShow(lesson(), "1 answer."));
@@ -162,7 +162,7 @@ class TestClassAnswers final : public QObject {
         student.write("3 1 2\n");
         QVERIFY(clickOn(lesson(), "Reveal"));
         run();
-        QVERIFY(student.prints("Outcome: Tree, Line, Ring") && comesToShow(lesson(), "1 is right."));
+        QVERIFY(student.prints("Outcome: Tree, Line, Ring") && comesToShow(lesson(), "1 is correct."));
         front().room().close();
         QTRY_COMPARE_WITH_TIMEOUT(student.state(), QProcess::NotRunning, 60'000);
         QCOMPARE(student.exitCode(), 0);

@@ -21,7 +21,6 @@
 #include "tests/support/test_main.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/draw/outcome_words.h"
-#include "ui/panels/guess_panel.h"
 #include "ui/panels/message_bar.h"
 #include "ui/setup/setup_form.h"
 
@@ -221,7 +220,6 @@ class TestFirstLight final : public QObject {
         window_->document().change("data.path", "nowhere", false);
         clickRun();
         QTRY_VERIFY_WITH_TIMEOUT(window_->topBar().status().startsWith("Failed: data.path: nowhere"), 30'000);
-        QVERIFY(window_->topBar().badge()->isHidden());
         QVERIFY(window_->controller().recordings().newestFirst().isEmpty());
         QVERIFY(window_->messages().text().contains("relative to " + QDir::currentPath()));
         QVERIFY(window_->setup().editor("data.path")->problem().contains("nowhere"));
@@ -242,13 +240,12 @@ class TestFirstLight final : public QObject {
         const auto outcome = window_->store().result();
         QVERIFY(outcome && outcome->status == RunState::Stopped);
         QCOMPARE(QApplication::focusWidget(), window_->topBar().runButton());
-        QVERIFY2(window_->guess().words().contains("Stopped after"), qPrintable(window_->guess().words()));
+        QVERIFY2(window_->topBar().status().startsWith("Stopped"), qPrintable(window_->topBar().status()));
     }
 
     void pauseStepStop_actOnTheRun() {
         window_->document().change("stop.steps", 100000, false);
         using State = RunController::State;
-        window_->controller().clear();  // with the welcome recording on the screen, Step would step that
         window_->controller().step(window_->document().validSpec());
         QTRY_VERIFY_WITH_TIMEOUT(
             window_->controller().state() == State::Paused && window_->store().steps().size() == 1, 30'000);

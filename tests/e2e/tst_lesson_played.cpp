@@ -148,7 +148,7 @@ class TestLessonPlayed final : public QObject {
         for (const LessonPage& page : lesson->pages) {
             QVERIFY(pane_->isVisible());
             for (const OutcomeView* outcome : pane_->findChildren<OutcomeView*>())
-                QVERIFY2(!outcome->words().contains("don't show"), page.title.c_str());
+                QVERIFY2(!outcome->words().contains("not been measured"), page.title.c_str());
             if (page.question) answer(*page.question);
             if (page.task) carryOut(*page.task);
             if (QTest::currentTestFailed()) return;
@@ -166,7 +166,7 @@ class TestLessonPlayed final : public QObject {
         QVERIFY(!window_->controller().busy());
         const auto labels = pane_->findChildren<QLabel*>();
         QVERIFY(std::any_of(labels.begin(), labels.end(), [](const QLabel* label) {
-            return label->isVisible() && label->text().startsWith("First say what you expect");
+            return label->isVisible() && label->text().startsWith("Make a prediction");
         }));
         click(skip());
         click(window_->topBar().runButton());
@@ -185,7 +185,7 @@ class TestLessonPlayed final : public QObject {
         click(skip());
         carryOut({.kind = LessonTask::Kind::Run});
         click(next());
-        QVERIFY(pane_->findChild<OutcomeView*>()->words().contains("The runs show 0.22 times"));
+        QVERIFY(pane_->findChild<OutcomeView*>()->words().contains("The measured value is 0.22 times"));
     }
 
     void goingBack_bringsTheSettingsOfThatPage_andLosesNoChange() {
@@ -221,7 +221,7 @@ class TestLessonPlayed final : public QObject {
         type({Qt::Key_Return});
         predictAndRun(Qt::Key_Up);
         predictAndRun(Qt::Key_Down);
-        QVERIFY(test::comesToShow(*pane_, "and so it is"));
+        QVERIFY(test::comesToShow(*pane_, "Correct."));
         QTest::keyClicks(window_->focusWidget(), "If workers come and go");
         type({Qt::Key_Tab, Qt::Key_Return});
         QVERIFY(!window_->inLesson());

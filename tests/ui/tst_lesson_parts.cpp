@@ -87,14 +87,16 @@ class TestLessonParts final : public QObject {
     void outcome_isToldInWords() {
         LessonQuestion question = order();
         QCOMPARE(outcomeWords(question, {"1 0 2", false, {}, {}, {}}),
-                 QString("You said b, a, c. It is: a, b, c."));
+                 QString("Not quite. You predicted: b, a, c. The answer is: a, b, c."));
         QCOMPARE(outcomeWords(question, {"0 1 2", false, {}, {}, {}}),
-                 QString("You said a, b, c, and so it is."));
+                 QString("Correct. You predicted: a, b, c."));
         question.kind = LessonQuestion::Kind::Number;
         question.high = 5;
         question.unit = "times";
-        QCOMPARE(outcomeWords(question, {"3", false, 4.0, 1.9, {}}),
-                 QString("You said 3.00 times. Theory says 4.00 times. The runs show 1.90 times."));
+        QCOMPARE(
+            outcomeWords(question, {"3", false, 4.0, 1.9, {}}),
+            QString(
+                "You predicted 3.00 times. Theory predicts 4.00 times. The measured value is 1.90 times."));
     }
 
     void worksheet_drawsCurves_andGivesNothingAway() {
@@ -138,7 +140,7 @@ class TestLessonParts final : public QObject {
         QFile file(plain);
         QVERIFY(file.open(QIODevice::ReadOnly));
         const QString text = QString::fromUtf8(file.readAll());
-        QVERIFY2(text.contains("You said b, a\\. It is: a, b\\."), qPrintable(text));
+        QVERIFY2(text.contains("You predicted: b, a\\. The answer is: a, b\\."), qPrintable(text));
         QVERIFY2(text.contains("\\<b\\>It\\</b\\> waits  \n\\# not a title"), qPrintable(text));
         QVERIFY2(text.contains("![The run](my%20work-pictures/page-1.png)"), qPrintable(text));
         QVERIFY(QFile::exists(folder.filePath("my work-pictures/page-1.png")));

@@ -8,6 +8,7 @@
 #include <QWidget>
 
 #include "tests/support/test_main.h"
+#include "tests/support/window/menu_entries.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/answers/ask_panel.h"
 #include "ui/answers/mistakes_panel.h"
@@ -64,7 +65,7 @@ class tst_lower_tabs : public QObject {
         QStringList named;
         for (const QAction* action : window_->menuBar()->actions())
             if (action->text() == QLatin1String("&View"))
-                for (const QAction* one : action->menu()->actions()) named << one->text();
+                for (const QAction* one : test::entriesOf(*action->menu())) named << one->text();
         for (int i = 0; i < tabs->count(); ++i)
             QVERIFY2(named.contains(tabs->tabText(i)), qPrintable(tabs->tabText(i)));
     }

@@ -2,6 +2,7 @@
 #include <QAbstractSpinBox>
 #include <QAction>
 #include <QApplication>
+#include <QButtonGroup>
 #include <QComboBox>
 #include <QLabel>
 #include <QLineEdit>
@@ -25,8 +26,6 @@
 #include "tests/support/window/menu_entries.h"
 #include "ui/charts/consensus_view.h"
 #include "ui/curves/curve_plot.h"
-#include "ui/curves/custom_plot.h"
-#include "ui/panels/guess_panel.h"
 #include "ui/panels/message_bar.h"
 #include "ui/panels/preset_hint.h"
 #include "ui/setup/presets.h"
@@ -34,6 +33,7 @@
 #include "ui/timeline/timeline_view.h"
 #include "ui/topology/topology_view.h"
 #include "ui/window/main_window.h"
+#include "ui/window/speed_button.h"
 
 namespace tst_main_window {
 
@@ -50,7 +50,7 @@ class TestMainWindow final : public QObject {
   private Q_SLOTS:
     void init() { folder_ = std::make_unique<QTemporaryDir>(); }
 
-    void firstLaunch_showsTheWelcomeSettingsAndRun() {
+    void firstLaunch_showsTheWelcomeSettings() {
         auto window = make();
         QCOMPARE(window->document().name(), QString("Ring all-reduce"));
         QVERIFY(!window->document().dirty());
@@ -72,7 +72,7 @@ class TestMainWindow final : public QObject {
         if (undo)
             window->document().undoStack().undo();
         else
-            choosePreset(*window);
+            test::chooseExample(*window, "Gossip SGD");
         QCOMPARE(window->messages().count(), 0);
     }
 
@@ -80,24 +80,18 @@ class TestMainWindow final : public QObject {
         auto window = make();
         auto* hint = window->findChild<PresetHint*>();
         QVERIFY(hint->text().isEmpty());
-        choosePreset(*window, "Gossip SGD");
+        test::chooseExample(*window, "Gossip SGD");
         QVERIFY(hint->text().contains("neighbours"));
-        QCOMPARE(window->findChild<QTabWidget*>("lowerTabs")->currentWidget(),
-                 window->findChild<ConsensusView*>());
+        QVERIFY(window->findChild<ConsensusView*>()->isVisible());
         window->document().change("seed", 3, false);
         QVERIFY2(!hint->text().isEmpty(), "a changed setting is still the same experiment");
         window->messages().show(Severity::Error, "more urgent");
-        QVERIFY(hint->text().isEmpty());
-        window->messages().dismissAll();
         QVERIFY(!hint->text().isEmpty());
         window->document().undoStack().undo();
         window->document().undoStack().undo();
         QVERIFY(hint->text().isEmpty());
         window->document().undoStack().redo();
         QVERIFY(!hint->text().isEmpty());
-        hint->findChild<QToolButton*>("closeHint")->click();
-        QVERIFY(hint->text().isEmpty());
-        choosePreset(*window, "Gossip SGD");
         window->openFile(kResources + "/runs/welcome.json");
         QVERIFY(hint->text().isEmpty());
     }
@@ -110,35 +104,35 @@ class TestMainWindow final : public QObject {
                 return label->text().contains("For the next run");
             });
         };
-        choosePreset(*window, "Ring all-reduce");
+        test::chooseExample(*window, "Ring all-reduce");
         window->startRun();
         QVERIFY(window->controller().busy() && !forNext());
         window->document().change("seed", 3, false);
         QVERIFY(!forNext());
-        choosePreset(*window, "Gossip SGD");
+        test::chooseExample(*window, "Gossip SGD");
         QVERIFY(window->controller().busy() && forNext());
         QTRY_VERIFY(!window->controller().busy());  // there is no training process
         QVERIFY(!forNext());
-        choosePreset(*window, "Batch norm vs. group norm");
+        test::chooseExample(*window, "Batch norm vs. group norm");
         hint->findChild<QToolButton*>("compareAll")->click();
         QVERIFY(window->controller().busy() && !forNext());
-        choosePreset(*window, "Gossip SGD");
+        test::chooseExample(*window, "Gossip SGD");
         QVERIFY(window->controller().busy() && forNext());
     }
-    void messagesOfTheLastRun_makeRoomForTheNextHint() {
+    void messagesOfTheLastRun_closeWithTheNextExample() {
         auto window = make();
         window->messages().show(Severity::Error, "The run failed.");
-        choosePreset(*window, "Gossip SGD");
+        test::chooseExample(*window, "Gossip SGD");
         QCOMPARE(window->messages().count(), 0);
         QVERIFY(!window->findChild<PresetHint*>()->text().isEmpty());
     }
     void presets_nameViewsThatAreThere() {
         auto window = make();
         QStringList views;
-        for (const QTabWidget* tabs : window->findChildren<QTabWidget*>())
-            for (int i = 0; i < tabs->count(); ++i) views << tabs->widget(i)->property("view").toString();
+        for (const Panel& panel : window->panels().table()) views << panel.name;
         for (const Preset& preset : findPresets(kResources + "/runs")) {
             QVERIFY2(!preset.show.isEmpty(), qPrintable(preset.title));
+            QVERIFY2(preset.feature.isEmpty() || views.contains(preset.feature), qPrintable(preset.title));
             for (const QString& name : preset.show) QVERIFY2(views.contains(name), qPrintable(name));
         }
     }
@@ -146,7 +140,7 @@ class TestMainWindow final : public QObject {
         auto window = make();
         window->document().change("name", "Mine", false);
         const QString mine = window->document().text();
-        choosePreset(*window);
+        test::chooseExample(*window, "Gossip SGD");
         QVERIFY(window->document().text() != mine);
         QVERIFY(!window->isWindowModified());
         window->document().undoStack().undo();
@@ -178,7 +172,7 @@ class TestMainWindow final : public QObject {
         auto window = make();
         window->document().change("batch", -3, false);
         QTest::mouseClick(window->topBar().runButton(), Qt::LeftButton);
-        QVERIFY(window->messages().text().contains("batch: -3"));
+        QVERIFY(window->messages().text().contains("Batch size"));
         QCOMPARE(window->messages().severity(), Severity::Error);
         QVERIFY(!window->controller().busy());
     }
@@ -191,13 +185,13 @@ class TestMainWindow final : public QObject {
         QCOMPARE(window->messages().severity(), Severity::Error);
     }
 
-    void recording_fillsTheWindowAndIsBadgedReplay() {
+    void recording_fillsTheWindowAndSaysThatItIsOne() {
         auto window = make();
         window->openFile(write("run.rondo", test::streamOf(test::madeRun(12))));
         QTRY_COMPARE(window->store().steps().size(), std::size_t(12));
-        QCOMPARE(window->topBar().badge()->text(), QString("REPLAY"));
+        QTRY_VERIFY(window->topBar().status().startsWith("Recording"));
         QTRY_VERIFY(window->topBar().status().contains("95.3%"));
-        QVERIFY(window->topBar().speedSlider()->isEnabled());
+        QVERIFY(window->topBar().speedButton()->isEnabled());
     }
 
     void resetRecording_playsOnAndStopShowsItWhole() {
@@ -216,53 +210,6 @@ class TestMainWindow final : public QObject {
         QCOMPARE(window->topBar().runButton()->text(), QString("Run"));
     }
 
-    void guess_isComparedWhenTheRecordingEnds() {
-        auto window = make();
-        window->guess().setGuess(0.9, 24.0);
-        window->openFile(write("run.rondo", test::streamOf(test::madeRun(12))));
-        QTRY_VERIFY(window->guess().showsOutcome());
-        QVERIFY(window->guess().words().contains("5.3 points more"));
-    }
-
-    void guessBesideARecording_isNotComparedWithIt() {
-        auto window = make();
-        window->openFile(write("run.rondo", test::streamOf(test::madeRun(12))));
-        QTRY_VERIFY(!window->store().report().isEmpty());
-        window->guess().setGuess(0.9, 24.0);
-        QVERIFY(!window->guess().showsOutcome());
-        QVERIFY(guessesDrawn(*window).isEmpty());
-        window->controller().reset();  // from here on the guess is about the next run
-        QTRY_VERIFY(window->store().steps().empty());
-        QCOMPARE(guessesDrawn(*window).size(), 1);
-        window->controller().stop();
-        QTRY_VERIFY(window->guess().showsOutcome());
-    }
-
-    void guess_goesWithTheSettings_data() {
-        QTest::addColumn<bool>("preset");
-        QTest::newRow("preset") << true;
-        QTest::newRow("file") << false;
-    }
-    void guess_goesWithTheSettings() {
-        QFETCH(bool, preset);
-        auto window = make();
-        window->guess().setGuess(0.9, 24.0);
-        if (preset)
-            choosePreset(*window);
-        else
-            window->openFile(write("mine.json", R"({"name": "Mine", "stop": {"steps": 5}})"));
-        QVERIFY(!window->guess().accuracy() && !window->guess().seconds());
-    }
-
-    void reset_clearsTheOutcome() {
-        auto window = make();
-        window->guess().setGuess(0.9, 24.0);
-        window->openFile(write("run.rondo", test::streamOf(test::madeRun(12))));
-        QTRY_VERIFY(window->guess().showsOutcome());
-        window->controller().clear();
-        QVERIFY(!window->guess().showsOutcome());
-    }
-
     void slowReplay_endsWithItsSpeed_data() {
         QTest::addColumn<bool>("preset");
         QTest::newRow("preset loaded") << true;
@@ -274,12 +221,12 @@ class TestMainWindow final : public QObject {
         window->openFile(write("run.rondo", test::streamOf(test::madeRun(12))));
         QTRY_VERIFY(!window->store().report().isEmpty());
         QTest::keyClick(window.get(), Qt::Key_P);
-        QVERIFY(window->topBar().speed() > 0 && window->topBar().speed() < 1);
+        QVERIFY(window->topBar().speedButton()->speed() > 0 && window->topBar().speedButton()->speed() < 1);
         if (preset)
-            choosePreset(*window);
+            test::chooseExample(*window, "Gossip SGD");
         else
             window->controller().stop();
-        QCOMPARE(window->topBar().speed(), 0.0);
+        QCOMPARE(window->topBar().speedButton()->speed(), 0.0);
         QCOMPARE(window->controller().speed(), 0.0);
     }
 
@@ -288,9 +235,9 @@ class TestMainWindow final : public QObject {
         window->openFile(write("run.rondo", test::streamOf(test::madeRun(12))));
         QTRY_VERIFY(!window->store().report().isEmpty());
         QTest::keyClick(window.get(), Qt::Key_P);
-        window->topBar().setSpeed(0.01);
+        window->topBar().speedButton()->setSpeed(0.01);
         window->controller().stop();
-        QCOMPARE(window->topBar().speed(), 0.0);
+        QCOMPARE(window->topBar().speedButton()->speed(), 0.0);
         QCOMPARE(window->controller().speed(), 0.0);
         QTest::keyClick(window.get(), Qt::Key_P);
         QCOMPARE(window->controller().speed(), 0.01);
@@ -304,27 +251,26 @@ class TestMainWindow final : public QObject {
     void speedOfARun_endsWithIt() {
         auto window = make();
         window->document().change("run_on", "virtual", false);
-        window->topBar().setSpeed(0.001);
+        window->topBar().speedButton()->setSpeed(0.001);
         window->startRun();
         QVERIFY(window->controller().busy());
         QCOMPARE(window->controller().speed(), 0.001);
         QTRY_VERIFY(!window->controller().busy());  // there is no training process
         QCOMPARE(window->controller().speed(), 0.0);
-        QCOMPARE(window->topBar().speedSlider()->accessibleDescription(), QString("max"));
+        QCOMPARE(window->topBar().speedButton()->accessibleDescription(), QString("Max"));
     }
 
     void speedWithoutEffect_showsMax() {
         auto window = make();
         window->document().change("run_on", "virtual", false);
-        window->topBar().setSpeed(0.001);
-        QSlider* slider = window->topBar().speedSlider();
-        QCOMPARE(slider->accessibleDescription(), QString("1/1000×"));
+        window->topBar().speedButton()->setSpeed(0.001);
+        const SpeedButton* button = window->topBar().speedButton();
+        QCOMPARE(button->accessibleDescription(), QString("1/1000×"));
         window->document().change("run_on", "threads", false);
-        QVERIFY(!slider->isEnabled());
-        QCOMPARE(slider->value(), slider->maximum());
-        QCOMPARE(slider->accessibleDescription(), QString("max"));
+        QVERIFY(!button->isEnabled());
+        QCOMPARE(button->accessibleDescription(), QString("Max"));
         window->document().change("run_on", "virtual", false);
-        QCOMPARE(slider->accessibleDescription(), QString("1/1000×"));
+        QCOMPARE(button->accessibleDescription(), QString("1/1000×"));
     }
 
     void badFiles_areMessages_data() {
@@ -373,32 +319,12 @@ class TestMainWindow final : public QObject {
         QVERIFY(!window->setup().isVisible());
         QTest::keyClick(window.get(), Qt::Key_Escape);
         QTRY_COMPARE(topology->width(), before);
-        QTest::mouseClick(lower, Qt::LeftButton, {}, lower->tabRect(2).center());
-        QTest::mouseDClick(lower, Qt::LeftButton, {}, lower->tabRect(2).center());
+        QTest::mouseClick(lower, Qt::LeftButton, {}, lower->tabRect(0).center());
+        QTest::mouseDClick(lower, Qt::LeftButton, {}, lower->tabRect(0).center());
         QTRY_VERIFY(!topology->isVisible() && lower->isVisible());
-        QCOMPARE(lower->currentIndex(), 2);
-        QTest::mouseDClick(lower, Qt::LeftButton, {}, lower->tabRect(2).center());
+        QCOMPARE(lower->currentIndex(), 0);
+        QTest::mouseDClick(lower, Qt::LeftButton, {}, lower->tabRect(0).center());
         QTRY_COMPARE(topology->width(), before);
-    }
-
-    void projector_givesTheCurvesHalfOfTheScreen() {
-        const auto window = make();
-        window->resize(1366, 768);
-        const auto& curves = *window->findChild<CurvePlot*>();
-        auto* charts = window->findChild<QTabWidget*>("chartTabs");
-        QVERIFY(QTest::qWaitForWindowActive(window.get()) && charts->isVisible());
-        QCoreApplication::processEvents();
-        const QSize before = curves.size();
-        window->setTheme(Theme::projector());
-        QTRY_VERIFY2(2 * curves.width() >= window->width() - 8 && 2 * curves.height() >= window->height(),
-                     qPrintable(QStringLiteral("%1x%2").arg(curves.width()).arg(curves.height())));
-        QVERIFY(!window->setup().isVisible() && !charts->isVisible());
-        // What a message or preset speaks of comes back.
-        window->setup().goTo("batch");
-        QVERIFY(window->setup().isVisible());
-        window->setTheme(Theme::light());
-        QTRY_COMPARE(curves.size(), before);
-        QVERIFY(window->setup().isVisible() && charts->isVisible());
     }
 
     void tabs_areThoseOfTheRun() {
@@ -418,16 +344,6 @@ class TestMainWindow final : public QObject {
         QCOMPARE(tabs->tabText(tabs->currentIndex()), QString("Chunks"));
     }
 
-    void typedSpace_staysInTheTextField() {
-        auto window = make();
-        auto* name = static_cast<QLineEdit*>(window->setup().editor("name")->field());
-        name->setFocus();
-        name->selectAll();
-        QTest::keyClicks(name, "a b n r");
-        QCOMPARE(name->text(), QString("a b n r"));
-        QVERIFY(!window->controller().busy());
-    }
-
     void everyControl_isReachedByTab() {
         auto window = make();
         QVERIFY(QTest::qWaitForWindowActive(window.get()));
@@ -438,8 +354,8 @@ class TestMainWindow final : public QObject {
             QTest::keyClick(QApplication::focusWidget(), Qt::Key_Tab);
         }
         QVERIFY(reached.size() > 20);
-        QVERIFY(reached.contains(window->setup().editor("batch")->field()));
-        QVERIFY(reached.contains(window->setup().editor("algorithm.kind")->field()));
+        QVERIFY(reached.contains(window->setup().editor("workers")->field()));
+        QVERIFY(reached.contains(window->topBar().placeTabs()));
     }
 
     void tab_followsTheLayout() {
@@ -452,22 +368,20 @@ class TestMainWindow final : public QObject {
                 way << QApplication::focusWidget();
                 QTest::keyClick(QApplication::focusWidget(), Qt::Key_Tab);
             }
-            // Run, the guess, the settings from the top, the picture, the charts, the timeline.
+            // Run, the settings from the top, the topology, the curves, the tabs, the timeline.
             qsizetype before = -1;
             const auto next = [&](QWidget* widget, const char* name) {
                 QVERIFY2(widget && way.indexOf(widget) > before, name);
                 before = way.indexOf(widget);
             };
             next(window->topBar().runButton(), "run");
-            // A run on this machine has one speed: the slider is off, and Tab passes it.
-            if (window->topBar().speedSlider()->isEnabled()) next(window->topBar().speedSlider(), "speed");
-            next(window->guess().findChild<QSlider*>(), "guess");
+            // A run on this machine has one speed: the speed menu is off, and Tab passes it.
+            if (window->topBar().speedButton()->isEnabled()) next(window->topBar().speedButton(), "speed");
             for (QWidget* stop : window->setup().tabOrder()) {
-                if (stop->isVisible() && stop->isEnabled()) next(stop, qPrintable(stop->accessibleName()));
+                if (isTabStop(*stop)) next(stop, qPrintable(stop->accessibleName()));
             }
             next(window->findChild<TopologyView*>(), "topology");
             next(window->findChild<CurvePlot*>()->findChild<QComboBox*>(), "curves");
-            next(window->findChild<QTabWidget*>("chartTabs")->tabBar(), "tabs");
             next(window->findChild<QTabWidget*>("lowerTabs")->tabBar(), "lower tabs");
             next(window->findChild<TimelineView*>(), "timeline");
         };
@@ -479,8 +393,7 @@ class TestMainWindow final : public QObject {
 
     void tab_goesRoundEveryStopOnceAndBack_data() {
         QTest::addColumn<QString>("page");
-        for (const char* name : {"Bandwidth", "Step time", "Data", "Results", "Compare (2)"})
-            QTest::newRow(name) << name;
+        for (const char* name : {"timeline", "data", "compare"}) QTest::newRow(name) << name;
     }
     void tab_goesRoundEveryStopOnceAndBack() {
         QFETCH(QString, page);
@@ -492,12 +405,10 @@ class TestMainWindow final : public QObject {
         RunStore other;
         other.apply(RingRun{}.all());
         QVERIFY(window->kept().keep(other) == KeptRuns::Answer::Kept);
-        QVERIFY(openPage(*window, page));
+        window->panels().show({page});
         QSet<QWidget*> stops;
         for (QWidget* widget : window->findChildren<QWidget*>()) {
-            if (widget->focusPolicy() & Qt::TabFocus && !widget->focusProxy() && widget->isVisible() &&
-                widget->isEnabled() && widget->window() == window.get())
-                stops.insert(widget);
+            if (isTabStop(*widget) && widget->window() == window.get()) stops.insert(widget);
         }
         QWidget* const start = window->topBar().runButton();
         const auto walk = [&](Qt::Key key) {
@@ -545,46 +456,23 @@ class TestMainWindow final : public QObject {
                                                             .resources = kResources,
                                                             .recordings = folder_->filePath("recordings"),
                                                             .sessionFile = folder_->filePath("session.ini")});
-        // A short recording instead of that of the first launch.
-        Session(folder_->filePath("session.ini"))
-            .keepRecording(write("none.rondo", test::streamOf(test::madeRun(1))));
         window->resize(1366, 768);
         window->restoreSession();
         window->show();
         if (!QTest::qWaitForWindowExposed(window.get())) qWarning("window not exposed");
-        if (!QTest::qWaitFor([&] { return window->store().hasRun(); })) qWarning("recording not shown");
-        window->controller().clear();
         // There is no training process in this test, and the message about that has come by now.
         if (!QTest::qWaitFor([&] { return window->messages().text().contains("keeps crashing"); }))
             qWarning("no message about the missing process");
         window->messages().dismissAll();
         return window;
     }
-    static bool openPage(MainWindow& window, const QString& page) {
-        for (QTabWidget* tabs : window.findChildren<QTabWidget*>()) {
-            for (int i = 0; i < tabs->count(); ++i) {
-                if (tabs->tabText(i) != page) continue;
-                tabs->setCurrentIndex(i);
-                return true;
-            }
-        }
-        return false;
-    }
-    static void choosePreset(MainWindow& window, const QString& title = {}) {
-        for (QMenu* menu : window.findChildren<QMenu*>()) {
-            if (menu->title() != "&Presets") continue;
-            const QList<QAction*> entries = test::entriesOf(*menu);
-            for (QAction* entry : entries)
-                if (entry->text() == title || (title.isEmpty() && entry == entries.constLast()))
-                    return entry->trigger();
-        }
-    }
-    static QStringList guessesDrawn(MainWindow& window) {
-        QStringList texts;
-        const QCustomPlot& plot = window.findChild<CurvePlot*>()->plot();
-        for (int i = 0; i < plot.itemCount(); ++i)
-            if (auto* text = qobject_cast<QCPItemText*>(plot.item(i))) texts << text->text();
-        return texts.filter("guess");
+    /// Of a group of exclusive buttons, Tab stops only at the checked one.
+    static bool isTabStop(const QWidget& widget) {
+        const auto* button = qobject_cast<const QAbstractButton*>(&widget);
+        if (button && button->group() && button->group()->checkedButton() && !button->isChecked())
+            return false;
+        return widget.focusPolicy() & Qt::TabFocus && !widget.focusProxy() && widget.isVisible() &&
+               widget.isEnabled();
     }
     QString write(const QString& name, const std::string& bytes) {
         QFile file(folder_->filePath(name));

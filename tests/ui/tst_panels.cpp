@@ -3,27 +3,23 @@
 #include <QMenu>
 #include <QScrollArea>
 #include <QScrollBar>
-#include <QSignalSpy>
-#include <QSlider>
-#include <QSplitter>
 #include <QTabBar>
 #include <QTabWidget>
 #include <QTest>
-#include <QTextEdit>
 #include <QToolButton>
-#include <QVBoxLayout>
 #include <QWidget>
 #include <cmath>
 
 #include "tests/support/samples/made_events.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/window_folder.h"
+#include "ui/draw/outcome_words.h"
 #include "ui/draw/theme.h"
-#include "ui/panels/guess_panel.h"
+#include "ui/panels/fitting_label.h"
 #include "ui/panels/message_bar.h"
 #include "ui/panels/results_panel.h"
+#include "ui/window/speed_button.h"
 #include "ui/window/status_figures.h"
-#include "ui/window/top_bar.h"
 
 namespace tst_panels {
 
@@ -33,81 +29,6 @@ using namespace rondo::ui;
 class TestPanels final : public QObject {
     Q_OBJECT
   private Q_SLOTS:
-    void guessAndOutcome_areComparedInWords() {
-        GuessPanel panel;
-        QSignalSpy changes(&panel, &GuessPanel::guessChanged);
-        panel.setGuess(0.9, 10.0);
-        QVERIFY(changes.count() >= 2);
-        Report outcome;
-        outcome.testAccuracy = 0.953;
-        outcome.seconds = 12.0;
-        panel.showOutcome(outcome, Prediction{});
-        QVERIFY(panel.showsOutcome());
-        QVERIFY2(panel.words().contains("5.3 points more than you guessed"), qPrintable(panel.words()));
-        QVERIFY2(panel.words().contains("20% longer than you guessed"), qPrintable(panel.words()));
-    }
-
-    void stoppedRun_isComparedWithTheoryOfItsSteps() {
-        GuessPanel panel;
-        panel.setGuess(0.9, 10.0);
-        Report outcome;
-        outcome.status = RunState::Stopped;
-        outcome.testAccuracy = 0.5;
-        outcome.steps = 30;
-        outcome.seconds = 3.3;
-        Prediction theory;
-        theory.steps = 300;
-        theory.stepSeconds = 0.1;
-        theory.seconds = 30;
-        panel.showOutcome(outcome, theory);
-        QVERIFY2(panel.words().contains("Stopped after 30 of 300 steps"), qPrintable(panel.words()));
-        QVERIFY2(panel.words().contains("10% longer than theory"), qPrintable(panel.words()));
-        QVERIFY2(!panel.words().contains("you guessed"), qPrintable(panel.words()));
-        theory.stepSeconds.reset();
-        QVERIFY(!predictedSeconds(theory, outcome));
-        outcome.steps = 300;
-        QCOMPARE(*predictedSeconds(theory, outcome), 30.0);
-    }
-
-    void verdict_isSeenWhole_data() {
-        QTest::addColumn<QString>("theme");
-        QTest::addColumn<int>("width");
-        for (const QByteArray theme : {"light", "projector"}) {
-            for (const int width : {300, 376, 460})
-                QTest::addRow("%s %d", theme.constData(), width) << QString(theme) << width;
-        }
-    }
-    void verdict_isSeenWhole() {
-        QFETCH(QString, theme);
-        QFETCH(int, width);
-        QWidget side;
-        side.setStyleSheet(windowSheet(Theme::byName(theme)));
-        auto* column = new QVBoxLayout(&side);
-        auto* panel = new GuessPanel;
-        column->addWidget(panel);
-        auto* rest = new QTextEdit;
-        column->addWidget(rest, 1);
-        side.resize(width, 440);
-        side.show();
-        QVERIFY(QTest::qWaitForWindowExposed(&side));
-        panel->setGuess(0.9, 0.4);
-        Report outcome;
-        outcome.testAccuracy = 0.921;
-        outcome.seconds = 0.511;
-        Prediction theory;
-        theory.steps = outcome.steps = 10;
-        theory.seconds = 0.511;
-        panel->showOutcome(outcome, theory);
-        QLabel* words = nullptr;
-        for (QLabel* label : panel->findChildren<QLabel*>())
-            if (label->text() == panel->words()) words = label;
-        QVERIFY(words);
-        QTRY_VERIFY(words->height() >= words->heightForWidth(words->width()));
-        for (QWidget* around = words->parentWidget(); around != panel->parentWidget();
-             around = around->parentWidget())
-            QVERIFY(QRect(QPoint(), around->size())
-                        .contains(QRect(words->mapTo(around, QPoint()), words->size())));
-    }
 
     void results_neverScrollSideways_data() {
         QTest::addColumn<QString>("theme");
@@ -135,114 +56,6 @@ class TestPanels final : public QObject {
         QTRY_VERIFY(panel.widget()->findChildren<QLabel*>().size() > 10);
         QCoreApplication::processEvents();
         QCOMPARE(panel.horizontalScrollBar()->maximum(), 0);
-    }
-
-    void formula_isThatOfTheCollective() {
-        RunSpec spec;
-        spec.workers = 4;
-        spec.algorithm = AllReduceAlgorithm{.collective = Collective::Ring};
-        QVERIFY(formulaOf(spec).contains("2(N−1)(α + S/(Nβ))"));
-        spec.algorithm = AllReduceAlgorithm{.collective = Collective::Naive};
-        QVERIFY(formulaOf(spec).contains("2(N−1)(α + S/β)"));
-        spec.algorithm = SingleAlgorithm{};
-        QVERIFY(formulaOf(spec).isEmpty());
-    }
-
-    void topBar_leavesRoomForTheStatusOfTheRun_data() {
-        QTest::addColumn<QString>("theme");
-        QTest::addColumn<int>("width");
-        QTest::addColumn<bool>("words");
-        QTest::newRow("light 1366") << "light" << 1366 << true;
-        QTest::newRow("projector 1366") << "projector" << 1366 << false;
-        QTest::newRow("light 1000") << "light" << 1000 << false;
-    }
-    void topBar_leavesRoomForTheStatusOfTheRun() {
-        QFETCH(QString, theme);
-        QFETCH(int, width);
-        QFETCH(bool, words);
-        QWidget window;
-        window.setStyleSheet(windowSheet(Theme::byName(theme)));
-        QMenu topologies, presets;
-        QAction run(QStringLiteral("Run")), step(QStringLiteral("Step")), stop(QStringLiteral("Stop")),
-            reset(QStringLiteral("Reset")), replay(QStringLiteral("Replay"));
-        TopBar bar({&run, &step, &stop, &reset, &replay}, &topologies, &presets, &window);
-        bar.setTheme(Theme::byName(theme));
-        bar.setBadge(TopBar::Badge::Replay, false);
-        window.show();
-        QVERIFY(QTest::qWaitForWindowExposed(&window));
-        bar.resize(width, 60);
-        const QString status = QStringLiteral("Finished · test accuracy 92.1% · 511 ms");
-        bar.setStatus(status, QStringLiteral("Test: 92.1%"));
-        QTRY_COMPARE(bar.findChild<QLabel*>(QStringLiteral("runStatus"))->text(), status);
-        int named = 0;
-        for (const QToolButton* button : bar.findChildren<QToolButton*>())
-            named += button->toolButtonStyle() == Qt::ToolButtonTextBesideIcon;
-        QCOMPARE(named >= 4, words);
-    }
-
-    void everyTab_isThereInTheSmallestWindow_data() {
-        QTest::addColumn<QString>("theme");
-        for (const char* theme : {"light", "projector"}) QTest::newRow(theme) << QString::fromLatin1(theme);
-    }
-    void everyTab_isThereInTheSmallestWindow() {
-        QFETCH(QString, theme);
-        const test::WindowFolder folder;
-        const auto window = folder.open(false);
-        window->setTheme(Theme::byName(theme));
-        window->show();
-        QVERIFY(QTest::qWaitForWindowExposed(window.get()));
-        for (const QMenu* menu : window->findChildren<QMenu*>())
-            for (QAction* entry : menu->actions())
-                if (entry->text() == "&Charts below the curves") entry->setChecked(true);
-        window->resize(window->minimumSizeHint());
-        // The charts as narrow as they can be made.
-        for (QSplitter* splitter : window->findChildren<QSplitter*>()) {
-            if (splitter->orientation() == Qt::Horizontal) splitter->setSizes({400, 3000, 1});
-        }
-        QCoreApplication::processEvents();
-        for (const auto& [name, count] : {std::pair("chartTabs", 4), std::pair("lowerTabs", 2)}) {
-            const QTabBar& tabs = *window->findChild<QTabWidget*>(name)->tabBar();
-            QVERIFY(tabs.count() >= count);
-            for (int i = 0; i < tabs.count(); ++i) {
-                if (!tabs.isTabVisible(i)) continue;
-                QVERIFY2(tabs.rect().contains(tabs.tabRect(i)), qPrintable(tabs.tabText(i)));
-                QVERIFY(tabs.tabRect(i).width() >= 3 * tabs.fontMetrics().averageCharWidth());
-                QCOMPARE(tabs.tabToolTip(i), tabs.tabText(i));
-            }
-        }
-        for (const QScrollBar* scroll :
-             window->findChild<QTabWidget*>("chartTabs")->findChildren<QScrollBar*>())
-            QVERIFY(scroll->orientation() == Qt::Vertical || scroll->maximum() == 0);
-    }
-
-    void emptyGuess_isNoGuess() {
-        GuessPanel panel;
-        QVERIFY(!panel.accuracy() && !panel.seconds());
-        panel.setGuess(0.5, {});
-        QCOMPARE(*panel.accuracy(), 0.5);
-        QVERIFY(!panel.seconds());
-    }
-
-    void differences_areDescribed_data() {
-        QTest::addColumn<double>("outcome");
-        QTest::addColumn<double>("expected");
-        QTest::addColumn<QString>("words");
-        QTest::newRow("same") << 10.0 << 10.0 << "just what you guessed";
-        QTest::newRow("shorter") << 5.0 << 10.0 << "50% shorter";
-        QTest::newRow("much longer") << 50.0 << 10.0 << "5 times as long";
-        QTest::newRow("much shorter") << 1.0 << 10.0 << "10 times shorter";
-        QTest::newRow("twice as long and more") << 24.0 << 10.0 << "140% longer";
-        QTest::newRow("a little") << 10.15 << 10.0 << "1.5% longer";
-        QTest::newRow("enormous") << 12'345.0 << 10.0 << "1,235 times as long";
-        QTest::newRow("not a number") << std::nan("") << 10.0 << "";
-        QTest::newRow("no expectation") << 1.0 << 0.0 << "";
-    }
-    void differences_areDescribed() {
-        QFETCH(double, outcome);
-        QFETCH(double, expected);
-        QFETCH(QString, words);
-        const QString text = timeDifference(outcome, expected, "you guessed");
-        QVERIFY2(words.isEmpty() ? text.isEmpty() : text.contains(words), qPrintable(text));
     }
 
     void messageThatIsNotTrueAnyMore_isClosedAlone() {
@@ -403,23 +216,61 @@ class TestPanels final : public QObject {
         QCOMPARE(clock.median(), 3.0);
     }
 
-    void slider_hasOnlyRoundSpeeds() {
-        QAction run, step, stop, reset, replay;
-        TopBar bar({&run, &step, &stop, &reset, &replay}, nullptr, nullptr);
+    void speedMenu_hasOnlyRoundSpeeds() {
+        SpeedButton button;
         QStringList names;
-        for (int place = 0; place <= bar.speedSlider()->maximum(); ++place) {
-            bar.speedSlider()->setValue(place);
-            names << TopBar::speedText(bar.speed());
+        for (QAction* entry : button.menu()->actions()) {
+            entry->trigger();
+            names << button.text();
         }
-        QCOMPARE(names.join(' '), QString("1/1000× 1/500× 1/200× 1/100× 1/50× 1/20× 1/10× 1/5× 1/2× 1× max"));
-        bar.setSpeed(0.11);
-        QCOMPARE(bar.speed(), 0.1);
+        QCOMPARE(names.join(' '), QString("Max 1× 1/2× 1/5× 1/10× 1/20× 1/50× 1/100× 1/200× 1/500× 1/1000×"));
+        button.setSpeed(0.11);
+        QCOMPARE(button.speed(), 0.1);
     }
 
-    void speeds_haveShortNames() {
-        QCOMPARE(TopBar::speedText(0), QString("max"));
-        QCOMPARE(TopBar::speedText(1), QString("1×"));
-        QCOMPARE(TopBar::speedText(0.001), QString("1/1000×"));
+    void fittingLabel_showsTheLongestWordingThatFits() {
+        FittingLabel label;
+        label.setWordings(leadingParts("Finished · 92.1% test accuracy · 511 ms"));
+        label.show();
+        for (const QString text :
+             {"Finished · 92.1% test accuracy · 511 ms", "Finished · 92.1% test accuracy", "Finished", ""}) {
+            label.resize(label.fontMetrics().horizontalAdvance(text) + 8, 30);
+            QTRY_COMPARE(label.text(), text);
+        }
+        QVERIFY(label.accessibleName().endsWith("511 ms"));
+        QCOMPARE(
+            leadingSentences("It takes 2.6 s. Try more. Why?"),
+            (QStringList{"It takes 2.6 s. Try more. Why?", "It takes 2.6 s. Try more.", "It takes 2.6 s."}));
+    }
+
+    void topBar_leavesRoomForTheStatusOfTheRun() {
+        const test::WindowFolder folder;
+        const auto window = folder.open(false);
+        window->show();
+        const QString status = QStringLiteral("Simulated time · step 157 of 200");
+        window->topBar().setStatus({status});
+        QTRY_COMPARE(window->findChild<QLabel*>(QStringLiteral("runStatus"))->text(), status);
+    }
+
+    void everyTab_isWholeInTheSmallestWindow_data() {
+        QTest::addColumn<QString>("theme");
+        for (const char* theme : {"light", "projector"}) QTest::newRow(theme) << QString::fromLatin1(theme);
+    }
+    void everyTab_isWholeInTheSmallestWindow() {
+        QFETCH(QString, theme);
+        const test::WindowFolder folder;
+        const auto window = folder.open(false);
+        window->setTheme(Theme::byName(theme));
+        window->show();
+        QVERIFY(QTest::qWaitForWindowExposed(window.get()));
+        window->resize(window->minimumSizeHint());
+        QCoreApplication::processEvents();
+        const QTabBar& tabs = *window->panels().tabs()->tabBar();
+        for (int i = 0; i < tabs.count(); ++i) {
+            if (!tabs.isTabVisible(i)) continue;
+            QVERIFY2(tabs.rect().contains(tabs.tabRect(i)), qPrintable(tabs.tabText(i)));
+            QVERIFY(tabs.tabRect(i).width() > tabs.fontMetrics().horizontalAdvance(tabs.tabText(i)));
+        }
     }
 };
 

@@ -206,7 +206,7 @@ class TestRunController final : public QObject {
         controller.stop();
         controller.stop();
         QTRY_COMPARE(controller.state(), State::Idle);
-        QVERIFY(messages.last()[1].toString().contains("ended at once"));
+        QVERIFY(messages.last()[1].toString().contains("was killed"));
     }
 
     void killedProcess_keepsWhatArrivedAndIsStartedAgain() {

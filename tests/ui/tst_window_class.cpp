@@ -1,15 +1,15 @@
 // The class of this computer in the window: settings that need its machines, and machines that leave or join.
 #include <QAbstractButton>
-#include <QLabel>
 #include <QMessageBox>
 #include <QStatusBar>
-#include <QTabWidget>
 #include <QTest>
 
 #include "tests/support/samples/made_events.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/window_folder.h"
+#include "ui/panels/fitting_label.h"
 #include "ui/panels/message_bar.h"
+#include "ui/panels/preset_hint.h"
 
 namespace tst_window_class {
 
@@ -47,20 +47,18 @@ class tst_window_class final : public QObject {
         window_->startRun();
         QVERIFY(window_->messages().text().contains("no class is open"));
         QCOMPARE(window_->controller().state(), RunController::State::Idle);
-        auto* tabs = window_->findChild<QTabWidget*>("lowerTabs");
-        QCOMPARE(tabs->tabText(tabs->currentIndex()), QString("Class"));
-        QVERIFY(label("labText")->isVisible());
+        QCOMPARE(window_->place(), Place::Class);
 
         // The message was about the closed room, so it closes although a machine is still missing.
         receive({madeRoom(), madeMember(1, "a")});
         QCOMPARE(window_->messages().count(), 0);
-        QCOMPARE(label("labText")->text(), QString("1 of the 2 machines it needs is ready."));
-        QVERIFY(label("roomText")->text().contains("K7M-Q2X"));
+        QCOMPARE(note(), QString("1 of 2 machines is ready."));
+        QVERIFY(window_->findChild<QAbstractButton*>("roomText")->text().contains("K7M-Q2X"));
         window_->startRun();
         QVERIFY(window_->messages().text().contains("need 2 machines, and 1 is ready"));
         receive({madeMember(2, "b")});
         QCOMPARE(window_->messages().count(), 0);
-        QCOMPARE(label("labText")->text(), QString("All 2 machines are ready."));
+        QCOMPARE(note(), QString("All 2 machines are ready."));
     }
 
     void settingsOfAnotherMode_askForNoRoom() {
@@ -70,7 +68,7 @@ class tst_window_class final : public QObject {
         spec.runOn = RunOn::Threads;
         window_->document().load(spec);
         QCOMPARE(window_->messages().count(), 0);
-        QVERIFY(!label("labText")->isVisible());
+        QVERIFY(!note().contains("class"));
     }
 
     void runBesideAReadyClass_asksOnceWhereToTrain_data() {
@@ -84,8 +82,7 @@ class tst_window_class final : public QObject {
         spec.runOn = RunOn::Threads;
         window_->document().load(spec);
         receive({madeRoom(), madeMember(1, "a"), madeMember(2, "b"), madeMember(3, "c")});
-        QVERIFY2(label("labText")->text().contains("not on the 3 machines"),
-                 qPrintable(label("labText")->text()));
+        QVERIFY2(note().contains("although 3 machines"), qPrintable(note()));
         window_->startRun();
         QVERIFY(question() && !window_->controller().busy());
         QVERIFY2(question()->text().contains("with 3 workers instead of 4"), qPrintable(question()->text()));
@@ -129,8 +126,7 @@ class tst_window_class final : public QObject {
         receive({madeRoom(), madeMember(1, "a")});
         window_->startRun();
         QVERIFY(!question() && window_->controller().busy());
-        QVERIFY(
-            window_->statusBar()->currentMessage().startsWith("Trains in simulated time, on this computer"));
+        QVERIFY(window_->statusBar()->currentMessage().startsWith("This run is simulated on this computer"));
     }
 
     void newRun_keepsTheMembersOfTheRoom() {
@@ -157,10 +153,11 @@ class tst_window_class final : public QObject {
         QCOMPARE(window_->messages().count(), 0);
         window_->store().apply(std::vector<Event>{fewer});
         QCOMPARE(window_->messages().text(),
-                 QString("desk-2: connection broke off. From step 112 on 2 workers train."));
+                 QString("desk-2: connection broke off. Training continues with 2 workers from step 112."));
         QCOMPARE(window_->messages().severity(), Severity::Warning);
         window_->store().apply(std::vector<Event>{more});
-        QCOMPARE(window_->messages().text(), QString("desk-4 joined. From step 151 on 3 workers train."));
+        QCOMPARE(window_->messages().text(),
+                 QString("desk-4 joined. Training continues with 3 workers from step 151."));
         QCOMPARE(window_->messages().severity(), Severity::Information);
         QCOMPARE(window_->messages().count(), 2);
     }
@@ -177,7 +174,7 @@ class tst_window_class final : public QObject {
             if (button->text().contains(onClass ? "class's" : "this computer")) return button->click();
     }
     void openOther(const RunSpec& spec) { window_->openFirst(folder_->write("other.json", toText(spec))); }
-    QLabel* label(const char* name) { return window_->findChild<QLabel*>(QLatin1String(name)); }
+    QString note() { return window_->findChild<PresetHint*>()->findChild<FittingLabel*>()->fullText(); }
 
     std::unique_ptr<WindowFolder> folder_;
     std::unique_ptr<MainWindow> window_;

@@ -2,7 +2,6 @@
 #include <QAction>
 #include <QApplication>
 #include <QComboBox>
-#include <QDoubleSpinBox>
 #include <QLineEdit>
 #include <QMenu>
 #include <QMenuBar>
@@ -19,14 +18,16 @@
 
 #include "tests/support/samples/served_run.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/menu_entries.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/charts/bandwidth_view.h"
-#include "ui/panels/guess_panel.h"
+#include "ui/curves/curve_plot.h"
 #include "ui/panels/message_bar.h"
 #include "ui/runs/run_list.h"
 #include "ui/setup/setup_form.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/topology/topology_view.h"
+#include "ui/window/speed_button.h"
 
 namespace tst_window_keys {
 
@@ -74,6 +75,7 @@ class TestWindowKeys final : public QObject {
     }
 
     void letters_belongToAListWhileItHasTheKeyboard() {
+        window_->setup().reveal("data.kind");
         auto* kind = static_cast<QComboBox*>(window_->setup().editor("data.kind")->field());
         kind->setFocus();
         QTRY_COMPARE(QApplication::focusWidget(), kind);
@@ -85,7 +87,7 @@ class TestWindowKeys final : public QObject {
         QTest::keyClick(window_.get(), Qt::Key_R, Qt::ControlModifier);
         auto* list = window_->findChild<RunList*>();
         QVERIFY(list);
-        QTRY_COMPARE(QApplication::activeWindow(), list);
+        QVERIFY(list->isVisible());
         for (QWidget* focus :
              {static_cast<QWidget*>(list->findChild<QLineEdit*>()), static_cast<QWidget*>(&list->table())}) {
             focus->setFocus();
@@ -108,8 +110,8 @@ class TestWindowKeys final : public QObject {
                 question = box->text();
                 box->reject();
             });
-            buttonOf("Reset")->defaultAction()->trigger();
-            QVERIFY2(question.startsWith("This run isn't recorded"), qPrintable(question));
+            test::entryOf(*window_, "&Run", "Reset")->trigger();
+            QVERIFY2(question.startsWith("This run was not recorded"), qPrintable(question));
             QVERIFY(window_->store().hasRun());
         }
     }
@@ -157,41 +159,29 @@ class TestWindowKeys final : public QObject {
         window_->document().change("batch", -3, false);
         QTest::keyClick(window_.get(), Qt::Key_N);
         QVERIFY(!window_->controller().busy());
-        QVERIFY(window_->messages().text().contains("batch: -3"));
-    }
-
-    void enterInAGuess_leavesTheFieldForRun() {
-        window_->controller().clear();
-        QWidget* time = guessField("Time");
-        time->setFocus();
-        QTest::keyClick(time, Qt::Key_A, Qt::ControlModifier);
-        QTest::keyClicks(time, "5");
-        QTest::keyClick(time, Qt::Key_Return);
-        QCOMPARE(QApplication::focusWidget(), window_->topBar().runButton());
-        QCOMPARE(*window_->guess().seconds(), 5.0);
-        QTest::keyClick(QApplication::focusWidget(), Qt::Key_Space);
-        QVERIFY(window_->controller().busy());
-        QCOMPARE(*window_->guess().seconds(), 5.0);
+        QVERIFY(window_->messages().text().contains("Batch size"));
     }
 
     void spaceKey_startsARun_whereItHasNoOtherUse_data() {
         QTest::addColumn<QString>("where");
-        for (const char* where : {"guess", "number", "slider", "closed list", "topology", "timeline",
-                                  "bandwidth", "button clicked by mouse"})
+        for (const char* where : {"number", "slider", "closed list", "topology", "timeline", "bandwidth",
+                                  "button clicked by mouse"})
             QTest::newRow(where) << where;
     }
     void spaceKey_startsARun_whereItHasNoOtherUse() {
         QFETCH(QString, where);
         window_->controller().clear();
         const QString settings = window_->document().text();
-        QWidget* focus = where == "guess"         ? guessField("Time")
-                         : where == "number"      ? window_->setup().editor("batch")->field()
-                         : where == "slider"      ? window_->guess().findChild<QSlider*>()
-                         : where == "closed list" ? window_->setup().editor("data.kind")->field()
-                         : where == "topology"    ? static_cast<QWidget*>(child<TopologyView>())
-                         : where == "timeline"    ? static_cast<QWidget*>(child<TimelineView>())
-                         : where == "bandwidth"   ? static_cast<QWidget*>(child<BandwidthView>())
-                                                  : fold();
+        const QString path =
+            QMap<QString, QString>{{"number", "batch"}, {"slider", "workers"}, {"closed list", "data.kind"}}
+                .value(where);
+        if (!path.isEmpty()) window_->setup().reveal(path);
+        if (where == "bandwidth") window_->panels().show({where});
+        QWidget* focus = !path.isEmpty()        ? window_->setup().editor(path.toStdString())->field()
+                         : where == "topology"  ? static_cast<QWidget*>(child<TopologyView>())
+                         : where == "timeline"  ? static_cast<QWidget*>(child<TimelineView>())
+                         : where == "bandwidth" ? static_cast<QWidget*>(child<BandwidthView>())
+                                                : curvesOption();
         if (where.startsWith("button"))
             QTest::mouseClick(focus, Qt::LeftButton);
         else
@@ -205,13 +195,12 @@ class TestWindowKeys final : public QObject {
 
     void space_pressesAButtonReachedByTab() {
         window_->controller().clear();
-        QToolButton* button = fold();
+        QAbstractButton* button = curvesOption();
         for (int i = 0; i < 100 && QApplication::focusWidget() != button; ++i)
             QTest::keyClick(QApplication::focusWidget(), Qt::Key_Tab);
         QCOMPARE(QApplication::focusWidget(), button);
-        const bool open = button->isChecked();
         QTest::keyClick(button, Qt::Key_Space);
-        QCOMPARE(button->isChecked(), !open);
+        QVERIFY(button->isChecked());
         QVERIFY(!window_->controller().busy());
     }
 
@@ -223,7 +212,7 @@ class TestWindowKeys final : public QObject {
     void addPressed_keepsTheKeyboardWhenTheFormIsRebuilt() {
         QFETCH(bool, byMouse);
         window_->controller().clear();
-        window_->setup().setClosedSections({});
+        window_->setup().reveal("cluster.overrides");
         const auto add = [&] { return window_->setup().editor("cluster.overrides")->addButton(); };
         const auto exceptions = [&] {
             return valueAt(window_->document().json(), "cluster.overrides").as_array().size();
@@ -244,7 +233,7 @@ class TestWindowKeys final : public QObject {
     }
 
     void replayClicked_spacePausesIt() {
-        window_->topBar().setSpeed(0.001);
+        window_->topBar().speedButton()->setSpeed(0.001);
         QToolButton* button = buttonOf("Replay");
         QTest::mouseClick(button, Qt::LeftButton);
         QVERIFY(!button->isEnabled());
@@ -254,7 +243,7 @@ class TestWindowKeys final : public QObject {
     }
 
     void stopClicked_leavesTheKeyboardToRun() {
-        window_->topBar().setSpeed(0.001);
+        window_->topBar().speedButton()->setSpeed(0.001);
         window_->controller().replay();
         QToolButton* button = buttonOf("Stop");
         QTest::mouseClick(button, Qt::LeftButton);
@@ -262,33 +251,16 @@ class TestWindowKeys final : public QObject {
         QCOMPARE(QApplication::focusWidget(), window_->topBar().runButton());
     }
 
-    void guessAgain_leavesSpaceToRun() {
-        window_->guess().setGuess(0.9, 24.0);
-        window_->controller().replay();
-        QTRY_VERIFY(window_->guess().showsOutcome());
-        auto* again = window_->guess().findChild<QPushButton*>();
-        QVERIFY(again->isVisible());
-        QTest::mouseClick(again, Qt::LeftButton);
-        window_->controller().clear();
-        QVERIFY(window_->guess().isAncestorOf(QApplication::focusWidget()));
-        QTest::keyClick(QApplication::focusWidget(), Qt::Key_Space);
-        QVERIFY(window_->controller().busy());
-    }
-
   private:
-    QWidget* guessField(const QString& name) const {
-        for (QDoubleSpinBox* box : window_->guess().findChildren<QDoubleSpinBox*>())
-            if (box->accessibleName().startsWith(name)) return box;
-        return nullptr;
-    }
     QToolButton* buttonOf(const QString& action) const {
         for (QToolButton* button : window_->topBar().findChildren<QToolButton*>())
             if (button->defaultAction() && button->defaultAction()->text() == action) return button;
         return nullptr;
     }
-    QToolButton* fold() const {  ///< the first section's arrow
-        for (QWidget* stop : window_->setup().tabOrder())
-            if (auto* button = qobject_cast<QToolButton*>(stop)) return button;
+    /// A checkable button that is off at first and changes no setting.
+    QAbstractButton* curvesOption() const {
+        for (QAbstractButton* button : child<CurvePlot>()->findChildren<QAbstractButton*>())
+            if (button->isCheckable() && !button->isChecked()) return button;
         return nullptr;
     }
     template <class View>

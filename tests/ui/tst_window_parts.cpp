@@ -11,10 +11,7 @@
 
 #include "tests/support/samples/made_events.h"
 #include "tests/support/test_main.h"
-#include "ui/curves/curve_plot.h"
-#include "ui/panels/guess_panel.h"
 #include "ui/panels/message_bar.h"
-#include "ui/window/guess_keeper.h"
 #include "ui/window/last_recording.h"
 #include "ui/window/panel_tabs.h"
 #include "ui/window/settings_files.h"
@@ -64,22 +61,22 @@ class TestWindowParts final : public QObject {
         const auto entry = [&focus](const char* name, const char* tab, PanelPlace place, auto* widget) {
             return panel(name, tab, place, focus, [widget](Focus&) { return widget; });
         };
-        PanelTabs panels({entry("upper", "Upper", PanelPlace::Charts, upper),
-                          entry("plain", "Plain", PanelPlace::Lower, new QWidget),
-                          entry("lower", "Lower", PanelPlace::Lower, lower)},
+        PanelTabs panels({entry("topology", "", PanelPlace::Picture, upper),
+                          entry("timeline", "Plain", PanelPlace::Lower, new QWidget),
+                          entry("compare", "Lower", PanelPlace::Lower, lower)},
                          parts_->document, parts_->store, parts_->controller, nullptr);
-        const std::unique_ptr<QWidget> charts(panels.tabs(PanelPlace::Charts));
-        const std::unique_ptr<QWidget> below(panels.tabs(PanelPlace::Lower));
+        const std::unique_ptr<QWidget> centre(panels.centre()), curves(panels.curves());
+        const std::unique_ptr<QWidget> below(panels.tabs());
         panels.setTheme(Theme::dark());
         parts_->document.change("workers", 7, false);
         for (const Probe* probe : {upper, lower}) {
             QCOMPARE(probe->theme_, QString("dark"));
             QCOMPARE(probe->workers_, 7);
         }
-        panels.show({"lower"});
-        QCOMPARE(panels.tabs(PanelPlace::Lower)->currentWidget(), lower);
+        panels.show({"compare"});
+        QCOMPARE(panels.tabs()->currentWidget(), lower);
         lower->setWindowTitle("Lower (3)");
-        QCOMPARE(panels.tabs(PanelPlace::Lower)->tabText(1), QString("Lower (3)"));
+        QCOMPARE(panels.tabs()->tabText(1), QString("Lower (3)"));
         QMenu menu;
         panels.fillMenu(menu);
         QCOMPARE(menu.actions().size(), 2);
@@ -108,30 +105,11 @@ class TestWindowParts final : public QObject {
 
     void lastRecording_isOpenedAgain() {
         parts_->session.keepRecording(parts_->write("last.rondo", test::streamOf(test::madeRun(3))));
-        LastRecording last(parts_->controller, parts_->store, parts_->session, {}, nullptr);
+        LastRecording last(parts_->controller, parts_->store, parts_->session, nullptr);
         last.restore();
         QTRY_COMPARE(parts_->store.steps().size(), std::size_t{3});
         parts_->controller.clear();
         QVERIFY2(parts_->session.recording().isEmpty(), "what was cleared stays away");
-    }
-
-    void guess_countsForTheRunItWasMadeFor_data() {
-        QTest::addColumn<bool>("counts");
-        QTest::newRow("chosen by the user") << true;
-        QTest::newRow("opened for them") << false;
-    }
-    void guess_countsForTheRunItWasMadeFor() {
-        QFETCH(bool, counts);
-        Focus focus;
-        GuessPanel guess;
-        CurvePlot curves(parts_->store, focus);
-        GuessKeeper keeper(guess, curves, parts_->store, parts_->controller, parts_->session, nullptr);
-        guess.setGuess(0.9, 24.0);
-        QCOMPARE(parts_->session.text("guess/accuracy"), QString("0.9"));
-        if (!counts) keeper.skipNext();
-        parts_->controller.openRecording(parts_->write("run.rondo", test::streamOf(test::madeRun(3))));
-        QTRY_VERIFY(parts_->store.ended());
-        QCOMPARE(guess.showsOutcome(), counts);
     }
 };
 

@@ -4,7 +4,6 @@
 #include <QCursor>
 #include <QFile>
 #include <QMenu>
-#include <QSplitter>
 #include <QTabWidget>
 #include <QTest>
 #include <QWidget>
@@ -13,7 +12,6 @@
 #include "tests/support/window/menu_entries.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/lessons/lesson_pane.h"
-#include "ui/panels/guess_panel.h"
 #include "ui/panels/message_bar.h"
 #include "ui/setup/presets.h"
 #include "ui/setup/setup_form.h"
@@ -30,13 +28,6 @@ const QSize kScreen(1024, 768);
 
 class tst_window_place final : public QObject {
     Q_OBJECT
-    static void choosePreset(MainWindow& window, const QString& title) {
-        for (QMenu* menu : window.findChildren<QMenu*>())
-            if (menu->title() == "&Presets")
-                for (QAction* entry : test::entriesOf(*menu))
-                    if (entry->text() == title) return entry->trigger();
-        QTest::qFail("no such preset", __FILE__, __LINE__);
-    }
     std::unique_ptr<test::WindowFolder> folder_;
 
   private Q_SLOTS:
@@ -56,7 +47,7 @@ class tst_window_place final : public QObject {
         auto window = folder_->open(false);
         window->setTheme(Theme::byName(theme));
         window->show();
-        choosePreset(*window, "Local epochs");  // the longest hint
+        test::chooseExample(*window, "Local epochs");  // the longest hint
         const QSize least = window->minimumSizeHint();
         QString widgets;
         for (const QWidget* one : window->findChildren<QWidget*>()) {
@@ -117,24 +108,9 @@ class tst_window_place final : public QObject {
         QVERIFY(window->isMaximized());
     }
 
-    void columnsOfASessionBefore_keepTheirWidths() {
-        QSplitter three;
-        for (int i = 0; i < 3; ++i) three.addWidget(new QWidget);
-        three.resize(1366, 400);
-        three.setSizes({420, 500, 434});
-        three.show();
-        folder_->session().keep("columns", three.saveState());
-        auto window = folder_->open(false);
-        window->show();
-        QVERIFY(QTest::qWaitForWindowExposed(window.get()));
-        QVERIFY(std::abs(window->setup().width() - 420) < 10);
-        QVERIFY(std::abs(window->findChild<TopologyView*>()->width() - 500) < 10);
-    }
-
     void form_staysUnderTheMouse_data() {
         QTest::addColumn<QString>("grows");
-        for (const char* what : {"hint", "message", "outcome", "outcome that goes", "problem above", "room"})
-            QTest::newRow(what) << QString(what);
+        for (const char* what : {"hint", "message", "problem", "room"}) QTest::newRow(what) << QString(what);
     }
     void form_staysUnderTheMouse() {
         QFETCH(QString, grows);
@@ -144,33 +120,22 @@ class tst_window_place final : public QObject {
         window->openFile(folder_->write("run.rondo", test::streamOf(test::madeRun(12))));
         QTRY_VERIFY(!window->store().report().isEmpty());
         QTest::qWait(20);  // the form shows the settings of the run from their beginning
-        QWidget* field = window->setup().editor("batch")->field();
+        QWidget* field = window->setup().editor("workers")->field();
         const QPoint place = field->mapToGlobal(field->rect().center());
         QCursor::setPos(place);
         QTest::qWait(0);
         if (grows == "hint") {
-            choosePreset(*window, "Ring all-reduce");
+            test::chooseExample(*window, "Ring all-reduce");
         } else if (grows == "message") {
             for (int i = 0; i < 3; ++i)
                 window->messages().show(Severity::Warning, QString("A long story. ").repeated(20 + i));
-        } else if (grows.startsWith("outcome")) {
-            window->guess().setGuess(0.9, 24.0);
-            window->controller().reset();
-            QTRY_VERIFY(window->store().steps().empty());
-            window->controller().stop();
-            QTRY_VERIFY(window->guess().showsOutcome());
-            if (grows == "outcome that goes") {
-                QTest::qWait(20);
-                window->controller().reset();
-                QTRY_VERIFY(!window->guess().showsOutcome());
-            }
-        } else if (grows == "problem above") {
-            window->document().change("workers", -3, false);
+        } else if (grows == "problem") {
+            window->document().change("batch", -3, false);
         } else {
             window->document().change("run_on", "lab", false);
         }
         QTest::qWait(20);  // the layout is computed when earlier events have been handled
-        field = window->setup().editor("batch")->field();
+        field = window->setup().editor("workers")->field();
         QCOMPARE(field->mapToGlobal(field->rect().center()), place);
     }
 
@@ -182,7 +147,7 @@ class tst_window_place final : public QObject {
         for (const Preset& preset : findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"))) {
             if (preset.field.isEmpty()) continue;
             ++named;
-            choosePreset(*window, preset.title);
+            test::chooseExample(*window, preset.title);
             const SettingEditor* editor = window->setup().editor(preset.field.toStdString());
             QVERIFY2(editor, qPrintable(preset.title));
             const QRect seen(editor->mapTo(window->setup().viewport(), QPoint()), editor->size());
@@ -196,7 +161,6 @@ class tst_window_place final : public QObject {
         auto window = folder_->open(false);
         window->show();
         QVERIFY(QTest::qWaitForWindowActive(window.get()));
-        window->setup().setClosedSections({"cluster", "stop", "optimizer"});
         window->document().change("optimizer.learning_rate", "fast", false);
         window->startRun();
         const SettingEditor* editor = window->setup().editor("optimizer.learning_rate");

@@ -15,7 +15,6 @@
 #include "tests/support/test_main.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/charts/update_view.h"
-#include "ui/panels/guess_panel.h"
 #include "ui/panels/message_bar.h"
 #include "ui/panels/preset_hint.h"
 #include "ui/setup/setup_form.h"
@@ -69,7 +68,7 @@ class TestWindowSession final : public QObject {
         auto window = folder_->open();
         QCOMPARE(window->document().validSpec().batch, 8);
         QVERIFY(window->document().dirty());
-        QVERIFY(window->messages().text().contains("can't be read any more"));
+        QVERIFY(window->messages().text().contains("can no longer be read"));
     }
 
     void recordingThatCantBeShown_isReportedOnce_andTheWelcomeRunIsThere_data() {
@@ -126,10 +125,10 @@ class TestWindowSession final : public QObject {
         }
         auto window = folder_->open(false);
         QCOMPARE(window->document().validSpec().batch, 64);
-        QVERIFY(chooseRecent(*window, "mine.json, as you left it"));
+        QVERIFY(chooseRecent(*window, "mine.json (unsaved)"));
         QCOMPARE(window->document().validSpec().batch, 16);
         QVERIFY(window->document().dirty() && window->document().file().endsWith("mine.json"));
-        QVERIFY(!chooseRecent(*window, "mine.json, as you left it"));
+        QVERIFY(!chooseRecent(*window, "mine.json (unsaved)"));
     }
 
     void presetGivenAtTheStart_opensAsFromTheMenu_withoutAsking_data() {
@@ -151,7 +150,7 @@ class TestWindowSession final : public QObject {
         QCOMPARE(window->messages().text().contains("mine.json had changes"), file);
         window->messages().dismissAll();
         QVERIFY(!window->findChild<PresetHint*>()->text().isEmpty());
-        QVERIFY(chooseRecent(*window, file ? "mine.json, as you left it" : "Changed, as you left it"));
+        QVERIFY(chooseRecent(*window, file ? "mine.json (unsaved)" : "Changed (unsaved)"));
         QCOMPARE(window->document().text(), before);
     }
 
@@ -161,7 +160,7 @@ class TestWindowSession final : public QObject {
         window->openFirst(folder_->write("run.rondo", test::streamOf(test::madeRun(12))));
         QTRY_COMPARE(window->store().steps().size(), std::size_t(12));
         QVERIFY(window->document().validSpec() == window->store().spec());
-        QVERIFY(chooseRecent(*window, "mine.json, as you left it"));
+        QVERIFY(chooseRecent(*window, "mine.json (unsaved)"));
         QCOMPARE(window->document().validSpec().batch, 16);
         QVERIFY(window->document().dirty());
     }
@@ -209,7 +208,7 @@ class TestWindowSession final : public QObject {
         leaveWith("mine.json", 8, 16);
         const QByteArray before = folder_->read("session.ini");
         Session session(folder_->path("session.ini"), Session::Keeps::Nothing);
-        session.keep("guess/accuracy", 0.5);
+        session.keep("lab/right", 0.5);
         session.keepTheme("dark");
         session.flush();
         QCOMPARE(session.theme(), QString("dark"));
@@ -243,27 +242,7 @@ class TestWindowSession final : public QObject {
             QTRY_COMPARE(window->store().steps().size(), std::size_t(12));
     }
 
-    void guess_isRestored_andNotComparedWithTheRestoredRun() {
-        {
-            auto window = folder_->open(false);
-            window->openFile(folder_->write("run.rondo", test::streamOf(test::madeRun(12))));
-            QTRY_VERIFY(!window->store().report().isEmpty());
-            window->guess().setGuess(0.9, 24.0);
-            window->close();
-        }
-        auto window = folder_->open();
-        QCOMPARE(*window->guess().accuracy(), 0.9);
-        QCOMPARE(*window->guess().seconds(), 24.0);
-        QTRY_VERIFY(!window->store().report().isEmpty());
-        QVERIFY(!window->guess().showsOutcome());
-    }
-
-    void sectionsThatAreAllOpen_stayOpen() {
-        folder_->write("session.ini", "[General]\nclosedSections=@Invalid()\n");  // an empty list
-        QVERIFY(folder_->open(false)->setup().closedSections().isEmpty());
-    }
-
-    void saving_isShownInTheStatusBar() {
+    void saving_isConfirmedByAToast() {
         auto window = folder_->open(false);
         window->show();
         QVERIFY(QTest::qWaitForWindowActive(window.get()));
@@ -271,7 +250,7 @@ class TestWindowSession final : public QObject {
         window->document().change("batch", 16, false);
         QTest::keyClick(window.get(), Qt::Key_S, Qt::ControlModifier);
         QVERIFY(!window->document().dirty());
-        QCOMPARE(window->statusBar()->currentMessage(), QString("Saved: mine.json"));
+        QCOMPARE(window->statusBar()->currentMessage(), QString("Saved mine.json."));
     }
 
     void openedFile_isTakenBackByOneUndo() {
@@ -307,7 +286,6 @@ class TestWindowSession final : public QObject {
         failed.report = R"({"status":"failed","error":"data.path: no such folder"})";
         window->store().apply(std::vector<Event>{failed});
         QCOMPARE(window->topBar().status(), QString("Failed: data.path: no such folder"));
-        QVERIFY(window->topBar().badge()->isHidden());
     }
 
     void saveAs_addsTheSuffixBeforeItAsks() {

@@ -158,9 +158,8 @@ QString JoinProcess::failureText(const QString& how) const {
         const QString own = QStringLiteral("rondo-cli: ");
         return last.startsWith(own) ? last.mid(own.size()) : last;
     }
-    const QString words = role_ == Role::Worker
-                              ? tr("The program that trains for the class ended (%1).").arg(how)
-                              : tr("The program that watches ended (%1).").arg(how);
+    const QString words = role_ == Role::Worker ? tr("The worker process exited (%1).").arg(how)
+                                                : tr("The viewer process exited (%1).").arg(how);
     return last.isEmpty() ? words : words + QLatin1Char(' ') + tr("Its last output: %1").arg(last);
 }
 

@@ -31,7 +31,7 @@ RunController::RunController(RunStore& store, EngineProcess::Program program, QS
     });
     connect(&engine_, &EngineProcess::ended, this, &RunController::onEngineEnded);
     connect(&engine_, &EngineProcess::gaveUp, this, [this] {
-        Q_EMIT message(Severity::Error, tr("The training process keeps crashing. Run starts it again."));
+        Q_EMIT message(Severity::Error, tr("The training process keeps crashing. Press Run to restart it."));
     });
     connect(&pump_, &EventPump::damagedStream, this, &RunController::onDamage);
     connect(&pump_, &EventPump::roomEvents, this, &RunController::roomEvents);
@@ -81,7 +81,7 @@ void RunController::run(const RunSpec& spec, const QString& checkpoint) {
     file_ = folder_.newFile(QString::fromStdString(spec.name));
     if (file_.isEmpty())
         Q_EMIT message(Severity::Warning,
-                       tr("No folder for recordings can be made, so this run is not recorded."));
+                       tr("The recordings folder cannot be created, so this run is not recorded."));
     store_.clear();
     setState(State::Preparing);
     engine_.send(StartRun{toText(spec), file_.toStdString(), checkpoint.toStdString()});
@@ -133,7 +133,7 @@ bool RunController::canReplay() const {
 
 void RunController::watch(const JoinPlace& place) {
     if (live()) {
-        Q_EMIT message(Severity::Warning, tr("A run is under way. Stop it before watching a class."));
+        Q_EMIT message(Severity::Warning, tr("A run is in progress. Stop it before watching a class."));
         return;
     }
     cancelLoading();
@@ -215,7 +215,7 @@ void RunController::injectFault(const FaultSpec& fault) {
 
 bool RunController::openRecording(const QString& file, bool play) {
     if (live()) {
-        Q_EMIT message(Severity::Warning, tr("A run is under way. Stop it before opening a recording."));
+        Q_EMIT message(Severity::Warning, tr("A run is in progress. Stop it before opening a recording."));
         return false;
     }
     if (watching()) {
@@ -262,7 +262,8 @@ void RunController::onLoaded(const QString& file, Recording& recording) {
     playWhenLoaded_ = false;
     Q_EMIT recordingOpened(file, settings);
     if (!cut.isEmpty())
-        Q_EMIT message(Severity::Warning, tr("%1 ends early and is shown up to there. %2").arg(name, cut));
+        Q_EMIT message(Severity::Warning,
+                       tr("%1 ends early, so only its first part is shown. %2").arg(name, cut));
 }
 
 void RunController::onDrained() {
@@ -339,12 +340,13 @@ void RunController::onWatcher() {
 void RunController::onEngineEnded(const QString& why) {
     if (live()) pump_.flush();
     const bool duringRun = live();
-    const QString kept =
-        store_.hasRun() ? QLatin1Char(' ') + tr("What arrived until then is shown and recorded.") : QString();
+    const QString kept = store_.hasRun()
+                             ? QLatin1Char(' ') + tr("The events received so far are shown and recorded.")
+                             : QString();
     if (pump_.damaged()) {
         // onDamage() has given the reason.
     } else if (killedOnPurpose_)
-        Q_EMIT message(Severity::Warning, tr("The run was ended at once.") + kept);
+        Q_EMIT message(Severity::Warning, tr("The run was killed.") + kept);
     else if (duringRun)
         Q_EMIT message(Severity::Error, why + kept);
     else

@@ -17,7 +17,7 @@ AnswerPane::AnswerPane(QWidget* parent)
       names_(wrappedLabel(this)),
       status_(wrappedLabel(this)),
       view_(new PollView(this)) {
-    setAccessibleName(tr("A question to the class"));
+    setAccessibleName(tr("Question for the class"));
     QLabel* title = wrappedLabel(this, "muted");
     title->setText(accessibleName());
     head().addWidget(title);
@@ -56,7 +56,7 @@ void AnswerPane::present(const PollState& state, const QString& name) {
     state_ = state;
     context_->setText(QString::fromStdString(poll.context));
     names_->setText(poll.named ? tr("The class will see your answer with your name, %1.").arg(name)
-                               : tr("Answers are without names."));
+                               : tr("Answers are anonymous."));
     restyle(*names_, "title", poll.named);
     restyle(*names_, "muted", !poll.named);
     for (QWidget* one : std::initializer_list<QWidget*>{edit_, names_, mainButton()})
@@ -89,15 +89,15 @@ void AnswerPane::refresh() {
     mainButton()->setEnabled(state_.poll.takesVotes() && !entered().empty());
     QString status;
     if (!connected_)
-        status = tr("No connection to the teacher's computer. Connecting again …");
+        status = tr("The connection to the host was lost. Reconnecting.");
     else if (state_.poll.revealed)
         status = underWay ? tr("Your last answer came too late.") : QString();
     else if (underWay)
-        status = tr("Sending …");
+        status = tr("Sending your answer.");
     else if (!sent_.empty())
         status = spacedText(entered()) == spacedText(sent_)
                      ? tr("✓ Counted. You can change it until the answers are revealed.")
-                     : tr("Your change isn't sent yet.");
+                     : tr("Your change has not been sent yet.");
     status_->setText(status);
 }
 

@@ -13,8 +13,8 @@ namespace rondo::ui {
 CurveSketch::CurveSketch(double low, double high, QString unit, QWidget* parent)
     : QWidget(parent), low_(low), high_(high), unit_(std::move(unit)) {
     setFocusPolicy(Qt::StrongFocus);
-    setAccessibleName(tr("The curve that you expect"));
-    setAccessibleDescription(tr("Left and right choose a place, up and down the height of the curve there"));
+    setAccessibleName(tr("Your predicted curve"));
+    setAccessibleDescription(tr("Left and Right choose a point; Up and Down change its height"));
 }
 
 void CurveSketch::setTheme(const Theme& theme) {
@@ -139,7 +139,7 @@ void CurveSketch::paintEvent(QPaintEvent*) {
     painter.setPen(theme_.mutedText);
     painter.drawText(QRectF(0, 0, width(), plot.area.top()), Qt::AlignTop | Qt::TextWordWrap, legend());
     if (drawn_.empty() && open_)
-        painter.drawText(plot.area, Qt::AlignCenter | Qt::TextWordWrap, tr("Draw the curve that you expect"));
+        painter.drawText(plot.area, Qt::AlignCenter | Qt::TextWordWrap, tr("Draw your predicted curve"));
     painter.setPen(QPen(faded(theme_.mutedText, 150), 1));
     for (const AnswerValues& curve : class_) paintCurve(painter, plot, curve);
     painter.setPen(QPen(open_ ? theme_.accent : theme_.text, theme_.lineWidth + 0.5,

@@ -29,7 +29,7 @@ LessonPane::LessonPane(QWidget* parent) : SidePane(parent) {
     text_->setOpenLinks(false);
     text_->setFrameShape(QFrame::NoFrame);
     text_->setVerticalScrollBarPolicy(Qt::ScrollBarAlwaysOff);
-    text_->setAccessibleName(tr("Text of the page"));
+    text_->setAccessibleName(tr("Lesson text"));
     body().addWidget(text_);
     auto* holder = new QWidget(this);
     belowPlace_ = new QVBoxLayout(holder);
@@ -42,16 +42,16 @@ LessonPane::LessonPane(QWidget* parent) : SidePane(parent) {
 
 void LessonPane::makeHead() {
     title_ = wrappedLabel(this, "muted");
-    again_ = textButton(this, {}, tr("Open the settings of this page once more"));
+    again_ = textButton(this, {}, tr("Restore this page's settings"));
     again_->setAccessibleName(again_->toolTip());
     again_->setFocusPolicy(Qt::TabFocus);
-    form_ = textButton(this, tr("Settings"), tr("Show all settings beside the lesson"));
+    form_ = textButton(this, tr("Settings"), tr("Show the settings beside the lesson"));
     form_->setCheckable(true);
     form_->setFocusPolicy(Qt::TabFocus);
     auto* close = new QToolButton(this);
     close->setObjectName(QStringLiteral("closeLesson"));
     close->setText(QStringLiteral("✕"));
-    close->setToolTip(tr("Leave the lesson. It goes on here when it is opened again"));
+    close->setToolTip(tr("Leave the lesson. You can resume it from this page"));
     close->setAccessibleName(tr("Leave the lesson"));
     close->setFocusPolicy(Qt::TabFocus);
     head().addWidget(title_, 1);
@@ -63,12 +63,12 @@ void LessonPane::makeHead() {
 }
 
 void LessonPane::makeButtons() {
-    back_ = textButton(this, tr("Back"), tr("The page before. What you wrote stays"));
+    back_ = textButton(this, tr("Back"), tr("Go to the previous page. Your answers are kept"));
     skip_ = textButton(this, tr("Skip"),
-                       tr("Go on without it. A setting that the page asks for is made for you"));
+                       tr("Skip this step. If it asks for a setting, Rondo changes it for you"));
     place_ = new QLabel(this);
     place_->setProperty("muted", true);
-    poll_ = textButton(this, {}, tr("The class answers this question anew"));
+    poll_ = textButton(this, {}, tr("Put this question to the class again"));
     body().addWidget(poll_, 0, Qt::AlignLeft);
     for (QToolButton* button : {back_, skip_, poll_}) {
         button->setProperty("framed", true);
@@ -179,7 +179,7 @@ void LessonPane::rebuild() {
         QLabel* ask = wrappedLabel(below_, "title");
         ask->setText(QString::fromStdString(task->ask));
         sentence_ = new QPlainTextEdit(progress_.sentences[progress_.page], below_);
-        sentence_->setPlaceholderText(tr("In your words"));
+        sentence_->setPlaceholderText(tr("In your own words"));
         sentence_->setAccessibleName(ask->text());
         sentence_->setTabChangesFocus(true);
         column->addWidget(ask);
@@ -255,8 +255,8 @@ void LessonPane::focusTask() {
 }
 
 void LessonPane::askForAnswer() {
-    showHint(question_ ? tr("First say what you expect, or skip the question. Then run.")
-                       : tr("First let the class answer, and press Reveal. Then run."));
+    showHint(question_ ? tr("Make a prediction or skip the question before you run.")
+                       : tr("Let the class answer and press Reveal before you run."));
     focusTask();
 }
 

@@ -41,15 +41,15 @@ QString outcomeWords(const LessonQuestion& question, const LessonProgress::Answe
     QStringList words;
     if (question.kind == Kind::Curve) return {};
     if (question.kind == Kind::Number) {
-        if (!said.isEmpty()) words << tr("You said %1.").arg(said);
-        if (answer.theory) words << tr("Theory says %1.").arg(numberWords(question, *answer.theory));
-        words << (answer.outcome ? tr("The runs show %1.").arg(numberWords(question, *answer.outcome))
-                                 : tr("The runs don't show it yet."));
+        if (!said.isEmpty()) words << tr("You predicted %1.").arg(said);
+        if (answer.theory) words << tr("Theory predicts %1.").arg(numberWords(question, *answer.theory));
+        words << (answer.outcome ? tr("The measured value is %1.").arg(numberWords(question, *answer.outcome))
+                                 : tr("It has not been measured yet."));
         return words.join(' ');
     }
-    if (said.isEmpty()) return tr("It is: %1.").arg(rightWords(question));
-    if (isRight(question, answer.given)) return tr("You said %1, and so it is.").arg(said);
-    return tr("You said %1. It is: %2.").arg(said, rightWords(question));
+    if (said.isEmpty()) return tr("The answer is: %1.").arg(rightWords(question));
+    if (isRight(question, answer.given)) return tr("Correct. You predicted: %1.").arg(said);
+    return tr("Not quite. You predicted: %1. The answer is: %2.").arg(said, rightWords(question));
 }
 
 /// A bar each for prediction, theory and outcome.
@@ -132,7 +132,7 @@ OutcomeView::OutcomeView(const LessonQuestion& question, const LessonProgress::A
     };
     if (const auto said = numbersIn(answer.given); !said.empty()) add(tr("You"), said.front(), false);
     if (answer.theory) add(tr("Theory"), *answer.theory, false);
-    if (answer.outcome) add(tr("Runs"), *answer.outcome, true);
+    if (answer.outcome) add(tr("Measured"), *answer.outcome, true);
     for (Bars::Bar& bar : bars) bar.length = longest > 0 ? bar.length / longest : 0;
     bars_ = new Bars(std::move(bars), this);
     bars_->setAccessibleName(words_);

@@ -103,7 +103,8 @@ class VoteHistogram final : public QWidget {
         for (const Ballot& ballot : poll.ballots)
             most_ = std::max(most_, ++counts_[std::round(ballot.answer.front() / bin_)]);
         if (!poll.outcome.empty())
-            marks_.push_back({tr("Runs"), poll.outcome.front(), QPen(theme_.accent, theme_.lineWidth + 2)});
+            marks_.push_back(
+                {tr("Measured"), poll.outcome.front(), QPen(theme_.accent, theme_.lineWidth + 2)});
         if (poll.theory)
             marks_.push_back({tr("Theory"), *poll.theory, QPen(theme_.text, theme_.lineWidth, Qt::DotLine)});
         if (!own.empty())
@@ -184,17 +185,17 @@ QString pollWords(const Poll& poll, const AnswerValues& own) {
     QStringList words{countedText(std::ssize(poll.ballots), tr("1 answer."), tr("%1 answers."))};
     if (poll.question.hasOptions() && !poll.outcome.empty())
         words << countedText(std::ranges::count(poll.ballots, poll.outcome, &Ballot::answer),
-                             tr("1 is right."), tr("%1 are right."));
+                             tr("1 is correct."), tr("%1 are correct."));
     if (poll.question.kind != Question::Kind::Number) return words.join(' ');
     std::vector<double> said(poll.ballots.size());
     std::ranges::transform(poll.ballots, said.begin(), [](const Ballot& one) { return one.answer.front(); });
     std::ranges::sort(said);
     if (said.size() > 1)
-        words << tr("Their median is %1.")
+        words << tr("The median is %1.")
                      .arg(saidIn(poll, {(said[(said.size() - 1) / 2] + said[said.size() / 2]) / 2}));
-    if (!own.empty()) words << tr("You said %1.").arg(saidIn(poll, own));
-    if (poll.theory) words << tr("Theory says %1.").arg(saidIn(poll, {*poll.theory}));
-    if (!poll.outcome.empty()) words << tr("The runs show %1.").arg(saidIn(poll, poll.outcome));
+    if (!own.empty()) words << tr("You predicted %1.").arg(saidIn(poll, own));
+    if (poll.theory) words << tr("Theory predicts %1.").arg(saidIn(poll, {*poll.theory}));
+    if (!poll.outcome.empty()) words << tr("The measured value is %1.").arg(saidIn(poll, poll.outcome));
     return words.join(' ');
 }
 

@@ -40,7 +40,7 @@ void PollView::present(const Poll& poll, const AnswerValues& own) {
         options << QStringLiteral("• ") + QString::fromStdString(option);
     words_->setText(poll.revealed ? pollWords(poll, own) : options.join('\n'));
     words_->setVisible(!words_->text().isEmpty());
-    names_->setText(!poll.named     ? tr("Answers are without names.")
+    names_->setText(!poll.named     ? tr("Answers are anonymous.")
                     : poll.revealed ? pollNames(poll)
                                     : tr("Answers will be shown with names."));
     count_->setVisible(!poll.revealed);
@@ -50,7 +50,7 @@ void PollView::present(const Poll& poll, const AnswerValues& own) {
 
 void PollView::setCount(int answered, int present) {
     const int all = std::max(answered, present);
-    count_->setText(all == 0 ? tr("No machine that can answer has joined yet.")
+    count_->setText(all == 0 ? tr("Nobody has joined yet.")
                              : tr("Answered: %1 of %2").arg(answered).arg(all));
     bar_->setRange(0, std::max(1, all));
     bar_->setValue(answered);
@@ -61,7 +61,7 @@ void PollView::makeChart() {
     if (!poll_.revealed) return;
     chart_ = makePollChart(poll_, own_, theme_, this);
     chart_->setObjectName(QStringLiteral("pollChart"));
-    chart_->setAccessibleName(tr("The answers of the class"));
+    chart_->setAccessibleName(tr("The class's answers"));
     column_->insertWidget(1, chart_);
     chart_->show();
 }

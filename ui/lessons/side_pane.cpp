@@ -68,8 +68,9 @@ SidePane::SidePane(QWidget* parent) : QFrame(parent) {
 }
 
 void SidePane::fitWidth(const Theme& theme) {
-    constexpr int kLeast = 292;
-    setFixedWidth(std::min(theme.fontPixels * 45 / 2, std::max(kLeast, screen()->size().width() * 26 / 100)));
+    const int minWidth = std::max(292, theme.space(60));  // for the row of buttons
+    setFixedWidth(
+        std::min(theme.fontPixels * 45 / 2, std::max(minWidth, screen()->size().width() * 26 / 100)));
     area_->widget()->setFixedWidth(bodyWidth());
 }
 

@@ -154,11 +154,12 @@ QString writeWorksheet(const QString& file, const Lesson& lesson, const LessonPr
     } else {
         const QString folder = info.completeBaseName() + QStringLiteral("-pictures/");
         const QDir beside = info.dir();
-        if (!named.empty() && !beside.mkpath(folder)) return tr("the folder %1 can't be made").arg(folder);
+        if (!named.empty() && !beside.mkpath(folder))
+            return tr("the folder %1 cannot be created").arg(folder);
         for (const auto& [name, picture] : named) {
             QSaveFile image(beside.filePath(folder + name));
             if (!image.open(QIODevice::WriteOnly) || !picture.save(&image, "PNG") || !image.commit())
-                return tr("%1 can't be written").arg(folder + name);
+                return tr("%1 cannot be written").arg(folder + name);
         }
         // A blank would end the name of a picture.
         out.write(worksheetText(lesson, progress, pictures,

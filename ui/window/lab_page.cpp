@@ -79,6 +79,9 @@ LabPage::LabPage(const Parts& parts, Session& session)
         enlarge({});
         Q_EMIT rebuilt();
     });
+    connect(parts_.panels, &PanelTabs::curvesWanted, this, [this] {
+        if (isVisible() && !hasRoomForCurves()) parts_.panels->feature(QStringLiteral("curves"));
+    });
     connect(parts_.form, &SetupForm::rebuilt, this, &LabPage::rebuilt);
 }
 
@@ -94,8 +97,8 @@ void LabPage::makeCards() {
     columns_ = splitterOf(Qt::Horizontal, centreCard_, rightColumn_);
     rows_ = splitterOf(Qt::Vertical, columns_, bottomCard_);
     // Explicit minimum sizes keep a card's contents from moving its neighbours.
+    formCard_->setMinimumHeight(1);
     centreCard_->setMinimumSize(280, 200);
-    rightColumn_->setMinimumSize(240, 200);
     bottomCard_->setMinimumSize(400, 140);
 
     strip_ = new QWidget;
@@ -135,6 +138,7 @@ void LabPage::setTheme(const Theme& theme) {
     const bool otherLayout = theme.sparse != theme_.sparse;
     theme_ = theme;
     switch_->setTheme(theme);
+    rightColumn_->setMinimumSize(theme.space(theme.sparse ? 64 : 80), 200);
     // Two lines of the hint, or one on a projector.
     const int twoLines = 2 * QFontMetrics(captionFont(theme)).lineSpacing() + 2;
     strip_->setFixedHeight(theme.sparse ? theme.space(7) : twoLines);
@@ -142,7 +146,7 @@ void LabPage::setTheme(const Theme& theme) {
         showUsualForm();
         metricsShown_.setChecked(!theme.sparse);
     }
-    sizeCards();
+    showCards();
 }
 
 void LabPage::fillMenu(QMenu& menu) {
@@ -166,16 +170,23 @@ void LabPage::onDragged() {
     session_.keep(kBottomFractionKey, usual_.bottom);
 }
 
+int LabPage::formWidth() const {
+    const bool roomy = window()->width() >= theme_.space(450);
+    return theme_.space(roomy ? 78 : 68);
+}
+
+bool LabPage::hasRoomForCurves() const {
+    return width() - (showsForm() ? formWidth() : 0) >= 2 * rightColumn_->minimumWidth() + theme_.space(24);
+}
+
 void LabPage::sizeCards() {
-    const bool roomy = window()->width() >= theme_.space(500);
-    formCard_->setFixedWidth(theme_.space(roomy ? 78 : 68));
-    formCard_->setMinimumHeight(1);
+    formCard_->setFixedWidth(formWidth());
     setSecondFraction(*columns_, proportions().right);
     setSecondFraction(*rows_, tallBottom_ ? kTallBottomFraction : proportions().bottom);
 }
 
 void LabPage::resizeEvent(QResizeEvent*) {
-    sizeCards();
+    showCards();
 }
 
 void LabPage::enlarge(std::optional<PanelPlace> place) {
@@ -196,7 +207,7 @@ void LabPage::showCards() {
     const auto allows = [this](PanelPlace place) { return enlarged_.value_or(place) == place; };
     formCard_->setVisible(!enlarged_ && formShown_.isChecked());
     centreCard_->setVisible(allows(PanelPlace::Picture) && !wideCurves);
-    rightColumn_->setVisible(allows(PanelPlace::Curves));
+    rightColumn_->setVisible(allows(PanelPlace::Curves) && (enlarged_ || wideCurves || hasRoomForCurves()));
     metricsCard_->setVisible(!enlarged_ && !wideCurves && metricsShown_.isChecked());
     columns_->setVisible(enlarged_ != PanelPlace::Lower);
     bottomCard_->setVisible(allows(PanelPlace::Lower));

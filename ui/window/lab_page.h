@@ -18,7 +18,8 @@ class ViewSwitch;
 
 /// The Lab's cards: the form on the left; the main view, the curves and the metrics beside it; the tabs below
 /// them. Sizes depend only on the window, the theme and the user's dragging, never on a card's contents. The
-/// projector theme leaves out the form and the metrics. Thread: GUI only.
+/// projector theme leaves out the form and the metrics, and a narrow Lab leaves out the right column. Thread:
+/// GUI only.
 class LabPage final : public QWidget {
     Q_OBJECT
   public:
@@ -65,6 +66,8 @@ class LabPage final : public QWidget {
     void watchDoubleClicks();
     void showCards();
     void sizeCards();
+    int formWidth() const;
+    bool hasRoomForCurves() const;
     void onDragged();
     Proportions& proportions() { return theme_.sparse ? projected_ : usual_; }
 

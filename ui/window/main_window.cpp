@@ -170,7 +170,10 @@ void MainWindow::showTask() {
 }
 
 void MainWindow::showNote() {
-    presets_->hint()->setNote((starter_->note() + ' ' + hosted_->note()).trimmed());
+    PresetHint& hint = *presets_->hint();
+    // The class matters more than an example's hint only if the run needs its machines.
+    const bool classFirst = document_.validSpec().runOn == RunOn::Lab || hint.text().isEmpty();
+    hint.setNote((starter_->note() + ' ' + (classFirst ? hosted_->note() : QString())).trimmed());
 }
 
 void MainWindow::onReplaced() {
@@ -191,6 +194,7 @@ void MainWindow::onExampleOpened(const Preset& preset) {
     if (starter_->mayBegin()) topBar().speedButton()->setSpeed(preset.speed);
     panels_->feature(preset.feature);
     panels_->show(preset.show);
+    showNote();
     if (!preset.field.isEmpty() && lab_->showsForm()) form_->goTo(preset.field);
 }
 

@@ -72,14 +72,12 @@ void MainWindow::makeMenus() {
 /// The free end of the menu bar shows the class and the frame times in every place, without taking any room.
 void MainWindow::makeMenuCorner() {
     figures_ = new StatusFigures(store_, this);
-    auto* corner = new QWidget(menuBar());
-    corner->setObjectName(QStringLiteral("menuCorner"));
-    auto* row = new QHBoxLayout(corner);
+    auto* row = new QHBoxLayout(menuBar());
     row->setContentsMargins(0, 0, 8, 0);
+    row->addStretch();
     for (QWidget* part : std::initializer_list<QWidget*>{joined_->link(), hosted_->roster(), figures_})
         row->addWidget(part);
     menuBar()->setNativeMenuBar(false);
-    menuBar()->setCornerWidget(corner);
 }
 
 }  // namespace rondo::ui

@@ -65,8 +65,8 @@ void TopologyMenu::fill() {
 }
 
 void TopologyMenu::fillServing(const RunSpec& now) {
-    const std::pair<QString, ServingSpec> choices[]{{tr("Replicas of the model"), ReplicaServing{}},
-                                                    {tr("Pipeline"), PipelineServing{}},
+    const std::pair<QString, ServingSpec> choices[]{{tr("Replicas"), ReplicaServing{}},
+                                                    {tr("Pipeline parallelism"), PipelineServing{}},
                                                     {tr("Tensor parallelism"), TensorServing{}}};
     for (const auto& [name, serving] : choices) {
         QAction* entry = addAction(name);
@@ -89,7 +89,7 @@ void TopologyMenu::choose(const Topology& topology) {
     Q_EMIT chosen(QStringLiteral("algorithm"));
 }
 
-PresetsMenu::PresetsMenu(const QString& folder, QWidget* parent) : QMenu(tr("&Presets"), parent) {
+PresetsMenu::PresetsMenu(const QString& folder, QWidget* parent) : QMenu(tr("E&xamples"), parent) {
     setToolTipsVisible(true);
     const std::vector<Preset> presets = findPresets(folder);
     for (const std::string_view name : kGroups) {
@@ -103,7 +103,7 @@ PresetsMenu::PresetsMenu(const QString& folder, QWidget* parent) : QMenu(tr("&Pr
     }
     for (const Preset& preset : presets)
         if (preset.group.isEmpty()) add(preset, *this);
-    if (isEmpty()) addAction(tr("No presets were found beside this program"))->setEnabled(false);
+    if (isEmpty()) addAction(tr("No examples are installed"))->setEnabled(false);
 }
 
 void PresetsMenu::add(const Preset& preset, QMenu& menu) {
@@ -121,13 +121,12 @@ CheckpointActions::CheckpointActions(QWidget& window, RunController& controller,
       starter_(starter),
       session_(session),
       save_(windowAction(window, tr("Save &checkpoint…"), {},
-                         tr("Save the state of this run to a file, to resume from it later"))),
+                         tr("Save the state of this run so that you can resume it later"))),
       resume_(windowAction(window, tr("R&esume from checkpoint…"), {},
-                           tr("Resume a saved run; model, data, seed and algorithm must be the same"))),
-      model_(
-          windowAction(window, tr("Save &model…"), {},
-                       tr("Save the trained model once the run has ended: as weights, to begin another run "
-                          "with them; or under a name with .onnx, .pt or .c for other programs"))) {
+                           tr("Resume a saved run. The model, data, seed and algorithm must match"))),
+      model_(windowAction(
+          window, tr("Save &model…"), {},
+          tr("Save the trained model as weights for another run, or export it as ONNX, TorchScript or C"))) {
     connect(save_, &QAction::triggered, this, &CheckpointActions::save);
     connect(resume_, &QAction::triggered, this, &CheckpointActions::resume);
     connect(model_, &QAction::triggered, this, &CheckpointActions::saveModel);
@@ -162,10 +161,10 @@ void CheckpointActions::save() {
 
 void CheckpointActions::saveModel() {
     const QString file = askWhereToSave(&window_, tr("Save model"), proposed(tr("model")),
-                                        {{tr("Weights, to begin another run"), QStringLiteral("safetensors")},
-                                         {tr("ONNX, for other programs"), QStringLiteral("onnx")},
-                                         {tr("TorchScript, for PyTorch"), QStringLiteral("pt")},
-                                         {tr("C, for small devices"), QStringLiteral("c")}});
+                                        {{tr("Weights for another run"), QStringLiteral("safetensors")},
+                                         {tr("ONNX model"), QStringLiteral("onnx")},
+                                         {tr("TorchScript for PyTorch"), QStringLiteral("pt")},
+                                         {tr("C source for small devices"), QStringLiteral("c")}});
     if (file.isEmpty()) return;
     session_.keepFolderOf(file);
     controller_.saveModel(file);
@@ -234,33 +233,34 @@ namespace {
 
 void showShortcuts(QWidget& window) {
     const std::pair<QString, QString> keys[] = {
-        {tr("Space"), tr("Run, pause, resume")},
-        {tr("N"), tr("One step, then pause")},
-        {tr("Ctrl+."), tr("Stop; twice: end at once")},
+        {tr("Alt+1 to Alt+5"), tr("Go to Home, Course, Lab, Class or Runs")},
+        {tr("Ctrl+K"), tr("Search examples, lessons and the glossary")},
+        {tr("Space"), tr("Run, pause or resume")},
+        {tr("N"), tr("Run one step, then pause")},
+        {tr("Ctrl+."), tr("Stop the run; press again to kill the training process")},
         {tr("R"), tr("Reset")},
-        {tr("P"), tr("Replay the run that is shown")},
+        {tr("P"), tr("Replay the run")},
         {tr("K"), tr("Keep this run for comparison")},
-        {tr("Table of runs: Space, F2, Del"), tr("Show or hide, rename, remove the selected runs")},
-        {tr("Class: F2, Del"), tr("Rename a machine, remove the selected ones")},
-        {tr("Ctrl+1 … Ctrl+9, Ctrl+0"),
-         tr("Show the timeline or another panel below; the menu View has all")},
-        {tr("Chunks: arrow keys, Home, End"), tr("Previous, next, first, last round")},
-        {tr("Schedules: Left, Right, Return"), tr("Move the time cursor, play")},
-        {tr("Ctrl+O, Ctrl+S, Ctrl+Shift+S"), tr("Open, save, save as")},
-        {tr("Ctrl+R"), tr("Recorded runs: Return opens, F2 renames, Del deletes")},
-        {tr("Ctrl+P, Ctrl+Shift+P"), tr("Save or copy a picture of the panel used last")},
-        {tr("Ctrl+Z, Ctrl+Shift+Z"), tr("Undo, redo changes of the settings")},
-        {tr("Tab, Shift+Tab"), tr("Next, previous control")},
-        {tr("Topology: arrow keys"), tr("Select a worker in the topology")},
-        {tr("Topology: L, Del"), tr("Select a worker's links in turn; remove one that is drawn by hand")},
-        {tr("Topology: M"), tr("Select the messages under way in turn, while the run is paused")},
-        {tr("Menu, Shift+F10"), tr("Faults for the selected worker or link")},
-        {tr("Timeline: W S A D, F, End"), tr("Zoom and pan, show all, follow the run")},
-        {tr("Timeline: comma, full stop"), tr("Previous, next step")},
-        {tr("Double click on a tab, or on topology and curves"), tr("Enlarge the panel, and back")},
-        {tr("Esc"), tr("Close a message, clear the selection, show all panels again")},
-        {tr("Lesson: Ctrl+L, Return"), tr("Keyboard to the page; predict, reveal or go on")},
-        {tr("F1"), tr("What the word means that has the keyboard")},
+        {tr("Compare: Space, F2, Del"), tr("Show or hide, rename or remove the selected runs")},
+        {tr("Class: F2, Del"), tr("Rename or remove the selected machines")},
+        {tr("Ctrl+1 to Ctrl+0"), tr("Show the timeline or another panel; View → Panels lists them all")},
+        {tr("Chunks: arrow keys, Home, End"), tr("Go to the previous, next, first or last round")},
+        {tr("Schedules: Left, Right, Return"), tr("Move the time cursor, or play")},
+        {tr("Ctrl+N, Ctrl+O, Ctrl+S, Ctrl+Shift+S"), tr("New, open, save, save as")},
+        {tr("Ctrl+R"), tr("Go to Runs, where Return opens, F2 renames and Del deletes")},
+        {tr("Ctrl+P, Ctrl+Shift+P"), tr("Save or copy an image of the panel that you used last")},
+        {tr("Ctrl+Z, Ctrl+Shift+Z"), tr("Undo or redo a change to the settings")},
+        {tr("Tab, Shift+Tab"), tr("Go to the next or previous control")},
+        {tr("Topology: arrow keys"), tr("Select a worker")},
+        {tr("Topology: L, Del"), tr("Cycle through a worker's links, or remove a gossip edge")},
+        {tr("Topology: M"), tr("Cycle through the messages in flight while the run is paused")},
+        {tr("Menu, Shift+F10"), tr("Inject a fault into the selected worker or link")},
+        {tr("Timeline: W S A D, F, End"), tr("Zoom and pan, fit the whole run, follow the run")},
+        {tr("Timeline: comma, full stop"), tr("Go to the previous or next step")},
+        {tr("Double-click a tab, the topology or the curves"), tr("Maximise or restore that card")},
+        {tr("Esc"), tr("Clear the selection, close a message or restore the cards")},
+        {tr("Lesson: Ctrl+L, Return"), tr("Focus the lesson; predict, reveal or continue")},
+        {tr("F1"), tr("Look up the focused setting or panel in the glossary")},
         {tr("F11"), tr("Full screen")},
     };
     QString table = QStringLiteral("<table cellspacing='6'>");
@@ -285,8 +285,9 @@ void showShortcuts(QWidget& window) {
 void showAbout(QWidget& window) {
     QMessageBox box(
         QMessageBox::NoIcon, tr("About Rondo"),
-        tr("<h3>Rondo %1</h3><p>A desktop lab for distributed machine learning. Every run is a real training "
-           "run: real gradients by LibTorch, real messages.</p><p>Free software under the GNU General Public "
+        tr("<h3>Rondo %1</h3><p>A desktop lab for distributed machine learning. Every run trains a real "
+           "model "
+           "with LibTorch and exchanges real messages.</p><p>Free software under the GNU General Public "
            "License, version 3 or later.<br>Built with Qt %2, LibTorch and QCustomPlot.</p>")
             .arg(QStringLiteral(RONDO_VERSION), QString::fromLatin1(qVersion())),
         QMessageBox::Close, &window);

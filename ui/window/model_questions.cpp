@@ -37,15 +37,13 @@ QString ModelQuestions::absence() const {
     if (controller_.canAsk()) return {};
     switch (controller_.source()) {
         case RunController::Source::None:
-            return tr("Press Run: the model answers while it learns, and when it has ended.");
+            return tr("Press Run. You can query the model during and after training.");
         case RunController::Source::Live:
-            return tr("The training process has ended, and its model with it. Run trains another.");
+            return tr("The training process has exited, so its model is gone. Press Run to train again.");
         case RunController::Source::Replay:
-            return tr(
-                "This is a recording. It has what was measured in the run, but not its model. Run trains "
-                "it once more.");
+            return tr("This is a recording, which holds metrics but no model. Press Run to train again.");
         case RunController::Source::Watch:
-            return tr("The model is on the computer that the class has joined, and can be asked there.");
+            return tr("The model is on the host's computer and can only be queried there.");
     }
     Q_UNREACHABLE();
 }

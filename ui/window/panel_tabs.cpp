@@ -181,6 +181,7 @@ void PanelTabs::reset() {
 
 void PanelTabs::toFront(const Panel& panel) {
     if (panel.place == PanelPlace::Picture) feature({});
+    if (panel.place == PanelPlace::Curves) Q_EMIT curvesWanted();
     if (lower_->indexOf(panel.widget) >= 0) lower_->bringToFront(panel.widget);
     Q_EMIT placeWanted(panel.place == PanelPlace::Class ? Place::Class : Place::Lab);
 }

@@ -60,6 +60,8 @@ class PanelTabs final : public QObject {
   Q_SIGNALS:
     /// featured() or alternative() has changed.
     void featureChanged();
+    /// The curves were asked for, and they may be hidden for lack of room.
+    void curvesWanted();
     /// A panel was brought to the front in this place.
     void placeWanted(rondo::ui::Place place);
 

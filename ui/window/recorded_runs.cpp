@@ -25,7 +25,10 @@ RecordedRuns::RecordedRuns(QWidget& window, RunController& controller, const Kep
       show_(windowAction(window, tr("Recorded ru&ns"), {QKeySequence(Qt::CTRL | Qt::Key_R)},
                          tr("Find, open, rename and delete the runs on this computer"))),
       save_(new QAction(tr("Sa&ve run as…"), this)) {
-    connect(show_, &QAction::triggered, this, &RecordedRuns::listWanted);
+    connect(show_, &QAction::triggered, this, [this] {
+        Q_EMIT listWanted();
+        list().present();
+    });
     connect(save_, &QAction::triggered, this, &RecordedRuns::saveAs);
     connect(&controller_, &RunController::stateChanged, this, &RecordedRuns::refresh);
     connect(&controller_, &RunController::runEnded, this, [this] {
@@ -38,7 +41,7 @@ RecordedRuns::RecordedRuns(QWidget& window, RunController& controller, const Kep
         Q_EMIT statusMessage(
             copiesOfLive_.contains(to)
                 ? tr("Saved the run so far as %1. The rest is added when the run ends.").arg(name)
-                : tr("Saved: %1").arg(name));
+                : tr("Saved %1.").arg(name));
     });
     refresh();
 }

@@ -51,14 +51,14 @@ void RunNotices::showWorlds() {
         if (world.generation == 0 || controller_.source() == RunController::Source::Replay) continue;
         const bool fewer = worldsShown_ > 0 && world.workers < worlds[worldsShown_ - 1].workers;
         const QString why = QString::fromStdString(world.why);
-        messages_.show(
-            fewer ? Severity::Warning : Severity::Information,
-            world.workers == 1
-                ? tr("%1. From step %2 on one worker trains.").arg(why).arg(stepNumber(world.firstStep))
-                : tr("%1. From step %2 on %3 workers train.")
-                      .arg(why)
-                      .arg(stepNumber(world.firstStep))
-                      .arg(world.workers));
+        messages_.show(fewer ? Severity::Warning : Severity::Information,
+                       world.workers == 1 ? tr("%1. Training continues with one worker from step %2.")
+                                                .arg(why)
+                                                .arg(stepNumber(world.firstStep))
+                                          : tr("%1. Training continues with %3 workers from step %2.")
+                                                .arg(why)
+                                                .arg(stepNumber(world.firstStep))
+                                                .arg(world.workers));
     }
 }
 

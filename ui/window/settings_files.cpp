@@ -111,12 +111,11 @@ void SettingsFiles::restore(const QString& welcome) {
     if (!last->dirty && !now.isEmpty() && load(last->file)) return document_.undoStack().clear();
     // No file holds the shown settings any more, so they count as unsaved.
     document_.restore(last->text, last->file, true);
-    messages_.show(Severity::Warning,
-                   (now.isEmpty() ? tr("%1 can't be read any more. Its settings are shown as they were; "
-                                       "saving writes the file again.")
-                                  : tr("%1 has been changed by another program. Your settings are shown; "
-                                       "saving replaces what the file holds now."))
-                       .arg(QFileInfo(last->file).fileName()));
+    messages_.show(Severity::Warning, (now.isEmpty() ? tr("%1 can no longer be read. The form shows its last "
+                                                          "settings, and saving recreates the file.")
+                                                     : tr("%1 was changed by another program. The form shows "
+                                                          "your settings, and saving overwrites the file."))
+                                          .arg(QFileInfo(last->file).fileName()));
 }
 
 void SettingsFiles::open(const QString& file, bool play) {
@@ -136,7 +135,7 @@ void SettingsFiles::open(const QString& file, bool play) {
 /// The controller also opens recordings that the user didn't choose: the one of last time, and that of a run
 /// which is played again. Those leave the form alone.
 void SettingsFiles::onRecordingOpened(const QString& file, const QString& settings) {
-    QString text = tr("Recording: %1").arg(QFileInfo(file).fileName());
+    QString text = tr("Opened %1.").arg(QFileInfo(file).fileName());
     if (std::exchange(wanted_, {}) == file) text += takeSettings(settings);
     Q_EMIT statusMessage(text);
 }
@@ -146,7 +145,7 @@ QString SettingsFiles::takeSettings(const QString& settings) {
     const auto spec = parseRunSpec(settings.toStdString());
     if (!spec) {
         messages_.show(Severity::Warning,
-                       tr("The settings of this run can't be used here, so the form has yours.\n%1")
+                       tr("This run's settings are not valid here, so the form keeps yours.\n%1")
                            .arg(QString::fromStdString(spec.error())));
         return {};
     }
@@ -158,7 +157,7 @@ QString SettingsFiles::takeSettings(const QString& settings) {
     }
     document_.load(*spec);
     Q_EMIT takenFromRun();
-    return tr(". Its settings are in the form; undo (Ctrl+Z) brings yours back.");
+    return tr(" Its settings replaced yours; Undo (Ctrl+Z) restores them.");
 }
 
 void SettingsFiles::openFirst(const QString& file, bool play) {
@@ -181,8 +180,8 @@ void SettingsFiles::setAside(const Session::Settings& before, bool play) {
     if (!before.dirty || document_.text() == before.text) return;
     session_.setAside(before);
     session_.flush();
-    const QString words = tr("%1 had changes that were not saved. They are kept: File → Open recent.")
-                              .arg(nameOfSettings(before));
+    const QString words =
+        tr("%1 had unsaved changes. You can find them under File → Open recent.").arg(nameOfSettings(before));
     // Undo brings back a changed preset as well, and a message would hide the hint of the next one.
     if (before.file.isEmpty()) return Q_EMIT statusMessage(words);
     aside_ = words;
@@ -274,7 +273,7 @@ bool SettingsFiles::saveTo(const QString& file) {
         return false;
     }
     seen_[document_.file()] = fingerprintOf(document_.file());
-    Q_EMIT statusMessage(tr("Saved: %1").arg(QFileInfo(file).fileName()));
+    Q_EMIT statusMessage(tr("Saved %1.").arg(QFileInfo(file).fileName()));
     keepSoon_.start();
     return true;
 }
@@ -300,7 +299,7 @@ bool SettingsFiles::mayReplace() {
     if (!document_.dirty() || document_.file().isEmpty()) return true;
     QMessageBox box(
         QMessageBox::Question, tr("Unsaved settings"),
-        tr("%1 has changes that are not saved. Save them first?").arg(QFileInfo(document_.file()).fileName()),
+        tr("%1 has unsaved changes. Save them first?").arg(QFileInfo(document_.file()).fileName()),
         QMessageBox::Save | QMessageBox::Discard | QMessageBox::Cancel, &window_);
     box.setTextFormat(Qt::PlainText);
     box.setDefaultButton(QMessageBox::Save);
@@ -331,16 +330,16 @@ void SettingsFiles::fillRecent(QMenu& menu) {
     };
     for (const QString& file : session_.recent()) add(file);
     const std::vector<Session::Settings> aside = session_.aside();
-    if (!aside.empty()) menu.addSection(tr("Changes that were not saved"));
+    if (!aside.empty()) menu.addSection(tr("Unsaved changes"));
     for (const Session::Settings& one : aside) {
-        QAction* entry = menu.addAction(tr("%1, as you left it").arg(asMenuText(nameOfSettings(one))));
+        QAction* entry = menu.addAction(tr("%1 (unsaved)").arg(asMenuText(nameOfSettings(one))));
         entry->setToolTip(plainTip(one.file));
         connect(entry, &QAction::triggered, this, [this, one] { openAside(one); });
     }
     const QStringList runs = controller_.recordings().newestFirst().mid(0, kRecentRuns);
     if (!runs.isEmpty()) menu.addSection(tr("Runs on this computer"));
     for (const QString& file : runs) add(file);
-    if (menu.isEmpty()) menu.addAction(tr("Nothing yet"))->setEnabled(false);
+    if (menu.isEmpty()) menu.addAction(tr("No recent files"))->setEnabled(false);
 }
 
 }  // namespace rondo::ui

@@ -55,7 +55,7 @@ void TrainingPlace::ask(const QString& question, const QString& code, const std:
     auto* box = new QMessageBox(QMessageBox::Question, tr("Train on the class?"), question,
                                 QMessageBox::Cancel, &window_);
     box->setObjectName(kPlaceQuestion);
-    box->setInformativeText(tr("This is asked once for a class. The setting Run on decides for each run."));
+    box->setInformativeText(tr("Rondo asks once per class. You can change it later under Cluster."));
     box->setAttribute(Qt::WA_DeleteOnClose);
     QPushButton* there = box->addButton(tr("On the &class's machines"), QMessageBox::AcceptRole);
     QPushButton* here = box->addButton(tr("On &this computer"), QMessageBox::ActionRole);
