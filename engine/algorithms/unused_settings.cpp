@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <utility>
 
 #include "engine/algorithms/changed_settings.h"
 #include "engine/comm/cluster_links.h"
@@ -11,23 +12,32 @@ namespace rondo {
 
 namespace {
 
+/// Whether another value of an unused setting could have an effect.
+enum class Scope { AnyValue, ThisValue };
+
 /// Collects warnings. A setting is named once, by the first rule that covers it.
 class UnusedList {
   public:
-    explicit UnusedList(const RunSpec& spec) : changed_(changedSettings(spec)) {}
+    explicit UnusedList(std::vector<ChangedSetting> settings) : changed_(std::move(settings)) {}
 
     /// A pattern is a path, in which `*` stands for a list index or for the rest of the path.
-    void add(bool condition, std::initializer_list<std::string_view> patterns, const std::string& reason) {
+    void add(bool condition, std::initializer_list<std::string_view> patterns, const std::string& reason,
+             Scope scope = Scope::AnyValue) {
         if (!condition) return;
-        take(reason, [&](const ChangedSetting& setting) {
+        const auto covers = [&](const ChangedSetting& setting) {
             return std::ranges::any_of(patterns,
                                        [&](auto pattern) { return matches(pattern, setting.path); });
-        });
+        };
+        for (const ChangedSetting& setting : changed_)
+            if (scope == Scope::AnyValue && covers(setting))
+                reasons[setting.path] = "No effect" + reason + ".";
+        take(reason, covers);
     }
     void addInapplicable(const std::string& reason) {
         take(reason, [](const ChangedSetting& setting) { return !setting.applies; });
     }
     Problems problems;
+    std::map<std::string, std::string> reasons;  ///< by path, of the settings where no value has an effect
 
   private:
     static bool matches(std::string_view pattern, std::string_view path) {
@@ -75,11 +85,12 @@ void addUnusedDevices(const RunSpec& spec, UnusedList& unused) {
 
 void addUnusedLinks(const RunSpec& spec, UnusedList& unused) {
     const ClusterSpec& cluster = spec.cluster;
+    const Scope scope = usesCollective(spec, Collective::Auto) ? Scope::ThisValue : Scope::AnyValue;
     const auto network = [&](bool condition, const std::string& reason) {
         unused.add(condition,
                    {"cluster.link.*", "cluster.groups.latency_us", "cluster.groups.gbit_per_s",
                     "cluster.overrides.*.latency_us", "cluster.overrides.*.gbit_per_s"},
-                   reason);
+                   reason, scope);
         unused.add(condition && !usesCollective(spec, Collective::Hierarchical), {"cluster.groups.size"},
                    reason);
     };
@@ -102,7 +113,7 @@ void addUnusedLinks(const RunSpec& spec, UnusedList& unused) {
                " in federated learning, where each client has one link to the server");
     unused.add(cluster.groups.size == 0, {"cluster.groups.*"}, " while cluster.groups.size is 0");
     unused.add(cluster.groups.size >= ranks && !usesCollective(spec, Collective::Hierarchical),
-               {"cluster.groups.*"}, ", because all ranks are in the same group");
+               {"cluster.groups.*"}, ", because all ranks are in the same group", Scope::ThisValue);
 
     // A message is as slow as the slowest NIC or rack link on its way, so an advantage needs a partner.
     const ClusterLinks links(cluster);
@@ -120,10 +131,12 @@ void addUnusedLinks(const RunSpec& spec, UnusedList& unused) {
         if (own.bytesPerSecond > rates[1] && rates[1] <= standard.bytesPerSecond &&
             own.bytesPerSecond > standard.bytesPerSecond)
             unused.add(true, {"cluster.overrides." + std::to_string(i) + ".gbit_per_s"},
-                       ": the slower end limits a link's bandwidth, and all other ranks are slower");
+                       ": the slower end limits a link's bandwidth, and all other ranks are slower",
+                       Scope::ThisValue);
         if (own.latency < latencies[1] && latencies[1] >= standard.latency && own.latency < standard.latency)
             unused.add(true, {"cluster.overrides." + std::to_string(i) + ".latency_us"},
-                       ": the slower end sets a link's latency, and all other ranks are slower");
+                       ": the slower end sets a link's latency, and all other ranks are slower",
+                       Scope::ThisValue);
     }
 }
 
@@ -147,7 +160,7 @@ void addUnusedOfAlgorithm(const RunSpec& spec, UnusedList& unused) {
         unused.add(stages->freezeLayers == 0, {"algorithm.freeze_after"},
                    " while algorithm.freeze_layers is 0");
         unused.add(spec.stop.steps && stages->freezeAfter >= *spec.stop.steps, {"algorithm.freeze_layers"},
-                   ", because the run ends before it reaches algorithm.freeze_after");
+                   ", because the run ends before it reaches algorithm.freeze_after", Scope::ThisValue);
     }
     const auto* quantize = std::get_if<QuantizeCompression>(&spec.compression);
     unused.add(quantize && quantize->levels, {"compression.bits"},
@@ -160,7 +173,8 @@ void addUnusedOfAlgorithm(const RunSpec& spec, UnusedList& unused) {
         if (spec.stop.steps && spec.faults[i].atStep.value_or(0) >= *spec.stop.steps)
             unused.add(
                 true, {"faults." + std::to_string(i) + ".at_step"},
-                ": the run ends after " + counted(*spec.stop.steps, "step") + ", before the fault occurs");
+                ": the run ends after " + counted(*spec.stop.steps, "step") + ", before the fault occurs",
+                Scope::ThisValue);
 }
 
 void addUnusedOfServing(const RunSpec& spec, UnusedList& unused) {
@@ -175,10 +189,8 @@ void addUnusedOfServing(const RunSpec& spec, UnusedList& unused) {
                    " while serving.autoscaling.min_replicas is 0, which turns autoscaling off");
 }
 
-}  // namespace
-
-Problems unusedSettings(const RunSpec& spec) {
-    UnusedList unused(spec);
+UnusedList findUnused(const RunSpec& spec, std::vector<ChangedSetting> settings) {
+    UnusedList unused(std::move(settings));
     if (traitsOf(spec).trains)
         addUnusedOfAlgorithm(spec, unused);
     else
@@ -186,7 +198,24 @@ Problems unusedSettings(const RunSpec& spec) {
     addUnusedDevices(spec, unused);
     addUnusedLinks(spec, unused);
     unused.addInapplicable(" in this configuration");
-    return std::move(unused.problems);
+    return unused;
+}
+
+}  // namespace
+
+Problems unusedSettings(const RunSpec& spec) {
+    return findUnused(spec, changedSettings(spec)).problems;
+}
+
+std::map<std::string, std::string> reasonsForNoEffect(const RunSpec& spec,
+                                                      const std::vector<std::string>& paths) {
+    std::vector<ChangedSetting> settings;
+    settings.reserve(paths.size());
+    for (const std::string& path : paths) settings.push_back({path});
+    auto reasons = findUnused(spec, std::move(settings)).reasons;
+    // A switch that turns its whole group off can turn it on again.
+    std::erase_if(reasons, [](const auto& one) { return one.second.find(one.first) != std::string::npos; });
+    return reasons;
 }
 
 }  // namespace rondo

@@ -239,7 +239,7 @@ class TestHints : public QObject {
         follow("line");
         preset_->topology("Gossip", "Full graph");
         follow("full");
-        preset_->set("Graph", "edges");
+        preset_->set("Graph", "Custom edges");
         preset_->set("Edges", "0-1, 1-2, 2-3, 4-5, 5-6, 6-7");
         follow("parts");
         QVERIFY(apart["full"] < apart["ring"] && apart["ring"] < apart["line"] &&
@@ -357,7 +357,7 @@ class TestHints : public QObject {
 
     void least_squares() {
         const RunSpec accelerated = preset_->spec();
-        preset_->set("Optimiser", "sgd");
+        preset_->set("Optimiser", "SGD");
         preset_->set("Steps", "500");
         const RunSpec plain = preset_->spec();
         QCOMPARE(std::get<SgdOptimizer>(plain.optimizer).learningRate, 0.015);
@@ -379,11 +379,11 @@ class TestHints : public QObject {
 
     void dgc() {
         const RunSpec spec = preset_->spec();
-        preset_->set("Compression", "top-k");
+        preset_->set("Compression", "Top-k");
         const RunSpec topK = preset_->spec();
         QCOMPARE(std::get<TopKCompression>(topK.compression).density, 0.001);
         more(*reportOf(spec).testAccuracy, *reportOf(topK).testAccuracy + 0.02);
-        preset_->set("Compression", "dgc");
+        preset_->set("Compression", "DGC");
         preset_->set("Warm-up", "2");
         RunSpec warm = preset_->spec();
         warm.stop = {.epochs = 3};
@@ -424,7 +424,7 @@ class TestHints : public QObject {
         const Report first = reportOf(brief(preset_->spec()));
         percent(first.stages->bubbleFraction, 11.1);
         QCOMPARE(mostActivations(first), 4);
-        preset_->set("Schedule", "zb-h2");
+        preset_->set("Schedule", "Zero bubble H2");
         const Report second = reportOf(brief(preset_->spec()));
         percent(second.stages->bubbleFraction, 0);
         QCOMPARE(mostActivations(second), 7);
@@ -448,7 +448,7 @@ class TestHints : public QObject {
         const Report by = reportOf(spec);
         const double busy = by.phases[0].at(Phase::Forward) + by.phases[0].at(Phase::BackwardInput);
         percent(1 - busy / by.seconds, 99, 0.5);
-        preset_->set("Partition by", "time");
+        preset_->set("Partition by", "Compute time");
         about(by.seconds / reportOf(brief(preset_->spec())).seconds, 2.9, 0.05);
     }
 
@@ -457,7 +457,7 @@ class TestHints : public QObject {
         QVERIFY(*dream.stages->bubbleFraction < 0.01);
         QCOMPARE(dream.stages->weightVersions.front(), 4);
         QCOMPARE(dream.stages->weightDelay.front(), 3);
-        preset_->set("Schedule", "pipedream-2bw");
+        preset_->set("Schedule", "PipeDream-2BW");
         const Report twice = reportOf(brief(preset_->spec()));
         QCOMPARE(twice.stages->weightVersions, std::vector<std::int64_t>(4, 2));
         QCOMPARE(twice.stages->weightDelay, std::vector<std::int64_t>(4, 1));
@@ -512,7 +512,7 @@ class TestHints : public QObject {
                 (static_cast<double>(client.bytesDown) / 2.5 + static_cast<double>(client.bytesUp) / 1.25) /
                 1e6;
         more(sending / 10, 0.7 * plain.seconds);
-        preset_->set("Correction", "scaffold");
+        preset_->set("Correction", "SCAFFOLD");
         const Report corrected = reportOf(preset_->spec());
         percentWithin(*corrected.testAccuracy - *plain.testAccuracy, numbers.at(3), numbers.at(4));
         const auto sentUp = [](const Report& report) {
@@ -562,7 +562,7 @@ class TestHints : public QObject {
     // Bonawitz et al. 2017.
     void secure_aggregation() {
         const Report hidden = reportOf(preset_->spec());
-        preset_->set("Privacy", "none");
+        preset_->set("Privacy", "None");
         const Report plain = reportOf(preset_->spec());
         percent(hidden.testAccuracy, stated().front(), 2);
         about(*hidden.testAccuracy, *plain.testAccuracy, 0.002);
@@ -586,7 +586,7 @@ class TestHints : public QObject {
         const PictureGuessed drawn = guess();
         more(0.05, drawn.distance);  // Two different digits are about 0.1 apart.
         QCOMPARE(drawn.guessedLabel, drawn.label);
-        preset_->set("Model", "mlp");
+        preset_->set("Model", "MLP");
         const PictureGuessed exact = guess();
         QCOMPARE(exact.guessed, exact.original);
         QCOMPARE(exact.attempts, 1);
@@ -628,14 +628,14 @@ class TestHints : public QObject {
         const Report mean = reportOf(runs[0]);
         QCOMPARE(mean.liars.size(), std::size_t{2});
         percent(mean.testAccuracy, 10, 3);
-        preset_->set("Defence", "trimmed-mean");
+        preset_->set("Defence", "Trimmed mean");
         QCOMPARE(preset_->spec().defence, runs[1].defence);
         percent(reportOf(preset_->spec()).testAccuracy, stated().back(), 2);
     }
 
     void krum_rare() {
         percent(reportOf(preset_->spec()).testAccuracy, 10, 3);
-        preset_->set("Defence", "none");
+        preset_->set("Defence", "None");
         percent(reportOf(preset_->spec()).testAccuracy, stated().back(), 3);
     }
 
@@ -644,7 +644,7 @@ class TestHints : public QObject {
         const Report open = reportOf(preset_->spec());
         percent(open.testAccuracy, numbers.at(1), 2);
         percentWithin(open.backdoorAccuracy, numbers.at(2), 100);
-        preset_->set("Defence", "multi-krum");
+        preset_->set("Defence", "Multi-Krum");
         const Report closed = reportOf(preset_->spec());
         percent(closed.testAccuracy, numbers.at(4), 2);
         percentWithin(closed.backdoorAccuracy, 0, numbers.at(5));
@@ -700,7 +700,7 @@ class TestHints : public QObject {
         one.split = IidSplit{};
         one.algorithm = SingleAlgorithm{};
         about(same, *reportOf(one).testAccuracy, 0.2);  // other samples, as few of them
-        preset_->set("Split", "iid");
+        preset_->set("Split", "IID");
         learnsMoreThan(same + 0.3, preset_->spec());
     }
 

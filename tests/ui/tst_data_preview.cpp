@@ -1,10 +1,10 @@
 #include <QCompleter>
 #include <QDir>
 #include <QElapsedTimer>
-#include <QHeaderView>
 #include <QImage>
 #include <QLabel>
 #include <QLineEdit>
+#include <QMenu>
 #include <QScrollBar>
 #include <QTableWidget>
 #include <QTemporaryDir>
@@ -44,12 +44,22 @@ class TestDataPreview final : public QObject {
         document_->change("data.path", path, false);
     }
     DataPreviewBox& preview() { return form_->preview(); }
+    void chooseRole(int column, const QString& role) {
+        ColumnTable& table = preview().table();
+        QTest::mouseClick(table.viewport(), Qt::LeftButton, {},
+                          table.visualItemRect(table.item(column, 1)).center());
+        QMenu* menu = table.findChildren<QMenu*>().last();
+        for (QAction* entry : menu->actions())
+            if (entry->text() == role) entry->trigger();
+        menu->close();
+    }
 
   private Q_SLOTS:
     void init() {
         document_ = std::make_unique<SettingsDocument>();
         form_ = std::make_unique<SetupForm>(*document_);
         form_->resize(330, 420);
+        form_->openSection(Section::Data);
         form_->show();
         QVERIFY(QTest::qWaitForWindowExposed(form_.get()));
     }
@@ -81,18 +91,38 @@ class TestDataPreview final : public QObject {
         QVERIFY2(preview().words().startsWith("60 rows with 2 numeric features") &&
                      preview().words().contains("The label is kind, with 2 classes (lily, rose)"),
                  qPrintable(preview().words()));
-        QCOMPARE(preview().table().horizontalHeaderItem(2)->text(), QString("kind (label)"));
-        QCOMPARE(preview().table().item(1, 0)->text(), QString("1,5"));
+        QCOMPARE(preview().table().item(2, 0)->text(), QString("kind"));
+        QCOMPARE(preview().table().item(2, 1)->text(), QString("Label"));
+        QVERIFY(preview().table().item(0, 0)->toolTip().contains("0,5"));
         document_->change("data.kind", "digits", false);
         QVERIFY(!preview().isVisible());
     }
 
-    void clickOnAColumn_makesItTheLabel() {
+    void table_replacesAConvolutionalModel() {
+        document_->change("model.kind", "lenet", false);
+        open(flowers());
+        QCOMPARE(document_->adjustment(), QString("Rondo also set Model to MLP."));
+        QVERIFY(document_->problems().empty());
+    }
+
+    void roleOfAColumn_canBeChanged() {
         open(flowers());
         QTRY_VERIFY(!preview().looking());
-        const QHeaderView& head = *preview().table().horizontalHeader();
-        QTest::mouseClick(head.viewport(), Qt::LeftButton, {},
-                          QPoint(head.sectionViewportPosition(1) + 5, 5));
+        const auto role = [this] { return preview().table().item(1, 1)->text(); };
+        for (const char* wanted : {"Ignored", "Categorical", "Client", "Numeric"}) {
+            chooseRole(1, wanted);
+            QTRY_COMPARE(role(), QString(wanted));
+            QCOMPARE(document_->problemText(), QString());
+            if (role() == "Client") QCOMPARE(document_->validSpec().workers, 5);
+        }
+        const auto& table = std::get<CsvData>(document_->validSpec().data);
+        QVERIFY(table.ignore.empty() && table.categorical.empty());
+    }
+
+    void anotherLabel_canBeChosen() {
+        open(flowers());
+        QTRY_VERIFY(!preview().looking());
+        chooseRole(1, "Label");
         QCOMPARE(valueAt(document_->json(), "data.label"), json::value("width"));
         QTRY_VERIFY(preview().words().contains("label is width, with 5 classes (0, 1, 2, 3, 4)"));
         document_->undoStack().undo();

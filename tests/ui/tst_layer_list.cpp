@@ -54,6 +54,7 @@ class TestLayerList final : public QObject {
         document_->replace(listing({"conv 16 5x5", "relu", "pool 2", "linear 64"}), {});
         form_ = std::make_unique<SetupForm>(*document_);
         form_->resize(330, 900);
+        form_->openSection(Section::Model);
         form_->show();
         QVERIFY(QTest::qWaitForWindowActive(form_.get()));
     }
@@ -70,11 +71,11 @@ class TestLayerList final : public QObject {
         QCOMPARE(rows[1].shape, QString("16×24×24"));
         QCOMPARE(rows[1].parameters, QString("416"));
         QCOMPARE(rows[3].shape, QString("16×12×12"));
-        QCOMPARE(rows[5].text, QString("linear 10 (classes)"));
+        QCOMPARE(rows[5].text, QString("linear 10 (head)"));
         QCOMPARE(rows[6].parameters, QString("148,586"));
         document_->change("data.kind", "moons", false);
         QVERIFY(list().rows()[1].wrong && list().rows()[3].wrong && !list().rows()[4].wrong);
-        QCOMPARE(list().rows()[5].text, QString("linear 2 (classes)"));
+        QCOMPARE(list().rows()[5].text, QString("linear 2 (head)"));
     }
 
     void typing_isOneStepForUndo() {

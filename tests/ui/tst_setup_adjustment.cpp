@@ -197,7 +197,7 @@ class TestSetupAdjustment final : public QObject {
                                 << "Expected 1 to 10, not -1.";
         QTest::newRow("setting and option") << "algorithm.collective"
                                             << "send_first needs run_on simulated"
-                                            << "Send-first ring needs “Run on” Simulated.";
+                                            << "Send-first ring needs “Run on” set to Simulated.";
         QTest::newRow("own options") << "model.kind"
                                      << "convolutions need image data; use logistic or mlp"
                                      << "Convolutions need image data; use Logistic regression or MLP.";

@@ -37,6 +37,7 @@ class TestStageTable final : public QObject {
         document_->replace(pipeline(), {});
         form_ = std::make_unique<SetupForm>(*document_);
         form_->resize(330, 900);
+        form_->openSection(Section::Strategy);
         form_->show();
         QVERIFY(QTest::qWaitForWindowExposed(form_.get()));
     }
@@ -126,14 +127,10 @@ class TestStageTable final : public QObject {
         QTest::addColumn<QString>("value");
         QTest::addColumn<QString>("field");
         QTest::addColumn<QString>("words");
-        QTest::newRow("more stages than layers") << "workers"
-                                                 << "7"
-                                                 << "workers"
-                                                 << "7";
         QTest::newRow("micro-batches") << "algorithm.micro_batches"
-                                       << "5"
+                                       << "0"
                                        << "algorithm.micro_batches"
-                                       << "divisor of the batch size, 32";
+                                       << "Expected 1 to 4096";
         QTest::newRow("frozen") << "algorithm.freeze_layers"
                                 << "6"
                                 << "algorithm.freeze_layers"

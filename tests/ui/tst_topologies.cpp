@@ -88,7 +88,6 @@ class TestTopologies final : public QObject {
             ++inParts;
             // From each topology to any other, and back.
             for (const Topology& second : topologiesFor(there)) {
-                if (second.name == "Hierarchical") continue;  // needs groups
                 const RunSpec on = settingsWith(resolveRun(there), second.algorithm);
                 QVERIFY2(validate(on).empty(), qPrintable(first.name + " to " + second.name + ": " +
                                                           QString::fromStdString(textOf(validate(on)))));
@@ -100,18 +99,19 @@ class TestTopologies final : public QObject {
         QCOMPARE(inParts, 7);
     }
 
-    void pipelineThatCanRun_changesNothingElse() {
+    void newPipeline_hasFourStages_andAnotherScheduleChangesNothingElse() {
         RunSpec spec;
-        spec.workers = 3;
-        spec.batch = 30;
         spec.stop.steps = 10;
-        for (const Topology& one : topologiesFor(spec)) {
-            if (one.name != "Pipeline, 1F1B") continue;
-            RunSpec with = settingsWith(resolveRun(spec), one.algorithm);
-            QCOMPARE(stagesOf(with)->microBatches, 5);  // the first divisor that is at least 2·3 − 1
-            with.algorithm = spec.algorithm;
-            QVERIFY(with == spec);
-        }
+        const auto choose = [&](const char* name) {
+            for (const Topology& one : topologiesFor(spec))
+                if (one.name == name) return settingsWith(resolveRun(spec), one.algorithm);
+            return spec;
+        };
+        spec = choose("Pipeline, 1F1B");
+        QVERIFY(spec.workers == 4 && stagesOf(spec)->microBatches == 8);
+        RunSpec gpipe = choose("Pipeline, GPipe");
+        stagesOf(gpipe)->schedule = ScheduleChoice::OneFOneB;
+        QVERIFY(gpipe == spec);
     }
 
     void choiceOfTheSameFamily_keepsTheOtherSettings() {
@@ -122,12 +122,12 @@ class TestTopologies final : public QObject {
                 QCOMPARE(sums->bucketMb, 3.0);
     }
 
-    void choiceThatCantRun_saysWhy() {
+    void hierarchicalAllReduce_getsItsGroups() {
         RunSpec spec;
         spec.workers = 4;
         AllReduceAlgorithm groups{.collective = Collective::Hierarchical};
         spec.stop.steps = 10;
-        QVERIFY(whyNot(resolveRun(spec), groups).contains("cluster.groups.size"));
+        QCOMPARE(settingsWith(resolveRun(spec), groups).cluster.groups.size, 2);
     }
 
     void twoClicks_changeTheAlgorithmAndOneUndoTakesItBack() {
@@ -153,6 +153,7 @@ class TestTopologies final : public QObject {
             }
         RunSpec expected = before;
         expected.algorithm = ParameterServerAlgorithm{.mode = ServerMode::Async};
+        expected.name = "Async parameter server · 4 workers";
         QVERIFY(window.document().validSpec() == expected);
         window.document().undoStack().undo();
         QVERIFY(window.document().validSpec() == before);

@@ -5,13 +5,10 @@
 #include <QFileInfo>
 #include <QFontMetrics>
 #include <QHBoxLayout>
-#include <QHeaderView>
 #include <QLabel>
 #include <QLineEdit>
 #include <QPainter>
-#include <QScrollBar>
 #include <QStringListModel>
-#include <QTableWidget>
 #include <QVBoxLayout>
 #include <algorithm>
 
@@ -19,16 +16,13 @@
 #include "engine/data/schema_text.h"
 #include "ui/draw/controls.h"
 #include "ui/draw/sample_picture.h"
+#include "ui/setup/setting_labels.h"
 
 namespace rondo::ui {
 
 namespace {
 
-constexpr int kPauseMs = 200;                  ///< in typing, before the files are looked at
-constexpr int kRows = 3;                       ///< the form is low
-constexpr int kMostColumns = 60;               ///< that are shown
-constexpr int kWidest = 110, kNarrowest = 46;  ///< pixels of a column
-constexpr int kPadding = 19;  ///< what a header leaves free beside its text, and a little more
+constexpr int kPauseMs = 200;  ///< in typing, before the files are looked at
 
 /// Empty for data that isn't in files.
 std::string pathOf(const DataSpec& data) {
@@ -44,7 +38,7 @@ std::string pathOf(const DataSpec& data) {
 
 DataPreviewBox::DataPreviewBox(QWidget* parent)
     : QWidget(parent),
-      table_(new QTableWidget(this)),
+      table_(new ColumnTable(this)),
       pictures_(new QLabel(this)),
       icon_(new QLabel(this)),
       words_(new QLabel(this)),
@@ -53,21 +47,7 @@ DataPreviewBox::DataPreviewBox(QWidget* parent)
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins(0, 2, 0, 4);
     column->setSpacing(3);
-    table_->setFocusPolicy(Qt::NoFocus);  // columns are also listed at the label's field
-    table_->setSelectionMode(QAbstractItemView::NoSelection);
-    table_->setEditTriggers(QAbstractItemView::NoEditTriggers);
-    table_->setShowGrid(false);
-    table_->setVerticalScrollBarPolicy(Qt::ScrollBarAlwaysOff);
-    table_->setHorizontalScrollMode(QAbstractItemView::ScrollPerPixel);
-    table_->verticalHeader()->hide();
-    table_->verticalHeader()->setMinimumSectionSize(1);
-    table_->horizontalHeader()->setSectionsClickable(true);
-    table_->horizontalHeader()->setDefaultAlignment(Qt::AlignLeft | Qt::AlignVCenter);
-    table_->horizontalHeader()->setMinimumSectionSize(20);
-    table_->setAccessibleName(tr("First rows of the table"));
-    connect(table_->horizontalHeader(), &QHeaderView::sectionClicked, this,
-            [this](int place) { Q_EMIT labelWanted(nameOf(static_cast<std::size_t>(place))); });
-    pictures_->setAccessibleName(tr("Some pictures with their classes"));
+    pictures_->setAccessibleName(tr("Sample images with their classes"));
     pictures_->setMinimumWidth(1);  // its picture must not widen the form
     words_->setObjectName(QStringLiteral("understood"));
     words_->setWordWrap(true);
@@ -84,7 +64,11 @@ DataPreviewBox::DataPreviewBox(QWidget* parent)
     warnings_->setWordWrap(true);
     warnings_->setTextFormat(Qt::PlainText);
     warnings_->setTextInteractionFlags(Qt::TextSelectableByMouse);
-    restyle(*warnings_, "problem", true);
+    warnings_->setProperty("problem", true);
+    for (QLabel* text : {words_, warnings_}) {
+        text->setProperty("textStyle", "caption");
+        text->setMinimumWidth(1);  // a long file name must not widen the form
+    }
     warnings_->hide();
     column->addWidget(warnings_);
     for (QWidget* part :
@@ -104,14 +88,14 @@ DataPreviewBox::DataPreviewBox(QWidget* parent)
     });
     connect(&loader_, &OverviewLoader::failed, this, [this](const QString& why) {
         looking_ = false;
-        Q_EMIT resizing([&] { say(why, true); });
+        Q_EMIT resizing([&] { say(inFormLabels(why, "data.path"), true); });
     });
 }
 
 void DataPreviewBox::setTheme(const Theme& theme) {
     theme_ = theme;
     icon_->setPixmap(icon(QStringLiteral("error"), theme.fault).pixmap(14, 14));
-    fillTable();
+    table_->setTheme(theme);
     drawPictures();
 }
 
@@ -129,7 +113,7 @@ void DataPreviewBox::present(const DataSpec& data) {
         table_->hide();
         pictures_->hide();
         columns_->setModel(new QStringListModel(columns_));
-        say(tr("Looking at the data …"), false);
+        say(tr("Reading the data"), false);
     }
     if (!path.empty()) wait_.start();
 }
@@ -145,6 +129,7 @@ void DataPreviewBox::look() {
 }
 
 void DataPreviewBox::serve(QLineEdit& label) {
+    if (label_ == &label) return;
     label.setCompleter(columns_);
     label_ = &label;
     showLabel();
@@ -161,27 +146,19 @@ QString DataPreviewBox::words() const {
     return words_->text();
 }
 
-/// As the setting of the label has it: its name if no other column has it, else its number.
-QString DataPreviewBox::nameOf(std::size_t column) const {
-    const auto& all = overview_->schema.columns;
-    const std::string& name = all[column].name;
-    const auto same =
-        std::count_if(all.begin(), all.end(), [&](const auto& one) { return one.name == name; });
-    return QString::fromStdString(name.empty() || same > 1 ? std::to_string(all[column].position) : name);
-}
-
 void DataPreviewBox::show(const std::shared_ptr<const DataOverview>& overview) {
     overview_ = overview;
     QStringList names;
-    for (std::size_t i = 0; i < overview->schema.columns.size(); ++i) names << nameOf(i);
+    for (std::size_t i = 0; i < overview->schema.columns.size(); ++i)
+        names << columnKey(overview_->schema, i);
     columns_->setModel(new QStringListModel(names, columns_));
     showLabel();
-    fillTable();
+    table_->present(overview);
     drawPictures();
-    say(QString::fromStdString(paragraphOf(overview->schema)), false);
+    say(inFormLabels(QString::fromStdString(paragraphOf(overview->schema)), {}), false);
     QStringList warnings;
     for (const std::string& warning : overview->schema.warnings)
-        warnings << tr("Warning: %1.").arg(QString::fromStdString(warning));
+        warnings << tr("Warning: %1.").arg(inFormLabels(QString::fromStdString(warning), {}));
     warnings_->setText(warnings.join('\n'));
     warnings_->setVisible(!warnings.isEmpty());
 }
@@ -191,60 +168,8 @@ void DataPreviewBox::showLabel() {
     if (!label_) return;
     QString name;
     for (std::size_t i = 0; overview_ && i < overview_->schema.columns.size(); ++i)
-        if (overview_->schema.columns[i].role == ColumnRole::Label) name = nameOf(i);
+        if (overview_->schema.columns[i].role == ColumnRole::Label) name = columnKey(overview_->schema, i);
     label_->setPlaceholderText(name);
-}
-
-void DataPreviewBox::fillTable() {
-    table_->setVisible(overview_ && !overview_->rows.empty());
-    if (!overview_ || overview_->rows.empty()) return;
-    const int columns = std::min(static_cast<int>(overview_->schema.columns.size()), kMostColumns),
-              rows = std::min(static_cast<int>(overview_->rows.size()), kRows);
-    table_->clear();
-    table_->setColumnCount(columns);
-    table_->setRowCount(rows);
-    const QFont font = captionFont(theme_);
-    QFont bold = font, crossed = font;
-    bold.setBold(true);
-    crossed.setStrikeOut(true);
-    const int height = QFontMetrics(font).height() + 3;
-    // Narrow enough for all to be seen, if they are few.
-    const int widest = std::clamp(width() / columns, kNarrowest, kWidest);
-    for (int i = 0; i < columns; ++i) {
-        const ColumnSchema& column = overview_->schema.columns[static_cast<std::size_t>(i)];
-        const bool label = column.role == ColumnRole::Label, out = column.role == ColumnRole::Ignored;
-        const QString name =
-            column.name.empty() ? QString::number(column.position) : QString::fromStdString(column.name);
-        const auto dressed = [&](QTableWidgetItem* item) {
-            item->setFont(label ? bold : out ? crossed : font);
-            item->setForeground(label ? theme_.accent : out ? theme_.mutedText : theme_.text);
-            return item;
-        };
-        auto* title = dressed(new QTableWidgetItem(label ? tr("%1 (label)").arg(name) : name));
-        const QString meaning =
-            QStringLiteral("%1: %2.").arg(name, QString::fromStdString(columnText(column, false)));
-        title->setToolTip(plainTip(label ? meaning : tr("%1 Click to make it the label.").arg(meaning)));
-        table_->setHorizontalHeaderItem(i, title);
-        int width = QFontMetrics(bold).horizontalAdvance(title->text());
-        for (int row = 0; row < rows; ++row) {
-            const QString text = QString::fromStdString(
-                overview_->rows[static_cast<std::size_t>(row)][static_cast<std::size_t>(i)]);
-            table_->setItem(row, i, dressed(new QTableWidgetItem(text)));
-            width = std::max(width, QFontMetrics(bold).horizontalAdvance(text));
-        }
-        table_->setColumnWidth(i, std::min(width + kPadding, widest));
-        // A header with a style sheet cuts long words off without a sign.
-        if (width + kPadding > widest)
-            title->setText(
-                QFontMetrics(label ? bold : font).elidedText(name, Qt::ElideRight, widest - kPadding));
-    }
-    for (int row = 0; row < rows; ++row) table_->setRowHeight(row, height);
-    QHeaderView* const head = table_->horizontalHeader();
-    head->setFixedHeight(height + 5);
-    table_->setFixedHeight(head->height() + rows * table_->rowHeight(0) + kScrollWidth + 2);
-    for (int i = 0; i < columns; ++i)
-        if (overview_->schema.columns[static_cast<std::size_t>(i)].role == ColumnRole::Label)
-            table_->scrollTo(table_->model()->index(0, i));
 }
 
 void DataPreviewBox::drawPictures() {
@@ -287,7 +212,6 @@ void DataPreviewBox::drawPictures() {
 void DataPreviewBox::resizeEvent(QResizeEvent* event) {
     QWidget::resizeEvent(event);
     if (event->size().width() == event->oldSize().width()) return;
-    fillTable();
     drawPictures();
 }
 
@@ -307,7 +231,6 @@ void DataPreviewBox::say(const QString& words, bool isProblem) {
     warnings_->hide();
     words_->setText(words);
     restyle(*words_, "problem", isProblem);
-    restyle(*words_, "muted", !isProblem);
     showWords();
 }
 

@@ -9,17 +9,16 @@
 #include <string>
 
 #include "ui/draw/theme.h"
+#include "ui/setup/column_table.h"
 #include "ui/setup/overview_loader.h"
 
 class QCompleter;
 class QLabel;
-class QTableWidget;
 
 namespace rondo::ui {
 
-/// What is understood of the data in files: the first rows of a table with the label's column marked, or some
-/// pictures with their classes; below, a sentence, or what is wrong. A click on a column's name makes it the
-/// label. Hidden for data that isn't in files. Thread: GUI only.
+/// How the data in files was read: a table's columns with their roles, or some images with their classes, and
+/// below them a summary or the error. Hidden for generated data. Thread: GUI only.
 class DataPreviewBox final : public QWidget {
     Q_OBJECT
   public:
@@ -35,7 +34,7 @@ class DataPreviewBox final : public QWidget {
 
     bool looking() const { return wait_.isActive() || looking_; }
     QString words() const;
-    const QTableWidget& table() const { return *table_; }
+    ColumnTable& table() const { return *table_; }
     const QLabel& pictures() const { return *pictures_; }
 
   Q_SIGNALS:
@@ -51,11 +50,9 @@ class DataPreviewBox final : public QWidget {
     void look();
     void show(const std::shared_ptr<const DataOverview>& overview);
     void showLabel();
-    void fillTable();
     void drawPictures();
     void say(const QString& words, bool isProblem);
     void showWords();
-    QString nameOf(std::size_t column) const;
 
     DataSpec data_;
     std::shared_ptr<const DataOverview> overview_;
@@ -65,7 +62,7 @@ class DataPreviewBox final : public QWidget {
     bool looking_ = false, isProblem_ = false;
     QString saidElsewhere_;
     Theme theme_ = Theme::light();
-    QTableWidget* table_;
+    ColumnTable* table_;
     QLabel *pictures_, *icon_, *words_, *warnings_;
     QCompleter* columns_;
     QPointer<QLineEdit> label_;  ///< the form's field

@@ -17,8 +17,8 @@
 #include "ui/draw/controls.h"
 #include "ui/draw/number_text.h"
 #include "ui/draw/strokes.h"
+#include "ui/setup/field_text.h"
 #include "ui/setup/layer_edit.h"
-#include "ui/setup/setting_editor.h"
 #include "ui/setup/settings_document.h"
 
 namespace rondo::ui {
@@ -211,14 +211,14 @@ LayerList::LayerList(QWidget* parent)
     column->addWidget(table_);
     auto* line = new QHBoxLayout;
     line->setSpacing(6);
-    add_->setToolTip(tr("Add a layer behind the chosen one (Return)"));
-    remove_->setToolTip(tr("Remove the chosen layer (Delete)"));
-    up_->setToolTip(tr("Move the chosen layer up (Alt+Up)"));
-    down_->setToolTip(tr("Move the chosen layer down (Alt+Down)"));
+    add_->setToolTip(tr("Add a layer after the selected one (Return)"));
+    remove_->setToolTip(tr("Remove the selected layer (Delete)"));
+    up_->setToolTip(tr("Move the selected layer up (Alt+Up)"));
+    down_->setToolTip(tr("Move the selected layer down (Alt+Down)"));
     for (QPushButton* button : {add_, remove_, up_, down_}) {
         button->setFocusPolicy(Qt::StrongFocus);
         button->setAccessibleName(button->toolTip());
-        button->setStyleSheet(QStringLiteral("QPushButton { padding: 1px 10px; }"));  // among lines of text
+        button->setProperty("compact", true);
         line->addWidget(button);
     }
     line->addStretch(1);
@@ -273,7 +273,7 @@ void LayerList::outline() {
     LayersModel model{{}};
     for (const QString& text : texts_) model.layers.push_back(text.toStdString());
     const LayerOutline outline = outlineOf(model, input_);
-    rows_.assign(1, {tr("Input"), shapeText(input_.dims), tr("Parameters"), {}, false});
+    rows_.assign(1, {tr("Input"), shapeText(input_.dims), tr("Params"), {}, false});
     std::int64_t all = 0;
     bool known = true;
     for (std::size_t i = 0; i < outline.layers.size(); ++i) {
@@ -281,7 +281,7 @@ void LayerList::outline() {
         const bool last = i + 1 == outline.layers.size();
         known = known && layer.parameters;
         all += layer.parameters.value_or(0);
-        rows_.push_back({last ? tr("linear %1 (classes)").arg(input_.classes) : texts_[static_cast<int>(i)],
+        rows_.push_back({last ? tr("linear %1 (head)").arg(input_.classes) : texts_[static_cast<int>(i)],
                          shapeText(layer.shape),
                          layer.parameters.value_or(0) > 0 ? countText(*layer.parameters) : QString(),
                          QString::fromStdString(layer.hint), false});
@@ -455,8 +455,8 @@ void LayerList::showMenu(const QPoint& at) {
     };
     const bool any = chosen_ >= 0;
     entry(tr("Edit"), Qt::Key_F2, any, [this] { beginTyping(chosen_, false); });
-    entry(tr("Add behind"), Qt::Key_Return, true, [this] { addBehind(chosen_); });
-    entry(tr("Repeat"), Qt::CTRL | Qt::Key_D, any, [this] { repeat(); });
+    entry(tr("Insert after"), Qt::Key_Return, true, [this] { addBehind(chosen_); });
+    entry(tr("Duplicate"), Qt::CTRL | Qt::Key_D, any, [this] { repeat(); });
     entry(tr("Remove"), Qt::Key_Delete, any, [this] { removeChosen(); });
     entry(tr("Move up"), Qt::ALT | Qt::Key_Up, up_->isEnabled(), [this] { move(-1); });
     entry(tr("Move down"), Qt::ALT | Qt::Key_Down, down_->isEnabled(), [this] { move(+1); });

@@ -36,7 +36,7 @@ void LayerMeasurement::start() {
     if (!folder_->isValid() || !settings.open(QIODevice::WriteOnly) ||
         settings.write(text.data(), static_cast<qint64>(text.size())) != static_cast<qint64>(text.size())) {
         folder_.reset();
-        Q_EMIT failed(tr("The layers can't be measured: no temporary file can be written."));
+        Q_EMIT failed(tr("The layers can't be profiled, because a temporary file can't be written."));
         return;
     }
     settings.close();
@@ -57,9 +57,9 @@ void LayerMeasurement::onExit() {
     const bool same = document_.validSpec() == of_;
     end();
     if (!timed)
-        Q_EMIT failed(tr("The layers could not be measured.\n%1").arg(said));
+        Q_EMIT failed(tr("Profiling the layers failed.\n%1").arg(said));
     else if (!same)
-        Q_EMIT failed(tr("The layers were measured, but the settings have changed since: measure again."));
+        Q_EMIT failed(tr("The settings changed during profiling. Profile the layers again."));
     else
         document_.changeTo(*timed, "cluster.times.layers");
 }

@@ -134,8 +134,12 @@ QString valueLabel(const FormRow& row, const boost::json::value& value) {
         return row.choices.empty() ? QString::fromUtf8(value.get_string().c_str())
                                    : optionLabel(row.path, value.get_string());
     if (!value.is_number()) return QString::fromStdString(prettyPrint(value));
-    const std::string number = plainNumber(value.to_number<double>());
-    return QString::fromStdString(row.unit.empty() ? number : number + ' ' + row.unit);
+    const QString number = QString::fromStdString(plainNumber(value.to_number<double>()));
+    QString unit = QString::fromStdString(row.unit);
+    if (unit.isEmpty() || unit == u'×') return number + unit;
+    if (unit == QLatin1String("1/s")) return tr("%1 per second").arg(number);
+    if (number == u'1' && row.editor == FormRow::Editor::Integer && unit.endsWith('s')) unit.chop(1);
+    return number + ' ' + unit;
 }
 
 }  // namespace rondo::ui

@@ -5,18 +5,19 @@
 #include <QFileDialog>
 #include <QGridLayout>
 #include <QHBoxLayout>
-#include <QLabel>
+#include <QHelpEvent>
 #include <QLineEdit>
 #include <QToolButton>
-#include <boost/json/array.hpp>
-#include <boost/json/string.hpp>
-#include <charconv>
+#include <QToolTip>
+#include <algorithm>
 
-#include "engine/core/typed_input.h"
-#include "engine/settings/run_spec_json.h"
 #include "ui/draw/controls.h"
+#include "ui/draw/widgets.h"
 #include "ui/setup/layer_list.h"
 #include "ui/setup/number_edit.h"
+#include "ui/setup/option_labels.h"
+#include "ui/setup/setting_labels.h"
+#include "ui/setup/setting_note.h"
 
 namespace rondo::ui {
 
@@ -25,127 +26,65 @@ using Editor = FormRow::Editor;
 
 namespace {
 
-constexpr double kLabelEms = 10.8;  ///< including the indent, so that all fields are aligned
-constexpr double kFieldEms = 3.5;   ///< at least, beside a unit
-constexpr int kIndent = 10;
+constexpr double kLabelEms = 8.3, kFieldEms = 9;  // of the two columns, in the narrowest form
+constexpr double kMinFieldEms = 3.5;              // beside a unit
 
 bool isPath(Editor editor) {
     return editor == Editor::Folder || editor == Editor::File;
 }
 
-/// The number that was typed. Text that is no number, or could mean two different ones, stays text:
-/// validation then says so.
-json::value numberOf(const std::string& typed, bool isWhole) {
-    const TypedNumber number = typedNumber(typed, isWhole);
-    if (!number.sure()) return json::value(QString::fromStdString(typed).trimmed().toStdString());
-    const char *begin = number.plain.data(), *end = begin + number.plain.size();
-    std::int64_t whole = 0;
-    if (const auto read = std::from_chars(begin, end, whole); read.ec == std::errc() && read.ptr == end)
-        return whole;
-    double real = 0;
-    std::from_chars(begin, end, real);
-    return real;
-}
-
 }  // namespace
 
-QString wordOf(std::string_view name) {
-    return QString::fromUtf8(name.data(), static_cast<qsizetype>(name.size())).replace('_', '-');
-}
+SettingEditor::SettingEditor(const FormRow& row, Bare, QWidget* parent) : QWidget(parent), row_(row) {}
 
-QString fieldText(const json::value& value) {
-    if (value.is_null()) return {};
-    if (value.is_string()) return QString::fromUtf8(value.as_string().c_str());
-    if (const json::array* items = value.if_array()) {
-        // A pair within a list: "0-1, 1-2".
-        QStringList words;
-        for (const json::value& item : *items)
-            words << (item.is_array() ? fieldText(item).replace(QStringLiteral(", "), QStringLiteral("-"))
-                                      : fieldText(item));
-        return words.join(QStringLiteral(", "));
-    }
-    return QString::fromStdString(prettyPrint(value)).trimmed();
-}
-
-SettingEditor::SettingEditor(const FormRow& row, int leftTaken, QWidget* parent)
-    : QWidget(parent), row_(row), leftTaken_(leftTaken) {
-    auto* grid = new QGridLayout(this);
-    const int indent = kIndent * std::max(0, row.depth - 1);
-    grid->setContentsMargins(indent, 1, 0, 1);
-    grid->setHorizontalSpacing(8);
-    grid->setVerticalSpacing(1);
-    label_ = new QLabel(QString::fromStdString(row.label), this);
+SettingEditor::SettingEditor(const FormRow& row, QWidget* parent) : SettingEditor(row, Bare{}, parent) {
+    grid_ = new QGridLayout(this);
+    grid_->setHorizontalSpacing(6);
+    grid_->setVerticalSpacing(3);
+    grid_->setColumnStretch(1, 1);
+    label_ = styledLabel(QString::fromStdString(row.label), isHeading() ? TextStyle::Title : TextStyle::Body,
+                         this);
     label_->setWordWrap(true);
-    grid->addWidget(label_, 0, 0);
-
+    line_ = new QHBoxLayout;
+    line_->setSpacing(4);
     makeField();
-    QString tip = QString::fromStdString(row.help);
-    if (!row.allowed.empty()) tip += tr("\nAllowed: %1").arg(QString::fromStdString(row.allowed));
-    tip += tr("\nIn settings files: %1").arg(QString::fromStdString(row.path));
-    setToolTip(tip);
     if (field_) {
         field_->setAccessibleName(QString::fromStdString(row.label));
-        field_->setAccessibleDescription(QString::fromStdString(row.help));
         label_->setBuddy(field_);
-        auto* line = new QHBoxLayout;
-        line->setSpacing(4);
-        line->addWidget(field_, 1);
-        if (isPath(row.editor)) {
-            const bool file = row.editor == Editor::File;
-            const QString what = file ? tr("Choose a file") : tr("Choose a folder");
-            auto* browse = browse_ = new QToolButton(this);
-            browse->setFocusPolicy(Qt::StrongFocus);
-            browse->setText(QStringLiteral("…"));
-            browse->setProperty("framed", true);
-            browse->setToolTip(what);
-            browse->setAccessibleName(what);
-            connect(browse, &QToolButton::clicked, this, [this, file, what] {
-                const QString now = static_cast<QLineEdit*>(field_)->text();
-                const QString all = tr("All files (*)");
-                const QString filter = fileFilter_.isEmpty() ? all : fileFilter_ + QStringLiteral(";;") + all;
-                const QString chosen = file ? QFileDialog::getOpenFileName(this, what, now, filter)
-                                            : QFileDialog::getExistingDirectory(this, what, now);
-                if (!chosen.isEmpty()) Q_EMIT edited(row_.path, json::value(chosen.toStdString()), false);
-            });
-            line->addWidget(browse);
-        }
-        if (!row.unit.empty()) {
-            auto* unit = new QLabel(QString::fromStdString(row.unit), this);
-            unit->setProperty("muted", true);
-            line->addWidget(unit);
-        }
-        // A path needs the whole width to be read, and so do layers.
-        if (isPath(row.editor) || layers_)
-            grid->addLayout(line, 1, 0, 1, 2);
-        else
-            grid->addLayout(line, 0, 1);
+        line_->addWidget(field_, 1);
+        if (isPath(row.editor)) makeBrowseButton();
+        if (!row.unit.empty())
+            line_->addWidget(styledLabel(QString::fromStdString(row.unit), TextStyle::Caption, this));
     } else if (row.editor == Editor::List || row.editor == Editor::Item) {
         makeListButton();
-        auto* line = new QHBoxLayout;
-        line->addStretch(1);
-        line->addWidget(add_ ? add_ : remove_);
-        grid->addLayout(line, 0, 1);
-        if (row.editor == Editor::Item) label_->setProperty("heading", true);
-    } else {
-        label_->setProperty("heading", true);
     }
-    grid->setColumnStretch(1, 1);
+    note_ = new SettingNote(this);
+    grid_->addWidget(note_, 2, 0, 1, 2);
+}
 
-    saidBox_ = new QWidget(this);
-    auto* saidLine = new QHBoxLayout(saidBox_);
-    saidLine->setContentsMargins(0, 0, 0, 3);
-    saidLine->setSpacing(5);
-    saidIcon_ = new QLabel(saidBox_);
-    saidText_ = new QLabel(saidBox_);
-    saidText_->setWordWrap(true);
-    saidText_->setTextFormat(Qt::PlainText);  // it quotes the user's input, which may look like HTML
-    saidText_->setProperty("problem", true);
-    saidText_->setTextInteractionFlags(Qt::TextSelectableByMouse);
-    saidLine->addWidget(saidIcon_, 0, Qt::AlignTop);
-    saidLine->addWidget(saidText_, 1);
-    saidBox_->hide();
-    grid->addWidget(saidBox_, 2, 0, 1, 2);
-    show(row);
+bool SettingEditor::isHeading() const {
+    return row_.editor == Editor::Heading || row_.editor == Editor::List ||
+           (row_.editor == Editor::Kind && row_.depth == 0);
+}
+
+void SettingEditor::makeBrowseButton() {
+    const bool file = row_.editor == Editor::File;
+    const QString what = file ? tr("Choose a file") : tr("Choose a folder");
+    browse_ = new QToolButton(this);
+    browse_->setFocusPolicy(Qt::StrongFocus);
+    browse_->setProperty("compact", true);
+    browse_->setProperty("framed", true);
+    browse_->setToolTip(what);
+    browse_->setAccessibleName(what);
+    connect(browse_, &QToolButton::clicked, this, [this, file, what] {
+        const QString now = static_cast<QLineEdit*>(field_)->text();
+        const QString all = tr("All files (*)");
+        const QString filter = fileFilter_.isEmpty() ? all : fileFilter_ + QStringLiteral(";;") + all;
+        const QString chosen = file ? QFileDialog::getOpenFileName(this, what, now, filter)
+                                    : QFileDialog::getExistingDirectory(this, what, now);
+        if (!chosen.isEmpty()) Q_EMIT edited(row_.path, json::value(chosen.toStdString()), false);
+    });
+    line_->addWidget(browse_);
 }
 
 void SettingEditor::makeField() {
@@ -155,15 +94,13 @@ void SettingEditor::makeField() {
         case Editor::Item:
             return;
         case Editor::Text:
-            return makeText(false);
         case Editor::Folder:
         case Editor::File:
-            return makeText(true);
         case Editor::Integers:
         case Editor::Pairs:
-            return makeText(false);
+            return makeText();
         case Editor::Texts:
-            if (row_.path != "model.layers") return makeText(false);
+            if (row_.path != "model.layers") return makeText();
             field_ = layers_ = new LayerList(this);
             connect(layers_, &LayerList::edited, this, &SettingEditor::edited);
             connect(layers_, &LayerList::finishedTyping, this, &SettingEditor::finishedTyping);
@@ -191,18 +128,19 @@ void SettingEditor::makeField() {
 
 void SettingEditor::makeNumber(bool whole, bool optional) {
     auto* edit = new NumberEdit({row_.low, row_.high, whole}, this);
-    if (optional) edit->setPlaceholder(tr("not set"));
+    if (optional) edit->setPlaceholder(tr("Not set"));
     connect(edit, &NumberEdit::edited, this,
-            [this](const QString& text) { Q_EMIT edited(row_.path, meaningOf(text), true); });
+            [this](const QString& text) { Q_EMIT edited(row_.path, valueOfText(row_, text), true); });
     connect(edit, &NumberEdit::editingFinished, this, &SettingEditor::finishedTyping);
     field_ = edit;
 }
 
-void SettingEditor::makeText(bool path) {
+void SettingEditor::makeText() {
     auto* edit = new QLineEdit(this);
-    if (path) edit->setPlaceholderText(row_.editor == Editor::File ? tr("file") : tr("folder"));
+    if (isPath(row_.editor))
+        edit->setPlaceholderText(row_.editor == Editor::File ? tr("No file") : tr("No folder"));
     connect(edit, &QLineEdit::textEdited, this,
-            [this](const QString& text) { Q_EMIT edited(row_.path, meaningOf(text), true); });
+            [this](const QString& text) { Q_EMIT edited(row_.path, valueOfText(row_, text), true); });
     connect(edit, &QLineEdit::editingFinished, this, &SettingEditor::finishedTyping);
     field_ = edit;
 }
@@ -213,8 +151,9 @@ void SettingEditor::makeChoice() {
     // Else the longest choice would decide the width of the whole form.
     box->setSizeAdjustPolicy(QComboBox::AdjustToMinimumContentsLengthWithIcon);
     box->setMinimumContentsLength(8);
+    box->setMaxVisibleItems(static_cast<int>(row_.choices.size()));
     for (const std::string& choice : row_.choices)
-        box->addItem(wordOf(choice), QString::fromStdString(choice));
+        box->addItem(optionLabel(row_.path, choice), QString::fromStdString(choice));
     connect(box, &QComboBox::activated, this, [this, box](int index) {
         Q_EMIT edited(row_.path, json::value(box->itemData(index).toString().toStdString()), false);
     });
@@ -228,7 +167,9 @@ void SettingEditor::makeListButton() {
     const QString name = QString::fromStdString(row_.label);
     auto* button = new QToolButton(this);
     button->setText(item ? tr("Remove") : tr("Add"));
-    button->setProperty("framed", true);
+    button->setProperty("kind", "link");
+    line_->addStretch(1);
+    line_->addWidget(button);
     button->setToolTip(item ? tr("Remove %1").arg(name) : tr("Add to %1").arg(name));
     button->setAccessibleName(button->toolTip());
     button->setFocusPolicy(Qt::StrongFocus);
@@ -241,119 +182,109 @@ void SettingEditor::makeListButton() {
     });
 }
 
-json::value SettingEditor::meaningOf(const QString& text) const {
-    switch (row_.editor) {
-        case Editor::OptionalInteger:
-        case Editor::OptionalReal:
-            if (text.trimmed().isEmpty()) return {};
-            return numberOf(text.toStdString(), row_.editor == Editor::OptionalInteger);
-        case Editor::Integer:
-        case Editor::Real:
-            return numberOf(text.toStdString(), row_.editor == Editor::Integer);
-        case Editor::Integers: {
-            json::array items;
-            for (const std::string& entry : typedList(text.toStdString()))
-                items.push_back(numberOf(entry, true));
-            return items;
-        }
-        case Editor::Texts: {
-            json::array items;
-            for (const std::string& entry : typedTexts(text.toStdString()))
-                if (!entry.empty()) items.emplace_back(entry);
-            return items;
-        }
-        case Editor::Pairs: {
-            json::array items;
-            for (const std::string& entry : typedList(text.toStdString())) {
-                json::array pair;
-                for (const QString& number : QString::fromStdString(entry).split('-'))
-                    pair.push_back(numberOf(number.toStdString(), true));
-                items.push_back(std::move(pair));
-            }
-            return items;
-        }
-        default:
-            return json::value(text.toStdString());
-    }
-}
-
 bool SettingEditor::fits(const FormRow& row) const {
     return row.editor == row_.editor && row.path == row_.path && row.choices == row_.choices &&
-           row.depth == row_.depth;
+           row.help == row_.help;
 }
 
-void SettingEditor::show(const FormRow& row) {
-    row_.value = row.value;
-    const QString text = fieldText(row.value);
+void SettingEditor::present(const ShownRow& shown) {
+    showValue(shown);
+    problem_ = shown.problem;
+    doubt_ = shown.doubt;
+    inactiveReason_ = shown.inactiveReason;
+    setEnabledControls(inactiveReason_.isEmpty());
+    const QString note = !problem_.isEmpty()          ? problem_
+                         : !inactiveReason_.isEmpty() ? inactiveReason_
+                                                      : doubt_;
+    if (note_) {
+        using Kind = SettingNote::Kind;
+        note_->present(shown.repeatsReason ? QString() : note, !problem_.isEmpty()         ? Kind::Problem
+                                                               : inactiveReason_.isEmpty() ? Kind::Doubt
+                                                                                           : Kind::Reason);
+    }
+    if (QWidget* control = field()) {
+        if (control->property("fault").toBool() == problem_.isEmpty())
+            restyle(*control, "fault", !problem_.isEmpty());
+        control->setAccessibleDescription(note.isEmpty() ? QString::fromStdString(row_.help) : note);
+    }
+    setToolTip(note.isEmpty() ? QString::fromStdString(row_.help) : plainTip(note));
+}
+
+bool SettingEditor::event(QEvent* event) {
+    if (event->type() != QEvent::ToolTip || toolTip() != QString::fromStdString(row_.help))
+        return QWidget::event(event);
+    QString tip = inFormLabels(toolTip(), row_.path) + '.';
+    if (!row_.allowed.empty()) tip += tr("\nAllowed: %1").arg(QString::fromStdString(row_.allowed));
+    tip += tr("\nIn settings files: %1").arg(QString::fromStdString(row_.path));
+    QToolTip::showText(static_cast<QHelpEvent*>(event)->globalPos(),
+                       Qt::convertFromPlainText(tip, Qt::WhiteSpaceNormal), this);
+    return true;
+}
+
+void SettingEditor::setEnabledControls(bool on) {
+    for (QWidget* child : findChildren<QWidget*>(Qt::FindDirectChildrenOnly))
+        if (child != note_ && child->testAttribute(Qt::WA_ForceDisabled) == on) child->setEnabled(on);
+}
+
+void SettingEditor::showValue(const ShownRow& shown) {
+    const json::value& value = shown.row.value;
+    const QString text = fieldText(value);
     if (auto* number = qobject_cast<NumberEdit*>(field_)) {
-        if (meaningOf(number->typed()) != row.value) number->setTyped(text);
+        if (valueOfText(row_, number->typed()) != value) number->setTyped(text);
     } else if (auto* edit = qobject_cast<QLineEdit*>(field_)) {
-        if (meaningOf(edit->text()) != row.value) {
+        if (valueOfText(row_, edit->text()) != value) {
             edit->setText(text);
-            edit->setCursorPosition(0);
+            if (!isPath(row_.editor)) edit->setCursorPosition(0);  // the end of a path says most
         }
+        if (!shown.placeholder.isEmpty()) edit->setPlaceholderText(shown.placeholder);
         if (isPath(row_.editor)) edit->setToolTip(plainTip(text));
     } else if (auto* box = qobject_cast<QComboBox*>(field_)) {
         box->setCurrentIndex(box->findData(text));
     } else if (auto* check = qobject_cast<QCheckBox*>(field_)) {
-        check->setChecked(row.value.is_bool() && row.value.as_bool());
-    } else if (row_.editor == Editor::List) {
-        const auto count = row.value.is_int64() ? row.value.as_int64() : 0;
-        label_->setText(tr("%1 (%2)").arg(QString::fromStdString(row_.label)).arg(count));
+        check->setChecked(value == true);
     }
-}
-
-void SettingEditor::say(const QString& words, bool isWrong) {
-    isWrong_ = isWrong && !words.isEmpty();
-    saidText_->setText(words);
-    saidBox_->setVisible(!words.isEmpty());
-    if (!words.isEmpty() && isWrong_ != marksWrong_) {
-        marksWrong_ = isWrong_;
-        restyle(*saidText_, "problem", isWrong_);
-        showIcon();
-    }
-    if (!field_) return;
-    restyle(*field_, "fault", isWrong_);
-    field_->setAccessibleDescription(words.isEmpty() ? QString::fromStdString(row_.help) : words);
-}
-
-void SettingEditor::showIcon() {
-    saidIcon_->setPixmap(
-        (marksWrong_ ? icon(QStringLiteral("error"), wrong_) : icon(QStringLiteral("warning"), doubtful_))
-            .pixmap(14, 14));
 }
 
 std::vector<QWidget*> SettingEditor::tabOrder() const {
     if (layers_) return layers_->tabOrder();
-    std::vector<QWidget*> order;
-    for (QWidget* one : {field_, static_cast<QWidget*>(browse_), static_cast<QWidget*>(remove_),
-                         static_cast<QWidget*>(add_)}) {
-        if (one) order.push_back(one);
-    }
+    std::vector<QWidget*> order{field_, browse_, remove_, add_};
+    std::erase(order, nullptr);
     return order;
 }
 
-QWidget* SettingEditor::label() const {
-    return label_;
-}
-
-QString SettingEditor::said() const {
-    return saidText_->text();
+bool SettingEditor::needsFullWidth(const Theme& theme) const {
+    if (row_.editor == Editor::Kind || row_.editor == Editor::Heading || layers_ ||
+        qobject_cast<QLineEdit*>(field_))
+        return true;
+    const QFontMetrics metrics(bodyFont(theme));
+    constexpr int kComboFrame = 30;  // padding and arrow
+    return std::ranges::any_of(row_.choices, [&](const std::string& choice) {
+        return metrics.horizontalAdvance(optionLabel(row_.path, choice)) + kComboFrame >
+               kFieldEms * theme.fontPixels;
+    });
 }
 
 void SettingEditor::setTheme(const Theme& theme) {
-    const int indent = kIndent * std::max(0, row_.depth - 1);
-    // Else the preferred width of one field would push the right edge of all out of the form.
+    if (!grid_) return;
+    // Otherwise the preferred width of one field would push all rows out of the form.
     if (field_ && row_.editor != Editor::Boolean) {
         field_->setSizePolicy(QSizePolicy::Ignored, field_->sizePolicy().verticalPolicy());
-        field_->setMinimumWidth(static_cast<int>(kFieldEms * theme.fontPixels));
+        field_->setMinimumWidth(static_cast<int>(kMinFieldEms * theme.fontPixels));
     }
     if (layers_) layers_->setTheme(theme);
-    if (row_.editor != Editor::Heading)
-        label_->setFixedWidth(static_cast<int>(kLabelEms * theme.fontPixels) - indent - leftTaken_);
-    wrong_ = theme.fault;
-    doubtful_ = theme.mutedText;
-    showIcon();
+    note_->setTheme(theme);
+    if (browse_) browse_->setIcon(icon(QStringLiteral("open"), theme.text));
+    const bool stacked = needsFullWidth(theme);
+    grid_->setContentsMargins(0, isHeading() ? theme.space(2) : 0, 0, 0);
+    grid_->removeWidget(label_);
+    grid_->removeItem(line_);
+    line_->setParent(nullptr);
+    grid_->addWidget(label_, 0, 0, 1, stacked ? 2 : 1);
+    grid_->addLayout(line_, stacked ? 1 : 0, stacked ? 0 : 1, 1, stacked ? 2 : 1);
+    const int column = static_cast<int>(kLabelEms * theme.fontPixels);
+    label_->setWordWrap(field_ != nullptr);
+    label_->setMinimumWidth(field_ && !stacked ? column : 0);
+    label_->setMaximumWidth(field_ && !stacked ? column : QWIDGETSIZE_MAX);
 }
 
 }  // namespace rondo::ui

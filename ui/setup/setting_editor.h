@@ -1,49 +1,53 @@
 #pragma once
 
-#include <QWidget>
+#include <QLabel>
 #include <vector>
 
-#include "engine/settings/form.h"
 #include "ui/draw/theme.h"
+#include "ui/setup/field_text.h"
+#include "ui/setup/form_state.h"
 
-class QLabel;
+class QGridLayout;
+class QHBoxLayout;
 class QToolButton;
 
 namespace rondo::ui {
 
 class LayerList;
+class SettingNote;
+class ValueSlider;
 
-/// One row of the form: label, an editor that fits the kind of setting, its unit, and below it what is wrong
-/// with the value, or what speaks against it though it is allowed.
-class SettingEditor final : public QWidget {
+/// One row of the form: a label, a field that suits the setting, its unit, and below them a problem, a doubt
+/// or the reason why the setting is disabled. Call setTheme() before it is shown.
+class SettingEditor : public QWidget {
     Q_OBJECT
   public:
-    /// `leftTaken`: width in pixels that the row has used up left of this editor.
-    SettingEditor(const FormRow& row, int leftTaken, QWidget* parent = nullptr);
+    SettingEditor(const FormRow& row, QWidget* parent);
 
     const std::string& path() const { return row_.path; }
-    /// The same editor can show this row: only the value differs.
+    /// True if this editor can show the row, because only the value differs.
     bool fits(const FormRow& row) const;
-    /// Text that already means this value is left as it was typed.
-    void show(const FormRow& row);
-    void setProblem(const QString& words) { say(words, true); }
-    void setDoubt(const QString& words) { say(words, false); }
-    /// Of a file: which ones its dialog lists at first, "Tables (*.csv *.tsv)".
+    /// Text that already means the row's value is left as it was typed.
+    void present(const ShownRow& shown);
+    void setTheme(const Theme& theme);
+    /// The files that the dialog of a path lists first: "Tables (*.csv *.tsv)".
     void setFileFilter(const QString& filter) { fileFilter_ = filter; }
     const QString& fileFilter() const { return fileFilter_; }
-    /// What stands below the row.
-    QString problem() const { return isWrong_ ? said() : QString(); }
-    QString doubt() const { return isWrong_ ? QString() : said(); }
-    void setTheme(const Theme& theme);
-    QWidget* field() const { return field_; }
-    /// Null for a setting that is no list of layers. It marks the layers that have a problem.
+    QString problem() const { return problem_; }
+    QString doubt() const { return doubt_; }
+    QString inactiveReason() const { return inactiveReason_; }
+
+    /// The widget that takes the keyboard; null for headings, lists and their items.
+    virtual QWidget* field() const { return field_; }
+    /// Null unless the setting is shown as a slider.
+    virtual ValueSlider* slider() const { return nullptr; }
+    /// Null unless the setting is a list of layers.
     LayerList* layers() const { return layers_; }
-    QWidget* label() const;
-    /// The button of a List that adds an item, and that of an Item which removes it.
+    /// The button of a list that adds an item, and the button that removes an item.
     QToolButton* addButton() const { return add_; }
     QToolButton* removeButton() const { return remove_; }
     /// The widgets that Tab stops at, in order.
-    std::vector<QWidget*> tabOrder() const;
+    virtual std::vector<QWidget*> tabOrder() const;
 
   Q_SIGNALS:
     void edited(const std::string& path, const boost::json::value& value, bool typing);
@@ -51,34 +55,33 @@ class SettingEditor final : public QWidget {
     void itemAdded(const std::string& path);
     void itemRemoved(const std::string& path);
 
+  protected:
+    /// For editors that make their own controls. They show their notes as a tooltip.
+    struct Bare {};
+    SettingEditor(const FormRow& row, Bare, QWidget* parent);
+    virtual void showValue(const ShownRow& shown);
+    void makeChoice();
+    bool event(QEvent* event) override;
+
   private:
-    void say(const QString& words, bool isWrong);
-    QString said() const;
-    void showIcon();
+    bool isHeading() const;
+    bool needsFullWidth(const Theme& theme) const;
+    void setEnabledControls(bool on);
     void makeField();
     void makeNumber(bool whole, bool optional);
-    void makeText(bool path);
-    void makeChoice();
+    void makeText();
+    void makeBrowseButton();
     void makeListButton();
-    boost::json::value meaningOf(const QString& text) const;
 
     FormRow row_;
-    int leftTaken_;
-    QLabel* label_;
+    QGridLayout* grid_ = nullptr;
+    QHBoxLayout* line_ = nullptr;  ///< the field with its unit or button
+    QLabel* label_ = nullptr;
     QWidget* field_ = nullptr;
     LayerList* layers_ = nullptr;  ///< the same as field_
-    QWidget* saidBox_;
-    QLabel *saidIcon_, *saidText_;
-    bool isWrong_ = false;
-    bool marksWrong_ = true;   ///< the icon and colour are those of a problem
-    QColor wrong_, doubtful_;  ///< of the icons
+    SettingNote* note_ = nullptr;
     QToolButton *add_ = nullptr, *remove_ = nullptr, *browse_ = nullptr;
-    QString fileFilter_;
+    QString fileFilter_, problem_, doubt_, inactiveReason_;
 };
-
-/// A name from a settings file as the screen shows it: "all_reduce" becomes "all-reduce".
-QString wordOf(std::string_view name);
-/// A value as text for a field.
-QString fieldText(const boost::json::value& value);
 
 }  // namespace rondo::ui

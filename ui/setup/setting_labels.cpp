@@ -16,6 +16,9 @@ namespace rondo::ui {
 
 namespace {
 
+/// Precedes an option that directly follows its setting, until the wording between the two is chosen.
+constexpr QChar kValueMark(u'\1');
+
 using SettingIndex = std::map<std::string, FormRow, std::less<>>;
 
 /// The settings of every kind, by generic path.
@@ -73,7 +76,8 @@ class MessageRewriter {
         if (word == "true" || word == "false")
             if (own_ && own_->editor == FormRow::Editor::Boolean)
                 return word == "true" ? tr("on") : tr("off");
-        if (isCode || followsSetting || introducesOption(before, after))
+        if (followsSetting && offersOption(named_, word)) return kValueMark + optionLabel(named_->path, word);
+        if (isCode || introducesOption(before, after))
             for (const FormRow* row : {named_, own_})
                 if (offersOption(row, word)) return optionLabel(row->path, word);
         return isCode || isAbbreviation(word) ? optionOfAnySetting(word) : std::nullopt;
@@ -141,7 +145,17 @@ QString inFormLabels(const QString& text, std::string_view where) {
         result += text.mid(copied, word.capturedStart() - copied) + *label;
         copied = word.capturedEnd();
     }
-    return result + text.mid(copied);
+    static const QRegularExpression kRequired(QStringLiteral("\\b(with|needs?|use) (“[^”]+”) \1")),
+        kSubject(QStringLiteral("(“[^”]+” )?\1"));
+    result += text.mid(copied);
+    return result.replace(kRequired, QStringLiteral("\\1 \\2 set to ")).remove(kSubject);
+}
+
+QString labelsWithin(std::string_view group) {
+    std::string labels;
+    for (const auto& [path, row] : settingIndex())
+        if (isWithin(path, group)) labels += row.label + ' ';
+    return QString::fromStdString(labels);
 }
 
 QString problemSentence(const Problem& problem) {
@@ -200,7 +214,8 @@ QString adjustmentSentence(const RunSpec& requested, const RunSpec& adjusted) {
     if (!set.isEmpty()) clauses << tr("set %1").arg(joinedWithAnd(set));
     if (!cleared.isEmpty()) clauses << tr("cleared %1").arg(joinedWithAnd(cleared));
     if (!removed.isEmpty()) clauses << tr("removed %1").arg(joinedWithAnd(removed));
-    return clauses.isEmpty() ? QString() : tr("Rondo also %1.").arg(clauses.join(tr(", and ")));
+    if (clauses.size() > 1) clauses.last().prepend(tr("and "));
+    return clauses.isEmpty() ? QString() : tr("Rondo also %1.").arg(clauses.join(QStringLiteral(", ")));
 }
 
 }  // namespace rondo::ui

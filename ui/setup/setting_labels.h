@@ -14,6 +14,9 @@ namespace rondo::ui {
 /// `text` with a label for each path and option. Options without a path are taken as those of `where`.
 QString inFormLabels(const QString& text, std::string_view where);
 
+/// The labels of the settings in a group, of all its kinds.
+QString labelsWithin(std::string_view group);
+
 /// What is wrong, as a sentence to show at the setting: "Expected 1 to 4096, not 0."
 QString problemSentence(const Problem& problem);
 /// The same after the setting's label in `spec`: "Fault 2, Worker: Expected 0 to 3, not 9."

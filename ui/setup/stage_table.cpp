@@ -14,6 +14,8 @@
 #include "ui/draw/outcome_words.h"
 #include "ui/draw/rank_words.h"
 #include "ui/draw/strokes.h"
+#include "ui/setup/field_text.h"
+#include "ui/setup/summary_row.h"
 
 namespace rondo::ui {
 
@@ -64,7 +66,7 @@ std::optional<RunSpec> withCutMoved(const ResolvedRun& run, int stage, int by) {
 namespace {
 
 constexpr int kColumns = 4;
-constexpr double kWidths[kColumns] = {0.33, 0.26, 0.2, 0.21};  ///< of the whole
+constexpr double kWidths[kColumns] = {0.32, 0.19, 0.24, 0.25};  ///< of the whole
 
 }  // namespace
 
@@ -74,8 +76,8 @@ class StageTable::Figures final : public QWidget {
     explicit Figures(StageTable& table) : QWidget(&table), table_(table) {
         setFocusPolicy(Qt::StrongFocus);
         setAccessibleName(StageTable::tr("Stages of the pipeline"));
-        setAccessibleDescription(StageTable::tr(
-            "Up and Down choose a stage, Left and Right let it begin a layer earlier or later"));
+        setAccessibleDescription(
+            StageTable::tr("Up and Down select a stage; Left and Right move its first layer"));
     }
     QSize sizeHint() const override { return {200, lineHeight() * (static_cast<int>(lines()) + 2)}; }
     QSize minimumSizeHint() const override { return {100, sizeHint().height()}; }
@@ -86,8 +88,8 @@ class StageTable::Figures final : public QWidget {
         const Theme& theme = table_.theme_;
         painter.setFont(captionFont(theme));
         painter.setPen(theme.mutedText);
-        const QString heads[] = {StageTable::tr("Stage"), StageTable::tr("Parameters"),
-                                 StageTable::tr("Time"), StageTable::tr("Memory")};
+        const QString heads[] = {StageTable::tr("Stage"), StageTable::tr("Params"), StageTable::tr("Time"),
+                                 StageTable::tr("Memory")};
         for (int column = 0; column < kColumns; ++column) drawCell(painter, 0, column, heads[column]);
         StageRow all;
         const double longest = table_.rows_.empty() ? 0 : slowest().seconds;
@@ -112,7 +114,12 @@ class StageTable::Figures final : public QWidget {
             QFont font = captionFont(theme);
             font.setBold(slow);
             painter.setFont(font);
-            drawRow(painter, line, StageTable::tr("%1  %2").arg(i).arg(row.layers), row);
+            const QString number = QString::number(i);
+            const QString layers = QString(row.layers).replace(QStringLiteral(" … "), QStringLiteral("–"));
+            drawRow(painter, line,
+                    firstThatFits({number + QStringLiteral("  ") + layers, number}, font,
+                                  static_cast<int>(cell(line, 0).width()) - 8),
+                    row);
         }
         painter.setFont(captionFont(theme));
         painter.setPen(theme.mutedText);
@@ -153,14 +160,14 @@ class StageTable::Figures final : public QWidget {
                 static_cast<double>(lineHeight())};
     }
     void drawCell(QPainter& painter, int line, int column, const QString& words) const {
-        const QRectF place = cell(line, column).adjusted(column == 0 ? 6 : 2, 0, -2, 0);
+        const QRectF place = cell(line, column).adjusted(column == 0 ? 6 : -6, 0, -1, 0);
         painter.drawText(place,
                          static_cast<int>(Qt::AlignVCenter | (column == 0 ? Qt::AlignLeft : Qt::AlignRight)),
-                         QFontMetricsF(painter.font()).elidedText(words, Qt::ElideRight, place.width()));
+                         words);
     }
     void drawRow(QPainter& painter, int line, const QString& name, const StageRow& row) const {
         drawCell(painter, line, 0, name);
-        drawCell(painter, line, 1, countText(row.parameters));
+        drawCell(painter, line, 1, shortCountText(row.parameters));
         drawCell(painter, line, 2, durationText(row.seconds));
         drawCell(painter, line, 3, bytesText(row.bytes));
     }
@@ -181,7 +188,7 @@ StageTable::StageTable(QWidget* parent)
     column->setSpacing(4);
     column->addWidget(figures_);
     words_->setWordWrap(true);
-    words_->setProperty("muted", true);
+    words_->setProperty("textStyle", "caption");
     column->addWidget(words_);
     auto* line = new QHBoxLayout;
     line->setSpacing(6);
@@ -191,12 +198,12 @@ StageTable::StageTable(QWidget* parent)
     column->addLayout(line);
     earlier_->setText(tr("Earlier"));
     later_->setText(tr("Later"));
-    earlier_->setToolTip(tr("The chosen stage takes a layer from the one before it (Left)"));
-    later_->setToolTip(tr("The chosen stage gives a layer to the one before it (Right)"));
+    earlier_->setToolTip(tr("Move a layer from the previous stage to the selected one (Left)"));
+    later_->setToolTip(tr("Move a layer from the selected stage to the previous one (Right)"));
     column->addWidget(measure_, 0, Qt::AlignLeft);
     for (QPushButton* button : {earlier_, later_, measure_}) {
         button->setFocusPolicy(Qt::StrongFocus);
-        button->setStyleSheet(QStringLiteral("QPushButton { padding: 1px 10px; }"));  // among lines of text
+        button->setProperty("compact", true);
     }
     connect(earlier_, &QPushButton::clicked, this, [this] { move(-1); });
     connect(later_, &QPushButton::clicked, this, [this] { move(+1); });
@@ -205,10 +212,10 @@ StageTable::StageTable(QWidget* parent)
 }
 
 void StageTable::setMeasuring(bool on) {
-    measure_->setText(on ? tr("Measuring … cancel") : tr("Measure the layers"));
-    measure_->setToolTip(
-        tr("Measures on this computer how long each layer takes for a micro-batch, and enters the "
-           "times under Cluster"));
+    measure_->setText(on ? tr("Cancel profiling") : tr("Profile the layers"));
+    measure_->setToolTip(tr(
+        "Times each layer on this computer for one micro-batch, and enters the results as fixed times under "
+        "Cluster"));
 }
 
 void StageTable::setTheme(const Theme& theme) {
@@ -237,13 +244,13 @@ void StageTable::refresh() {
         if (rows_[place].seconds > rows_[static_cast<std::size_t>(slowest_)].seconds) slowest_ = i;
     }
     if (!valid_)
-        words_->setText(tr("Not up to date: the settings above have a problem."));
+        words_->setText(tr("Not up to date, because the settings have an error."));
     else if (count > 0 && all > 0)
         words_->setText(tr("Stage %1 is the slowest: %2 of the time; an even split would be %3.")
                             .arg(QString::number(slowest_),
                                  percentText(rows_[static_cast<std::size_t>(slowest_)].seconds / all),
                                  percentText(1.0 / count)));
-    begins_->setText(tr("Stage %1 begins").arg(chosen_));
+    begins_->setText(tr("Stage %1 starts").arg(chosen_));
     earlier_->setEnabled(valid_ && withCutMoved(run_, chosen_, -1));
     later_->setEnabled(valid_ && withCutMoved(run_, chosen_, +1));
     figures_->updateGeometry();

@@ -1,10 +1,6 @@
 #pragma once
 
 #include <QAction>
-#include <QCheckBox>
-#include <QComboBox>
-#include <QLabel>
-#include <QLineEdit>
 #include <QMenu>
 #include <QTest>
 #include <QWidget>
@@ -12,6 +8,7 @@
 
 #include "engine/report/sweep.h"
 #include "engine/settings/run_spec_json.h"
+#include "tests/support/window/form_input.h"
 #include "tests/support/window/menu_entries.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/panels/message_bar.h"
@@ -43,25 +40,17 @@ class PresetWindow {
     /// An entry of the Topology menu: choose("Parameter server", "Synchronous").
     void topology(const QString& family, const QString& name) { choose("&Topology", family, name); }
 
-    /// A field of the form, by its label: picks the value in a choice, ticks or unticks ("on", "off"), types
-    /// it elsewhere. `section`: where two have the same label, the key the path of the right one begins with.
+    /// A field of the form, by its label (enterSetting). `section` is the key that its path begins with, for
+    /// labels that occur twice.
     void set(const QString& label, const QString& value, const QString& section = {}) {
-        QWidget* field = fieldOf(label, section);
-        if (auto* choice = qobject_cast<QComboBox*>(field)) {
-            const int place = choice->findText(value);
-            if (place < 0) fail(label + " offers no " + value);
-            choice->setCurrentIndex(place);
-            Q_EMIT choice->activated(place);
-        } else if (auto* box = qobject_cast<QCheckBox*>(field)) {
-            if (box->isChecked() != (value == "on")) box->click();
-        } else {
-            auto* line = qobject_cast<QLineEdit*>(field);
-            if (!line) line = field->findChild<QLineEdit*>();
-            line->setFocus();
-            line->selectAll();
-            QTest::keyClicks(line, value);
+        for (const FormRow& row : window_->document().rows()) {
+            if (!row.applies || row.editor == FormRow::Editor::Heading || row.label != label.toStdString() ||
+                !row.path.starts_with(section.toStdString()))
+                continue;
+            if (!enterSetting(window_->setup(), row.path, value)) fail(label + " does not accept " + value);
+            return;
         }
-        QCoreApplication::processEvents();
+        fail("the form has no " + label);
     }
 
     /// What Run would train.
@@ -100,15 +89,6 @@ class PresetWindow {
             }
         }
         fail(title + " has no " + family + " " + name);
-    }
-    QWidget* fieldOf(const QString& label, const QString& section) const {
-        for (auto* editor : window_->setup().widget()->findChildren<ui::SettingEditor*>()) {
-            const auto* words = qobject_cast<QLabel*>(editor->label());
-            if (editor->field() && words && words->text() == label &&
-                QString::fromStdString(editor->path()).startsWith(section))
-                return editor->field();
-        }
-        fail("the form has no " + label);
     }
 
     WindowFolder folder_;

@@ -1,0 +1,19 @@
+#pragma once
+
+#include <QString>
+#include <boost/json/value.hpp>
+
+#include "engine/settings/form.h"
+
+namespace rondo::ui {
+
+/// "850", "9.6k", "62k", "1.7M"
+QString shortCountText(std::int64_t count);
+
+/// A value as text for a field.
+QString fieldText(const boost::json::value& value);
+/// The value that typed text means for the row's setting. Text that is not such a value stays a string, which
+/// validation then reports.
+boost::json::value valueOfText(const FormRow& row, const QString& text);
+
+}  // namespace rondo::ui

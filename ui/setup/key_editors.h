@@ -1,0 +1,25 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "ui/setup/setting_editor.h"
+#include "ui/setup/strategies.h"
+
+namespace rondo::ui {
+
+/// A control of the front page: the setting, and the label under which it appears there.
+struct KeyControl {
+    std::string path;
+    const char* label;
+};
+
+/// The choice and the sliders that matter most for the run's strategy; three at most.
+std::vector<KeyControl> keyControlsOf(const RunSpec& spec);
+/// A sentence for strategies whose controls leave room for it; otherwise empty.
+QString strategyCaption(Strategy strategy);
+
+/// A compact editor of constant height: a slider for a number, segments for a short choice, else a drop-down.
+SettingEditor* makeKeyEditor(const FormRow& row, const QString& label, QWidget* parent);
+
+}  // namespace rondo::ui

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <QWidget>
+
+#include "ui/draw/theme.h"
+#include "ui/setup/form_sections.h"
+
+class QLineEdit;
+class QToolButton;
+
+namespace rondo::ui {
+
+/// The fixed top of a section's page: a back button with the title, and on All settings the search field.
+class PageHeader final : public QWidget {
+    Q_OBJECT
+  public:
+    explicit PageHeader(QWidget* parent);
+    void setTheme(const Theme& theme);
+    void present(Section section);
+    QToolButton& backButton() const { return *back_; }
+    QLineEdit& searchField() const { return *search_; }
+
+  private:
+    QToolButton* back_;
+    QLineEdit* search_;
+    QAction* searchIcon_;
+};
+
+}  // namespace rondo::ui
