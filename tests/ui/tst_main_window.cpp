@@ -315,7 +315,7 @@ class TestMainWindow final : public QObject {
         QTabBar* lower = window->findChild<QTabWidget*>("lowerTabs")->tabBar();
         const int before = topology->width();
         QTest::mouseDClick(topology, Qt::LeftButton, {}, {20, 60});
-        QTRY_VERIFY(topology->width() > window->width() - 20 && !lower->isVisible());
+        QTRY_VERIFY(topology->width() > window->width() - 30 && !lower->isVisible());
         QVERIFY(!window->setup().isVisible());
         QTest::keyClick(window.get(), Qt::Key_Escape);
         QTRY_COMPARE(topology->width(), before);

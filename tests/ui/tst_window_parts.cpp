@@ -12,6 +12,7 @@
 #include "tests/support/samples/made_events.h"
 #include "tests/support/test_main.h"
 #include "ui/panels/message_bar.h"
+#include "ui/store/focus.h"
 #include "ui/window/last_recording.h"
 #include "ui/window/panel_tabs.h"
 #include "ui/window/settings_files.h"

@@ -78,8 +78,13 @@ QString PresetHint::text() const {
     return name_ == presetName_ ? preset_.hint : QString();
 }
 
+/// A hint for the next run already says what a note would.
+bool PresetHint::showsNote() const {
+    return !note_.isEmpty() && (!forNextRun_ || text().isEmpty());
+}
+
 QStringList PresetHint::wordings() const {
-    if (!note_.isEmpty()) return leadingSentences(note_);
+    if (showsNote()) return leadingSentences(note_);
     if (text().isEmpty()) return leadingSentences(fallback_);
     if (forNextRun_) return leadingSentences(tr("For the next run: %1. %2").arg(preset_.title, text()));
     return leadingSentences(text());
@@ -87,7 +92,7 @@ QStringList PresetHint::wordings() const {
 
 void PresetHint::refresh() {
     compare_->setVisible(!sweep().isEmpty());
-    restyle(*text_, "note", !note_.isEmpty());
+    restyle(*text_, "note", showsNote());
     text_->setWordings(wordings());
 }
 

@@ -41,6 +41,7 @@ class PresetHint final : public QWidget {
     void changed();
 
   private:
+    bool showsNote() const;
     QStringList wordings() const;
     void refresh();
     void showFullText();

@@ -8,6 +8,7 @@
 
 #include "engine/settings/run_inputs.h"
 #include "ui/draw/save_file.h"
+#include "ui/inspector/inspector.h"
 #include "ui/lessons/answer_pane.h"
 #include "ui/lessons/lesson_pane.h"
 #include "ui/lessons/word_finder.h"
@@ -271,6 +272,7 @@ void MainWindow::setTheme(const Theme& chosen) {
     lab_->setTheme(theme);
     edit_->setTheme(theme);
     view_->setTheme(theme);
+    inspector_->setTheme(theme);
 }
 
 void MainWindow::showStatus(const QString& text) {

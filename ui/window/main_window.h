@@ -24,6 +24,7 @@ class EditMenu;
 class Frame;
 class HomePlaces;
 class HostedClass;
+class Inspector;
 class LabPage;
 class LastRecording;
 class LearnMenu;
@@ -158,6 +159,7 @@ class MainWindow final : public QMainWindow {
     Frame* frame_ = nullptr;
     HomePlaces* home_ = nullptr;
     StatusFigures* figures_ = nullptr;
+    Inspector* inspector_ = nullptr;
     EditMenu* edit_ = nullptr;
     ViewMenu* view_ = nullptr;
     std::unique_ptr<TransportKeys> keys_;

@@ -2,6 +2,8 @@
 #include <QStatusBar>
 #include <QTabBar>
 
+#include "ui/charts/bandwidth_view.h"
+#include "ui/inspector/inspector.h"
 #include "ui/panels/comparison_panel.h"
 #include "ui/panels/message_bar.h"
 #include "ui/panels/metrics_card.h"
@@ -10,11 +12,10 @@
 #include "ui/setup/layer_measurement.h"
 #include "ui/setup/setup_form.h"
 #include "ui/timeline/timeline_view.h"
-#include "ui/window/canvas_menu.h"
+#include "ui/topology/topology_view.h"
 #include "ui/window/class_questions.h"
 #include "ui/window/comparison.h"
 #include "ui/window/comparison_files.h"
-#include "ui/window/fault_menu.h"
 #include "ui/window/frame.h"
 #include "ui/window/home_places.h"
 #include "ui/window/hosted_class.h"
@@ -165,10 +166,10 @@ void MainWindow::connectWindow() {
 
 void MainWindow::connectPanels() {
     const auto showError = [this](const QString& why) { messages_->show(Severity::Error, why); };
-    auto* faults = new FaultMenu({store_, focus_, controller_, document_}, this);
-    connect(faults, &FaultMenu::statusMessage, this, &MainWindow::showStatus);
-    connect(faults, &FaultMenu::added, form_, &SetupForm::reveal);
-    new CanvasMenu(*this, *panels_, *faults, document_, focus_);
+    inspector_ = new Inspector({store_, focus_, controller_, document_}, panels_->get<TopologyView>(),
+                               panels_->get<TimelineView>(), panels_->get<BandwidthView>());
+    connect(inspector_, &Inspector::statusMessage, this, &MainWindow::showStatus);
+    connect(inspector_, &Inspector::settingWanted, form_, &SetupForm::reveal);
     for (const Panel& panel : panels_->table())
         if (const auto* compare = qobject_cast<ComparisonPanel*>(panel.widget))
             connect(compare, &ComparisonPanel::exportWanted, pictures_,
