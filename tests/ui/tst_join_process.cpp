@@ -77,9 +77,9 @@ class TestJoinProcess final : public QObject {
         QTest::newRow("sent away") << "removed"
                                    << "the host has sent it away";
         QTest::newRow("killed") << "crash"
-                                << "The program that trains for the class ended (signal 9, killed).";
+                                << "The worker process exited (signal 9, killed).";
         QTest::newRow("failed") << "fail"
-                                << "The program that trains for the class ended (exit code 3). Its last "
+                                << "The worker process exited (exit code 3). Its last "
                                    "output: no space left";
     }
     void refusal_showsTheHostsReason() {
@@ -98,8 +98,7 @@ class TestJoinProcess final : public QObject {
         JoinProcess worker(JoinProcess::Role::Worker, folder_->filePath("nothing-here"));
         worker.join(at("good"));
         QTRY_COMPARE(worker.state(), State::Away);
-        QVERIFY2(worker.whyAway().startsWith("The program that trains for the class ended ("),
-                 qPrintable(worker.whyAway()));
+        QVERIFY2(worker.whyAway().startsWith("The worker process exited ("), qPrintable(worker.whyAway()));
     }
 
     void leaving_endsTheChild() {
