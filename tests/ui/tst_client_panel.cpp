@@ -150,10 +150,11 @@ class TestClientPanel final : public QObject {
         const auto colourIn = [&](int client, int round) {
             return picture.pixelColor(panel_->map().roundBox(client, round).center().toPoint());
         };
+        const QColor aggregated = mixed(Theme::light().communication, Theme::light().panel, 0.25);
         // The first round selects client 13, and the second selects client 7.
-        QCOMPARE(colourIn(13, 0), Theme::light().communication);
+        QCOMPARE(colourIn(13, 0), aggregated);
         QCOMPARE(colourIn(7, 0), Theme::light().raised);
-        QCOMPARE(colourIn(7, 1), Theme::light().communication);
+        QCOMPARE(colourIn(7, 1), aggregated);
         const QRectF bar = panel_->map().samplesBox(13);
         QCOMPARE(picture.pixelColor(QPointF(bar.center().x(), bar.bottom() - 3).toPoint()), classColour(6));
     }

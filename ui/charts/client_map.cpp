@@ -82,11 +82,12 @@ constexpr int kMinMapRows = 8;
 
 /// Aggregated updates fill their cell, rejected ones are hollow, and lost ones are a dash.
 void paintRoundCell(QPainter& painter, const Theme& theme, const QRectF& cell, UpdateFate fate) {
-    if (fate == UpdateFate::Aggregated) return painter.fillRect(cell, theme.communication);
+    if (fate == UpdateFate::Aggregated)
+        return painter.fillRect(cell, mixed(theme.communication, theme.panel, 0.25));
     if (fate != UpdateFate::Rejected)
         return painter.fillRect(boxAround(cell.center(), cell.width(), std::max(1.0, cell.height() / 3)),
                                 theme.fault);
-    painter.fillRect(cell, theme.line);
+    painter.fillRect(cell, mixed(theme.line, theme.panel, 0.3));
     if (std::min(cell.width(), cell.height()) >= 3)
         painter.fillRect(cell.adjusted(1, 1, -1, -1), theme.panel);
 }

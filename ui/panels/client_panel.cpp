@@ -277,10 +277,9 @@ void ClientPanel::sayAll() {
         labels << countedText(withOwnData, tr("1 client keeps its labels private."),
                               tr("%1 clients keep their labels private."));
     if (withOwnData < clients.count())
-        labels << (theme_.sparse ? tr("Label skew: %1")
-                                 : tr("Label skew: %1 (0\u00a0=\u00a0IID, 1\u00a0=\u00a0disjoint)"))
+        labels << (theme_.sparse ? tr("Label skew: %1") : tr("Label skew: %1\n(0 = IID, 1 = disjoint)"))
                       .arg(numberText(clients.divergence(), 0.01));
-    say(labels_, labels.join(QLatin1Char(' ')));
+    say(labels_, theme_.sparse && !trust_->isHidden() ? QString() : labels.join(QLatin1Char('\n')));
     const auto traffic = static_cast<double>(store_.prediction().payloadPerStep());
     say(traffic_,
         traffic > 0 && !theme_.sparse ? tr("Traffic per round: %1").arg(bytesText(traffic)) : QString());

@@ -139,7 +139,9 @@ QPainterPath DeviceGrid::wire(int client, QPointF target) const {
 void paintDevice(QPainter& painter, const Theme& theme, const QRectF& box, const DeviceLook& look) {
     const double bezel = std::max(2.0, 0.13 * box.width());
     const bool lost = look.fate == UpdateFate::DroppedOut || look.fate == UpdateFate::Late;
-    const QColor outline = look.byzantine ? theme.fault : look.fate && !lost ? theme.text : theme.line;
+    const QColor outline = look.byzantine                        ? theme.fault
+                           : look.fate == UpdateFate::Aggregated ? theme.text
+                                                                 : theme.line;
     const double width = look.fate || look.byzantine ? std::clamp(box.width() / 14, 1.6, 2.6) : 1;
     paintRoundedBox(painter, box, 0.2 * box.width(), theme.panel, theme.panel, width);
     paintRoundedBox(painter, box, 0.2 * box.width(), {}, outline, width, lost ? Qt::DotLine : Qt::SolidLine);
@@ -167,7 +169,7 @@ KeyEntry labelKey(const DiagramScene& scene, int labels) {
 }
 
 KeyEntry fateKey(const Theme& theme, UpdateFate fate) {
-    const QStringList names{tr("Selected"), tr("Rejected"), tr("Late"), tr("Dropped out")};
+    const QStringList names{tr("Aggregated"), tr("Rejected"), tr("Late"), tr("Dropped out")};
     const auto swatch = [&theme, fate](QPainter& painter, const QRectF& box) {
         if (fate != UpdateFate::Aggregated)
             return paintFateBadge(painter, theme, box.center(), 0.45 * box.height(), fate);

@@ -6,6 +6,7 @@
 
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/robustness/attacks.h"
+#include "engine/robustness/robust_aggregation.h"
 #include "ui/draw/number_text.h"
 #include "ui/topology/federated_devices.h"
 #include "ui/tr.h"
@@ -13,6 +14,8 @@
 namespace rondo::ui {
 
 namespace {
+
+constexpr double kTrunkLength = 21;  // pixels: room for an arrowhead
 
 class FederatedDiagram final : public Diagram {
   public:
@@ -65,7 +68,12 @@ class FederatedDiagram final : public Diagram {
         if (history().count() == 0)
             return {tr("Each client keeps its own data; its labels appear when the run starts"),
                     tr("Each client keeps its own data")};
-        if (scene_.theme.sparse) return {};
+        if (scene_.theme.sparse) {
+            QStringList parts{tr("Colours: labels"), tr("bold: aggregated")};
+            if (attackers() > 0) parts << tr("diamond: Byzantine");
+            if (rejectsUpdates(scene_.spec().defence)) parts << tr("cross: rejected");
+            return {parts.join(QStringLiteral(" · ")), parts.first()};
+        }
         return {tr("Each device shows the label distribution of its data, which never leaves it"),
                 tr("Each device shows its label distribution")};
     }
@@ -77,10 +85,10 @@ class FederatedDiagram final : public Diagram {
   protected:
     DiagramLayout arrange(const QRectF& whole) override {
         const double unit = scene_.unit();
-        QRectF area = whole;
-        keyRow_ = scene_.hasRun() ? takeKeyRow(area, scene_) : QRectF();
+        QRectF area = whole.adjusted(0.2 * unit, 0.25 * unit, -0.35 * unit, 0);
+        keyRow_ = scene_.hasRun() && !scene_.theme.sparse ? takeKeyRow(area, scene_) : QRectF();
         const double serverHeight = 2.5 * unit,
-                     wires = std::clamp(0.17 * area.height(), 1.6 * unit, 5 * unit);
+                     wires = std::clamp(0.21 * area.height(), 1.9 * unit, 6 * unit);
         grid_ = DeviceGrid::within(area.adjusted(0, serverHeight + wires, 0, 0), clients_,
                                    scene_.theme.sparse ? 0.85 * unit : unit);
         const double top = std::max(area.top(), grid_.origin.y() - 1.6 * wires - serverHeight);
@@ -115,7 +123,7 @@ class FederatedDiagram final : public Diagram {
         return scene_.names().clients && rank && *rank >= 0 && *rank < clients_ ? rank : std::nullopt;
     }
     /// Where the wires merge, just below the server.
-    QPointF junction() const { return {server_.center().x(), server_.bottom() + 0.75 * scene_.unit()}; }
+    QPointF junction() const { return {server_.center().x(), server_.bottom() + kTrunkLength}; }
 
     void paintBottleneck(QPainter& painter) const {
         const std::optional<int> client = slowestClient();
@@ -127,32 +135,33 @@ class FederatedDiagram final : public Diagram {
 
     void paintWires(QPainter& painter, const FederatedRound& round) const {
         const Theme& theme = scene_.theme;
-        const double width = std::ssize(round.results) > 30 ? 1 : theme.lineWidth;
-        const auto stroke = [&](int client, const QColor& colour, Qt::PenStyle style) {
-            const QPainterPath wire = grid_.wire(client, junction());
-            if (isLimitedByLinks()) painter.strokePath(wire, QPen(theme.faultSoft, 4 * width));
-            painter.strokePath(wire, QPen(colour, width, style));
-        };
-        if (round.results.empty())
-            for (int client = 0; client < grid_.columns; ++client) stroke(client, theme.line, Qt::SolidLine);
-        std::set<int> drawn;
+        // The wires of later kinds are drawn on top.
+        std::set<int> idle, rejected, honest, byzantine;
+        for (int client = 0; round.results.empty() && client < grid_.columns; ++client) idle.insert(client);
         for (const ClientReturned& result : round.results) {
             const UpdateFate fate = fateOf(result);
-            const int client = std::min(result.client, grid_.shown);
-            if (fate == UpdateFate::Late || fate == UpdateFate::DroppedOut || !drawn.insert(client).second)
-                continue;
-            const bool alone = client < grid_.shown, rejected = alone && fate == UpdateFate::Rejected;
-            const QColor colour = alone && isAttacker(client) ? theme.fault
-                                  : rejected                  ? theme.line
-                                                              : theme.communication;
-            stroke(client, colour, rejected ? Qt::DashLine : Qt::SolidLine);
-            if (alone && scene_.showsMoment()) paintTransfer(painter, result);
+            if (fate == UpdateFate::Rejected && result.client < grid_.shown) rejected.insert(result.client);
+            if (fate != UpdateFate::Aggregated) continue;
+            (isAttacker(result.client) ? byzantine : honest).insert(std::min(result.client, grid_.shown));
         }
+        const double width = honest.size() > 30 ? 1 : theme.lineWidth;
+        const auto stroke = [&](const std::set<int>& clients, const QPen& pen) {
+            for (const int client : clients) painter.strokePath(grid_.wire(client, junction()), pen);
+        };
+        stroke(idle, QPen(theme.line, 1));
+        stroke(rejected, QPen(theme.line, 1, Qt::DashLine));
+        stroke(honest, QPen(theme.communication, width));
+        stroke(byzantine, QPen(theme.fault, width + 0.5));
         const QColor trunk = isLimitedByLinks() ? theme.fault
-                             : drawn.empty()    ? theme.line
-                                                : theme.communication;
+                             : idle.empty()     ? theme.communication
+                                                : theme.line;
         paintArrow(painter, {{}, junction(), {junction().x(), server_.bottom() + 2}},
-                   {trunk, 1.6 * theme.lineWidth});
+                   {.colour = trunk, .width = 2.5, .halo = isLimitedByLinks()});
+        if (!scene_.showsMoment()) return;
+        for (const ClientReturned& result : round.results)
+            if (honest.contains(result.client) || byzantine.contains(result.client) ||
+                rejected.contains(result.client))
+                paintTransfer(painter, result);
     }
 
     /// The model on its way to the client, or the update on its way back.
@@ -162,7 +171,7 @@ class FederatedDiagram final : public Diagram {
         };
         for (const double along :
              {1 - progress(result.begin, result.received), progress(result.trained, result.stamp.at)})
-            if (along > 0 && along < 1)
+            if (along > 0 && along < 1 && result.client < grid_.shown)
                 paintMessageDot(painter, grid_.wire(result.client, junction()).pointAtPercent(along),
                                 scene_.theme.communication, scene_.theme);
     }
@@ -182,7 +191,7 @@ class FederatedDiagram final : public Diagram {
             attackersInGroup -= attacker ? 1 : 0;
             if (fate || attacker)
                 paintDevice(painter, scene_.theme, grid_.boxOf(client),
-                            {samplesOf(client), fate, attacker, !fate || fate == UpdateFate::DroppedOut});
+                            {samplesOf(client), fate, attacker, fate != UpdateFate::Aggregated});
         }
         if (grid_.group.isEmpty()) return;
         QStringList wordings{countedText(clients_ - grid_.shown, tr("1 more client"), tr("%1 more clients"))};

@@ -24,7 +24,7 @@ class GossipDiagram final : public Diagram {
     explicit GossipDiagram(const DiagramScene& scene)
         : Diagram(scene),
           algorithm_(std::get<GossipAlgorithm>(scene.spec().algorithm)),
-          graph_(algorithm_, scene.workers()) {
+          graph_(algorithm_, presentWorkers()) {
         if (scene.hasRun())
             eigenvalue_ = scene.run().prediction().secondEigenvalue;
         else if (!scene.thumbnail)
@@ -53,13 +53,13 @@ class GossipDiagram final : public Diagram {
     }
 
     QStringList title() const override {
-        const QString workers = countedText(scene_.workers(), tr("1 worker"), tr("%1 workers"));
+        const QString workers = countedText(graph_.workers(), tr("1 worker"), tr("%1 workers"));
         return {tr("Gossip on a %1 · %2").arg(graphName(), workers), tr("Gossip · %1").arg(workers),
                 tr("Gossip")};
     }
 
     QStringList status() const override {
-        if (!eigenvalue_ || scene_.workers() < 2) return {};
+        if (!eigenvalue_ || graph_.workers() < 2 || graph_.workers() != scene_.workers()) return {};
         const QString sentence = agreementText(*eigenvalue_, graph_.connected());
         const QString value = sentence.section(QLatin1Char(':'), 0, 0);
         if (!graph_.connected()) return {sentence, tr("Not connected")};
@@ -70,7 +70,7 @@ class GossipDiagram final : public Diagram {
         if (!graph_.showsAllEdges() && !graph_.edges().empty())
             return {tr("Only some of the edges are drawn")};
         const bool drawable = scene_.editable && !isCrowded();
-        const QString drag = tr("Drag between two workers to add or remove an edge");
+        const QString drag = tr("Drag between two workers to add an edge");
         if (!projection())
             return {drawable ? drag : tr("Each worker averages its weights with those of its neighbours")};
         return {tr("Each worker has its own weights; the colours converge as the workers reach consensus"),
@@ -81,12 +81,13 @@ class GossipDiagram final : public Diagram {
 
   protected:
     DiagramLayout arrange(const QRectF& whole) override {
+        if (presentWorkers() != graph_.workers()) graph_ = GossipLayout(algorithm_, presentWorkers());
         QRectF area = whole;
-        keyRow_ = scene_.hasRun() ? takeKeyRow(area, scene_) : QRectF();
+        keyRow_ = scene_.hasRun() && !scene_.theme.sparse ? takeKeyRow(area, scene_) : QRectF();
         placed_ = graph_.fit(area, 1.35 * scene_.unit());
         DiagramLayout layout;
         // Lookups in the layout are linear, so a large graph lists groups at the place of their first worker.
-        layout.nodes = groupIndices(scene_.workers(), kMaxNodes, scene_.outliers());
+        layout.nodes = groupIndices(graph_.workers(), kMaxNodes, scene_.outliers());
         for (DiagramNode& node : layout.nodes) node.box = nodeFor(node.rank).box;
         for (const GossipEdge& edge : graph_.edges()) addLinks(edge, layout.links);
         return layout;
@@ -95,7 +96,12 @@ class GossipDiagram final : public Diagram {
   private:
     static constexpr int kMaxNodes = 256;
 
-    bool isCrowded() const { return placed_.radius < 0.55 * scene_.unit() || scene_.workers() > kMaxNodes; }
+    /// The graph is built anew whenever workers leave or join a run.
+    int presentWorkers() const {
+        if (!scene_.hasRun()) return scene_.workers();
+        return scene_.run().places().workersAt(scene_.focus.cursor().value_or(scene_.run().duration()));
+    }
+    bool isCrowded() const { return placed_.radius < 0.55 * scene_.unit() || graph_.workers() > kMaxNodes; }
 
     DiagramNode nodeFor(int worker) const {
         const QPointF centre = placed_.centres[static_cast<std::size_t>(worker)];
@@ -142,14 +148,17 @@ class GossipDiagram final : public Diagram {
 
     void paintEdges(QPainter& painter, LabelPlacer& labels) const {
         const bool dense = isCrowded() || std::ssize(layout().links) > 2 * std::ssize(layout().nodes) + 8;
+        const bool heads = !dense && std::ranges::all_of(layout().links, [this](const DiagramLink& link) {
+            return !link.twoWay || distanceBetween(link.from, link.to) > 1.3 * scene_.unit();
+        });
         const std::optional<GossipEdge> bridge = graph_.bridge();
         for (const DiagramLink& link : layout().links) {
             ArrowStyle style = arrowStyleOf(scene_, link);
             if (bridge && link.carries({bridge->a, bridge->b}) && !style.cut)
                 style = arrowStyleFor(scene_.theme, std::nullopt, true);
             style.dashed |= !link.twoWay;
-            style.head = !dense && link.twoWay && distanceBetween(link.from, link.to) > 1.6 * scene_.unit();
-            if (dense && !style.halo) style.width = 1;
+            style.head = heads && link.twoWay;
+            if (dense && style.colour != scene_.theme.fault) style.width = 1;
             paintArrow(painter, link, style);
             if (!dense) labels.reserve(link);
         }
@@ -161,8 +170,8 @@ class GossipDiagram final : public Diagram {
             const QColor known = colourOf(worker, weights),
                          colour = known.isValid() ? known : scene_.theme.line;
             // Squares are much faster to fill, and look the same at this density.
-            if (scene_.workers() > kMaxNodes) {
-                painter.fillRect(nodeFor(worker).box.toAlignedRect(), colour);
+            if (graph_.workers() > kMaxNodes) {
+                painter.fillRect(nodeFor(worker).box.toRect(), colour);
                 continue;
             }
             painter.setBrush(colour);
@@ -178,7 +187,7 @@ class GossipDiagram final : public Diagram {
         if (!link) return;
         const QRectF anchor = boxAround(link->at(0.5), 0, 2.4 * placed_.radius);
         labels.paint(painter, scene_.theme,
-                     {{tr("Only bridge"), tr("Bridge")}, anchor, DiagramLabel{}.sides, LabelTone::Alert});
+                     {{tr("Single bridge"), tr("Bridge")}, anchor, DiagramLabel{}.sides, LabelTone::Alert});
     }
 
     void paintColourKey(QPainter& painter, LabelPlacer& labels) const {
@@ -201,7 +210,7 @@ class GossipDiagram final : public Diagram {
     }
 
     const GossipAlgorithm algorithm_;
-    const GossipLayout graph_;
+    GossipLayout graph_;
     std::optional<double> eigenvalue_;
     GossipLayout::Placed placed_;
     QRectF keyRow_;

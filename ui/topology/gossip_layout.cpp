@@ -11,7 +11,7 @@ namespace {
 
 constexpr int kMaxRelaxedNodes = 64;  // larger hand-drawn graphs are put on a circle
 constexpr int kRelaxRounds = 80;
-constexpr int kCompleteGraphSample = 24;
+constexpr int kMaxCompleteGraph = 20, kCompleteGraphSample = 12;
 constexpr double kMaxGraphStretch = 1.3;
 
 double gapBetween(QPointF a, QPointF b) {
@@ -127,9 +127,10 @@ std::vector<QPointF> scaledInto(std::vector<QPointF> points, const QRectF& area)
     return points;
 }
 
-double closestGap(const std::vector<QPointF>& points) {
-    // In the regular shapes that large graphs have, consecutive nodes are the closest.
-    const std::size_t reach = points.size() <= kMaxRelaxedNodes ? points.size() : 1;
+double closestGap(const std::vector<QPointF>& points, int columns) {
+    // In the regular shapes that large graphs have, only nodes with similar numbers are close.
+    const std::size_t reach =
+        points.size() <= kMaxRelaxedNodes ? points.size() : static_cast<std::size_t>(std::max(1, columns));
     double closest = std::numeric_limits<double>::infinity();
     for (std::size_t i = 0; i < points.size(); ++i)
         for (std::size_t j = i + 1; j < points.size() && j <= i + reach; ++j)
@@ -142,7 +143,7 @@ double closestGap(const std::vector<QPointF>& points) {
 GossipLayout::GossipLayout(const GossipAlgorithm& algorithm, int workers)
     : kind_(algorithm.graph), workers_(std::max(1, workers)) {
     if (kind_ == GraphKind::Full) {
-        const int shown = std::min(workers_, kCompleteGraphSample);
+        const int shown = workers_ <= kMaxCompleteGraph ? workers_ : kCompleteGraphSample;
         for (int a = 0; a < shown; ++a)
             for (int b = a + 1; b < shown; ++b)
                 edges_.push_back({a * workers_ / shown, b * workers_ / shown});
@@ -194,7 +195,8 @@ GossipLayout::Placed GossipLayout::fit(const QRectF& area, double maxRadius) con
     for (int pass = 0; pass < 2; ++pass) {
         const double margin = placed.radius * (kind_ == GraphKind::Torus ? 2.2 : 1.3);
         placed.centres = scaledInto(shape, area.adjusted(margin, margin, -margin, -margin));
-        const double fitting = closestGap(placed.centres) * (edges_.empty() && !showsAllEdges_ ? 0.42 : 0.34);
+        const double fitting =
+            closestGap(placed.centres, torusColumns_) * (edges_.empty() && !showsAllEdges_ ? 0.42 : 0.34);
         // The nodes of a crowded circle merge into a band, which still shows their colours.
         placed.radius = std::clamp(fitting, inRows ? 0 : maxRadius / 4, maxRadius);
     }

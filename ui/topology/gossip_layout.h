@@ -26,6 +26,7 @@ class GossipLayout {
 
     GossipLayout(const GossipAlgorithm& algorithm, int workers);
 
+    int workers() const { return workers_; }
     const std::vector<GossipEdge>& edges() const { return edges_; }
     bool showsAllEdges() const { return showsAllEdges_; }
     bool connected() const { return connected_; }

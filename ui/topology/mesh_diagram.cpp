@@ -36,6 +36,7 @@ class MeshDiagram final : public Diagram {
     }
 
     void paintLive(QPainter& painter, LabelPlacer& labels) const override {
+        const std::optional<Axis> limiting = limitingAxis();
         for (const DiagramLink& link : layout().links) {
             const ArrowStyle measured = arrowStyleOf(scene_, link);
             ArrowStyle style = styleOf(axisOf(link.link));
@@ -43,6 +44,8 @@ class MeshDiagram final : public Diagram {
             if (measured.colour == scene_.theme.fault &&
                 (scene_.bottleneck.rank || scene_.faultOf(link.link)))
                 style = measured;
+            else if (limiting == axisOf(link.link))
+                style.halo = true;
             style.head &= distanceBetween(link.from, link.to) > 1.2 * scene_.unit();
             paintArrow(painter, link, style);
             labels.reserve(link);
@@ -82,7 +85,7 @@ class MeshDiagram final : public Diagram {
     DiagramLayout arrange(const QRectF& whole) override {
         const double unit = scene_.unit();
         QRectF area = whole;
-        keyRow_ = takeKeyRow(area, scene_);
+        keyRow_ = isTensorOnly() && scene_.theme.sparse ? QRectF() : takeKeyRow(area, scene_);
         const bool labelled = !scene_.thumbnail && !isTensorOnly();
         headers_ = {labelled && mesh_.data > 1 ? 5.2 * unit : 0,
                     labelled ? (hasLayerLine() ? 2.4 : 1.4) * unit : 0};
@@ -92,14 +95,18 @@ class MeshDiagram final : public Diagram {
                    rows = static_cast<double>(replicas_.size());
         const auto ranks = static_cast<double>(tensor_.size());
         const double perRank =
-            std::min(area.width() / columns / (ranks + 0.35), (isTensorOnly() ? 10 : 7) * unit);
+            std::min(area.width() / columns / (ranks + 0.35), (isTensorOnly() ? 13 : 7) * unit);
         cell_ = {perRank * (ranks + 0.35), std::min(area.height() / rows, 8 * unit)};
         radius_ = std::min({0.3 * perRank, 0.24 * cell_.height(), 1.4 * unit});
         rankStep_ = perRank;
         grid_ = boxAround(area.center(), columns * cell_.width(), rows * cell_.height());
         if (isTensorOnly()) {
-            const double height = std::clamp(area.height() - 2 * radius_ - 5 * unit, 0.0, 7 * unit);
-            const double top = area.center().y() - (height + 2 * radius_ + 4.6 * unit) / 2 + 1.3 * unit;
+            const double labels = scene_.thumbnail   ? 1
+                                  : mesh_.tensor > 2 ? 5
+                                                     : 3.9;  // in units, around the nodes
+            const double height = std::clamp(area.height() - 2 * radius_ - labels * unit, 0.0, 8 * unit);
+            const double top = area.center().y() - (height + 2 * radius_ + labels * unit) / 2 +
+                               (scene_.thumbnail ? 0 : 1.5 * unit);
             slices_ = QRectF(grid_.left(), top, grid_.width(), height);
             grid_.moveCenter({grid_.center().x(), slices_.bottom() + 0.8 * unit + radius_});
         }
@@ -118,6 +125,20 @@ class MeshDiagram final : public Diagram {
     Axis axisOf(LinkId link) const {
         const MeshPlace from = placeOf(mesh_, Rank{link.from}), to = placeOf(mesh_, Rank{link.to});
         return from.data != to.data ? Axis::Data : from.stage != to.stage ? Axis::Pipeline : Axis::Tensor;
+    }
+
+    /// The axis with the busiest link, if communication in general is the bottleneck.
+    std::optional<Axis> limitingAxis() const {
+        if (scene_.bottleneck.rank) return {};
+        std::optional<Axis> axis;
+        double busiest = 0;
+        for (const DiagramLink& link : layout().links) {
+            const double busy = utilisationOf(scene_, link).value_or(0);
+            if (busy <= busiest || !scene_.isBottleneck(link.link)) continue;
+            busiest = busy;
+            axis = axisOf(link.link);
+        }
+        return axis;
     }
 
     ArrowStyle styleOf(Axis axis) const {

@@ -1,5 +1,6 @@
 #include "ui/topology/pipeline_card.h"
 
+#include <QFontMetricsF>
 #include <algorithm>
 #include <cmath>
 
@@ -18,7 +19,8 @@ StageCard::StageCard(const DiagramScene& scene, const PipelineStages& stages, co
     const auto take = [&](double height, double gap) {
         const QRectF row(rest.topLeft(), QSizeF(rest.width(), height * unit));
         rest.setTop(row.bottom() + gap * unit);
-        return row;
+        // A low card leaves out the rows that it has no room for.
+        return row.bottom() <= node.box.bottom() ? row : QRectF(row.left(), node.box.center().y(), 0, 0);
     };
     const double text = scene.thumbnail ? 0.2 : 1.25;
     name_ = take(text, 0.1);
@@ -28,8 +30,9 @@ StageCard::StageCard(const DiagramScene& scene, const PipelineStages& stages, co
     layers_ = take(1.3 * rows_, 0.3);
     pass_ = take(1.25, 0.15);
     bar_ = take(0.45, 0.45);
+    if (rest.height() < text * unit) return;
     bytes_ = QRectF(rest.left() - pad, rest.bottom() - text * unit, rest.width() + 2 * pad, text * unit);
-    stack_ = QRectF(rest.topLeft(), QPointF(rest.right(), std::max(rest.top(), bytes_.top())));
+    stack_ = QRectF(rest.topLeft(), QPointF(rest.right(), bytes_.top()));
 }
 
 LayerRange StageCard::layersOf(int chunk) const {
@@ -75,22 +78,33 @@ void StageCard::paintStatic(QPainter& painter) const {
 void StageCard::paintLive(QPainter& painter, double tallestStack) const {
     paintNodeMarks(painter, scene_, node_);
     if (!stages_.plan()) return;
-    paintLayers(painter);
-    paintPass(painter);
+    if (!layers_.isEmpty()) paintLayers(painter);
+    if (!bar_.isEmpty()) paintPass(painter);
     paintStack(painter, tallestStack);
+}
+
+QString StageCard::namesOfLayers(LayerRange layers) const {
+    const QString first = stages_.layerName(layers.first);
+    return layers.end - layers.first == 1 ? first : tr("%1–%2").arg(first, stages_.layerName(layers.end - 1));
 }
 
 void StageCard::paintLayers(QPainter& painter) const {
     const Theme& theme = scene_.theme;
     if (chunks() > rows_) {
+        QStringList names;
+        for (int chunk = 0; chunk < chunks(); ++chunk) names << namesOfLayers(layersOf(chunk));
         paintRoundedBox(painter, layers_.adjusted(0, 1.5, 0, -1.5), 4, theme.accentSoft);
-        return paintNodeText(painter, scene_, layers_, {tr("%1 chunks").arg(chunks())}, TextStyle::Caption,
-                             theme.accent);
+        return paintNodeText(painter, scene_, layers_,
+                             {names.join(QStringLiteral(" + ")), tr("%1 chunks").arg(chunks())},
+                             TextStyle::Caption, theme.accent);
     }
     for (int chunk = 0; chunk < chunks(); ++chunk) {
         const LayerRange layers = layersOf(chunk);
-        const int rows = rowsOf(chunk), count = layers.end - layers.first;
+        const int count = layers.end - layers.first;
         const QRectF box = chunkBox(chunk);
+        // If there is no room for names, one chip counts all layers.
+        const double needed = QFontMetricsF(captionFont(theme)).horizontalAdvance(namesOfLayers(layers)) + 2;
+        const int rows = count > rowsOf(chunk) && needed > box.width() ? 1 : rowsOf(chunk);
         for (int row = 0; row < rows; ++row)
             paintChip(painter,
                       {box.left(), box.top() + row * box.height() / rows, box.width(), box.height() / rows},
@@ -101,10 +115,7 @@ void StageCard::paintLayers(QPainter& painter) const {
 void StageCard::paintChip(QPainter& painter, const QRectF& row, LayerRange layers) const {
     const Theme& theme = scene_.theme;
     const int count = layers.end - layers.first;
-    QStringList wordings{stages_.layerName(layers.first)};
-    if (count > 1)
-        wordings = {tr("%1–%2").arg(wordings.first(), stages_.layerName(layers.end - 1)),
-                    tr("%1 layers").arg(count), tr("×%1").arg(count)};
+    QStringList wordings{namesOfLayers(layers), countedText(count, tr("1 layer"), tr("%1 layers"))};
     const bool frozen = stages_.isFrozen(layers.end - 1);
     if (frozen) wordings.prepend(tr("%1 frozen").arg(wordings.first()));
     paintRoundedBox(painter, row.adjusted(0, 1.5, 0, -1.5), 4, frozen ? theme.raised : theme.accentSoft,
@@ -142,9 +153,10 @@ void StageCard::paintPass(QPainter& painter) const {
 }
 
 void StageCard::paintStack(QPainter& painter, double tallestStack) const {
+    if (bytes_.isEmpty()) return;
     const Theme& theme = scene_.theme;
     const PipelineStages::Stored stored = this->stored();
-    const double slot = std::min(0.95 * scene_.unit(), stack_.height() / std::max(1.0, tallestStack));
+    const double slot = std::min(1.3 * scene_.unit(), stack_.height() / std::max(1.0, tallestStack));
     const auto paintLevel = [&](double level, const QColor& colour) {
         // Slabs that would be too thin to count merge into one bar.
         const double slab = slot >= 3.5 ? 1 : std::max(1.0, level), gap = slot >= 3.5 ? 0.18 * slot : 0;

@@ -31,6 +31,7 @@ class StageCard {
     int chunks() const { return stages_.plan() ? stages_.plan()->chunks() : 1; }
     LayerRange layersOf(int chunk) const;
     int rowsOf(int chunk) const;
+    QString namesOfLayers(LayerRange layers) const;
     void paintLayers(QPainter& painter) const;
     void paintChip(QPainter& painter, const QRectF& row, LayerRange layers) const;
     void paintPass(QPainter& painter) const;

@@ -22,16 +22,8 @@ class PipelineDiagram final : public Diagram {
         return false;
     }
 
-    void paintStatic(QPainter& painter, LabelPlacer& labels) const override {
+    void paintStatic(QPainter& painter, LabelPlacer& /*labels*/) const override {
         for (const StageCard& card : cards_) card.paintStatic(painter);
-        const Theme& theme = scene_.theme;
-        const auto slab = [&theme](QPainter& on, const QRectF& box) {
-            paintRoundedBox(on, boxAround(box.center(), box.width(), box.height() / 2), 2, theme.recompute);
-        };
-        paintKey(painter, labels, scene_, keyRow_,
-                 {{tr("Stored activations"), slab},
-                  arrowKey(tr("Forward"), {theme.forward, theme.lineWidth}),
-                  arrowKey(tr("Backward"), {theme.backwardInput, theme.lineWidth})});
     }
 
     void paintLive(QPainter& painter, LabelPlacer& labels) const override {
@@ -41,14 +33,18 @@ class PipelineDiagram final : public Diagram {
         for (const DiagramLink& link : layout().links) paintStageLink(painter, link);
         if (scene_.editable)
             for (const DiagramHandle& handle : layout().handles) paintGrip(painter, handle.box);
+        paintStageKey(painter, labels);
         paintAlerts(painter, labels, scene_, layout());
         for (const DiagramNode& node : layout().nodes)
             if (scene_.bottleneck.rank && scene_.isBottleneck(node.rank))
                 labels.paint(painter, scene_.theme,
                              {{tr("Slowest stage")}, node.box, {LabelSide::Above}, LabelTone::Alert});
         if (!layout().links.empty() && layout().links.back().twoWay)
-            labels.paintBeside(painter, scene_.theme, layout().links.back(), {tr("next chunk")},
-                               LabelTone::Pill);
+            labels.paint(painter, scene_.theme,
+                         {{tr("On to the next chunk")},
+                          boxAround(layout().links.back().at(0.5), 0, 0),
+                          {LabelSide::Centre},
+                          LabelTone::Pill});
     }
 
     QStringList title() const override {
@@ -67,7 +63,7 @@ class PipelineDiagram final : public Diagram {
     }
 
     QStringList legend() const override {
-        if (scene_.theme.sparse) return {};
+        if (scene_.theme.sparse) return {tr("Stacks: stored activations · hatched: idle time")};
         if (scene_.editable && !layout().handles.empty())
             return {tr("Drag a grip onto a layer to move the boundary between two stages")};
         return {tr("A stage stores each micro-batch's activations until its backward pass")};
@@ -89,8 +85,9 @@ class PipelineDiagram final : public Diagram {
     DiagramLayout arrange(const QRectF& whole) override {
         const double unit = scene_.unit();
         QRectF area = whole;
-        keyRow_ = takeKeyRow(area, scene_);
-        area.adjust(0.6 * unit, scene_.thumbnail && !wraps() ? 0 : 1.7 * unit, -0.6 * unit, 0);
+        keyRow_ = scene_.theme.sparse ? QRectF() : takeKeyRow(area, scene_);
+        const bool labelsAbove = wraps() || !(scene_.thumbnail || scene_.theme.sparse);
+        area.adjust(0.6 * unit, (labelsAbove ? 1.7 : 0.35) * unit, -0.6 * unit, 0);
         DiagramLayout layout;
         layout.nodes =
             groupIndices(stageCount(), static_cast<int>(area.width() / (4.4 * unit)), scene_.outliers());
@@ -141,7 +138,7 @@ class PipelineDiagram final : public Diagram {
         layout.links.push_back({{stageCount() - 1, 0},
                                 above(layout.nodes.back()),
                                 above(layout.nodes.front()),
-                                {0, -0.65 * unit},
+                                {0, -0.5 * unit},
                                 true});
     }
 
@@ -180,6 +177,22 @@ class PipelineDiagram final : public Diagram {
             style.colour = forward ? scene_.theme.forward : scene_.theme.backwardInput;
         }
         paintArrow(painter, link, style);
+    }
+
+    void paintStageKey(QPainter& painter, LabelPlacer& labels) const {
+        const Theme& theme = scene_.theme;
+        const bool bubble = scene_.bottleneck.kind == BottleneckKind::Bubble;
+        const auto slab = [&](QPainter& on, const QRectF& box) {
+            paintRoundedBox(on, boxAround(box.center(), box.width(), box.height() / 2), 2, theme.recompute);
+        };
+        const auto idle = [&](QPainter& on, const QRectF& box) {
+            paintBusyBar(on, theme, boxAround(box.center(), box.width(), box.height() / 2), 0, {}, bubble);
+        };
+        paintKey(painter, labels, scene_, keyRow_,
+                 {{tr("Stored activations"), slab},
+                  {bubble ? tr("Pipeline bubble") : tr("Idle"), idle},
+                  arrowKey(tr("Forward"), {theme.forward, theme.lineWidth}),
+                  arrowKey(tr("Backward"), {theme.backwardInput, theme.lineWidth})});
     }
 
     void paintGrip(QPainter& painter, const QRectF& box) const {

@@ -60,6 +60,7 @@ class ServingDiagram final : public Diagram {
         const ServingLoad load = this->load();
         if (load.basis == Basis::Predicted) return {load.busy ? tr("Predicted means") : QString()};
         if (load.basis == Basis::Mean) return {tr("Means over the whole run"), tr("Means")};
+        if (const auto cursor = scene_.focus.cursor()) return {tr("At %1").arg(durationText(*cursor))};
         return {tr("%1 requests served").arg(countText(scene_.run().serving().answered()))};
     }
 
@@ -81,7 +82,7 @@ class ServingDiagram final : public Diagram {
     DiagramLayout arrange(const QRectF& whole) override {
         const double unit = scene_.unit();
         area_ = whole;
-        const QRectF area = scene_.thumbnail ? whole : whole.adjusted(0, 1.6 * unit, 0, -1.6 * unit);
+        const QRectF area = scene_.thumbnail ? whole : whole.adjusted(0, 1.8 * unit, 0, -1.5 * unit);
         const auto xAt = [&](double fraction) { return area.left() + fraction * area.width(); };
         square_ = (xAt(0.41) - xAt(0.15)) / (kQueueColumns + 0.6);
         queue_ =
@@ -180,11 +181,19 @@ class ServingDiagram final : public Diagram {
         return {tr("%1 · %2").arg(name, words_->layersOf(node.rank)), name, range};
     }
 
-    /// Events give the mean utilisation of the replicas that run. A whole run also has that of each worker.
+    /// Events give the mean utilisation of the replicas that run. The report has that of each worker.
     std::optional<double> busyOf(const DiagramNode& node, const ServingLoad& load) const {
-        const TimeSplit shares = scene_.sharesOf(node.rank, node.count);
-        const bool known = shares.compute + shares.transfer + shares.waiting > 0;
-        return known && (load.basis == Basis::Mean || mesh_.cutsModel()) ? shares.compute : load.busy;
+        const std::optional<Report>& report = scene_.run().result();
+        if (load.basis != Basis::Mean || !report || report->seconds <= 0 ||
+            std::ssize(report->phases) < node.rank + node.count) {
+            const double measured = scene_.sharesOf(node.rank, node.count).compute;
+            return mesh_.cutsModel() && measured > 0 ? measured : load.busy;
+        }
+        double seconds = 0;
+        for (int rank = node.rank; node.holds(rank); ++rank)
+            for (const auto& [phase, time] : report->phases[static_cast<std::size_t>(rank)])
+                seconds += computesIn(phase) ? time : 0;
+        return std::min(1.0, seconds / node.count / report->seconds);
     }
 
     void paintServingWorker(QPainter& painter, const DiagramNode& node, const ServingLoad& load) const {
@@ -247,7 +256,7 @@ class ServingDiagram final : public Diagram {
         const DiagramLink out{{}, exit_, {area_.right(), exit_.y()}};
         const auto paintEnd = [&](const DiagramLink& link, const QStringList& name, const QString& detail) {
             paintArrow(painter, link, {theme.communication, 1.4 * theme.lineWidth});
-            const QRectF anchor = boxAround(link.at(0.5), 0, 0.6 * scene_.unit());
+            const QRectF anchor = boxAround(link.at(0.5), 0, 0.8 * scene_.unit());
             labels.paint(painter, theme, {name, anchor, {LabelSide::Above}, LabelTone::Strong});
             if (!detail.isEmpty())
                 labels.paint(painter, theme, {{detail}, anchor, {LabelSide::Below}, LabelTone::Plain});
@@ -260,18 +269,26 @@ class ServingDiagram final : public Diagram {
         const bool bursts = scene_.spec().requests.arrivals == Arrivals::Burst && load.basis != Basis::Moment;
         paintEnd(in, {tr("Requests"), tr("In")},
                  rate(load.requestsPerSecond) + (bursts ? tr("\nwith bursts") : QString()));
+        for (const double along : {0.15, 0.38, 0.61})
+            paintMessageDot(painter, in.at(along), theme.communication, theme);
         paintEnd(out, {tr("Responses"), tr("Out")}, rate(load.responsesPerSecond) + latency);
     }
 
     void paintColumnLabels(QPainter& painter, LabelPlacer& labels, const ServingLoad& load) const {
         const Theme& theme = scene_.theme;
+        const bool pooled = load.basis != Basis::Mean && load.running > 1;
         if (isSaturated(load))
-            labels.paint(painter, theme, {{tr("Saturated")}, column_, {LabelSide::Above}, LabelTone::Alert});
+            labels.paint(
+                painter, theme,
+                {{tr("Saturated")}, column_.adjusted(0, -3, 0, 0), {LabelSide::Above}, LabelTone::Alert});
         else if (load.busy)
             labels.paint(painter, theme,
-                         {{tr("Utilisation")}, column_, {LabelSide::Above}, LabelTone::Muted});
+                         {{pooled ? tr("Mean utilisation") : tr("Utilisation")},
+                          column_.adjusted(0, -5, 0, 0),
+                          {LabelSide::Above},
+                          LabelTone::Muted});
         QStringList facts;
-        if (mesh_.cutsModel()) facts << tr("One model, split");
+        if (mesh_.cutsModel()) facts << tr("One model, split across the workers");
         if (autoscales() && load.basis == Basis::Mean)
             facts
                 << tr("%1 to %2 replicas ran").arg(scene_.run().serving().leastReplicas()).arg(load.running);
@@ -284,7 +301,7 @@ class ServingDiagram final : public Diagram {
         if (facts.isEmpty()) return;
         labels.paint(painter, theme,
                      {{facts.join(QStringLiteral(" · ")), facts.last()},
-                      column_,
+                      column_.adjusted(0, 0, 0, 2),
                       {LabelSide::Below},
                       LabelTone::Plain});
     }
