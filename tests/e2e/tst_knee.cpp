@@ -83,7 +83,7 @@ class TestKnee final : public QObject {
         const auto& points = curves.front().points;
         QVERIFY(points.front().p95 < 25 && points.back().p95 > 10 * points.front().p95);
         const double knee = curves.front().knee()->answered;
-        QVERIFY2(knee > 100 && knee < 190, qPrintable(panel->knee().words()));
+        QVERIFY2(knee > 155 && knee < 195, qPrintable(panel->knee().words()));
         QDir(QCoreApplication::applicationDirPath()).mkpath("screenshots");
         window_->grab().save(QCoreApplication::applicationDirPath() + "/screenshots/knee.png");
         // Two workers carry 200 a second, however many more come.

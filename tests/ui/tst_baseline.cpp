@@ -118,11 +118,11 @@ class tst_baseline : public QObject {
         QTest::newRow("number") << "batch=64"
                                 << "batch size 64";
         QTest::newRow("choice") << "algorithm.collective=tree"
-                                << "collective tree";
+                                << "collective Tree";
         QTest::newRow("another kind") << "algorithm.kind=gossip"
-                                      << "gossip ring";
+                                      << "Gossip (Ring)";
         QTest::newRow("another kind, of some mode") << "algorithm.kind=parameter_server algorithm.mode=async"
-                                                    << "parameter-server async";
+                                                    << "Parameter server (Async)";
         QTest::newRow("optional") << "stop.epochs=3"
                                   << "epochs 3";
         QTest::newRow("several") << "batch=64 seed=2"

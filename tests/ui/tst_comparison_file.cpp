@@ -89,6 +89,43 @@ class TestComparisonFile final : public QObject {
         QCOMPARE(second.run->testAccuracy, std::optional(1.0));
     }
 
+    void storedRunsOfARelease_becomeAnEarlierExperiment() {
+        QDir().mkpath(folder_->path("recordings"));
+        QVERIFY(QFile::copy(RONDO_ROOT "/tests/ui/version-1.rondocmp",
+                            folder_->path("recordings/kept.rondocmp")));
+        auto window = folder_->open(false);
+        QVERIFY(window->kept().entries().empty());
+        QCOMPARE(window->kept().earlier().size(), std::size_t(1));
+        window->kept().showEarlier(0);
+        QCOMPARE(window->kept().entries().size(), std::size_t(2));
+    }
+
+    void fileWithExperiments_isRead() {
+        const auto runs = readComparison(QStringLiteral(RONDO_ROOT "/tests/ui/experiments.rondocmp"));
+        QVERIFY2(runs.ok(), runs.ok() ? "" : runs.error().c_str());
+        KeptRuns restored, opened;
+        restored.restore(*runs);
+        QCOMPARE(restored.entries().size(), std::size_t(1));
+        QCOMPARE(restored.entries()[0].run->backdoor.back().value, 0.75);
+        QCOMPARE(restored.earlier().at(0).name, QString("First"));
+        QCOMPARE(opened.add(*runs), std::optional(std::size_t(2)));
+    }
+
+    void fullExperiment_leavesRoomForTheNext_andAllAreStored() {
+        KeptRuns kept, again;
+        for (int i = 0; kept.room() > 0; ++i) ComparedRun{.steps = 1, .begun = i}.keepIn(kept);
+        QCOMPARE(comparisonBytes(kept.stored())[8], std::byte{1});
+        kept.startExperiment("Next");
+        QCOMPARE((ComparedRun{.steps = 1}.keepIn(kept)), KeptRuns::Answer::Kept);
+        QCOMPARE(comparisonBytes(kept.stored())[8], std::byte{2});
+        QVERIFY(writeComparison(path(), kept.stored()).empty());
+        again.restore(*readComparison(path()));
+        QCOMPARE(again.entries().size(), std::size_t(1));
+        again.showEarlier(0);
+        QCOMPARE(again.entries().size(), KeptRuns::kMost);
+        QCOMPARE(again.earlier().at(0).name, QString("Next"));
+    }
+
     void damagedFile_isRefusedAsAWhole_data() {
         QTest::addColumn<QByteArray>("bytes");
         QTest::addColumn<QString>("why");
@@ -108,7 +145,8 @@ class TestComparisonFile final : public QObject {
         QTest::newRow("cut before a run") << good.left(16) << "run 1 can't be read: the file is cut";
         QTest::newRow("changed") << with(200, '\x7f') << "run 1 can't be read: it was changed";
         QTest::newRow("longer") << good + 'x' << "more bytes follow";
-        QTest::newRow("later version") << with(8, 9) << "format version 9, this program reads version 1";
+        QTest::newRow("later version")
+            << with(8, 9) << "format version 9, but this program reads versions up to 2";
         QTest::newRow("too many runs") << with(13, 1) << "260 runs, at most 64";
         QTest::newRow("length beyond the file") << with(19, '\x7f') << "run 1 can't be read: the file is cut";
     }
@@ -134,17 +172,17 @@ class TestComparisonFile final : public QObject {
         const auto little = [](std::uint32_t v) {
             return std::string{char(v), char(v >> 8), char(v >> 16), char(v >> 24)};
         };
-        // Older files end in front of the figures of pipelines, of privacy, or of serving: two bytes each,
-        // where there are none.
+        // Older files end before the fields of experiments (five bytes if they are empty), or before those of
+        // pipelines, privacy or serving (two bytes each).
         const std::size_t whole = good.size() - 24;
         for (std::size_t size = 0; size < whole; ++size) {
             const std::string fields = good.substr(24, size);
             const auto sum = crc32(0, reinterpret_cast<const Bytef*>(fields.data()), static_cast<uInt>(size));
             folder_->write("runs.rondocmp", good.substr(0, 16) + little(static_cast<std::uint32_t>(size)) +
                                                 little(static_cast<std::uint32_t>(sum)) + fields);
-            QVERIFY2(
-                readComparison(path()).ok() == (size == whole - 2 || size == whole - 4 || size == whole - 6),
-                qPrintable(QString::number(size)));
+            QVERIFY2(readComparison(path()).ok() ==
+                         (size == whole - 5 || size == whole - 7 || size == whole - 9 || size == whole - 11),
+                     qPrintable(QString::number(size)));
         }
     }
 
@@ -155,7 +193,7 @@ class TestComparisonFile final : public QObject {
         fill(crashed->kept());
         // What a crash leaves: the file, although the window was never closed.
         QTRY_COMPARE(folder_->read("recordings/kept.rondocmp").size(),
-                     static_cast<qsizetype>(comparisonBytes(expected.entries()).size()));
+                     static_cast<qsizetype>(comparisonBytes(crashed->kept().stored()).size()));
         crashed.reset();
         auto window = folder_->open(false);
         compare(window->kept(), expected);

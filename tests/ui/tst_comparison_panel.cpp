@@ -38,7 +38,7 @@ class tst_comparison_panel : public QObject {
         QStringList words;
         for (const QLabel* label : panel_->findChildren<QLabel*>())
             if (label->isVisible()) words << label->text();
-        QCOMPARE(words.filter("press K").size(), 1);
+        QCOMPARE(words.filter("Press K").size(), 1);
         for (const char* name : {"Copy", "Export…", "Remove", "Put back"})
             QVERIFY(!button(name)->isEnabled());
         ComparedRun{}.keepIn(*kept_);
@@ -222,6 +222,7 @@ class tst_comparison_panel : public QObject {
         ComparedRun{}.keepIn(*kept_);
         panel_->resize(panel_->minimumSizeHint());
         for (const QToolButton* one : panel_->findChildren<QToolButton*>()) {
+            if (one->isHidden()) continue;
             QVERIFY(panel_->rect().contains(QRect(one->mapTo(panel_.get(), QPoint()), one->size())));
             QVERIFY(one->width() >= one->fontMetrics().horizontalAdvance(one->text()));
         }

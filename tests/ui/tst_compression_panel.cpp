@@ -61,23 +61,23 @@ class tst_compression_panel : public QObject {
     void cleanup() { panel_.reset(); }
 
     void withoutCompression_theTextSaysHowToGetIt() {
-        QVERIFY(says("appear here when gradients are sent in compressed form"));
+        QVERIFY(says("appear here during a run"));
         store_->apply(ComparedRun{}.events());
-        QVERIFY(says("sends its gradients as they are"));
+        QVERIFY(says("sends uncompressed gradients"));
         QVERIFY(!panel_->findChild<ErrorCurve*>()->isVisible());
     }
 
     void ratio_standsBesideThePrediction() {
         store_->apply(compressedEvents({}, false));
-        QVERIFY(says("50.0 times fewer bytes"));
-        QVERIFY(says("Ratio 50.00, predicted 40.00 (+25%)"));
+        QVERIFY(says("50.0× compression"));
+        QVERIFY(says("Measured 50.00×, predicted 40.00× (+25%)"));
         QVERIFY(panel_->findChild<ErrorCurve*>()->isVisible());
     }
 
     void duringTheRun_figuresAreThoseOfWorker0() {
         store_->apply(compressedEvents({}, false));
-        QVERIFY(says("Worker 0 has sent gradients in 2 MB instead of 100 MB so far: 98.0% saved."));
-        QVERIFY(says("59.9% of the gradient's length was left out in the latest step"));
+        QVERIFY(says("Worker 0 has sent 2 MB of gradients instead of 100 MB: 98.0% saved."));
+        QVERIFY(says("Latest compression error: 59.9%"));
     }
 
     void afterTheRun_figuresAreThoseOfTheReport() {
@@ -86,9 +86,9 @@ class tst_compression_panel : public QObject {
             R"({"status": "finished", "compression":
                 {"dense_bytes": 800000000, "encoded_bytes": 1200000, "ratio": 666.7, "error": 0.91}})";
         store_->apply(compressedEvents(run, true));
-        QVERIFY(says("667 times fewer bytes"));
-        QVERIFY(says("All workers together sent gradients in 1.20 MB instead of 800 MB: 99.85% saved."));
-        QVERIFY(says("91.0% of the gradient's length was left out, on average"));
+        QVERIFY(says("667× compression"));
+        QVERIFY(says("The workers sent 1.20 MB of gradients instead of 800 MB: 99.85% saved."));
+        QVERIFY(says("Mean compression error: 91.0%"));
     }
 
     void moreBytesThanBefore_areNoSaving() {
@@ -101,27 +101,27 @@ class tst_compression_panel : public QObject {
 
     void modelledGradients_haveNoErrorAndNoLoss() {
         store_->apply(compressedEvents({}, false, true));
-        QVERIFY(says("50.0 times fewer bytes"));
-        QVERIFY(!says("left out in the latest"));
-        QVERIFY(!says("Effect on loss"));
+        QVERIFY(says("50.0× compression"));
+        QVERIFY(!says("compression error:"));
+        QVERIFY(!says("effect on the loss"));
         QVERIFY(!panel_->findChild<ErrorCurve*>()->isVisible());
     }
 
     void effectOnLoss_needsTheSameRunWithoutCompression() {
         store_->apply(compressedEvents({.height = 4}, false));
-        QVERIFY(says("run the same without compression and keep that run"));
+        QVERIFY(says("also run these settings without compression"));
         ComparedRun{.seed = 2}.keepIn(*kept_);
         ComparedRun{.workers = 8}.keepIn(*kept_);
         QVERIFY(!lossEffect(*store_, *kept_));
-        QVERIFY(says("run the same without compression and keep that run"));
+        QVERIFY(says("also run these settings without compression"));
         ComparedRun{.name = "Another name", .height = 2}.keepIn(*kept_);
         const auto effect = lossEffect(*store_, *kept_);
         QVERIFY(effect);
         QCOMPARE(effect->step, 99);
         QCOMPARE(effect->with, 2 * effect->without);
-        QVERIFY(says("Effect on loss at step 100"));
+        QVERIFY(says("Loss at step 100"));
         QVERIFY(says("(+100%)"));
-        QVERIFY(says("Test accuracy: 100.0%, without 100.0%"));
+        QVERIFY(says("Test accuracy: 100.0%, against 100.0%"));
     }
 
     void effectOnLoss_isThatAtTheLastCommonStep() {
@@ -139,6 +139,13 @@ class tst_compression_panel : public QObject {
         QCOMPARE(*effect->accuracyWithout, 1.0);
     }
 
+    void previousRun_isComparedWithoutBeingKept() {
+        kept_->follow(*store_);
+        store_->apply(ComparedRun{.height = 2}.events());
+        store_->apply(compressedEvents({.height = 4, .begun = 1}, false));
+        QVERIFY(says("(+100%)"));
+    }
+
     void compressedRuns_areNoBaseline() {
         RunStore other;
         other.apply(compressedEvents({}, true));
@@ -150,14 +157,14 @@ class tst_compression_panel : public QObject {
     void divergedLoss_isExplained() {
         ComparedRun{}.keepIn(*kept_);
         store_->apply(compressedEvents({.lostFrom = 95}, false));
-        QVERIFY(says("Effect on loss at step 100: not a number, without compression"));
+        QVERIFY(says("Loss at step 100: not a number, against"));
     }
 
     void hiddenPanel_isUpdatedWhenItIsShown() {
         panel_->hide();
         store_->apply(compressedEvents({}, false));
         panel_->show();
-        QVERIFY(says("50.0 times fewer bytes"));
+        QVERIFY(says("50.0× compression"));
     }
 
   private:

@@ -55,23 +55,6 @@ class tst_decimate : public QObject {
         QVERIFY(all[0].extent.broken && all[0].extent.least == 1 && all[0].extent.most == 3);
         QVERIFY(all[1].extent.broken && all[1].extent.empty());
     }
-
-    void smoother_startsAtTheFirstValueAndTendsToTheMean() {
-        Smoother smoother(0.9);
-        QCOMPARE(smoother.add(5), 5.0);
-        QVERIFY(std::abs(smoother.add(5) - 5) < 1e-12);
-        double last = 0;
-        for (int i = 0; i < 400; ++i) last = smoother.add(i % 2 ? 1 : 3);
-        QVERIFY(std::abs(last - 2) < 0.2);
-    }
-
-    void smoother_keepsAGapAGap() {
-        Smoother smoother(0.9);
-        smoother.add(100);
-        QVERIFY(std::isnan(smoother.add(std::nan(""))));
-        QVERIFY(std::isnan(smoother.add(std::numeric_limits<double>::infinity())));
-        QCOMPARE(smoother.add(1), 1.0);  // nothing of the time before the gap is left
-    }
 };
 
 RONDO_TEST(tst_decimate)

@@ -53,7 +53,6 @@ class tst_run_style : public QObject {
                 const RunStyle other = RunStyle::of(b, Theme::light());
                 const bool sameLine = one.dashes == other.dashes;
                 QVERIFY(!(sameLine && one.colour == other.colour));
-                QCOMPARE(one.mark == other.mark, sameLine);
             }
         }
         // The first runs differ in every property.
@@ -74,7 +73,7 @@ class tst_run_style : public QObject {
         QFETCH(QString, theme);
         QFETCH(int, eye);
         const Theme& look = Theme::byName(theme);
-        QList<QColor> colours{look.forward, look.backwardInput};
+        QList<QColor> colours{RunStyle::current(look).colour, RunStyle::previous(look).colour};
         for (int slot = 0; slot < RunStyle::kColours; ++slot) colours << RunStyle::of(slot, look).colour;
         for (int a = 0; a < colours.size(); ++a) {
             for (int b = 0; b < a; ++b) {

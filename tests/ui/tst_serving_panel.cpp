@@ -4,6 +4,7 @@
 #include <QMouseEvent>
 #include <QPushButton>
 #include <QTest>
+#include <cmath>
 
 #include "engine/data/data_files.h"
 #include "engine/settings/validate.h"
@@ -51,7 +52,7 @@ class tst_serving_panel : public QObject {
     void cleanup() { panel_.reset(); }
 
     void withoutServing_theTextSaysHowToGetIt() {
-        QVERIFY2(panel_->words().contains("Task"), qPrintable(panel_->words()));
+        QVERIFY2(panel_->words().contains("inference serving"), qPrintable(panel_->words()));
         QVERIFY(!panel_->latencies().isVisible());
         panel_->setPreview(ServedRun{}.spec());
         QVERIFY(panel_->latencies().isVisible());  // and with them the button that finds the knee
@@ -59,12 +60,12 @@ class tst_serving_panel : public QObject {
 
     void figures_standBesideTheory() {
         store_->apply(ServedRun{}.events(false));
-        QVERIFY(says("Answers/s: 100 (theory 100)"));
+        QVERIFY(says("Requests/s: 100 (theory 100)"));
         QVERIFY(says("(theory 12.5 ms)"));
-        QVERIFY(says("Busy: 55.0% (theory 50.0%)"));
+        QVERIFY(says("Utilisation: 55.0% (theory 50.0%)"));
         QVERIFY(says("Replicas now: 4"));
         store_->apply(ServedRun{}.events());
-        QVERIFY(says("95% within: 20 ms"));
+        QVERIFY(says("p95 latency: 20 ms"));
     }
 
     void boundsOfTheory_areWrittenAsBounds() {
@@ -79,7 +80,7 @@ class tst_serving_panel : public QObject {
         const auto& marks = panel_->latencies().content().marks;
         QCOMPARE(marks.size(), std::size_t{3});
         QCOMPARE(marks[0].at, 1.0);  // 10 ms
-        QVERIFY(marks[2].words.contains("99%") && marks[2].words.contains("40"));
+        QVERIFY(marks[2].words.contains("p99") && marks[2].words.contains("40"));
     }
 
     void knee_isDrawnFromRunsThatDifferInTheirLoad() {
@@ -97,17 +98,28 @@ class tst_serving_panel : public QObject {
         QVERIFY(panel_->knee().isVisible());
     }
 
-    void knee_isWhereLatencyIsTwiceThatOfLowLoad() {
-        for (const auto& [load, latency] : {std::pair(10.0, 10.0), {50.0, 14.0}, {90.0, 28.0}, {95.0, 99.0}})
-            keep(ServedRun{.perSecond = load, .latencyMs = latency});
+    void knee_isWhereLatencyTakesOff() {
+        // An M/D/1 queue: its latency has doubled at 70% load, where the curve is still flat.
+        for (const double load : {10.0, 30.0, 50.0, 70.0, 80.0, 90.0, 95.0, 99.0})
+            keep(ServedRun{.perSecond = load, .latencyMs = 10 + 5 * load / (100 - load)});
         const auto knee = panel_->knee().curves().front().knee();
         QVERIFY(knee);
-        // 20 is as far from 14 as from 28, over their logarithms.
-        QVERIFY2(std::abs(knee->answered - 70.6) < 0.5, qPrintable(QString::number(knee->answered)));
-        QVERIFY2(panel_->knee().words().startsWith("Knee at 71/s"), qPrintable(panel_->knee().words()));
-        for (const double load : {50.0, 90.0})
-            keep(ServedRun{.perSecond = load, .latencyMs = load * load, .maxBatch = 8});
-        QVERIFY(!panel_->knee().curves().back().knee());  // no run shows what a low load takes
+        QVERIFY2(knee->answered >= 79 && knee->answered <= 91, qPrintable(panel_->knee().words()));
+        QVERIFY(panel_->knee().words().startsWith("Knee at "));
+    }
+
+    void curveThatDoesNotTakeOff_hasNoKnee() {
+        const auto kneeOf = [](double (*latency)(double)) {
+            LoadCurve curve;
+            for (int load = 10; load <= 100; load += 10)
+                curve.points.push_back({1.0 * load, 1.0 * load, 1, latency(load), {}});
+            return curve.knee();
+        };
+        QVERIFY(!kneeOf([](double) { return 10.0; }));
+        QVERIFY(!kneeOf([](double load) { return 10 + load; }));
+        QVERIFY(!kneeOf([](double load) { return std::exp(load / 20); }));  // straight, as it is drawn
+        QVERIFY(!kneeOf([](double load) { return load < 100 ? 10.0 : 15.0; }));
+        QCOMPARE(kneeOf([](double load) { return load < 100 ? 10.0 : 500.0; })->answered, 90.0);
     }
 
     void button_findsTheKnee() {

@@ -24,6 +24,7 @@
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/compared_run.h"
+#include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/draw/save_file.h"
 #include "ui/panels/comparison_panel.h"
@@ -160,7 +161,7 @@ class TestViewPicture final : public QObject {
         const QImage before = window_->centralWidget()->grab().toImage();
         QStringList problems;
         for (const Panel& panel : tabs().table()) {
-            const ViewPicture picture(panel, Focus(), static_cast<PictureUse>(use), "Title");
+            ViewPicture picture(panel, Focus(), static_cast<PictureUse>(use), "Title");
             const QString name =
                 QStringLiteral("%1_%2_%3")
                     .arg(panel.name, run, QString(QTest::currentDataTag()).section(' ', 0, 0));
@@ -172,6 +173,7 @@ class TestViewPicture final : public QObject {
             const auto check = [&](bool fine, const QString& what) {
                 if (!fine) problems << QStringLiteral("%1: %2").arg(panel.name, what);
             };
+            for (const QString& problem : test::textProblems(picture.stage())) check(false, problem);
             const QImage image = QImage::fromData(png, "PNG");
             check(use > 0 || image.size() == QSize(1920, 1080), "size");
             const auto [ink, light] = inkAndLight(image);

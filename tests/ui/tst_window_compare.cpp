@@ -1,6 +1,7 @@
 // Runs kept for comparison, in the window.
 #include <QAction>
 #include <QLabel>
+#include <QMenu>
 #include <QTabWidget>
 #include <QTableView>
 #include <QTest>
@@ -9,7 +10,7 @@
 #include "tests/support/test_main.h"
 #include "tests/support/window/compared_run.h"
 #include "tests/support/window/window_folder.h"
-#include "ui/curves/curve_plot.h"
+#include "ui/curves/curve_canvas.h"
 #include "ui/panels/comparison_panel.h"
 #include "ui/panels/message_bar.h"
 #include "ui/setup/derived_settings.h"
@@ -42,7 +43,7 @@ class TestWindowCompare final : public QObject {
         QTest::keyClick(window_.get(), Qt::Key_K);
         QCOMPARE(window_->kept().entries().size(), std::size_t(1));
         QVERIFY(!keep()->isEnabled());
-        QVERIFY(keep()->toolTip().contains("kept already"));
+        QVERIFY(keep()->toolTip().contains("already kept"));
         QCOMPARE(lowerTabs().value(1), QString("Compare (1)"));
     }
 
@@ -76,9 +77,27 @@ class TestWindowCompare final : public QObject {
 
     void keptCurves_areInThePlot() {
         open(ComparedRun{.begun = 1});
-        const int before = window_->findChild<CurvePlot*>()->plot().graphCount();
         QTest::keyClick(window_.get(), Qt::Key_K);
-        QVERIFY(window_->findChild<CurvePlot*>()->plot().graphCount() > before);
+        open(ComparedRun{.name = "Other", .begun = 2});
+        QCOMPARE(legend(), QStringList({"this run", "Ring"}));
+    }
+
+    void anotherFile_startsAFreshComparison_andLosesNothing() {
+        open(ComparedRun{.lostFrom = 12, .begun = 1});
+        QTest::keyClick(window_.get(), Qt::Key_K);
+        window_->openFile(folder_->write("other.json", toText(ComparedRun{.name = "Other"}.spec())));
+        QVERIFY(window_->kept().entries().empty());
+        QVERIFY(legend().isEmpty());
+
+        window_.reset();
+        window_ = folder_->open(false);
+        window_->restoreSession(false);
+        QVERIFY(window_->kept().entries().empty());
+        QMenu* earlier = window_->findChild<QToolButton*>("earlierExperiments")->menu();
+        Q_EMIT earlier->aboutToShow();
+        QCOMPARE(earlier->actions().size(), 1);
+        earlier->actions().first()->trigger();
+        QCOMPARE(legend(), QStringList("Ring, diverged"));
     }
 
     void baseline_keepsTheRunItIsComparedWith() {
@@ -135,6 +154,7 @@ class TestWindowCompare final : public QObject {
         QTRY_COMPARE(static_cast<int>(window_->store().steps().size()), run.steps);
         QTRY_VERIFY(window_->store().over());
     }
+    QStringList legend() const { return window_->findChild<CurveCanvas*>()->scene().legend.texts(); }
     QAction* action(const QString& name) const {
         for (QAction* one : window_->actions())
             if (one->text() == name) return one;

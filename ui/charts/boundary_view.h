@@ -2,38 +2,65 @@
 
 #include <QImage>
 #include <QWidget>
+#include <memory>
+#include <optional>
+#include <stop_token>
+#include <utility>
 
+#include "ui/charts/data_sample.h"
+#include "ui/draw/side_job.h"
 #include "ui/draw/theme.h"
 #include "ui/setup/class_names.h"
 #include "ui/store/run_store.h"
+#include "ui/store/shown_run.h"
 
 namespace rondo::ui {
 
-/// The training data and what the model makes of it. Points in the plane: a shape for each class, over the
-/// class that the model predicts for every place, in stronger colour where its probability is higher. Images:
-/// some training samples with their labels. Thread: GUI only.
+/// The Data view: the training data of the run, or of the settings before a run. Points in the plane lie over
+/// the model's decision boundary; images have their labels; tables and sequences show their first rows. Data
+/// is read on another thread, and only while the view is visible. Thread: GUI only.
 class BoundaryView final : public QWidget {
     Q_OBJECT
   public:
     BoundaryView(const RunStore& store, ClassNames& names, QWidget* parent = nullptr);
+    ~BoundaryView() override;
     void setTheme(const Theme& theme);
+    void setPreview(const ResolvedRun& next) { shown_.setPreview(next); }
+    void mirror(const BoundaryView& shown);
+    /// Null while the data is being read, and if the run's events have samples.
+    const DataSample* sample() const { return sample_.get(); }
+    /// The square of the decision boundary.
+    QRectF planeArea() const;
     QSize sizeHint() const override { return {300, 300}; }
     QSize minimumSizeHint() const override { return {180, 110}; }
 
   protected:
     void paintEvent(QPaintEvent* event) override;
+    void showEvent(QShowEvent* event) override;
 
   private:
-    void onChanged(const RunStore::Changes& changes);
-    void paintPlane(QPainter& painter) const;
-    void paintSheet(QPainter& painter) const;
-    void makePictures();
+    const RunSpec* shownSpec() const;
+    bool showsRun() const { return store_.hasRun() && !shown_.showsPreview(); }
+    /// From the run's events if they have any, else from the sample; null if neither has images or points.
+    const DataPreview* preview() const;
+    QString className(int label) const;
+    QRectF content() const;
+    bool hasSideColumn() const;
+    void refresh();
+    void requestSample();
+    void paintBoundary(QPainter& painter) const;
+    void paintSideColumn(QPainter& painter, QRectF column, const QString& title, const QString& when) const;
+    void paintTable(QPainter& painter, QRectF area) const;
 
     const RunStore& store_;
     ClassNames& names_;
+    ShownRun shown_;
     Theme theme_ = Theme::light();
     QImage plane_;  ///< one pixel for each cell
-    QImage sheet_;  ///< all preview images in one row
+    std::shared_ptr<const DataSample> sample_;
+    std::optional<std::pair<DataSpec, std::int64_t>> requested_;  ///< the data and its seed
+    std::stop_source stop_;
+    SideJob reader_;
 };
 
 }  // namespace rondo::ui

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "ui/draw/chart_text.h"
 #include "ui/draw/number_text.h"
 
 namespace rondo::ui {
@@ -24,13 +25,17 @@ RunSpec trainingOf(RunSpec spec) {
     return spec;
 }
 
-const KeptRuns::Entry* sameWithout(const RunSpec& spec, const KeptRuns& kept) {
-    const RunSpec wanted = trainingOf(spec);
-    const auto& entries = kept.entries();
-    const auto found = std::find_if(entries.rbegin(), entries.rend(), [&](const KeptRuns::Entry& entry) {
-        return !compressed(entry.run->spec) && trainingOf(entry.run->spec) == wanted;
-    });
-    return found == entries.rend() ? nullptr : &*found;
+/// The previous run or else the latest kept one that differs only in having no compression.
+std::optional<KeptRuns::Entry> sameWithout(const RunStore& store, const KeptRuns& kept) {
+    const RunSpec wanted = trainingOf(store.spec());
+    const auto matches = [&](const KeptRun& run) {
+        return !compressed(run.spec) && trainingOf(run.spec) == wanted;
+    };
+    if (const auto previous = kept.previous(store); previous && matches(*previous))
+        return KeptRuns::Entry{.name = ErrorCurve::tr("the previous run"), .run = previous};
+    for (auto entry = kept.entries().rbegin(); entry != kept.entries().rend(); ++entry)
+        if (matches(*entry->run)) return *entry;
+    return {};
 }
 
 /// The mean of the last few values up to a step. `points` are sorted by step.
@@ -74,7 +79,7 @@ std::optional<CompressionFigures> CompressionFigures::of(const RunStore& store) 
 
 std::optional<LossEffect> lossEffect(const RunStore& store, const KeptRuns& kept) {
     if (!store.hasRun() || !compressed(store.spec()) || store.steps().empty()) return {};
-    const KeptRuns::Entry* other = sameWithout(store.spec(), kept);
+    const auto other = sameWithout(store, kept);
     if (!other || other->run->loss.empty()) return {};
     LossEffect effect;
     effect.other = other->name;
@@ -113,7 +118,7 @@ void ErrorCurve::setTheme(const Theme& theme) {
 PlotFrame ErrorCurve::frame() const {
     const QFontMetricsF metrics(captionFont(theme_));
     PlotFrame frame;
-    const QRectF outer = QRectF(rect()).adjusted(4, theme_.fontPixels + 9, -8, -2);
+    const QRectF outer = QRectF(rect()).adjusted(4, ChartHeader::heightIn(theme_) + 6, -8, -2);
     frame.area = PlotFrame::areaWithin(outer, theme_, metrics.horizontalAdvance(QStringLiteral("100%")) + 14);
     const auto& points = store_.all<CompressionMeasured>();
     if (points.empty()) return frame;
@@ -130,10 +135,10 @@ void ErrorCurve::paintEvent(QPaintEvent*) {
     QPainter painter(this);
     painter.fillRect(rect(), theme_.panel);
     const PlotFrame frame = this->frame();
-    painter.setFont(captionFont(theme_));
-    painter.setPen(theme_.mutedText);
-    painter.drawText(QRectF(8, 4, width() - 16, theme_.fontPixels + 4), Qt::AlignLeft | Qt::AlignVCenter,
-                     tr("Compression error: norm of what worker 0 left out, relative to its gradient"));
+    ChartHeader{{tr("Compression error by step"), tr("Compression error")},
+                {},
+                {tr("relative to the L2 norm of worker 0's gradient"), tr("relative L2 norm")}}
+        .paint(painter, QRectF(8, 4, width() - 24, 0), theme_);
     const auto& points = store_.all<CompressionMeasured>();
     if (points.empty() || frame.area.width() < 20 || frame.area.height() < 20) return;
     frame.paintAxes(
@@ -148,12 +153,11 @@ void ErrorCurve::paintEvent(QPaintEvent*) {
 
     // One column for each pixel: the range of its steps, and a line through their means.
     painter.setRenderHint(QPainter::Antialiasing);
-    QColor band = theme_.backwardInput;
-    band.setAlpha(90);
+    const QColor band = faded(theme_.accent, 70);
     QPolygonF line;
     int gaps = 0;
     const auto finishLine = [&] {
-        painter.setPen(QPen(theme_.backwardInput, theme_.lineWidth));
+        painter.setPen(QPen(theme_.accent, theme_.lineWidth));
         if (line.size() > 1) painter.drawPolyline(line);
         if (line.size() == 1) painter.drawEllipse(line.first(), 1.5, 1.5);
         line.clear();
@@ -181,8 +185,8 @@ void ErrorCurve::paintEvent(QPaintEvent*) {
     }
     finishLine();
     if (gaps == 0) return;
-    painter.setPen(theme_.fault);
-    painter.drawText(frame.area, Qt::AlignTop | Qt::AlignRight, tr("not a number in %1 places").arg(gaps));
+    painter.setPen(theme_.faultText);
+    painter.drawText(frame.area, Qt::AlignTop | Qt::AlignRight, tr("Gaps are steps with NaN."));
 }
 
 }  // namespace rondo::ui

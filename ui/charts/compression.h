@@ -31,11 +31,11 @@ struct LossEffect {
     std::optional<double> accuracyWith, accuracyWithout;  ///< at the latest evaluation of both
     QString other;                                        ///< name of the kept run
 };
-/// Compares with the latest kept run whose settings differ only in compression, name, evaluations or length;
-/// empty when none is kept or they have no step in common.
+/// Compares with the previous run or the latest kept one whose settings differ only in compression, name,
+/// evaluations or length; empty when none is kept or they have no step in common.
 std::optional<LossEffect> lossEffect(const RunStore& store, const KeptRuns& kept);
 
-/// The relative length of what compression left out at each step: a line, with a band where a pixel covers
+/// The relative L2 norm of the compression error at each step: a line, with a band where a pixel covers
 /// several steps. Thread: GUI only.
 class ErrorCurve final : public QWidget {
     Q_OBJECT

@@ -1,5 +1,6 @@
 #include "ui/charts/knee_view.h"
 
+#include <QBoxLayout>
 #include <QHelpEvent>
 #include <QPainter>
 #include <QPolygonF>
@@ -8,9 +9,9 @@
 #include <cmath>
 
 #include "ui/curves/run_style.h"
+#include "ui/draw/chart_text.h"
 #include "ui/draw/controls.h"
 #include "ui/draw/number_text.h"
-#include "ui/draw/strokes.h"
 
 namespace rondo::ui {
 
@@ -23,13 +24,12 @@ double powerOf(double ms) {
     return std::log10(std::max(ms, kLeastLatency));
 }
 
-QString kneeWords(const LoadCurve::Knee& knee, bool explained) {
-    const QString rate = numberText(knee.answered, knee.answered < 10 ? 0.1 : 1);
-    return explained ? KneeView::tr(
-                           "Knee at %1/s: from there on, 95% take\n"
-                           "more than twice as long as at low load")
-                           .arg(rate)
-                     : KneeView::tr("Knee at %1/s").arg(rate);
+QString kneeRate(const LoadCurve::Knee& knee) {
+    return numberText(knee.answered, knee.answered < 10 ? 0.1 : 1) + QStringLiteral("/s");
+}
+
+RunStyle loadCurveStyle(const LoadCurve& curve, const Theme& theme) {
+    return curve.name.isEmpty() ? RunStyle::current(theme) : RunStyle::of(curve.slot, theme);
 }
 
 QPointF pixelOf(const PlotFrame& frame, const LoadCurve::Point& point) {
@@ -41,7 +41,7 @@ QPointF pixelOf(const PlotFrame& frame, const LoadCurve::Point& point) {
 KneeView::KneeView(const RunStore& store, const KeptRuns& kept, QWidget* parent)
     : QWidget(parent), store_(store), kept_(kept) {
     setAttribute(Qt::WA_OpaquePaintEvent);
-    setAccessibleName(tr("Latency over answers a second"));
+    setAccessibleName(tr("Latency against throughput"));
     const auto refresh = [this] {
         curves_ = loadCurves(kept_);
         setAccessibleDescription(words());
@@ -60,6 +60,30 @@ void KneeView::setTheme(const Theme& theme) {
     update();
 }
 
+void KneeView::setButton(QWidget* button) {
+    button_ = button;
+    auto* corner = new QVBoxLayout(this);
+    corner->setContentsMargins(0, 0, 8, 0);
+    corner->addWidget(button, 0, Qt::AlignTop | Qt::AlignRight);
+}
+
+RunLegend KneeView::legend(double width) const {
+    std::vector<RunLegend::Entry> entries;
+    bool theory = false;
+    for (const LoadCurve& curve : curves_) {
+        theory |=
+            std::ranges::any_of(curve.points, [](const auto& point) { return point.theory.has_value(); });
+        if (curve.name.isEmpty()) continue;
+        QStringList names{curve.name};
+        if (const auto knee = curve.knee())
+            names.prepend(tr("%1: knee at %2").arg(curve.name, kneeRate(*knee)));
+        entries.push_back({names, loadCurveStyle(curve, theme_)});
+    }
+    if (theory && !theme_.sparse)
+        entries.push_back({{tr("mean in theory"), tr("theory")}, RunStyle::previous(theme_)});
+    return {entries, width, 3, theme_};
+}
+
 std::optional<LoadCurve::Point> KneeView::present() const {
     return loadPoint(store_.spec(), servingFigures(store_));
 }
@@ -67,14 +91,14 @@ std::optional<LoadCurve::Point> KneeView::present() const {
 PlotFrame KneeView::frame() const {
     const QFontMetricsF metrics(captionFont(theme_));
     PlotFrame frame;
-    const QRectF outer = QRectF(rect()).adjusted(2, theme_.fontPixels + 5, -4, -2);
+    const QRectF outer = QRectF(rect()).adjusted(2, ChartHeader::heightIn(theme_) + 2, -4, -2);
     frame.area =
-        PlotFrame::areaWithin(outer, theme_, metrics.horizontalAdvance(QStringLiteral("000 ms")) + 10);
+        PlotFrame::areaWithin(outer, theme_, metrics.horizontalAdvance(QStringLiteral("500 ms")) + 10);
     frame.yIsPower = true;
     double most = 0, low = HUGE_VAL, high = -HUGE_VAL;
     const auto cover = [&](const LoadCurve::Point& point) {
         most = std::max(most, point.answered);
-        low = std::min({low, powerOf(point.p50), powerOf(point.p95)});
+        low = std::min({low, powerOf(point.theory.value_or(point.p95)), powerOf(point.p95)});
         high = std::max(high, powerOf(point.p95));
     };
     for (const LoadCurve& curve : curves_) std::for_each(curve.points.begin(), curve.points.end(), cover);
@@ -88,19 +112,17 @@ PlotFrame KneeView::frame() const {
 
 void KneeView::paintEvent(QPaintEvent*) {
     QPainter painter(this);
-    paintTitle(painter, rect(), tr("Latency by answers/s: 95% (line), 50% (dots), theory's mean (dashes)"),
-               theme_);
+    painter.fillRect(rect(), theme_.panel);
+    const double right = button_ && button_->isVisible() ? button_->x() : width();
+    ChartHeader{{tr("p95 latency against throughput"), tr("p95 latency by load"), tr("p95 latency")}}.paint(
+        painter, QRectF(8, -theme_.space(1) / 2.0, right - 12, 0), theme_);
     const PlotFrame frame = this->frame();
     if (frame.area.width() < 20 || frame.area.height() < 20) return;
     const auto now = present();
-    if (curves_.empty()) {
-        painter.setFont(bodyFont(theme_));
-        painter.drawText(rect().adjusted(12, theme_.fontPixels + 6, -12, -4),
-                         Qt::AlignCenter | Qt::TextWordWrap,
-                         tr("How latency grows with the load appears here: runs from a tenth of what the "
-                            "workers can carry to a tenth more, in simulated time."));
-        return;
-    }
+    if (curves_.empty())
+        return paintEmptyPlot(painter,
+                              QRectF(QPointF(8, frame.area.top()), QPointF(width() - 8, height() - 4)),
+                              tr("“Find the knee” sweeps the load from 10% to 110% of capacity."), theme_);
     frame.paintAxes(
         painter, theme_,
         [](double perSecond, double step) {
@@ -109,7 +131,9 @@ void KneeView::paintEvent(QPaintEvent*) {
         [](double power, double) { return millisecondsText(std::pow(10, power)); });
     painter.setRenderHint(QPainter::Antialiasing);
     for (const LoadCurve& curve : curves_) paintCurve(painter, frame, curve);
-    for (const LoadCurve& curve : curves_) paintKnee(painter, frame, curve);
+    const RunLegend key = legend(frame.area.width() * 0.75);
+    key.paint(painter, frame.area.topLeft() + QPointF(theme_.space(1), 0), theme_);
+    for (const LoadCurve& curve : curves_) paintKnee(painter, frame, curve, frame.area.top() + key.height());
     if (!now) return;
     painter.setPen(QPen(theme_.accent, 2));
     painter.setBrush(Qt::NoBrush);
@@ -117,51 +141,53 @@ void KneeView::paintEvent(QPaintEvent*) {
 }
 
 void KneeView::paintCurve(QPainter& painter, const PlotFrame& frame, const LoadCurve& curve) const {
-    const RunStyle style = RunStyle::of(curve.slot, theme_);
-    QPolygonF most, half, theory;
+    const RunStyle style = loadCurveStyle(curve, theme_);
+    QPolygonF measured, theory;
     for (const LoadCurve::Point& point : curve.points) {
-        most << pixelOf(frame, point);
-        half << QPointF(most.last().x(), frame.yOf(powerOf(point.p50)));
+        measured << pixelOf(frame, point);
         if (point.theory && powerOf(*point.theory) <= frame.yHigh)
-            theory << QPointF(most.last().x(), frame.yOf(powerOf(*point.theory)));
+            theory << QPointF(measured.last().x(), frame.yOf(powerOf(*point.theory)));
     }
-    painter.setBrush(Qt::NoBrush);
-    painter.setPen(QPen(theme_.mutedText, 1, Qt::DashLine));
-    painter.drawPolyline(theory);
-    painter.setPen(QPen(style.colour, theme_.lineWidth));
-    painter.drawPolyline(most);
-    painter.setBrush(style.colour);
-    for (const QPointF& at : most) painter.drawEllipse(at, 3, 3);
+    painter.setPen(RunStyle::previous(theme_).pen());
+    if (!theme_.sparse) painter.drawPolyline(theory);
+    painter.setPen(style.pen());
+    painter.drawPolyline(measured);
     painter.setPen(Qt::NoPen);
-    for (const QPointF& at : half) painter.drawEllipse(at, 1.7, 1.7);
-    if (curves_.size() < 2 || most.isEmpty()) return;
-    const QFontMetricsF metrics(painter.font());
-    const double wide = metrics.horizontalAdvance(curve.name) + 4;
-    QRectF plate(most.last().x() - wide - 5, most.last().y() - metrics.height() / 2, wide, metrics.height());
-    if (plate.left() < frame.area.left()) plate.moveLeft(most.last().x() + 5);
-    paintPlate(painter, plate, curve.name, theme_);
+    painter.setBrush(style.colour);
+    for (const QPointF& at : measured) painter.drawEllipse(at, style.width + 0.6, style.width + 0.6);
 }
 
-void KneeView::paintKnee(QPainter& painter, const PlotFrame& frame, const LoadCurve& curve) const {
+/// `top`: where the legend ends.
+void KneeView::paintKnee(QPainter& painter, const PlotFrame& frame, const LoadCurve& curve,
+                         double top) const {
     const auto knee = curve.knee();
     if (!knee) return;
     const QPointF at(frame.xOf(knee->answered), frame.yOf(powerOf(knee->p95)));
-    painter.setPen(QPen(theme_.text, 1, Qt::DotLine));
+    painter.setPen(QPen(theme_.fault, 1, Qt::DashLine));
     painter.drawLine(at, {at.x(), frame.area.bottom()});
-    // The curve is lower at the left of its knee.
-    const QString words = kneeWords(*knee, curves_.size() == 1);
-    QRectF plate = QFontMetricsF(painter.font()).boundingRect(QRectF(0, 0, 999, 99), 0, words);
-    plate.moveBottomRight(at - QPointF(6, 6));
-    if (plate.left() < frame.area.left() + 2) plate.moveLeft(frame.area.left() + 2);
-    if (plate.top() < frame.area.top()) plate.moveTop(frame.area.top());
-    paintPlate(painter, plate, words, theme_);
+    painter.setPen(Qt::NoPen);
+    painter.setBrush(theme_.fault);
+    painter.drawEllipse(at, theme_.lineWidth + 3, theme_.lineWidth + 3);
+    if (curves_.size() > 1) return;  // the legend names their knees
+    // The space above the curve is free to the left of its knee.
+    painter.setFont(titleFont(theme_));
+    const QFontMetricsF metrics(painter.font());
+    const double right = at.x() - theme_.space(2);
+    const QString words = firstFitting({tr("Knee at %1").arg(kneeRate(*knee)), tr("Knee")}, painter.font(),
+                                       right - frame.area.left());
+    painter.setPen(theme_.faultText);
+    painter.drawText(QPointF(right - metrics.horizontalAdvance(words),
+                             std::max(at.y() - theme_.space(2), top + metrics.ascent())),
+                     words);
 }
 
 QString KneeView::words() const {
     QStringList lines;
     for (const LoadCurve& curve : curves_)
         if (const auto knee = curve.knee())
-            lines << (curve.name.isEmpty() ? QString() : curve.name + tr(": ")) + kneeWords(*knee, true);
+            lines
+                << (curve.name.isEmpty() ? QString() : curve.name + tr(": ")) +
+                       tr("Knee at %1. Beyond this throughput, latency rises steeply.").arg(kneeRate(*knee));
     return lines.join('\n');
 }
 
@@ -171,10 +197,11 @@ QString KneeView::tipAt(QPointF place) const {
         for (const LoadCurve::Point& point : curve.points) {
             const QPointF apart = pixelOf(frame, point) - place;
             if (std::hypot(apart.x(), apart.y()) > kReach) continue;
-            QString words = tr("%1 requests a second, %2 answers\n95% within %3, 50% within %4")
+            QString words = tr("Load: %1 requests/s. Throughput: %2/s.\nLatency: p95 %3, p50 %4.")
                                 .arg(numberText(point.asked, 0.1), numberText(point.answered, 0.1),
                                      millisecondsText(point.p95), millisecondsText(point.p50));
-            if (point.theory) words += tr("\nTheory: %1 in the mean").arg(millisecondsText(*point.theory));
+            if (point.theory)
+                words += tr("\nMean latency in theory: %1.").arg(millisecondsText(*point.theory));
             return curve.name.isEmpty() ? words : curve.name + QLatin1Char('\n') + words;
         }
     return {};

@@ -3,18 +3,21 @@
 #include <QWidget>
 
 #include "ui/charts/load_curves.h"
+#include "ui/curves/run_legend.h"
 #include "ui/draw/plot_frame.h"
 #include "ui/draw/theme.h"
 
 namespace rondo::ui {
 
-/// Latency over answers a second, of the kept runs: a curve for runs that differ only in their load, and the
-/// run that is shown as a ring. Where the workers can't follow, it bends upwards. Thread: GUI only.
+/// Latency against throughput: a curve for each set of kept runs that differ only in their load, with its
+/// knee marked, and a ring for the run that is shown. Thread: GUI only.
 class KneeView final : public QWidget {
     Q_OBJECT
   public:
     KneeView(const RunStore& store, const KeptRuns& kept, QWidget* parent = nullptr);
     void setTheme(const Theme& theme);
+    /// Puts a button at the right of the title.
+    void setButton(QWidget* button);
     const std::vector<LoadCurve>& curves() const { return curves_; }
     /// Where the curves bend upwards, a line each.
     QString words() const;
@@ -27,13 +30,15 @@ class KneeView final : public QWidget {
 
   private:
     PlotFrame frame() const;
+    RunLegend legend(double width) const;
     std::optional<LoadCurve::Point> present() const;
     void paintCurve(QPainter& painter, const PlotFrame& frame, const LoadCurve& curve) const;
-    void paintKnee(QPainter& painter, const PlotFrame& frame, const LoadCurve& curve) const;
+    void paintKnee(QPainter& painter, const PlotFrame& frame, const LoadCurve& curve, double top) const;
     QString tipAt(QPointF place) const;
 
     const RunStore& store_;
     const KeptRuns& kept_;
+    QWidget* button_ = nullptr;
     Theme theme_ = Theme::light();
     std::vector<LoadCurve> curves_;
 };

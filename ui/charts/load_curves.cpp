@@ -46,17 +46,21 @@ std::optional<LoadCurve::Point> loadPoint(const RunSpec& spec, const std::option
 }
 
 std::optional<LoadCurve::Knee> LoadCurve::knee() const {
-    double most = 0;
-    for (const Point& point : points) most = std::max(most, point.answered);
-    if (points.empty() || points.front().answered > most / 3 || !(points.front().p95 > 0)) return {};
-    const double limit = 2 * points.front().p95;
-    const auto beyond =
-        std::find_if(points.begin(), points.end(), [limit](const Point& point) { return point.p95 > limit; });
-    if (beyond == points.end()) return {};
-    const Point& before = *(beyond - 1);
-    // Along the line as it is drawn, over the logarithm of the latency.
-    const double part = std::log(limit / before.p95) / std::log(beyond->p95 / before.p95);
-    return Knee{before.answered + part * (beyond->answered - before.answered), limit};
+    constexpr double kMinGrowth = 2, kMinSteepening = 4;
+    if (points.size() < 3 || !std::ranges::all_of(points, [](const Point& point) { return point.p95 > 0; }))
+        return {};
+    const Point &first = points.front(), &last = points.back();
+    const double run = last.answered - first.answered, rise = std::log(last.p95 / first.p95);
+    if (!(run > 0) || !(rise > 0)) return {};
+    const auto belowLine = [&](const Point& point) {
+        return (point.answered - first.answered) / run - std::log(point.p95 / first.p95) / rise;
+    };
+    const Point& bend = *std::ranges::max_element(points.begin() + 1, points.end() - 1, {}, belowLine);
+    const double riseAfter = std::log(last.p95 / bend.p95),
+                 runAfter = std::max(0.0, last.answered - bend.answered);
+    const bool steepens = riseAfter * (run - runAfter) >= kMinSteepening * (rise - riseAfter) * runAfter;
+    if (riseAfter < std::log(kMinGrowth) || !steepens) return {};
+    return Knee{bend.answered, bend.p95};
 }
 
 std::vector<LoadCurve> loadCurves(const KeptRuns& kept) {

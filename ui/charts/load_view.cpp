@@ -25,7 +25,7 @@ struct Percentile {
 std::vector<Percentile> percentilesIn(const Theme& theme) {
     std::vector<Percentile> all{
         {QStringLiteral("p95"), &ServingPoint::p95, RunStyle::current(theme)},
-        {QStringLiteral("p50"), &ServingPoint::p50, {theme.good, {3, 1.5}, theme.lineWidth}},
+        {QStringLiteral("p50"), &ServingPoint::p50, {theme.good, {}, theme.lineWidth * 0.8}},
         {QStringLiteral("p99"), &ServingPoint::p99, {faded(theme.accent, 110), {}, 1}}};
     if (theme.sparse) all.resize(1);
     return all;
@@ -192,10 +192,17 @@ void LoadView::paintLatencies(QPainter& painter, const PlotFrame& frame) const {
     painter.setRenderHint(QPainter::Antialiasing);
     for (const Percentile& percentile : percentilesIn(theme_)) {
         QPolygonF line;
-        for (const ServingPoint& point : points)
-            if (const double ms = point.*percentile.latency; std::isfinite(ms))
-                line << QPointF(frame.xOf((point.begin + point.end) / 2),
-                                frame.yOf(std::log10(std::max(ms, kLeastMs))));
+        for (const ServingPoint& point : points) {
+            const double ms = point.*percentile.latency;
+            if (!std::isfinite(ms)) continue;
+            const QPointF at(frame.xOf((point.begin + point.end) / 2),
+                             frame.yOf(std::log10(std::max(ms, kLeastMs))));
+            // Points that are too close to tell apart are joined into their worst latency.
+            if (line.isEmpty() || at.x() - line.last().x() >= theme_.space(1))
+                line << at;
+            else
+                line.last().setY(std::min(line.last().y(), at.y()));
+        }
         painter.setPen(percentile.style.pen());
         if (line.size() > 1) painter.drawPolyline(line);
         if (line.size() == 1) painter.drawEllipse(line.first(), 1, 1);
@@ -216,7 +223,8 @@ void LoadView::paintSteps(QPainter& painter, const PlotFrame& frame, Band band) 
     painter.setPen(Qt::NoPen);
     painter.setBrush(faded(colour, 50));
     painter.drawPolygon(under);
-    painter.setPen(QPen(colour, theme_.lineWidth));
+    const bool dense = static_cast<double>(line.size()) > frame.area.width();
+    painter.setPen(QPen(colour, dense ? 1 : theme_.lineWidth));
     painter.setBrush(Qt::NoBrush);
     painter.drawPolyline(line);
 }

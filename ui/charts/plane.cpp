@@ -5,10 +5,8 @@
 
 namespace rondo::ui {
 
-namespace {
-
-/// Each class has a shape, so that colour is not the only sign. Classes that share a colour differ in shape.
-void paintPoint(QPainter& painter, QPointF at, int label, double r) {
+void paintClassMark(QPainter& painter, QPointF at, int label, double r) {
+    painter.setBrush(classColour(label));
     switch ((label + label / static_cast<int>(kClassColours.size())) % 4) {
         case 0:
             painter.drawEllipse(at, r, r);
@@ -29,16 +27,16 @@ void paintPoint(QPainter& painter, QPointF at, int label, double r) {
     }
 }
 
-}  // namespace
+double planeExtent(const DataPreview& preview) {
+    double extent = 0;
+    for (const float v : preview.points)
+        if (std::isfinite(v)) extent = std::max(extent, std::abs(static_cast<double>(v)) * 1.05);
+    return extent > 0 ? extent : 1;
+}
 
 double planeExtent(const RunStore& store) {
-    double extent = store.boundary() ? store.boundary()->extent : 0;
-    if (extent <= 0 && store.preview()) {
-        for (const float v : store.preview()->points) {
-            if (std::isfinite(v)) extent = std::max(extent, std::abs(static_cast<double>(v)) * 1.05);
-        }
-    }
-    return extent > 0 ? extent : 1;
+    if (store.boundary() && store.boundary()->extent > 0) return store.boundary()->extent;
+    return store.preview() ? planeExtent(*store.preview()) : 1;
 }
 
 QImage planeImage(const RunStore& store, const Theme& theme) {
@@ -54,7 +52,7 @@ QImage planeImage(const RunStore& store, const Theme& theme) {
             const std::uint8_t cell =
                 boundary->cells[static_cast<std::size_t>(y) * static_cast<std::size_t>(side) +
                                 static_cast<std::size_t>(x)];
-            line[x] = mixed(theme.panel, classColour(cell >> 4), 0.12 + 0.5 * (cell & 15) / 15.0).rgb();
+            line[x] = mixed(theme.panel, classColour(cell >> 4), 0.08 + 0.34 * (cell & 15) / 15.0).rgb();
         }
     }
     return image;
@@ -62,25 +60,30 @@ QImage planeImage(const RunStore& store, const Theme& theme) {
 
 void paintPlane(QPainter& painter, const QRectF& area, const QImage& image, const RunStore& store,
                 const Theme& theme) {
-    const double extent = planeExtent(store), side = area.width();
+    paintPlane(painter, area, image, store.preview() ? &*store.preview() : nullptr, planeExtent(store),
+               theme);
+}
+
+void paintPlane(QPainter& painter, const QRectF& area, const QImage& image, const DataPreview* preview,
+                double extent, const Theme& theme) {
+    const double side = area.width();
     painter.save();
     painter.setRenderHint(QPainter::SmoothPixmapTransform);
     if (!image.isNull()) painter.drawImage(area, image);
-    painter.setClipRect(area);
+    painter.setClipRect(area, Qt::IntersectClip);
     painter.setRenderHint(QPainter::Antialiasing);
-    if (const auto& preview = store.preview()) {
-        const double r = std::clamp(side / 110, 1.8, 5.0);
+    if (preview) {
+        const double r = std::clamp(side / 130, 1.8, 5.0);
         const std::size_t count =
             std::min<std::size_t>({preview->labels.size(), preview->points.size() / 2, 1500});
         // Where the model is right, a point lies on its own colour, and only its outline shows.
-        painter.setPen(QPen(theme.isDark ? theme.text : QColor(Qt::white), theme.isDark ? 1.0 : 0.8));
+        painter.setPen(QPen(theme.isDark ? theme.text : theme.panel, theme.isDark ? 1.0 : 0.8));
         for (std::size_t i = 0; i < count; ++i) {
             const double x = preview->points[2 * i], y = preview->points[2 * i + 1];
             if (!std::isfinite(x) || !std::isfinite(y)) continue;
             const QPointF at(area.center().x() + x / extent * side / 2,
                              area.center().y() - y / extent * side / 2);
-            painter.setBrush(classColour(preview->labels[i]));
-            paintPoint(painter, at, preview->labels[i], r);
+            paintClassMark(painter, at, preview->labels[i], r);
         }
     }
     painter.restore();

@@ -5,12 +5,12 @@
 #include <QToolTip>
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <iterator>
 #include <utility>
 
 #include "ui/draw/faults.h"
 #include "ui/draw/number_text.h"
-#include "ui/draw/strokes.h"
 
 namespace rondo::ui {
 
@@ -22,21 +22,50 @@ const CurveXY* pointUpTo(const std::vector<CurveXY>& line, double x) {
     return after == line.begin() ? nullptr : &*std::prev(after);
 }
 
+/// Paints the titles, the legend and the marks over the curves. The plot owns it.
+class CurveOverlay final : public QCPLayerable {
+  public:
+    CurveOverlay(QCustomPlot* plot, std::function<void(QPainter&)> paint)
+        : QCPLayerable(plot, QStringLiteral("overlay")), paint_(std::move(paint)) {}
+
+  protected:
+    void applyDefaultAntialiasingHint(QCPPainter* painter) const override { painter->setAntialiasing(false); }
+    void draw(QCPPainter* painter) override { paint_(*painter); }
+
+  private:
+    std::function<void(QPainter&)> paint_;
+};
+
 }  // namespace
 
 CurveCanvas::CurveCanvas(const RunStore& store, Focus& focus, QWidget* parent)
-    : QWidget(parent), store_(store), focus_(focus), curves_(std::make_unique<RunCurves>()) {
+    : QCustomPlot(parent), store_(store), focus_(focus), curves_(std::make_unique<RunCurves>()) {
     setAccessibleName(tr("Plots of loss and accuracy"));
-    setAttribute(Qt::WA_OpaquePaintEvent);
+    setFocusPolicy(Qt::NoFocus);
+    setAutoAddPlottableToLegend(false);
+    setPlottingHint(QCP::phFastPolylines);
+    plotLayout()->clear();
+    layer(QStringLiteral("main"))->setMode(QCPLayer::lmBuffered);
+    new CurveOverlay(this, [this](QPainter& painter) { paintOverlay(painter); });
+    redraw_.setSingleShot(true);
+    connect(&redraw_, &QTimer::timeout, this, [this] {
+        if (isVisible()) redraw();
+    });
     setMouseTracking(true);
     curves_->follow(store_);
     connect(&store_, &RunStore::changed, this, &CurveCanvas::onChanged);
-    connect(&focus_, &Focus::cursorChanged, this, qOverload<>(&QWidget::update));
+    connect(&focus_, &Focus::cursorChanged, this, [this] {
+        if (isVisible() && !pixelsAreStale_) return layer(QStringLiteral("overlay"))->replot();
+        pixelsAreStale_ = true;
+    });
     connect(&focus_, &Focus::liarsHiddenChanged, this, [this] { invalidate(true); });
 }
 
+CurveCanvas::~CurveCanvas() = default;
+
 void CurveCanvas::setTheme(const Theme& theme) {
     theme_ = theme;
+    setBackground(theme.panel);
     invalidate(true);
 }
 
@@ -64,8 +93,9 @@ void CurveCanvas::onChanged(const RunStore::Changes& changes) {
 void CurveCanvas::invalidate(bool compared) {
     currentIsStale_ = true;
     comparedAreStale_ |= compared;
-    if (compared) background_ = {};
-    update();
+    if (compared) graphsGeometry_.clear();
+    pixelsAreStale_ = true;
+    redraw_.start();
 }
 
 double CurveCanvas::xOfStep(std::size_t index) const {
@@ -114,87 +144,6 @@ ChartHeader CurveCanvas::headerOf(const CurveChart& chart) const {
     return header;
 }
 
-QStringList CurveCanvas::shapeOnlyNote() const {
-    if (theme_.sparse) return {tr("A shape-only model has no loss or accuracy.")};
-    return {tr(
-        "This model is shape-only: its time and traffic are simulated, but it does not learn, so it has no "
-        "loss or accuracy.")};
-}
-
-void CurveCanvas::paintEvent(QPaintEvent*) {
-    QPainter painter(this);
-    const Scene& drawn = scene();
-    takesPixels(painter, *this) ? paintCachedBackground(painter) : paintBackground(painter);
-    for (const CurveChart& chart : drawn.charts) paintForeground(painter, chart);
-    paintFooter(painter);
-    if (store_.over() || !store_.hasRun()) setAccessibleDescription(summary());
-}
-
-void CurveCanvas::paintCachedBackground(QPainter& painter) {
-    const double ratio = devicePixelRatioF();
-    std::vector<double> axes{ratio, static_cast<double>(width()), static_cast<double>(height()),
-                             scene_.current.empty() ? 0.0 : 1.0};
-    for (const CurveChart& chart : scene_.charts) {
-        const PlotFrame& frame = chart.frame;
-        axes.insert(axes.end(), {frame.xHigh, frame.yLow, frame.yHigh, frame.area.left(), frame.area.top(),
-                                 frame.area.bottom(), static_cast<double>(chart.quantity)});
-    }
-    if (background_.isNull() || axes != backgroundAxes_) {
-        backgroundAxes_ = std::move(axes);
-        background_ = QPixmap(size() * ratio);
-        background_.setDevicePixelRatio(ratio);
-        background_.fill(theme_.panel);
-        QPainter cache(&background_);
-        paintBackground(cache);
-    }
-    painter.drawPixmap(0, 0, background_);
-}
-
-void CurveCanvas::paintBackground(QPainter& painter) const {
-    painter.fillRect(rect(), theme_.panel);
-    if (scene_.current.empty() && scene_.compared.empty()) return;
-    for (const CurveChart& chart : scene_.charts) {
-        chart.paintAxes(painter, settings_.options.along, theme_);
-        for (const PlottedRun& run : scene_.compared) chart.paintRun(painter, run, false, theme_);
-    }
-}
-
-void CurveCanvas::paintForeground(QPainter& painter, const CurveChart& chart) const {
-    const auto runs = allRuns();
-    const QRectF& area = chart.frame.area;
-    headerOf(chart).paint(painter, chart.header, theme_);
-    if (scene_.current.empty() && scene_.compared.empty()) {
-        const QRectF well(QPointF(chart.header.left(), area.top()),
-                          QPointF(chart.header.right(), area.bottom()));
-        paintEmptyPlot(painter, well,
-                       store_.over()     ? tr("The run ended before its first step.")
-                       : store_.hasRun() ? tr("Waiting for the first step")
-                                         : tr("Press Run to see this curve."),
-                       theme_);
-    }
-    if (!store_.steps().empty() && &chart == &scene_.charts.front()) {
-        const auto pixelOf = [&](double seconds) { return chart.frame.xOf(xOfMoment(seconds)); };
-        const auto faults = FaultLayout::of(timesOf(store_.faults()), pixelOf, store_.steps().back().seconds,
-                                            area.left(), area.right());
-        paintFaults(painter, faults, store_.faults(), RankNames::of(store_), area, theme_);
-    }
-    chart.paintRun(painter, scene_.current, true, theme_);
-    if (chart.quantity == Quantity::Loss) chart.paintFlags(painter, runs, theme_);
-    if (const auto index = focus_.cursor() ? stepIndexAt(store_.steps(), *focus_.cursor()) : std::nullopt) {
-        const double x = settings_.options.along == Along::Seconds ? *focus_.cursor() : xOfStep(*index);
-        const double pixel = std::min(std::round(chart.frame.xOf(x)), area.right());
-        painter.fillRect(QRectF(pixel, area.top(), 1, area.height()), theme_.accent);
-    }
-}
-
-void CurveCanvas::paintFooter(QPainter& painter) const {
-    painter.setRenderHint(QPainter::Antialiasing);
-    scene_.legend.paint(painter, scene_.legendAt, theme_);
-    if (settings_.shapeOnly) paintPlaceholder(painter, scene_.note, shapeOnlyNote(), theme_);
-    if (!settings_.axisTitle.isEmpty())
-        paintPlaceholder(painter, scene_.axisTitle, {settings_.axisTitle}, theme_);
-}
-
 QString CurveCanvas::summary() const {
     QStringList lines;
     for (const CurveChart& chart : scene_.charts)
@@ -214,7 +163,7 @@ QString CurveCanvas::tipAt(QPointF point) const {
 }
 
 bool CurveCanvas::event(QEvent* event) {
-    if (event->type() != QEvent::ToolTip) return QWidget::event(event);
+    if (event->type() != QEvent::ToolTip) return QCustomPlot::event(event);
     const auto* help = static_cast<QHelpEvent*>(event);
     QToolTip::showText(help->globalPos(), tipAt(help->pos()), this);
     return true;

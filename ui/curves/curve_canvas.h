@@ -1,12 +1,13 @@
 #pragma once
 
-#include <QPixmap>
-#include <QWidget>
+#include <QTimer>
 #include <memory>
 #include <optional>
 #include <vector>
 
+#include "ui/curves/chart_graphs.h"
 #include "ui/curves/curve_chart.h"
+#include "ui/curves/custom_plot.h"
 #include "ui/curves/run_legend.h"
 #include "ui/draw/chart_text.h"
 #include "ui/store/focus.h"
@@ -15,7 +16,7 @@ namespace rondo::ui {
 
 /// The plots of CurvePlot and their legend, without its controls. A frame costs in proportion to its pixels:
 /// curves are thinned, and the compared runs are redrawn only when an axis changes. Thread: GUI only.
-class CurveCanvas final : public QWidget {
+class CurveCanvas final : public QCustomPlot {
     Q_OBJECT
   public:
     struct Settings {
@@ -35,6 +36,7 @@ class CurveCanvas final : public QWidget {
     };
 
     CurveCanvas(const RunStore& store, Focus& focus, QWidget* parent);
+    ~CurveCanvas() override;
     void setTheme(const Theme& theme);
     void setSettings(const Settings& settings);
     /// `kept` must outlive the canvas.
@@ -47,6 +49,7 @@ class CurveCanvas final : public QWidget {
     QString tipAt(QPointF point) const;
 
   protected:
+    void updateLayout() override;
     void paintEvent(QPaintEvent* event) override;
     void mouseMoveEvent(QMouseEvent* event) override;
     void leaveEvent(QEvent* event) override;
@@ -63,8 +66,10 @@ class CurveCanvas final : public QWidget {
     QRectF layOutFooter(QRectF space) const;
     void layOutCharts(const QRectF& space) const;
 
-    void paintBackground(QPainter& painter) const;
-    void paintCachedBackground(QPainter& painter);
+    std::vector<double> geometryOfCharts() const;
+    bool updateGraphs();  ///< true if more than the current run has changed
+    void redraw();
+    void paintOverlay(QPainter& painter) const;
     void paintForeground(QPainter& painter, const CurveChart& chart) const;
     void paintFooter(QPainter& painter) const;
     QStringList shapeOnlyNote() const;
@@ -83,8 +88,11 @@ class CurveCanvas final : public QWidget {
     mutable Scene scene_;
     mutable bool currentIsStale_ = true, comparedAreStale_ = true;
     mutable QSize laidOutFor_;
-    QPixmap background_;
-    std::vector<double> backgroundAxes_;  ///< the geometry that `background_` was drawn for
+    std::vector<std::unique_ptr<ChartGraphs>> graphs_;
+    std::vector<double> graphsGeometry_;  ///< that `graphs_` were made for; empty if they must be made again
+    bool pixelsAreStale_ = true;
+    bool layersAreStale_ = false;  ///< an export has made new graphs, which the cached layers lack
+    QTimer redraw_;                ///< joins the changes of one turn of the event loop
 };
 
 }  // namespace rondo::ui

@@ -14,6 +14,8 @@ namespace rondo::ui {
 
 namespace {
 
+constexpr double kAxisHeadroom = 1.03;  ///< so that a line at the top is not cut in half
+
 bool isFraction(Quantity quantity) {
     return quantity == Quantity::Accuracy || quantity == Quantity::Backdoor;
 }
@@ -36,12 +38,13 @@ std::pair<double, double> lossRange(CurveChart::Runs runs) {
 /// Rounded up to a coarse grid, so that a growing curve rarely moves the axis.
 double roundedUp(double value) {
     const double step = tickStep(value, 12);
-    return step > 0 ? std::ceil(value / step) * step : 1;
+    return step > 0 ? kAxisHeadroom * std::ceil(value / step) * step : 1;
 }
 
 }  // namespace
 
 void CurveChart::fitY(Runs runs, bool logarithmic) {
+    frame.yHigh = kAxisHeadroom;
     if (isFraction(quantity)) return;
     if (quantity != Quantity::Loss) {
         double high = 0;
@@ -59,8 +62,8 @@ void CurveChart::fitY(Runs runs, bool logarithmic) {
     frame.yLow = std::min(frame.yHigh - 1, low > 0 ? std::floor(std::log10(low) * 4) / 4 : -2.0);
 }
 
-QString CurveChart::tickText(double value, double step) const {
-    if (frame.yIsPower) return significantText(std::pow(10, value));
+QString CurveChart::yTickText(double value, double step) const {
+    if (frame.yIsPower) return significantText(value);
     if (isFraction(quantity)) return wholeText(value * 100) + u'%';
     if (value == 0) return QStringLiteral("0");
     return quantity == Quantity::Progress && value != std::floor(value) ? QString() : numberText(value, step);
@@ -69,7 +72,7 @@ QString CurveChart::tickText(double value, double step) const {
 double CurveChart::gutter(const Theme& theme) const {
     const QFontMetricsF metrics(captionFont(theme));
     const QString longest =
-        frame.yIsPower ? QStringLiteral("0.0005") : tickText(frame.yHigh, tickStep(frame.yHigh, 20));
+        frame.yIsPower ? QStringLiteral("0.0005") : yTickText(frame.yHigh, tickStep(frame.yHigh, 6));
     return std::ceil(std::max(metrics.horizontalAdvance(longest),
                               metrics.horizontalAdvance(QStringLiteral("100%")))) +
            7;
@@ -100,72 +103,23 @@ QString CurveChart::valueText(double value) const {
     return value >= 1000 || value < 1e-3 ? significantText(value) : lossText(value);
 }
 
-void CurveChart::paintAxes(QPainter& painter, Along along, const Theme& theme) const {
-    if (quantity == Quantity::Backdoor) painter.fillRect(frame.area, theme.faultSoft);
-    const auto xText = [&](double value, double step) {
-        if (!labelsX) return QString();
-        if (value == 0) return QStringLiteral("0");
-        if (along == Along::Seconds) return timeText(value, step);
-        if (along == Along::Bytes) return bytesText(value);
-        return along == Along::Steps && value != std::floor(value)
-                   ? QString()
-                   : numberText(value, std::max(step, along == Along::Steps ? 1.0 : 0.0));
-    };
-    frame.paintAxes(painter, theme, xText,
-                    [this](double value, double step) { return tickText(value, step); });
+QString CurveChart::xTickText(double value, double step, Along along) {
+    if (value == 0) return QStringLiteral("0");
+    if (along == Along::Seconds) return timeText(value, step);
+    if (along == Along::Bytes) return bytesText(value);
+    if (along == Along::Epochs) return numberText(value, step);
+    return value == std::floor(value) ? numberText(value, 1) : QString();
 }
 
-/// The parts of a line between its gaps, without those that lie entirely above the plot.
-std::vector<QPolygonF> CurveChart::strokesOf(const std::vector<CurveXY>& line) const {
-    const double far = 20 * frame.area.height(), outside = frame.area.top() - 10;
-    std::vector<QPolygonF> strokes(1);
-    for (const CurveXY& point : line) {
-        const double value = frame.yIsPower ? std::log10(point.y) : point.y;
-        if (!std::isfinite(value)) {
-            if (!strokes.back().isEmpty()) strokes.emplace_back();
-            continue;
-        }
-        const QPointF at(frame.xOf(point.x),
-                         std::clamp(frame.yOf(value), outside - far, frame.area.bottom() + far));
-        if (at.y() < outside && !strokes.back().isEmpty() && strokes.back().last().y() < outside) {
-            if (strokes.back().size() > 1) strokes.emplace_back();
-            strokes.back().clear();
-        }
-        strokes.back() << at;
-        if (at.x() > frame.area.right() + 1) break;
-    }
-    return strokes;
-}
-
-void CurveChart::paintRun(QPainter& painter, const PlottedRun& run, bool emphasised,
-                          const Theme& theme) const {
-    const PlottedRun::Series& series = run[quantity];
-    if (series.line.empty()) return;
-    const double dot = run.style.width * 1.6;
-    painter.save();
-    painter.setRenderHint(QPainter::Antialiasing);
-    painter.setClipRect(frame.area.adjusted(-dot, isFraction(quantity) ? -dot : -1, dot, dot),
-                        Qt::IntersectClip);
-    painter.setPen(Qt::NoPen);
-    painter.setBrush(faded(run.style.colour, 50));
-    const auto lows = strokesOf(series.low), highs = strokesOf(series.high);
-    for (std::size_t i = 0; i < std::min(lows.size(), highs.size()); ++i) {
-        QPolygonF band = highs[i];
-        std::ranges::reverse(band);
-        painter.drawPolygon(band << lows[i]);
-    }
-    painter.setPen(QPen(faded(run.style.colour, 70), 1));
-    if (emphasised && !theme.sparse)
-        for (const QPolygonF& stroke : strokesOf(series.raw)) painter.drawPolyline(stroke);
-    const auto strokes = strokesOf(series.line);
-    painter.setPen(run.style.pen());
-    for (const QPolygonF& stroke : strokes) painter.drawPolyline(stroke);
+void CurveChart::paintEnd(QPainter& painter, const PlottedRun& run) const {
+    const auto& line = run[quantity].line;
+    if (line.empty()) return;
+    const QPointF end(frame.xOf(line.back().x),
+                      frame.yOf(frame.yIsPower ? std::log10(line.back().y) : line.back().y));
+    if (!std::isfinite(end.y()) || !frame.area.adjusted(-1, -1, 1, 1).contains(end)) return;
     painter.setPen(Qt::NoPen);
     painter.setBrush(run.style.colour);
-    for (const QPolygonF& stroke : strokes)
-        if (stroke.size() == 1 || (emphasised && !stroke.isEmpty() && &stroke == &strokes.back()))
-            painter.drawEllipse(stroke.last(), dot, dot);
-    painter.restore();
+    painter.drawEllipse(end, 1.6 * run.style.width, 1.6 * run.style.width);
 }
 
 void CurveChart::paintFlags(QPainter& painter, Runs runs, const Theme& theme) const {

@@ -9,7 +9,7 @@
 
 namespace rondo::ui {
 
-/// One plot of one quantity: its place, its axes and how runs are drawn in it.
+/// One plot of one quantity: its place, its ranges and its labels. ChartGraphs draws its axes and curves.
 struct CurveChart {
     using Runs = std::span<const PlottedRun* const>;
 
@@ -26,15 +26,13 @@ struct CurveChart {
     QStringList titles() const;
     QString valueText(double value) const;
 
-    void paintAxes(QPainter& painter, Along along, const Theme& theme) const;
-    /// `emphasised`: with the unsmoothed values behind it and a dot at its end.
-    void paintRun(QPainter& painter, const PlottedRun& run, bool emphasised, const Theme& theme) const;
+    static QString xTickText(double value, double step, Along along);
+    QString yTickText(double value, double step) const;
+
+    /// A dot at the latest value of a run.
+    void paintEnd(QPainter& painter, const PlottedRun& run) const;
     /// Marks the runs that leave the plot, in the row above it.
     void paintFlags(QPainter& painter, Runs runs, const Theme& theme) const;
-
-  private:
-    QString tickText(double value, double step) const;
-    std::vector<QPolygonF> strokesOf(const std::vector<CurveXY>& line) const;
 };
 
 }  // namespace rondo::ui

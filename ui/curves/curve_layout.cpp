@@ -39,8 +39,8 @@ std::vector<Quantity> CurveCanvas::wantedQuantities() const {
     if (settings_.shapeOnly) return {Progress};
     const auto runs = allRuns();
     const auto occurs = [&](Quantity quantity) {
-        return std::ranges::any_of(runs,
-                                   [&](const PlottedRun* run) { return !(*run)[quantity].line.empty(); });
+        return std::ranges::any_of(
+            runs, [&](const PlottedRun* run) { return !run->isPrevious && !(*run)[quantity].line.empty(); });
     };
     std::vector wanted =
         occurs(Backdoor) ? std::vector{Backdoor, Accuracy, Loss} : std::vector{Accuracy, Loss};
@@ -110,7 +110,7 @@ void CurveCanvas::layOutCharts(const QRectF& space) const {
     std::vector<Quantity> quantities = wantedQuantities();
     const bool sideBySide = space.width() >= theme_.space(120) && space.width() > 1.7 * space.height();
     const double fit = sideBySide ? space.width() / theme_.space(58)
-                                  : (space.height() - labels) / (header + 3.2 * line + gap);
+                                  : (space.height() - labels) / (header + 2.5 * line + gap);
     quantities.resize(std::clamp<std::size_t>(
         static_cast<std::size_t>(std::max(0.0, fit)), 1,
         theme_.sparse ? std::min<std::size_t>(2, quantities.size()) : quantities.size()));
@@ -121,7 +121,7 @@ void CurveCanvas::layOutCharts(const QRectF& space) const {
     for (const Quantity quantity : quantities) {
         CurveChart& chart = scene_.charts.emplace_back(CurveChart{quantity});
         chart.fitY(runs, settings_.logarithmic);
-        chart.frame.xHigh = rightEnd();
+        chart.frame.xHigh = 1.01 * rightEnd();
         gutter = std::max(gutter, chart.gutter(theme_));
     }
     const auto count = static_cast<double>(quantities.size());
@@ -134,7 +134,7 @@ void CurveCanvas::layOutCharts(const QRectF& space) const {
         chart.header = QRectF(box.topLeft(), QSizeF(box.width(), header));
         chart.labelsX = labelEach || &chart == &scene_.charts.back();
         const double above = header + (flags && chart.quantity == Quantity::Loss ? line + 1 : line / 2 + 1);
-        chart.frame.area = box.adjusted(gutter, above, -theme_.space(1), labelEach ? -labels : -gap).toRect();
+        chart.frame.area = box.adjusted(gutter, above, -theme_.space(2), labelEach ? -labels : -gap).toRect();
         box.translate(across, down);
     }
 }

@@ -7,6 +7,8 @@
 #include <cmath>
 #include <utility>
 
+#include "ui/curves/curve_canvas.h"
+#include "ui/draw/controls.h"
 #include "ui/draw/widgets.h"
 
 namespace rondo::ui {
@@ -17,8 +19,10 @@ CurvePlot::CurvePlot(const RunStore& store, Focus& focus, QWidget* parent)
       canvas_(new CurveCanvas(store, focus, this)),
       controls_(new QWidget(this)),
       axis_(new QComboBox(controls_)),
-      log_(styledButton(tr("Log"), ButtonStyle::Chip, controls_)),
-      smooth_(styledButton(tr("Smooth"), ButtonStyle::Chip, controls_)) {
+      log_(textButton(controls_, tr("Log"), tr("Plots the loss on a logarithmic axis"))),
+      smooth_(textButton(controls_, tr("Smooth"),
+                         tr("Averages the loss over a centred window of at most 5% of the run. The first and "
+                            "last values stay exact."))) {
     setAccessibleName(tr("Loss and accuracy"));
     setAutoFillBackground(true);
     makeControls();
@@ -38,12 +42,9 @@ void CurvePlot::makeControls() {
     axis_->addItems({tr("Steps"), tr("Seconds"), tr("Epochs"), tr("Bytes")});
     axis_->setToolTip(tr("The quantity on the horizontal axis"));
     axis_->setAccessibleName(tr("Horizontal axis"));
-    log_->setToolTip(tr("Plots the loss on a logarithmic axis"));
     log_->setAccessibleName(tr("Logarithmic loss axis"));
-    smooth_->setToolTip(
-        tr("Averages the loss over a centred window of at most 5% of the run. The first and "
-           "last values stay exact."));
     smooth_->setAccessibleName(tr("Smooth the loss"));
+    for (QToolButton* toggle : {log_, smooth_}) toggle->setCheckable(true);
     smooth_->setChecked(true);
 
     auto* row = new QHBoxLayout(controls_);
@@ -53,8 +54,8 @@ void CurvePlot::makeControls() {
     row->addStretch(1);
     connect(axis_, &QComboBox::currentIndexChanged, this,
             [this](int index) { setAlong(static_cast<Along>(index)); });
-    for (QPushButton* toggle : {log_, smooth_})
-        connect(toggle, &QPushButton::toggled, this, &CurvePlot::apply);
+    for (QToolButton* toggle : {log_, smooth_})
+        connect(toggle, &QToolButton::toggled, this, &CurvePlot::apply);
 }
 
 void CurvePlot::setTheme(const Theme& theme) {
@@ -63,6 +64,8 @@ void CurvePlot::setTheme(const Theme& theme) {
     colours.setColor(QPalette::Window, theme.panel);
     setPalette(colours);
     controls_->layout()->setContentsMargins(theme.space(3), 0, theme.space(2), theme.space(2));
+    controls_->setStyleSheet(QStringLiteral("* { font-size: %1px; } QToolButton { padding: 2px 4px; }")
+                                 .arg(captionFont(theme).pixelSize()));
     controls_->layout()->setSpacing(theme.space(1));
     canvas_->setTheme(theme);
     updateGeometry();
@@ -80,14 +83,14 @@ void CurvePlot::setKept(const KeptRuns& kept) {
 }
 
 void CurvePlot::setKeepAction(QAction& keep) {
-    keep_ = styledButton(tr("Keep run"), ButtonStyle::Link, controls_);
-    controls_->layout()->addWidget(keep_);
-    connect(keep_, &QPushButton::clicked, &keep, &QAction::trigger);
-    const auto follow = [this, &keep] {
-        keep_->setEnabled(keep.isEnabled());
-        keep_->setToolTip(keep.toolTip());
+    QPushButton* button = styledButton(tr("Keep run"), ButtonStyle::Link, controls_);
+    controls_->layout()->addWidget(button);
+    connect(button, &QPushButton::clicked, &keep, &QAction::trigger);
+    const auto follow = [button, &keep] {
+        button->setEnabled(keep.isEnabled());
+        button->setToolTip(keep.toolTip());
     };
-    connect(&keep, &QAction::changed, keep_, follow);
+    connect(&keep, &QAction::changed, button, follow);
     follow();
 }
 
@@ -143,13 +146,16 @@ void CurvePlot::apply() {
     axis_->setItemText(0,
                        store_.hasRun() && traitsOf(store_.spec()).hasClients() ? tr("Rounds") : tr("Steps"));
     axis_->setCurrentIndex(static_cast<int>(along));
-    axis_->setEnabled(!shapeOnly);
-    for (QPushButton* toggle : {log_, smooth_}) toggle->setVisible(!shapeOnly && !theme_.sparse);
+    axis_->setVisible(!shapeOnly && !exported_);
+    for (QToolButton* toggle : {log_, smooth_})
+        toggle->setVisible(!shapeOnly && !exported_ && !theme_.sparse);
     const QString title = along != Along::Seconds ? axis_->currentText()
                           : store_.virtualTime()  ? tr("Simulated time")
                                                   : tr("Time");
-    canvas_->setSettings(
-        {{along, smooth_->isChecked()}, log_->isChecked(), shapeOnly, exported_ ? title : QString()});
+    canvas_->setSettings({{along, smooth_->isChecked()},
+                          log_->isChecked(),
+                          shapeOnly,
+                          exported_ || shapeOnly ? title : QString()});
 }
 
 }  // namespace rondo::ui

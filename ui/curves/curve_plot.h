@@ -3,14 +3,19 @@
 #include <QWidget>
 #include <optional>
 
-#include "ui/curves/curve_canvas.h"
+#include "ui/curves/kept_runs.h"
+#include "ui/curves/run_curves.h"
 #include "ui/draw/sheet.h"
+#include "ui/draw/theme.h"
+#include "ui/store/focus.h"
 
 class QAction;
 class QComboBox;
-class QPushButton;
+class QToolButton;
 
 namespace rondo::ui {
+
+class CurveCanvas;
 
 /// Training loss and test accuracy as separate plots with one legend of runs, and the backdoor's success rate
 /// and ε where a run has them. The previous run stays as a grey dashed line, beside the kept runs. A loss
@@ -27,7 +32,6 @@ class CurvePlot final : public QWidget {
     /// Offers the action as a button; it must outlive the plot.
     void setKeepAction(QAction& keep);
     void setPreview(const RunSpec& next);
-    void setGuess(std::optional<double>, std::optional<double>) {}
 
     /// Until this is called or the user chooses, the axis shows steps, or time if the previous run took its
     /// steps at another speed.
@@ -59,7 +63,7 @@ class CurvePlot final : public QWidget {
     CurveCanvas* canvas_;
     QWidget* controls_;
     QComboBox* axis_;
-    QPushButton *log_, *smooth_, *keep_ = nullptr;
+    QToolButton *log_, *smooth_;
 };
 
 }  // namespace rondo::ui

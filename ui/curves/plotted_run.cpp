@@ -137,6 +137,8 @@ PlottedRun PlottedRun::of(const RunCurves& curves, const PlotOptions& options, Q
             extremesOf(curves, static_cast<Quantity>(quantity), options.along);
         if (!line.empty()) run.right = std::max(run.right, line.back().x);
     }
+    if (auto& progress = run.series[static_cast<std::size_t>(Quantity::Progress)].line; !progress.empty())
+        progress.insert(progress.begin(), CurveXY{});
     if (options.smooth) {
         Series& loss = run.series[static_cast<std::size_t>(Quantity::Loss)];
         const auto xOf = [&](const CurvePoint& point) { return curves.xOf(point, options.along); };

@@ -5,17 +5,18 @@
 #include "engine/settings/setting_differences.h"
 #include "ui/curves/kept_runs.h"
 #include "ui/draw/number_text.h"
+#include "ui/setup/option_labels.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
 
 namespace {
 
-/// The variant of an algorithm, which is the first of its choices: " async".
+/// The variant of an algorithm, which is the first of its choices: " (Async)".
 QString firstChoice(const RunSpec& spec) {
     for (const FormRow& row : formRows(spec))
         if (row.editor == FormRow::Editor::Choice && row.path.starts_with("algorithm."))
-            return u' ' + QString::fromStdString(settingWords(row, row.value));
+            return QStringLiteral(" (%1)").arg(valueLabel(row, row.value));
     return {};
 }
 
@@ -48,15 +49,16 @@ QString valueWords(const FormRow& row, const boost::json::value& value) {
     if (value.is_bool()) return value.get_bool() ? label : tr("no %1").arg(label);
     if (row.unit == "Gbit/s" && value.is_number())
         return label + u' ' + gigabitsText(value.to_number<double>());
-    const QString words = label + u' ' + QString::fromStdString(settingWords(row, value));
-    const bool hasUnit = value.is_number() && (row.unit == "µs" || row.unit == "ms" || row.unit == "s");
-    return hasUnit ? words + u' ' + QString::fromStdString(row.unit) : words;
+    // A unit that is a noun repeats the label, as in "workers 8 workers".
+    FormRow plain = row;
+    if (row.unit != "µs" && row.unit != "ms" && row.unit != "s") plain.unit.clear();
+    return label + u' ' + valueLabel(plain, value);
 }
 
 QString kindWords(const RunSpec& spec, const FormRow& row, const boost::json::value& value) {
     const QString group = QString::fromStdString(row.path).section(u'.', -2, -2);
     if (value == "none") return tr("no %1").arg(group);
-    const QString kind = QString::fromStdString(settingWords(row, value));
+    const QString kind = valueLabel(row, value);
     return group == u"algorithm" ? kind + firstChoice(spec) : kind;
 }
 

@@ -26,7 +26,7 @@ RunStyle RunStyle::previous(const Theme& theme) {
 
 RunStyle RunStyle::of(int slot, const Theme& theme) {
     static const std::array<QVector<qreal>, kLines> dashes{
-        QVector<qreal>{6, 1.5},  {1.2, 1.2}, {5, 1.5, 1.2, 1.5}, {10, 2}, {2.5, 1.5},
+        QVector<qreal>{4.5, 1.5}, {1.2, 1.2}, {5, 1.5, 1.2, 1.5}, {7, 2.5}, {2.5, 1.5},
         {4, 1.2, 1, 1.2, 1, 1.2}};
     const auto colour = static_cast<std::size_t>(slot % kColours);
     return {QColor::fromRgb(theme.isDark ? kOnDark[colour] : kOnLight[colour]),
@@ -34,7 +34,7 @@ RunStyle RunStyle::of(int slot, const Theme& theme) {
 }
 
 QPen RunStyle::pen() const {
-    QPen pen(colour, width, Qt::SolidLine, Qt::FlatCap, Qt::BevelJoin);
+    QPen pen(colour, width, Qt::SolidLine, dashes.isEmpty() ? Qt::SquareCap : Qt::FlatCap, Qt::BevelJoin);
     if (!dashes.isEmpty()) pen.setDashPattern(dashes);
     return pen;
 }

@@ -222,9 +222,10 @@ QVariant ComparisonModel::data(const QModelIndex& index, int role) const {
         case Qt::EditRole:
             return entry ? entry->name : group->name;
         case Qt::ToolTipRole:
-            return entry ? tr("%1\nTicked: drawn. Double-click or F2: another name.").arg(entry->name)
-                         : tr("%1\nTicked: drawn as mean and range, as far as all of them go; else a curve "
-                              "each.")
+            return entry ? tr("%1\n%2\nTick it to plot this run. Double-click or press F2 to rename it.")
+                               .arg(entry->name, entry->run->algorithm)
+                         : tr("%1\nTick it to plot the mean and range of these runs instead of separate "
+                              "curves.")
                                .arg(group->name);
         case Qt::CheckStateRole:
             if (!ticks_) return {};
@@ -257,12 +258,12 @@ QVariant ComparisonModel::headerData(int section, Qt::Orientation orientation, i
         return QVariant(Qt::AlignVCenter |
                         (section >= Workers && section < Status ? Qt::AlignRight : Qt::AlignLeft));
     if (role == Qt::ToolTipRole && section >= ReceivedEach && section <= EnergyEach)
-        return tr("Of a client, in the mean over all of them");
+        return tr("The mean per client");
     if (role == Qt::ToolTipRole && section == BackdoorAccuracy)
         return tr(
             "Fraction of triggered test images of other classes that are classified as the target label");
     if (role == Qt::ToolTipRole && section == MachineSeconds)
-        return tr("Time of all running replicas together, which is what they cost");
+        return tr("The total running time of all replicas, which determines the cost");
     if (role != Qt::DisplayRole) return {};
     const QString target = QString::number(target_ * 100, 'g', 4) + QStringLiteral("%");
     switch (section) {
@@ -275,13 +276,13 @@ QVariant ComparisonModel::headerData(int section, Qt::Orientation orientation, i
         case Seconds:
             return tr("Time");
         case Payload:
-            return tr("Payload");
+            return tr("Traffic");
         case Accuracy:
             return tr("Test accuracy");
         case Loss:
             return tr("Final loss");
         case BackdoorAccuracy:
-            return tr("Back door");
+            return tr("Backdoor success");
         case Epsilon:
             return tr("ε spent");
         case Bubble:
@@ -295,15 +296,15 @@ QVariant ComparisonModel::headerData(int section, Qt::Orientation orientation, i
         case BytesToTarget:
             return tr("Bytes to %1").arg(target);
         case ReceivedEach:
-            return tr("Down each");
+            return tr("Download");
         case SentEach:
-            return tr("Up each");
+            return tr("Upload");
         case EnergyEach:
-            return tr("Energy each");
+            return tr("Energy");
         case LatencyOfMost:
-            return tr("95% within");
+            return tr("p95 latency");
         case AnswersPerSecond:
-            return tr("Answers/s");
+            return tr("Requests/s");
         case MachineSeconds:
             return tr("Machine time");
         case Status:

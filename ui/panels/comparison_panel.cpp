@@ -2,13 +2,16 @@
 
 #include <QAction>
 #include <QClipboard>
+#include <QDateTime>
 #include <QDoubleSpinBox>
 #include <QGuiApplication>
 #include <QHBoxLayout>
 #include <QHeaderView>
 #include <QKeyEvent>
 #include <QLabel>
-#include <QSet>
+#include <QLocale>
+#include <QMenu>
+#include <QResizeEvent>
 #include <QStackedWidget>
 #include <QTableView>
 #include <QToolButton>
@@ -17,6 +20,7 @@
 
 #include "ui/curves/comparison_text.h"
 #include "ui/draw/controls.h"
+#include "ui/draw/number_text.h"
 
 namespace rondo::ui {
 
@@ -25,6 +29,7 @@ namespace {
 QToolButton* button(QWidget* parent, QAction& action) {
     auto* made = new QToolButton(parent);
     made->setDefaultAction(&action);
+    made->setProperty("framed", true);
     made->setToolButtonStyle(Qt::ToolButtonTextOnly);
     return made;
 }
@@ -38,17 +43,19 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& referen
       table_(new QTableView),
       pages_(new QStackedWidget),
       target_(new QDoubleSpinBox),
-      remove_(textButton(this, tr("Remove"), tr("Take the selected runs out of the comparison (Delete)"))),
-      putBack_(textButton(this, tr("Put back"), tr("Take back the latest removal"))),
-      copy_(textButton(this, tr("Copy"), tr("The whole table to the clipboard, for a spreadsheet (Ctrl+C)"))),
-      export_(textButton(this, tr("Export…"), tr("The whole table as a CSV file"))) {
+      targetName_(new QLabel),
+      remove_(textButton(this, tr("Remove"), tr("Removes the selected runs from the comparison (Delete)"))),
+      putBack_(textButton(this, tr("Put back"), tr("Restores the runs that you removed last"))),
+      copy_(textButton(this, tr("Copy"), tr("Copies the table to the clipboard (Ctrl+C)"))),
+      export_(textButton(this, tr("Export…"), tr("Saves the table as a CSV file"))),
+      earlier_(textButton(this, {}, tr("Shows the runs that you kept with another example or file"))) {
     setObjectName(QStringLiteral("sidePanel"));
     setAttribute(Qt::WA_StyledBackground);
     setAccessibleName(tr("Comparison of runs"));
     table_->setModel(model_);
     table_->setAccessibleName(tr("Kept runs"));
     table_->setAccessibleDescription(
-        tr("Space draws the selected runs or leaves them out, F2 names one, Delete removes them."));
+        tr("Space shows or hides the selected runs, F2 renames one, and Delete removes them."));
     makePlain(*table_);
     table_->installEventFilter(this);
 
@@ -59,25 +66,25 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& referen
     target_->setKeyboardTracking(false);
     target_->setAccessibleName(tr("Target accuracy"));
     target_->setToolTip(
-        tr("Time, steps and bytes are told up to the first evaluation with at least this accuracy"));
-    auto* targetName = new QLabel(tr("&Target accuracy"));
-    targetName->setBuddy(target_);
+        tr("The table counts time, steps and bytes up to the first evaluation that reaches this accuracy"));
+    targetName_->setBuddy(target_);
+    targetName_->setContentsMargins(0, 0, 4, 0);
 
     auto* bar = new QHBoxLayout;
-    bar->setContentsMargins(10, 3, 8, 3);
+    bar->setContentsMargins(12, 3, 8, 3);
     bar->setSpacing(4);
     bar->addWidget(button(this, keep));
     bar->addWidget(button(this, reference));
+    bar->addWidget(earlier_);
     bar->addStretch(1);
-    bar->addWidget(targetName);
-    bar->addSpacing(4);
+    bar->addWidget(targetName_);
     bar->addWidget(target_);
     bar->addSpacing(8);
     for (QToolButton* one : {remove_, putBack_, copy_, export_}) bar->addWidget(one);
 
-    auto* empty = new QLabel(
-        tr("No runs are kept yet. When a run has ended, or a recording is open, press K: its curves stay "
-           "in the plot, and its results stand here beside those of the next."));
+    auto* empty =
+        new QLabel(tr("Press K after a run to keep it. Its curves stay in the plots, and its results are "
+                      "listed here for comparison with later runs of this experiment."));
     empty->setProperty("muted", true);
     empty->setAlignment(Qt::AlignCenter);
     empty->setWordWrap(true);
@@ -90,6 +97,10 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& referen
     column->addLayout(bar);
     column->addWidget(pages_, 1);
 
+    earlier_->setObjectName(QStringLiteral("earlierExperiments"));
+    earlier_->setPopupMode(QToolButton::InstantPopup);
+    earlier_->setMenu(new QMenu(earlier_));
+    connect(earlier_->menu(), &QMenu::aboutToShow, this, &ComparisonPanel::listEarlier);
     connect(&kept_, &KeptRuns::changed, this, &ComparisonPanel::refresh);
     connect(target_, &QDoubleSpinBox::valueChanged, this, [this](double percent) {
         model_->setTarget(percent / 100);
@@ -109,7 +120,9 @@ void ComparisonPanel::setTheme(const Theme& theme) {
     model_->setTheme(theme);
     table_->setIconSize({theme.fontPixels * 5 / 2, theme.fontPixels});
     dress(*table_, theme);
-    fitColumns();
+    targetName_->setText(theme.sparse ? tr("&Target") : tr("&Target accuracy"));
+    for (QToolButton* one : {putBack_, copy_, export_}) one->setVisible(!theme.sparse);
+    refresh();
     updateGeometry();
 }
 
@@ -146,7 +159,24 @@ void ComparisonPanel::setTarget(double accuracy) {
     target_->setValue(accuracy * 100);
 }
 
+void ComparisonPanel::listEarlier() {
+    QMenu& menu = *earlier_->menu();
+    menu.clear();
+    for (std::size_t i = kept_.earlier().size(); i-- > 0;) {
+        const KeptRuns::Experiment& experiment = kept_.earlier()[i];
+        const auto latest = QDateTime::fromMSecsSinceEpoch(experiment.entries.back().run->begun);
+        const QString text = tr("%1 (%2, %3)")
+                                 .arg(QString(experiment.name).replace(u'&', QStringLiteral("&&")),
+                                      countedText(std::ssize(experiment.entries), tr("1 run"), tr("%1 runs")),
+                                      QLocale::c().toString(latest, u"d MMM HH:mm"));
+        connect(menu.addAction(text), &QAction::triggered, this, [this, i] { kept_.showEarlier(i); });
+    }
+}
+
 void ComparisonPanel::refresh() {
+    earlier_->setText(theme_.sparse ? tr("Earlier (%1)").arg(kept_.earlier().size())
+                                    : tr("Earlier experiments (%1)").arg(kept_.earlier().size()));
+    earlier_->setVisible(!kept_.earlier().empty());
     const auto count = kept_.entries().size();
     const bool any = count > 0;
     setWindowTitle(any ? tr("Compare (%1)").arg(count) : tr("Compare"));  // its tab shows it
@@ -176,14 +206,40 @@ void ComparisonPanel::refresh() {
         table_->setColumnHidden(column, !serving);
     for (const int column : {Steps, Payload, Accuracy, Loss, SecondsToTarget, StepsToTarget, BytesToTarget})
         table_->setColumnHidden(column, serving && !training);
+    const auto allHave = [this](QString KeptRun::*text, const QString& value) {
+        return std::ranges::all_of(kept_.entries(),
+                                   [&](const auto& entry) { return (*entry.run).*text == value; });
+    };
+    table_->setColumnHidden(Status, allHave(&KeptRun::status, tr("finished")));
+    table_->showColumn(Workers);
+    table_->setColumnHidden(Algorithm,
+                            any && allHave(&KeptRun::algorithm, kept_.entries().front().run->algorithm));
     fitColumns();
 }
 
+void ComparisonPanel::showEvent(QShowEvent*) {
+    if (tableWidth_ == 0) refresh();
+}
+
+void ComparisonPanel::resizeEvent(QResizeEvent* event) {
+    if (event->size().width() != event->oldSize().width() && tableWidth_ == 0) refresh();
+}
+
 void ComparisonPanel::fitColumns() {
+    using enum ComparisonModel::Column;
+    // The least important columns give way before the table has to scroll. Copy and Export have all of them.
+    if (isVisible() && theme_.sparse)
+        leaveOut(*table_, {Algorithm, Workers, Steps, Loss, Payload, StepsToTarget, EnergyEach, SentEach,
+                           ReceivedEach});
+    else if (isVisible())
+        leaveOut(*table_, {Algorithm, Workers, Steps, Loss, Payload});
     table_->resizeColumnsToContents();
-    for (int column = 0; column + 1 < ComparisonModel::kColumns; ++column)
-        table_->setColumnWidth(
-            column, std::min(table_->columnWidth(column) + theme_.fontPixels / 2, 26 * theme_.fontPixels));
+    int last = kColumns - 1;  // it takes the space that is left
+    while (last > 0 && table_->isColumnHidden(last)) --last;
+    for (int column = 0; column < last; ++column)
+        if (!table_->isColumnHidden(column))
+            table_->setColumnWidth(column, std::min(table_->columnWidth(column) + theme_.fontPixels / 2,
+                                                    34 * theme_.fontPixels));
 }
 
 std::vector<int> ComparisonPanel::selected() const {

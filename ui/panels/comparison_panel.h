@@ -15,8 +15,8 @@ class QToolButton;
 
 namespace rondo::ui {
 
-/// The kept runs: which are drawn, what became of each, and the table as a file or on the clipboard. Without
-/// any it says how to come by some. Thread: GUI only.
+/// The Compare tab: a table of the runs kept in this experiment, and a menu that shows earlier experiments
+/// again. Thread: GUI only.
 class ComparisonPanel final : public QWidget {
     Q_OBJECT
   public:
@@ -39,10 +39,13 @@ class ComparisonPanel final : public QWidget {
     void exportWanted();  ///< of its table, as a file
 
   protected:
+    void resizeEvent(QResizeEvent* event) override;
+    void showEvent(QShowEvent* event) override;
     bool eventFilter(QObject* watched, QEvent* event) override;
 
   private:
     void refresh();
+    void listEarlier();
     void fitColumns();
     void removeSelected();
     void copy() const;
@@ -56,7 +59,8 @@ class ComparisonPanel final : public QWidget {
     QStackedWidget* pages_;
     int tableWidth_ = 0;  ///< of a picture
     QDoubleSpinBox* target_;
-    QToolButton *remove_, *putBack_, *copy_, *export_;
+    QLabel* targetName_;
+    QToolButton *remove_, *putBack_, *copy_, *export_, *earlier_;
 };
 
 }  // namespace rondo::ui

@@ -3,6 +3,8 @@
 #include <QGridLayout>
 #include <QLabel>
 
+#include "ui/draw/widgets.h"
+
 namespace rondo::ui {
 
 namespace {
@@ -12,11 +14,10 @@ constexpr int kCellsARow = 3;
 FigureTable::FigureTable(QWidget* parent) : QWidget(parent), grid_(new QGridLayout(this)) {
     grid_->setContentsMargins(0, 0, 0, 0);
     grid_->setHorizontalSpacing(10);
-    grid_->setVerticalSpacing(1);
+    grid_->setVerticalSpacing(2);
     grid_->setColumnStretch(0, 1);
     for (const auto& [column, words] : {std::pair(1, tr("Measured")), std::pair(2, tr("Theory"))}) {
-        auto* head = new QLabel(words);
-        head->setProperty("muted", true);
+        auto* head = styledLabel(words, TextStyle::Caption);
         grid_->addWidget(head, 0, column, Qt::AlignRight);
     }
 }
@@ -24,9 +25,8 @@ FigureTable::FigureTable(QWidget* parent) : QWidget(parent), grid_(new QGridLayo
 void FigureTable::set(const std::vector<Row>& rows) {
     for (std::size_t cell = cells_.size(); cell < rows.size() * kCellsARow; ++cell) {
         const int column = static_cast<int>(cell % kCellsARow);
-        auto* label = new QLabel;
-        label->setTextFormat(Qt::PlainText);
-        if (column == 1) label->setProperty("title", true);
+        auto* label = styledLabel({}, column == 1 ? TextStyle::Title : TextStyle::Body);
+        label->setProperty("muted", column == 2);
         grid_->addWidget(label, static_cast<int>(cell / kCellsARow) + 1, column,
                          column == 0 ? Qt::AlignLeft : Qt::AlignRight);
         cells_.push_back(label);

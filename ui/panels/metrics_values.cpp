@@ -118,6 +118,7 @@ MetricNumbers predictedNumbers(const Prediction& prediction) {
 }
 
 QString roundedPercent(double fraction) {
+    if (fraction > 0 && fraction < 0.0005) return QStringLiteral("<0.1%");
     return fraction > 0 && fraction < 0.0095 ? percentText(fraction) : wholeText(fraction * 100) + u'%';
 }
 

@@ -1,11 +1,13 @@
 #include "ui/panels/results_panel.h"
 
+#include <QBoxLayout>
 #include <QGridLayout>
 #include <QLabel>
 #include <algorithm>
 
 #include "ui/draw/number_text.h"
 #include "ui/draw/outcome_words.h"
+#include "ui/draw/widgets.h"
 
 namespace rondo::ui {
 
@@ -58,7 +60,7 @@ void ResultsPanel::addServingRows(const ServingFigures& measured) {
 void ResultsPanel::addRows(const Report& report) {
     const Prediction& theory = store_.prediction();
     add("test_accuracy", tr("Test accuracy"), percentText, report.testAccuracy);
-    add("backdoor_accuracy", tr("Backdoor accuracy"), percentText, report.backdoorAccuracy, {},
+    add("backdoor_accuracy", tr("Backdoor success rate"), percentText, report.backdoorAccuracy, {},
         tr("The fraction of test images of other classes that are classified as the target label once the "
            "trigger is added"));
     add("epsilon", tr("ε spent"), epsilonText, report.epsilon, theory.epsilon,
@@ -116,64 +118,87 @@ void ResultsPanel::refresh() {
     const auto& report = store_.result();
     shown_.clear();
     if (report && store_.hasRun()) addRows(*report);  // the report of a run that never began holds only zeros
-    theory_.clear();
+    theory_ = shown_.empty() ? QString() : bubbleTheoryText(store_.resolved());
+    makePage();
+}
+
+void ResultsPanel::setTheme(const Theme& theme) {
+    theme_ = theme;
+    makePage();
+}
+
+void ResultsPanel::resizeEvent(QResizeEvent* event) {
+    QScrollArea::resizeEvent(event);
+    if (tablesThatFit() != tables_) makePage();
+}
+
+int ResultsPanel::tablesThatFit() const {
+    return std::clamp(width() / theme_.space(theme_.sparse ? 70 : 84), 1, 3);
+}
+
+QLayout* ResultsPanel::makeTable(std::span<const Row> rows) const {
+    auto* grid = new QGridLayout;
+    grid->setHorizontalSpacing(theme_.space(3));
+    grid->setVerticalSpacing(theme_.space(1));
+    const bool predicts = std::ranges::any_of(rows, [](const Row& row) { return !row.predicted.isEmpty(); });
+    const int columns = !predicts ? 2 : theme_.sparse ? 3 : 4;
+    const QStringList heads{QString(), tr("Measured"), tr("Predicted"), tr("Difference")};
+    for (int column = 1; column < columns; ++column)
+        grid->addWidget(styledLabel(heads[column], TextStyle::Caption), 0, column, Qt::AlignRight);
+    int line = 1;
+    for (const Row& row : rows) {
+        const QStringList texts{row.name, row.measured, row.predicted, row.difference};
+        for (int column = 0; column < columns; ++column) {
+            QLabel* label = styledLabel(texts[column], column == 1 ? TextStyle::Title : TextStyle::Body);
+            label->setProperty("muted", column > 1);
+            label->setToolTip(row.tip);
+            label->setWordWrap(column == 0);
+            if (column == 1) label->setTextInteractionFlags(Qt::TextSelectableByMouse);
+            label->setContextMenuPolicy(Qt::NoContextMenu);  // the panel has one
+            grid->addWidget(label, line, column, column == 0 ? Qt::Alignment() : Qt::AlignRight);
+        }
+        ++line;
+    }
+    grid->setRowStretch(line, 1);
+    grid->setColumnStretch(0, 1);
+    return grid;
+}
+
+void ResultsPanel::makePage() {
+    tables_ = tablesThatFit();
     auto* page = new QWidget;
-    page->setObjectName(QStringLiteral("setupPage"));
-    auto* grid = new QGridLayout(page);
-    grid->setContentsMargins(8, 10, 8, 10);
-    grid->setHorizontalSpacing(6);
-    grid->setVerticalSpacing(4);
+    auto* column = new QVBoxLayout(page);
+    column->setContentsMargins(theme_.space(3), theme_.space(2), theme_.space(3), theme_.space(1));
+    column->setSpacing(theme_.space(2));
+    const auto addSentence = [column](const QString& text, TextStyle style) {
+        QLabel* label = styledLabel(text, style);
+        label->setWordWrap(true);
+        label->setTextInteractionFlags(Qt::TextSelectableByMouse);
+        column->addWidget(label);
+        return label;
+    };
     if (shown_.empty()) {
-        auto* empty = new QLabel(store_.ended()         ? tr("The run ended before its first step.")
-                                 : store_.interrupted() ? tr("The run was interrupted, so it has no report.")
-                                                        : tr("Results appear when the run finishes."));
-        empty->setProperty("muted", true);
-        empty->setAlignment(Qt::AlignCenter);
-        empty->setWordWrap(true);
-        grid->addWidget(empty, 0, 0);
+        addSentence(store_.ended()         ? tr("The run ended before its first step.")
+                    : store_.interrupted() ? tr("The run was interrupted, so it has no report.")
+                                           : tr("Results appear when the run finishes."),
+                    TextStyle::Caption)
+            ->setAlignment(Qt::AlignCenter);
     } else {
-        const QString heads[] = {QString(), tr("Measured"), tr("Predicted"), tr("Difference")};
-        for (int column = 1; column < 4; ++column) {
-            auto* head = new QLabel(heads[column]);
-            head->setProperty("muted", true);
-            grid->addWidget(head, 0, column, Qt::AlignRight);
-        }
-        int line = 1;
-        for (const Row& row : shown_) {
-            auto* name = new QLabel(row.name);
-            name->setWordWrap(true);  // else long names would push the figures out of sight
-            name->setMinimumWidth(name->fontMetrics().averageCharWidth() * 5);
-            grid->addWidget(name, line, 0);
-            auto* measured = new QLabel(row.measured);
-            measured->setProperty("title", true);
-            measured->setTextInteractionFlags(Qt::TextSelectableByMouse);
-            measured->setContextMenuPolicy(Qt::NoContextMenu);  // the panel has one
-            grid->addWidget(measured, line, 1, Qt::AlignRight);
-            grid->addWidget(new QLabel(row.predicted), line, 2, Qt::AlignRight);
-            grid->addWidget(new QLabel(row.difference), line, 3, Qt::AlignRight);
-            for (int column = 0; column < 4; ++column)
-                grid->itemAtPosition(line, column)->widget()->setToolTip(row.tip);
-            ++line;
-        }
-        theory_ = bubbleTheoryText(store_.resolved());
-        if (!theory_.isEmpty()) {
-            auto* words = new QLabel(theory_);
-            words->setProperty("muted", true);
-            words->setWordWrap(true);
-            words->setTextInteractionFlags(Qt::TextSelectableByMouse);
-            grid->addWidget(words, line++, 0, 1, 4);
-        }
-        if (!report->bottleneck.text.empty()) {
-            auto* words = new QLabel(QString::fromStdString(report->bottleneck.text));
-            words->setTextFormat(Qt::PlainText);
-            words->setWordWrap(true);
-            words->setTextInteractionFlags(Qt::TextSelectableByMouse);
-            grid->addWidget(words, line++, 0, 1, 4);
-        }
-        grid->setRowStretch(line, 1);
-        grid->setColumnStretch(0, 1);
+        auto* tables = new QHBoxLayout;
+        tables->setSpacing(theme_.space(8));
+        const auto each = (shown_.size() - 1) / static_cast<std::size_t>(tables_) + 1;
+        for (std::size_t from = 0; from < shown_.size(); from += each)
+            tables->addLayout(
+                makeTable(std::span(shown_).subspan(from, std::min(each, shown_.size() - from))), 1);
+        column->addLayout(tables);
+        if (const auto& report = store_.result();
+            report && !report->bottleneck.text.empty() && !theme_.sparse)
+            addSentence(QString::fromStdString(report->bottleneck.text), TextStyle::Body);
+        if (!theory_.isEmpty() && !theme_.sparse) addSentence(theory_, TextStyle::Caption);
+        column->addStretch(1);
     }
     setWidget(page);
+    page->setAutoFillBackground(false);
 }
 
 Sheet ResultsPanel::sheet() const {

@@ -1,12 +1,11 @@
 #pragma once
 
 #include <QScrollArea>
+#include <span>
 
 #include "ui/draw/sheet.h"
+#include "ui/draw/theme.h"
 #include "ui/store/run_store.h"
-
-class QGridLayout;
-class QLabel;
 
 namespace rondo::ui {
 
@@ -16,6 +15,7 @@ class ResultsPanel final : public QScrollArea {
     Q_OBJECT
   public:
     explicit ResultsPanel(const RunStore& store, QWidget* parent = nullptr);
+    void setTheme(const Theme& theme);
     QString cell(const QString& name, int column) const;  ///< 0 measured, 1 predicted, 2 difference
 
     /// A row for each figure, those of stages one below the other.
@@ -23,6 +23,9 @@ class ResultsPanel final : public QScrollArea {
     void mirror(const ResultsPanel&) { setSizePolicy(QSizePolicy::Preferred, QSizePolicy::Maximum); }
     QSize pictureSize() const;
     QString theory() const { return theory_; }  ///< in words, below the table; of pipelines
+
+  protected:
+    void resizeEvent(QResizeEvent* event) override;
 
   private:
     struct Row {
@@ -37,10 +40,15 @@ class ResultsPanel final : public QScrollArea {
     void addStageRows(const StagesReport& stages);
     void addServingRows(const ServingFigures& measured);
     void refresh();
+    int tablesThatFit() const;  ///< side by side
+    QLayout* makeTable(std::span<const Row> rows) const;
+    void makePage();
 
     const RunStore& store_;
     std::vector<Row> shown_;
     QString theory_;
+    Theme theme_ = Theme::light();
+    int tables_ = 1;
 };
 
 }  // namespace rondo::ui

@@ -19,7 +19,7 @@ RunPanel::RunPanel(const RunStore& store, const QString& name, Widths widths, QW
     setAttribute(Qt::WA_StyledBackground);
     setAccessibleName(name);
     auto* lines = new QVBoxLayout(column_);
-    lines->setContentsMargins(10, 6, 8, 2);
+    lines->setContentsMargins(12, 6, 12, 2);
     lines->setSpacing(4);
     lines->addStretch(1);
     empty_->setProperty("muted", true);
@@ -44,6 +44,7 @@ void RunPanel::setPicture(QWidget* picture) {
 
 void RunPanel::setTheme(const Theme& theme) {
     fontPixels_ = theme.fontPixels;
+    sparse_ = theme.sparse;
     column_->setFixedWidth(fontPixels_ * widths_.words);
     updateGeometry();
 }

@@ -49,6 +49,9 @@ class RunPanel : public QWidget {
     /// `instead` stands in the picture's place while that is not shown.
     void showPicture(bool on, const QString& instead);
 
+    /// True on a projector, where a panel shows fewer things.
+    bool isSparse() const { return sparse_; }
+
     void showEvent(QShowEvent* event) override;
 
     const RunStore& store_;
@@ -56,7 +59,7 @@ class RunPanel : public QWidget {
   private:
     const Widths widths_;
     int fontPixels_;
-    bool stale_ = true;
+    bool stale_ = true, sparse_ = false;
     QBoxLayout* row_ = nullptr;
     QWidget *column_, *picture_ = nullptr;
     QLabel* empty_;

@@ -8,11 +8,13 @@
 #include "ui/charts/knee_view.h"
 #include "ui/draw/number_text.h"
 #include "ui/draw/outcome_words.h"
+#include "ui/draw/widgets.h"
 
 namespace rondo::ui {
 
 namespace {
 
+constexpr std::size_t kSparseRows = 3;
 constexpr double kDecadesOfBin = 0.05, kFirstDecade = -3;  ///< of LatencyBins, in ms
 
 QString plainNumber(double value) {
@@ -31,8 +33,8 @@ QString boundsText(const RequestTimes& times) {
 
 QString tipOfLatency(std::size_t bin, quint64 count, double share) {
     return ServingPanel::tr("%1 between %2 and %3 (%4)")
-        .arg(countedText(static_cast<qint64>(count), ServingPanel::tr("1 answer took"),
-                         ServingPanel::tr("%1 answers took")),
+        .arg(countedText(static_cast<qint64>(count), ServingPanel::tr("1 request took"),
+                         ServingPanel::tr("%1 requests took")),
              millisecondsText(LatencyBins::lowMs(static_cast<double>(bin))),
              millisecondsText(LatencyBins::lowMs(static_cast<double>(bin) + 1)), percentText(share));
 }
@@ -49,14 +51,14 @@ QString tipOfBatch(std::size_t place, quint64 count, double share) {
 }  // namespace
 
 ServingPanel::ServingPanel(const RunStore& store, const KeptRuns& kept, QAction& knee, QWidget* parent)
-    : RunPanel(store, tr("Serving"), {.words = 21, .whole = 60}, parent),
+    : RunPanel(store, tr("Serving"), {.words = 23, .whole = 60}, parent),
       kept_(kept),
       figures_(new FigureTable),
       latencies_(new Histogram(
-          tr("Answers by latency"),
+          tr("Latency distribution"),
           [](double power, double) { return millisecondsText(std::pow(10, power)); }, tipOfLatency)),
       batches_(new Histogram(
-          tr("Batches by size"),
+          tr("Batch sizes"),
           [](double size, double step) {
               return step < 1 && size != std::floor(size) ? QString() : countText(std::llround(size));
           },
@@ -66,22 +68,16 @@ ServingPanel::ServingPanel(const RunStore& store, const KeptRuns& kept, QAction&
     setPicture(makePicture(knee));
     connect(&kept_, &KeptRuns::changed, this, &ServingPanel::refreshInSight);
     setTheme(Theme::light());
-    refreshInSight();
 }
 
 QWidget* ServingPanel::makePicture(QAction& knee) {
     auto* picture = new QWidget(this);
     charts_ = new QHBoxLayout(picture);
-    charts_->setContentsMargins(0, 0, 0, 0);
+    charts_->setContentsMargins(0, 4, 0, 0);
     charts_->setSpacing(2);
     charts_->addWidget(latencies_, 4);
     charts_->addWidget(batches_, 2);
-    auto* under = new QVBoxLayout;
-    under->setContentsMargins(0, 0, 4, 3);
-    under->setSpacing(0);
-    under->addWidget(knee_, 1);
-    auto* button = new QPushButton(this);
-    button->setStyleSheet(QStringLiteral("padding: 1px 10px"));
+    auto* button = styledButton({}, ButtonStyle::Link);
     connect(button, &QPushButton::clicked, &knee, &QAction::trigger);
     const auto follow = [button, &knee] {
         button->setText(knee.text());
@@ -90,8 +86,8 @@ QWidget* ServingPanel::makePicture(QAction& knee) {
     };
     connect(&knee, &QAction::changed, button, follow);
     follow();
-    under->addWidget(button, 0, Qt::AlignHCenter);
-    charts_->addLayout(under, 4);
+    knee_->setButton(button);
+    charts_->addWidget(knee_, 5);
     return picture;
 }
 
@@ -100,6 +96,7 @@ void ServingPanel::setTheme(const Theme& theme) {
     latencies_->setTheme(theme);
     batches_->setTheme(theme);
     knee_->setTheme(theme);
+    refreshInSight();
 }
 
 void ServingPanel::setPreview(const RunSpec& spec) {
@@ -123,17 +120,17 @@ std::vector<FigureTable::Row> ServingPanel::rows() const {
                          QString (*text)(double), const QString& tip = {}) {
         if (value) rows.push_back({name, text(*value), predicted ? text(*predicted) : QString(), tip});
     };
-    add(tr("Answers/s"), measured->answersPerSecond, theory.answersPerSecond, plainNumber);
-    add(tr("Latency, mean"), measured->latencyMs.mean, {}, millisecondsText,
-        tr("From the arrival of a request to that of its answer"));
+    add(tr("Requests/s"), measured->answersPerSecond, theory.answersPerSecond, plainNumber);
+    add(tr("Mean latency"), measured->latencyMs.mean, {}, millisecondsText,
+        tr("The time from a request to its response"));
     if (measured->latencyMs.mean) rows.back().theory = boundsText(theory.latencyMs);
-    add(tr("95% within"), measured->latencyMs.p95, theory.latencyMs.p95, millisecondsText);
-    add(tr("Waiting, mean"), measured->meanQueue, theory.meanQueue, plainNumber,
-        tr("Requests in all queues, over the time of the run"));
-    add(tr("Busy"), measured->utilisation, theory.utilisation, percentText,
-        tr("Share of the running replicas' time in which they compute"));
-    add(tr("Batch, mean"), measured->meanBatch, theory.meanBatch, plainNumber,
-        tr("Requests that are answered together"));
+    add(tr("p95 latency"), measured->latencyMs.p95, theory.latencyMs.p95, millisecondsText);
+    add(tr("Mean queue length"), measured->meanQueue, theory.meanQueue, plainNumber,
+        tr("The requests in all queues, averaged over the run"));
+    add(tr("Utilisation"), measured->utilisation, theory.utilisation, percentText,
+        tr("The fraction of time in which the running replicas compute"));
+    add(tr("Mean batch size"), measured->meanBatch, theory.meanBatch, plainNumber,
+        tr("The number of requests that are processed together"));
     if (const auto& points = store_.serving().points(); !points.empty()) {
         const ServingPoint& now = points.back();
         QString replicas = QString::number(now.replicas);
@@ -142,7 +139,9 @@ std::vector<FigureTable::Row> ServingPanel::rows() const {
     }
     // Theory knows the whole run only.
     add(tr("Machine time"), measured->machineSeconds, store_.ended() ? theory.machineSeconds : std::nullopt,
-        durationText, tr("Time of all running replicas together, start-up included: what they cost"));
+        durationText,
+        tr("The total running time of all replicas, including start-up. It determines the cost."));
+    if (isSparse() && rows.size() > kSparseRows) rows.resize(kSparseRows);
     return rows;
 }
 
@@ -155,9 +154,9 @@ void ServingPanel::fillLatencies() {
         if (ms && *ms > 0 && std::isfinite(*ms))
             content.marks.push_back({std::log10(*ms), words.arg(millisecondsText(*ms))});
     };
-    mark(measured.p50, tr("50% within %1"));
-    mark(measured.p95, tr("95% within %1"));
-    mark(measured.p99, tr("99% within %1"));
+    mark(measured.p50, tr("p50 %1"));
+    mark(measured.p95, tr("p95 %1"));
+    mark(measured.p99, tr("p99 %1"));
     latencies_->set(std::move(content));
 }
 
@@ -166,13 +165,13 @@ void ServingPanel::refresh() {
     const bool shown = now || nextServes_ || !knee_->curves().empty();
     const auto figures = rows();
     showWords(!figures.empty());
-    showPicture(shown, tr("A trained model can answer requests instead of learning: choose serve as Task in "
-                          "the settings. Queues, latency and load then appear here."));
+    showPicture(shown,
+                tr("Choose inference serving as the strategy to see queues, latency and throughput here."));
     figures_->set(figures);
     fillLatencies();
     const auto& batches = store_.serving().batches();
     batches_->set({0.5, 1, false, batches, {}});
-    batches_->setVisible(batches.size() > 1);
+    batches_->setVisible(batches.size() > 1 && !isSparse());
 }
 
 Sheet ServingPanel::sheet() const {

@@ -13,8 +13,8 @@ namespace rondo::ui {
 class KeptRuns;
 class KneeView;
 
-/// A run that answers requests: its figures beside what theory says, how long answers took, how many requests
-/// were answered together, and how latency grows with the load. Thread: GUI only.
+/// A serving run: its metrics beside theory, the distributions of latency and batch size, and how latency
+/// grows with the load. Thread: GUI only.
 class ServingPanel final : public RunPanel {
     Q_OBJECT
   public:

@@ -27,16 +27,15 @@ PictureDialog::PictureDialog(const std::vector<Panel>& panels, const Panel& firs
       views_(new QComboBox),
       uses_(new QComboBox),
       formats_(new QComboBox),
-      cursor_(new QCheckBox(tr("With the &time cursor"))),
+      cursor_(new QCheckBox(tr("Include the &time cursor"))),
       preview_(new QLabel),
       size_(new QLabel) {
-    setWindowTitle(tr("Save a picture"));
+    setWindowTitle(tr("Save image"));
     for (const Panel& panel : panels_) views_->addItem(titleOf(panel));
     views_->setCurrentIndex(static_cast<int>(&first - panels_.data()));
     uses_->addItems({tr("Slide (16:9)"), tr("Page, 170 mm wide"), tr("Text column, 85 mm wide")});
     uses_->setCurrentIndex(static_cast<int>(lastUse(session_)));
-    formats_->addItems({tr("PNG: pixels, for every program"), tr("SVG: sharp at every size, can be edited"),
-                        tr("PDF: sharp at every size")});
+    formats_->addItems({tr("PNG (bitmap)"), tr("SVG (editable vector graphic)"), tr("PDF (vector graphic)")});
     formats_->setCurrentIndex(std::clamp(session_.text(kFormat).toInt(), 0, formats_->count() - 1));
     cursor_->setChecked(true);
     cursor_->setVisible(focus_.cursor().has_value());
@@ -50,7 +49,7 @@ PictureDialog::PictureDialog(const std::vector<Panel>& panels, const Panel& firs
     buttons->button(QDialogButtonBox::Save)->setText(tr("&Save…"));
     auto* form = new QFormLayout(this);
     form->addRow(tr("&View"), views_);
-    form->addRow(tr("&For"), uses_);
+    form->addRow(tr("Si&ze"), uses_);
     form->addRow(tr("F&ormat"), formats_);
     form->addRow(QString(), cursor_);
     form->addRow(preview_);

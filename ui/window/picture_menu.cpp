@@ -44,8 +44,8 @@ void PictureMenu::addActions(const Panel& panel) {
         connect(action, &QAction::triggered, this, [this, &panel, act] { (this->*act)(panel); });
         widget.addAction(action);
     };
-    add(tr("Save picture…"), &PictureMenu::savePicture);
-    add(tr("Copy picture"), &PictureMenu::copyPicture);
+    add(tr("Save image…"), &PictureMenu::savePicture);
+    add(tr("Copy image"), &PictureMenu::copyPicture);
     if (panel.sheet) {
         add(tr("Save table…"), &PictureMenu::saveTable);
         add(tr("Copy table"), &PictureMenu::copyTable);
@@ -91,18 +91,18 @@ void PictureMenu::fillMenu(QMenu& menu) {
         });
         return action;
     };
-    QAction* save = add(tr("Save p&icture…"), Qt::CTRL | Qt::Key_P, &PictureMenu::savePicture);
-    QAction* copy = add(tr("Cop&y picture"), Qt::CTRL | Qt::SHIFT | Qt::Key_P, &PictureMenu::copyPicture);
+    QAction* save = add(tr("Save &image…"), Qt::CTRL | Qt::Key_P, &PictureMenu::savePicture);
+    QAction* copy = add(tr("Cop&y image"), Qt::CTRL | Qt::SHIFT | Qt::Key_P, &PictureMenu::copyPicture);
     QAction* table = add(tr("Save &table…"), {}, &PictureMenu::saveTable);
     connect(&menu, &QMenu::aboutToShow, this, [this, save, copy, table] {
         const QString title = titleOf(current());
-        save->setText(tr("Save p&icture of %1…").arg(title));
-        copy->setText(tr("Cop&y picture of %1").arg(title));
+        save->setText(tr("Save &image of %1…").arg(title));
+        copy->setText(tr("Cop&y image of %1").arg(title));
         const bool hasTable = static_cast<bool>(current().sheet);
         table->setText(hasTable ? tr("Save &table of %1…").arg(title) : tr("Save &table…"));
         table->setEnabled(hasTable);
         table->setToolTip(hasTable ? QString()
-                                   : tr("%1 has no table. Click a panel with figures first, such as Loss and "
+                                   : tr("%1 has no table. Click a panel with numbers first, such as Loss and "
                                         "accuracy, Results or Compare")
                                          .arg(title));
     });
@@ -135,7 +135,10 @@ void PictureMenu::copyPicture(const Panel& panel) {
     seen.setCursor(cursor_);
     const QImage image = ViewPicture(panel, seen, PictureDialog::lastUse(session_), {}).image();
     QGuiApplication::clipboard()->setImage(image);
-    say(tr("Copied: picture of %1, %2 × %3").arg(titleOf(panel)).arg(image.width()).arg(image.height()));
+    say(tr("Copied an image of %1 (%2 × %3 pixels)")
+            .arg(titleOf(panel))
+            .arg(image.width())
+            .arg(image.height()));
 }
 
 void PictureMenu::saveTable(const Panel& panel) {
@@ -147,7 +150,7 @@ void PictureMenu::copyTable(const Panel& panel) {
     if (!panel.sheet) return;
     const Sheet sheet = panel.sheet();
     QGuiApplication::clipboard()->setText(sheet.tabbed());
-    say(tr("Copied: table of %1, %2 rows").arg(titleOf(panel)).arg(sheet.rows.size()));
+    say(tr("Copied the table of %1 (%2 rows)").arg(titleOf(panel)).arg(sheet.rows.size()));
 }
 
 QString PictureMenu::proposed(const Panel& panel, const QString& suffix) const {

@@ -30,6 +30,8 @@ class ViewPicture {
     QImage image() const;
     /// The contents of a file. SVG and PDF have lines and text, not pixels.
     QByteArray file(PictureFormat format) const;
+    /// The hidden widget that is drawn.
+    QWidget& stage() { return stage_; }
 
   private:
     QSize sizeFor(QSize needed) const;

@@ -1,0 +1,102 @@
+#include <QTest>
+
+#include "engine/data/data_files.h"
+#include "tests/places.h"
+#include "tests/support/samples/ring_run.h"
+#include "tests/support/test_main.h"
+#include "tests/support/window/compared_run.h"
+#include "tests/support/window/text_audit.h"
+#include "ui/draw/number_text.h"
+#include "ui/panels/metrics_card.h"
+
+namespace tst_metrics_card {
+
+using namespace rondo;
+using namespace rondo::ui;
+using test::RingRun;
+
+namespace {
+
+QString said(const MetricsCard& card) {
+    return card.words().replace(QChar(0xa0), ' ');
+}
+
+}  // namespace
+
+class tst_metrics_card : public QObject {
+    Q_OBJECT
+  private Q_SLOTS:
+    void beforeARun_everyNumberIsLabelledAsPredicted_andFollowsEdits() {
+        RunStore store;
+        MetricsCard card(store);
+        RunSpec spec = RingRun{}.spec();
+        card.setPreview(resolveRun(spec));
+        QCOMPARE(card.metrics()[0].value, durationText(*predict(spec).stepSeconds));
+        QCOMPARE(said(card).count("(predicted)"), 3);
+        const double efficiency = card.metrics()[2].value.chopped(1).toDouble();
+        spec.cluster.deviceGflops /= 10;
+        card.setPreview(resolveRun(spec));
+        QCOMPARE(card.metrics()[0].value, durationText(*predict(spec).stepSeconds));
+        QVERIFY(card.metrics()[2].value.chopped(1).toDouble() > efficiency);
+    }
+
+    void realThreads_haveNoPredictedTime() {
+        RunStore store;
+        MetricsCard card(store);
+        card.setPreview(resolveRun(RingRun{.virtualTime = false}.spec()));
+        QVERIFY2(said(card).startsWith("Step time: – (no prediction)"), qPrintable(said(card)));
+    }
+
+    void duringARun_numbersComeFromItsEvents() {
+        RunStore store;
+        MetricsCard card(store);
+        store.apply(RingRun{.ended = false}.all());
+        QCOMPARE(said(card), QString("Step time: 12 ms (theory 11.5 ms)\nTraffic: 1.92 MB (per "
+                                     "step)\nEfficiency: 77% (compute / step)"));
+    }
+
+    void afterARun_numbersComeFromItsReport_untilAnEdit() {
+        RunStore store;
+        MetricsCard card(store);
+        const test::ComparedRun run{.report = R"({"status": "finished", "steps": 100, "seconds": 4})"};
+        card.setPreview(resolveRun(run.spec()));
+        store.apply(run.events());
+        QVERIFY2(said(card).startsWith("Step time: 40 ms"), qPrintable(said(card)));
+        card.setPreview(resolveRun(RingRun{}.spec()));
+        QCOMPARE(said(card).count("(predicted)"), 3);
+    }
+
+    void numbers_suitTheStrategy_andFitTheCard_data() {
+        QTest::addColumn<QString>("example");
+        QTest::addColumn<QString>("name");
+        QTest::newRow("pipeline") << "pipeline-gpipe"
+                                  << "Bubble";
+        QTest::newRow("federated") << "federated"
+                                   << "Round time";
+        QTest::newRow("privacy") << "differential-privacy"
+                                 << "Privacy loss ε";
+        QTest::newRow("compression") << "top-k"
+                                     << "Compression";
+        QTest::newRow("serving") << "serve-queue"
+                                 << "Throughput";
+    }
+    void numbers_suitTheStrategy_andFitTheCard() {
+        QFETCH(QString, example);
+        QFETCH(QString, name);
+        RunStore store;
+        MetricsCard card(store);
+        const auto spec = loadRunSpec(RONDO_ROOT "/resources/runs/" + example.toStdString() + ".json");
+        QVERIFY(spec.ok());
+        card.setPreview(resolveRun(*spec));
+        QVERIFY2(said(card).contains(name + ": "), qPrintable(said(card)));
+        card.resize(348, 88);
+        QCOMPARE(test::TextRecorder::record(card).size() >= 9, true);
+        QCOMPARE(test::textProblems(card), QStringList());
+    }
+};
+
+RONDO_TEST(tst_metrics_card)
+
+}  // namespace tst_metrics_card
+
+#include "tst_metrics_card.moc"
