@@ -109,26 +109,25 @@ class tst_chunk_picture : public QObject {
         QVERIFY(wordsOf(Collective::Ring, 4, 0).action.contains("4 chunks"));
         QCOMPARE(wordsOf(Collective::Ring, 4, 2).phase, QString("Reduce-scatter, round 2 of 3"));
         QCOMPARE(wordsOf(Collective::Ring, 4, 2).action,
-                 QString("Each worker passes one chunk to its right neighbour, which adds it to its own."));
+                 QString("Each worker sends one chunk to the next worker, which adds it to its own."));
         QCOMPARE(wordsOf(Collective::Ring, 4, 4).phase, QString("All-gather, round 1 of 3"));
-        QVERIFY(!wordsOf(Collective::Ring, 4, 5).action.contains("whole sum"));
-        QVERIFY(wordsOf(Collective::Ring, 4, 6).action.endsWith("Now every worker holds the whole sum."));
+        QVERIFY(!wordsOf(Collective::Ring, 4, 5).action.contains("full sum"));
+        QVERIFY(wordsOf(Collective::Ring, 4, 6).action.endsWith("Now every worker holds the full sum."));
     }
 
     void treePhases_nameSendersAndReceivers() {
         QCOMPARE(wordsOf(Collective::Tree, 8, 1).phase, QString("Up the tree (reduce), round 1 of 3"));
         QVERIFY(wordsOf(Collective::Tree, 8, 1)
-                    .action.startsWith("4 workers pass their whole sum to the one 1 before"));
+                    .action.startsWith("4 workers send their partial sums to their parents"));
         QVERIFY(
-            wordsOf(Collective::Tree, 8, 3).action.startsWith("Worker 4 passes its whole sum to worker 0"));
+            wordsOf(Collective::Tree, 8, 3).action.startsWith("Worker 4 sends its partial sum to worker 0"));
         QCOMPARE(wordsOf(Collective::Tree, 8, 4).phase, QString("Down the tree (broadcast), round 1 of 3"));
     }
 
     void naivePhases_nameTheirTwoWorkers() {
-        QVERIFY(wordsOf(Collective::Naive, 4, 1)
-                    .action.startsWith("Worker 0 passes the whole vector to worker 1"));
-        QVERIFY(wordsOf(Collective::Naive, 4, 4)
-                    .action.startsWith("Worker 3 passes the whole result to worker 0"));
+        QVERIFY(
+            wordsOf(Collective::Naive, 4, 1).action.startsWith("Worker 0 sends its gradient to worker 1"));
+        QVERIFY(wordsOf(Collective::Naive, 4, 4).action.startsWith("Worker 3 sends the result to worker 0"));
     }
 
     void halvingPhases_nameTheFold_ifTheWorldNeedsOne() {

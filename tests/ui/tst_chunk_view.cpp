@@ -191,7 +191,7 @@ class tst_chunk_view : public QObject {
         spec.cluster.groups.size = 16;
         view_->setPreview(resolveRun(spec));
         QCOMPARE(view_->rounds(), std::size_t{14});
-        QVERIFY2(view_->words().contains("64 workers; shown for 8"), qPrintable(view_->words()));
+        QVERIFY2(view_->words().contains("Showing 8 of the 64 workers"), qPrintable(view_->words()));
         choose("hierarchical");  // in two groups of four
         QCOMPARE(view_->rounds(), std::size_t{2 * 3 + 2 * 1});
         view_->setPreview(resolveRun(ringSpec(16)));

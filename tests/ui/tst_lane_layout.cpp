@@ -1,8 +1,10 @@
 #include <QTest>
+#include <numeric>
 
 #include "tests/support/test_main.h"
 #include "ui/timeline/lane_layout.h"
-#include "ui/timeline/span_boxes.h"
+#include "ui/timeline/shown_ranks.h"
+#include "ui/timeline/time_window.h"
 
 namespace tst_lane_layout {
 
@@ -11,13 +13,10 @@ using namespace rondo::ui;
 
 namespace {
 
-std::vector<LaneKey> lanesOf(int ranks) {
-    std::vector<LaneKey> lanes;
-    for (int rank = 0; rank < ranks; ++rank) {
-        lanes.push_back({rank, Lane::Compute});
-        lanes.push_back({rank, Lane::Communication});
-    }
-    return lanes;
+std::vector<RankLanes> ranksOf(int count, bool network, bool stage = false) {
+    std::vector<RankLanes> ranks;
+    for (int rank = 0; rank < count; ++rank) ranks.push_back({rank, network, stage});
+    return ranks;
 }
 
 }  // namespace
@@ -25,31 +24,33 @@ std::vector<LaneKey> lanesOf(int ranks) {
 class tst_lane_layout : public QObject {
     Q_OBJECT
   private Q_SLOTS:
-    void rows_fillWhatIsThereAndNeverOverlap_data() {
+    void rows_fillTheHeightAndNeverOverlap_data() {
         QTest::addColumn<int>("ranks");
         QTest::addColumn<int>("available");
-        QTest::addColumn<bool>("fits");
-        QTest::newRow("ranks=1 available=150") << 1 << 150 << true;
-        QTest::newRow("ranks=4 available=150") << 4 << 150 << true;
-        QTest::newRow("ranks=8 available=150") << 8 << 150 << true;
-        QTest::newRow("ranks=64 available=150") << 64 << 150 << false;
-        QTest::newRow("ranks=4 available=0") << 4 << 0 << false;
+        for (const auto& [ranks, available] : {std::pair(1, 139), {2, 250}, {4, 139}, {9, 139}, {19, 139}})
+            QTest::addRow("ranks=%d available=%d", ranks, available) << ranks << available;
     }
-    void rows_fillWhatIsThereAndNeverOverlap() {
+    void rows_fillTheHeightAndNeverOverlap() {
         QFETCH(int, ranks);
         QFETCH(int, available);
-        QFETCH(bool, fits);
-        const LaneLayout layout = LaneLayout::of(lanesOf(ranks), available);
+        const LaneLayout layout = LaneLayout::of(ranksOf(ranks, true), available, 13);
         QCOMPARE(static_cast<int>(layout.rows.size()), 2 * ranks);
-        QCOMPARE(layout.contentHeight <= available, fits);
+        QVERIFY(layout.contentHeight <= available && layout.contentHeight > 0.9 * available);
         int bottom = 0;
         for (const LaneRow& row : layout.rows) {
-            QVERIFY(row.top >= bottom);
-            QVERIFY(row.height >= (row.lane == Lane::Compute ? 9 : 4));
-            QCOMPARE(row.firstOfRank, row.lane == Lane::Compute);
+            QVERIFY(row.top >= bottom && row.height >= 2);
             bottom = row.top + row.height;
         }
         QCOMPARE(bottom, layout.contentHeight);
+    }
+
+    void sampleOfRanks_includesTheWantedOnesAndSpreadsTheRest() {
+        std::vector<int> ranks(1000);
+        std::iota(ranks.begin(), ranks.end(), 0);
+        QCOMPARE(sampleOfRanks(ranks, std::vector{777, 250, 5000}, 6),
+                 (std::vector{0, 250, 251, 500, 750, 777}));
+        QCOMPARE(sampleOfRanks(ranks, std::vector{777, 250}, 1), std::vector{777});
+        QCOMPARE(sampleOfRanks(std::vector{1, 2}, {}, 6), (std::vector{1, 2}));
     }
 
     void stages_haveTheirIdealScheduleAboveAndTheirMemoryBelow_data() {
@@ -57,22 +58,17 @@ class tst_lane_layout : public QObject {
         QTest::addColumn<int>("available");
         QTest::addColumn<bool>("ideals");
         QTest::addColumn<bool>("memories");
-        QTest::newRow("ranks=4 available=140") << 4 << 140 << true << true;
         QTest::newRow("ranks=4 available=400") << 4 << 400 << true << true;
-        QTest::newRow("ranks=8 available=130") << 8 << 130 << true << false;
-        QTest::newRow("ranks=8 available=90") << 8 << 90 << false << false;
-        // A view that scrolls shows every row.
-        QTest::newRow("ranks=64 available=140") << 64 << 140 << true << true;
+        QTest::newRow("ranks=4 available=139") << 4 << 139 << false << true;
+        QTest::newRow("ranks=8 available=139") << 8 << 139 << false << false;
     }
     void stages_haveTheirIdealScheduleAboveAndTheirMemoryBelow() {
         QFETCH(int, ranks);
         QFETCH(int, available);
         QFETCH(bool, ideals);
         QFETCH(bool, memories);
-        std::vector<LaneKey> lanes;
-        for (int rank = 0; rank < ranks; ++rank) lanes.push_back({rank, Lane::Compute, true});
-        const LaneLayout layout = LaneLayout::of(lanes, available);
-        QCOMPARE(layout.contentHeight <= available, ranks < 64);
+        const LaneLayout layout = LaneLayout::of(ranksOf(ranks, false, true), available, 13);
+        QVERIFY(layout.contentHeight <= available);
         int bottom = 0;
         for (std::size_t i = 0; i < layout.rows.size(); ++i) {
             const LaneRow& row = layout.rows[i];
@@ -93,7 +89,7 @@ class tst_lane_layout : public QObject {
     }
 
     void rowAt_findsEveryRowAndNoGap() {
-        const LaneLayout layout = LaneLayout::of(lanesOf(3), 200);
+        const LaneLayout layout = LaneLayout::of(ranksOf(3, true), 200, 13);
         for (std::size_t i = 0; i < layout.rows.size(); ++i) {
             QCOMPARE(layout.rowAt(layout.rows[i].top), static_cast<int>(i));
             QCOMPARE(layout.rowAt(layout.rows[i].top + layout.rows[i].height - 1), static_cast<int>(i));
@@ -101,7 +97,7 @@ class tst_lane_layout : public QObject {
         QCOMPARE(layout.rowAt(layout.rows[2].top - 1), -1);
         QCOMPARE(layout.rowAt(-1), -1);
         QCOMPARE(layout.rowAt(layout.contentHeight), -1);
-        QCOMPARE(LaneLayout::of({}, 100).rowAt(0), -1);
+        QCOMPARE(LaneLayout::of({}, 100, 13).rowAt(0), -1);
     }
 
     void zoom_keepsTheMomentUnderThePointer() {

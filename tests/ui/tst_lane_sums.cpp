@@ -60,7 +60,7 @@ class tst_lane_sums : public QObject {
         QCOMPARE(sums.between(lane, 0, 100), PhaseTimes{});
     }
 
-    void ranks_haveBothTheirLanesInOneRow() {
+    void waitingForOwnTransfer_countsAsTransfer() {
         RunStore store;
         AreaSums sums(store);
         RunStarted started;
@@ -75,20 +75,14 @@ class tst_lane_sums : public QObject {
             return Event(one);
         };
         store.apply(std::vector<Event>{started, span(1, Phase::Forward, Lane::Compute, 0, 2'000'000'000)});
-        QCOMPARE(sums.between(0, 1'000'000'000).size(), std::size_t{1});
+        QCOMPARE(sums.splitOf(1, 0, 1'000'000'000), (TimeSplit{1, 0, 0}));
         // Lanes that come later stand before those that are known.
         store.apply(
             std::vector<Event>{span(0, Phase::Update, Lane::Compute, 0, 1'000'000'000),
                                span(0, Phase::Wait, Lane::Compute, 1'000'000'000, 3'000'000'000),
                                span(0, Phase::Synchronise, Lane::Communication, 500'000'000, 1'500'000'000)});
-        const auto rows = sums.between(500'000'000, 2'000'000'000);
-        QCOMPARE(rows.size(), std::size_t{2});
-        QCOMPARE(rows[0].rank, 0);
-        QCOMPARE(rows[0].sum.compute, 0.5);
-        QCOMPARE(rows[0].sum.communication, 1.0);
-        QCOMPARE(rows[0].sum.wait, 1.0);
-        QCOMPARE(rows[1].sum.compute, 1.5);
-        QCOMPARE(rows[1].sum.wait, 0.0);
+        QCOMPARE(sums.splitOf(0, 500'000'000, 2'000'000'000), (TimeSplit{0.5, 0.5, 0.5}));
+        QCOMPARE(sums.splitOf(1, 500'000'000, 2'000'000'000), (TimeSplit{1.5, 0, 0}));
     }
 };
 

@@ -55,7 +55,7 @@ class tst_race_panel : public QObject {
         QCOMPARE(view().racers().size(), std::size_t{3});
         QCOMPARE(view().end(), 33e-3);
         QCOMPARE(view().clock(), view().end());
-        QVERIFY2(panel_->words().startsWith("ZB-H1 is first"), qPrintable(panel_->words()));
+        QVERIFY2(panel_->words().startsWith("ZB-H1 is fastest"), qPrintable(panel_->words()));
     }
 
     void keys_moveTheClock() {
@@ -149,7 +149,7 @@ class tst_race_panel : public QObject {
         panel_->setPreview(resolveRun(other));
         QCOMPARE(panel_->setup().settings().stages, 5);
         for (auto* box : panel_->findChildren<QCheckBox*>())
-            if (box->text() == QLatin1String("As set for the run")) box->click();
+            if (box->text() == QLatin1String("Use the run's settings")) box->click();
         QVERIFY(panel_->setup().follows());
         QCOMPARE(panel_->setup().settings().stages, 2);
     }
@@ -161,7 +161,7 @@ class tst_race_panel : public QObject {
         QCOMPARE(panel_->setup().settings().racers, joined);
         panel_->setPreview(resolveRun(pipelineSpec(ScheduleChoice::Interleaved)));
         QCOMPARE(panel_->setup().settings().racers.back(), ScheduleChoice::Interleaved);
-        choose(3, "none");
+        choose(3, "None");
         RunSpec same = pipelineSpec(ScheduleChoice::Interleaved);
         same.seed = 9;
         panel_->setPreview(resolveRun(same));
@@ -178,7 +178,7 @@ class tst_race_panel : public QObject {
     }
 
     void orderByHand_beginsWithAnExample_andNamesItsError() {
-        choose(3, "By hand");
+        choose(3, "Custom");
         QVERIFY(panel_->setup().page() == RaceSetup::Page::ByHand);
         auto* text = panel_->findChild<QPlainTextEdit*>();
         QVERIFY(text->hasFocus() && text->toPlainText().startsWith("F0 F1 F2 F3 BW0"));

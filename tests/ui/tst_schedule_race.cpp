@@ -186,7 +186,7 @@ class tst_schedule_race : public QObject {
                                            ScheduleChoice::OneFOneB, ScheduleChoice::Vanilla}));
         QCOMPARE(placesOf(racers), (std::vector<int>{2, 1, 2, 4}));
         const QString words = finishWords(racers);
-        QVERIFY2(words.startsWith("ZB-H1 is first, after 27"), qPrintable(words));
+        QVERIFY2(words.startsWith("ZB-H1 is fastest at 27"), qPrintable(words));
         QVERIFY2(words.contains("GPipe and 1F1B take 33"), qPrintable(words));
     }
 
@@ -233,11 +233,12 @@ class tst_schedule_race : public QObject {
             return weightsWords(race(settings(std::move(choices))));
         };
         QCOMPARE(textFor({ScheduleChoice::GPipe, ScheduleChoice::ZbH2}),
-                 QStringLiteral("Same weights at the end: GPipe and ZB-H2."));
+                 QStringLiteral("GPipe and ZB-H2 train the same weights."));
         QCOMPARE(textFor({ScheduleChoice::GPipe, ScheduleChoice::PipeDream}),
-                 QStringLiteral("Other weights: PipeDream."));
+                 QStringLiteral("The weights differ with PipeDream."));
         QCOMPARE(textFor({ScheduleChoice::PipeDream2bw, ScheduleChoice::OneFOneB, ScheduleChoice::Vanilla}),
-                 QStringLiteral("Same weights at the end: 1F1B and Vanilla. Other weights: PipeDream-2BW."));
+                 QStringLiteral(
+                     "1F1B and Vanilla train the same weights. The weights differ with PipeDream-2BW."));
     }
 
     void tips_nameTheWork_andTheStageABubbleWaitsFor() {
@@ -263,17 +264,17 @@ class tst_schedule_race : public QObject {
     void theory_standsBesideTheResult() {
         RaceSettings made = settings({}, 4, 8);
         const QString exact = theoryWords(Racer::of(ScheduleChoice::OneFOneB, made));
-        QVERIFY2(exact.contains(QStringLiteral("Bubble (p − 1) / (m + p − 1) = 27.3\u00a0%\n")),
+        QVERIFY2(exact.contains(QStringLiteral("Bubble (p − 1) / (m + p − 1) = 27.3%\n")), qPrintable(exact));
+        QVERIFY2(exact.contains("= 33") && exact.contains("Peak activations min(m, p − s) = 4"),
                  qPrintable(exact));
-        QVERIFY2(exact.contains("= 33") && exact.contains("most 4"), qPrintable(exact));
         made.messageMs = 1;
         const QString late = theoryWords(Racer::of(ScheduleChoice::OneFOneB, made));
-        QVERIFY2(late.contains(QStringLiteral("27.3\u00a0%; here ")), qPrintable(late));
+        QVERIFY2(late.contains(QStringLiteral("27.3%; simulated ")), qPrintable(late));
         made.order = "F0 BW0";
         QVERIFY2(theoryWords(Racer::of(ScheduleChoice::Hand, made)).contains(QStringLiteral("Bubble 0.0")),
                  qPrintable(theoryWords(Racer::of(ScheduleChoice::Hand, made))));
         const QString versions = theoryWords(Racer::of(ScheduleChoice::PipeDream2bw, settings({}, 4, 8)));
-        QVERIFY2(versions.contains("Versions of the weights"), qPrintable(versions));
+        QVERIFY2(versions.contains("Weight versions"), qPrintable(versions));
     }
 
     void batches_followEachOther_andOnlyPipeDreamGains() {
@@ -285,7 +286,7 @@ class tst_schedule_race : public QObject {
         QCOMPARE(streams.track.end(), (3 * 8 + 3) * 3e-3);
         QCOMPARE(streams.track.total(1).bubble(), *streams.theory->bubbleOfTotal);
         for (const Racer& racer : {flushes, streams})
-            QVERIFY2(!theoryWords(racer).contains("here"), qPrintable(theoryWords(racer)));
+            QVERIFY2(!theoryWords(racer).contains("simulated"), qPrintable(theoryWords(racer)));
         QVERIFY2(finishWords({flushes}).startsWith("1F1B takes 99"), qPrintable(finishWords({flushes})));
         QVERIFY2(stageTip(flushes, 0, 33.5e-3).contains("micro-batch 0 of batch 1"),
                  qPrintable(stageTip(flushes, 0, 33.5e-3)));
@@ -329,7 +330,7 @@ class tst_schedule_race : public QObject {
         QVERIFY2(racer.ok(), qPrintable(racer.problem));
         const double end = racer.track.end();
         QVERIFY(racer.track.at(0, end).busy > 5 * racer.track.at(2, end).busy);
-        QVERIFY2(theoryWords(racer).contains("; here "), qPrintable(theoryWords(racer)));
+        QVERIFY2(theoryWords(racer).contains("; simulated "), qPrintable(theoryWords(racer)));
         RaceSettings even = made;
         even.run.reset();
         QVERIFY(Racer::of(ScheduleChoice::GPipe, even).track.end() < end);

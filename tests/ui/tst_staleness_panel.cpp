@@ -66,7 +66,7 @@ class tst_staleness_panel : public QObject {
         store_->apply(startOf(serverSpec({.mode = ServerMode::Async})));
         QVERIFY(says("appears here"));
         store_->apply(gradients({1, 1, 1, 97}));
-        QVERIFY(says("2.94 updates old on average, 3 at most"));
+        QVERIFY(says("Mean staleness 2.94, max 3"));
         QVERIFY(says("N−1 = 3 with equal workers (measured −2.0%)"));
         QVERIFY(panel_->findChild<StalenessBars*>()->isVisible());
         QVERIFY(!says("ahead of the slowest"));
@@ -78,7 +78,7 @@ class tst_staleness_panel : public QObject {
         QVERIFY(says("10 gradients"));
         store_->apply(gradients({0, 0, 0, 10}));
         QVERIFY(says("20 gradients"));
-        QVERIFY(says("2.00 updates old on average, 3 at most"));
+        QVERIFY(says("Mean staleness 2.00, max 3"));
     }
 
     void boundedModes_showTheirBound() {
@@ -87,7 +87,7 @@ class tst_staleness_panel : public QObject {
         QVERIFY(says("Theory: at most s = 5."));
         store_->apply(startOf(serverSpec({.mode = ServerMode::Sync})));
         store_->apply(gradients({10}));
-        QVERIFY(says("0.00 updates old on average, 0 at most"));
+        QVERIFY(says("Mean staleness 0.00, max 0"));
         QVERIFY(says("each update waits for its gradients"));
     }
 
@@ -152,7 +152,7 @@ class tst_staleness_panel : public QObject {
         store_->apply(startOf(serverSpec({.mode = ServerMode::Async})));
         store_->apply(gradients({0, 10}));
         panel_->show();
-        QVERIFY(says("1.00 updates old on average"));
+        QVERIFY(says("Mean staleness 1.00"));
     }
 
   private:

@@ -7,6 +7,7 @@
 #include "tests/support/samples/pipeline_run.h"
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/text_audit.h"
 #include "ui/draw/controls.h"
 #include "ui/store/step_history.h"
 #include "ui/timeline/timeline_view.h"
@@ -62,8 +63,7 @@ class tst_timeline_stages : public QObject {
         view_->grab();
         const QString tip = view_->tipAt({20, rowMiddle(3)});
         QVERIFY2(tip.startsWith(QStringLiteral("Stage 3 of 4\n")), qPrintable(tip));
-        QVERIFY2(tip.contains(QStringLiteral("Keeps the activations of 4 micro-batches at most")),
-                 qPrintable(tip));
+        QVERIFY2(tip.contains(QStringLiteral("Peak stored activations: 4 micro-batches")), qPrintable(tip));
         QVERIFY2(tip.contains(QStringLiteral("Bubble")) && tip.contains(QStringLiteral("ideal")),
                  qPrintable(tip));
     }
@@ -81,7 +81,7 @@ class tst_timeline_stages : public QObject {
         view_->zoomToAll();
         const LaneSpan last = spanOf(0, Phase::Forward, 3, 1);
         const QString tip = view_->tipAt(placeOf(0, last, RowPart::Memory));
-        QVERIFY2(tip.contains(QStringLiteral("keeps the activations of 4 micro-batches here, of 4 at most")),
+        QVERIFY2(tip.contains(QStringLiteral("stores the activations of 4 micro-batches here (peak: 4)")),
                  qPrintable(tip));
     }
 
@@ -248,12 +248,17 @@ class tst_timeline_stages : public QObject {
             hatched |= colour != Theme::light().wait;
         }
         QVERIFY(hatched && ground);
-        // Both halves of a fused backward: the colour of the weight gradient at its lower edge.
-        const LaneSpan backward = spanOf(0, Phase::BackwardInput, 0, 1);
-        bool both = false;
-        for (int at = y; at < y + 14; ++at)
-            both |= image.pixelColor(xOf(backward), at) == Theme::light().backwardWeight;
-        QVERIFY(both);
+    }
+
+    void defaultZoom_showsOneStepWithItsMicroBatchNumbers() {
+        open(std::make_unique<PipelineRun>(ScheduleChoice::OneFOneB, 4, 8));
+        view_->resize(1062, 182);
+        QCOMPARE(view_->window(), (TimeWindow{store_->steps().back().begin, store_->steps().back().seconds}));
+        QString numbers;
+        const QRectF lastStage = view_->placeOf(3, Lane::Compute);
+        for (const test::PaintedText& painted : test::TextRecorder::record(*view_))
+            if (lastStage.contains(painted.ink.center())) numbers += painted.text;
+        QCOMPARE(numbers, QString("0011223344556677"));
     }
 
     void keysByPlace_lieAlikeOnEveryKeyboard() {

@@ -2,7 +2,6 @@
 #include <QContextMenuEvent>
 #include <QHelpEvent>
 #include <QImage>
-#include <QScrollBar>
 #include <QSignalSpy>
 #include <QTest>
 #include <QToolTip>
@@ -11,6 +10,7 @@
 
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/text_audit.h"
 #include "ui/store/step_history.h"
 #include "ui/timeline/timeline_view.h"
 
@@ -32,7 +32,8 @@ class tst_timeline_view : public QObject {
         view.resize(900, 300);
         view.show();
         QVERIFY(QTest::qWaitForWindowExposed(&view));
-        QContextMenuEvent inLanes(QContextMenuEvent::Mouse, {400, 150}, {});
+        QContextMenuEvent inLanes(QContextMenuEvent::Mouse, view.placeOf(2, Lane::Compute).center().toPoint(),
+                                  {});
         QApplication::sendEvent(&view, &inLanes);
         QCOMPARE(wanted.count(), 1);
         QVERIFY(focus.rank());
@@ -62,7 +63,7 @@ class tst_timeline_view : public QObject {
     void liveRun_showsTheLastSteps() {
         QVERIFY(view_->following());
         const double before = view_->window().end;
-        QVERIFY(view_->window().length() < 0.05 && view_->window().length() > 0.03);  // three steps of 12 ms
+        QCOMPARE(view_->window(), (TimeWindow{store_->steps()[27].begin, store_->steps()[29].seconds}));
         store_->apply(run_.step(30));
         QVERIFY(view_->window().end > before);
     }
@@ -138,16 +139,16 @@ class tst_timeline_view : public QObject {
 
     void click_selectsWorkerAndStep() {
         // The first lane's middle, at the right edge of what is shown: the last step.
-        QTest::mouseClick(view_.get(), Qt::LeftButton, {}, {1200, 66});
+        QTest::mouseClick(view_.get(), Qt::LeftButton, {}, {1200, middleOf(0)});
         QCOMPARE(focus_->rank(), std::optional(0));
         QVERIFY(focus_->step().value_or(-1) >= 28);
-        QTest::mouseClick(view_.get(), Qt::LeftButton, {}, {1200, 170});
+        QTest::mouseClick(view_.get(), Qt::LeftButton, {}, {1200, middleOf(3)});
         QVERIFY(focus_->rank().value_or(0) > 0);
     }
 
-    void clickOnAStepBar_jumpsThere() {
+    void clickOnTheRuler_zoomsToThatStep() {
         view_->zoomToAll();
-        QTest::mouseClick(view_.get(), Qt::LeftButton, {}, {700, 32});
+        QTest::mouseClick(view_.get(), Qt::LeftButton, {}, view_->ruler().center());
         QVERIFY(focus_->step().has_value());
         QVERIFY(view_->window().length() < 0.02);
     }
@@ -169,12 +170,12 @@ class tst_timeline_view : public QObject {
         span.phase = Phase::Forward;
         span.step = 30;
         span.begin = Nanoseconds{static_cast<std::int64_t>((now - 0.003) * 1e9)};
-        store_->setUnderWay(now, {span});
+        for (int frame = 10; frame >= 0; --frame) store_->setUnderWay(now - frame * 1e-4, {span});
         QVERIFY(view_->window().end >= now);
         // Spans that are still in the future aren't drawn.
         const QImage image = view_->grab().toImage();
         const auto coloured = [&](double from, double to) {
-            const int left = 90, width = view_->width() - 12 - left;
+            const int left = view_->ruler().left(), width = view_->ruler().width();
             for (int x = left + static_cast<int>(view_->window().xOf(from, width));
                  x < left + view_->window().xOf(to, width); ++x) {
                 for (int y = 60; y < 190; ++y)
@@ -189,7 +190,7 @@ class tst_timeline_view : public QObject {
     }
 
     void tooltip_closesWhenItsSpanHasMoved() {
-        const QPoint at(700, 66);
+        const QPoint at(700, middleOf(0));
         QHelpEvent help(QEvent::ToolTip, at, view_->mapToGlobal(at));
         QApplication::sendEvent(view_.get(), &help);
         QTRY_VERIFY(QToolTip::isVisible());
@@ -197,12 +198,53 @@ class tst_timeline_view : public QObject {
         QTRY_VERIFY(!QToolTip::isVisible());
     }
 
-    void manyLanes_takeTheRoomOfTheOverview() {
-        view_->setTheme(Theme::projector());
-        store_->apply(RingRun{.workers = 8}.all());
-        view_->resize(1366, 215);
-        const auto* scroll = view_->findChild<QScrollBar*>();
-        QVERIFY(!scroll->isVisible());
+    void eightWorkers_areAllNamedInTheBottomCard() {
+        store_->apply(RingRun{.workers = 8, .steps = 4}.all());
+        for (const auto& [theme, size] :
+             {std::pair(&Theme::light(), QSize(1062, 182)), {&Theme::projector(), QSize(1342, 165)}}) {
+            view_->setTheme(*theme);
+            view_->resize(size);
+            QCOMPARE(texts().filter("Worker").size(), 8);
+            QVERIFY(view_->placeOf(7, Lane::Communication).bottom() <= size.height());
+        }
+    }
+
+    void manyRanks_areSampledWithTheBottleneckAndTheSelectedOne() {
+        store_->apply(RingRun{.workers = 40, .steps = 2, .ended = false}.all());
+        store_->apply(std::vector<Event>{RunEnded{{}, RunState::Finished, R"({"status": "finished",
+            "bottleneck": {"kind": "worker", "rank": 37, "fraction": 0.5, "text": "Worker 37 is slow."}})"}});
+        QVERIFY(texts().contains("Worker 37"));
+        QVERIFY(texts().filter("of 40 ranks").size() == 1);
+        QCOMPARE(view_->tipAt({20, middleOf(37)}), QString("Worker 37 is slow."));
+        for (int rank = 0; rank < 40; ++rank) {
+            QTest::keyClick(view_.get(), Qt::Key_Down);
+            QCOMPARE(focus_->rank(), std::optional(rank));
+            QVERIFY(!view_->placeOf(rank, Lane::Compute).isEmpty());
+        }
+    }
+
+    void legend_listsWhatOccursAndAdmitsThatOldTransfersIncludeWaiting() {
+        std::vector<Event> events = run_.all();
+        for (const bool split : {false, true}) {
+            for (Event& event : events)
+                if (auto* span = std::get_if<Span>(&event); span && span->phase == Phase::Synchronise)
+                    span->transferOnly = split;
+            store_->apply(events);
+            const QStringList shown = texts();
+            QCOMPARE(shown.contains("Transfer and waiting"), !split);
+            QCOMPARE(shown.contains("Transfer"), split);
+            QCOMPARE(shown.filter("all-reduce").isEmpty(), !split);
+            QVERIFY(shown.contains("Waiting") && !shown.contains("Evaluate") && !shown.contains("Recompute"));
+        }
+    }
+
+    void linkInTheHead_switchesBetweenTheWholeRunAndTheLatestSteps() {
+        view_->grab();
+        QTest::mouseClick(view_.get(), Qt::LeftButton, {}, {view_->width() - 40, 12});
+        QCOMPARE(view_->window(), (TimeWindow{0, store_->duration()}));
+        QVERIFY(texts().contains("Show latest"));
+        QTest::mouseClick(view_.get(), Qt::LeftButton, {}, {view_->width() - 40, 12});
+        QVERIFY(view_->following());
     }
 
     void newRun_isFollowedAgain() {
@@ -222,6 +264,12 @@ class tst_timeline_view : public QObject {
     }
 
   private:
+    int middleOf(int rank) const { return view_->placeOf(rank, Lane::Compute).center().toPoint().y(); }
+    QStringList texts() const {
+        QStringList all;
+        for (const test::PaintedText& painted : test::TextRecorder::record(*view_)) all << painted.text;
+        return all;
+    }
     void wheel(QPoint at, int turn) {
         QWheelEvent event(at, view_->mapToGlobal(at), {}, {0, turn}, Qt::NoButton, Qt::NoModifier,
                           Qt::NoScrollPhase, false);

@@ -11,6 +11,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "ui/charts/time_split_bar.h"
+#include "ui/draw/chart_text.h"
 #include "ui/draw/controls.h"
 #include "ui/draw/faults.h"
 #include "ui/draw/number_text.h"
@@ -30,7 +32,7 @@ BandwidthView::BandwidthView(const RunStore& store, Focus& focus, QWidget* paren
     setAttribute(Qt::WA_OpaquePaintEvent);
     setAccessibleName(tr("Bandwidth of each link"));
     setAccessibleDescription(
-        tr("Bytes per second over time and on every link. Up and down keys select a link."));
+        tr("Shows the throughput over time and on each link. The Up and Down keys select a link."));
     connect(scroll_, &QScrollBar::valueChanged, this, [this] { update(); });
     connect(&store_, &RunStore::changed, this, &BandwidthView::onChanged);
     connect(&focus_, &Focus::cursorChanged, this, [this] { update(); });
@@ -51,21 +53,25 @@ void BandwidthView::onChanged(const RunStore::Changes& changes) {
 }
 
 int BandwidthView::rowHeight() const {
-    return theme_.fontPixels + 4;
+    return theme_.space(5);
+}
+
+int BandwidthView::rowsPerPage() const {
+    return tableArea().height() / rowHeight();
 }
 
 QRect BandwidthView::chartArea() const {
-    const int top = theme_.fontPixels + 11;
+    const int top = chartHeadHeight(theme_);
     const QRect table = tableArea();
     // Side by side if there is space, else below each other.
-    if (table.left() > 0) return {0, top, table.left() - 4, height() - top - 2};
+    if (table.left() > 0) return {0, top, table.left() - theme_.space(4), height() - top - 2};
     return {0, top, width(), table.top() - top - 2};
 }
 
 QRect BandwidthView::tableArea() const {
-    const int top = theme_.fontPixels + 11;
-    if (width() >= 30 * theme_.fontPixels && height() < width()) {
-        const int left = width() * 52 / 100;
+    const int top = chartHeadHeight(theme_);
+    if (width() >= 48 * theme_.fontPixels && height() < width()) {
+        const int left = width() * 58 / 100;
         return {left, top, width() - left, height() - top - 4};
     }
     const int wanted = static_cast<int>(std::max<std::size_t>(store_.links().size(), 1)) * rowHeight() + 2;
@@ -84,11 +90,11 @@ void BandwidthView::resizeEvent(QResizeEvent*) {
 
 void BandwidthView::updateScroll() {
     const QRect table = tableArea();
-    const int content = static_cast<int>(store_.links().size()) * rowHeight();
+    const int links = static_cast<int>(store_.links().size()), page = rowsPerPage();
     scroll_->setGeometry(table.right() - kScrollWidth + 1, table.top(), kScrollWidth, table.height());
-    scroll_->setRange(0, std::max(0, content - table.height()));
-    scroll_->setPageStep(table.height());
-    scroll_->setVisible(table.height() > 0 && content > table.height());
+    scroll_->setRange(0, std::max(0, links - page));
+    scroll_->setPageStep(page);
+    scroll_->setVisible(page > 0 && links > page);
 }
 
 std::vector<BandwidthView::Row> BandwidthView::rows() const {
@@ -136,58 +142,56 @@ std::vector<double> BandwidthView::ratesFor(const PlotFrame& frame) const {
     return rates;
 }
 
-int BandwidthView::cards() const {
-    return store_.workers() + serversOf(store_.spec());
-}
-
 std::optional<double> BandwidthView::totalCapacity() const {
-    // Every rank has one network card for sending, so the sum over links can't exceed the sum over cards.
-    return store_.capacities().total(cards());
+    // Every rank sends through one NIC, so the sum over links can't exceed the sum over NICs.
+    return store_.capacities().total(store_.workers() + serversOf(store_.spec()));
 }
 
-QString BandwidthView::capacityWords(double capacity, bool inside, double room) const {
-    const QFontMetricsF metrics(captionFont(theme_));
-    const QString most = rateText(capacity);
-    const QString choices[] = {
-        (inside ? tr("capacity of %1 network cards: %2") : tr("capacity of %1 network cards: %2, above"))
-            .arg(cards())
-            .arg(most),
-        inside ? tr("capacity %1").arg(most) : tr("capacity %1, above").arg(most)};
-    for (const QString& words : choices)
-        if (metrics.horizontalAdvance(words) <= room) return words;
-    return {};
+std::optional<double> BandwidthView::utilisationOf(const Row& row) const {
+    const auto capacity = store_.capacities().of(row.link);
+    return capacity ? std::optional(std::min(1.0, rateOf(row.counter) / *capacity)) : std::nullopt;
+}
+
+QStringList BandwidthView::headlines() const {
+    double payload = 0, busiest = 0;
+    LinkId busiestLink;
+    for (const auto& [link, counter] : store_.links()) {
+        payload += static_cast<double>(counter.payloadBytes);
+        if (const double used = utilisationOf({link, counter}).value_or(0); used > busiest) {
+            busiest = used;
+            busiestLink = link;
+        }
+    }
+    const QString sent = tr("%1 sent over %2")
+                             .arg(bytesText(payload), countedText(static_cast<qint64>(store_.links().size()),
+                                                                  tr("1 link"), tr("%1 links")));
+    if (busiest <= 0) return {sent};
+    const RankNames names = RankNames::of(store_);
+    return {tr("%1. The busiest, %2 → %3, is %4 utilised.")
+                .arg(sent, rankWord(busiestLink.from, names), rankWord(busiestLink.to, names),
+                     roundedPercent(busiest)),
+            sent};
 }
 
 void BandwidthView::paintEvent(QPaintEvent*) {
     QPainter painter(this);
     painter.fillRect(rect(), theme_.panel);
-    painter.setFont(titleFont(theme_));
-    painter.setPen(theme_.text);
-    const QRect top(10, 0, width() - 18, theme_.fontPixels + 11);
-    painter.drawText(top, Qt::AlignVCenter, tr("Bandwidth"));
     if (store_.links().empty()) {
-        painter.setFont(bodyFont(theme_));
-        painter.setPen(theme_.mutedText);
-        painter.drawText(rect().adjusted(10, top.height(), -10, 0), Qt::AlignCenter | Qt::TextWordWrap,
-                         store_.hasRun() && store_.workers() == 1 ? tr("A single worker sends nothing.")
-                                                                  : tr("Bytes on every link appear here."));
-        if (hasFocus()) paintFocusFrame(painter, rect(), theme_);
-        return;
+        paintPlaceholder(painter, rect(),
+                         {store_.hasRun() && store_.workers() == 1
+                              ? tr("A single worker sends nothing.")
+                              : tr("Run an experiment to see the traffic on each link.")},
+                         theme_);
+    } else {
+        std::vector<Swatch> legend{{tr("Throughput"), theme_.communication}};
+        if (const auto capacity = totalCapacity(); capacity && *capacity <= frame().yHigh)
+            legend.push_back({tr("Capacity of all NICs"), theme_.text, Swatch::Look::Dashed});
+        paintChartHead(painter,
+                       QRectF(theme_.space(2), 0, width() - theme_.space(4), chartHeadHeight(theme_)),
+                       headlines(), legend, theme_);
+        paintChart(painter);
+        paintTable(painter);
     }
-    qint64 payload = 0;
-    for (const auto& [link, counter] : store_.links()) payload += counter.payloadBytes;
-    const double titleWidth = QFontMetricsF(painter.font()).horizontalAdvance(tr("Bandwidth"));
-    painter.setFont(captionFont(theme_));
-    painter.setPen(theme_.mutedText);
-    const QString words =
-        tr("%1 payload on %2")
-            .arg(bytesText(static_cast<double>(payload)),
-                 countedText(static_cast<qint64>(store_.links().size()), tr("1 link"), tr("%1 links")));
-    if (QFontMetricsF(painter.font()).horizontalAdvance(words) + titleWidth + 24 < top.width()) {
-        painter.drawText(top, Qt::AlignVCenter | Qt::AlignRight, words);
-    }
-    paintChart(painter);
-    paintTable(painter);
     if (hasFocus()) paintFocusFrame(painter, rect(), theme_);
 }
 
@@ -210,42 +214,21 @@ void BandwidthView::paintChart(QPainter& painter) const {
     }
     const double right = path.currentPosition().x();
     path.lineTo(right, frame.area.bottom());
-    QColor fill = theme_.forward;
-    fill.setAlpha(theme_.isDark ? 90 : 60);
     painter.setRenderHint(QPainter::Antialiasing);
-    painter.setPen(QPen(theme_.forward, 1));
-    painter.setBrush(fill);
+    painter.setPen(QPen(theme_.communication, 1));
+    painter.setBrush(faded(theme_.communication, theme_.isDark ? 90 : 50));
     painter.drawPath(path);
     painter.setRenderHint(QPainter::Antialiasing, false);
-    double taken = 0;  // pixels at the top, by the text about capacity
-    if (const auto capacity = totalCapacity()) {
-        painter.setFont(captionFont(theme_));
-        const QFontMetricsF metrics(painter.font());
-        const double top = frame.area.top(), high = metrics.height();
-        const bool inside = *capacity <= frame.yHigh;
-        const double y = inside ? std::round(frame.yOf(*capacity)) + 0.5 : top + 0.5;
-        if (inside) {
-            painter.setPen(QPen(theme_.text, 1, Qt::DashLine));
-            painter.drawLine(QPointF(frame.area.left(), y), QPointF(frame.area.right(), y));
-        }
-        // This is the sum of all links, in bytes; the settings have one link, in bits.
-        const QString words = capacityWords(*capacity, inside, frame.area.width() - 6);
-        const double wide = metrics.horizontalAdvance(words) + 6;
-        double over = y - 2 - high;  // above the line it would cover no curve
-        if (over < top && y + 2 + high <= frame.area.bottom()) over = y + 2;
-        const QRectF plate(frame.area.right() - wide, over, wide, high);
-        QColor ground = theme_.panel;
-        ground.setAlpha(200);
-        painter.fillRect(plate, ground);
-        painter.setPen(theme_.text);
-        painter.drawText(plate, Qt::AlignCenter, words);
-        taken = std::max(plate.bottom(), y) - top + 2;
+    if (const auto capacity = totalCapacity(); capacity && *capacity <= frame.yHigh) {
+        const double y = std::round(frame.yOf(*capacity)) + 0.5;
+        painter.setPen(QPen(theme_.text, 1, Qt::DashLine));
+        painter.drawLine(QPointF(frame.area.left(), y), QPointF(frame.area.right(), y));
     }
     const auto xOf = [&](double seconds) { return frame.xOf(seconds); };
     paintFaults(painter,
                 FaultLayout::of(timesOf(store_.faults()), xOf, store_.duration(), frame.area.left(),
                                 frame.area.right()),
-                store_.faults(), RankNames::of(store_), frame.area, theme_, taken);
+                store_.faults(), RankNames::of(store_), frame.area, theme_);
     if (focus_.cursor() && *focus_.cursor() <= frame.xHigh) {
         const double x = std::round(frame.xOf(*focus_.cursor()));
         painter.fillRect(QRectF(x, frame.area.top(), 1, frame.area.height()), theme_.accent);
@@ -255,78 +238,64 @@ void BandwidthView::paintChart(QPainter& painter) const {
 void BandwidthView::paintTable(QPainter& painter) const {
     const QRect table = tableArea();
     const std::vector<Row> rows = this->rows();
-    painter.save();
-    painter.setClipRect(table);
+    double maxRate = 0;
+    for (const Row& row : rows) maxRate = std::max(maxRate, rateOf(row.counter));
     painter.setFont(captionFont(theme_));
-    const QFontMetricsF metrics(painter.font());
-    double most = 0;
-    for (const Row& row : rows)
-        most = std::max({most, rateOf(row.counter), store_.capacities().of(row.link).value_or(0)});
-    const double nameWidth = metrics.horizontalAdvance(QStringLiteral("000 → 000")) * 0.8 + 8;
-    const double rateWidth = metrics.horizontalAdvance(QStringLiteral("000.0 MB/s")) + 6;
-    const double sumWidth = metrics.horizontalAdvance(QStringLiteral("000.0 MB")) + 8;
-    const double right = table.right() - (scroll_->isVisible() ? kScrollWidth : 0) - 6;
-    const bool sums = right - table.left() > nameWidth + rateWidth + sumWidth + 40;
-    const int high = rowHeight(), first = scroll_->value() / high;
-    const RankNames names = RankNames::of(store_);
-    std::vector<const FaultHappened*> struck;
-    for (const FaultHappened& fault : store_.faults())
-        if (isOfLink(fault.kind) && activeAt(fault, focus_.cursor().value_or(store_.duration())))
-            struck.push_back(&fault);
-    for (std::size_t i = static_cast<std::size_t>(first); i < rows.size(); ++i) {
-        const double top = table.top() + static_cast<double>(i) * high - scroll_->value();
-        if (top > table.bottom()) break;
-        const Row& row = rows[i];
-        const bool chosen =
-            focus_.link() == row.link ||
-            (focus_.rank() && (row.link.from == *focus_.rank() || row.link.to == *focus_.rank()));
-        const QRectF line(table.left() + 4, top, right - table.left() - 4, high);
-        if (chosen) {
-            QColor ground = theme_.accent;
-            ground.setAlpha(36);
-            painter.fillRect(line, ground);
-            if (focus_.link() == row.link) painter.fillRect(QRectF(line.left(), top, 3, high), theme_.accent);
-        }
-        painter.setPen(theme_.text);
-        painter.drawText(
-            QRectF(line.left() + 6, top, nameWidth, high), Qt::AlignVCenter,
-            QStringLiteral("%1 → %2").arg(rankNumber(row.link.from, names), rankNumber(row.link.to, names)));
-        if (std::any_of(struck.begin(), struck.end(),
-                        [&](const auto* fault) { return strikes(*fault, row.link); }))
-            paintFaultMark(
-                painter,
-                QRectF(line.left() + nameWidth - high * 0.5, top + high * 0.15, high * 0.7, high * 0.7),
-                theme_);
-        const double rate = rateOf(row.counter);
-        painter.drawText(QRectF(right - rateWidth, top, rateWidth - 2, high),
-                         Qt::AlignVCenter | Qt::AlignRight, rateText(rate));
-        double barRight = right - rateWidth - 4;
-        if (sums) {
-            painter.setPen(theme_.mutedText);
-            painter.drawText(QRectF(barRight - sumWidth, top, sumWidth - 4, high),
-                             Qt::AlignVCenter | Qt::AlignRight,
-                             bytesText(static_cast<double>(row.counter.payloadBytes)));
-            barRight -= sumWidth;
-        }
-        const QRectF bar(line.left() + 6 + nameWidth, top + high * 0.28,
-                         std::max(0.0, barRight - line.left() - 6 - nameWidth), high * 0.44);
-        painter.fillRect(bar, theme_.grid);
-        if (most > 0)
-            painter.fillRect(QRectF(bar.left(), bar.top(), bar.width() * rate / most, bar.height()),
-                             theme_.forward);
-        if (const auto capacity = store_.capacities().of(row.link)) {
-            painter.fillRect(
-                QRectF(bar.left() + bar.width() * *capacity / most - 1, bar.top() - 2, 2, bar.height() + 4),
-                theme_.text);
-        }
+    QRectF line(table.left(), table.top(), table.width() - kScrollWidth - 2, rowHeight());
+    const int end = std::min(static_cast<int>(rows.size()), scroll_->value() + rowsPerPage());
+    for (int i = scroll_->value(); i < end; ++i) {
+        paintRow(painter, line, rows[static_cast<std::size_t>(i)], maxRate);
+        line.translate(0, line.height());
     }
-    painter.restore();
+}
+
+void BandwidthView::paintRow(QPainter& painter, const QRectF& line, const Row& row, double maxRate) const {
+    const QFontMetricsF metrics(painter.font());
+    const RankNames names = RankNames::of(store_);
+    if (focus_.link() == row.link || focus_.rank() == row.link.from || focus_.rank() == row.link.to)
+        painter.fillRect(line, theme_.accentSoft);
+    if (focus_.link() == row.link)
+        painter.fillRect(QRectF(line.topLeft(), QSizeF(3, line.height())), theme_.accent);
+
+    QRectF free = line.adjusted(theme_.space(2), 0, -theme_.space(1), 0);
+    const auto write = [&](const QString& text, const QString& widest, Qt::Alignment side,
+                           const QColor& ink) {
+        painter.setPen(ink);
+        painter.drawText(free, Qt::AlignVCenter | side, text);
+        const double taken = metrics.horizontalAdvance(widest) + theme_.space(2);
+        free.adjust(side == Qt::AlignLeft ? taken : 0, 0, side == Qt::AlignLeft ? 0 : -taken, 0);
+    };
+    const QString arrow = QStringLiteral("%1 → %2"),
+                  widestRank(QString::number(store_.workers()).size() + 1, u'0');
+    write(arrow.arg(rankNumber(row.link.from, names), rankNumber(row.link.to, names)),
+          arrow.arg(widestRank, widestRank), Qt::AlignLeft, theme_.text);
+    const double rate = rateOf(row.counter);
+    const auto used = utilisationOf(row);
+    write(rateText(rate), QStringLiteral("00.0 MB/s"), Qt::AlignRight, theme_.mutedText);
+    if (used)
+        write(tr("%1 used").arg(roundedPercent(*used)), tr("%1 used").arg(u"100%"), Qt::AlignRight,
+              theme_.text);
+
+    const double moment = focus_.cursor().value_or(store_.duration()), mark = theme_.space(3);
+    if (std::ranges::any_of(store_.faults(), [&](const FaultHappened& fault) {
+            return isOfLink(fault.kind) && activeAt(fault, moment) && strikes(fault, row.link);
+        })) {
+        paintFaultMark(painter, QRectF(free.left(), free.center().y() - mark / 2, mark, mark), theme_);
+        free.setLeft(free.left() + theme_.space(4));
+    }
+    if (free.width() <= 0) return;
+    QRectF bar(free.left(), std::round(free.center().y()) - theme_.space(1), free.width(), theme_.space(2));
+    painter.fillRect(bar, theme_.grid);
+    bar.setWidth(bar.width() * used.value_or(maxRate > 0 ? rate / maxRate : 0));
+    painter.fillRect(bar, theme_.communication);
 }
 
 std::optional<LinkId> BandwidthView::linkAt(QPoint point) const {
     const QRect table = tableArea();
     if (!table.contains(point)) return {};
-    const auto row = static_cast<std::size_t>((point.y() - table.top() + scroll_->value()) / rowHeight());
+    const int line = (point.y() - table.top()) / rowHeight();
+    if (line >= rowsPerPage()) return {};
+    const auto row = static_cast<std::size_t>(line) + static_cast<std::size_t>(scroll_->value());
     const auto all = rows();
     return row < all.size() ? std::optional(all[row].link) : std::nullopt;
 }
@@ -351,7 +320,7 @@ void BandwidthView::openMenuByKey() {
     const auto place = here == all.end() ? 0 : here - all.begin();
     focus_.selectLink(all[static_cast<std::size_t>(place)].link);
     const QRect table = tableArea();
-    const int y = table.top() + static_cast<int>(place + 1) * rowHeight() - scroll_->value();
+    const int y = table.top() + (static_cast<int>(place + 1) - scroll_->value()) * rowHeight();
     Q_EMIT menuWanted(mapToGlobal(QPoint(table.left() + 20, std::clamp(y, table.top(), table.bottom()))));
 }
 
@@ -374,6 +343,12 @@ QString BandwidthView::tipAt(QPoint point) const {
         const double moment = focus_.cursor().value_or(store_.duration());
         for (std::size_t i = 0; i < faults.size(); ++i)
             if (strikes(faults[i], *link) && activeAt(faults[i], moment)) which.push_back(i);
+        const RankNames names = RankNames::of(store_);
+        if (which.empty())
+            return tr("%1 sent %2 to %3.")
+                .arg(rankName(link->from, names),
+                     bytesText(static_cast<double>(store_.links().at(*link).payloadBytes)),
+                     rankWord(link->to, names));
     }
     return faultTips(faults, which, store_.spec(), RankNames::of(store_));
 }
@@ -392,7 +367,7 @@ void BandwidthView::leaveEvent(QEvent*) {
 }
 
 void BandwidthView::wheelEvent(QWheelEvent* event) {
-    scroll_->setValue(scroll_->value() - event->angleDelta().y() / 3);
+    scroll_->setValue(scroll_->value() - event->angleDelta().y() / 40);
     event->accept();
 }
 
@@ -413,9 +388,8 @@ void BandwidthView::keyPressEvent(QKeyEvent* event) {
                                             : here - all.begin() + (down ? 1 : -1);
     next = std::clamp<std::ptrdiff_t>(next, 0, static_cast<std::ptrdiff_t>(all.size()) - 1);
     focus_.selectLink(all[static_cast<std::size_t>(next)].link);
-    const int top = static_cast<int>(next) * rowHeight(), page = tableArea().height();
-    if (top < scroll_->value()) scroll_->setValue(top);
-    if (top + rowHeight() > scroll_->value() + page) scroll_->setValue(top + rowHeight() - page);
+    const int row = static_cast<int>(next);
+    scroll_->setValue(std::clamp(scroll_->value(), row - std::max(1, rowsPerPage()) + 1, row));
 }
 
 }  // namespace rondo::ui

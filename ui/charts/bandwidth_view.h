@@ -12,15 +12,15 @@ class QScrollBar;
 
 namespace rondo::ui {
 
-/// Payload bytes per second over run time, and a row for every link with its total and its rate. In `virtual`
-/// the capacity of the modelled network is drawn in both. The selected link is highlighted; a click or the up
-/// and down keys select. Faults are marked over the time axis and at their links. Thread: GUI only.
+/// The throughput of all links over time, and a row for each link with its rate. In a simulated cluster a row
+/// shows the link's utilisation, and the chart the capacity of all NICs. A click or the Up and Down keys
+/// select a link. Faults are marked on the time axis and at their links. Thread: GUI only.
 class BandwidthView final : public QWidget {
     Q_OBJECT
   public:
     BandwidthView(const RunStore& store, Focus& focus, QWidget* parent = nullptr);
     void setTheme(const Theme& theme);
-    QSize sizeHint() const override { return {380, 190}; }
+    QSize sizeHint() const override { return {1050, 195}; }
     QSize minimumSizeHint() const override { return {24 * theme_.fontPixels, 110}; }
 
   Q_SIGNALS:
@@ -48,10 +48,11 @@ class BandwidthView final : public QWidget {
     PlotFrame frame() const;
     QRect chartArea() const;
     QRect tableArea() const;
-    int cards() const;                            ///< network cards: one for each worker and server
-    std::optional<double> totalCapacity() const;  ///< of all network cards together
-    /// The capacity of all network cards in words, as long as fits into `room`; empty when nothing fits.
-    QString capacityWords(double capacity, bool inside, double room) const;
+    std::optional<double> totalCapacity() const;  ///< of the NICs of all workers and servers
+    /// The fraction of its capacity that a link uses; empty if the capacity is unknown.
+    std::optional<double> utilisationOf(const Row& row) const;
+    QStringList headlines() const;
+    int rowsPerPage() const;
     double rateOf(const LinkCounter& counter) const;  ///< the present rate; after the run the mean
     int rowHeight() const;
     std::vector<double> ratesFor(
@@ -61,6 +62,8 @@ class BandwidthView final : public QWidget {
     void openMenuByKey();
     void paintChart(QPainter& painter) const;
     void paintTable(QPainter& painter) const;
+    /// `maxRate` fills the bar of a link whose capacity is unknown.
+    void paintRow(QPainter& painter, const QRectF& line, const Row& row, double maxRate) const;
     QString tipAt(QPoint point) const;
 
     const RunStore& store_;

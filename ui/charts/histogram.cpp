@@ -66,7 +66,7 @@ void Histogram::paintEvent(QPaintEvent*) {
     const PlotFrame frame = this->frame();
     if (all_ == 0) {
         painter.setFont(bodyFont(theme_));
-        painter.drawText(rect(), Qt::AlignCenter, tr("None yet"));
+        painter.drawText(rect(), Qt::AlignCenter, tr("No data yet"));
     }
     if (all_ == 0 || frame.area.width() < 20 || frame.area.height() < 20) return;
     PlotFrame below = frame;
@@ -86,7 +86,8 @@ void Histogram::paintEvent(QPaintEvent*) {
     paintMarks(painter, frame);
 }
 
-/// Each mark begins a line of text lower than the one before, so that their words don't cover each other.
+/// Each mark begins a line of text lower than the one before, so that their labels don't overlap. A label
+/// without room is left out.
 void Histogram::paintMarks(QPainter& painter, const PlotFrame& frame) const {
     const QFontMetricsF metrics(painter.font());
     double top = frame.area.top();
@@ -97,8 +98,9 @@ void Histogram::paintMarks(QPainter& painter, const PlotFrame& frame) const {
         const double wide = metrics.horizontalAdvance(mark.words) + 6;
         const bool before = x + wide > width() && x - wide > 0;
         const QRectF plate(before ? x - wide - 1 : x + 1, top, wide, metrics.height());
+        if (!QRectF(rect()).contains(plate) || plate.bottom() > frame.area.bottom()) continue;
         paintPlate(painter, plate, mark.words, theme_);
-        if (top + 3 * metrics.height() < frame.area.bottom()) top += metrics.height();
+        top += metrics.height();
     }
 }
 

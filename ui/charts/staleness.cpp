@@ -9,6 +9,7 @@
 #include <numeric>
 
 #include "ui/draw/number_text.h"
+#include "ui/draw/swatch_row.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -39,7 +40,7 @@ std::optional<StalenessTheory> stalenessTheory(const RunSpec& spec) {
     if (traits.layout != RankLayout::Servers) return {};
     switch (traits.synchrony) {
         case Synchrony::Synchronous:
-            return StalenessTheory{0, true, tr("0: each update waits for its gradients")};
+            return StalenessTheory{0, true, tr("0, because each update waits for its gradients")};
         case Synchrony::Asynchronous:
             return StalenessTheory{spec.workers - 1, false,
                                    tr("N−1 = %1 with equal workers").arg(spec.workers - 1)};
@@ -51,7 +52,7 @@ std::optional<StalenessTheory> stalenessTheory(const RunSpec& spec) {
 
 namespace {
 
-constexpr double kMostBar = 7;  ///< width of a bar when there are only a few, in font heights
+constexpr double kMaxBarWidth = 12;  ///< width of a bar when there are only a few, in font heights
 
 QString shareOfGradients(double share) {
     if (share > 0 && share < 0.001) return QStringLiteral("< 0.1%");
@@ -87,18 +88,20 @@ double StalenessBars::shareOf(qint64 updates) const {
 PlotFrame StalenessBars::frame() const {
     const QFontMetricsF metrics(captionFont(theme_));
     PlotFrame frame;
-    QRectF outer = QRectF(rect()).adjusted(4, metrics.height() + 8, -10, -metrics.height());
+    QRectF outer = QRectF(rect()).adjusted(4, chartHeadHeight(theme_), -10, 0);
     frame.area = PlotFrame::areaWithin(outer, theme_, metrics.horizontalAdvance(QStringLiteral("100%")) + 14);
     qint64 most = staleness_.most();
     // The axis reaches to the predicted value, unless the bars would become too narrow.
     if (theory_ && theory_->updates <= 4 * most + 8) most = std::max(most, theory_->updates);
     frame.xLow = -0.5;
     frame.xHigh = static_cast<double>(most) + 0.5;
-    const double widest = (frame.xHigh - frame.xLow) * kMostBar * theme_.fontPixels;
+    const double widest = (frame.xHigh - frame.xLow) * kMaxBarWidth * theme_.fontPixels;
     if (frame.area.width() > widest) frame.area.setWidth(widest);
     double highest = 0;
     for (qint64 i = 0; i <= staleness_.most(); ++i) highest = std::max(highest, shareOf(i));
-    frame.yHigh = std::max(highest * 1.15, 1e-3);
+    // The percentage of the highest bar needs a line above it.
+    const double headroom = std::min(0.5, (metrics.height() + 4) / std::max(1.0, frame.area.height()));
+    frame.yHigh = std::max(highest / (1 - headroom), 1e-3);
     return frame;
 }
 
@@ -115,12 +118,6 @@ void StalenessBars::paintEvent(QPaintEvent*) {
         },
         [](double share, double) { return share == 0 ? QStringLiteral("0%") : shareOfGradients(share); });
     const QFontMetricsF metrics(captionFont(theme_));
-    painter.setFont(captionFont(theme_));
-    painter.setPen(theme_.mutedText);
-    painter.drawText(QRectF(frame.area.left() - 4, frame.area.bottom() + metrics.height() + 3, width(),
-                            metrics.height() + 2),
-                     Qt::AlignLeft | Qt::AlignVCenter, tr("staleness of a gradient, in updates"));
-
     const double place = frame.area.width() / (frame.xHigh - frame.xLow);
     const double gap = place > 12 ? place * 0.12 : place > 3 ? 0.5 : 0;
     const auto barOf = [&](qint64 updates) {
@@ -131,30 +128,23 @@ void StalenessBars::paintEvent(QPaintEvent*) {
     };
     for (qint64 updates = 0; updates <= staleness_.most(); ++updates)
         if (shareOf(updates) > 0) painter.fillRect(barOf(updates), theme_.forward);
-    const auto mark = [&](double updates, const QString& words, Qt::PenStyle style, const QColor& colour,
-                          bool toTheLeft) {
+    std::vector<Swatch> legend;
+    const auto mark = [&](double updates, const Swatch& swatch) {
         const double x = std::round(frame.xOf(updates)) + 0.5;
         if (x > frame.area.right() + 1) return;
-        painter.setPen(QPen(colour, theme_.lineWidth, style));
-        const double top = frame.area.top() - metrics.height() - 4;
-        painter.drawLine(QPointF(x, top), QPointF(x, frame.area.bottom()));
-        const double w = metrics.horizontalAdvance(words);
-        double left = toTheLeft ? x - w - 5 : x + 5;
-        if (left < 2) left = x + 5;
-        left = std::min(left, width() - w - 2);
-        painter.setPen(theme_.text);
-        painter.drawText(QRectF(left, top, w + 2, metrics.height()), Qt::AlignLeft | Qt::AlignVCenter, words);
+        const bool dashed = swatch.look == Swatch::Look::Dashed;
+        painter.setPen(QPen(swatch.colour, theme_.lineWidth, dashed ? Qt::DashLine : Qt::SolidLine));
+        painter.drawLine(QPointF(x, frame.area.top()), QPointF(x, frame.area.bottom()));
+        legend.push_back(swatch);
     };
-    if (theory_) {
-        const bool left = staleness_.mean && *staleness_.mean > static_cast<double>(theory_->updates);
+    if (staleness_.mean) mark(*staleness_.mean, {tr("Mean"), theme_.backwardInput});
+    if (theory_)
         mark(static_cast<double>(theory_->updates),
-             theory_->bound ? tr("theory: at most %1").arg(theory_->updates)
-                            : tr("theory: %1").arg(theory_->updates),
-             Qt::DashLine, theme_.text, left);
-        if (staleness_.mean)
-            mark(*staleness_.mean, tr("mean %1").arg(numberText(*staleness_.mean, 0.01)), Qt::SolidLine,
-                 theme_.backwardInput, !left);
-    }
+             {theory_->bound ? tr("Bound") : tr("Theory"), theme_.text, Swatch::Look::Dashed});
+    paintChartHead(painter,
+                   QRectF(theme_.space(2), 0, frame.area.right() - theme_.space(2), chartHeadHeight(theme_)),
+                   {tr("Gradients by staleness, in server updates"), tr("Staleness")}, legend, theme_);
+    painter.setFont(captionFont(theme_));
     if (place < metrics.horizontalAdvance(QStringLiteral("< 0.1%")) + 4) return;
     painter.setPen(theme_.text);
     for (qint64 updates = 0; updates <= staleness_.most(); ++updates) {
@@ -178,7 +168,7 @@ bool StalenessBars::event(QEvent* event) {
     QToolTip::showText(
         help->globalPos(),
         there
-            ? tr("%1 %2 old (%3)")
+            ? tr("%1 %2 stale (%3).")
                   .arg(countedText(static_cast<qint64>(staleness_.counts[static_cast<std::size_t>(updates)]),
                                    tr("1 gradient was"), tr("%1 gradients were")),
                        countedText(updates, tr("1 update"), tr("%1 updates")),

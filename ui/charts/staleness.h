@@ -11,7 +11,7 @@
 
 namespace rondo::ui {
 
-/// How old gradients were when a parameter server applied them, in updates.
+/// The staleness of the applied gradients: the number of server updates between a worker's pull and its push.
 struct Staleness {
     std::vector<quint64>
         counts;  ///< by age; the last entry may count older ones too (RunStore::kMostStaleness)
@@ -34,7 +34,7 @@ struct StalenessTheory {
 /// Empty for a run without parameter servers.
 std::optional<StalenessTheory> stalenessTheory(const RunSpec& spec);
 
-/// A histogram of the age of gradients, with the predicted age as a dashed line. Thread: GUI only.
+/// A histogram of staleness, with the predicted value as a dashed line. Thread: GUI only.
 class StalenessBars final : public QWidget {
     Q_OBJECT
   public:
@@ -42,7 +42,7 @@ class StalenessBars final : public QWidget {
     void setTheme(const Theme& theme);
     void set(Staleness staleness, std::optional<StalenessTheory> theory);
     QSize sizeHint() const override { return {700, 190}; }
-    QSize minimumSizeHint() const override { return {20 * theme_.fontPixels, 8 * theme_.fontPixels}; }
+    QSize minimumSizeHint() const override { return {20 * theme_.fontPixels, 6 * theme_.fontPixels}; }
 
   protected:
     void paintEvent(QPaintEvent* event) override;

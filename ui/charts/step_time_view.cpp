@@ -6,17 +6,22 @@
 #include <QPainter>
 #include <QToolTip>
 #include <algorithm>
+#include <bit>
 #include <cmath>
+#include <utility>
 
+#include "ui/charts/time_split_bar.h"
+#include "ui/draw/chart_text.h"
 #include "ui/draw/faults.h"
 #include "ui/draw/number_text.h"
 #include "ui/store/min_max_pyramid.h"
 #include "ui/store/step_history.h"
+#include "ui/timeline/shown_ranks.h"
 
 namespace rondo::ui {
 
 StepTimeView::StepTimeView(const RunStore& store, Focus& focus, QWidget* parent)
-    : QWidget(parent), store_(store), focus_(focus) {
+    : QWidget(parent), store_(store), focus_(focus), sums_(store) {
     setMouseTracking(true);
     setAttribute(Qt::WA_OpaquePaintEvent);
     setAccessibleName(tr("Time of each step"));
@@ -32,7 +37,10 @@ void StepTimeView::setTheme(const Theme& theme) {
 }
 
 void StepTimeView::onChanged(const RunStore::Changes& changes) {
-    if (changes.reset) sorted_.clear();
+    if (changes.reset) {
+        sums_.reset();
+        splits_.clear();
+    }
     if (changes.reset || changes.has<StepCompleted, FaultHappened>()) {
         measure();
         update();
@@ -59,7 +67,7 @@ PlotFrame StepTimeView::frame() const {
     const QFontMetricsF metrics(captionFont(theme_));
     PlotFrame frame;
     QRectF outer = rect();
-    outer.setTop(theme_.fontPixels + 11);
+    outer.setTop(chartHeadHeight(theme_));
     frame.area =
         PlotFrame::areaWithin(outer, theme_, metrics.horizontalAdvance(QStringLiteral("000.0 ms")) + 14);
     const auto& steps = store_.steps();
@@ -67,7 +75,7 @@ PlotFrame StepTimeView::frame() const {
         frame.xLow = stepNumber(steps.front().step) - 0.5;
         frame.xHigh = stepNumber(steps.back().step) + 0.5;
     }
-    // The axis covers 97 % of the steps, so that one with an evaluation doesn't make all others look flat.
+    // The axis covers 97% of the steps, so that one with an evaluation doesn't make all others look flat.
     const double usual = sorted_.empty() ? 1e-3 : sorted_[sorted_.size() * 97 / 100];
     const double most = sorted_.empty() ? 1e-3 : sorted_.back();
     frame.yHigh = std::max({most < 1.6 * usual ? most : usual * 1.35,
@@ -79,22 +87,12 @@ PlotFrame StepTimeView::frame() const {
 void StepTimeView::paintEvent(QPaintEvent*) {
     QPainter painter(this);
     painter.fillRect(rect(), theme_.panel);
-    painter.setFont(titleFont(theme_));
-    painter.setPen(theme_.text);
-    const QRect top(10, 0, width() - 18, theme_.fontPixels + 11);
-    painter.drawText(top, Qt::AlignVCenter, tr("Time per step"));
-    const double titleWidth = QFontMetricsF(painter.font()).horizontalAdvance(tr("Time per step"));
-    if (store_.steps().empty()) {
-        painter.setFont(bodyFont(theme_));
-        painter.setPen(theme_.mutedText);
-        painter.drawText(rect().adjusted(10, top.height(), -10, 0), Qt::AlignCenter | Qt::TextWordWrap,
-                         serves(store_.spec()) ? tr("A model that answers requests makes no steps.")
-                                               : tr("How long each step takes appears here."));
-        return;
-    }
-    painter.setFont(captionFont(theme_));
-    paintFigures(painter, top, titleWidth + 20);
-
+    if (store_.steps().empty())
+        return paintPlaceholder(
+            painter, rect(),
+            {serves(store_.spec()) ? tr("Inference serving has no training steps.")
+                                   : tr("Run an experiment to see how long each step takes.")},
+            theme_);
     const PlotFrame frame = this->frame();
     if (frame.area.width() < 20 || frame.area.height() < 20) return;
     frame.paintAxes(
@@ -103,7 +101,7 @@ void StepTimeView::paintEvent(QPaintEvent*) {
             return distance < 1 && step != std::floor(step) ? QString() : countText(std::llround(step));
         },
         timeText);
-    paintBars(painter, frame);
+    paintHead(painter, paintBars(painter, frame));
     const auto xOf = [&](double seconds) { return frame.xOf(stepAt(seconds)); };
     paintFaults(painter,
                 FaultLayout::of(timesOf(store_.faults()), xOf, store_.steps().back().seconds,
@@ -115,73 +113,87 @@ void StepTimeView::paintEvent(QPaintEvent*) {
         painter.setPen(QPen(theme_.text, theme_.lineWidth, Qt::DashLine));
         painter.drawLine(QPointF(frame.area.left(), y), QPointF(frame.area.right(), y));
     }
-    if (focus_.cursor()) paintCursor(painter, frame);
+    if (focus_.cursor())
+        painter.fillRect(QRectF(std::round(xOf(*focus_.cursor())), frame.area.top(), 1, frame.area.height()),
+                         theme_.accent);
 }
 
-/// The median and its prediction at the right, if the title leaves enough space.
-void StepTimeView::paintFigures(QPainter& painter, const QRect& line, double taken) const {
-    const auto predicted = store_.prediction().stepSeconds;
-    const QFontMetricsF metrics(painter.font());
-    QString words = tr("median %1").arg(durationText(median()));
-    if (predicted) {
-        words =
-            tr("median %1, predicted %2 (%3)")
-                .arg(durationText(median()), durationText(*predicted), differenceText(median(), *predicted));
-        if (metrics.horizontalAdvance(words) + taken > line.width()) {
-            words = tr("%1, predicted %2 (%3)")
-                        .arg(durationText(median()), durationText(*predicted),
-                             differenceText(median(), *predicted));
-        }
+TimeSplit StepTimeView::meanSplit(double begin, double end) {
+    constexpr std::size_t kMaxRanks = 16;
+    const RankNames names = RankNames::of(store_);
+    std::vector<int> ranks = names.clients ? ranksActiveIn(store_, {begin, end}) : ranksWithSpans(store_);
+    std::erase_if(ranks, [&](int rank) { return names.isServer(rank); });
+    TimeSplit sum;
+    for (const int rank : sampleOfRanks(ranks, {}, kMaxRanks))
+        sum += timeSplitBetween(store_, sums_, rank, begin, end);
+    const double scale = totalOf(sum) > 0 ? (end - begin) / totalOf(sum) : 0;
+    return {sum.compute * scale, sum.transfer * scale, sum.waiting * scale};
+}
+
+/// The step under the cursor, else the median and its prediction.
+QStringList StepTimeView::headlines() {
+    if (focus_.cursor()) {
+        const StepPoint& step = store_.steps()[*stepIndexAt(store_.steps(), *focus_.cursor())];
+        const QString time =
+            tr("Step %1: %2").arg(countText(stepNumber(step.step)), durationText(step.seconds - step.begin));
+        const QString split = timeSplitText(meanSplit(step.begin, step.seconds));
+        return {split.isEmpty() ? time : tr("%1 (%2)").arg(time, split), time};
     }
-    painter.setPen(theme_.mutedText);
-    if (metrics.horizontalAdvance(words) + taken <= line.width())
-        painter.drawText(line, Qt::AlignVCenter | Qt::AlignRight, words);
+    const QString time = durationText(median());
+    QStringList wordings{tr("Median step time %1").arg(time), tr("Median %1").arg(time)};
+    if (const auto predicted = store_.prediction().stepSeconds)
+        wordings.prepend(tr("Median step time %1, predicted %2 (%3)")
+                             .arg(time, durationText(*predicted), differenceText(median(), *predicted)));
+    return wordings;
 }
 
-void StepTimeView::paintBars(QPainter& painter, const PlotFrame& frame) const {
-    const auto& steps = store_.steps();
-    const auto columns =
-        columnsOf(store_.stepHistory().durations(), static_cast<std::size_t>(frame.area.width() / 2));
-    const double bottom = frame.area.bottom();
-    for (const Column& column : columns) {
-        const Extent& extent = column.extent;
-        if (extent.empty()) continue;
-        const double left = frame.xOf(stepNumber(steps[column.first].step) - 0.5);
-        const double right = frame.xOf(stepNumber(steps[column.first + column.count - 1].step) + 0.5);
-        const double gap = right - left > 5 ? 1 : 0;
-        const double high = std::max(frame.yOf(extent.most), frame.area.top()),
-                     low = std::max(frame.yOf(extent.least), frame.area.top());
-        const bool chosen = focus_.step() && *focus_.step() >= steps[column.first].step &&
-                            *focus_.step() <= steps[column.first + column.count - 1].step;
-        QColor strong = chosen ? theme_.accent : theme_.forward, faint = strong;
-        faint.setAlpha(110);
-        painter.fillRect(QRectF(left, high, std::max(1.0, right - left - gap), low - high), faint);
-        painter.fillRect(QRectF(left, low, std::max(1.0, right - left - gap), bottom - low), strong);
-        // A mark shows that the bar is cut off at the top.
-        if (extent.most > frame.yHigh) {
-            painter.fillRect(QRectF(left, frame.area.top(), std::max(2.0, right - left - gap), 3),
-                             theme_.backwardInput);
-        }
-    }
+void StepTimeView::paintHead(QPainter& painter, const TimeSplit& shown) {
+    std::vector<Swatch> legend = timeSplitLegend(shown, store_, theme_);
+    if (store_.prediction().stepSeconds)
+        legend.push_back({tr("Predicted"), theme_.text, Swatch::Look::Dashed});
+    paintChartHead(painter, QRectF(theme_.space(2), 0, width() - theme_.space(4), chartHeadHeight(theme_)),
+                   headlines(), legend, theme_);
 }
 
-void StepTimeView::paintCursor(QPainter& painter, const PlotFrame& frame) const {
+TimeSplit StepTimeView::paintBars(QPainter& painter, const PlotFrame& frame) {
+    const std::size_t steps = store_.steps().size();
+    const auto maxBars = static_cast<std::size_t>(std::max(1.0, frame.area.width() / theme_.space(2)));
+    // A power of two changes rarely, so the splits of finished bars can be kept.
+    const std::size_t perBar = std::bit_ceil((steps + maxBars - 1) / maxBars);
+    if (std::exchange(stepsPerBar_, perBar) != perBar) splits_.clear();
+    TimeSplit shown;
+    for (std::size_t first = 0; first < steps; first += perBar)
+        shown += paintBar(painter, frame, first, std::min(perBar, steps - first));
+    return shown;
+}
+
+TimeSplit StepTimeView::paintBar(QPainter& painter, const PlotFrame& frame, std::size_t first,
+                                 std::size_t count) {
     const auto& steps = store_.steps();
-    const auto index = stepIndexAt(steps, *focus_.cursor());
-    painter.fillRect(QRectF(std::round(frame.xOf(stepNumber(steps[*index].step))), frame.area.top(), 1,
-                            frame.area.height()),
-                     theme_.accent);
-    const QString text =
-        tr("step %1: %2").arg(stepNumber(steps[*index].step)).arg(durationText(secondsAt(*index)));
-    painter.setFont(captionFont(theme_));
-    const QFontMetricsF metrics(painter.font());
-    const double wide = metrics.horizontalAdvance(text) + 10;
-    const double left = std::clamp(frame.xOf(stepNumber(steps[*index].step)) + 4, frame.area.left(),
-                                   std::max(frame.area.left(), frame.area.right() - wide));
-    const QRectF plate(left, frame.area.top(), wide, metrics.height() + 2);
-    painter.fillRect(plate, theme_.raised);
-    painter.setPen(theme_.text);
-    painter.drawText(plate, Qt::AlignCenter, text);
+    const StepPoint &from = steps[first], &to = steps[first + count - 1];
+    const auto known = splits_.find(from.step);
+    const TimeSplit split = known != splits_.end() ? known->second : meanSplit(from.begin, to.seconds);
+    // The spans of the latest step may still be on their way.
+    if (first + count < steps.size()) splits_.emplace(from.step, split);
+
+    const double left = std::round(frame.xOf(stepNumber(from.step) - 0.5)),
+                 right = std::round(frame.xOf(stepNumber(to.step) + 0.5));
+    const double gap = std::floor((right - left) / 10) + 1, bottom = std::round(frame.area.bottom());
+    const auto yOf = [&](double seconds) { return std::round(frame.yOf(std::min(seconds, frame.yHigh))); };
+    const double mean = (to.seconds - from.begin) / static_cast<double>(count);
+    const QRectF bar(left + std::floor(gap / 2), yOf(mean), std::max(1.0, right - left - gap),
+                     bottom - yOf(mean));
+    paintTimeSplit(painter, bar, Qt::Vertical, split, theme_);
+    const bool selected = focus_.step() && *focus_.step() >= from.step && *focus_.step() <= to.step;
+    const QColor edge = selected ? theme_.accent : theme_.line;
+    const double slowest = store_.stepHistory().durations().over(first, first + count).most;
+    painter.fillRect(QRectF(std::floor(bar.center().x()), yOf(slowest), 1, bar.top() - yOf(slowest)), edge);
+    if (selected) painter.fillRect(QRectF(bar.left(), bottom, bar.width(), 3), edge);
+    if (mean <= frame.yHigh)
+        painter.fillRect(QRectF(bar.topLeft(), QSizeF(bar.width(), 1)), edge);
+    else  // a break shows that the bar is cut off
+        painter.fillRect(QRectF(bar.left(), bar.top() + 4, bar.width(), 3), theme_.panel);
+    return split;
 }
 
 double StepTimeView::stepAt(double seconds) const {

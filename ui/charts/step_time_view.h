@@ -1,24 +1,26 @@
 #pragma once
 
 #include <QWidget>
+#include <map>
 #include <optional>
 #include <vector>
 
 #include "ui/draw/plot_frame.h"
 #include "ui/draw/theme.h"
 #include "ui/store/focus.h"
+#include "ui/timeline/lane_sums.h"
 
 namespace rondo::ui {
 
-/// Seconds of each step as bars (the shortest and the longest in a pixel column when there are more steps
-/// than pixels), with the predicted time as a dashed line, the difference in percent, and faults marked. A
-/// click selects a step. Thread: GUI only.
+/// The time of each step as a bar, divided by how the workers spent it on average: compute, transfer and
+/// waiting. With more steps than fit, a bar shows the mean of several, and a line the slowest of them. The
+/// predicted time is a dashed line, and faults are marked. A click selects a step. Thread: GUI only.
 class StepTimeView final : public QWidget {
     Q_OBJECT
   public:
     StepTimeView(const RunStore& store, Focus& focus, QWidget* parent = nullptr);
     void setTheme(const Theme& theme);
-    QSize sizeHint() const override { return {380, 150}; }
+    QSize sizeHint() const override { return {1050, 195}; }
     QSize minimumSizeHint() const override { return {260, 110}; }
 
   protected:
@@ -34,9 +36,13 @@ class StepTimeView final : public QWidget {
     void measure();
     double median() const;
     PlotFrame frame() const;
-    void paintFigures(QPainter& painter, const QRect& line, double taken) const;
-    void paintBars(QPainter& painter, const PlotFrame& frame) const;
-    void paintCursor(QPainter& painter, const PlotFrame& frame) const;
+    /// The mean over the workers, or over a sample of many.
+    TimeSplit meanSplit(double begin, double end);
+    QStringList headlines();
+    void paintHead(QPainter& painter, const TimeSplit& shown);
+    // Both return the sum of the splits that they show.
+    TimeSplit paintBars(QPainter& painter, const PlotFrame& frame);
+    TimeSplit paintBar(QPainter& painter, const PlotFrame& frame, std::size_t first, std::size_t count);
     double stepAt(double seconds) const;  ///< the position of a moment on the step axis
     QString tipAt(QPointF point) const;
     std::optional<std::size_t> indexAt(QPointF point) const;
@@ -45,6 +51,9 @@ class StepTimeView final : public QWidget {
     Focus& focus_;
     Theme theme_ = Theme::light();
     std::vector<double> sorted_;  ///< seconds of some steps, sorted
+    AreaSums sums_;
+    std::size_t stepsPerBar_ = 1;
+    std::map<int, TimeSplit> splits_;  ///< of the finished bars, by their first step
 };
 
 }  // namespace rondo::ui

@@ -1,24 +1,20 @@
 #include "ui/charts/why_view.h"
 
-#include <QFontMetricsF>
 #include <QHelpEvent>
 #include <QMouseEvent>
-#include <QPainter>
 #include <QToolTip>
 #include <algorithm>
 
 #include "engine/report/bottleneck.h"
+#include "ui/charts/time_split_bar.h"
 #include "ui/draw/number_text.h"
 #include "ui/draw/phases.h"
 #include "ui/draw/rank_words.h"
+#include "ui/timeline/shown_ranks.h"
 
 namespace rondo::ui {
 
 namespace {
-
-Nanoseconds momentOf(double seconds) {
-    return Nanoseconds{std::llround(seconds * 1e9)};
-}
 
 /// Spans of a step, from all lanes.
 std::vector<Span> spansIn(const RunStore& store, Nanoseconds begin, Nanoseconds end) {
@@ -51,21 +47,18 @@ MeasuredInterval measuredIn(const RunStore& store, const StepPoint& step, std::s
 }  // namespace
 
 WhyView::WhyView(const RunStore& store, Focus& focus, QWidget* parent)
-    : QWidget(parent), store_(store), focus_(focus) {
+    : QWidget(parent), store_(store), focus_(focus), sums_(store) {
     setAttribute(Qt::WA_OpaquePaintEvent);
-    setAccessibleName(tr("Why a step takes so long"));
+    setAccessibleName(tr("Time split by rank and critical path"));
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
-        if (changes.reset) step_ = -1;
-        if (changes.reset || changes.state) readReport();
-        if (changes.reset || changes.state || changes.has<StepCompleted>()) update();
+        if (changes.reset) {
+            step_ = -1;
+            sums_.reset();
+        }
+        if (changes.reset || changes.state || changes.has<StepCompleted, ServingMeasured>()) update();
     });
     connect(&focus_, &Focus::cursorChanged, this, [this] { update(); });
-    readReport();
-}
-
-void WhyView::readReport() {
-    const auto& report = store_.result();
-    runDiagnosis_ = report && store_.hasRun() ? QString::fromStdString(report->bottleneck.text) : QString();
+    connect(&focus_, &Focus::selectionChanged, this, [this] { update(); });
 }
 
 void WhyView::setTheme(const Theme& theme) {
@@ -73,29 +66,51 @@ void WhyView::setTheme(const Theme& theme) {
     update();
 }
 
-void WhyView::trace() {
+const StepPoint* WhyView::shownStep() const {
     const auto& steps = store_.steps();
-    const auto at = focus_.cursor() ? stepIndexAt(steps, *focus_.cursor())
-                    : steps.empty() ? std::nullopt
-                                    : std::optional(steps.size() - 1);
-    if (!at || serves(store_.spec())) {
+    if (steps.empty() || serves(store_.spec())) return nullptr;
+    return focus_.cursor() ? &steps[*stepIndexAt(steps, *focus_.cursor())] : &steps.back();
+}
+
+void WhyView::trace() {
+    const StepPoint* step = shownStep();
+    if (!step) {
         step_ = -1;
         path_.clear();
         blame_.clear();
-        words_ = serves(store_.spec()) ? tr("A run that answers requests has no steps: see the tab Serving.")
-                                       : tr("What a step spends its time on appears here.");
-        if (!runDiagnosis_.isEmpty()) words_ = runDiagnosis_;
-        return;
+        stepDiagnosis_.clear();
+    } else if (step->step != step_) {
+        traceStep(*step);
     }
-    const StepPoint& step = steps[*at];
-    if (step.step != step_) traceStep(step);
-    words_ = focus_.cursor() || runDiagnosis_.isEmpty() ? stepDiagnosis_ : runDiagnosis_;
+    const QString ofRun =
+        store_.result() ? QString::fromStdString(store_.result()->bottleneck.text) : QString();
+    words_ = (step && focus_.cursor()) || ofRun.isEmpty() ? stepDiagnosis_ : ofRun;
     setAccessibleDescription(words_);
+}
+
+void WhyView::measureSplits() {
+    const StepPoint* step = focus_.cursor() ? shownStep() : nullptr;
+    const TimeWindow interval =
+        step ? TimeWindow{step->begin, step->seconds} : TimeWindow{0, store_.duration()};
+    const std::vector<int> ranks = step ? ranksActiveIn(store_, interval) : ranksWithSpans(store_);
+    ranks_ = ranks.size();
+    const auto rows =
+        static_cast<std::size_t>(std::max(1.0, splitsArea().height() / (theme_.fontPixels + 2)));
+    // The report also covers events that were dropped or forgotten. Its ranks are not the simulated clients.
+    const bool reported = !step && store_.result() && !RankNames::of(store_).clients;
+    splits_.clear();
+    for (const int rank :
+         sampleOfRanks(ranks, notableRanks(store_, focus_.rank(), bottleneckSoFar(store_).rank), rows)) {
+        const auto index = static_cast<std::size_t>(rank);
+        splits_.push_back({rank, reported && index < store_.result()->timeSplit.size()
+                                     ? store_.result()->timeSplit[index]
+                                     : timeSplitBetween(store_, sums_, rank, interval.begin, interval.end)});
+    }
 }
 
 void WhyView::traceStep(const StepPoint& step) {
     step_ = step.step;
-    const Nanoseconds begin = momentOf(step.begin), end = momentOf(step.seconds);
+    const Nanoseconds begin{nsOf(step.begin)}, end{nsOf(step.seconds)};
     std::vector<Message> messages;
     for (const Message& message : store_.messages())
         if (message.stamp.at > begin && message.begin < end) messages.push_back(message);
@@ -110,77 +125,11 @@ void WhyView::traceStep(const StepPoint& step) {
 QString WhyView::nameOf(Rank rank, Rank peer) const {
     const RankNames names = RankNames::of(store_);
     const QString one = rankName(rank.value, names);
-    return peer.value == kNone ? one : tr("%1 to %2").arg(one, rankWord(peer.value, names));
-}
-
-QColor WhyView::colourOf(const PathPart& part) const {
-    return part.kind == PathPart::Kind::Computes ? theme_.colourOf(part.phase)
-           : part.kind == PathPart::Kind::Sends  ? theme_.communication
-                                                 : theme_.wait;
-}
-
-QRectF WhyView::strip() const {
-    const double line = theme_.fontPixels + 7.0;
-    return {10, 2 * line + 2, width() - 20.0, line};
-}
-
-void WhyView::paintEvent(QPaintEvent*) {
-    trace();
-    QPainter painter(this);
-    painter.fillRect(rect(), theme_.panel);
-    painter.setFont(titleFont(theme_));
-    painter.setPen(path_.empty() ? theme_.mutedText : theme_.text);
-    const QRectF bar = strip();
-    if (path_.empty()) {
-        painter.setFont(bodyFont(theme_));
-        painter.drawText(rect().adjusted(10, 0, -10, 0), Qt::AlignCenter | Qt::TextWordWrap, words_);
-        return;
-    }
-    painter.drawText(QRectF(10, 2, width() - 20.0, bar.top() - 4), Qt::AlignVCenter | Qt::TextWordWrap,
-                     words_);
-    const double begin = secondsOf(path_.front().begin), whole = secondsOf(path_.back().end) - begin;
-    painter.setFont(captionFont(theme_));
-    for (const PathPart& part : path_) {
-        QRectF box = bar;
-        box.setLeft(bar.left() + bar.width() * (secondsOf(part.begin) - begin) / whole);
-        box.setRight(bar.left() + bar.width() * (secondsOf(part.end) - begin) / whole);
-        const QColor colour = colourOf(part);
-        painter.fillRect(box, colour);
-        if (box.width() < 2 * theme_.fontPixels) continue;
-        painter.setPen(Theme::inkOn(colour));
-        painter.drawText(box.adjusted(3, 0, -2, 0), Qt::AlignVCenter | Qt::AlignLeft,
-                         QFontMetricsF(painter.font())
-                             .elidedText(nameOf(part.rank, part.peer), Qt::ElideRight, box.width() - 5));
-    }
-    painter.setPen(theme_.border);
-    painter.drawRect(bar);
-    painter.setPen(theme_.mutedText);
-    const double line = QFontMetricsF(painter.font()).height() * 1.15;
-    QRectF row(10, bar.bottom() + 3, width() - 20.0, line);
-    painter.drawText(row, Qt::AlignVCenter,
-                     tr("Step %1: %2").arg(countText(stepNumber(step_)), durationText(whole)));
-    for (const Blame& one : blame_) {
-        row.translate(0, line);
-        if (row.bottom() > height()) break;
-        painter.setPen(theme_.text);
-        painter.drawText(
-            row, Qt::AlignVCenter | Qt::AlignRight,
-            QString::number(100 * one.share, 'f', one.share < 0.0995 ? 1 : 0) + QStringLiteral("%"));
-        painter.drawText(row, Qt::AlignVCenter, nameOf(one.rank, one.peer));
-    }
-}
-
-const PathPart* WhyView::partAt(QPointF point) const {
-    const QRectF bar = strip();
-    if (path_.empty() || !bar.contains(point)) return nullptr;
-    const double whole = secondsOf(path_.back().end - path_.front().begin);
-    const Nanoseconds moment = path_.front().begin + momentOf((point.x() - bar.left()) / bar.width() * whole);
-    const auto part = std::find_if(path_.begin(), path_.end() - 1,
-                                   [moment](const PathPart& one) { return one.end > moment; });
-    return &*part;
+    return peer.value == kNone ? one : tr("%1 → %2").arg(one, rankWord(peer.value, names));
 }
 
 void WhyView::mousePressEvent(QMouseEvent* event) {
+    if (const RankSplit* split = splitAt(event->position())) return focus_.selectRank(split->rank);
     const PathPart* part = partAt(event->position());
     if (!part) return;
     if (part->peer.value == kNone)
@@ -194,7 +143,9 @@ bool WhyView::event(QEvent* event) {
     const auto* help = static_cast<QHelpEvent*>(event);
     const PathPart* part = partAt(help->pos());
     QString words;
-    if (part) {
+    if (const RankSplit* row = splitAt(help->pos())) {
+        words = tr("%1: %2").arg(rankName(row->rank, RankNames::of(store_)), timeSplitText(row->split));
+    } else if (part) {
         words = nameOf(part->rank, part->peer) + tr(": ") + durationText(secondsOf(part->lasts()));
         if (part->kind == PathPart::Kind::Computes)
             words += QStringLiteral(", ") + phaseName(part->phase, false);

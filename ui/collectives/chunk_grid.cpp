@@ -10,6 +10,7 @@
 #include <cmath>
 
 #include "ui/collectives/chunk_words.h"
+#include "ui/draw/chart_text.h"
 #include "ui/draw/number_text.h"
 #include "ui/draw/rank_words.h"
 #include "ui/draw/strokes.h"
@@ -19,8 +20,8 @@ namespace rondo::ui {
 namespace {
 
 constexpr double kMargin = 10;
-constexpr double kLeastFont = 8;
-constexpr double kLeastPlace = 2;  // pixels for one rank in a cell; narrower fields can't be told apart
+constexpr double kMinChunkFont = 8;
+constexpr double kMinFieldWidth = 2;  // pixels for one rank in a cell; narrower fields can't be told apart
 
 }  // namespace
 
@@ -58,7 +59,7 @@ void ChunkGrid::setDone(std::size_t done) {
 }
 
 QSize ChunkGrid::minimumSizeHint() const {
-    return {24 * theme_.fontPixels, 9 * theme_.fontPixels};
+    return {24 * theme_.fontPixels, 5 * theme_.fontPixels};
 }
 
 double ChunkGrid::headHeight() const {
@@ -78,7 +79,7 @@ QFont ChunkGrid::cellFont() const {
 
 /// When names would be too small to read, numbers still fit, because digits have no descenders.
 bool ChunkGrid::shortNames() const {
-    return cellFont().pixelSize() < std::max(kLeastFont, 0.65 * captionFont(theme_).pixelSize());
+    return cellFont().pixelSize() < std::max(kMinChunkFont, 0.65 * captionFont(theme_).pixelSize());
 }
 
 QFont ChunkGrid::nameFont() const {
@@ -138,12 +139,11 @@ void ChunkGrid::paintEvent(QPaintEvent*) {
 
 void ChunkGrid::paintNames(QPainter& painter, const ChunkLayout& layout) const {
     painter.setFont(captionFont(theme_));
-    const QFontMetricsF metrics(painter.font());
     painter.setPen(theme_.mutedText);
     for (int chunk = 0; chunk < history_->chunks(); ++chunk) {
         const QRectF cell = layout.cell(0, chunk);
-        const QString full = history_->chunks() == 1 ? tr("The whole vector") : tr("Chunk %1").arg(chunk);
-        const QString text = metrics.horizontalAdvance(full) <= cell.width() ? full : QString::number(chunk);
+        const QString full = history_->chunks() == 1 ? tr("Whole gradient") : tr("Chunk %1").arg(chunk);
+        const QString text = firstFitting({full, QString::number(chunk)}, painter.font(), cell.width());
         painter.drawText(QRectF(cell.left(), 1, cell.width(), headHeight() - 2), Qt::AlignCenter, text);
     }
     painter.setFont(nameFont());
@@ -163,7 +163,8 @@ void ChunkGrid::paintDone(QPainter& painter, const QRectF& cell, const QFont& fo
     const QColor ink = Theme::inkOn(theme_.good);
     const double size = std::min(cell.height() - 4, theme_.fontPixels * 0.9);
     const QString count = QString::number(history_->ranks);
-    const double text = font.pixelSize() >= kLeastFont ? QFontMetricsF(font).horizontalAdvance(count) + 4 : 0;
+    const double text =
+        font.pixelSize() >= kMinChunkFont ? QFontMetricsF(font).horizontalAdvance(count) + 4 : 0;
     const bool both = cell.width() >= size + text + 6;
     const double left = cell.center().x() - (size + (both ? text : 0)) / 2;
     painter.setRenderHint(QPainter::Antialiasing);
@@ -183,9 +184,9 @@ void ChunkGrid::paintCell(QPainter& painter, const QRectF& exact, Contributions 
                           const QFont& font) const {
     const QRectF cell = exact.toAlignedRect();
     if (has == history_->complete()) return paintDone(painter, cell, font);
-    painter.fillRect(cell, theme_.raised);
+    painter.fillRect(cell, theme_.grid);
     const QFontMetricsF metrics(font);
-    const bool readable = font.pixelSize() >= kLeastFont;
+    const bool readable = font.pixelSize() >= kMinChunkFont;
     const QString count = QString::number(std::popcount(has));
     double text = metrics.horizontalAdvance(QStringLiteral("%1/%1").arg(history_->ranks)) + 6;
     QString words = QStringLiteral("%1/%2").arg(count).arg(history_->ranks);
@@ -203,13 +204,10 @@ void ChunkGrid::paintCell(QPainter& painter, const QRectF& exact, Contributions 
     // A field for each rank, filled if its values are in the sum.
     const QRectF bar = cell.adjusted(text, 1, -1, -1);
     const double place = bar.width() / history_->ranks;
-    if (place < kLeastPlace) {
+    if (place < kMinFieldWidth) {
         const double share = static_cast<double>(std::popcount(has)) / history_->ranks;
         painter.fillRect(QRectF(bar.left(), bar.top(), std::round(bar.width() * share), bar.height()),
                          theme_.forward);
-        painter.setPen(QPen(theme_.border, 1));
-        painter.setBrush(Qt::NoBrush);
-        painter.drawRect(cell.adjusted(0, 0, -1, -1));
         return;
     }
     const bool named = readable && place >= metrics.horizontalAdvance(QString::number(history_->ranks)) + 1;
@@ -219,14 +217,11 @@ void ChunkGrid::paintCell(QPainter& painter, const QRectF& exact, Contributions 
         const bool in = has >> rank & 1u;
         const QRectF box(left, bar.top(), right - left - (place > 4 ? 1 : 0), bar.height());
         if (in) painter.fillRect(box, theme_.forward);
-        if (!named) continue;
+        if (!named || !in) continue;
         painter.setFont(font);
-        painter.setPen(in ? Theme::inkOn(theme_.forward) : theme_.mutedText);
+        painter.setPen(Theme::inkOn(theme_.forward));
         painter.drawText(box.adjusted(-2, -4, 2, 4), Qt::AlignCenter, QString::number(rank));
     }
-    painter.setPen(QPen(theme_.border, 1));
-    painter.setBrush(Qt::NoBrush);
-    painter.drawRect(cell.adjusted(0, 0, -1, -1));
 }
 
 void ChunkGrid::paintMessages(QPainter& painter, const ChunkLayout& layout) const {
@@ -235,18 +230,18 @@ void ChunkGrid::paintMessages(QPainter& painter, const ChunkLayout& layout) cons
     const double line = std::clamp(layout.rowHeight() / 6, 1.0, theme_.lineWidth);
     for (const ChunkMessage& message : messages) {
         painter.setBrush(Qt::NoBrush);
-        painter.setPen(QPen(theme_.text, line + 0.5));
+        painter.setPen(QPen(theme_.communication, line + 0.5));
         const QRectF brought = layout.cells(message.to.value, message.first, message.count).toAlignedRect();
         painter.drawRect(brought.adjusted(-0.5, -0.5, -0.5, -0.5));
     }
     const double head = 3 + line * 1.5;
     for (const ChunkArrow& arrow : layout.arrows(messages)) {
-        painter.setPen(QPen(theme_.text, line, Qt::SolidLine, Qt::FlatCap, Qt::RoundJoin));
+        painter.setPen(QPen(theme_.communication, line, Qt::SolidLine, Qt::FlatCap, Qt::RoundJoin));
         painter.setBrush(Qt::NoBrush);
         painter.drawPolyline(QPolygonF{QPointF(arrow.fromX, arrow.fromY), QPointF(arrow.x, arrow.fromY),
                                        QPointF(arrow.x, arrow.toY), QPointF(arrow.fromX + head, arrow.toY)});
         painter.setPen(Qt::NoPen);
-        painter.setBrush(theme_.text);
+        painter.setBrush(theme_.communication);
         painter.drawPolygon(QPolygonF{QPointF(arrow.fromX, arrow.toY),
                                       QPointF(arrow.fromX + head + 1, arrow.toY - head * 0.75),
                                       QPointF(arrow.fromX + head + 1, arrow.toY + head * 0.75)});
@@ -269,13 +264,14 @@ QString ChunkGrid::tipAt(QPointF point) const {
             const QString bytes =
                 bytesText(static_cast<double>(history_->chunkBytes[static_cast<std::size_t>(chunk)]));
             const QString head = history_->chunks() == 1
-                                     ? tr("%1, the whole vector (%2)").arg(rankName(rank, 0), bytes)
+                                     ? tr("%1, whole gradient (%2)").arg(rankName(rank, 0), bytes)
                                      : tr("%1, chunk %2 (%3)").arg(rankName(rank, 0)).arg(chunk).arg(bytes);
             return head + QLatin1Char('\n') +
                    (has == history_->complete()
-                        ? tr("Finished: the sum of all %1 workers").arg(history_->ranks)
-                    : whose.size() == 1 ? tr("Only the values of worker %1").arg(whose.first())
-                                        : tr("The sum of workers %1").arg(whose.join(QStringLiteral(", "))));
+                        ? tr("Fully reduced: the sum over all %1 workers").arg(history_->ranks)
+                    : whose.size() == 1
+                        ? tr("Only worker %1's values").arg(whose.first())
+                        : tr("Partial sum over workers %1").arg(whose.join(QStringLiteral(", "))));
         }
     return {};
 }

@@ -27,7 +27,7 @@ QString whyNone(const RunSpec& spec) {
     if (traits.collective && spec.workers < 2)
         why = tr("A single worker exchanges nothing.");
     else if (traits.collective && !std::holds_alternative<NoCompression>(spec.compression))
-        why = tr("Compressed gradients have their own exchange: %1.").arg(picture(spec));
+        why = tr("Compressed gradients use a different exchange: %1.").arg(picture(spec));
     return why.isEmpty() ? why : tr("%1 Choose a collective above to see how an all-reduce works.").arg(why);
 }
 
@@ -46,7 +46,7 @@ void limitRanks(ChunkSubject& subject, std::int64_t workers) {
         subject.note = tr("Shown for %1 workers.").arg(kAsIf);
     } else if (workers > kMostChunkRanks) {
         subject.ranks = kShownOfMany;
-        subject.note = tr("The run has %1 workers; shown for %2.").arg(workers).arg(kShownOfMany);
+        subject.note = tr("Showing %2 of the %1 workers.").arg(workers).arg(kShownOfMany);
         std::erase_if(subject.cluster.overrides,
                       [](const WorkerOverride& one) { return one.worker >= kShownOfMany; });
         // Groups that contain all ranks, or don't divide them, would not show what groups do.
@@ -77,20 +77,21 @@ ChunkSubject chunkSubjectOf(const ResolvedRun& run, std::optional<Collective> in
     limitRanks(subject, spec.workers);
     if (collective == Collective::Hierarchical &&
         !canRun(collective, networkTermsOf(subject.cluster, subject.ranks))) {
-        subject.why = tr("Hierarchical works on groups of equal size: give the cluster's groups, in the "
-                         "settings, a size that divides %1 workers.")
-                          .arg(subject.ranks);
+        subject.why =
+            tr("Hierarchical all-reduce needs groups of equal size. Choose a group size that divides %1 "
+               "workers.")
+                .arg(subject.ranks);
         return subject;
     }
     if (collective == Collective::SendFirst) {
-        subject.why = tr("%1: each worker waits for its right neighbour to receive, so no round ever ends (a "
+        subject.why = tr("%1: each worker waits for the next worker to receive, so no round ever ends (a "
                          "deadlock).")
                           .arg(picture(spec));
         return subject;
     }
     if (spec.runOn != RunOn::Virtual) {
         if (!subject.note.isEmpty()) subject.note += QLatin1Char(' ');
-        subject.note += tr("Times are those of the simulated cluster, not of this computer.");
+        subject.note += tr("Times are for the simulated cluster, not for this computer.");
     }
     subject.collective = collective;
     return subject;

@@ -31,6 +31,7 @@ QToolButton* button(QWidget* parent, const QString& text, const QString& tip) {
 QLabel* line(QWidget* parent, const char* property = nullptr) {
     auto* made = new QLabel(parent);
     if (property) made->setProperty(property, true);
+    made->setTextFormat(Qt::PlainText);
     made->setWordWrap(true);
     made->setAlignment(Qt::AlignLeft | Qt::AlignTop);
     return made;
@@ -45,10 +46,10 @@ ChunkView::ChunkView(const RunStore& store, QWidget* parent)
       choice_(new QComboBox(this)),
       slider_(new QSlider(Qt::Horizontal, this)),
       first_(button(this, tr("First"), tr("Before the first round (Home)"))),
-      back_(button(this, tr("Back"), tr("One round back (Left)"))),
-      next_(button(this, tr("Next"), tr("One round on (Right)"))),
+      back_(button(this, tr("Back"), tr("Previous round (Left)"))),
+      next_(button(this, tr("Next"), tr("Next round (Right)"))),
       last_(button(this, tr("Last"), tr("After the last round (End)"))),
-      play_(button(this, tr("Play"), tr("One round per second"))),
+      play_(button(this, tr("Play"), tr("Play one round per second"))),
       textColumn_(new QWidget(this)) {
     setObjectName(QStringLiteral("sidePanel"));
     setAttribute(Qt::WA_StyledBackground);
@@ -81,10 +82,9 @@ ChunkView::ChunkView(const RunStore& store, QWidget* parent)
 
 QLayout* ChunkView::makeBar() {
     choice_->setAccessibleName(tr("Collective"));
-    choice_->setToolTip(
-        tr("The collective of the run or the settings, or any other one between the same workers"));
+    choice_->setToolTip(tr("Show the run's all-reduce algorithm, or try another one on the same workers"));
     choice_->setSizeAdjustPolicy(QComboBox::AdjustToContents);
-    choice_->addItem(tr("settings"), QVariant());
+    choice_->addItem(tr("As in the settings"), QVariant());
     for (const Collective collective : {Collective::Ring, Collective::Naive, Collective::Tree,
                                         Collective::HalvingDoubling, Collective::Hierarchical})
         choice_->addItem(collectiveName(collective), static_cast<int>(collective));
@@ -95,7 +95,7 @@ QLayout* ChunkView::makeBar() {
     auto* name = new QLabel(tr("C&ollective"), this);
     name->setBuddy(choice_);
     auto* bar = new QHBoxLayout;
-    bar->setContentsMargins(10, 3, 8, 3);
+    bar->setContentsMargins(8, 0, 8, 4);
     bar->setSpacing(4);
     bar->addWidget(name);
     bar->addWidget(choice_);
@@ -120,11 +120,11 @@ void ChunkView::makeText() {
     action_ = line(textColumn_);
     time_ = line(textColumn_, "muted");
     time_->setToolTip(
-        tr("N workers, S bytes of the bucket, α latency and β bandwidth of a link; p, the power "
-           "of two below N; g workers in a group, α' and β' between groups"));
+        tr("N is the number of workers, S the bucket size, α the latency and β the bandwidth of a link. p is "
+           "the largest power of two up to N, and g the group size. α' and β' apply between groups."));
     note_ = line(textColumn_, "muted");
     auto* column = new QVBoxLayout(textColumn_);
-    column->setContentsMargins(10, 2, 6, 2);
+    column->setContentsMargins(8, 2, 8, 0);
     column->setSpacing(3);
     for (QLabel* label : {phase_, action_, time_, note_}) column->addWidget(label);
     column->addStretch(1);
@@ -133,7 +133,8 @@ void ChunkView::makeText() {
 void ChunkView::setTheme(const Theme& theme) {
     theme_ = theme;
     grid_->setTheme(theme);
-    textColumn_->setFixedWidth(theme.fontPixels * 27);
+    textColumn_->setFixedWidth(theme.fontPixels * 28);
+    fitText();
     updateGeometry();
 }
 
@@ -143,6 +144,7 @@ void ChunkView::setPreview(const ResolvedRun& run) {
 }
 
 void ChunkView::mirror(const ChunkView& shown) {
+    exported_ = true;
     preview_ = shown.preview_;
     choice_->setCurrentIndex(shown.choice_->currentIndex());
     follow();
@@ -160,11 +162,29 @@ QSize ChunkView::pictureSize() const {
 }
 
 QSize ChunkView::minimumSizeHint() const {
-    return {layout()->itemAt(0)->minimumSize().width(), 12 * theme_.fontPixels};
+    return {layout()->itemAt(0)->minimumSize().width(), 8 * theme_.fontPixels};
 }
 
 const ResolvedRun& ChunkView::shownRun() const {
     return store_.hasRun() && !store_.over() ? store_.resolved() : preview_;
+}
+
+void ChunkView::resizeEvent(QResizeEvent*) {
+    fitText();
+}
+
+void ChunkView::fitText() {
+    const QLayout& column = *textColumn_->layout();
+    const QMargins margins = column.contentsMargins();
+    const int width = textColumn_->maximumWidth() - margins.left() - margins.right();
+    int free = height() - layout()->itemAt(0)->sizeHint().height() - margins.top();
+    for (QLabel* label : {phase_, action_, note_, time_}) {
+        label->ensurePolished();
+        const int needed = label->heightForWidth(width);
+        const bool shown = !label->text().isEmpty() && (exported_ || needed <= free);
+        label->setVisible(shown);
+        if (shown) free -= needed + column.spacing();
+    }
 }
 
 void ChunkView::showEvent(QShowEvent* event) {
@@ -185,8 +205,9 @@ void ChunkView::follow() {
     if (choice_->currentData().isValid()) instead = static_cast<Collective>(choice_->currentData().toInt());
     ChunkSubject subject = chunkSubjectOf(shownRun(), instead);
     const ChunkSubject asSet = instead ? chunkSubjectOf(shownRun()) : subject;
-    choice_->setItemText(
-        0, asSet.collective ? tr("settings: %1").arg(collectiveName(*asSet.collective)) : tr("settings"));
+    choice_->setItemText(0, asSet.collective
+                                ? tr("As in the settings: %1").arg(collectiveName(*asSet.collective))
+                                : tr("As in the settings"));
     if (subject == subject_) return;
     subject_ = std::move(subject);
     showSubject();
@@ -205,7 +226,6 @@ void ChunkView::showSubject() {
     }
     textColumn_->setVisible(history_.has_value());
     note_->setText(subject_.note);
-    note_->setVisible(!subject_.note.isEmpty());
     const QSignalBlocker quiet(slider_);
     slider_->setRange(0, static_cast<int>(rounds()));
     showRound();
@@ -252,14 +272,15 @@ void ChunkView::showRound() {
         const double theory = secondsOf(collective, bytes, networkTermsOf(subject_.cluster, subject_.ranks));
         const QString difference = differenceText(history_->seconds(), theory);
         const QString now = done_ == 0 ? tr("%1.").arg(vectorWords(*history_))
-                                       : tr("%1 of %2 are finished.")
+                                       : tr("Elapsed time: %1 of %2.")
                                              .arg(durationText(history_->rounds[done_ - 1].seconds),
                                                   durationText(history_->seconds()));
         const std::string_view formula = formulaOf(collective);
-        time_->setText(tr("%1\nTheory: %2 (%3), by %4")
+        time_->setText(tr("%1\nTheory: %4 = %2 (%3)")
                            .arg(now, durationText(theory), difference,
                                 QString::fromUtf8(formula.data(), static_cast<qsizetype>(formula.size()))));
     }
+    fitText();
     grid_->setAccessibleDescription(words());
 }
 

@@ -18,8 +18,8 @@ namespace rondo::ui {
 
 /// Shows how a collective fills each rank's chunks, round by round: the collective of the current run, else
 /// of the settings, or any other one between the same workers. The rounds come from the collective's own
-/// code, run in virtual time on the cluster of the settings. Keys: left and right for a round, Home and End;
-/// when played, a round per second. Thread: GUI only.
+/// code, run in simulated time on the cluster of the settings. Keys: left and right for a round, Home and
+/// End; when played, a round per second. Thread: GUI only.
 class ChunkView final : public QWidget {
     Q_OBJECT
   public:
@@ -44,6 +44,7 @@ class ChunkView final : public QWidget {
 
   protected:
     void keyPressEvent(QKeyEvent* event) override;
+    void resizeEvent(QResizeEvent* event) override;
     void showEvent(QShowEvent* event) override;
     void hideEvent(QHideEvent* event) override;
 
@@ -54,6 +55,8 @@ class ChunkView final : public QWidget {
     void follow();
     void showSubject();
     void showRound();
+    /// Hides the less important lines of text if the view is too low for all of them.
+    void fitText();
 
     const RunStore& store_;
     Theme theme_ = Theme::light();
@@ -61,7 +64,8 @@ class ChunkView final : public QWidget {
     ChunkSubject subject_;
     std::optional<ChunkHistory> history_;
     std::size_t done_ = 0;
-    bool stale_ = true;  ///< settings may have changed while the view was hidden
+    bool exported_ = false;  ///< it is drawn for an image, which is as high as the text needs
+    bool stale_ = true;      ///< settings may have changed while the view was hidden
     QTimer pace_;
     ChunkGrid* grid_;
     QComboBox* choice_;

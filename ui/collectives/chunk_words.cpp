@@ -45,83 +45,60 @@ QString chunkCount(int count) {
 RoundWords ringWords(const ChunkMessage&, const RoundPhase& phase) {
     if (phase.added)
         return {tr("Reduce-scatter"),
-                tr("Each worker passes one chunk to its right neighbour, which adds it to its own.")};
+                tr("Each worker sends one chunk to the next worker, which adds it to its own.")};
     return {tr("All-gather"),
-            tr("Each worker passes one finished chunk to its right neighbour, which copies it.")};
+            tr("Each worker sends one fully reduced chunk to the next worker, which copies it.")};
 }
 
 RoundWords naiveWords(const ChunkMessage& message, const RoundPhase& phase) {
     if (phase.added)
-        return {
-            tr("Reduce, worker by worker"),
-            tr("Worker %1 passes the whole vector to worker %2, which adds it to its own. All others wait.")
-                .arg(message.from.value)
-                .arg(message.to.value)};
-    return {tr("Broadcast, worker by worker"),
-            tr("Worker %1 passes the whole result to worker %2. All others wait.")
-                .arg(message.from.value)
-                .arg(message.to.value)};
+        return {tr("Reduce, worker by worker"),
+                tr("Worker %1 sends its gradient to worker %2, which adds it. The others wait.")
+                    .arg(message.from.value)
+                    .arg(message.to.value)};
+    return {tr("Broadcast, worker by worker"), tr("Worker %1 sends the result to worker %2. The others wait.")
+                                                   .arg(message.from.value)
+                                                   .arg(message.to.value)};
 }
 
 RoundWords treeWords(const ChunkMessage& message, const RoundPhase& phase, std::size_t messages) {
-    const int apart = std::abs(message.from.value - message.to.value);
     if (phase.added) {
-        return {tr("Up the tree (reduce)"),
-                messages == 1 ? tr("Worker %1 passes its whole sum to worker %2, which adds it to its own.")
-                                    .arg(message.from.value)
-                                    .arg(message.to.value)
-                              : tr("%1 workers pass their whole sum to the one %2 before them, which adds "
-                                   "it to its own.")
-                                    .arg(messages)
-                                    .arg(apart)};
+        return {
+            tr("Up the tree (reduce)"),
+            messages == 1
+                ? tr("Worker %1 sends its partial sum to worker %2, which adds it.")
+                      .arg(message.from.value)
+                      .arg(message.to.value)
+                : tr("%1 workers send their partial sums to their parents, which add them.").arg(messages)};
     }
     return {tr("Down the tree (broadcast)"),
             messages == 1
-                ? tr("Worker %1 passes the whole result to worker %2.")
-                      .arg(message.from.value)
-                      .arg(message.to.value)
-                : tr("%1 workers pass the whole result to the one %2 after them.").arg(messages).arg(apart)};
+                ? tr("Worker %1 sends the result to worker %2.").arg(message.from.value).arg(message.to.value)
+                : tr("%1 workers each send the result to a child.").arg(messages)};
 }
 
 RoundWords halvingWords(const ChunkMessage& message, const RoundPhase& phase, std::size_t messages) {
     if (phase.whole && phase.added)
-        return {tr("Fold to a power of two"), tr("%1 of the first workers pass their whole vector to their "
-                                                 "neighbour, which takes part for both.")
-                                                  .arg(messages)};
-    if (phase.whole) return {tr("Unfold"), tr("The workers that took no part get the whole result.")};
+        return {tr("Fold to a power of two"),
+                countedText(static_cast<qint64>(messages),
+                            tr("The extra worker sends its gradient to a neighbour and sits out."),
+                            tr("The %1 extra workers send their gradients to a neighbour and sit out."))};
+    if (phase.whole) return {tr("Unfold"), tr("The workers that sat out receive the result.")};
     const QString count = chunkCount(message.count);
     if (phase.added)
         return {tr("Reduce-scatter by halving"),
-                tr("In pairs: each gives %1 to its partner, the half that it will not keep; the partner "
-                   "adds it to its own.")
-                    .arg(count)};
+                tr("Workers pair up. Each sends %1 to its partner and reduces the other half.").arg(count)};
     return {tr("All-gather by doubling"),
-            tr("In pairs: each gives %1 to its partner, all that it has finished; so both have twice as "
-               "much.")
-                .arg(count)};
+            tr("Workers pair up. Each sends %1 to its partner, which doubles what both hold.").arg(count)};
 }
 
 RoundWords hierarchicalWords(const ChunkMessage& message, const RoundPhase& phase) {
     const QString count = chunkCount(message.count);
     if (phase.between)
-        return phase.added
-                   ? RoundWords{tr("Reduce-scatter between groups"),
-                                tr("Each worker passes %1 to the next group, over the slower links, which "
-                                   "adds it to its own.")
-                                    .arg(count)}
-                   : RoundWords{tr("All-gather between groups"),
-                                tr("Each worker passes %1 that it has finished to the next group, over the "
-                                   "slower links.")
-                                    .arg(count)};
-    return phase.added
-               ? RoundWords{tr("Reduce-scatter inside groups"),
-                            tr("Each worker passes %1 to its right neighbour in the group, which adds it "
-                               "to its own.")
-                                .arg(count)}
-               : RoundWords{tr("All-gather inside groups"),
-                            tr("Each worker passes %1 that it has finished to its right neighbour in the "
-                               "group.")
-                                .arg(count)};
+        return {phase.added ? tr("Reduce-scatter between groups") : tr("All-gather between groups"),
+                tr("Each worker sends %1 to the next group, over the slower link.").arg(count)};
+    return {phase.added ? tr("Reduce-scatter inside groups") : tr("All-gather inside groups"),
+            tr("Each worker sends %1 to the next worker in its group.").arg(count)};
 }
 
 RoundWords wordsOf(const ChunkRound& round, const RoundPhase& phase, Collective collective) {
@@ -146,7 +123,7 @@ RoundWords roundWords(const ChunkHistory& history, Collective collective, int gr
     if (done == 0)
         return {tr("Before the first round"),
                 history.chunks() > 1
-                    ? tr("Each worker holds its own gradient, cut in %1 chunks.").arg(history.chunks())
+                    ? tr("Each worker holds its own gradient, split into %1 chunks.").arg(history.chunks())
                     : tr("Each worker holds its own gradient, in one piece.")};
     const int group = collective == Collective::Hierarchical ? groupSize : 0;
     const RoundPhase phase = phaseOf(history, done - 1, group);
@@ -154,7 +131,7 @@ RoundWords roundWords(const ChunkHistory& history, Collective collective, int gr
     RoundWords round = wordsOf(history.rounds[done - 1], phase, collective);
     round.phase = tr("%1, round %2 of %3").arg(round.phase).arg(place).arg(count);
     if (done == history.rounds.size())
-        round.action += QLatin1Char(' ') + tr("Now every worker holds the whole sum.");
+        round.action += QLatin1Char(' ') + tr("Now every worker holds the full sum.");
     return round;
 }
 

@@ -1,6 +1,7 @@
 #include "ui/draw/phases.h"
 
 #include <QPolygonF>
+#include <algorithm>
 #include <cmath>
 
 #include "ui/draw/strokes.h"
@@ -22,7 +23,7 @@ QString phaseName(Phase phase, bool fused) {
         case Phase::BackwardWeight:
             return QStringLiteral("Backward (weight)");
         case Phase::Synchronise:
-            return QStringLiteral("Synchronise");
+            return QStringLiteral("Transfer");
         case Phase::Update:
             return QStringLiteral("Update");
         case Phase::Recompute:
@@ -30,30 +31,26 @@ QString phaseName(Phase phase, bool fused) {
         case Phase::Evaluate:
             return QStringLiteral("Evaluate");
         case Phase::Wait:
-            return QStringLiteral("Wait");
+            return QStringLiteral("Waiting");
     }
     return {};
 }
 
 QString phaseInitial(Phase phase, bool fused) {
-    switch (phase) {
-        case Phase::Partition:
-            return QStringLiteral("Pa");
-        case Phase::BackwardInput:
-            return fused ? QStringLiteral("B") : QStringLiteral("Bi");
-        case Phase::BackwardWeight:
-            return QStringLiteral("Bw");
-        default:
-            return phaseName(phase, fused).left(1);
-    }
+    if (phase == Phase::Partition) return QStringLiteral("Pa");
+    return phase == Phase::BackwardWeight ? QStringLiteral("W") : phaseName(phase, fused).left(1);
+}
+
+QString transferName(bool includesWaiting) {
+    return includesWaiting ? QStringLiteral("Transfer and waiting") : phaseName(Phase::Synchronise);
 }
 
 QString phaseSentence(Phase phase, bool fused) {
     switch (phase) {
         case Phase::Preprocess:
-            return QStringLiteral("Preparing data");
+            return QStringLiteral("Preprocessing data");
         case Phase::Partition:
-            return QStringLiteral("Dividing data");
+            return QStringLiteral("Partitioning data");
         case Phase::Load:
             return QStringLiteral("Loading a batch");
         case Phase::Forward:
@@ -63,7 +60,7 @@ QString phaseSentence(Phase phase, bool fused) {
         case Phase::BackwardWeight:
             return QStringLiteral("Backward (weight)");
         case Phase::Synchronise:
-            return QStringLiteral("Synchronising");
+            return QStringLiteral("Transferring");
         case Phase::Update:
             return QStringLiteral("Updating");
         case Phase::Recompute:
@@ -109,28 +106,12 @@ void paintPhaseGround(QPainter& painter, const QRectF& box, Phase phase, const T
     const QColor colour = theme.colourOf(phase);
     painter.fillRect(box, colour);
     if (phase == Phase::Wait) paintHatch(painter, box, theme.waitHatch);
-    // Phases that share a colour differ by bars, which even a box of one pixel width can show. Update: at the
-    // top. Pre-process: at the bottom. Partition: both.
-    const double bar = std::clamp(std::round(box.height() / 4), 1.0, 4.0);
-    if (phase == Phase::Update || phase == Phase::Partition)
-        painter.fillRect(QRectF(box.left(), box.top(), box.width(), bar), Theme::inkOn(colour));
-    if (phase == Phase::Preprocess || phase == Phase::Partition)
-        painter.fillRect(QRectF(box.left(), box.bottom() - bar, box.width(), bar), Theme::inkOn(colour));
-    // Recompute has dashes at the top.
-    if (phase == Phase::Recompute)
-        for (double x = box.left(); x < box.right(); x += 6)
-            painter.fillRect(QRectF(x, box.top(), std::min(3.0, box.right() - x), bar), Theme::inkOn(colour));
-    if (box.width() < 3 || box.height() < 6) return;
-    // Mixed instead of transparent: drawing a transparent line takes many times as long.
-    const QColor outline = phase == Phase::Wait ? theme.waitHatch : theme.phaseOutline;
-    paintOutline(painter, box, theme.isDark ? outline : mixed(colour, outline, 0.6));
-}
-
-void paintBothHalves(QPainter& painter, const QRectF& box, const Theme& theme) {
-    if (box.width() < 3 || box.height() < 5) return;
-    const double strip = std::max(2.0, std::round(box.height() * 0.28));
-    painter.fillRect(QRectF(box.left() + 1, box.bottom() - strip, box.width() - 2, strip - 1),
-                     theme.backwardWeight);
+    if (phase != Phase::Preprocess && phase != Phase::Partition) return;
+    // These two share the colour of Load, and differ from it by bars that even a narrow box can show.
+    const double bar = std::clamp(std::round(box.height() / 6), 1.0, 3.0);
+    const QColor ink = mixed(colour, theme.panel, 0.6);
+    painter.fillRect(QRectF(box.left(), box.bottom() - bar, box.width(), bar), ink);
+    if (phase == Phase::Partition) painter.fillRect(QRectF(box.left(), box.top(), box.width(), bar), ink);
 }
 
 void paintPhaseMark(QPainter& painter, const QRectF& box, Phase phase, const Theme& theme) {

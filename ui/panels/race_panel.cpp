@@ -32,15 +32,15 @@ RacePanel::RacePanel(const QString& program, QWidget* parent)
     : QWidget(parent),
       runner_(program),
       numbers_(
-          textButton(this, tr("Settings"), tr("What is raced: schedules, stages, micro-batches, times"))),
-      byHand_(textButton(this, tr("By hand"), tr("A schedule of your own, as text"))),
+          textButton(this, tr("Settings"), tr("Choose the schedules, stages, micro-batches and pass times"))),
+      byHand_(textButton(this, tr("Custom"), tr("Write your own schedule"))),
       play_(new QPushButton(tr("Play"), this)),
       duration_(new QComboBox(this)),
-      train_(new QPushButton(tr("Train them"), this)),
+      train_(new QPushButton(tr("Train"), this)),
       measured_(textButton(this, tr("Measured"),
-                           tr("Show the passes measured in the training instead of the computed ones"))),
-      save_(textButton(this, tr("Save…"), tr("A schedule as a picture, SVG or PNG"))),
-      enlarge_(textButton(this, tr("Enlarge"), tr("More room for the schedules, less for what lies above"))),
+                           tr("Show the passes measured during training instead of the predicted ones"))),
+      save_(textButton(this, tr("Save…"), tr("Save a schedule as an SVG or PNG image"))),
+      enlarge_(textButton(this, tr("Enlarge"), tr("Give the schedules more room"))),
       setup_(new RaceSetup(this)),
       view_(new ScheduleView(this)),
       progress_(new QLabel(this)),
@@ -48,7 +48,7 @@ RacePanel::RacePanel(const QString& program, QWidget* parent)
       saveMenu_(new QMenu(this)) {
     setObjectName(QStringLiteral("sidePanel"));
     setAttribute(Qt::WA_StyledBackground);
-    setAccessibleName(tr("Schedules of a pipeline, raced"));
+    setAccessibleName(tr("Comparison of pipeline schedules"));
     setFocusProxy(view_);
     for (QToolButton* one : {measured_, numbers_, byHand_, enlarge_}) one->setCheckable(true);
     numbers_->setChecked(true);
@@ -62,27 +62,27 @@ RacePanel::RacePanel(const QString& program, QWidget* parent)
 }
 
 void RacePanel::dressControls() {
-    play_->setToolTip(tr("Play all schedules, from the time that is shown on (Return in the picture)"));
-    train_->setToolTip(
-        tr("Trains a model with each schedule, in simulated time: data, model and all else as the "
-           "run's settings say"));
+    play_->setToolTip(tr("Play the schedules from the current time (Return)"));
+    train_->setToolTip(tr("Train the run's model with each schedule, in simulated time"));
     progress_->setProperty("muted", true);
-    progress_->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Preferred);
-    progress_->setContentsMargins(6, 0, 6, 0);
-    verdict_->setWordWrap(true);
-    verdict_->setContentsMargins(10, 1, 8, 3);
+    progress_->hide();
+    for (QLabel* line : {progress_, verdict_}) {
+        line->setTextFormat(Qt::PlainText);
+        line->setWordWrap(true);
+        line->setContentsMargins(10, 1, 8, 3);
+    }
     verdict_->setToolTip(weightsReason());
     for (const int seconds : {5, 10, 20, 60}) duration_->addItem(tr("in %1 s").arg(seconds), seconds);
     duration_->setCurrentIndex(1);
-    duration_->setAccessibleName(tr("How long the race takes to watch"));
-    duration_->setToolTip(tr("How long the slowest takes to watch"));
+    duration_->setAccessibleName(tr("Playback duration"));
+    duration_->setToolTip(tr("How long the playback of the slowest schedule takes"));
     save_->setPopupMode(QToolButton::InstantPopup);
     save_->setMenu(saveMenu_);
 }
 
 void RacePanel::layOut() {
     auto* bar = new QHBoxLayout;
-    bar->setContentsMargins(10, 3, 8, 3);
+    bar->setContentsMargins(8, 0, 8, 2);
     bar->setSpacing(4);
     for (QToolButton* one : {numbers_, byHand_}) bar->addWidget(one);
     bar->addSpacing(12);
@@ -91,7 +91,7 @@ void RacePanel::layOut() {
     bar->addSpacing(12);
     bar->addWidget(train_);
     bar->addWidget(measured_);
-    bar->addWidget(progress_, 1);
+    bar->addStretch(1);
     for (QToolButton* one : {save_, enlarge_}) bar->addWidget(one);
     auto* row = new QHBoxLayout;
     row->setContentsMargins(0, 0, 0, 0);
@@ -104,23 +104,27 @@ void RacePanel::layOut() {
     all->addLayout(bar);
     all->addLayout(row, 1);
     all->addWidget(verdict_);
+    all->addWidget(progress_);
 }
 
 void RacePanel::connectAll() {
     connect(setup_, &RaceSetup::changed, this, &RacePanel::follow);
     connect(setup_, &RaceSetup::pageChanged, this, [this] {
+        pageChosen_ = true;
         const bool hand = setup_->page() == RaceSetup::Page::ByHand;
         byHand_->setChecked(hand);
         numbers_->setChecked(!hand);
         showPages();
     });
     connect(numbers_, &QToolButton::clicked, this, [this](bool on) {
+        pageChosen_ = true;
         byHand_->setChecked(false);
         setup_->setPage(RaceSetup::Page::Numbers);
         numbers_->setChecked(on);
         showPages();
     });
     connect(byHand_, &QToolButton::clicked, this, [this](bool on) {
+        pageChosen_ = true;
         numbers_->setChecked(false);
         setup_->setPage(RaceSetup::Page::ByHand);
         byHand_->setChecked(on);
@@ -156,10 +160,13 @@ void RacePanel::setTheme(const Theme& theme) {
     theme_ = theme;
     setup_->setTheme(theme);
     view_->setTheme(theme);
+    fitToSize();
     updateGeometry();
 }
 
 void RacePanel::mirror(const RacePanel& shown) {
+    exported_ = true;
+    fitToSize();
     view_->showWholeFormulas();
     if (shown.stale_) {  // it has not computed its schedules, because it was never in front
         setup_->setSettings(shown.setup_->settings());
@@ -181,7 +188,7 @@ QSize RacePanel::pictureSize() const {
 
 QSize RacePanel::minimumSizeHint() const {
     return {std::max(layout()->itemAt(0)->minimumSize().width(), 48 * theme_.fontPixels),
-            12 * theme_.fontPixels};
+            8 * theme_.fontPixels};
 }
 
 void RacePanel::setPreview(const ResolvedRun& next) {
@@ -191,6 +198,19 @@ void RacePanel::setPreview(const ResolvedRun& next) {
         setup_->setPreview(next);
     else
         stale_ = true;
+}
+
+void RacePanel::resizeEvent(QResizeEvent*) {
+    fitToSize();
+}
+
+void RacePanel::fitToSize() {
+    const bool high = height() >= 17 * theme_.fontPixels;
+    // The schedules show their places and times anyway. Only the verdict compares trained weights.
+    verdict_->setVisible(high || exported_ || !runs_.empty());
+    if (pageChosen_ || exported_) return;
+    numbers_->setChecked(high && width() >= 80 * theme_.fontPixels);
+    showPages();
 }
 
 void RacePanel::showEvent(QShowEvent* event) {
@@ -215,7 +235,7 @@ void RacePanel::follow() {
     play(false);
     const RaceSettings& settings = setup_->settings();
     // The results of a training belong to the schedules as they were.
-    if (runner_.busy()) showTraining(tr("Training was cancelled: what is raced has changed."));
+    if (runner_.busy()) showTraining(tr("Training was cancelled because the schedules changed."));
     runner_.cancel();
     runs_.clear();
     racers_.clear();
@@ -246,10 +266,11 @@ void RacePanel::showRacers() {
     save_->setEnabled(view_->end() > 0);
     const bool any = std::any_of(racers_.begin(), racers_.end(), [](const Racer& one) { return one.ok(); });
     train_->setEnabled(any || runner_.busy());
-    train_->setText(runner_.busy() ? tr("Cancel") : tr("Train them"));
+    train_->setText(runner_.busy() ? tr("Cancel") : tr("Train"));
     verdict_->setText((finishWords(view_->racers()) + QLatin1Char(' ') +
                        (runs_.empty() ? weightsWords(racers_) : learnedWords(racers_, runs_)))
                           .trimmed());
+    fitToSize();
     say();
 }
 
@@ -268,7 +289,7 @@ void RacePanel::train() {
     std::vector<RunSpec> specs;
     for (const Racer& racer : racers_) {
         RunSpec spec = raceSpec(preview_.spec(), setup_->settings(), racer.choice);
-        // Evaluations report the progress, and take no virtual time.
+        // Evaluations report the progress, and take no simulated time.
         if (spec.evaluateEvery == 0 && spec.stop.steps)
             spec.evaluateEvery = std::max<std::int64_t>(1, *spec.stop.steps / 20);
         specs.push_back(std::move(spec));
@@ -281,7 +302,7 @@ void RacePanel::train() {
 void RacePanel::onProgress(int racer, const QString& line) {
     const QString name = racers_[static_cast<std::size_t>(racer)].name;
     const QString where = tr("Training %1 (%2 of %3)").arg(name).arg(racer + 1).arg(racers_.size());
-    showTraining(line.isEmpty() ? where + QStringLiteral(" …") : where + QStringLiteral(": ") + line);
+    showTraining(line.isEmpty() ? where : where + QStringLiteral(": ") + line);
 }
 
 void RacePanel::onTrained(const std::vector<RaceRun>& runs) {
@@ -289,14 +310,14 @@ void RacePanel::onTrained(const std::vector<RaceRun>& runs) {
     QStringList failed;
     for (std::size_t i = 0; i < runs_.size(); ++i)
         if (!runs_[i].problem.isEmpty()) failed << racers_[i].name;
-    showTraining(failed.isEmpty() ? tr("Measured in the first steps of the training.")
-                                  : tr("Could not be trained: %1").arg(listText(failed)));
+    showTraining(failed.isEmpty() ? tr("Measured during the first training steps.")
+                                  : tr("Training failed for %1.").arg(listText(failed)));
     showMeasured(true);
 }
 
 void RacePanel::showTraining(const QString& words) {
     progress_->setText(words);
-    progress_->setToolTip(words);
+    progress_->setVisible(!words.isEmpty());
 }
 
 void RacePanel::say() {
@@ -307,7 +328,7 @@ void RacePanel::say() {
             continue;
         }
         const StageMoment total = racer.track.total(view_->clock());
-        told << tr("%1 after %2: bubble %3, activations held %4, at most %5.")
+        told << tr("%1 after %2: bubble %3, stored activations %4, peak %5.")
                     .arg(racer.name, durationText(view_->clock()), shareText(total.bubble()),
                          activationsText(total.held), activationsText(total.peak))
              << theoryWords(racer);

@@ -59,6 +59,7 @@ class RacePanel final : public QWidget {
     void enlargeWanted(bool on);
 
   protected:
+    void resizeEvent(QResizeEvent* event) override;
     void showEvent(QShowEvent* event) override;
     void hideEvent(QHideEvent* event) override;
 
@@ -68,6 +69,8 @@ class RacePanel final : public QWidget {
     void connectAll();
     void follow();
     void showPages();
+    /// A small panel hides the settings and the verdict, to leave its room to the schedules.
+    void fitToSize();
     void showRacers();
     void onTrained(const std::vector<RaceRun>& runs);
     void onProgress(int racer, const QString& line);
@@ -77,6 +80,8 @@ class RacePanel final : public QWidget {
 
     Theme theme_ = Theme::light();
     ResolvedRun preview_;
+    bool pageChosen_ = false;  ///< the user has opened or closed the settings
+    bool exported_ = false;
     bool stale_ = true;  ///< the settings may have changed while this was hidden
     RaceRunner runner_;
     std::vector<Racer> racers_;  ///< computed

@@ -65,7 +65,7 @@ constexpr int kNoRacer = -1;  ///< a place in the race that stays empty
 RaceSetup::RaceSetup(QWidget* parent) : QWidget(parent), pages_(new QStackedWidget(this)) {
     setObjectName(QStringLiteral("sidePanel"));
     setAttribute(Qt::WA_StyledBackground);
-    setAccessibleName(tr("What is raced"));
+    setAccessibleName(tr("Settings of the compared schedules"));
     pages_->addWidget(makeNumbers());
     pages_->addWidget(makeHandPage());
     auto* column = new QVBoxLayout(this);
@@ -85,12 +85,12 @@ QWidget* RaceSetup::makeNumbers() {
     grid->addLayout(makeRacers(), 0, 0, 1, 4);
     addNumbers(*grid);
     recompute_ = new QCheckBox(tr("Recompute"));
-    recompute_->setToolTip(tr("Keep a stage's inputs only, and compute forward again before backward"));
+    recompute_->setToolTip(
+        tr("Store only a stage's inputs, and repeat the forward pass before the backward pass"));
     grid->addWidget(recompute_, 5, 0, 1, 2);
-    follow_ = new QCheckBox(tr("As set for the run"));
+    follow_ = new QCheckBox(tr("Use the run's settings"));
     follow_->setToolTip(
-        tr("Stages, micro-batches, chunks and typed-in times are those of the run's settings, as "
-           "far as they are a pipeline's"));
+        tr("Take the stages, micro-batches, chunks and pass times from the run, if it is a pipeline"));
     follow_->setChecked(true);
     grid->addWidget(follow_, 5, 2, 1, 2);
     grid->setRowStretch(6, 1);
@@ -125,11 +125,11 @@ QGridLayout* RaceSetup::makeRacers() {
         choice->setMinimumContentsLength(6);
         choice->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Fixed);
         choice->setSizeAdjustPolicy(QComboBox::AdjustToMinimumContentsLengthWithIcon);
-        if (i >= RaceSettings::kLeast) choice->addItem(tr("none"), kNoRacer);
+        if (i >= RaceSettings::kLeast) choice->addItem(tr("None"), kNoRacer);
         for (int kind = 0; kind <= static_cast<int>(ScheduleChoice::Hand); ++kind)
             choice->addItem(raceName(static_cast<ScheduleChoice>(kind)), kind);
-        choice->setAccessibleName(tr("Schedule %1 of the race").arg(i + 1));
-        choice->setToolTip(tr("Schedule %1 of the race").arg(i + 1));
+        choice->setAccessibleName(tr("Schedule %1").arg(i + 1));
+        choice->setToolTip(tr("Schedule %1").arg(i + 1));
         connect(choice, &QComboBox::activated, this, &RaceSetup::choose);
         choices->addWidget(choice, static_cast<int>(i / 2), static_cast<int>(i % 2));
         racers_.push_back(choice);
@@ -150,45 +150,43 @@ void RaceSetup::addNumbers(QGridLayout& grid) {
         connect(editor, &std::remove_pointer_t<decltype(editor)>::valueChanged, this, &RaceSetup::typed);
         return editor;
     };
-    stages_ = field(1, 0, tr("Stages"), tr("Workers the model is divided between"),
+    stages_ = field(1, 0, tr("Stages"), tr("The number of pipeline stages, p"),
                     static_cast<QSpinBox*>(new Count(RaceSettings::kMostStages)));
-    microBatches_ = field(1, 1, tr("Micro-batches"), tr("Parts of a batch that follow each other"),
+    microBatches_ = field(1, 1, tr("Micro-batches"), tr("The number of micro-batches in a batch, m"),
                           static_cast<QSpinBox*>(new Count(RaceSettings::kMostMicroBatches)));
     const auto time = [] { return static_cast<QDoubleSpinBox*>(new Milliseconds); };
     forward_ =
         field(2, 0, tr("F, ms"), tr("Forward pass of a micro-batch on a stage, in milliseconds"), time());
     backwardInput_ =
-        field(2, 1, tr("B, ms"), tr("Backward pass, gradient of the inputs, in milliseconds"), time());
+        field(2, 1, tr("B, ms"), tr("Backward pass for the input gradient, in milliseconds"), time());
     backwardWeight_ =
-        field(3, 0, tr("W, ms"), tr("Backward pass, gradient of the weights, in milliseconds"), time());
+        field(3, 0, tr("W, ms"), tr("Backward pass for the weight gradient, in milliseconds"), time());
     message_ =
         field(3, 1, tr("Message, ms"),
-              tr("Time of a message to the next stage; both stages go on computing meanwhile"), time());
-    chunks_ = field(4, 0, tr("Chunks"), tr("Parts of the model each stage holds when interleaved"),
+              tr("Time to send a message to the next stage. Both stages keep computing meanwhile."), time());
+    chunks_ = field(4, 0, tr("Chunks"), tr("Model chunks per stage in the interleaved schedule, v"),
                     static_cast<QSpinBox*>(new Count(RaceSettings::kMostChunks)));
-    batches_ =
-        field(4, 1, tr("Batches"),
-              tr("Batches in a row; a stage begins the next one before all others have finished the last"),
-              static_cast<QSpinBox*>(new Count(RaceSettings::kMostBatches)));
+    batches_ = field(4, 1, tr("Batches"),
+                     tr("Consecutive batches. A stage may start the next batch before the others finish."),
+                     static_cast<QSpinBox*>(new Count(RaceSettings::kMostBatches)));
 }
 
 QWidget* RaceSetup::makeHandPage() {
     auto* page = new QWidget;
     page->setObjectName(QStringLiteral("sidePanel"));
     order_ = new QPlainTextEdit;
-    order_->setAccessibleName(tr("Schedule written by hand"));
+    order_->setAccessibleName(tr("Custom schedule"));
     order_->setPlaceholderText(tr("F0 F1 BW0 BW1\nF0 B0 W0 F1 B1 W1"));
     order_->setTabChangesFocus(true);
     order_->setLineWrapMode(QPlainTextEdit::NoWrap);
-    auto* help = new QLabel(tr("A line a stage"));
+    auto* help = new QLabel(tr("One line per stage"));
     help->setProperty("muted", true);
-    help->setToolTip(
-        tr("Operations in order, with the number of the micro-batch: F forward, B gradient of the "
-           "inputs, W gradient of the weights, BW both in one; F0.1 is chunk 1. What follows # is "
-           "left out."));
+    help->setToolTip(tr(
+        "List each stage's passes with their micro-batch number: F is forward, B the input gradient, W the "
+        "weight gradient, and BW both. F0.1 is chunk 1 of micro-batch 0. # starts a comment."));
     take_ = new QToolButton;
-    take_->setText(tr("Take over"));
-    take_->setToolTip(tr("Begin with the order of a known schedule"));
+    take_->setText(tr("Start from"));
+    take_->setToolTip(tr("Copy a known schedule into the editor"));
     take_->setPopupMode(QToolButton::InstantPopup);
     takeMenu_ = new QMenu(take_);
     take_->setMenu(takeMenu_);

@@ -19,7 +19,7 @@ QString clockWords(std::optional<qint64> spread) {
 }  // namespace
 
 StalenessPanel::StalenessPanel(const RunStore& store, QWidget* parent)
-    : RunPanel(store, tr("Staleness of gradients"), {.words = 25, .whole = 45}, parent),
+    : RunPanel(store, tr("Staleness of gradients"), {.words = 28, .whole = 45}, parent),
       bars_(new StalenessBars(this)),
       mean_(addLine("title")),
       theory_(addLine()),
@@ -27,12 +27,13 @@ StalenessPanel::StalenessPanel(const RunStore& store, QWidget* parent)
       meaning_(addLine("muted")) {
     setPicture(bars_);
     setTheme(Theme::light());
-    refreshInSight();
 }
 
 void StalenessPanel::setTheme(const Theme& theme) {
     RunPanel::setTheme(theme);
     bars_->setTheme(theme);
+    sparse_ = theme.sparse;
+    refreshInSight();
 }
 
 void StalenessPanel::refresh() {
@@ -40,27 +41,25 @@ void StalenessPanel::refresh() {
     const Staleness staleness = theory ? Staleness::of(store_) : Staleness{};
     const bool any = staleness.gradients() > 0;
     showWords(any);
-    showPicture(
-        any,
-        theory ? tr("How old each gradient is when the server applies it appears here.")
-        : store_.hasRun()
-            ? tr("This run has no parameter server, so that no gradient waits until others were applied. "
-                 "Choose the algorithm parameter_server with mode async or stale to see gradients age.")
-            : tr("With parameter servers, how old each gradient is when it is applied appears here."));
+    showPicture(any,
+                theory ? tr("The staleness of the gradients appears here once the server applies them.")
+                : store_.hasRun()
+                    ? tr("This run has no parameter server, so its gradients are never stale. Choose the "
+                         "parameter server strategy in Async or Stale (SSP) mode to see staleness.")
+                    : tr("With parameter servers, this view shows how stale the applied gradients are."));
     bars_->set(staleness, theory);
     if (!any) return;
-    say(mean_, tr("Gradients were %1 updates old on average, %2 at most")
-                   .arg(numberText(*staleness.mean, 0.01))
-                   .arg(staleness.most()));
+    say(mean_, tr("Mean staleness %1, max %2").arg(numberText(*staleness.mean, 0.01)).arg(staleness.most()));
     const QString difference =
         theory->bound ? QString() : differenceText(*staleness.mean, static_cast<double>(theory->updates));
     say(theory_, difference.isEmpty() ? tr("Theory: %1.").arg(theory->words)
                                       : tr("Theory: %1 (measured %2).").arg(theory->words, difference));
     say(clocks_, clockWords(staleness.clockSpread));
-    say(meaning_, tr("Of %1. How old: updates that were made after its worker got the parameters it was "
-                     "computed with.")
-                      .arg(countedText(static_cast<qint64>(staleness.gradients()), tr("1 gradient"),
-                                       tr("%1 gradients"))));
+    const QString measured = countedText(static_cast<qint64>(staleness.gradients()),
+                                         tr("Measured on 1 gradient."), tr("Measured on %1 gradients."));
+    const QString meaning =
+        tr("Staleness is the number of server updates between a worker's pull and its push.");
+    say(meaning_, sparse_ ? QString() : meaning + u' ' + measured);
     bars_->setAccessibleDescription(words());
 }
 

@@ -6,8 +6,7 @@ namespace rondo::ui {
 
 class StalenessBars;
 
-/// How old gradients are when a parameter server applies them, live, beside what theory says. Thread: GUI
-/// only.
+/// The staleness of a parameter server's gradients, beside the value that theory predicts. Thread: GUI only.
 class StalenessPanel final : public RunPanel {
     Q_OBJECT
   public:
@@ -24,6 +23,7 @@ class StalenessPanel final : public RunPanel {
   private:
     StalenessBars* bars_;
     QLabel *mean_, *theory_, *clocks_, *meaning_;
+    bool sparse_ = false;
 };
 
 }  // namespace rondo::ui

@@ -132,7 +132,7 @@ QString raceName(ScheduleChoice choice) {
         case ScheduleChoice::PipeDream2bw:
             return QStringLiteral("PipeDream-2BW");
         case ScheduleChoice::Hand:
-            return tr("By hand");
+            return tr("Custom");
     }
     return {};
 }

@@ -128,8 +128,7 @@ QString ScheduleView::tipAt(QPointF point) const {
     if (stage < 0) return {};
     if (point.x() <= layout.right()) return stageTip(racer, stage, secondsAt(point.x()));
     const StageMoment moment = racer.track.at(stage, clock_);
-    return tr("%1, stage %2 until %3\nWaited %4 of %5\nHolds the activations of %6 micro-batches, at most "
-              "%7")
+    return tr("%1, stage %2, up to %3\nIdle for %4 of %5\nStored activations: %6 micro-batches (peak: %7)")
         .arg(racer.name)
         .arg(stage)
         .arg(durationText(clock_), durationText(moment.waited), durationText(moment.busy + moment.waited),

@@ -9,6 +9,7 @@
 #include "ui/draw/phases.h"
 #include "ui/draw/plot_frame.h"
 #include "ui/draw/strokes.h"
+#include "ui/draw/swatch_row.h"
 #include "ui/schedules/schedule_painter.h"
 #include "ui/schedules/schedule_view.h"
 #include "ui/schedules/schedule_words.h"
@@ -41,8 +42,9 @@ void ScheduleView::paintEvent(QPaintEvent*) {
 void ScheduleView::paintLanes(QPainter& painter, const ScheduleLayout& layout, double top) const {
     SchedulePainter lanes(theme_);
     const double height = viewport()->height();
-    const QFont names = lanes.numberFont(layout.laneHeight());
-    const double step = tickStep(window_.length(), 8);
+    QFont names = captionFont(theme_);
+    names.setPixelSize(std::clamp(static_cast<int>(layout.laneHeight()) - 1, 9, names.pixelSize()));
+    const int nameStride = layout.laneHeight() < 10 ? 2 : 1;
     for (std::size_t i = 0; i < racers_.size(); ++i) {
         const int racer = static_cast<int>(i);
         const QRectF block = layout.block(racer).translated(0, top);
@@ -52,18 +54,12 @@ void ScheduleView::paintLanes(QPainter& painter, const ScheduleLayout& layout, d
             painter.drawLine(QPointF(8, block.top() - std::ceil(sizes().gap / 2)),
                              QPointF(viewport()->width() - 8, block.top() - std::ceil(sizes().gap / 2)));
         if (!racers_[i].ok()) continue;
-        for (const double tick : ticksBetween(window_.begin, window_.end, step)) {
-            const double x = std::round(xOf(tick)) + 0.5;
-            painter.drawLine(QPointF(x, block.top()), QPointF(x, block.bottom() - 1));
-        }
         for (int stage = 0; stage < racers_[i].track.stages(); ++stage) {
             const QRectF lane = layout.lane(racer, stage).translated(0, top);
             if (lane.bottom() < 0 || lane.top() > height) continue;
             lanes.paint(painter, racers_[i].track, stage, window_, lane);
-            if (names.pixelSize() < 8 && stage % 4 != 0) continue;
-            QFont font = names;
-            if (names.pixelSize() < 8) font.setPixelSize(8);
-            painter.setFont(font);
+            if (stage % nameStride != 0) continue;
+            painter.setFont(names);
             painter.setPen(theme_.mutedText);
             painter.drawText(layout.name(racer, stage).translated(-6, top).adjusted(0, -5, 0, 5),
                              Qt::AlignRight | Qt::AlignVCenter,
@@ -84,7 +80,7 @@ void ScheduleView::paintLive(QPainter& painter, const ScheduleLayout& layout, do
         paintWords(painter, racer, layout.words(racer).translated(0, top));
         if (!racers_[i].ok()) {
             painter.setFont(bodyFont(theme_));
-            painter.setPen(theme_.fault);
+            painter.setPen(theme_.faultText);
             const QRectF sign(layout.left(), block.top() + 3, theme_.fontPixels, theme_.fontPixels);
             paintFaultMark(painter, sign, theme_);
             painter.drawText(block.adjusted(layout.left() + sign.width() + 6, 0, -8, 0),
@@ -151,15 +147,15 @@ void ScheduleView::paintWords(QPainter& painter, int place, const QRectF& room) 
         paintGauge(painter, QRectF(x + nameWidth, y, wide - nameWidth, line - 1), bar, value);
     };
     if (lines >= 3) {
-        const double bar = width - label - metrics.horizontalAdvance(tr("%1, most %2").arg("88", "88")) - 12;
+        const double bar = width - label - metrics.horizontalAdvance(tr("%1, peak %2").arg("88", "88")) - 12;
         gauge(tr("Bubble"), left, label, width, bar, bubbleOf(total, racer));
         y += line;
         gauge(tr("Activations"), left, label, width, bar, memoryOf(total, mostHeldInAll_, true));
     } else {
-        const double held = metrics.horizontalAdvance(tr("Held")) + 5, half = width / 2;
+        const double held = metrics.horizontalAdvance(tr("Stored")) + 5, half = width / 2;
         gauge(tr("Bubble"), left, label, half, half - label - metrics.horizontalAdvance("88.8%") - 10,
               bubbleOf(total, racer));
-        gauge(tr("Held"), left + half + 4, held, half - 4,
+        gauge(tr("Stored"), left + half + 4, held, half - 4,
               half - 4 - held - metrics.horizontalAdvance("88/88") - 6,
               memoryOf(total, mostHeldInAll_, false));
     }
@@ -195,7 +191,7 @@ ScheduleView::Gauge ScheduleView::memoryOf(const StageMoment& moment, double mos
     Gauge gauge;
     gauge.share = most > 0 ? moment.held / most : 0;
     gauge.mark = most > 0 ? moment.peak / most : 0;
-    gauge.text = (words ? tr("%1, most %2") : QStringLiteral("%1/%2"))
+    gauge.text = (words ? tr("%1, peak %2") : QStringLiteral("%1/%2"))
                      .arg(activationsText(moment.held), activationsText(moment.peak));
     return gauge;
 }
@@ -214,11 +210,8 @@ void ScheduleView::paintGauge(QPainter& painter, const QRectF& room, double barW
             painter.fillRect(filled, theme_.wait);
             paintHatch(painter, filled, theme_.mutedText, 4);
         } else {
-            painter.fillRect(filled, theme_.accent);
+            painter.fillRect(filled, theme_.line);
         }
-        painter.setPen(QPen(theme_.border, 1));
-        painter.setBrush(Qt::NoBrush);
-        painter.drawRect(bar.adjusted(0.5, 0.5, -0.5, -0.5));
         if (gauge.mark >= 0) {
             const double x = std::round(bar.left() + bar.width() * std::clamp(gauge.mark, 0.0, 1.0));
             painter.fillRect(
@@ -228,7 +221,7 @@ void ScheduleView::paintGauge(QPainter& painter, const QRectF& room, double barW
     }
     QFont font = captionFont(theme_);
     font.setPixelSize(std::min(font.pixelSize(), static_cast<int>(room.height()) + 1));
-    if (font.pixelSize() < 8) return;
+    if (font.pixelSize() < 10) return;
     painter.setFont(font);
     painter.setPen(theme_.text);
     const double x = barWidth > 0 ? bar.right() + 4 : bar.left();
@@ -237,43 +230,31 @@ void ScheduleView::paintGauge(QPainter& painter, const QRectF& room, double barW
 }
 
 void ScheduleView::paintLegend(QPainter& painter, const QRectF& room) const {
-    const QFontMetricsF metrics(painter.font());
-    double x = room.left();
-    const double side = std::round(theme_.fontPixels * 0.8), y = std::round(room.center().y() - side / 2);
-    bool parts = false, fused = false, repeats = false;
-    for (const Racer& racer : racers_)
-        for (int stage = 0; stage < (racer.ok() ? racer.track.stages() : 0); ++stage) {
-            const auto& spans = racer.track.spans(stage);
-            // The first passes of a schedule already have every kind of pass.
-            for (std::size_t i = 0; i < spans.size() && !(parts && fused && (repeats || i > 600)); ++i) {
-                parts = parts || spans[i].phase == Phase::BackwardWeight;
-                fused = fused || spans[i].fused;
-                repeats = repeats || spans[i].phase == Phase::Recompute;
-            }
-        }
-    const auto entry = [&](const QString& name, auto paint) {
-        if (x + side + 3 + metrics.horizontalAdvance(name) > room.right()) return;
-        paint(QRectF(x, y, side, side));
-        painter.setPen(theme_.mutedText);
-        painter.drawText(QRectF(x + side + 3, room.top(), metrics.horizontalAdvance(name) + 2, room.height()),
-                         Qt::AlignLeft | Qt::AlignVCenter, name);
-        x += side + 3 + metrics.horizontalAdvance(name) + 8;
-    };
-    const auto box = [&](Phase phase) {
-        return [this, &painter, phase](const QRectF& at) { paintPhaseGround(painter, at, phase, theme_); };
-    };
-    entry(QStringLiteral("F"), box(Phase::Forward));
-    if (fused)
-        entry(QStringLiteral("B+W"), [&](const QRectF& at) {
-            paintPhaseGround(painter, at, Phase::BackwardInput, theme_);
-            painter.fillRect(at.adjusted(1, at.height() * 0.6, -1, -1), theme_.backwardWeight);
-        });
-    if (parts) {
-        entry(QStringLiteral("B"), box(Phase::BackwardInput));
-        entry(QStringLiteral("W"), box(Phase::BackwardWeight));
+    // The first passes of a stage already have every kind of pass.
+    constexpr std::size_t kMaxPassesRead = 600;
+    bool split = false, recomputes = false;
+    for (const Racer& racer : racers_) {
+        if (!racer.ok()) continue;
+        const std::span spans(racer.track.spans(racer.track.stages() - 1));
+        recomputes |= racer.schedule.recompute;
+        for (const RaceSpan& span : spans.first(std::min(spans.size(), kMaxPassesRead)))
+            split |= span.phase == Phase::BackwardWeight;
     }
-    if (repeats) entry(QStringLiteral("R"), box(Phase::Recompute));
-    entry(tr("bubble"), box(Phase::Wait));
+    const auto legend = [&](bool letters) {
+        std::vector<Swatch> swatches;
+        const auto add = [&](Phase phase, const QString& name, const QString& letter) {
+            swatches.push_back(phaseSwatch(phase, letters ? letter : name, theme_));
+        };
+        add(Phase::Forward, tr("Forward"), tr("F"));
+        add(Phase::BackwardInput, tr("Backward"), tr("B"));
+        if (split) add(Phase::BackwardWeight, tr("Weight gradient"), tr("W"));
+        if (recomputes) add(Phase::Recompute, tr("Recompute"), tr("R"));
+        add(Phase::Wait, tr("Bubble"), tr("Bubble"));
+        return swatches;
+    };
+    for (const bool letters : {false, true})
+        if (const auto swatches = legend(letters); swatchRowWidth(swatches, theme_) <= room.width())
+            return paintSwatchRow(painter, room, swatches, theme_);
 }
 
 void ScheduleView::paintAxis(QPainter& painter, const ScheduleLayout& layout) const {

@@ -21,7 +21,7 @@ ScheduleView::ScheduleView(QWidget* parent) : QAbstractScrollArea(parent) {
     setHorizontalScrollBarPolicy(Qt::ScrollBarAlwaysOff);
     viewport()->setAttribute(Qt::WA_OpaquePaintEvent);
     viewport()->setMouseTracking(true);
-    setAccessibleName(tr("Race of schedules"));
+    setAccessibleName(tr("Pipeline schedules compared"));
 }
 
 void ScheduleView::setTheme(const Theme& theme) {
@@ -77,7 +77,7 @@ void ScheduleView::redraw() {
 }
 
 QSize ScheduleView::minimumSizeHint() const {
-    return {48 * theme_.fontPixels, 8 * theme_.fontPixels};
+    return {48 * theme_.fontPixels, 5 * theme_.fontPixels};
 }
 
 double ScheduleView::axisHeight() const {
@@ -118,13 +118,13 @@ ScheduleLayout::Sizes ScheduleView::sizes() const {
     const QFontMetricsF metrics(captionFont(theme_));
     ScheduleLayout::Sizes sizes;
     // Formulas are long, so a wide window gives them more space.
-    sizes.words = std::clamp(0.24 * viewport()->width(), 17.5 * theme_.fontPixels, 27.0 * theme_.fontPixels);
+    sizes.words = std::clamp(0.24 * viewport()->width(), 20.0 * theme_.fontPixels, 27.0 * theme_.fontPixels);
     sizes.names = metrics.horizontalAdvance(longNames() ? tr("Stage %1").arg(88) : QStringLiteral("88")) + 10;
     sizes.bars = bubbleWidth() + heldWidth();
-    sizes.leastBlock = wholeFormulas_ ? heightOfWords(sizes.words) : 2 * lineHeight() + 4;
+    sizes.leastBlock = wholeFormulas_ ? heightOfWords(sizes.words) : 2 * lineHeight() + 2;
     sizes.leastLane = std::round(theme_.fontPixels * 0.62);
     sizes.mostLane = std::round(theme_.fontPixels * 2.4);
-    sizes.gap = 7;
+    sizes.gap = 5;
     return sizes;
 }
 

@@ -7,7 +7,7 @@
 #include "ui/draw/theme.h"
 #include "ui/schedules/race.h"
 #include "ui/schedules/schedule_layout.h"
-#include "ui/timeline/span_boxes.h"
+#include "ui/timeline/time_window.h"
 
 namespace rondo::ui {
 

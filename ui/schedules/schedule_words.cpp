@@ -47,7 +47,7 @@ QString activationsText(double micro) {
 }
 
 QString shareText(double share) {
-    return QString::number(100 * share, 'f', 1) + QChar(0x00a0) + QLatin1Char('%');
+    return QString::number(100 * share, 'f', 1) + QLatin1Char('%');
 }
 
 QString listText(const QStringList& names) {
@@ -63,7 +63,7 @@ QString stageTip(const Racer& racer, int stage, double seconds) {
     if (seconds < from || seconds >= to) return {};
     const QString where = tr("%1, stage %2").arg(racer.name).arg(stage) + QLatin1Char('\n');
     const auto bubble = [&](double begin, const RaceSpan& next) {
-        return where + tr("Bubble: waits %1, until %2, %3")
+        return where + tr("Bubble: idle for %1, until %2, waiting %3")
                            .arg(durationText(next.begin - begin), durationText(next.begin),
                                 awaitedWords(racer, stage, next));
     };
@@ -96,8 +96,8 @@ QString finishWords(const std::vector<Racer>& racers) {
             best = end;
             const auto going = std::count_if(places.begin(), places.end(), [](int one) { return one > 0; });
             told << (going == 1          ? tr("%1 takes %2")
-                     : names.size() == 1 ? tr("%1 is first, after %2")
-                                         : tr("%1 end together, after %2"))
+                     : names.size() == 1 ? tr("%1 is fastest at %2")
+                                         : tr("%1 tie at %2"))
                         .arg(listText(names), durationText(end));
         } else {
             told << (names.size() == 1 ? tr("%1 takes %2 (%3)") : tr("%1 take %2 (%3)"))
@@ -120,7 +120,7 @@ QString theoryWords(const Racer& racer) {
     const auto text = [](const std::string& words) { return QString::fromStdString(words); };
     // Published formulas leave out messages: when messages take time, both values are shown.
     const auto beside = [](const QString& theory, const QString& here) {
-        return theory == here ? theory : tr("%1; here %2").arg(theory, here);
+        return theory == here ? theory : tr("%1; simulated %2").arg(theory, here);
     };
     const QString bubble = shareText(racer.track.total(racer.track.end()).bubble()),
                   cost = durationText(racer.played.cost * 1e-3);
@@ -139,15 +139,15 @@ QString theoryWords(const Racer& racer) {
     double most = 0;
     for (const double peak : racer.schedule.peakActivations()) most = std::max(most, peak);
     line = formula("activations at most");
-    lines << (line ? tr("Activations %1, most %2").arg(text(line->formula), activationsText(line->value))
-                   : tr("Activations, most %1").arg(activationsText(most)));
+    lines << (line ? tr("Peak activations %1 = %2").arg(text(line->formula), activationsText(line->value))
+                   : tr("Peak activations %1").arg(activationsText(most)));
     if (racer.schedule.recompute) {
         int inputs = 0;
         for (const int one : racer.schedule.peakInputs()) inputs = std::max(inputs, one);
-        lines << tr("Inputs kept to recompute, most %1").arg(inputs);
+        lines << tr("Peak inputs stored for recomputation %1").arg(inputs);
     }
     if ((line = formula("versions of the weights")))
-        lines << tr("Versions of the weights %1 = %2").arg(text(line->formula)).arg(line->value);
+        lines << tr("Weight versions %1 = %2").arg(text(line->formula)).arg(line->value);
     return lines.join(QLatin1Char('\n'));
 }
 
@@ -156,8 +156,8 @@ QString weightsWords(const std::vector<Racer>& racers) {
     for (const Racer& racer : racers)
         if (racer.ok()) (isSynchronous(racer.choice) ? same : others) << racer.name;
     QStringList words;
-    if (same.size() > 1) words << tr("Same weights at the end: %1.").arg(listText(same));
-    if (!others.isEmpty()) words << tr("Other weights: %1.").arg(listText(others));
+    if (same.size() > 1) words << tr("%1 train the same weights.").arg(listText(same));
+    if (!others.isEmpty()) words << tr("The weights differ with %1.").arg(listText(others));
     return words.join(QLatin1Char(' '));
 }
 
@@ -166,12 +166,12 @@ QString measuredWords(const Racer& computed, const RaceRun& run) {
     QStringList lines;
     if (run.bubble)
         lines << (isSynchronous(computed.choice)
-                      ? tr("Bubble of the slowest stage %1, computed %2")
+                      ? tr("Bubble of the slowest stage %1, predicted %2")
                             .arg(shareText(*run.bubble), shareText(computed.batchBubble))
                   : computed.batches == 1
-                      ? tr("Bubble of the slowest stage %1; of a single batch %2")
+                      ? tr("Bubble of the slowest stage %1; %2 for a single batch")
                             .arg(shareText(*run.bubble), shareText(computed.played.bubbleRate))
-                      : tr("Bubble of the slowest stage %1; of %2 batches without others %3")
+                      : tr("Bubble of the slowest stage %1; %3 for %2 batches alone")
                             .arg(shareText(*run.bubble))
                             .arg(computed.batches)
                             .arg(shareText(computed.played.bubbleRate)));
@@ -179,8 +179,8 @@ QString measuredWords(const Racer& computed, const RaceRun& run) {
         QStringList here, theory;
         for (const double peak : run.peaks) here << activationsText(peak);
         for (const double peak : computed.schedule.peakActivations()) theory << activationsText(peak);
-        lines << (here == theory ? tr("Activations %1, as computed").arg(here.join(QLatin1Char(' ')))
-                                 : tr("Activations %1, computed %2")
+        lines << (here == theory ? tr("Peak activations %1, as predicted").arg(here.join(QLatin1Char(' ')))
+                                 : tr("Peak activations %1, predicted %2")
                                        .arg(here.join(QLatin1Char(' ')), theory.join(QLatin1Char(' '))));
     }
     const bool several =
@@ -188,7 +188,7 @@ QString measuredWords(const Racer& computed, const RaceRun& run) {
     if (several) {
         QStringList versions;
         for (const std::int64_t count : run.versions) versions << QString::number(count);
-        lines << tr("Versions of the weights %1").arg(versions.join(QLatin1Char(' ')));
+        lines << tr("Weight versions %1").arg(versions.join(QLatin1Char(' ')));
     }
     const QString steps = countedText(run.steps, tr("1 step"), tr("%1 steps"));
     lines << (run.accuracy ? tr("%1, test accuracy %2").arg(steps, shareText(*run.accuracy)) : steps);
@@ -217,29 +217,27 @@ QString learnedWords(const std::vector<Racer>& racers, const std::vector<RaceRun
             rounded << racers[i].name;
             most = std::max(most, distance->most);
         } else {
-            others << tr("%1's, which moved by %2, are %3 away")
-                          .arg(racers[i].name, significantText(runs[i].moved.value_or(0)),
-                               significantText(distance->length));
+            others << tr("%1 ends %2 away").arg(racers[i].name, significantText(distance->length));
         }
     }
     if (exact.isEmpty() && rounded.isEmpty() && others.isEmpty()) return tr("No weights to compare.");
     QStringList told;
-    if (!exact.isEmpty()) told << tr("%1's are the same bit for bit").arg(listText(exact));
+    if (!exact.isEmpty()) told << tr("the weights of %1 are bitwise identical").arg(listText(exact));
     if (!rounded.isEmpty())
-        told << tr("%1's are the same except for rounding (at most %2)")
+        told << tr("the weights of %1 differ only by rounding (at most %2)")
                     .arg(listText(rounded), QString::number(most, 'g', 2));
     told << others;
-    return tr("Weights: %1's moved by %2; ")
+    return tr("%1 moved the weights by %2; ")
                .arg(racers[first].name, significantText(runs[first].moved.value_or(0))) +
            told.join(QStringLiteral("; ")) + QLatin1Char('.');
 }
 
 QString weightsReason() {
     return tr(
-        "GPipe, 1F1B, interleaved, zero bubble and vanilla add up the gradients of all micro-batches of a "
-        "batch, computed with the same weights, before a single update: in any order the sum is that of the "
-        "unsplit model, except for rounding. PipeDream and PipeDream-2BW don't wait for the end of a batch: "
-        "they compute a micro-batch with weights that are some updates old, so the trained weights differ.");
+        "GPipe, 1F1B, interleaved, zero bubble and vanilla schedules accumulate the gradients of all "
+        "micro-batches before one update, so they train the same weights as the unsplit model, apart from "
+        "rounding. PipeDream and PipeDream-2BW don't flush the pipeline. They compute with stale weights, so "
+        "their trained weights differ.");
 }
 
 }  // namespace rondo::ui

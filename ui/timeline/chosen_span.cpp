@@ -13,26 +13,31 @@ void ChosenSpan::choose(std::optional<PlacedSpan> span) {
     sent_.reset();
     received_.reset();
     if (!span_) return;
-    if (const Message* message = sentBy(scene_.store, *span_)) sent_ = *message;
-    if (const Message* message = receivedBy(scene_.store, *span_)) received_ = *message;
+    if (const Message* message = sentBy(*scene_.store, *span_)) sent_ = *message;
+    if (const Message* message = receivedBy(*scene_.store, *span_)) received_ = *message;
 }
 
 std::optional<PlacedSpan> ChosenSpan::alongMessage(bool forth) const {
     const auto& message = forth ? sent_ : received_;
     if (!message) return {};
-    return forth ? receiverOf(scene_.store, *message) : senderOf(scene_.store, *message);
+    return forth ? receiverOf(*scene_.store, *message) : senderOf(*scene_.store, *message);
 }
 
-QString ChosenSpan::words() const {
-    const QString worker = rankName(span_->rank, scene_.names());
-    const SpanLane* lane = laneOf(scene_.store, span_->rank, span_->lane);
-    QString words =
-        span_->span.phase == Phase::Wait && lane
-            ? worker + QLatin1Char(' ') + waitWords(*lane, span_->span, scene_.names())
-            : tr("%1: %2, %3").arg(worker, passName(span_->span), durationText(span_->span.seconds()));
-    if (received_) words += tr("   [ from %1").arg(rankWord(received_->from.value, scene_.names()));
-    if (sent_) words += tr("   ] to %1").arg(rankWord(sent_->to.value, scene_.names()));
-    return words;
+QStringList ChosenSpan::wordings() const {
+    if (!span_) return {};
+    const RankNames names = scene_.names();
+    const LaneSpan& span = span_->span;
+    const QString rank = rankName(span_->rank, names), duration = durationText(span.seconds());
+    const SpanLane* lane = laneOf(*scene_.store, span_->rank, span_->lane);
+    const QString what =
+        span.phase == Phase::Wait && lane
+            ? rank + u' ' + waitWords(*lane, span, names)
+            : tr("%1: %2, %3").arg(rank, passName(span, scene_.store->transferIncludesWaiting()), duration);
+    QString withKeys = what + u'.';
+    if (received_)
+        withKeys += tr(" Press [ for its message from %1.").arg(rankWord(received_->from.value, names));
+    if (sent_) withKeys += tr(" Press ] for its message to %1.").arg(rankWord(sent_->to.value, names));
+    return {withKeys, what, tr("%1, %2").arg(scene_.nameOf(span.phase), duration)};
 }
 
 void ChosenSpan::paintMessage(QPainter& painter, const Message& message) const {

@@ -6,77 +6,55 @@ namespace rondo::ui {
 
 namespace {
 
-constexpr int kSmallestCompute = 9;
+constexpr int kMaxPitchInLines = 11;
 
-int communicationFor(int compute) {
-    return std::max(4, compute * 11 / 20);
-}
-int gapFor(int compute) {
-    return compute >= 16 ? 5 : compute >= 11 ? 3 : 2;
-}
-
-int idealHeight(int compute) {
-    return std::clamp(compute * 2 / 5, 4, 10);
-}
-int memoryFor(int compute) {
-    return std::clamp(compute * 3 / 5, 6, 20);
-}
-
-struct Extras {
-    bool ideal = true, memory = true;
-    int moreMemory = 0;  ///< pixels
-};
-constexpr int kMostMore = 24;
-
-LaneLayout layoutWith(std::span<const LaneKey> lanes, int compute, const Extras& extras) {
-    LaneLayout layout;
-    int top = 0;
-    for (std::size_t i = 0; i < lanes.size(); ++i) {
-        const bool first = i == 0 || lanes[i].rank != lanes[i - 1].rank;
-        if (first && i > 0) top += gapFor(compute);
-        const int ideal = lanes[i].stage && extras.ideal ? idealHeight(compute) : 0;
-        const int memory = lanes[i].stage && extras.memory ? memoryFor(compute) + extras.moreMemory : 0;
-        const int height = lanes[i].lane == Lane::Compute ? compute : communicationFor(compute);
-        top += ideal;
-        layout.rows.push_back({lanes[i].rank, lanes[i].lane, top, height, first, ideal, memory});
-        top += height + memory;
-    }
-    layout.contentHeight = top;
-    return layout;
+void addRowsOf(const RankLanes& rank, const RankBand& band, int fontPixels, std::vector<LaneRow>& rows) {
+    const int network = rank.network ? std::max(2, band.height * (rank.stage ? 2 : 4) / 10) : 0;
+    int lane = band.height - (rank.network ? network + 1 : 0);
+    const auto take = [&](int wanted, int minLane) {
+        const int taken = rank.stage && lane - wanted >= minLane ? wanted : 0;
+        lane -= taken;
+        return taken;
+    };
+    const int memory = take(std::clamp(band.height / 4, 7, 40), fontPixels + 5);
+    const int ideal = memory > 0 ? take(std::clamp(band.height / 7, 6, 12), 2 * fontPixels - 2) : 0;
+    rows.push_back({rank.rank, Lane::Compute, band.top + ideal, lane, ideal, memory});
+    if (rank.network)
+        rows.push_back({rank.rank, Lane::Communication, band.top + band.height - network, network});
 }
 
 }  // namespace
 
-LaneLayout LaneLayout::of(std::span<const LaneKey> lanes, int available, int tallestCompute) {
-    for (const Extras& extras : {Extras{}, Extras{true, false}, Extras{false, false}}) {
-        if (layoutWith(lanes, kSmallestCompute, extras).contentHeight > available) continue;
-        int compute = std::max(tallestCompute, kSmallestCompute);
-        LaneLayout layout = layoutWith(lanes, compute, extras);
-        while (layout.contentHeight > available) layout = layoutWith(lanes, --compute, extras);
-        // Space that is left makes the memory of stages easier to read.
-        const auto stages = static_cast<int>(
-            std::count_if(lanes.begin(), lanes.end(), [](const LaneKey& lane) { return lane.stage; }));
-        if (!extras.memory || stages == 0) return layout;
-        const int more = std::min(kMostMore, (available - layout.contentHeight) / stages);
-        return more > 0 ? layoutWith(lanes, compute, {true, true, more}) : layout;
+LaneLayout LaneLayout::of(std::span<const RankLanes> ranks, int available, int fontPixels) {
+    LaneLayout layout;
+    if (ranks.empty()) return layout;
+    const int count = static_cast<int>(ranks.size());
+    const int gap = std::clamp(available / count / 5, 1, 8);
+    layout.pitch = std::clamp((available + gap) / count, kMinPitch, kMaxPitchInLines * fontPixels);
+    int top = 0;
+    for (const RankLanes& rank : ranks) {
+        layout.bands.push_back({rank.rank, top, layout.pitch - gap});
+        addRowsOf(rank, layout.bands.back(), fontPixels, layout.rows);
+        top += layout.pitch;
     }
-    return layoutWith(lanes, kSmallestCompute, {});
-}
-
-std::size_t LaneLayout::firstBelow(int y) const {
-    const auto it =
-        std::partition_point(rows.begin(), rows.end(), [y](const LaneRow& row) { return row.lower() <= y; });
-    return static_cast<std::size_t>(it - rows.begin());
+    layout.contentHeight = top - gap;
+    return layout;
 }
 
 int LaneLayout::rowAt(int y) const {
-    const std::size_t row = firstBelow(y);
-    return row < rows.size() && rows[row].upper() <= y ? static_cast<int>(row) : -1;
+    const auto row =
+        std::partition_point(rows.begin(), rows.end(), [y](const LaneRow& one) { return one.lower() <= y; });
+    return row != rows.end() && row->upper() <= y ? static_cast<int>(row - rows.begin()) : -1;
 }
 
 RowPart LaneLayout::partAt(int row, int y) const {
     const LaneRow& one = rows[static_cast<std::size_t>(row)];
     return y < one.top ? RowPart::Ideal : y < one.top + one.height ? RowPart::Lane : RowPart::Memory;
+}
+
+const RankBand* LaneLayout::bandOf(int rank) const {
+    const auto band = std::ranges::find(bands, rank, &RankBand::rank);
+    return band == bands.end() ? nullptr : &*band;
 }
 
 }  // namespace rondo::ui

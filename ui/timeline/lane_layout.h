@@ -7,40 +7,47 @@
 
 namespace rondo::ui {
 
-/// A row of the timeline; pixels from the top of the content.
+/// A row of the timeline, in pixels from the top of the first row.
 struct LaneRow {
     int rank = 0;
     Lane lane = Lane::Compute;
     int top = 0, height = 0;    ///< of the lane itself
-    bool firstOfRank = false;   ///< shows the rank's name
     int ideal = 0, memory = 0;  ///< heights of the ideal schedule above and the memory below; 0: hidden
     int upper() const { return top - ideal; }
     int lower() const { return top + height + memory; }
 };
 
-struct LaneKey {
+/// All rows of one rank.
+struct RankBand {
+    int rank = 0, top = 0, height = 0;
+};
+
+/// The rows that a rank needs.
+struct RankLanes {
     int rank = 0;
-    Lane lane = Lane::Compute;
-    bool stage = false;  ///< of a pipeline: with its ideal schedule above and its memory below
+    bool network = false;  ///< it has a communication lane below its compute lane
+    bool stage = false;    ///< of a pipeline: with its ideal schedule above and its memory below
 };
 
 /// The parts of a row.
 enum class RowPart { Ideal, Lane, Memory };
 
-/// Rows share `available` pixels. Compute rows are twice as high as communication rows, there is a gap
-/// between ranks, and rows shrink (compute down to 9 px) before the content becomes so high that it must
-/// scroll. If hiding the memory of stages, or then also their ideal schedules, avoids scrolling, they are
-/// hidden.
+/// The ranks share the available height equally, with a gap between them. A stage shows its memory, and then
+/// its ideal schedule, only if its lane stays high enough for the numbers of the micro-batches.
 struct LaneLayout {
+    static constexpr int kMinPitch = 7;  ///< pixels that a rank needs, including its gap
+
     std::vector<LaneRow> rows;
+    std::vector<RankBand> bands;
+    int pitch = 0;  ///< from one rank to the next
     int contentHeight = 0;
 
-    static LaneLayout of(std::span<const LaneKey> lanes, int available, int tallestCompute = 26);
-    /// Index of the row at `y` (content pixels); −1 in a gap or outside. O(log rows).
+    static LaneLayout of(std::span<const RankLanes> ranks, int available, int fontPixels);
+    /// Index of the row at `y`; −1 in a gap or outside. O(log rows).
     int rowAt(int y) const;
     RowPart partAt(int row, int y) const;
-    /// The first row that ends below `y`; rows.size() if none. O(log rows).
-    std::size_t firstBelow(int y) const;
+    /// nullptr if the rank is not shown.
+    const RankBand* bandOf(int rank) const;
 };
 
 }  // namespace rondo::ui

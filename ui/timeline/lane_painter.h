@@ -5,64 +5,71 @@
 #include <QPixmap>
 #include <QStaticText>
 #include <array>
+#include <bitset>
+#include <functional>
 #include <map>
+#include <span>
 #include <utility>
 #include <vector>
 
 #include "ui/draw/theme.h"
-#include "ui/timeline/span_boxes.h"
+#include "ui/timeline/lane_columns.h"
 
 namespace rondo::ui {
 
-/// Draws lanes: boxes with the names of their phases (for passes of a pipeline with the number of the
-/// micro-batch), waits hatched, and merged spans as a zigzag with their number. Measuring and laying out text
-/// is most of the cost of a frame, so keep one painter for as long as theme and pixel ratio stay the same.
-/// Thread: GUI only.
+/// Draws lanes as flat boxes with a label where it fits: the micro-batch of a pipeline's pass, else the name
+/// of the phase. Waiting is hatched. Measuring and laying out text is most of the cost of a frame, so keep
+/// one painter for as long as the theme and the pixel ratio stay the same. Thread: GUI only.
 class LanePainter {
   public:
-    /// `pixelRatio` 0: for vectors, without tiles of pixels.
+    using TransferLabel = std::function<QString(const LaneSpan&)>;
+    using TimesBetween = std::function<PhaseTimes(std::int64_t from, std::int64_t to)>;
+
+    /// `pixelRatio` 0: for vector output, without cached pixels.
     LanePainter(const Theme& theme, double pixelRatio);
-    /// `row`: in the painter's coordinates; covers the time of `window`.
-    void paint(QPainter& painter, const SpanLane& lane, const TimeWindow& window, const QRectF& row);
-    /// A span that has not ended; `span.end` is the present moment.
-    void paintUnderWay(QPainter& painter, const LaneSpan& span, const TimeWindow& window, const QRectF& row);
-    /// The ideal schedule above a lane, thin and faint. `spans` ordered by begin; `window` in the same time.
+
+    /// A box for each span. `row` covers the time of `window`. Use paintColumns() if needsColumns().
+    void paintSpans(QPainter& painter, std::span<const LaneSpan> spans, const TimeWindow& window,
+                    const QRectF& row, const TransferLabel& transferLabel = {});
+    void paintColumns(QPainter& painter, std::span<const std::int64_t> edges, const TimesBetween& times,
+                      const TimeWindow& window, const QRectF& row);
+    /// The ideal schedule above a lane, in faint colours.
     void paintIdeal(QPainter& painter, std::span<const LaneSpan> spans, const TimeWindow& window,
                     const QRectF& row);
-    /// Time that a stage should use but doesn't; waits are drawn over it.
-    void paintIdle(QPainter& painter, const QRectF& at);
+    void paintWaiting(QPainter& painter, const QRectF& box);
+
+    /// The phases that were drawn since the last call.
+    std::bitset<kPhases> takeDrawnPhases() { return std::exchange(drawn_, {}); }
 
   private:
-    void paintSpan(QPainter& painter, const LaneSpan& span, const QRectF& at, const QRectF& row);
-    void paintMerged(QPainter& painter, const SpanBox& box, const QRectF& at);
-    void paintLabel(QPainter& painter, const LaneSpan& span, const QRectF& at, const QRectF& visible);
-    std::pair<QColor, QColor> zigzagColours(Phase phase) const;  ///< ground and line
-    const QPixmap& zigzag(Phase phase, int height);
-    static void drawZigzag(QPainter& painter, const QRectF& at, const QColor& colour);
-    void drawText(QPainter& painter, const QRectF& centredIn, const QString& text);
-    void prepareFont(double rowHeight);
-
-    const Theme& theme_;
-    double pixelRatio_;
-    std::vector<SpanBox> boxes_;
-    QHash<int, QPixmap> zigzags_;
-    std::array<QColor, kPhases> inks_;
-    std::array<QColor, kPhases> idealColours_, idealOutlines_;
-    QPixmap hatch_;
-    struct Label {
-        QString text, initial;
-        double width = 0, initialWidth = 0;
-    };
     /// Text of one size.
     struct Type {
         QFont font;
         double digit = 0;
-        std::array<std::array<Label, 2>, kPhases> labels;  ///< by phase, by fused
         QHash<QString, QStaticText> texts;
     };
-    QString microBatchLabel(const LaneSpan& span, const Label& label, double room) const;
-    std::map<int, Type> types_;  ///< by pixels
-    Type* type_ = nullptr;       ///< of the current row; none: too low for text
+    /// Masks in the colour of the panel, which round the ends of a box.
+    struct Caps {
+        QPixmap left, right;
+    };
+
+    void paintBox(QPainter& painter, const QRectF& box, Phase phase);
+    void paintFlat(QPainter& painter, const QRectF& box, Phase phase);
+    const Caps& capsOf(int height);
+    void chooseType(QPainter& painter, double rowHeight);
+    void paintLabel(QPainter& painter, const LaneSpan& span, const QRectF& box,
+                    const TransferLabel& transferLabel);
+    bool drawIfItFits(QPainter& painter, const QRectF& box, const QString& text, double margin);
+
+    const Theme& theme_;
+    double pixelRatio_;
+    std::array<QColor, kPhases> inks_, idealColours_;
+    QPixmap hatch_;
+    std::map<int, Caps> caps_;   ///< by height
+    std::map<int, Type> types_;  ///< by pixel size
+    Type* type_ = nullptr;       ///< of the current row; null if it is too low for text
+    std::vector<ColumnSlice> slices_;
+    std::bitset<kPhases> drawn_;
 };
 
 }  // namespace rondo::ui

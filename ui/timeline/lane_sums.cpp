@@ -1,6 +1,37 @@
 #include "ui/timeline/lane_sums.h"
 
+#include <algorithm>
+
 namespace rondo::ui {
+
+namespace {
+
+/// The fraction of a rank's waiting in [from, to) during which its communication lane transfers data.
+double transferFractionOfWaits(const SpanLane& compute, const SpanLane& network, std::int64_t from,
+                               std::int64_t to) {
+    constexpr std::size_t kMaxSpansRead = 512;
+    const auto spans = compute.visible(from, to);
+    std::int64_t waited = 0, transferred = 0;
+    for (const LaneSpan& span : spans.last(std::min(spans.size(), kMaxSpansRead))) {
+        if (span.phase != Phase::Wait) continue;
+        const std::int64_t begin = std::max(span.begin, from), end = std::min(span.end, to);
+        if (end <= begin) continue;
+        waited += end - begin;
+        transferred += phaseTimesOf(network.visible(begin, end), begin,
+                                    end)[static_cast<std::size_t>(Phase::Synchronise)];
+    }
+    return waited > 0 ? std::min(1.0, static_cast<double>(transferred) / static_cast<double>(waited)) : 0;
+}
+
+}  // namespace
+
+PhaseTimes phaseTimesOf(std::span<const LaneSpan> spans, std::int64_t from, std::int64_t to) {
+    PhaseTimes times{};
+    for (const LaneSpan& span : spans)
+        times[static_cast<std::size_t>(span.phase)] +=
+            std::max<std::int64_t>(0, std::min(span.end, to) - std::max(span.begin, from));
+    return times;
+}
 
 StageShare shareOf(const PhaseTimes& times, std::int64_t ns) {
     std::int64_t busy = 0;
@@ -23,67 +54,44 @@ void LaneSums::follow(const SpanLane& lane) {
 }
 
 PhaseTimes LaneSums::between(const SpanLane& lane, std::int64_t from, std::int64_t to) const {
-    PhaseTimes sums{};
     const auto seen = lane.visible(from, to);
-    if (seen.empty()) return sums;
+    if (seen.empty()) return {};
     const auto first = static_cast<std::size_t>(seen.data() - lane.spans().data()),
                last = first + seen.size();
-    const auto walk = [&](std::size_t begin, std::size_t end) {
-        for (std::size_t i = begin; i < end; ++i) {
-            const LaneSpan& span = lane.spans()[i];
-            sums[static_cast<std::size_t>(span.phase)] +=
-                std::max<std::int64_t>(0, std::min(span.end, to) - std::max(span.begin, from));
-        }
-    };
     // Only spans at the ends can reach beyond the range; those in whole blocks between them lie inside.
     const std::size_t firstBlock = first / kBlock + 1, lastBlock = (last - 1) / kBlock;
-    if (firstBlock >= lastBlock) {
-        walk(first, last);
-        return sums;
-    }
-    walk(first, firstBlock * kBlock);
+    if (firstBlock >= lastBlock) return phaseTimesOf(seen, from, to);
+    PhaseTimes sums = phaseTimesOf(seen.first(firstBlock * kBlock - first), from, to);
+    const PhaseTimes tail = phaseTimesOf(seen.last(last - lastBlock * kBlock), from, to);
     for (std::size_t phase = 0; phase < sums.size(); ++phase)
-        sums[phase] += blocks_[lastBlock][phase] - blocks_[firstBlock][phase];
-    walk(lastBlock * kBlock, last);
+        sums[phase] += blocks_[lastBlock][phase] - blocks_[firstBlock][phase] + tail[phase];
     return sums;
 }
 
-AreaSum& AreaSum::operator+=(const AreaSum& other) {
-    compute += other.compute;
-    communication += other.communication;
-    wait += other.wait;
-    return *this;
+PhaseTimes AreaSums::timesOf(const SpanLane& lane, std::int64_t from, std::int64_t to) {
+    LaneSums& sums = lanes_[{lane.rank(), lane.lane()}];
+    sums.follow(lane);
+    return sums.between(lane, from, to);
 }
 
-AreaSum areaSumOf(const PhaseTimes& times) {
-    AreaSum sum;
-    for (int phase = 0; phase < kPhases; ++phase) {
-        const double seconds = static_cast<double>(times[static_cast<std::size_t>(phase)]) * 1e-9;
-        const auto what = static_cast<Phase>(phase);
-        (what == Phase::Wait          ? sum.wait
-         : what == Phase::Synchronise ? sum.communication
-                                      : sum.compute) += seconds;
+TimeSplit AreaSums::splitOf(int rank, std::int64_t from, std::int64_t to) {
+    TimeSplit split;
+    const SpanLane* compute = laneOf(store_, rank, Lane::Compute);
+    if (!compute) return split;
+    const PhaseTimes times = timesOf(*compute, from, to);
+    for (std::size_t i = 0; i < times.size(); ++i) {
+        const auto phase = static_cast<Phase>(i);
+        double& part = phase == Phase::Wait          ? split.waiting
+                       : phase == Phase::Synchronise ? split.transfer
+                                                     : split.compute;
+        part += static_cast<double>(times[i]) * 1e-9;
     }
-    return sum;
-}
-
-std::vector<AreaSums::OfRank> AreaSums::between(std::int64_t from, std::int64_t to) {
-    std::vector<OfRank> ranks;
-    const auto& lanes = store_.lanes();
-    for (std::size_t i = 0; i < lanes.size(); ++i) {
-        const SpanLane& lane = lanes[i];
-        const auto isOf = [&](const OfLane& own) {
-            return own.rank == lane.rank() && own.lane == lane.lane();
-        };
-        // A lane that appeared late has moved the following ones, so their sums start again.
-        if (i < lanes_.size() && !isOf(lanes_[i])) lanes_.resize(i);
-        if (i >= lanes_.size()) lanes_.push_back({lane.rank(), lane.lane(), {}});
-        lanes_[i].sums.follow(lane);
-        const AreaSum sum = areaSumOf(lanes_[i].sums.between(lane, from, to));
-        if (ranks.empty() || ranks.back().rank != lane.rank()) ranks.push_back({lane.rank(), {}});
-        ranks.back().sum += sum;
+    if (const SpanLane* network = laneOf(store_, rank, Lane::Communication)) {
+        const double covered = split.waiting * transferFractionOfWaits(*compute, *network, from, to);
+        split.transfer += covered;
+        split.waiting -= covered;
     }
-    return ranks;
+    return split;
 }
 
 }  // namespace rondo::ui

@@ -1,6 +1,9 @@
 #pragma once
 
 #include <array>
+#include <map>
+#include <span>
+#include <utility>
 #include <vector>
 
 #include "engine/algorithms/pipeline/play_schedule.h"
@@ -15,6 +18,9 @@ using PhaseTimes = std::array<std::int64_t, kPhases>;
 /// How much of so many ns a stage worked: everything but waiting, including updates and sums with other
 /// ranks.
 StageShare shareOf(const PhaseTimes& times, std::int64_t ns);
+
+/// The time of each phase in [from, to). Reads every span.
+PhaseTimes phaseTimesOf(std::span<const LaneSpan> spans, std::int64_t from, std::int64_t to);
 
 /// How long a lane was in each phase during any stretch of time, without reading all its spans.
 class LaneSums {
@@ -31,35 +37,22 @@ class LaneSums {
     std::vector<PhaseTimes> blocks_;  ///< the totals when every 64th span began
 };
 
-/// Seconds of a stretch of time by their use. Communication overlaps with computation, so the sum may be
-/// longer than the stretch.
-struct AreaSum {
-    double compute = 0, communication = 0, wait = 0;
-    AreaSum& operator+=(const AreaSum& other);
-};
-AreaSum areaSumOf(const PhaseTimes& times);
-
-/// The sums of any stretch of time for every rank. Keeps its place in each lane, so that only the first call
-/// for a run reads all its spans. Thread: GUI only.
+/// The sums of any interval for every rank. Keeps its place in each lane, so that only the first call for a
+/// lane reads all its spans. Thread: GUI only.
 class AreaSums {
   public:
     explicit AreaSums(const RunStore& store) : store_(store) {}
     void reset() { lanes_.clear(); }
-    struct OfRank {
-        int rank = 0;
-        AreaSum sum;
-    };
-    /// For [from, to), ns, in the order of the lanes.
-    std::vector<OfRank> between(std::int64_t from, std::int64_t to);
+    /// For [from, to), ns.
+    PhaseTimes timesOf(const SpanLane& lane, std::int64_t from, std::int64_t to);
+    /// As in the report, a transfer that overlaps with computation counts as compute, and waiting for the
+    /// rank's own transfer counts as transfer. In an interval of more than 512 spans, that overlap is
+    /// estimated from the latest of them.
+    TimeSplit splitOf(int rank, std::int64_t from, std::int64_t to);
 
   private:
-    struct OfLane {
-        int rank = 0;
-        Lane lane = Lane::Compute;
-        LaneSums sums;
-    };
     const RunStore& store_;
-    std::vector<OfLane> lanes_;
+    std::map<std::pair<int, Lane>, LaneSums> lanes_;
 };
 
 }  // namespace rondo::ui

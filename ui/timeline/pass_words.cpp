@@ -29,8 +29,9 @@ QString bubbleText(double share) {
     return QString::number(std::max(0.0, share) * 100, 'f', 1) + QStringLiteral("%");
 }
 
-QString passName(const LaneSpan& span) {
-    QString name = phaseName(span.phase, span.fused || span.phase != Phase::BackwardInput);
+QString passName(const LaneSpan& span, bool transferIncludesWaiting) {
+    QString name = span.phase == Phase::Synchronise ? transferName(transferIncludesWaiting)
+                                                    : phaseName(span.phase, span.fused);
     if (span.microBatch != kNone) name = tr("%1 of micro-batch %2").arg(name).arg(span.microBatch);
     if (span.chunk != kNone) name += tr(", chunk %1").arg(span.chunk);
     return name;
@@ -57,15 +58,17 @@ QString bubbleWords(double measured, std::optional<double> ideal) {
 }
 
 QString bubbleMeaning(const StageHistory& stages) {
-    return tr("Bubble: the share of the visible steps in which a stage waits; here the mean of all %1 stages")
+    return tr("The bubble is the fraction of the visible steps in which a stage is idle, averaged over %1 "
+              "stages.")
         .arg(stages.plan().mesh.pipeline);
 }
 
 QString idealWords(const StageHistory& stages) {
-    return stages.idealIsMeasured() ? tr("Ideal: the schedule with the mean times of this run's passes "
-                                         "(without the first step), and no other waiting")
-                                    : tr("Ideal: the schedule with the cost model's times of passes and "
-                                         "messages, and no other waiting");
+    return stages.idealIsMeasured()
+               ? tr("The ideal schedule uses this run's mean pass times (after the first step), with no "
+                    "other "
+                    "delays.")
+               : tr("The ideal schedule uses the cost model's pass and message times, with no other delays.");
 }
 
 QString activationsWords(double microBatches) {
@@ -77,15 +80,13 @@ QString stageSummary(const StageHistory& stages, const BubbleShares& bubbles, in
     QString words = tr("Stage %1 of %2").arg(stages.stageOf(rank)).arg(stages.plan().mesh.pipeline);
     if (static_cast<std::size_t>(rank) < bubbles.ranks.size()) {
         const auto& own = bubbles.ranks[static_cast<std::size_t>(rank)];
-        words +=
-            QLatin1Char('\n') + bubbleWords(own.measured, own.ideal) +
-            (bubbles.steps == 1 ? tr(" of the visible step") : tr(" of %1 visible steps").arg(bubbles.steps));
+        words += QLatin1Char('\n') + bubbleWords(own.measured, own.ideal) +
+                 (bubbles.steps == 1 ? tr(" in the visible step")
+                                     : tr(" over %1 visible steps").arg(bubbles.steps));
     }
     const StageMemory& memory = stages.memoryOf(rank);
-    words += tr("\nKeeps the activations of %1 at most").arg(activationsWords(memory.share(memory.peak())));
-    if (memory.hasVersions())
-        words += memory.peak().versions == 1 ? tr(", one version of its weights")
-                                             : tr(", %1 versions of its weights").arg(memory.peak().versions);
+    words += tr("\nPeak stored activations: %1").arg(activationsWords(memory.share(memory.peak())));
+    if (memory.hasVersions()) words += tr("\nPeak weight versions: %1").arg(memory.peak().versions);
     return words;
 }
 

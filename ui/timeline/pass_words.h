@@ -10,7 +10,7 @@ namespace rondo::ui {
 /// "27.3%".
 QString bubbleText(double share);
 /// "Forward of micro-batch 3, chunk 1"; without a micro-batch only the phase.
-QString passName(const LaneSpan& span);
+QString passName(const LaneSpan& span, bool transferIncludesWaiting = false);
 /// "waits 3.2 ms for the activations of micro-batch 3 from stage 1". The pass after the wait determines what
 /// it waits for.
 QString waitWords(const SpanLane& lane, const LaneSpan& wait, const RankNames& names);

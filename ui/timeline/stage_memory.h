@@ -5,7 +5,7 @@
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "ui/store/span_lane.h"
-#include "ui/timeline/span_boxes.h"
+#include "ui/timeline/time_window.h"
 
 namespace rondo::ui {
 

@@ -2,180 +2,229 @@
 #include <algorithm>
 #include <cmath>
 
+#include "ui/draw/chart_text.h"
+#include "ui/draw/faults.h"
 #include "ui/draw/number_text.h"
-#include "ui/draw/phases.h"
-#include "ui/draw/plot_frame.h"
 #include "ui/timeline/pass_words.h"
+#include "ui/timeline/shown_ranks.h"
 #include "ui/timeline/timeline_parts.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
 
-void TimelineHead::paintLegend(QPainter& painter, const QString& words, const QColor& colour) {
-    const QRect area = scene_.legendLine();
-    painter.setFont(captionFont(scene_.theme));
-    const double width = QFontMetricsF(painter.font()).horizontalAdvance(words) + 12;
-    painter.setPen(colour);
-    painter.drawText(QRectF(area.right() - width, area.top(), width - 8, area.height()),
-                     Qt::AlignRight | Qt::AlignVCenter, words);
-    const double right = paintBubble(painter, area.right() - width);
+namespace {
 
-    painter.setFont(titleFont(scene_.theme));
-    painter.setPen(scene_.theme.text);
-    painter.drawText(QRectF(10, area.top(), 200, area.height()), Qt::AlignVCenter, tr("Timeline"));
-    painter.setFont(captionFont(scene_.theme));
-    paintPhases(painter, right);
+QString headLinkText(const TimelineScene& scene) {
+    return scene.following ? tr("Show all") : tr("Show latest");
 }
 
-/// Returns its left edge.
-double TimelineHead::paintBubble(QPainter& painter, double right) {
-    const BubbleShares& bubbles = stages_.bubbles();
-    bubblePlace_ = {};
-    if (bubbles.steps == 0) return right;
-    const QRect area = scene_.legendLine();
-    const QString words = bubbleWords(bubbles.measured, bubbles.ideal);
-    const double width = QFontMetricsF(painter.font()).horizontalAdvance(words) + 20;
-    bubblePlace_ = QRectF(right - width, area.top(), width - 8, area.height());
-    painter.setPen(scene_.theme.text);
-    painter.drawText(bubblePlace_, Qt::AlignRight | Qt::AlignVCenter, words);
-    return right - width;
+QString predictedExtent(const RunStore& store) {
+    if (serves(store.spec())) return tr("One batch");
+    if (traitsOf(store.spec()).hasClients()) return tr("One round");
+    const auto hasLaterStep = [](const SpanLane& lane) { return lane.spans().back().step > 0; };
+    return std::ranges::any_of(store.lanes(), hasLaterStep) ? tr("First steps") : tr("One step");
 }
 
-/// The phases of this run in the order of a step. Those that happen only once, before the first step, come
-/// last, because they are the first to be left out.
-std::vector<Phase> TimelineHead::phases() const {
-    std::vector<Phase> all;
-    for (const Phase phase : {Phase::Load, Phase::Forward, Phase::Recompute, Phase::BackwardInput,
-                              Phase::BackwardWeight, Phase::Synchronise, Phase::Update, Phase::Wait,
-                              Phase::Evaluate, Phase::Preprocess, Phase::Partition}) {
-        if (scene_.store.hadPhase(phase)) all.push_back(phase);
+/// The most swatches from the front of `legend` that fit into `width`.
+std::span<const Swatch> swatchesWithin(double width, std::span<const Swatch> legend, const Theme& theme) {
+    while (!legend.empty() && swatchRowWidth(legend, theme) > width) legend = legend.first(legend.size() - 1);
+    return legend;
+}
+
+}  // namespace
+
+void TimelineHead::paint(QPainter& painter, const QStringList& selection) {
+    tips_.clear();
+    overview_ = link_ = {};
+    QRectF free = scene_.head();
+    if (scene_.predicted) paintPredictedChip(painter, free);
+    if (scene_.legendLines > 0) {
+        paintLegendLines(painter);
+    } else if (selection.isEmpty()) {
+        placeNavigation(free);
+        paintLegend(painter, free);
+        paintNavigation(painter);
     }
-    return all;
+    if (!selection.isEmpty()) return paintNote(painter, free, {selection, scene_.theme.text, {}});
+    for (const Note& note : notes()) paintNote(painter, free, note);
 }
 
-void TimelineHead::paintPhases(QPainter& painter, double right) {
-    QRect area = scene_.legendLine();
-    const QFontMetricsF metrics(painter.font());
-    const bool fused = !scene_.store.splitBackward();
-    const double side = scene_.theme.fontPixels - 2;
-    const auto baseline = [&] { return area.center().y() + metrics.ascent() / 2 - 1; };
-    const std::vector<Phase> phases = this->phases();
-    const auto widthOf = [&](Phase phase) {
-        return side * 1.5 + 5 + metrics.horizontalAdvance(phaseName(phase, fused)) + 14;
+std::vector<Swatch> TimelineHead::legend() const {
+    using enum Phase;
+    std::vector<Swatch> swatches;
+    const auto add = [&](std::initializer_list<Phase> phases) {
+        for (const Phase phase : phases)
+            if (scene_.phases.test(static_cast<std::size_t>(phase)))
+                swatches.push_back(phaseSwatch(phase, scene_.nameOf(phase), scene_.theme));
     };
-    double x = scene_.lanes().left(), all = 0;
-    int lines = scene_.legendLines - 1;  // that are left
-    const auto nextLine = [&] {
-        area.translate(0, scene_.theme.fontPixels + 4);
-        x = 10;
-        right = area.right();
-        --lines;
-    };
-    if (lines > 0) nextLine();
-    for (const Phase phase : phases) all += widthOf(phase);
-    // Phases without space are counted; a tool tip names them.
-    if (lines == 0 && x + all > right) right -= metrics.horizontalAdvance(tr("+%1").arg(kPhases)) + 4;
-    hiddenPhases_.clear();
-    for (const Phase phase : phases) {
-        const QString name = phaseName(phase, fused);
-        const double width = widthOf(phase);
-        if (lines > 0 && x + width - 12 > right) nextLine();
-        if (!hiddenPhases_.isEmpty() || x + width - 12 > right) {
-            hiddenPhases_ << name;
-            continue;
-        }
-        const QRectF swatch(std::round(x), std::round(area.center().y() - side / 2), std::round(side * 1.5),
-                            std::round(side));
-        paintPhaseGround(painter, swatch, phase, scene_.theme);
-        if (phase == Phase::BackwardInput && stages_.history().any() && fused)
-            paintBothHalves(painter, swatch, scene_.theme);
-        painter.setPen(scene_.theme.text);
-        painter.drawText(QPointF(x + side * 1.5 + 5, baseline()), name);
-        x += width;
-    }
-    if (hiddenPhases_.isEmpty()) return;
-    painter.setPen(scene_.theme.mutedText);
-    painter.drawText(QPointF(x, baseline()), tr("+%1").arg(hiddenPhases_.size()));
+    // A narrow legend leaves out the last entries first.
+    add({Forward, Recompute, BackwardInput, BackwardWeight, Update, Synchronise, Wait, Load, Evaluate});
+    stages_.addSwatches(swatches);
+    add({Preprocess, Partition});
+    return swatches;
 }
 
-QString TimelineHead::legendTipAt(QPoint point) const {
-    if (bubblePlace_.contains(point)) {
-        const StageHistory& history = stages_.history();
-        const BubbleShares& bubbles = stages_.bubbles();
-        QString words =
-            bubbleWords(bubbles.measured, bubbles.ideal) + QLatin1Char('\n') + bubbleMeaning(history);
-        if (history.ideal()) words += QLatin1Char('\n') + idealWords(history);
-        return words;
-    }
-    return scene_.legend().contains(point) ? hiddenPhases_.join(QLatin1Char('\n')) : QString();
-}
-
-void TimelineHead::paintSteps(QPainter& painter) const {
-    const QRect area = scene_.steps();
-    const auto& steps = scene_.store.steps();
-    painter.setFont(captionFont(scene_.theme));
-    painter.setPen(scene_.theme.mutedText);
-    painter.drawText(QRect(10, area.top(), area.left() - 14, area.height()), Qt::AlignVCenter, tr("Steps"));
-    if (steps.empty()) return;
-    painter.save();
-    painter.setClipRect(area);
-    const double narrow = 3 * scene_.window.length() / area.width();
-    const auto xOf = [&](double seconds) { return std::round(scene_.xOf(seconds)); };
-    std::size_t i = *stepIndexAt(steps, scene_.window.begin);
-    while (i < steps.size() && beginOf(steps, i) < scene_.window.end) {
-        const double begin = beginOf(steps, i);
-        // Steps too narrow to draw share a box.
-        std::size_t end = i + 1;
-        if (steps[i].seconds - begin < narrow) {
-            const auto next =
-                std::partition_point(steps.begin() + static_cast<std::ptrdiff_t>(i), steps.end(),
-                                     [&](const StepPoint& s) { return s.seconds < begin + narrow; });
-            end = std::max(end, static_cast<std::size_t>(next - steps.begin()));
-        }
-        const QRectF box(xOf(begin), area.top() + 2, std::max(1.0, xOf(steps[end - 1].seconds) - xOf(begin)),
-                         area.height() - 4);
-        paintStep(painter, box, end == i + 1 ? &steps[i] : nullptr, i % 2 == 0);
-        i = end;
-    }
-    painter.restore();
-}
-
-/// `step`: nullptr for a box of several.
-void TimelineHead::paintStep(QPainter& painter, const QRectF& box, const StepPoint* step, bool even) const {
+std::vector<TimelineHead::Note> TimelineHead::notes() const {
     const Theme& theme = scene_.theme;
-    const bool selected = step && scene_.focus.step() == step->step;
-    painter.fillRect(box.adjusted(0, 0, -1, 0), selected ? theme.accent : even ? theme.raised : theme.grid);
-    painter.fillRect(QRectF(box.left(), box.top(), 1, box.height()), theme.border);
-    if (!step) return;
-    const QFontMetricsF metrics(painter.font());
-    const QString number = QString::number(stepNumber(step->step)), full = tr("Step %1").arg(number);
-    const QRectF seen = box.intersected(scene_.steps());
-    const QString text = metrics.horizontalAdvance(full) + 8 <= seen.width()     ? full
-                         : metrics.horizontalAdvance(number) + 4 <= seen.width() ? number
-                                                                                 : QString();
-    painter.setPen(selected ? theme.accentText : theme.text);
-    if (!text.isEmpty()) painter.drawText(seen, Qt::AlignCenter, text);
+    std::vector<Note> notes;
+    if (scene_.predicted) {
+        const QString time = durationText(scene_.end());
+        const auto& notices = scene_.store->notices();
+        notes.push_back({{tr("%1: %2").arg(predictedExtent(*scene_.store), time), time},
+                         theme.text,
+                         notices.empty() ? QString() : QString::fromStdString(notices.front().text)});
+    }
+    if (const BubbleShares& bubbles = stages_.bubbles(); bubbles.steps > 0) {
+        const QString words = bubbleWords(bubbles.measured, bubbles.ideal);
+        QString tip = words + u'\n' + bubbleMeaning(stages_.history());
+        if (bubbles.ideal) tip += u'\n' + idealWords(stages_.history());
+        notes.push_back({{words, bubbleWords(bubbles.measured, {})}, theme.text, tip});
+    }
+    const auto all = static_cast<qint64>(std::max<std::size_t>(
+        ranksWithSpans(*scene_.store).size(), static_cast<std::size_t>(scene_.store->clients().count())));
+    if (const auto shown = static_cast<qint64>(scene_.layout.bands.size()); shown < all) {
+        const QString count = tr("%1 of %2").arg(countText(shown), countText(all));
+        notes.push_back(
+            {{(scene_.names().clients ? tr("Showing %1 clients") : tr("Showing %1 ranks")).arg(count), count},
+             theme.mutedText,
+             tr("Select a rank in the topology, or press Up and Down here, to show its lane.")});
+    }
+    if (const auto faults = visibleFaults(scene_); !faults.empty()) {
+        const QString count = countedText(static_cast<qint64>(faults.size()), tr("1 fault"), tr("%1 faults"));
+        const QString latest = faultName(*faults.back(), scene_.names());
+        notes.push_back(
+            {{faults.size() == 1 ? tr("Fault: %1").arg(latest) : tr("%1, latest: %2").arg(count, latest),
+              count},
+             theme.faultText,
+             {}});
+    }
+    if (notes.empty()) {
+        const QString clock = scene_.store->virtualTime() ? tr("Simulated time") : tr("Wall-clock time");
+        const QString length = tr("%1 shown").arg(durationText(scene_.window.length()));
+        notes.push_back({{scene_.hasRuler() ? clock : length}, theme.mutedText, {}});
+    }
+    return notes;
 }
 
-void TimelineHead::paintAxis(QPainter& painter) const {
-    const QRect area = scene_.axis();
-    const double step = scene_.tickStep();
+void TimelineHead::paintPredictedChip(QPainter& painter, QRectF& free) const {
+    const Theme& theme = scene_.theme;
+    QFont font = captionFont(theme);
+    font.setWeight(QFont::DemiBold);
+    const QString text = tr("Predicted");
+    QRectF chip = free.adjusted(0, 2, 0, -3);
+    chip.setWidth(std::ceil(QFontMetricsF(font).horizontalAdvance(text)) + theme.space(4));
+    painter.save();
+    painter.setRenderHint(QPainter::Antialiasing);
+    painter.setPen(Qt::NoPen);
+    painter.setBrush(theme.accentSoft);
+    painter.drawRoundedRect(chip, chip.height() / 2, chip.height() / 2);
+    painter.setFont(font);
+    painter.setPen(theme.accent);
+    painter.drawText(chip, Qt::AlignCenter, text);
+    painter.restore();
+    free.setLeft(chip.right() + theme.space(3));
+}
+
+void TimelineHead::paintLegend(QPainter& painter, QRectF& free) {
+    const Theme& theme = scene_.theme;
+    const std::vector<Swatch> all = legend();
+    auto shown = swatchesWithin(free.width(), all, theme);
+    if (shown.size() < all.size()) {
+        const QRectF more = free.adjusted(free.width() - theme.space(7), 0, 0, 0);
+        free.setRight(more.left());
+        shown = swatchesWithin(free.width(), all, theme);
+        QStringList names;
+        for (const Swatch& swatch : std::span(all).subspan(shown.size())) names << swatch.name;
+        painter.setFont(captionFont(theme));
+        painter.setPen(theme.mutedText);
+        painter.drawText(more, Qt::AlignRight | Qt::AlignVCenter, tr("+%1").arg(names.size()));
+        tips_.emplace_back(more, names.join(u'\n'));
+    }
+    const QRectF row = free.adjusted(free.width() - swatchRowWidth(shown, theme), 0, 0, 0);
+    paintSwatchRow(painter, row, shown, theme);
+    free.setRight(row.left() - theme.space(4));
+}
+
+void TimelineHead::paintLegendLines(QPainter& painter) const {
+    const std::vector<Swatch> all = legend();
+    std::span<const Swatch> rest(all);
+    QRectF row = scene_.head();
+    for (int line = 0; line < scene_.legendLines; ++line) {
+        row.translate(0, row.height());
+        const auto shown = swatchesWithin(row.width(), rest, scene_.theme);
+        paintSwatchRow(painter, row, shown, scene_.theme);
+        rest = rest.subspan(shown.size());
+    }
+}
+
+void TimelineHead::paintNote(QPainter& painter, QRectF& free, const Note& note) {
     painter.setFont(captionFont(scene_.theme));
     const QFontMetricsF metrics(painter.font());
-    painter.setPen(scene_.theme.mutedText);
-    painter.drawText(QRect(10, area.top(), area.left() - 14, area.height()), Qt::AlignVCenter,
-                     scene_.store.virtualTime() ? tr("Simulated time") : tr("Time"));
-    for (const double tick : ticksBetween(scene_.window.begin, scene_.window.end, step)) {
-        if (tick < 0) continue;
-        const double x = scene_.xOf(tick), left = x + 4;
-        const QString text = timeText(tick, step);
-        painter.setPen(scene_.theme.border);
-        painter.drawLine(QPointF(std::round(x) + 0.5, area.top() + 4),
-                         QPointF(std::round(x) + 0.5, area.bottom() + 1));
-        if (left + metrics.horizontalAdvance(text) > area.right()) continue;
-        painter.setPen(scene_.theme.mutedText);
-        painter.drawText(QPointF(left, area.top() + (area.height() + metrics.ascent()) / 2 - 1), text);
-    }
+    const QString text = firstFitting(note.wordings, painter.font(), free.width());
+    if (text.isEmpty()) return;
+    const QRectF place(free.topLeft(), QSizeF(metrics.horizontalAdvance(text), free.height()));
+    painter.setPen(note.colour);
+    painter.drawText(QPointF(place.left(), std::round(place.center().y() + metrics.capHeight() / 2)), text);
+    tips_.emplace_back(place, note.tip);
+    free.setLeft(place.right() + scene_.theme.space(4));
+}
+
+/// The legend and the notes matter more, so the overview and the link get only the space that they leave.
+void TimelineHead::placeNavigation(QRectF& free) {
+    const Theme& theme = scene_.theme;
+    if (scene_.predicted || scene_.exported || theme.sparse) return;
+    const QFontMetricsF metrics(captionFont(theme));
+    double spare = free.width() - swatchRowWidth(legend(), theme) - theme.space(4);
+    for (const Note& note : notes())
+        spare -= metrics.horizontalAdvance(note.wordings.front()) + theme.space(4);
+    const double linkWidth = std::ceil(metrics.horizontalAdvance(tr("Show latest"))) + theme.space(2);
+    if (spare < linkWidth + theme.space(2)) return;
+    link_ = free.adjusted(free.width() - linkWidth, 0, 0, 0);
+    tips_.emplace_back(link_,
+                       scene_.following ? tr("Show the whole run (F)") : tr("Follow the latest steps (End)"));
+    free.setRight(link_.left() - theme.space(2));
+    const double overviewWidth = theme.space(30);
+    if (spare < linkWidth + overviewWidth + theme.space(6)) return;
+    overview_ = QRectF(link_.left() - overviewWidth, free.top(), overviewWidth, free.height());
+    tips_.emplace_back(overview_, tr("The whole run. Click or drag to move the visible part."));
+    free.setRight(overview_.left() - theme.space(6));
+}
+
+void TimelineHead::paintNavigation(QPainter& painter) const {
+    if (link_.isEmpty()) return;
+    const Theme& theme = scene_.theme;
+    painter.setFont(captionFont(theme));
+    const QFontMetricsF metrics(painter.font());
+    const QString text = headLinkText(scene_);
+    painter.setPen(theme.accent);
+    painter.drawText(QPointF(link_.right() - metrics.horizontalAdvance(text),
+                             std::round(link_.center().y() + metrics.capHeight() / 2)),
+                     text);
+    if (overview_.isEmpty()) return;
+
+    constexpr double kTrackHeight = 6;
+    const QRectF track(overview_.left(), std::round(overview_.center().y() - kTrackHeight / 2),
+                       overview_.width(), kTrackHeight);
+    const double width =
+        std::clamp(scene_.window.length() / scene_.end() * track.width(), kTrackHeight, track.width());
+    const double left =
+        std::clamp(scene_.window.begin / scene_.end() * track.width(), 0.0, track.width() - width);
+    painter.save();
+    painter.setRenderHint(QPainter::Antialiasing);
+    painter.setPen(Qt::NoPen);
+    painter.setBrush(theme.border);
+    painter.drawRoundedRect(track, kTrackHeight / 2, kTrackHeight / 2);
+    painter.setBrush(theme.accent);
+    painter.drawRoundedRect(QRectF(track.left() + left, track.top(), width, kTrackHeight), kTrackHeight / 2,
+                            kTrackHeight / 2);
+    painter.restore();
+    paintFaultsOnOverview(painter, scene_, track);
+}
+
+QString TimelineHead::tipAt(QPoint point) const {
+    for (const auto& [place, tip] : tips_)
+        if (place.contains(point)) return tip;
+    return {};
 }
 
 }  // namespace rondo::ui

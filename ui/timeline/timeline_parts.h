@@ -7,42 +7,54 @@
 #include <optional>
 #include <vector>
 
+#include "ui/draw/swatch_row.h"
 #include "ui/timeline/lane_painter.h"
-#include "ui/timeline/lane_sums.h"
 #include "ui/timeline/timeline_scene.h"
 #include "ui/timeline/timeline_stages.h"
 
-// The parts of the timeline, each painted from the scene by the source that bears its name. TimelineView puts
-// them together; the additions for pipelines stand in timeline_stages.h.
+// The parts of the timeline. Each is painted from the scene, in the source file of its name. TimelineView
+// puts them together; the additions for pipelines are in timeline_stages.h.
 
 namespace rondo::ui {
 
-/// What stands above the lanes: title and legend, the steps, and the time axis.
+/// The row above the lanes: notes on what is visible, the legend, and an overview of the run with a link that
+/// switches between the whole run and its latest steps.
 class TimelineHead {
   public:
     TimelineHead(const TimelineScene& scene, const TimelineStages& stages) : scene_(scene), stages_(stages) {}
 
-    /// `words`: about the visible part or the chosen span, at the right end; `colour`: theirs.
-    void paintLegend(QPainter& painter, const QString& words, const QColor& colour);
-    void paintSteps(QPainter& painter) const;
-    void paintAxis(QPainter& painter) const;
-    /// For the phases that the legend has no space for, and for the bubble of all stages.
-    QString legendTipAt(QPoint point) const;
+    /// `selection` describes the selected span, from its longest wording to its shortest. It replaces the
+    /// notes.
+    void paint(QPainter& painter, const QStringList& selection);
+    std::vector<Swatch> legend() const;
+    // Both are empty if they weren't painted.
+    QRectF overview() const { return overview_; }
+    QRectF link() const { return link_; }
+    QString tipAt(QPoint point) const;
 
   private:
-    std::vector<Phase> phases() const;
-    double paintBubble(QPainter& painter, double right);
-    void paintPhases(QPainter& painter, double right);
-    void paintStep(QPainter& painter, const QRectF& box, const StepPoint* step, bool even) const;
+    struct Note {
+        QStringList wordings;
+        QColor colour;
+        QString tip;
+    };
+    std::vector<Note> notes() const;
+    // Each of these paints at one end of `free` and takes its space from it.
+    void paintPredictedChip(QPainter& painter, QRectF& free) const;
+    void paintLegend(QPainter& painter, QRectF& free);
+    void paintNote(QPainter& painter, QRectF& free, const Note& note);
+    void placeNavigation(QRectF& free);
+    void paintNavigation(QPainter& painter) const;
+    void paintLegendLines(QPainter& painter) const;
 
     const TimelineScene& scene_;
     const TimelineStages& stages_;
-    QStringList hiddenPhases_;
-    QRectF bubblePlace_;  ///< of the text about all stages
+    QRectF overview_, link_;
+    std::vector<std::pair<QRectF, QString>> tips_;
 };
 
-/// The lanes of all ranks with their names. They are kept as a picture until they change, so that moving the
-/// cursor doesn't draw them again.
+/// The lanes of the shown ranks with their names. They are cached as an image, so that moving the cursor
+/// doesn't draw them again.
 class TimelineLanes {
   public:
     TimelineLanes(TimelineScene& scene, TimelineStages& stages) : scene_(scene), stages_(stages) {}
@@ -51,11 +63,8 @@ class TimelineLanes {
 
   private:
     void draw(QPainter& painter);  ///< from the top of the first lane
-    void drawGrid(QPainter& painter) const;
     void drawSpans(QPainter& painter);
-    void drawForgotten(QPainter& painter, double width) const;
-    void drawNames(QPainter& painter) const;
-    QFont nameFont() const;
+    void drawForgotten(QPainter& painter) const;
 
     TimelineScene& scene_;
     TimelineStages& stages_;
@@ -64,43 +73,34 @@ class TimelineLanes {
     double painterRatio_ = 0;
 };
 
-/// The whole run in a strip below the lanes, with the visible part framed.
-class TimelineMinimap {
-  public:
-    explicit TimelineMinimap(TimelineScene& scene) : scene_(scene) {}
-    void paint(QPainter& painter);
+/// The names of the ranks, from the top of the first lane. The bottleneck and ranks with a visible fault are
+/// marked. If the lanes are too low for all names, these ranks are named first.
+void paintRankNames(QPainter& painter, const TimelineScene& scene, const TimelineStages& stages);
+int rankNamesWidth(const TimelineScene& scene, const TimelineStages& stages);
 
-  private:
-    void draw(QPainter& painter) const;  ///< the whole run, from the minimap's corner
-    void paintFrame(QPainter& painter) const;
+/// The row below the lanes: the number and duration of each step if a few are visible, else a time axis. It
+/// also shows the time of the cursor.
+void paintRuler(QPainter& painter, const TimelineScene& scene);
 
-    TimelineScene& scene_;
-    QPixmap picture_;
-};
-
-/// The selected stretch of time, with a table of how long each rank computed, communicated and waited in it.
+/// The selected interval, with a table of each rank's compute, transfer and waiting time in it.
 class TimelineArea {
   public:
-    explicit TimelineArea(const TimelineScene& scene) : scene_(scene), sums_(scene.store) {}
+    explicit TimelineArea(const TimelineScene& scene) : scene_(scene) {}
 
-    void reset();  ///< another run
     const std::optional<TimeWindow>& window() const { return window_; }
-    void select(std::optional<TimeWindow> window);
-    void refresh();  ///< sums up again, because more spans are known
+    void select(std::optional<TimeWindow> window) { window_ = window; }
     /// From one x of the widget to another; empty when they mean the same moment.
     std::optional<TimeWindow> between(int x, int otherX) const;
 
     void paint(QPainter& painter) const;
-    /// The stretch while it is being dragged, without the table.
+    /// The interval while it is being dragged, without the table.
     void paintBand(QPainter& painter, double left, double right) const;
 
   private:
     void paintTable(QPainter& painter) const;
 
     const TimelineScene& scene_;
-    AreaSums sums_;
     std::optional<TimeWindow> window_;
-    std::vector<AreaSums::OfRank> rows_;
 };
 
 /// The span that was clicked or reached with the keys, and the messages that it received and sent.
@@ -112,7 +112,8 @@ class ChosenSpan {
     void choose(std::optional<PlacedSpan> span);
     /// The span at the other end of the message that it sent (`forth`) or received.
     std::optional<PlacedSpan> alongMessage(bool forth) const;
-    QString words() const;
+    /// From the longest to the shortest; empty if no span is selected.
+    QStringList wordings() const;
     /// A frame around the span, and an arrow for each message.
     void paint(QPainter& painter) const;
 
@@ -124,13 +125,17 @@ class ChosenSpan {
     std::optional<Message> sent_, received_;
 };
 
-// The faults of a run (timeline_faults.cpp): on the lanes of the worker they affect, for a link on the
-// network lanes of both its ends, and on time axis and minimap.
-void paintFaultBands(QPainter& painter, const TimelineScene& scene);     ///< behind the spans
-void paintFaultsOnLanes(QPainter& painter, const TimelineScene& scene);  ///< over the spans, as thin lines
-void paintFaultsAtNames(QPainter& painter, const TimelineScene& scene);  ///< a mark beside the rank's name
-void paintFaultsOnMinimap(QPainter& painter, const TimelineScene& scene);
-void paintFaultsOnAxis(QPainter& painter, const TimelineScene& scene);
+/// The span at a point of the widget; nullptr in a gap and outside of the lanes.
+const LaneSpan* spanAtPoint(const TimelineScene& scene, QPoint point);
+/// The tool tip of a name, a lane or the ruler.
+QString timelineTipAt(const TimelineScene& scene, const TimelineStages& stages, QPoint point);
+
+// Faults (timeline_faults.cpp) are marked on the lanes of their worker. A link's fault is marked on the
+// communication lanes of both its ends.
+void paintFaultsOnLanes(QPainter& painter, const TimelineScene& scene);
+void paintFaultsOnOverview(QPainter& painter, const TimelineScene& scene, const QRectF& overview);
+/// The faults that begin or last in the window, in their order.
+std::vector<const FaultHappened*> visibleFaults(const TimelineScene& scene);
 QString faultTipAt(const TimelineScene& scene, QPoint point);
 
 }  // namespace rondo::ui

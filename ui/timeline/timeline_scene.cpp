@@ -1,47 +1,32 @@
 #include "ui/timeline/timeline_scene.h"
 
-#include <QFontMetricsF>
 #include <algorithm>
 #include <cmath>
 
-#include "ui/draw/plot_frame.h"
+#include "ui/draw/phases.h"
+#include "ui/draw/swatch_row.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
 
-QRect TimelineScene::legend() const {
-    return legendLine().adjusted(0, 0, 0, (legendLines - 1) * (theme.fontPixels + 4));
-}
-
-QRect TimelineScene::legendLine() const {
-    return {0, 0, widget.width(), theme.fontPixels + 11};
-}
-
-QRect TimelineScene::steps() const {
-    const QRect area = lanes();
-    return {area.left(), legend().bottom() + 1, area.width(), theme.fontPixels + 5};
-}
-
-QRect TimelineScene::axis() const {
-    const QRect area = lanes();
-    return {area.left(), legend().bottom() + theme.fontPixels + 6, area.width(), theme.fontPixels + 4};
+QRect TimelineScene::head() const {
+    return {theme.space(2), 0, widget.width() - 2 * theme.space(2), chartHeadHeight(theme)};
 }
 
 QRect TimelineScene::lanes() const {
-    const int top = legend().height() + 2 * theme.fontPixels + 10, bottom = minimap().top() - 4;
-    const int right = widget.width() - kScrollWidth - 2;
-    return {gutter, top, std::max(1, right - gutter), std::max(1, bottom - top)};
+    const int top = head().height() * (1 + legendLines),
+              bottom = widget.height() - (hasRuler() ? theme.space(4) : 0) - 3;
+    return {gutter, top, std::max(1, widget.width() - theme.space(2) - gutter), std::max(1, bottom - top)};
 }
 
-QRect TimelineScene::minimap() const {
-    if (!hasMinimap) return {gutter, widget.height() - 2, 0, 0};
-    const int height = theme.fontPixels + 9;
-    return {gutter, widget.height() - height - 4, std::max(1, widget.width() - kScrollWidth - 2 - gutter),
-            height};
+QRect TimelineScene::ruler() const {
+    const QRect area = lanes();
+    return {area.left(), area.top() + std::min(area.height(), layout.contentHeight) + 2, area.width(),
+            hasRuler() ? theme.space(4) : 0};
 }
 
 double TimelineScene::end() const {
-    return std::max(store.duration(), TimeWindow::kShortest);
+    return std::max(store->duration(), TimeWindow::kShortest);
 }
 
 double TimelineScene::xOf(double seconds) const {
@@ -49,14 +34,19 @@ double TimelineScene::xOf(double seconds) const {
     return area.left() + window.xOf(seconds, area.width());
 }
 
-int TimelineScene::rowAt(int y) const {
-    return layout.rowAt(y - lanes().top() + scrolled);
+double TimelineScene::secondsAt(double x) const {
+    const QRect area = lanes();
+    return window.secondsAt(x - area.left(), area.width());
 }
 
-const SpanLane* TimelineScene::laneAt(int y) const {
-    const int row = rowAt(y);
-    if (row < 0 || static_cast<std::size_t>(row) >= store.lanes().size()) return nullptr;
-    return &store.lanes()[static_cast<std::size_t>(row)];
+const LaneRow* TimelineScene::rowAt(int y) const {
+    const int row = layout.rowAt(y - lanes().top());
+    return row < 0 ? nullptr : &layout.rows[static_cast<std::size_t>(row)];
+}
+
+RowPart TimelineScene::partAt(int y) const {
+    const int inLanes = y - lanes().top();
+    return layout.partAt(layout.rowAt(inLanes), inLanes);
 }
 
 QRectF TimelineScene::placeOf(int rank, Lane lane, RowPart part) const {
@@ -69,7 +59,7 @@ QRectF TimelineScene::placeOf(int rank, Lane lane, RowPart part) const {
         const int height = part == RowPart::Ideal  ? row.ideal
                            : part == RowPart::Lane ? row.height
                                                    : row.memory;
-        return QRectF(area.left(), area.top() + top - scrolled, area.width(), height);
+        return QRectF(area.left(), area.top() + top, area.width(), height);
     }
     return {};
 }
@@ -81,10 +71,9 @@ QRectF TimelineScene::placeOf(const PlacedSpan& span, RowPart part) const {
     return row.isEmpty() ? row : QRectF(left, row.top(), right - left, row.height());
 }
 
-double TimelineScene::tickStep() const {
-    const double label =
-        QFontMetricsF(captionFont(theme)).horizontalAdvance(QStringLiteral("00.0000 ms")) + 16;
-    return ui::tickStep(window.length(), std::max(1, static_cast<int>(lanes().width() / label)));
+QString TimelineScene::nameOf(Phase phase) const {
+    return phase == Phase::Synchronise ? transferName(store->transferIncludesWaiting())
+                                       : phaseName(phase, !store->splitBackward());
 }
 
 QString forgottenWords() {

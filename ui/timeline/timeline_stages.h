@@ -1,7 +1,10 @@
 #pragma once
 
 #include <QPainter>
+#include <optional>
+#include <vector>
 
+#include "ui/draw/swatch_row.h"
 #include "ui/timeline/lane_painter.h"
 #include "ui/timeline/stage_history.h"
 #include "ui/timeline/timeline_scene.h"
@@ -9,25 +12,28 @@
 namespace rondo::ui {
 
 /// What the timeline adds for the stages of a pipeline: the ideal schedule above a lane, the memory that the
-/// stage needs below it, bubbles hatched, and figures beside the name.
+/// stage needs below it, bubbles hatched, and its peak memory below the name.
 class TimelineStages {
   public:
-    explicit TimelineStages(const TimelineScene& scene) : scene_(scene), history_(scene.store) {}
+    explicit TimelineStages(const TimelineScene& scene) : scene_(scene) {}
 
-    void reset() { history_.reset(); }  ///< another run
+    /// Call it first, and whenever the scene shows another run.
+    void reset();
     /// Reads new events. True when all lanes have to be drawn again.
     bool follow();
-    const StageHistory& history() const { return history_; }
+    const StageHistory& history() const { return *history_; }
     const BubbleShares& bubbles() const { return bubbles_; }  ///< of the visible part
 
-    int gutterWidth() const;  ///< for names and figures; 0 without stages
+    /// A second line for the name of a stage, with its peak of stored activations; empty for other ranks.
+    QString detailsOf(int rank) const;
+    int detailsWidth() const;  ///< 0 without stages
+    /// Adds the visible memory and ideal schedule to the legend.
+    void addSwatches(std::vector<Swatch>& legend) const;
     /// Everything behind the spans; measures the bubbles first.
     void paintBehindLanes(QPainter& painter, LanePainter& lanePainter);
-    /// Name, bubble, ideal bubble and largest memory of a stage, as far as there is space.
-    void paintName(QPainter& painter, const LaneRow& row, double top, double bottom) const;
     /// For names, ideal schedules and memory; empty elsewhere.
     QString tipAt(QPoint point) const;
-    /// For a gap between two spans. Only runs in virtual time publish waits as spans.
+    /// For a gap between two spans. Only simulated runs publish waits as spans.
     QString idleTip(const SpanLane& lane, double seconds) const;
 
   private:
@@ -36,6 +42,7 @@ class TimelineStages {
         double seconds = 0;
     };
     std::vector<StepBegin> visibleSteps(int rank) const;
+    QColor memoryColour() const;
     void paintBubbles(QPainter& painter, LanePainter& lanePainter) const;
     void paintIdealSchedules(QPainter& painter, LanePainter& lanePainter) const;
     void paintMemory(QPainter& painter) const;
@@ -44,7 +51,7 @@ class TimelineStages {
     QString idealTip(const LaneRow& row, double seconds) const;
 
     const TimelineScene& scene_;
-    StageHistory history_;
+    std::optional<StageHistory> history_;
     BubbleShares bubbles_;
 };
 

@@ -3,37 +3,41 @@
 #include <QWidget>
 #include <optional>
 
+#include "ui/store/shown_run.h"
+#include "ui/timeline/latest_steps.h"
 #include "ui/timeline/timeline_parts.h"
-
-class QScrollBar;
 
 namespace rondo::ui {
 
-/// What every rank did when. Each has a lane for its computation and one for its communication, with spans as
-/// named boxes; waits are hatched, and spans too narrow to draw are merged into a zigzag with their number. A
-/// live run shows its last few steps; zooming or panning stops this, End starts it again. Drawing costs in
-/// proportion to pixels, not to spans.
+/// Shows when each rank computed, transferred data and waited. A rank has a lane of boxes, and a second one
+/// if its transfers overlap with its computation. Zoomed out, a lane shows the fraction of each phase
+/// instead. If not all ranks fit, a sample of them is shown, which includes the selected rank and the
+/// bottleneck. The view follows the latest steps until the user zooms or pans. Before a run it shows one
+/// predicted step. Drawing costs in proportion to pixels, not to spans.
 ///
-/// Mouse: the wheel zooms at the pointer, dragging pans, Shift and dragging selects an area and sums it up, a
-/// click selects a span. Keys: F shows the area, then all; W/S zoom and A/D pan (by their place on the
-/// keyboard); `,` and `.` go to the previous and next span of a lane, without a selected span to the previous
-/// and next step; `[` and `]` follow a message to its sender and its receiver; Home start, End latest steps,
-/// Esc clears. Thread: GUI only.
+/// Mouse: the wheel zooms at the pointer, dragging pans, Shift and dragging selects an interval and sums it
+/// up, a click selects a span. Keys: F shows the interval, then all; W/S zoom and A/D pan (by their place on
+/// the keyboard); Up and Down select a rank; `,` and `.` go to the previous and next span of a lane, or
+/// without a selected span to the previous and next step; `[` and `]` follow a message to its sender and its
+/// receiver; Home goes to the start, End to the latest steps, and Esc clears the selection. Thread: GUI only.
 class TimelineView final : public QWidget {
     Q_OBJECT
   public:
     TimelineView(const RunStore& store, Focus& focus, QWidget* parent = nullptr);
     void setTheme(const Theme& theme);
+    /// The settings in the form. Their step is predicted when it is first painted; see ShownRun.
+    void setPreview(const ResolvedRun& next) { shown_.setPreview(next); }
     /// Whether the empty timeline invites the user to press Run.
     void setInvites(bool toRun);
-    /// Shows what `shown` shows, for a picture: its time, rows and selection, without words about keys.
+    /// Shows the same time and selection as `shown`, without controls, for an exported image.
     void mirror(const TimelineView& shown);
     QSize pictureSize() const;
     void zoomToAll();
     void follow();
-    bool following() const { return follow_; }
+    bool following() const { return scene_.following; }
+    bool showsPrediction() const { return scene_.predicted; }
     const TimeWindow& window() const { return scene_.window; }
-    /// The selected stretch of time.
+    /// The selected interval.
     const std::optional<TimeWindow>& area() const { return area_.window(); }
     void selectArea(std::optional<TimeWindow> area);
     /// The selected span.
@@ -46,9 +50,10 @@ class TimelineView final : public QWidget {
     QRectF placeOf(const PlacedSpan& span, RowPart part = RowPart::Lane) const {
         return scene_.placeOf(span, part);
     }
+    QRect ruler() const { return scene_.ruler(); }
     QString tipAt(QPoint point) const;
-    QSize sizeHint() const override { return {1366, 230}; }
-    QSize minimumSizeHint() const override { return {480, 150}; }
+    QSize sizeHint() const override { return {1050, 195}; }
+    QSize minimumSizeHint() const override { return {480, 110}; }
 
   Q_SIGNALS:
     void followingChanged(bool following);
@@ -69,63 +74,61 @@ class TimelineView final : public QWidget {
     void contextMenuEvent(QContextMenuEvent* event) override;
 
   private:
-    enum class Drag { None, Pan, Area, Minimap };
+    enum class Drag { None, Pan, Area, Overview };
 
     void onChanged(const RunStore::Changes& changes);
+    void onShownChanged();
     void onCursor();
+    void predictStep();
+    void showStore(const RunStore& store);
+    std::vector<int> ranksToShow() const;
     void layoutLanes();
-    void redrawLanes();
 
     // What is visible.
     void followNow();
-    /// Of a run that answers requests, which has no steps.
-    TimeWindow latestBatches() const;
     void moveTo(TimeWindow window);  ///< for the user: stops following
     void setWindow(TimeWindow window);
     void showStep(int step);
     void stepBy(int by);
-    void moveMinimapTo(int x);
+    void moveOverviewTo(int x);
 
     // What is selected.
+    void hoverAt(QPoint point);
     void clickAt(QPoint point);
     void choose(std::optional<PlacedSpan> span);
-    void goTo(const PlacedSpan& span);  ///< selects the span and makes it visible
-    void goBy(int by);                  ///< to another span of the lane, or else to another step
+    void select(const PlacedSpan& span);  ///< with its rank and step
+    void goTo(const PlacedSpan& span);    ///< selects the span and makes it visible
+    void goBy(int by);                    ///< to another span of the lane, or else to another step
     void goAlongMessage(bool forth);
+    void selectRankBy(int by);
     bool clearSelection();
     bool actOnKey(int key);
     void openMenuByKey();
 
-    const LaneSpan* spanAt(QPoint point) const;
-    QString spanTipAt(QPoint point, const SpanLane& lane) const;
-    void paintEmpty(QPainter& painter) const;
-    void paintLegend(QPainter& painter);
+    QString emptyNote() const;
     void paintCursor(QPainter& painter) const;
     void paintSelection(QPainter& painter) const;
 
-    const RunStore& store_;
+    const RunStore& run_;
     Focus& focus_;
+    ShownRun shown_;
+    RunStore prediction_;
+    bool predictionStale_ = false;
     TimelineScene scene_;
     TimelineStages stages_;
     TimelineLanes lanes_;
     TimelineHead head_;
-    TimelineMinimap minimap_;
     TimelineArea area_;
     ChosenSpan chosen_;
-    QScrollBar* scroll_;
+    LatestSteps latest_;
+    std::size_t lanesLaidOut_ = 0;
     bool invites_ = true;
     bool tipShown_ = false;
     std::optional<double> shownCursor_;
-    bool picture_ = false;    ///< see mirror()
-    std::size_t topRow_ = 0;  ///< of a picture
-
-    bool follow_ = true;
-    double followLength_ = 0;  ///< run seconds
 
     Drag drag_ = Drag::None;
     QPoint pressed_, dragged_;
     TimeWindow windowPressed_{0, 1};
-    int scrollPressed_ = 0;
 };
 
 }  // namespace rondo::ui

@@ -1,0 +1,63 @@
+#include "ui/timeline/latest_steps.h"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+namespace rondo::ui {
+
+namespace {
+
+constexpr int kBatchesOfAWatchableStep = 6;
+
+TimeWindow latestBatches(const RunStore& store) {
+    constexpr std::size_t kBatches = 24;
+    const double end = std::max(store.duration(), TimeWindow::kShortest);
+    double shortest = end;
+    for (const SpanLane& lane : store.lanes())
+        if (const auto spans = lane.spans(); spans.size() >= kBatches)
+            shortest =
+                std::min(shortest,
+                         static_cast<double>(spans.back().end - spans[spans.size() - kBatches].begin) * 1e-9);
+    // In powers of two, so that the scale changes rarely.
+    const double length = std::exp2(std::ceil(std::log2(std::max(shortest, TimeWindow::kShortest))));
+    return {std::max(0.0, end - length), end};
+}
+
+std::size_t stepsToShow(const RunStore& store) {
+    constexpr std::size_t kFewClients = 12;
+    const AlgorithmTraits traits = traitsOf(store.spec());
+    if (!traits.flushes) return 2;
+    if (traits.shardsModel()) return 1;
+    // Each round samples other clients, and each of them needs a lane.
+    if (traits.hasClients()) return store.lanes().size() > kFewClients ? 1 : 2;
+    return traits.synchrony == Synchrony::Synchronous ? 3 : 5;
+}
+
+}  // namespace
+
+void LatestSteps::count(const RunStore::Changes& changes) {
+    if (changes.has<StepCompleted>())
+        batchesInLastStep_ = std::exchange(batchesInStep_, 0);
+    else if (changes.has<Span>())
+        ++batchesInStep_;
+}
+
+TimeWindow LatestSteps::window(const RunStore& store) const {
+    if (serves(store.spec())) return latestBatches(store);
+    const auto& steps = store.steps();
+    if (steps.empty()) return {0, std::max(store.duration(), TimeWindow::kShortest)};
+    const StepPoint& last = steps.back();
+    const bool watchable = std::max(batchesInStep_, batchesInLastStep_) >= kBatchesOfAWatchableStep;
+    const bool unfinished = store.reached() > last.seconds && store.state() != RunState::Finished;
+    const bool open = store.over() ? unfinished && store.state() != RunState::Stopped : watchable;
+
+    std::size_t count = stepsToShow(store);
+    if (open && count > 1) --count;
+    const double begin = steps[steps.size() - std::min(count, steps.size())].begin;
+    double end = last.seconds;
+    if (open) end = std::max(store.reached(), store.over() ? end : end + (last.seconds - last.begin));
+    return {begin, std::max(end, begin + TimeWindow::kShortest)};
+}
+
+}  // namespace rondo::ui

@@ -1,0 +1,64 @@
+#include "ui/timeline/transfer_labels.h"
+
+#include <algorithm>
+
+#include "ui/draw/rank_words.h"
+#include "ui/tr.h"
+
+namespace rondo::ui {
+
+namespace {
+
+/// `sent` and `received`: for how long the rank's messages travel in each direction.
+QString directionLabel(std::int64_t sent, std::int64_t received, const QString& sends,
+                       const QString& receives) {
+    if (sent > 4 * received) return sends;
+    if (received > 4 * sent) return receives;
+    return sent > 0 ? tr("%1 + %2").arg(sends, receives) : QString();
+}
+
+}  // namespace
+
+const std::vector<const Message*>& TransferLabels::messagesOf(int rank) {
+    if (!inWindow_) {
+        inWindow_.emplace();
+        const std::int64_t from = nsOf(window_.begin), to = nsOf(window_.end);
+        for (const Message& message : store_.messages())
+            if (message.stamp.at.count() > from && message.begin.count() < to) inWindow_->push_back(&message);
+    }
+    const auto [own, isNew] = byRank_.try_emplace(rank);
+    if (isNew)
+        for (const Message* message : *inWindow_)
+            if (message->from.value == rank || message->to.value == rank) own->second.push_back(message);
+    return own->second;
+}
+
+QString TransferLabels::label(int rank, const LaneSpan& transfer) {
+    if (store_.transferIncludesWaiting()) return {};
+    const AlgorithmTraits traits = traitsOf(store_.spec());
+    if (traits.collective && !traits.shardsModel()) return tr("all-reduce");
+
+    std::int64_t sent = 0, received = 0, longest = 0;
+    Carries carries = Carries::Exchange;
+    for (const Message* message : messagesOf(rank)) {
+        const std::int64_t overlap = std::min<std::int64_t>(message->stamp.at.count(), transfer.end) -
+                                     std::max<std::int64_t>(message->begin.count(), transfer.begin);
+        if (overlap <= 0) continue;
+        (message->from.value == rank ? sent : received) += overlap;
+        if (overlap > longest) carries = message->carries;
+        longest = std::max(longest, overlap);
+    }
+    if (longest == 0) return {};
+    if (carries == Carries::Activations) return tr("activations");
+    if (carries == Carries::ActivationGradients) return tr("gradients");
+    if (carries == Carries::PartialSums || traits.collective) return tr("all-reduce");
+    if (traits.layout == RankLayout::Neighbours) return tr("gossip");
+    if (!RankNames::of(store_).isServer(rank)) {
+        if (traits.layout == RankLayout::Servers)
+            return directionLabel(sent, received, tr("push"), tr("pull"));
+        if (traits.hasClients()) return directionLabel(sent, received, tr("upload"), tr("download"));
+    }
+    return directionLabel(sent, received, tr("send"), tr("receive"));
+}
+
+}  // namespace rondo::ui
