@@ -192,7 +192,7 @@ class TestFaultChoices : public QObject {
             qPrintable(tip));
         FaultSpec slow;
         slow.worker = 2;
-        QCOMPARE(faultName(slow, 4), QString("worker 2 ×4 slower"));
+        QCOMPARE(faultName(slow, 4), QString("worker 2 is 4× slower"));
     }
 };
 

@@ -65,11 +65,8 @@ void Card::paintEvent(QPaintEvent*) {
     QPainter painter(this);
     painter.setRenderHint(QPainter::Antialiasing);
     const bool isNext = content_.lesson && !content_.lesson->action.isEmpty();
-    const double line = hasFocus() ? 2.5 : isNext ? 1.5 : 1;
-    painter.setPen(QPen(hasFocus()               ? theme_.text
-                        : isNext || underMouse() ? theme_.accent
-                                                 : theme_.border,
-                        line));
+    const double line = hasFocus() ? 3 : isNext ? 1.5 : 1;
+    painter.setPen(QPen(hasFocus() || isNext || underMouse() ? theme_.accent : theme_.border, line));
     painter.setBrush(isDown() ? theme_.accentSoft : theme_.panel);
     painter.drawRoundedRect(QRectF(rect()).adjusted(line / 2, line / 2, -line / 2, -line / 2), kCardRadius,
                             kCardRadius);

@@ -22,15 +22,27 @@ std::optional<ThumbnailSubject> subjectOfPreset(const Preset& preset) {
     return subject;
 }
 
-/// The last settings that the lesson opens, where it has reached its point.
+/// Higher for settings that make a more telling thumbnail.
+int interestOf(const RunSpec& spec) {
+    const bool disturbed = !spec.faults.empty() || !spec.cluster.overrides.empty();
+    return (spec.workers > 1 ? 1 : 0) + (disturbed ? 1 : 0) +
+           (std::holds_alternative<IidSplit>(spec.split) ? 0 : 1) +
+           (std::holds_alternative<NoCompression>(spec.compression) ? 0 : 1);
+}
+
+/// The first of the most telling settings that the lesson opens.
 std::optional<ThumbnailSubject> subjectOfLesson(const QString& file, const QString& resources) {
     const std::string presets = (resources + QStringLiteral("/runs")).toStdString();
     const auto lesson = readLesson(file.toStdString(), presets);
     if (!lesson) return std::nullopt;
-    const auto last = std::find_if(lesson->pages.rbegin(), lesson->pages.rend(),
-                                   [](const LessonPage& page) { return page.open.has_value(); });
-    if (last == lesson->pages.rend()) return std::nullopt;
-    return ThumbnailSubject{settingsOf(*last->open, presets)};
+    std::optional<ThumbnailSubject> best;
+    for (const LessonPage& page : lesson->pages) {
+        if (!page.open) continue;
+        RunSpec spec = settingsOf(*page.open, presets);
+        if (!best || interestOf(spec) > interestOf(best->spec))
+            best = ThumbnailSubject{.spec = std::move(spec), .feature = QString::fromStdString(page.show)};
+    }
+    return best;
 }
 
 QString learningGoal(const LessonEntry& lesson) {

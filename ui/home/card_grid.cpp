@@ -126,7 +126,6 @@ void CardGrid::keyPressEvent(QKeyEvent* event) {
 }
 
 bool CardGrid::eventFilter(QObject* watched, QEvent* event) {
-    if (event->type() == QEvent::ShortcutOverride) claimNavigationKey(*static_cast<QKeyEvent*>(event));
     if (event->type() == QEvent::FocusIn) {
         setTabStop(static_cast<Card*>(watched));
         const Qt::FocusReason reason = static_cast<QFocusEvent*>(event)->reason();

@@ -80,7 +80,6 @@ bool ChipRow::event(QEvent* event) {
 }
 
 bool ChipRow::eventFilter(QObject*, QEvent* event) {
-    if (event->type() == QEvent::ShortcutOverride) claimNavigationKey(*static_cast<QKeyEvent*>(event));
     if (event->type() != QEvent::KeyPress) return false;
     const auto& key = *static_cast<QKeyEvent*>(event);
     const int count = static_cast<int>(chips_.size());

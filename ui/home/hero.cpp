@@ -7,7 +7,6 @@
 
 #include "ui/draw/controls.h"
 #include "ui/draw/widgets.h"
-#include "ui/home/page_layout.h"
 #include "ui/home/ring_illustration.h"
 
 namespace rondo::ui {
@@ -93,7 +92,6 @@ void Hero::setTheme(const Theme& theme) {
 }
 
 bool Hero::eventFilter(QObject* watched, QEvent* event) {
-    if (event->type() == QEvent::ShortcutOverride) claimNavigationKey(*static_cast<QKeyEvent*>(event));
     if (event->type() != QEvent::KeyPress) return false;
     const int key = static_cast<QKeyEvent*>(event)->key();
     if (key != Qt::Key_Return && key != Qt::Key_Enter) return false;

@@ -57,9 +57,4 @@ std::optional<int> indexAfterKey(const QKeyEvent& event, int current, int count,
     }
 }
 
-void claimNavigationKey(QKeyEvent& event) {
-    const bool presses = event.key() == Qt::Key_Space && event.modifiers() == Qt::NoModifier;
-    if (presses || indexAfterKey(event, 0, 1, 1)) event.accept();
-}
-
 }  // namespace rondo::ui

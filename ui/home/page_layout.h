@@ -22,8 +22,5 @@ void scrollPageTo(QWidget& widget);
 
 /// The item that an arrow key, Home or End leads to in a grid. Empty for other keys.
 std::optional<int> indexAfterKey(const QKeyEvent& event, int current, int count, int columns);
-/// Accepts the ShortcutOverride event of a key that operates a card, which the window may also use as a
-/// shortcut.
-void claimNavigationKey(QKeyEvent& event);
 
 }  // namespace rondo::ui

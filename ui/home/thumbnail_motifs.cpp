@@ -137,7 +137,7 @@ void topK(Sketch& sketch, const RunSpec& spec) {
 
 void sparseMatrix(Sketch& sketch, const RunSpec&) {
     cells(sketch, {-40, -36}, 10, 9,
-          [&](int i) { return i % 19 == 4 ? sketch.theme.communication : faded(sketch.theme.line, 80); });
+          [&](int i) { return i % 17 == 6 ? sketch.theme.communication : faded(sketch.theme.line, 80); });
 }
 
 void lowRank(Sketch& sketch, const RunSpec&) {
@@ -273,7 +273,8 @@ Motif ofClients(const ThumbnailSubject& subject) {
 
 Motif ofTiming(const RunSpec& spec) {
     const AlgorithmTraits traits = traitsOf(spec);
-    if (traits.collective == Collective::SendFirst)
+    const bool kills = !spec.faults.empty() && spec.faults.front().kind == FaultKind::Kill;
+    if (traits.collective == Collective::SendFirst || kills)
         return [](Sketch& sketch, const RunSpec&) {
             lanes(sketch, {"FBB.......", "FBB.......", "FBB.......", "FBB......."});
         };
@@ -281,11 +282,11 @@ Motif ofTiming(const RunSpec& spec) {
         return [](Sketch& sketch, const RunSpec&) {
             lanes(sketch, {"FBTFBTFBTFBT", "BTFBTFBTFBTF", "TFBTFBTFBTFB", "SSSSSSSSTSSS"});
         };
-    if (!spec.faults.empty() && spec.faults.front().kind == FaultKind::Slow)
+    if (!spec.faults.empty() || !spec.cluster.overrides.empty())
         return [](Sketch& sketch, const RunSpec&) {
             lanes(sketch, {"FBB.......TT", "FBB.......TT", "SSSSSSSSSSTT", "FBB.......TT"});
         };
-    if (traits.overlapBucketMb.value_or(1) < 1 && spec.faults.empty())
+    if (traits.overlapBucketMb.value_or(1) < 1)
         return [](Sketch& sketch, const RunSpec&) {
             lanes(sketch, {"FFFFBBB BBB BBB     ", "        TTT TTT TTT "});
         };
@@ -297,6 +298,7 @@ Motif ofWorkers(const ThumbnailSubject& subject) {
     const auto* allReduce = std::get_if<AllReduceAlgorithm>(&spec.algorithm);
     if (subject.varies("algorithm.kind") || (allReduce && allReduce->collective == Collective::Tree))
         return ring;
+    if (subject.feature == QLatin1String("chunks")) return chunks;
     if (is<PowerSgdCompression>(spec.compression)) return lowRank;
     if (is<TopKCompression>(spec.compression)) return topK;
     if (!is<NoCompression>(spec.compression)) return sparseMatrix;

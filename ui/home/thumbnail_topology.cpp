@@ -72,7 +72,7 @@ void sketchParameterServer(Sketch& sketch, const RunSpec& spec) {
     const QPointF hub(0, 0);
     for (int i = 0; i < servers; ++i) {
         const QPointF at((i - (servers - 1) / 2.0) * 26, -30);
-        sketch.line(at, hub, sketch.theme.communication, servers == 1 ? 4 : 2);
+        sketch.line(at + QPointF(0, 9), hub, sketch.theme.communication, servers == 1 ? 4 : 2);
         sketchServerBox(sketch, at);
     }
     for (int i = 0; i < count; ++i) {

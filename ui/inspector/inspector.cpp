@@ -13,6 +13,28 @@
 
 namespace rondo::ui {
 
+namespace {
+
+/// The selected link and its ends matter most, then the other nodes, the links between them and the banner.
+std::vector<Obstacle> obstaclesInPicture(const TopologyView& picture, std::optional<LinkId> selected) {
+    constexpr int kSamples = 10;
+    const DiagramLayout& layout = picture.diagram().layout();
+    std::vector<Obstacle> obstacles{{QRect(0, 0, picture.width(), picture.height() / 5), 6}};
+    QRectF all;
+    for (const DiagramNode& node : layout.nodes) {
+        all |= node.box;
+        const bool isEnd = selected && (node.holds(selected->from) || node.holds(selected->to));
+        obstacles.push_back({node.box.toRect(), isEnd ? 4.0 : 1.0});
+    }
+    obstacles.push_back({all.toRect(), 8});
+    if (const DiagramLink* link = selected ? layout.linkOf(*selected) : nullptr)
+        for (int i = 0; i <= kSamples; ++i)
+            obstacles.push_back({boxAround(link->at(1.0 * i / kSamples), 6, 6).toRect(), 1});
+    return obstacles;
+}
+
+}  // namespace
+
 Inspector::Inspector(const EditContext& context, TopologyView& picture, TimelineView& timeline,
                      BandwidthView& bandwidth)
     : QObject(&picture),
@@ -52,6 +74,14 @@ Inspector::Inspector(const EditContext& context, TopologyView& picture, Timeline
 void Inspector::connectStructureEdits() {
     SettingsDocument* document = &context_.document;
     const auto workers = [document] { return static_cast<int>(document->validSpec().workers); };
+    const auto offerWorkerButtons = [this, document, workers] {
+        // With clients, the workers are only the cores that train them.
+        const RunSpec& spec = document->validSpec();
+        const bool editable = !clientsOf(spec) && traitsOf(spec).layout != RankLayout::Alone;
+        picture_.setWorkerButtons(editable, editable && workers() > 1);
+    };
+    offerWorkerButtons();
+    connect(document, &SettingsDocument::changed, this, offerWorkerButtons);
     connect(&picture_, &TopologyView::addWorkerWanted, this, [=] { document->setWorkers(workers() + 1); });
     connect(&picture_, &TopologyView::removeWorkerWanted, this, [this, document, workers](int rank) {
         close();
@@ -72,13 +102,16 @@ void Inspector::setTheme(const Theme& theme) {
     editor_->refresh();
 }
 
+Part Inspector::inspectedPart() const {
+    const RunSpec& shown = picture_.showsRun() ? context_.store.spec() : context_.document.validSpec();
+    return inspectedLink_ ? Part::ofLink(shown, *inspectedLink_) : Part::ofRank(shown, *inspectedRank_);
+}
+
 void Inspector::open() {
+    if (!context_.focus.rank() && !context_.focus.link()) return;
     inspectedRank_ = context_.focus.rank();
     inspectedLink_ = context_.focus.link();
-    if (!inspectedRank_ && !inspectedLink_) return;
-    const RunSpec& shown = picture_.showsRun() ? context_.store.spec() : context_.document.validSpec();
-    editor_->setPart(inspectedLink_ ? Part::ofLink(shown, *inspectedLink_)
-                                    : Part::ofRank(shown, *inspectedRank_));
+    editor_->setPart(inspectedPart());
     popover_->show();
     popover_->raise();
     place(false);
@@ -103,8 +136,9 @@ void Inspector::place(bool stay) {
     showUtilisation();
     if (popover_->isDragging()) return;
     const QRect subject = picture_.selectionRect();
-    if (subject.isEmpty() && stay) return close();  // an undo removed it
-    popover_->placeBeside(subject, stay);
+    // An undo or another strategy may have removed the subject.
+    if (stay && (subject.isEmpty() || inspectedPart().kind != editor_->part()->kind)) return close();
+    popover_->placeBeside(subject, obstaclesInPicture(picture_, inspectedLink_), stay);
 }
 
 void Inspector::showUtilisation() {
@@ -119,13 +153,11 @@ void Inspector::showUtilisation() {
 
 bool Inspector::eventFilter(QObject*, QEvent* event) {
     if (event->type() == QEvent::MouseButtonPress) usesKeyboard_ = false;
-    if (event->type() != QEvent::KeyPress && event->type() != QEvent::ShortcutOverride) return false;
+    if (event->type() != QEvent::KeyPress) return false;
     usesKeyboard_ = true;
     const int key = static_cast<QKeyEvent*>(event)->key();
-    if (popover_->isHidden() || !picture_.hasFocus() || (key != Qt::Key_Escape && key != Qt::Key_Tab))
-        return false;
-    event->accept();
-    if (event->type() == QEvent::KeyPress) key == Qt::Key_Escape ? close() : popover_->focusFirstControl();
+    if (popover_->isHidden() || (key != Qt::Key_Escape && key != Qt::Key_Tab)) return false;
+    key == Qt::Key_Escape ? close() : popover_->focusFirstControl();
     return true;
 }
 

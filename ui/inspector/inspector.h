@@ -4,6 +4,7 @@
 
 #include "ui/draw/theme.h"
 #include "ui/inspector/edit_context.h"
+#include "ui/inspector/part.h"
 
 class QMenu;
 
@@ -36,6 +37,7 @@ class Inspector final : public QObject {
 
   private:
     void connectStructureEdits();
+    Part inspectedPart() const;
     void open();
     void close();
     void onSelectionChanged();

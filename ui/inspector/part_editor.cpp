@@ -162,29 +162,22 @@ void PartEditor::showSlider(Quantity quantity) {
     slider.setValue(valueOf(quantity));
 }
 
-void PartEditor::showAction(Action action, bool visible, bool enabled, const QString& tip) {
-    QPushButton& button = popover_.button(action);
-    button.setVisible(visible);
-    button.setEnabled(enabled);
-    button.setToolTip(tip);
-    button.setAccessibleDescription(tip);
-}
-
 void PartEditor::showFault(Action action, bool visible, const std::vector<FaultChoice>& choices) {
     const FaultChoice* choice = choiceForAction(choices, action);
-    if (!choice || !visible) return showAction(action, false, false, {});
-    if (!choice->possible) return showAction(action, true, false, choice->tip);
-    if (context_.isLive()) return showAction(action, true, true, choice->text + '\n' + choice->tip);
+    if (!choice || !visible) return popover_.showAction(action, false, false, {});
+    if (!choice->possible) return popover_.showAction(action, true, false, choice->tip);
+    if (context_.isLive()) return popover_.showAction(action, true, true, choice->text + '\n' + choice->tip);
     if (std::ranges::any_of(context_.document.validSpec().faults, [&](const FaultSpec& fault) {
             return part_->isStruckBy(fault) && fault.kind == choice->fault.kind &&
                    fault.atStep == choice->fault.atStep;
         }))
-        return showAction(action, true, false, tr("This fault is already planned. Reset removes it"));
-    showAction(action, true, true,
-               tr("%1, after step %2 of the next run\n%3")
-                   .arg(choice->text)
-                   .arg(*choice->fault.atStep)
-                   .arg(choice->tip));
+        return popover_.showAction(action, true, false,
+                                   tr("This fault is already planned. Reset removes it"));
+    popover_.showAction(action, true, true,
+                        tr("%1, after step %2 of the next run\n%3")
+                            .arg(choice->text)
+                            .arg(*choice->fault.atStep)
+                            .arg(choice->tip));
 }
 
 void PartEditor::showActions() {
@@ -194,14 +187,14 @@ void PartEditor::showActions() {
     showFault(Action::Pause, ofWorker, choices);
     showFault(Action::Kill, ofWorker, choices);
     showFault(Action::Cut, part_->link && part_->kind != Part::Kind::ServerLink, choices);
-    showAction(Action::RemoveEdge, isGossipEdge(), true, tr("Remove this edge from the graph"));
-    showAction(Action::Devices, part_->kind == Part::Kind::Clients, true,
-               tr("Give the clients different speeds, links and dropout rates"));
+    popover_.showAction(Action::RemoveEdge, isGossipEdge(), true, tr("Remove this edge from the graph"));
+    popover_.showAction(Action::Devices, part_->kind == Part::Kind::Clients, true,
+                        tr("Give the clients different speeds, links and dropout rates"));
     const QString why = spec.workers == 1 ? tr("A run needs at least one worker") : part_->whyFixed(spec);
-    showAction(Action::RemoveWorker, ofWorker && !context_.isLive(), why.isEmpty(),
-               why.isEmpty() ? tr("Remove this worker from the settings") : why);
-    showAction(Action::Reset, part_->hasOwner() || canReset(), canReset(),
-               tr("Restore the cluster's values and remove planned faults"));
+    popover_.showAction(Action::RemoveWorker, ofWorker && !context_.isLive(), why.isEmpty(),
+                        why.isEmpty() ? tr("Remove this worker from the settings") : why);
+    popover_.showAction(Action::Reset, part_->hasOwner() || canReset(), canReset(),
+                        tr("Restore the cluster's values and remove planned faults"));
 }
 
 void PartEditor::changeSettings(Quantity quantity, double value) {

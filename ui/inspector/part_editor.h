@@ -42,7 +42,6 @@ class PartEditor final : public QObject {
     QString noteText() const;
     void showSlider(Quantity quantity);
     void showActions();
-    void showAction(Action action, bool visible, bool enabled, const QString& tip);
     void showFault(Action action, bool visible, const std::vector<FaultChoice>& choices);
 
     void changeSettings(Quantity quantity, double value);

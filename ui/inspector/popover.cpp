@@ -7,7 +7,6 @@
 #include <QSlider>
 #include <algorithm>
 #include <cmath>
-#include <limits>
 
 #include "ui/draw/controls.h"
 #include "ui/draw/value_slider.h"
@@ -37,25 +36,6 @@ QPolygonF popoverPointer(const QRectF& card, QPointF subject, double length) {
 
 }  // namespace
 
-QRect placeBesideSubject(QSize size, const QRect& subject, const QRect& bounds) {
-    const QPoint centred = subject.center() - QPoint(size.width() / 2, size.height() / 2);
-    QPoint outer(subject.left() - size.width(), centred.y()), inner(subject.right() + 1, centred.y());
-    if (subject.center().x() > bounds.center().x()) std::swap(outer, inner);
-    const QPoint above(centred.x(), subject.top() - size.height()), below(centred.x(), subject.bottom() + 1);
-    QRect best;
-    int leastCovered = std::numeric_limits<int>::max();
-    for (const QPoint corner : {outer, above, below, inner}) {
-        const int x = std::max(bounds.left(), std::min(corner.x(), bounds.right() + 1 - size.width()));
-        const int y = std::max(bounds.top(), std::min(corner.y(), bounds.bottom() + 1 - size.height()));
-        const QRect box({x, y}, size), overlap = box & subject;
-        if (const int covered = overlap.width() * overlap.height(); covered < leastCovered) {
-            leastCovered = covered;
-            best = box;
-        }
-    }
-    return best;
-}
-
 Popover::Popover(QWidget* picture) : QWidget(picture), note_(styledLabel({}, TextStyle::Caption, this)) {
     setAttribute(Qt::WA_NoMousePropagation);
     setCursor(Qt::ArrowCursor);
@@ -70,7 +50,6 @@ Popover::Popover(QWidget* picture) : QWidget(picture), note_(styledLabel({}, Tex
     column->addLayout(makeActions());
     column->addWidget(note_);
     column->addStretch(1);
-    for (QWidget* control : findChildren<QWidget*>()) control->installEventFilter(this);
     setTheme(theme_);
     hide();
 }
@@ -138,19 +117,29 @@ QString Popover::note() const {
     return note_->text();
 }
 
+void Popover::showAction(Action action, bool visible, bool enabled, const QString& tip) {
+    QPushButton& shown = button(action);
+    // The window would otherwise take the focus out of the popover.
+    if (shown.hasFocus() && !(visible && enabled)) close_->setFocus();
+    shown.setVisible(visible);
+    shown.setEnabled(enabled);
+    shown.setToolTip(tip);
+    shown.setAccessibleDescription(tip);
+}
+
 bool Popover::isDragging() const {
     return std::ranges::any_of(sliders_, [](const ValueSlider* one) { return one->slider().isSliderDown(); });
 }
 
-void Popover::placeBeside(const QRect& subject, bool stay) {
+void Popover::placeBeside(const QRect& subject, const std::vector<Obstacle>& obstacles, bool stay) {
     if (!subject.isEmpty()) subject_ = subject;
     ensurePolished();
     layout()->invalidate();
-    const int wide = std::max(theme_.space(68), layout()->totalMinimumSize().width());
+    const int wide = std::max(theme_.space(60), layout()->totalMinimumSize().width());
     const QSize needed(wide, layout()->totalHeightForWidth(wide));
     const QRect bounds = parentWidget()->rect(), here(pos(), needed);
     const bool fits = bounds.contains(here) && !here.intersects(subject_);
-    setGeometry(stay && fits ? here : placeBesideSubject(needed, subject_, bounds));
+    setGeometry(stay && fits ? here : placeNextTo(subject_, needed, bounds, obstacles));
     layout()->activate();
     update();
 }
@@ -173,8 +162,7 @@ bool Popover::focusNextPrevChild(bool next) {
     const std::vector<QWidget*> stops = tabStops();
     const auto current = std::ranges::find(stops, window()->focusWidget());
     const auto index = static_cast<std::size_t>(current - stops.begin()) + (next ? 1 : stops.size() - 1);
-    // A control that was just disabled is no longer a stop. Closing is the safe place to go from there.
-    (current == stops.end() ? close_ : stops[index % stops.size()])->setFocus(Qt::TabFocusReason);
+    stops[index % stops.size()]->setFocus(Qt::TabFocusReason);
     return true;
 }
 
@@ -183,16 +171,6 @@ void Popover::keyPressEvent(QKeyEvent* event) {
     auto* focused = qobject_cast<QAbstractButton*>(focusWidget());
     if (event->key() == Qt::Key_Escape) Q_EMIT closeWanted();
     if (focused && (event->key() == Qt::Key_Return || event->key() == Qt::Key_Enter)) focused->click();
-}
-
-bool Popover::eventFilter(QObject* watched, QEvent* event) {
-    if (event->type() != QEvent::ShortcutOverride) return false;
-    // These keys operate the controls, even if the window has them as shortcuts.
-    const int key = static_cast<QKeyEvent*>(event)->key();
-    const bool moves = key >= Qt::Key_Home && key <= Qt::Key_PageDown;
-    const bool presses = key == Qt::Key_Space && qobject_cast<QAbstractButton*>(watched);
-    if (moves || presses || key == Qt::Key_Escape) event->accept();
-    return false;
 }
 
 void Popover::paintEvent(QPaintEvent*) {

@@ -6,6 +6,7 @@
 
 #include "ui/draw/theme.h"
 #include "ui/inspector/part.h"
+#include "ui/inspector/placement.h"
 
 class QLabel;
 class QPushButton;
@@ -37,11 +38,13 @@ class Popover final : public QWidget {
     QString note() const;
     ValueSlider& slider(Quantity quantity) const { return *sliders_[static_cast<std::size_t>(quantity)]; }
     QPushButton& button(Action action) const { return *buttons_[static_cast<std::size_t>(action)]; }
+    /// `tip` says what the action does, or why it is disabled.
+    void showAction(Action action, bool visible, bool enabled, const QString& tip);
     bool isDragging() const;
 
     /// Fits its size to its content and moves beside `subject`, which is in the picture's coordinates. With
     /// `stay` it only moves if it would cover the subject or leave the picture.
-    void placeBeside(const QRect& subject, bool stay);
+    void placeBeside(const QRect& subject, const std::vector<Obstacle>& obstacles, bool stay);
     void focusFirstControl();
 
   Q_SIGNALS:
@@ -51,7 +54,6 @@ class Popover final : public QWidget {
     void paintEvent(QPaintEvent* event) override;
     void keyPressEvent(QKeyEvent* event) override;
     bool focusNextPrevChild(bool next) override;
-    bool eventFilter(QObject* watched, QEvent* event) override;
 
   private:
     QLayout* makeHead();
@@ -66,9 +68,5 @@ class Popover final : public QWidget {
     std::array<QPushButton*, kActions.size()> buttons_{};
     QRect subject_;
 };
-
-/// Where a box of `size` goes beside `subject`: inside `bounds` and off the subject if there is room,
-/// preferably on the side that faces away from the middle of the picture.
-QRect placeBesideSubject(QSize size, const QRect& subject, const QRect& bounds);
 
 }  // namespace rondo::ui
