@@ -19,9 +19,11 @@ std::string lowered(std::string_view text) {
     return all;
 }
 
-std::string screenName(std::string_view option) {
-    std::string all(option);
-    std::ranges::replace(all, '_', '-');
+/// "Small CNN" and "small-cnn" are both "small_cnn".
+std::string asOptionName(std::string_view text) {
+    std::string all = lowered(text);
+    std::ranges::replace_if(
+        all, [](char c) { return c == '-' || c == ' '; }, '_');
     return all;
 }
 
@@ -39,7 +41,9 @@ std::string GlossaryEntry::firstSentence() const {
 }
 
 bool GlossaryEntry::explains(std::string_view option) const {
-    return text.find("**" + screenName(option) + "**") != std::string::npos;
+    const std::string all = asOptionName(text), name = asOptionName(option);
+    return all.find("**" + name + "**") != std::string::npos ||
+           all.find('`' + name + '`') != std::string::npos;
 }
 
 Result<Glossary> Glossary::parse(std::string_view text) {

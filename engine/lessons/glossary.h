@@ -18,7 +18,7 @@ struct GlossaryEntry {
 
     /// Without marks of Markdown, for a tool tip.
     std::string firstSentence() const;
-    /// What the text says of an option, "zb-h1", in bold.
+    /// True if the text names an option, such as "zb_h1", in bold or as code.
     bool explains(std::string_view option) const;
 };
 

@@ -150,6 +150,12 @@ class TestHints : public QObject {
         }
     }
 
+    void first_run() {
+        RunSpec slowed = brief(preset_->spec());
+        slowed.cluster.overrides = {{.worker = 2, .speed = 0.25}};
+        more(reportOf(slowed).seconds, 2 * reportOf(brief(preset_->spec())).seconds);
+    }
+
     void welcome() {
         // The recording that the first start shows is a run of it (tst_resources).
         const auto recording = readRecording(RONDO_ROOT "/resources/recordings/welcome.rondo");
@@ -169,7 +175,7 @@ class TestHints : public QObject {
         const Report once = reportOf(brief(preset_->spec())), again = reportOf(brief(preset_->spec()));
         QCOMPARE(once.seconds, again.seconds);
         QCOMPARE(once.weightsSha256, again.weightsSha256);
-        QVERIFY(preset_->window().topBar().speedSlider()->isEnabled());
+        QVERIFY(preset_->window().topBar().speedButton()->isEnabled());
     }
 
     void mnist_folder() {

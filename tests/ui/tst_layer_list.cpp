@@ -74,6 +74,9 @@ class TestLayerList final : public QObject {
         QCOMPARE(rows[5].text, QString("linear 10 (head)"));
         QCOMPARE(rows[6].parameters, QString("148,586"));
         document_->change("data.kind", "moons", false);
+        QCOMPARE(layers(), Texts{"linear 64"});  // points need no convolutions
+        document_->change("model.layers", boost::json::array{"conv 16 5x5", "relu", "pool 2", "linear 64"},
+                          false);
         QVERIFY(list().rows()[1].wrong && list().rows()[3].wrong && !list().rows()[4].wrong);
         QCOMPARE(list().rows()[5].text, QString("linear 2 (head)"));
     }

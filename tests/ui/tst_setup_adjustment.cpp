@@ -110,6 +110,12 @@ class TestSetupAdjustment final : public QObject {
         QCOMPARE(document_->problemText(), QString("Fault 1, Worker: Expected 0 to 3, not 9."));
     }
 
+    void timeOfAFault_replacesItsStep() {
+        document_->change("faults", json::parse(R"([{"kind": "slow", "worker": 1, "at_step": 3}])"), false);
+        document_->change("faults.0.at_second", 2, true);
+        QCOMPARE(document_->adjustment(), QString("Rondo also cleared After step."));
+    }
+
     void newPipeline_isBalanced_andStaysSo() {
         document_->chooseStrategy(Strategy::Pipeline);
         QCOMPARE(document_->name(), QString("1F1B pipeline · 4 stages · 8 micro-batches"));

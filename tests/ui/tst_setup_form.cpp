@@ -9,6 +9,7 @@
 #include <QWidget>
 #include <boost/json/parse.hpp>
 
+#include "engine/settings/run_spec_json.h"
 #include "tests/support/test_main.h"
 #include "ui/draw/theme.h"
 #include "ui/setup/number_edit.h"

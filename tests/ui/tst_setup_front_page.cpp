@@ -161,7 +161,8 @@ class TestSetupFrontPage final : public QObject {
                          qPrintable(stop->accessibleName()));
                 QTest::keyClick(stop, Qt::Key_Tab);
             }
-            QVERIFY(form_->tabOrder().front()->hasFocus());
+            QCOMPARE(QApplication::focusWidget()->accessibleName(),
+                     form_->tabOrder().front()->accessibleName());
         };
         check();
         form_->openSection(Section::Optimiser);

@@ -47,6 +47,8 @@ const char* reasonToRefuse(const std::string& path, const RunSpec& spec, const A
     if (path == "algorithm.backup" && traits.synchrony != Synchrony::Synchronous)
         return "Applies only in Sync mode.";
     if (path == "algorithm.late_updates" && !clientsOf(spec)->deadline) return "Set a deadline first.";
+    if (clients && (path == "model.weights" || path == "model.megabytes"))
+        return "Clients need real weights.";
     if (path == "cluster.devices" && !clients) return "Applies only to federated learning.";
     if (clients &&
         (path == "faults" || path == "cluster.overrides" || path == "cluster.shaped" || fixedTimes))

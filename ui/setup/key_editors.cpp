@@ -67,6 +67,8 @@ class SliderEditor final : public SettingEditor {
         : SettingEditor(row, Bare{}, parent),
           slider_(new ValueSlider(label, keySliderScale(row, label), this)) {
         rowWithoutMargins(this)->addWidget(slider_);
+        slider_->setFocusProxy(
+            nullptr);  // a proxy would be another Tab stop once the form orders its children
         connect(slider_, &ValueSlider::edited, this, [this](double value) {
             const bool whole = value == std::floor(value) && value < 1e15;
             Q_EMIT edited(path(), whole ? boost::json::value(static_cast<std::int64_t>(value)) : value, true);

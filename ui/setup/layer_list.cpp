@@ -204,7 +204,6 @@ LayerList::LayerList(QWidget* parent)
       remove_(new QPushButton(tr("Remove"), this)),
       up_(new QPushButton(QStringLiteral("↑"), this)),
       down_(new QPushButton(QStringLiteral("↓"), this)) {
-    setFocusProxy(table_);
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins(0, 0, 0, 4);
     column->setSpacing(4);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/config/layer_words.h"
 #include "engine/config/spec_visitor.h"
 #include "engine/settings/validate.h"
 #include "ui/setup/json_paths.h"
@@ -155,6 +156,16 @@ void dataFromModel(RunSpec& spec, Facts) {
     spec.data =
         std::holds_alternative<TransformerModel>(spec.model) ? DataSpec(SequencesData{}) : DigitsData{};
 }
+void dropConvolutions(RunSpec& spec, Facts) {
+    if (!std::holds_alternative<LayersModel>(spec.model)) return;
+    LayersModel model = std::get<LayersModel>(spec.model);
+    const std::vector<ListedLayer> listed = listedLayers(model.layers);
+    const auto firstLinear = std::ranges::find_if(listed, [](const ListedLayer& one) {
+        return one.words && std::holds_alternative<LinearWords>(*one.words);
+    });
+    model.layers.erase(model.layers.begin(), model.layers.begin() + (firstLinear - listed.begin()));
+    replaceModel(spec, model);
+}
 void divisibleWidths(RunSpec& spec, Facts data) {
     fitWidths(spec, data.shape);
 }
@@ -216,6 +227,12 @@ void completeFaults(RunSpec& spec, Facts) {
         if (ends && !fault.forSeconds) fault.forSeconds = 1;
     }
 }
+/// A fault starts after a step or at a time, not both.
+template <auto Start>
+void clearSecondStart(RunSpec& spec, Facts) {
+    for (FaultSpec& fault : spec.faults)
+        if (fault.atStep && fault.atSecond) (fault.*Start).reset();
+}
 void dropImpossibleFaults(RunSpec& spec, Facts) {
     std::erase_if(spec.faults, [&](const FaultSpec& fault) { return !validate(spec, fault, {}).empty(); });
 }
@@ -273,7 +290,7 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"model.hidden", {divisibleWidths}},
         {"model.width", {divisibleWidths}},
         {"model.heads", {divisibleWidths, headsFromWidth}},
-        {"model.layers", {divisibleWidths, modelFromData}},
+        {"model.layers", {divisibleWidths, dropConvolutions, modelFromData}},
         {"model.norm", {groupNorm}},
         {"model.frozen", {clear<weights, &WeightsSpec::frozen>}},
         {"model.weights", {clear<weights, &WeightsSpec::modelled>, simulate, noAttack, noDefence}},
@@ -297,7 +314,9 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"cluster.devices", {clear<cluster, &ClusterSpec::devices>, simulate}},
         {"cluster.times", {noLayerTimes, clear<cluster, &ClusterSpec::times>, simulate}},
         {"cluster.shaped", {clear<cluster, &ClusterSpec::shaped>, runOn<RunOn::Processes>}},
-        {"faults", {completeFaults, dropImpossibleFaults, dropLinkFaults, simulate}},
+        {"faults",
+         {completeFaults, clearSecondStart<&FaultSpec::atStep>, clearSecondStart<&FaultSpec::atSecond>,
+          dropImpossibleFaults, dropLinkFaults, simulate}},
     };
     return all;
 }

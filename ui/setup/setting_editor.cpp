@@ -202,7 +202,7 @@ void SettingEditor::present(const ShownRow& shown) {
                                                                : inactiveReason_.isEmpty() ? Kind::Doubt
                                                                                            : Kind::Reason);
     }
-    if (QWidget* control = field()) {
+    if (QWidget* control = layers_ ? nullptr : field()) {
         if (control->property("fault").toBool() == problem_.isEmpty())
             restyle(*control, "fault", !problem_.isEmpty());
         control->setAccessibleDescription(note.isEmpty() ? QString::fromStdString(row_.help) : note);
@@ -243,6 +243,10 @@ void SettingEditor::showValue(const ShownRow& shown) {
     } else if (auto* check = qobject_cast<QCheckBox*>(field_)) {
         check->setChecked(value == true);
     }
+}
+
+QWidget* SettingEditor::field() const {
+    return layers_ ? layers_->tabOrder().front() : field_;
 }
 
 std::vector<QWidget*> SettingEditor::tabOrder() const {

@@ -38,7 +38,7 @@ class SettingEditor : public QWidget {
     QString inactiveReason() const { return inactiveReason_; }
 
     /// The widget that takes the keyboard; null for headings, lists and their items.
-    virtual QWidget* field() const { return field_; }
+    virtual QWidget* field() const;
     /// Null unless the setting is shown as a slider.
     virtual ValueSlider* slider() const { return nullptr; }
     /// Null unless the setting is a list of layers.
