@@ -17,6 +17,7 @@
 
 #include "engine/lessons/lesson.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/form_input.h"
 #include "tests/support/window/on_screen.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/lessons/curve_sketch.h"
@@ -71,23 +72,13 @@ class TestLessonPlayed final : public QObject {
     void setInForm(const LessonTask& task) {
         QWidget* field = window_->setup().editor(task.path)->field();
         QTRY_VERIFY(!field->visibleRegion().isEmpty());
-        if (qobject_cast<QCheckBox*>(field))
-            return QTest::mouseClick(field, Qt::LeftButton, {}, {8, field->height() / 2});
-        if (auto* list = qobject_cast<QComboBox*>(field)) {
-            click(list);
-            QTest::keyClicks(list->view(), task.value.c_str());
-            return QTest::keyClick(list->view(), Qt::Key_Return);
-        }
-        click(field);
-        QTest::keyClick(field, Qt::Key_A, Qt::ControlModifier);
-        QTest::keyClicks(field, task.value.c_str());
+        QVERIFY(test::enterSetting(window_->setup(), task.path, QString::fromStdString(task.value)));
     }
     void killWorker(const QString& ask) {
         click(window_->topBar().runButton());
         QTRY_VERIFY_WITH_TIMEOUT(!window_->store().steps().empty(), 60'000);
         auto* view = window_->findChild<TopologyView*>();
-        QPoint place(view->width() / 2, view->height());
-        while (place.y() > 0 && !view->rankAt(place)) place.ry() -= 4;
+        const QPoint place = view->pointOf(1).value();
         QContextMenuEvent rightClick(QContextMenuEvent::Mouse, place, view->mapToGlobal(place));
         QTimer::singleShot(0, this, [ask] {  // the menu has an event loop of its own
             auto* menu = qobject_cast<QMenu*>(QApplication::activePopupWidget());

@@ -50,9 +50,10 @@ class TestMainWindow final : public QObject {
   private Q_SLOTS:
     void init() { folder_ = std::make_unique<QTemporaryDir>(); }
 
-    void firstLaunch_showsTheWelcomeSettings() {
+    void firstLaunch_showsASimulatedExperiment() {
         auto window = make();
-        QCOMPARE(window->document().name(), QString("Ring all-reduce"));
+        QCOMPARE(window->document().validSpec().runOn, RunOn::Virtual);
+        QVERIFY(!window->document().undoStack().canUndo());
         QVERIFY(!window->document().dirty());
         QVERIFY(window->topBar().runButton()->isEnabled());
         QCOMPARE(window->topBar().runButton()->text(), QString("Run"));

@@ -45,7 +45,7 @@ class tst_window_class final : public QObject {
 
     void runWithoutARoom_saysWhatToDo_andShowsWhere() {
         window_->startRun();
-        QVERIFY(window_->messages().text().contains("no class is open"));
+        QVERIFY(window_->messages().text().contains("none is open"));
         QCOMPARE(window_->controller().state(), RunController::State::Idle);
         QCOMPARE(window_->place(), Place::Class);
 
@@ -55,7 +55,7 @@ class tst_window_class final : public QObject {
         QCOMPARE(note(), QString("1 of 2 machines is ready."));
         QVERIFY(window_->findChild<QAbstractButton*>("roomText")->text().contains("K7M-Q2X"));
         window_->startRun();
-        QVERIFY(window_->messages().text().contains("need 2 machines, and 1 is ready"));
+        QVERIFY(window_->messages().text().contains("needs 2 machines, but 1 is ready"));
         receive({madeMember(2, "b")});
         QCOMPARE(window_->messages().count(), 0);
         QCOMPARE(note(), QString("All 2 machines are ready."));

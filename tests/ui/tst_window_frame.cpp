@@ -321,7 +321,7 @@ class TestWindowFrame final : public QObject {
   private:
     void open() {
         window_.reset();
-        window_ = folder_->open();
+        window_ = folder_->openAsInstalled();
         window_->show();
         QVERIFY(QTest::qWaitForWindowActive(window_.get()));
         QTRY_VERIFY(window_->messages().text().contains("keeps crashing"));  // there is no training process

@@ -59,7 +59,7 @@ class TestWindowSession final : public QObject {
         QCOMPARE(window->document().validSpec().batch, 16);
         QVERIFY(window->document().dirty());
         QCOMPARE(window->messages().count(), changed ? 1 : 0);
-        QCOMPARE(window->messages().text().contains("mine.json has been changed"), changed);
+        QCOMPARE(window->messages().text().contains("mine.json was changed"), changed);
     }
 
     void removedSettings_areShownUnsaved() {
@@ -71,7 +71,7 @@ class TestWindowSession final : public QObject {
         QVERIFY(window->messages().text().contains("can no longer be read"));
     }
 
-    void recordingThatCantBeShown_isReportedOnce_andTheWelcomeRunIsThere_data() {
+    void recordingThatCantBeShown_isReportedOnce_data() {
         QTest::addColumn<QByteArray>("bytes");
         RunEnded failed;
         failed.state = RunState::Failed;
@@ -80,17 +80,16 @@ class TestWindowSession final : public QObject {
         QTest::newRow("empty") << QByteArray();
         QTest::newRow("not a recording") << QByteArray("hello");
     }
-    void recordingThatCantBeShown_isReportedOnce_andTheWelcomeRunIsThere() {
+    void recordingThatCantBeShown_isReportedOnce() {
         QFETCH(QByteArray, bytes);
         folder_->session().keepRecording(folder_->write("last.rondo", bytes.toStdString()));
         {
             auto window = folder_->open();
-            QTRY_VERIFY(window->store().hasRun());
-            QVERIFY(window->controller().recordingFile().endsWith("welcome.rondo"));
-            QVERIFY(window->messages().text().contains("last.rondo"));
+            QTRY_VERIFY(window->messages().text().contains("last.rondo"));
+            QVERIFY(!window->store().hasRun());
         }
+        QVERIFY(folder_->session().recording().isEmpty());
         auto window = folder_->open();
-        QTRY_VERIFY(window->store().hasRun());
         QCOMPARE(window->messages().count(), 0);
     }
 
@@ -119,7 +118,7 @@ class TestWindowSession final : public QObject {
             window->openFirst(other, start);  // a question would never be answered
             if (start) window->startRun();
             QCOMPARE(window->document().validSpec().batch, 64);
-            QVERIFY2(window->messages().text().contains("mine.json had changes"),
+            QVERIFY2(window->messages().text().contains("mine.json had unsaved changes"),
                      qPrintable(window->messages().text()));
             window->close();
         }
@@ -147,7 +146,7 @@ class TestWindowSession final : public QObject {
         // Saving asks for a name, instead of replacing the preset.
         QVERIFY(window->document().file().isEmpty() && !window->document().dirty());
         QVERIFY(std::holds_alternative<GossipAlgorithm>(window->document().validSpec().algorithm));
-        QCOMPARE(window->messages().text().contains("mine.json had changes"), file);
+        QCOMPARE(window->messages().text().contains("mine.json had unsaved changes"), file);
         window->messages().dismissAll();
         QVERIFY(!window->findChild<PresetHint*>()->text().isEmpty());
         QVERIFY(chooseRecent(*window, file ? "mine.json (unsaved)" : "Changed (unsaved)"));

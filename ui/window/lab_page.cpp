@@ -142,10 +142,7 @@ void LabPage::setTheme(const Theme& theme) {
     // Two lines of the hint, or one on a projector.
     const int twoLines = 2 * QFontMetrics(captionFont(theme)).lineSpacing() + 2;
     strip_->setFixedHeight(theme.sparse ? theme.space(7) : twoLines);
-    if (otherLayout) {
-        showUsualForm();
-        metricsShown_.setChecked(!theme.sparse);
-    }
+    if (otherLayout) metricsShown_.setChecked(!theme.sparse);
     showCards();
 }
 

@@ -30,6 +30,7 @@
 #include "ui/window/lab_page.h"
 #include "ui/window/last_recording.h"
 #include "ui/window/learn_menu.h"
+#include "ui/window/leftover_run.h"
 #include "ui/window/lesson_guide.h"
 #include "ui/window/menus.h"
 #include "ui/window/notice_overlay.h"
@@ -38,7 +39,6 @@
 #include "ui/window/recorded_runs.h"
 #include "ui/window/run_notices.h"
 #include "ui/window/runs_page.h"
-#include "ui/window/speed_button.h"
 #include "ui/window/status_figures.h"
 #include "ui/window/training_place.h"
 #include "ui/window/transport_keys.h"
@@ -94,6 +94,7 @@ void MainWindow::makeParts() {
                                            places_.recordings + QStringLiteral("/kept.rondocmp"));
     recordedRuns_ = new RecordedRuns(*this, controller_, kept_, room_.store(), session_, *messages_);
     recording_ = new LastRecording(controller_, store_, session_, this);
+    leftover_ = new LeftoverRun(controller_, *messages_, this);
     presets_ = new PresetGuide(*files_, document_, controller_, *starter_, *comparison_, this);
     const Comparison::Actions& compare = comparison_->actions();
     panels_ = new PanelTabs(panelTable(store_, focus_, kept_, classes_, room_, places_.engine.file,
@@ -177,14 +178,18 @@ void MainWindow::showNote() {
     hint.setNote((starter_->note() + ' ' + (classFirst ? hosted_->note() : QString())).trimmed());
 }
 
+void MainWindow::leaveLiveRun() {
+    if (controller_.busy() && controller_.source() == RunController::Source::Live)
+        leftover_->leave(QString::fromStdString(starter_->latest().name));
+}
+
 void MainWindow::onReplaced() {
     showPlace(Place::Lab);
     lessons_->close();    // these settings are not the lesson's
     controller_.clear();  // the results on screen belong to the old settings
-    if (starter_->mayBegin()) {
-        messages_->dismissAll();
-        topBar().speedButton()->setSpeed(0);
-    }
+    if (starter_->mayBegin()) messages_->dismissAll();
+    leaveLiveRun();
+    transport_->setNextSpeed(0);
     trainingPlace_->forgetSettings();
     kept_.startExperiment(document_.name());
     panels_->reset();
@@ -192,15 +197,15 @@ void MainWindow::onReplaced() {
 }
 
 void MainWindow::onExampleOpened(const Preset& preset) {
-    if (starter_->mayBegin()) topBar().speedButton()->setSpeed(preset.speed);
+    transport_->setNextSpeed(preset.speed);
     panels_->feature(preset.feature);
     panels_->show(preset.show);
     showNote();
-    if (!preset.field.isEmpty() && lab_->showsForm()) form_->goTo(preset.field);
+    if (!preset.field.isEmpty() && lab_->showsForm()) form_->pointOut(preset.field);
 }
 
 void MainWindow::restoreSession(bool recording) {
-    files_->restore(places_.resources + QStringLiteral("/runs/welcome.json"));
+    files_->restore();
     if (session_.has("geometry")) restoreGeometry(session_.bytes("geometry"));
     lab_->restore();
     comparisonFiles_->restore();
@@ -253,6 +258,7 @@ void MainWindow::setTheme(const Theme& chosen) {
     constexpr int kLettersHigh = 50;
     if (theme.sparse)
         while (captionFont(theme).pixelSize() * kLettersHigh < screen()->size().height()) ++theme.fontPixels;
+    const bool otherLayout = theme.sparse != theme_.sparse;
     theme_ = theme;
     setPalette(paletteOf(theme));
     setFont(bodyFont(theme));
@@ -270,6 +276,7 @@ void MainWindow::setTheme(const Theme& chosen) {
     transport_->setTheme(theme);
     recordedRuns_->setTheme(theme);
     lab_->setTheme(theme);
+    if (otherLayout && !frame_->hasSidePane()) lab_->showUsualForm();
     edit_->setTheme(theme);
     view_->setTheme(theme);
     inspector_->setTheme(theme);

@@ -28,6 +28,7 @@ class Inspector;
 class LabPage;
 class LastRecording;
 class LearnMenu;
+class LeftoverRun;
 class LessonGuide;
 class MessageBar;
 class MetricsCard;
@@ -59,7 +60,7 @@ class MainWindow final : public QMainWindow {
     explicit MainWindow(Places places, QWidget* parent = nullptr);
     ~MainWindow() override;
 
-    /// Restores the last session; a first launch gets the settings of the first example and no run. The last
+    /// Restores the last session; a first launch gets a new experiment and no run. The last
     /// recording is loaded in the background, unless `recording` is false because something will replace it.
     void restoreSession(bool recording = true);
     void openFile(const QString& file, bool play = false) { files_->open(file, play); }
@@ -112,6 +113,7 @@ class MainWindow final : public QMainWindow {
     void connectPanels();
     void onExampleOpened(const Preset& preset);
     void showNote();
+    void leaveLiveRun();
     void showStatus(const QString& text);
     void onStarting(bool forComparison);
     void onReplaced();
@@ -143,6 +145,7 @@ class MainWindow final : public QMainWindow {
     ComparisonFiles* comparisonFiles_ = nullptr;
     RecordedRuns* recordedRuns_ = nullptr;
     LastRecording* recording_ = nullptr;
+    LeftoverRun* leftover_ = nullptr;
     PresetGuide* presets_ = nullptr;
     PanelTabs* panels_ = nullptr;
     LessonGuide* lessons_ = nullptr;

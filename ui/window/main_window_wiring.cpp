@@ -22,6 +22,7 @@
 #include "ui/window/lab_page.h"
 #include "ui/window/last_recording.h"
 #include "ui/window/learn_menu.h"
+#include "ui/window/leftover_run.h"
 #include "ui/window/lesson_guide.h"
 #include "ui/window/main_window.h"
 #include "ui/window/menus.h"
@@ -57,6 +58,7 @@ void MainWindow::connectRuns() {
     connect(transport_, &Transport::stepWanted, this, [this] {
         if (!lessons_->holdsRun()) starter_->step();
     });
+    connect(leftover_, &LeftoverRun::changed, transport_, &Transport::setLeftoverRun);
     connect(starter_, &RunStarter::starting, this, &MainWindow::onStarting);
     connect(series_, &RunSeries::kept, this, [this](const QString& name) {
         panels_->get<ComparisonPanel>().showLatest();
@@ -110,8 +112,11 @@ void MainWindow::connectLessons() {
         panels_->reset();
         lab_->showForm(false);
     });
-    connect(lessons_, &LessonGuide::started, this,
-            [this](const QString& title) { kept_.startExperiment(title); });
+    connect(lessons_, &LessonGuide::started, this, [this](const QString& title) {
+        kept_.startExperiment(title);
+        leaveLiveRun();
+        transport_->setNextSpeed(0);
+    });
     connect(lessons_, &LessonGuide::pageEntered, this, [this] { showPlace(Place::Lab); });
     connect(lessons_, &LessonGuide::closed, this, showUsualForm);
     connect(lessons_, &LessonGuide::formWanted, lab_, &LabPage::showForm);

@@ -21,7 +21,10 @@ PresetGuide::PresetGuide(SettingsFiles& files, const SettingsDocument& document,
         comparison_.setSweep(hint_->sweep());
         refresh();
     });
-    connect(&document_, &SettingsDocument::changed, this, [this] { hint_->showFor(document_.loadedName()); });
+    connect(&document_, &SettingsDocument::changed, this, [this] {
+        hint_->showFor(document_.loadedName());
+        refresh();
+    });
     connect(&controller_, &RunController::stateChanged, this, &PresetGuide::refresh);
     refresh();
 }
@@ -41,14 +44,20 @@ void PresetGuide::show(const Preset& preset) {
     Q_EMIT opened(preset);
 }
 
+QString PresetGuide::nextStep() const {
+    if (controller_.source() == RunController::Source::Replay)
+        return tr("This is a recording. Press P to replay it, or Run to start a new run.");
+    if (controller_.source() == RunController::Source::Live)
+        return tr("Change a setting and run again to compare the two runs.");
+    return document_.validSpec().runOn == RunOn::Virtual
+               ? tr("Everything shown is a prediction until you press Run.")
+               : tr("Press Run to start the run with these settings.");
+}
+
 void PresetGuide::refresh() {
     const bool ran = controller_.source() == RunController::Source::Live;
     hint_->setForNextRun(controller_.watching() || (ran && !comparison_.isOfPreset(starter_.latest().name)));
-    const bool recording = controller_.source() == RunController::Source::Replay;
-    hint_->setFallback(
-        recording ? tr("This is a recording. Press P to replay it, or Run to start a new run.")
-        : ran     ? tr("Change a setting and run again to compare the two runs.")
-                  : tr("These are predictions. Change the settings, then press Run to measure them."));
+    hint_->setFallback(nextStep());
 }
 
 }  // namespace rondo::ui

@@ -33,6 +33,7 @@ class PresetGuide final : public QObject {
 
   private:
     void show(const Preset& preset);
+    QString nextStep() const;
     void refresh();
 
     SettingsFiles& files_;

@@ -118,7 +118,7 @@ void RecordedRuns::checkSpace() {
     toldSpace_ = true;
     const bool beyond = taken > limit() * kGigabyte;
     messages_.offer(words, beyond ? tr("Free up space…") : tr("Show runs"), [this, beyond] {
-        Q_EMIT listWanted();
+        show_->trigger();
         if (beyond) list().offerRoom();
     });
 }

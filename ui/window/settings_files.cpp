@@ -98,11 +98,11 @@ void SettingsFiles::keep() {
     session_.flush();
 }
 
-void SettingsFiles::restore(const QString& welcome) {
+void SettingsFiles::restore() {
     const auto last = session_.settings();
     if (!last || !document_.restore(last->text, last->file, last->dirty)) {
-        if (const auto spec = loadRunSpec(welcome.toStdString())) document_.replace(*spec, {});
-        return;
+        document_.startNew();
+        return document_.undoStack().clear();
     }
     if (last->file.isEmpty()) return;
     seen_[last->file] = last->seen;

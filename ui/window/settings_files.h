@@ -23,8 +23,8 @@ class SettingsFiles final : public QObject {
   public:
     SettingsFiles(QWidget& window, SettingsDocument& document, RunController& controller, Session& session,
                   MessageBar& messages);
-    /// Restores the settings of the last session, else loads those of `welcome`.
-    void restore(const QString& welcome);
+    /// Restores the settings of the last session, or starts a new experiment.
+    void restore();
     /// Settings, a recording or a comparison. Asks about unsaved settings before it loads others. `play`: a
     /// recording starts from its beginning instead of being shown whole.
     void open(const QString& file, bool play = false);

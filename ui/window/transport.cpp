@@ -53,6 +53,18 @@ void Transport::setTheme(const Theme& theme) {
     refresh();
 }
 
+void Transport::setLeftoverRun(const QString& name) {
+    leftoverRun_ = name;
+    refreshName();
+}
+
+void Transport::setNextSpeed(double factor) {
+    if (speedInUse_)
+        nextSpeed_ = factor;
+    else
+        bar_->speedButton()->setSpeed(factor);
+}
+
 void Transport::onStore(const RunStore::Changes& changes) {
     if (changes.reset || changes.state)
         refresh();
@@ -76,6 +88,7 @@ void Transport::refreshStatus() {
 
 /// The form's settings name the run, unless the run on screen is a class's or part of a series.
 void Transport::refreshName() {
+    if (!leftoverRun_.isEmpty()) return bar_->runName()->setName(leftoverRun_, false);
     const bool foreign = store_.hasRun() && (controller_.watching() || series_.underWay());
     bar_->runName()->setName(foreign ? QString::fromStdString(store_.spec().name) : document_.name(),
                              !foreign);
@@ -137,7 +150,8 @@ void Transport::onSpeedChosen(double factor) {
 
 void Transport::refreshSpeed() {
     const bool inUse = controller_.busy() || controller_.playing() || series_.underWay();
-    if (std::exchange(speedInUse_, inUse) && !inUse) bar_->speedButton()->setSpeed(0);
+    if (std::exchange(speedInUse_, inUse) && !inUse)
+        bar_->speedButton()->setSpeed(std::exchange(nextSpeed_, 0));
     if (controller_.watching())
         return bar_->speedButton()->setAvailable(false, tr("The host of the class sets the speed"));
     const bool replay = controller_.source() == RunController::Source::Replay;

@@ -22,6 +22,10 @@ class Transport final : public QObject {
     TopBar& bar() const { return *bar_; }
     const TopBar::Actions& actions() const { return actions_; }
     void setTheme(const Theme& theme);
+    /// Names a live run that no longer belongs to the settings in the form; empty if there is none.
+    void setLeftoverRun(const QString& name);
+    /// Sets the speed now or, during a live run, as soon as that has ended.
+    void setNextSpeed(double factor);
 
   Q_SIGNALS:
     void runWanted();  ///< a new run of the settings
@@ -48,7 +52,9 @@ class Transport final : public QObject {
     Theme theme_ = Theme::light();
     TopBar::Actions actions_;
     TopBar* bar_;
+    QString leftoverRun_;
     bool speedInUse_ = false;
+    double nextSpeed_ = 0;
     std::pair<QString, double> speedOfRecording_;  ///< its file, and the speed that the user chose for it
 };
 

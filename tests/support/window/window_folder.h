@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 
+#include "engine/settings/run_spec_json.h"
 #include "tests/places.h"
 #include "tests/support/samples/made_events.h"
 #include "ui/window/main_window.h"
@@ -20,7 +21,14 @@ class WindowFolder {
   public:
     /// `engine`: the training process, kEngine for the real one. By default there is none.
     explicit WindowFolder(QString engine = {}) : engine_(std::move(engine)) {}
+    /// A first launch gets the settings of welcome.json, which tests can rely on.
     std::unique_ptr<ui::MainWindow> open(bool recording = true) const {
+        const bool first = session().firstLaunch();
+        auto window = openAsInstalled(recording);
+        if (first) window->document().replace(*loadRunSpec(RONDO_ROOT "/resources/runs/welcome.json"), {});
+        return window;
+    }
+    std::unique_ptr<ui::MainWindow> openAsInstalled(bool recording = true) const {
         const QString own = path("resources");
         auto window = std::make_unique<ui::MainWindow>(
             ui::MainWindow::Places{.engine = {engine_.isEmpty() ? path("no-engine") : engine_},
