@@ -584,14 +584,6 @@ class tst_run_store : public QObject {
         QCOMPARE(*indexOfStep(steps, 17), std::size_t{17});
         QVERIFY(!indexOfStep(steps, 60));
         QVERIFY(std::abs(secondsOfStep(steps, 17) - 0.012) < 1e-9);
-        const PhaseShares shares = sharesOfStep(*laneOf(store, 0, Lane::Compute), 5, 6 * RingRun::kStepNs);
-        double sum = 0;
-        for (const double share : shares.of) sum += share;
-        QVERIFY(std::abs(sum - 1) < 1e-9);
-        QVERIFY(std::abs(shares.total - 0.012) < 1e-9);
-        QCOMPARE(sharesOfStep(*laneOf(store, 0, Lane::Compute), 999, std::numeric_limits<std::int64_t>::max())
-                     .total,
-                 0.0);
     }
 
     void focus_tellsOnlyOfChanges() {

@@ -311,11 +311,9 @@ void tst_screenshots::curves() {
     live.apply(running.start());
     for (int i = 0; i < 41; ++i) live.apply(running.step(i));
     sick.apply(RingRun{.nanAtStep = 41}.all());
-    shoot<CurvePlot>(store, "curve", {380, 190}, [](CurvePlot& plot) { plot.setGuess(0.9, 0.5); });
-    shoot<CurvePlot>(live, "curve_live", {700, 300}, [](CurvePlot& plot) {
-        plot.setAlong(CurvePlot::Along::Seconds);
-        plot.setGuess(0.9, 0.5);
-    });
+    shoot<CurvePlot>(store, "curve", {380, 190});
+    shoot<CurvePlot>(live, "curve_live", {700, 300},
+                     [](CurvePlot& plot) { plot.setAlong(CurvePlot::Along::Seconds); });
     shoot<CurvePlot>(sick, "curve_nan", {480, 240});
     shoot<CurvePlot>(store, "curve_log", {480, 240}, [](CurvePlot& plot) { plot.setLogarithmic(true); });
     shoot<CurvePlot>(none, "curve_empty", {380, 190});
