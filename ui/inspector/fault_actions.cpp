@@ -128,9 +128,11 @@ void FaultActions::onStore(const RunStore::Changes& changes) {
     if (!changes.has<FaultHappened>()) return;
     const auto& faults = context_.store.faults();
     // Only the latest one, and none if a recording is opened as a whole.
-    if (announced_ < faults.size() && context_.controller.busy())
-        Q_EMIT statusMessage(faultName(faults.back(), RankNames::of(context_.store)) + QStringLiteral(" – ") +
-                             whatFollows(context_.store.spec(), faults.back()));
+    if (announced_ < faults.size() && context_.controller.busy()) {
+        QString name = faultName(faults.back(), RankNames::of(context_.store));
+        name.replace(0, 1, name.left(1).toUpper());
+        Q_EMIT statusMessage(tr("%1. %2.").arg(name, whatFollows(context_.store.spec(), faults.back())));
+    }
     announced_ = faults.size();
 }
 

@@ -119,10 +119,9 @@ QString PartEditor::noteText() const {
     const RunSpec& spec = context_.document.validSpec();
     const bool ofWorker = part_->kind == Part::Kind::Worker;
     if (liveTarget(Quantity::Speed) && ofWorker)
-        return tr("Slowing down acts on this run; other values apply to the next. Kill cannot be undone.");
+        return tr("A lower speed applies to this run. Kill cannot be undone.");
     if (liveTarget(Quantity::Bandwidth))
-        return tr(
-            "A lower bandwidth acts on this run; other values apply to the next. A cut ends by itself.");
+        return tr("A lower bandwidth applies to this run, other changes to the next. A cut ends by itself.");
     if (const QString why = part_->whyFixed(spec); !why.isEmpty()) return why;
     QStringList sentences;
     if (const QString why = faults_.whyNothing(); !why.isEmpty()) sentences << why + '.';
@@ -150,7 +149,9 @@ void PartEditor::refresh() {
 void PartEditor::showSlider(Quantity quantity) {
     const RunSpec& spec = context_.document.validSpec();
     const bool ofWorker = part_->kind == Part::Kind::Worker, isLive = liveTarget(quantity).has_value();
-    const bool hasLinks = spec.workers + serversOf(spec) > 1 && !(ofWorker && popover_.theme().sparse);
+    // A compact popover leaves more of the picture visible. The worker's links have their own.
+    const bool compact = ofWorker && (popover_.theme().sparse || context_.isLive());
+    const bool hasLinks = spec.workers + serversOf(spec) > 1 && !compact;
     const bool hasDevices = part_->kind == Part::Kind::Clients && !spec.cluster.devices.empty();
     const QString why = isLive ? QString() : part_->whyFixed(spec);
     ValueSlider& slider = popover_.slider(quantity);
