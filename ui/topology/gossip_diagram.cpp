@@ -71,6 +71,7 @@ class GossipDiagram final : public Diagram {
             return {tr("Only some of the edges are drawn")};
         const bool drawable = scene_.editable && !isCrowded();
         const QString drag = tr("Drag between two workers to add an edge");
+        if (!projection() && scene_.hasRun() && !isCrowded()) return {};  // the key to the rings
         if (!projection())
             return {drawable ? drag : tr("Each worker averages its weights with those of its neighbours")};
         return {tr("Each worker has its own weights; the colours converge as the workers reach consensus"),
@@ -149,13 +150,17 @@ class GossipDiagram final : public Diagram {
     void paintEdges(QPainter& painter, LabelPlacer& labels) const {
         const bool dense = isCrowded() || std::ssize(layout().links) > 2 * std::ssize(layout().nodes) + 8;
         const bool heads = !dense && std::ranges::all_of(layout().links, [this](const DiagramLink& link) {
-            return !link.twoWay || distanceBetween(link.from, link.to) > 1.3 * scene_.unit();
+            return !link.twoWay || distanceBetween(link.from, link.to) > scene_.unit();
         });
         const std::optional<GossipEdge> bridge = graph_.bridge();
         for (const DiagramLink& link : layout().links) {
             ArrowStyle style = arrowStyleOf(scene_, link);
+            // A bridge would not stand out if all edges were marked for their bandwidth.
+            if (bridge && !scene_.bottleneck.rank && !scene_.faultOf(link.link) &&
+                scene_.isBottleneck(link.link))
+                style = arrowStyleFor(scene_.theme, std::nullopt);
             if (bridge && link.carries({bridge->a, bridge->b}) && !style.cut)
-                style = arrowStyleFor(scene_.theme, std::nullopt, true);
+                style = arrowStyleFor(scene_.theme, utilisationOf(scene_, link), true);
             style.dashed |= !link.twoWay;
             style.head = heads && link.twoWay;
             if (dense && style.colour != scene_.theme.fault) style.width = 1;

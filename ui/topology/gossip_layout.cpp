@@ -196,7 +196,7 @@ GossipLayout::Placed GossipLayout::fit(const QRectF& area, double maxRadius) con
         const double margin = placed.radius * (kind_ == GraphKind::Torus ? 2.2 : 1.3);
         placed.centres = scaledInto(shape, area.adjusted(margin, margin, -margin, -margin));
         const double fitting =
-            closestGap(placed.centres, torusColumns_) * (edges_.empty() && !showsAllEdges_ ? 0.42 : 0.34);
+            closestGap(placed.centres, torusColumns_) * (edges_.empty() && !showsAllEdges_ ? 0.42 : 0.31);
         // The nodes of a crowded circle merge into a band, which still shows their colours.
         placed.radius = std::clamp(fitting, inRows ? 0 : maxRadius / 4, maxRadius);
     }
