@@ -1,18 +1,13 @@
 // Lessons as a student goes through them: every button by mouse, real runs, up to the last page.
-#include <QCheckBox>
-#include <QComboBox>
-#include <QContextMenuEvent>
 #include <QDir>
 #include <QDoubleSpinBox>
 #include <QLabel>
 #include <QLineEdit>
 #include <QListWidget>
-#include <QMenu>
 #include <QPlainTextEdit>
 #include <QPushButton>
 #include <QRadioButton>
 #include <QTest>
-#include <QTimer>
 #include <QToolButton>
 
 #include "engine/lessons/lesson.h"
@@ -78,23 +73,8 @@ class TestLessonPlayed final : public QObject {
         click(window_->topBar().runButton());
         QTRY_VERIFY_WITH_TIMEOUT(!window_->store().steps().empty(), 60'000);
         auto* view = window_->findChild<TopologyView*>();
-        const QPoint place = view->pointOf(1).value();
-        QContextMenuEvent rightClick(QContextMenuEvent::Mouse, place, view->mapToGlobal(place));
-        QTimer::singleShot(0, this, [ask] {  // the menu has an event loop of its own
-            auto* menu = qobject_cast<QMenu*>(QApplication::activePopupWidget());
-            QVERIFY(menu);
-            // Qt 6.8 closes a menu on a click unless the mouse has moved over it several times.
-            for (int x = 1; x <= 10; ++x) {
-                QMouseEvent move(QEvent::MouseMove, QPoint(x, 1), menu->mapToGlobal(QPoint(x, 1)),
-                                 Qt::NoButton, {}, {});
-                QApplication::sendEvent(menu, &move);
-            }
-            for (QAction* entry : menu->actions())
-                if (ask.endsWith("choose " + entry->text()))
-                    QTest::mouseClick(menu, Qt::LeftButton, {}, menu->actionGeometry(entry).center());
-            menu->close();
-        });
-        QApplication::sendEvent(view, &rightClick);
+        QTest::mouseClick(view, Qt::LeftButton, {}, view->pointOf(1).value());
+        QVERIFY(test::clickOn(*view, ask.section("choose ", 1)));
     }
     void carryOut(const LessonTask& task) {
         if (task.kind == LessonTask::Kind::Run) {

@@ -146,6 +146,7 @@ class TestWindowFrame final : public QObject {
         window_->showPlace(Place::Course);
         QVERIFY(test::clickOn(*window_, "Stragglers and asynchronous SGD"));
         QVERIFY(window_->place() == Place::Lab && child<LessonPane>()->isVisible());
+        QVERIFY2(!child<MetricsCard>()->isVisible(), "predicted metrics would answer the lesson's questions");
         window_->showPlace(Place::Home);
         QVERIFY(!child<LessonPane>()->isVisible());
         QVERIFY(test::clickOn(*window_, "Gossip SGD"));

@@ -2,6 +2,7 @@
 #include <QAction>
 #include <QApplication>
 #include <QComboBox>
+#include <QDir>
 #include <QLineEdit>
 #include <QMenu>
 #include <QMenuBar>
@@ -22,12 +23,14 @@
 #include "tests/support/window/window_folder.h"
 #include "ui/charts/bandwidth_view.h"
 #include "ui/curves/curve_plot.h"
+#include "ui/draw/segmented_control.h"
 #include "ui/panels/message_bar.h"
 #include "ui/runs/run_list.h"
 #include "ui/setup/setup_form.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/topology/topology_view.h"
 #include "ui/window/speed_button.h"
+#include "ui/window/view_switch.h"
 
 namespace tst_window_keys {
 
@@ -84,12 +87,15 @@ class TestWindowKeys final : public QObject {
     }
 
     void letters_belongToTheListOfRunsWhileItIsSearched() {
+        QVERIFY(QDir().mkpath(folder_->path("recordings")));
+        folder_->write("recordings/listed.rondo", test::streamOf(test::madeRun(3)));
         QTest::keyClick(window_.get(), Qt::Key_R, Qt::ControlModifier);
         auto* list = window_->findChild<RunList*>();
         QVERIFY(list);
-        QVERIFY(list->isVisible());
+        QTRY_VERIFY(list->table().isVisible());
         for (QWidget* focus :
              {static_cast<QWidget*>(list->findChild<QLineEdit*>()), static_cast<QWidget*>(&list->table())}) {
+            list->findChild<QLineEdit*>()->clear();
             focus->setFocus();
             QTRY_COMPARE(QApplication::focusWidget(), focus);
             QTest::keyClicks(focus, "krnp");
@@ -177,11 +183,12 @@ class TestWindowKeys final : public QObject {
                 .value(where);
         if (!path.isEmpty()) window_->setup().reveal(path);
         if (where == "bandwidth") window_->panels().show({where});
-        QWidget* focus = !path.isEmpty()        ? window_->setup().editor(path.toStdString())->field()
-                         : where == "topology"  ? static_cast<QWidget*>(child<TopologyView>())
-                         : where == "timeline"  ? static_cast<QWidget*>(child<TimelineView>())
-                         : where == "bandwidth" ? static_cast<QWidget*>(child<BandwidthView>())
-                                                : curvesOption();
+        QWidget* focus = !path.isEmpty()       ? window_->setup().editor(path.toStdString())->field()
+                         : where == "topology" ? static_cast<QWidget*>(child<TopologyView>())
+                         : where == "timeline" ? static_cast<QWidget*>(child<TimelineView>())
+                         : where == "bandwidth"
+                             ? static_cast<QWidget*>(child<BandwidthView>())
+                             : &window_->findChild<ViewSwitch*>()->findChild<SegmentedControl*>()->option(1);
         if (where.startsWith("button"))
             QTest::mouseClick(focus, Qt::LeftButton);
         else
@@ -191,6 +198,15 @@ class TestWindowKeys final : public QObject {
         QVERIFY(window_->controller().busy());
         QCOMPARE(window_->document().text(), settings);
         QVERIFY(!QApplication::activePopupWidget());
+    }
+
+    void spaceOnHome_pressesTheFocusedButton() {
+        window_->showPlace(Place::Home);
+        auto* button = qobject_cast<QAbstractButton*>(QApplication::focusWidget());
+        QVERIFY(button);
+        QSignalSpy clicks(button, &QAbstractButton::clicked);
+        QTest::keyClick(button, Qt::Key_Space);
+        QCOMPARE(clicks.count(), 1);
     }
 
     void space_pressesAButtonReachedByTab() {

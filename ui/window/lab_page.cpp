@@ -135,15 +135,23 @@ std::vector<QWidget*> LabPage::tabStops() const {
 }
 
 void LabPage::setTheme(const Theme& theme) {
-    const bool otherLayout = theme.sparse != theme_.sparse;
     theme_ = theme;
     switch_->setTheme(theme);
     rightColumn_->setMinimumSize(theme.space(theme.sparse ? 64 : 80), 200);
     // Two lines of the hint, or one on a projector.
     const int twoLines = 2 * QFontMetrics(captionFont(theme)).lineSpacing() + 2;
     strip_->setFixedHeight(theme.sparse ? theme.space(7) : twoLines);
-    if (otherLayout) metricsShown_.setChecked(!theme.sparse);
     showCards();
+}
+
+void LabPage::showUsualCards() {
+    formShown_.setChecked(!theme_.sparse);
+    metricsShown_.setChecked(!theme_.sparse);
+}
+
+void LabPage::showFewerCards() {
+    formShown_.setChecked(false);
+    metricsShown_.setChecked(false);
 }
 
 void LabPage::fillMenu(QMenu& menu) {

@@ -38,8 +38,10 @@ class LabPage final : public QWidget {
 
     bool showsForm() const { return formShown_.isChecked(); }
     void showForm(bool on) { formShown_.setChecked(on); }
-    /// Shows the form unless the theme leaves it out.
-    void showUsualForm() { showForm(!theme_.sparse); }
+    /// Shows the form and the metrics unless the theme leaves them out.
+    void showUsualCards();
+    /// Makes room for a lesson or a question. The predicted metrics would also give its answers away.
+    void showFewerCards();
     /// Lets one card fill the Lab; without a place, shows all cards again. A double click on a tab, the
     /// topology or the curves does the same.
     void enlarge(std::optional<PanelPlace> place);

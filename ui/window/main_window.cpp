@@ -192,6 +192,10 @@ void MainWindow::onReplaced() {
     transport_->setNextSpeed(0);
     trainingPlace_->forgetSettings();
     kept_.startExperiment(document_.name());
+    resetPanels();
+}
+
+void MainWindow::resetPanels() {
     panels_->reset();
     if (document_.resolved().data().shape.isInPlane()) panels_->feature(QStringLiteral("data"));
 }
@@ -276,7 +280,7 @@ void MainWindow::setTheme(const Theme& chosen) {
     transport_->setTheme(theme);
     recordedRuns_->setTheme(theme);
     lab_->setTheme(theme);
-    if (otherLayout && !frame_->hasSidePane()) lab_->showUsualForm();
+    if (otherLayout && !frame_->hasSidePane()) lab_->showUsualCards();
     edit_->setTheme(theme);
     view_->setTheme(theme);
     inspector_->setTheme(theme);

@@ -113,6 +113,7 @@ class MainWindow final : public QMainWindow {
     void connectPanels();
     void onExampleOpened(const Preset& preset);
     void showNote();
+    void resetPanels();
     void leaveLiveRun();
     void showStatus(const QString& text);
     void onStarting(bool forComparison);

@@ -83,6 +83,7 @@ void MainWindow::connectFiles() {
     connect(files_, &SettingsFiles::takenFromRun, trainingPlace_, &TrainingPlace::forgetSettings);
     for (const auto replaced : {&SettingsFiles::takenFromRun, &SettingsFiles::replaced})
         connect(files_, replaced, form_, &SetupForm::showTop);
+    connect(files_, &SettingsFiles::takenFromRun, this, &MainWindow::resetPanels);
     connect(files_, &SettingsFiles::opening, recording_, &LastRecording::forget);
     connect(files_, &SettingsFiles::recordingChosen, this, [this] { showPlace(Place::Lab); });
     connect(files_, &SettingsFiles::comparisonChosen, comparisonFiles_, &ComparisonFiles::open);
@@ -103,14 +104,14 @@ void MainWindow::connectFiles() {
 }
 
 void MainWindow::connectLessons() {
-    const auto showUsualForm = [this] {
-        if (!frame_->hasSidePane()) lab_->showUsualForm();
+    const auto showUsualCards = [this] {
+        if (!frame_->hasSidePane()) lab_->showUsualCards();
     };
     connect(home_, &HomePlaces::lessonChosen, this, &MainWindow::openLesson);
     connect(home_, &HomePlaces::termChosen, learn_, &LearnMenu::showTerm);
     connect(lessons_, &LessonGuide::opened, this, [this] {
         panels_->reset();
-        lab_->showForm(false);
+        lab_->showFewerCards();
     });
     connect(lessons_, &LessonGuide::started, this, [this](const QString& title) {
         kept_.startExperiment(title);
@@ -118,13 +119,13 @@ void MainWindow::connectLessons() {
         transport_->setNextSpeed(0);
     });
     connect(lessons_, &LessonGuide::pageEntered, this, [this] { showPlace(Place::Lab); });
-    connect(lessons_, &LessonGuide::closed, this, showUsualForm);
+    connect(lessons_, &LessonGuide::closed, this, showUsualCards);
     connect(lessons_, &LessonGuide::formWanted, lab_, &LabPage::showForm);
     connect(questions_, &ClassQuestions::asked, this, [this] {
         if (!showsRun(place())) showPlace(Place::Lab);
-        lab_->showForm(false);
+        lab_->showFewerCards();
     });
-    connect(questions_, &ClassQuestions::paneHidden, this, showUsualForm);
+    connect(questions_, &ClassQuestions::paneHidden, this, showUsualCards);
 }
 
 void MainWindow::connectClass() {

@@ -54,7 +54,8 @@ bool TransportKeys::eventFilter(QObject* watched, QEvent* event) {
 }
 
 bool TransportKeys::needsSpace(const QWidget* widget) const {
-    if (qobject_cast<const QAbstractButton*>(widget)) return reachedByKeys_ && widget != &runButton_;
+    if (qobject_cast<const QAbstractButton*>(widget))
+        return (reachedByKeys_ || !runButton_.isVisible()) && widget != &runButton_;
     return qobject_cast<const QLineEdit*>(widget) || qobject_cast<const QPlainTextEdit*>(widget) ||
            qobject_cast<const QMenuBar*>(widget) || qobject_cast<const QAbstractItemView*>(widget);
 }
