@@ -124,6 +124,23 @@ std::string timeText(const Report& report, const Prediction& prediction) {
     return text;
 }
 
+/// The mean over the workers, or over simulated clients.
+std::string timeSplitRow(const Report& report) {
+    const std::ptrdiff_t ranks = std::ssize(report.timeSplit) - traitsOf(report.spec).servers;
+    TimeSplit sum;
+    for (std::ptrdiff_t rank = 0; rank < ranks; ++rank) {
+        const TimeSplit& split = report.timeSplit[static_cast<std::size_t>(rank)];
+        sum.compute += split.compute;
+        sum.transfer += split.transfer;
+        sum.waiting += split.waiting;
+    }
+    const double total = sum.compute + sum.transfer + sum.waiting;
+    if (!(total > 0)) return {};
+    return row("time split",
+               formatText("%.0f%% compute, %.0f%% transfer, %.0f%% waiting", 100 * sum.compute / total,
+                          100 * sum.transfer / total, 100 * sum.waiting / total));
+}
+
 std::string compressionRows(const CompressionReport& compression, Metric predictedRatio) {
     if (!compression.ratio()) return row("compression", "no gradients were sent");
     return row("compression ratio",
@@ -207,7 +224,7 @@ std::string reportText(const Report& report) {
     text +=
         row("payload sent", printed("%.3f MB in ", static_cast<double>(report.traffic.payloadBytes) / 1e6) +
                                 countedInGroups(report.traffic.messages, "message"));
-    if (report.steps > 0) text += row("bottleneck", report.bottleneck.text);
+    if (report.steps > 0) text += timeSplitRow(report) + row("bottleneck", report.bottleneck.text);
     if (const auto& stages = report.stages) {
         text += pipelineRows(*stages, resolveRun(report.spec),
                              predicted.parts ? predicted.parts->bubbleFraction : std::nullopt);

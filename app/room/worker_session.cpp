@@ -100,8 +100,8 @@ class WorkerSession::Session {
           listener_(
               net::PeerListener::Options{.address = peerAddress(options.url), .secure = options.url.secure}),
           rank_({.tell =
-                     [this](std::uint32_t generation, const RankReport& report) {
-                         member_->send(rankFrame(report, generation));
+                     [this](std::uint32_t generation, RankReport report) {
+                         sendReport(report, generation);
                          if (!isEnd(report) || !training_.exchange(false)) return;
                          const auto* failed = std::get_if<RankFailed>(&report);
                          showWaiting(failed ? failed->why : whyEnded());
@@ -163,6 +163,16 @@ class WorkerSession::Session {
     void leave() { member_->leave("left"); }
 
   private:
+    /// Leaves out the figures that an older host would refuse.
+    void sendReport(RankReport& report, std::uint32_t generation) {
+        std::visit(
+            [&](auto& message) {
+                if constexpr (requires { message.figures; })
+                    if (!hostReadsTransferTime_) message.figures.transferSeconds.reset();
+            },
+            report);
+        member_->send(rankFrame(report, generation));
+    }
     std::string whyEnded() {
         const std::lock_guard lock(mutex_);
         return whyEnded_;
@@ -201,6 +211,7 @@ class WorkerSession::Session {
         showName(name);
     }
     void joined(const net::Welcome& welcome) {
+        hostReadsTransferTime_ = Announcement(welcome.software).has(kTimeSplitCapability);
         {
             const std::lock_guard lock(mutex_);
             identity_.name = welcome.name;
@@ -273,7 +284,8 @@ class WorkerSession::Session {
         const auto* end = std::get_if<EndWorld>(&command);
         if (!end || end->generation != interrupted->generation) return false;
         // Always with the weights: the host may take this for the answer to a later request that needs them.
-        member_->send(rankFrame(RankReport(*interrupted), end->generation));
+        RankReport report(*interrupted);
+        sendReport(report, end->generation);
         return true;
     }
     /// Generated here as the settings say, or, if the data are files of the host, its samples.
@@ -308,6 +320,7 @@ class WorkerSession::Session {
     std::condition_variable changed_;
     bool joined_ = false;
     std::atomic<bool> training_ = false;
+    std::atomic<bool> hostReadsTransferTime_ = false;
     std::optional<net::MemberEnd> end_;
     std::string dataSha256_;           ///< of the last world
     std::string whyEnded_, whyShown_;  ///< the last world: the host's reason; the reason that was shown

@@ -43,11 +43,13 @@ class StagePasses {
     /// Finishes the sends of earlier steps. Those of this step may still be waiting for peers; if steps
     /// overlap, the next step's first sends are among them.
     void endStep(Step step) {
-        for (std::size_t i = 0; i < sends_.size();)
-            if (sends_[i].step < step)
-                finish(i);
-            else
-                ++i;
+        worker_.finishSends([&](Communicator&) {
+            for (std::size_t i = 0; i < sends_.size();)
+                if (sends_[i].step < step)
+                    finish(i);
+                else
+                    ++i;
+        });
     }
     void end() {
         while (!sends_.empty()) finish(0);

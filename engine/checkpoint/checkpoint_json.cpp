@@ -154,6 +154,7 @@ struct CheckpointFormat : PlainJson {
         io("staleness", staleness);
         io("clock_spread", clockSpread);
         io("clients", clients);
+        newer(io, "transfer_seconds", transferSeconds);
         newer(io, "judged", judged);
         newer(io, "epsilon", epsilon);
     }

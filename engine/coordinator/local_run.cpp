@@ -235,7 +235,11 @@ void LocalRun::finish() {
         result_.weights = collectParts(localRanks_, result_.model.parameters());
     else
         collectWeights(localRanks_);
-    if (monitor_->meansOverWorkers()) distance = collectMean(localRanks_);
+    if (monitor_->meansOverWorkers()) {
+        for (const auto& worker : localRanks_.workers)
+            monitor_->project(worker->rank(), worker->ownWeights(), report.steps);
+        distance = collectMean(localRanks_);
+    }
     TorchWorker& first = *localRanks_.workers[0];
     if (report.steps > 0) monitor_->finish(first, report.steps, distance, result_.weights);
     if (cutsModel(spec_)) return;

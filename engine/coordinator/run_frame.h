@@ -10,12 +10,12 @@
 
 #include "engine/algorithms/theory/predict.h"
 #include "engine/checkpoint/checkpoint_files.h"
+#include "engine/comm/lane_recorder.h"
 #include "engine/coordinator/training_run.h"
 #include "engine/core/functions.h"
 #include "engine/core/scope_exit.h"
 #include "engine/data/batch_plan.h"
 #include "engine/data/client_split.h"
-#include "engine/report/lane_recorder.h"
 
 namespace rondo {
 

@@ -4,6 +4,7 @@
 #include "engine/core/plain_number.h"
 #include "engine/core/text.h"
 #include "engine/ranks/shared_run.h"
+#include "engine/report/time_split.h"
 
 namespace rondo {
 
@@ -13,6 +14,7 @@ void TrainingFrame::beginTraining(Runtime& clock) {
     monitor_.emplace(spec_, *data_, clock, control_, sink_, sequence_, result_.model);
     showModel();
     monitor_->copyTo(options_.live);
+    if (!resumed_) monitor_->projectEqualWeights();
     BubbleMeter::Sum before;
     if (resumed_) {
         monitor_->goOn(resumed_->progress.history);
@@ -36,6 +38,8 @@ void TrainingFrame::measure(std::vector<WorldFigures> finished, FiguresOfRanks l
     if (report.steps > 0 || ranksAreProcesses(spec_)) report.seconds = secondsOfSteps(figures);
     if (report.seconds > 0) report.samplesPerSecond = static_cast<double>(samples) / report.seconds;
     measureInto(report, figures, worlds.workers());
+    if (traits_.hasClients() && spec_.runOn == RunOn::Virtual)
+        report.timeSplit = splitClientTime(report, result_.model, split_.amounts());
     if (report.stages) report.stages->bubbleFraction = bubbles_->fraction();
 }
 

@@ -54,6 +54,7 @@ TrainingMonitor::TrainingMonitor(const RunSpec& spec, const Dataset& data, Runti
 void TrainingMonitor::beginWorld(int workers, StepTotals& totals) {
     times_.emplace(spec_);
     consensusMeter_.emplace(workers);
+    projector_.emplace(workers);
     totals_ = &totals;
 }
 
@@ -79,8 +80,12 @@ bool TrainingMonitor::watch(MonitoredWorker& worker, Step step) {
 }
 
 void TrainingMonitor::afterStep(MonitoredWorker& worker, Step step) {
-    if (!watch(worker, step)) return;
+    const bool evaluates = watch(worker, step);
     const std::int64_t done = stepsDone(step);
+    if (meansOverWorkers() &&
+        (times_->meetsAfter(done) || (sink_.wantsSamples() && WeightProjector::isDue(done))))
+        project(worker.rank(), worker.ownWeights(), done);
+    if (!evaluates) return;
     const auto evaluateOwn = [&] { evaluateWith(worker.model(), worker, done, {}); };
     if (!times_->meetsAfter(done))
         evaluateOwn();
@@ -92,8 +97,22 @@ void TrainingMonitor::afterStep(MonitoredWorker& worker, Step step) {
 
 void TrainingMonitor::evaluate(std::span<MonitoredWorker* const> all, std::int64_t stepsDone) {
     if (!meansOverWorkers() && !putsTogether()) return evaluateWith(all[0]->model(), *all[0], stepsDone, {});
-    for (MonitoredWorker* worker : all)
+    for (MonitoredWorker* worker : all) {
+        project(worker->rank(), worker->ownWeights(), stepsDone);
         if (gather(*worker, stepsDone)) evaluateGathered(*all[0], stepsDone);
+    }
+}
+
+void TrainingMonitor::project(Rank worker, std::span<const float> weights, std::int64_t stepsDone) {
+    if (!meansOverWorkers()) return;
+    if (auto positions = projector_->add(stepsDone, worker, weights))
+        sink_.publish(WeightsProjected{stamp(), static_cast<std::int32_t>(stepsDone), *std::move(positions)});
+}
+
+void TrainingMonitor::projectEqualWeights() {
+    if (meansOverWorkers())
+        sink_.publish(
+            WeightsProjected{stamp(), 0, std::vector<float>(static_cast<std::size_t>(spec_.workers))});
 }
 
 bool TrainingMonitor::gather(MonitoredWorker& worker, std::int64_t stepsDone) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "engine/checkpoint/checkpoint.h"
+#include "engine/comm/lane_recorder.h"
 #include "engine/comm/runtime.h"
 #include "engine/control/run_control.h"
 #include "engine/coordinator/divergence.h"
@@ -20,10 +21,10 @@
 #include "engine/inference/live_model.h"
 #include "engine/privacy/privacy_accountant.h"
 #include "engine/ranks/step_reporter.h"
-#include "engine/report/lane_recorder.h"
 #include "engine/report/report.h"
 #include "engine/report/step_meters.h"
 #include "engine/report/step_totals.h"
+#include "engine/report/weight_projector.h"
 
 namespace rondo {
 
@@ -84,6 +85,11 @@ class TrainingMonitor {
     void finish(MonitoredWorker& worker, std::int64_t steps, std::optional<double> distance,
                 std::span<const float> whole);
 
+    /// Adds a worker's own weights, and publishes WeightsProjected with the last worker's. Does nothing
+    /// unless meansOverWorkers(). Thread: any rank's.
+    void project(Rank worker, std::span<const float> weights, std::int64_t stepsDone);
+    /// The same for the start of a new run, where all workers have the same weights.
+    void projectEqualWeights();
     /// Steps done at the last evaluation.
     std::int64_t evaluatedAt() const { return evaluatedAt_; }
 
@@ -137,6 +143,7 @@ class TrainingMonitor {
     LiveModel* live_ = nullptr;
     // Where no worker has the weights of the run: the mean of all, or the parts put together.
     std::optional<ConsensusMeter> consensusMeter_;
+    std::optional<WeightProjector> projector_;
     WeightsAssembler wholeWeights_;
     struct Gathered {
         std::vector<float> weights;

@@ -324,11 +324,13 @@ World::Weights World::takeWeights() {
                 weights.whole.insert(weights.whole.end(), member.weights.begin(), member.weights.end());
     } else if (run_.monitor.meansOverWorkers()) {
         ConsensusMeter meter(static_cast<int>(remote_.size()));
-        for (std::size_t r = 0; r < remote_.size(); ++r)
+        for (std::size_t r = 0; r < remote_.size(); ++r) {
+            run_.monitor.project(remote_[r]->rank(), members_[r].weights, totals().stepsCompleted());
             if (auto consensus = meter.add(0, members_[r].weights)) {
                 weights.whole = std::move(consensus->mean);
                 weights.distance = consensus->distance;
             }
+        }
     } else {
         weights.whole = std::move(members_.front().weights);
     }

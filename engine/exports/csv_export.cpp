@@ -7,6 +7,7 @@
 
 #include "engine/exports/curve.h"
 #include "engine/exports/run_export.h"
+#include "engine/exports/span_name.h"
 #include "engine/report/report.h"
 
 namespace rondo {
@@ -99,8 +100,8 @@ class CsvSpans final : public RunExport {
     void take(const Event& event) override {
         const auto* span = std::get_if<Span>(&event);
         if (!span) return;
-        const bool whole = span->phase == Phase::BackwardInput && span->fused;
-        lines_ << span->stamp.rank.value << nameOf(span->lane) << (whole ? "backward" : nameOf(span->phase));
+        lines_ << span->stamp.rank.value << nameOf(span->lane)
+               << exportedName(span->phase, span->fused, span->transferOnly);
         lines_.index(span->step, 1).index(span->microBatch).index(span->bucket).index(span->chunk);
         lines_.index(span->peer.value) << span->begin << span->stamp.at;
         lines_.end();

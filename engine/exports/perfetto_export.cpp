@@ -12,6 +12,7 @@
 #include "engine/core/svg.h"
 #include "engine/events/pass_messages.h"
 #include "engine/exports/run_export.h"
+#include "engine/exports/span_name.h"
 
 namespace rondo {
 
@@ -79,15 +80,11 @@ std::uint64_t trackOf(Rank rank, RankTrack which) {
            static_cast<std::uint64_t>(which);
 }
 
-std::string_view sliceName(Phase phase, bool fused) {
-    return phase == Phase::BackwardInput && fused ? "backward" : nameOf(phase);
-}
-
 struct Slice {
     std::int64_t begin = 0, end = 0;
     std::int32_t step = kNone, microBatch = kNone, bucket = kNone, chunk = kNone, peer = kNone;
     Phase phase = Phase::Forward;
-    bool fused = false;
+    bool fused = false, transferOnly = false;
     /// Sorts a lane so that a slice comes after the one that it lies in, and after an empty one beside it.
     auto key() const { return std::tuple(begin, end > begin, -end); }
 };
@@ -154,7 +151,7 @@ class PerfettoExport final : public RunExport {
         const auto which = span.lane == Lane::Compute ? RankTrack::Compute : RankTrack::Communication;
         lanes_[trackOf(span.stamp.rank, which)].slices.push_back(
             {span.begin.count(), std::max(span.begin, span.stamp.at).count(), span.step, span.microBatch,
-             span.bucket, span.chunk, span.peer.value, span.phase, span.fused});
+             span.bucket, span.chunk, span.peer.value, span.phase, span.fused, span.transferOnly});
     }
 
     void keep(const Message& message) {
@@ -230,7 +227,8 @@ class PerfettoExport final : public RunExport {
             const Slice& slice = lane.slices[i];
             while (!open.empty() && (open.back() <= slice.begin || open.back() < slice.end))
                 close(std::min(open.back(), slice.begin));
-            const std::uint64_t name = numberOf(sliceName(slice.phase, slice.fused), slice.microBatch);
+            const std::uint64_t name =
+                numberOf(exportedName(slice.phase, slice.fused, slice.transferOnly), slice.microBatch);
             event(Nanoseconds{slice.begin}, kSliceBegins, track, name, [&](auto& begin) {
                 noteIndices(begin, slice);
                 if (slice.peer != kNone) note(begin, Note::Peer, slice.peer);

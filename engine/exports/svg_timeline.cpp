@@ -27,6 +27,7 @@ struct PhaseLook {
     const char* name;
     enum class Mark { None, Bar, Lines } mark = Mark::None;
 };
+/// `fused`: the span covers two things, both backward passes or both transfer and waiting.
 PhaseLook lookOf(Phase phase, bool fused) {
     using Mark = PhaseLook::Mark;
     switch (phase) {
@@ -43,7 +44,7 @@ PhaseLook lookOf(Phase phase, bool fused) {
         case Phase::BackwardWeight:
             return {"#56B4E9", "#111111", "W", "Backward (weights)"};
         case Phase::Synchronise:
-            return {"#1A1A1A", "#FFFFFF", "S", "Synchronise"};
+            return {"#6232B0", "#FFFFFF", "T", fused ? "Transfer and waiting" : "Transfer"};
         case Phase::Update:
             return {"#56B4E9", "#111111", "U", "Update", Mark::Bar};
         case Phase::Recompute:
@@ -51,7 +52,7 @@ PhaseLook lookOf(Phase phase, bool fused) {
         case Phase::Evaluate:
             return {"#CC79A7", "#111111", "E", "Evaluate"};
         case Phase::Wait:
-            return {"#ECECEC", "#9A9A9A", "", "Wait", Mark::Lines};
+            return {"#ECECEC", "#9A9A9A", "", "Waiting", Mark::Lines};
     }
     return {"#FFFFFF", "#111111", "?", ""};
 }
@@ -91,7 +92,8 @@ class LaneBoxes {
     void add(const Span& span) {
         const double from = std::max(window_.xOf(beginOf(span)), drawnTo_), to = window_.xOf(endOf(span));
         if (to <= from) return;
-        const DrawnPhase phase{span.phase, span.fused || span.phase != Phase::BackwardInput};
+        const DrawnPhase phase{span.phase,
+                               span.phase == Phase::BackwardInput ? span.fused : !span.transferOnly};
         if (to - from < kNarrow) {
             if (!narrow_.empty() && from - narrowEnd_ >= kNarrow) mixNarrow();
             if (narrow_.empty()) narrowBegin_ = from;

@@ -45,6 +45,7 @@ struct ReportCheck {
     void figures(const RankFigures& f) {
         must(within(f.firstStepBegan) && within(f.lastStepEnded), "a time outside the run");
         for (const double seconds : f.phaseSeconds) must(isAmount(seconds), "an invalid phase duration");
+        must(isAmount(f.transferSeconds.value_or(0)), "an invalid transfer duration");
         std::int64_t sent = 0;
         for (const auto& [to, traffic] : f.sentTo) {
             must(within(to.value, 0, bounds.ranks - 1), "traffic to a rank that does not exist");

@@ -128,11 +128,16 @@ void newerFields(Io& io, In<Io, RankFigures>& f) {
     if constexpr (Io::reads) {
         if (io.wrong || io.rest().empty()) return;
     } else {
-        if (f.judged.empty() && !f.epsilon && f.clients.empty()) return;
+        if (f.judged.empty() && !f.epsilon && f.clients.empty() && !f.transferSeconds) return;
     }
     list(io, f.judged, 2, kMostCounts, [&](auto& updates) { all(io, updates.all, updates.leftOut); });
     optional(io, f.epsilon, [&](auto& spent) { io.value(spent); });
     for (auto& client : f.clients) io.value(client.messagesDown);
+    // Version 0.2.0 ends here, and so does a message to a host that has not announced "time_split".
+    if constexpr (Io::reads) {
+        if (!io.wrong && !io.rest().empty()) f.transferSeconds.emplace();
+    }
+    if (f.transferSeconds) io.value(*f.transferSeconds);
 }
 template <class Io>
 void fields(Io& io, In<Io, RankState>& s) {

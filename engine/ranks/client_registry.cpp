@@ -50,13 +50,8 @@ ClientRegistry::ClientRegistry(const SharedRun& shared, EventSequence& sequence,
       change_(std::move(change)),
       figures_(static_cast<std::size_t>(data_.split.clients())),
       judged_(rejectsUpdates(shared.spec.defence) ? figures_.size() : 0),
-      eventCounts_(figures_.size()) {
-    const ModelPlan& model = shared.model;
-    double backward = 0;
-    for (const LayerPlan& layer : model.layers)
-        backward += layer.backwardInputFlops() + layer.backwardWeightFlops();
-    forwardShare_ = model.forwardFlops() / (model.forwardFlops() + backward);
-}
+      activity_(shared.spec, shared.model),
+      eventCounts_(figures_.size()) {}
 
 std::vector<float>& ClientRegistry::remembered(const std::string& name, float first) {
     std::vector<float>& floats = remembered_[name];
@@ -115,53 +110,12 @@ void ClientRegistry::notice(Notice::Kind kind, std::string text) {
 }
 
 void ClientRegistry::publishActivity(const ClientReturned& returned) {
-    const Rank client{returned.client}, server{static_cast<std::int32_t>(figures_.size())};
-    std::vector<Event> events;
-    const auto stamp = [&](Nanoseconds at) {
-        return Stamp{sequence_.run, client, eventCounts_[client.index()]++, at};
-    };
-    const auto span = [&](Phase phase, Nanoseconds begin, Nanoseconds end) {
-        if (begin >= end) return;
-        Span done;
-        done.stamp = stamp(end);
-        done.phase = phase;
-        done.fused = phase == Phase::BackwardInput;
-        done.step = returned.round;
-        done.begin = begin;
-        events.emplace_back(done);
-    };
-    const auto message = [&](Rank from, Rank to, std::int64_t bytes, Nanoseconds begin, Nanoseconds end) {
-        Message sent;
-        sent.stamp = to == client ? stamp(end) : sequence_.stamp(end);
-        sent.stamp.rank = to;
-        sent.from = from;
-        sent.to = to;
-        sent.payloadBytes = sent.wireBytes = bytes;
-        sent.step = returned.round;
-        sent.begin = begin;
-        events.emplace_back(sent);
-    };
-    const auto messages = [&](Rank from, Rank to, std::int64_t bytes, Nanoseconds begin, Nanoseconds end) {
-        if (messagesEachWay(shared_.spec) == 1) return message(from, to, bytes, begin, end);
-        // The control variate is a second message, sent right after the model.
-        const auto control = static_cast<std::int64_t>(parameters_ * sizeof(float));
-        const double share = static_cast<double>(bytes - control) / static_cast<double>(bytes);
-        const Nanoseconds between{std::llround(share * static_cast<double>((end - begin).count()))};
-        message(from, to, bytes - control, begin, begin + between);
-        message(from, to, control, begin + between, end);
-    };
-    const double training = static_cast<double>((returned.trained - returned.received).count());
-    const Nanoseconds turned =
-        returned.received + Nanoseconds{static_cast<std::int64_t>(forwardShare_ * training)};
-    messages(server, client, returned.bytesDown, returned.begin, returned.received);
-    span(Phase::Synchronise, returned.begin, returned.received);
-    span(Phase::Forward, returned.received, turned);
-    span(Phase::BackwardInput, turned, returned.trained);
-    // A client that vanished has sent at most what masks need before it trains.
-    if (returned.outcome != ClientReturned::Outcome::Late &&
-        returned.outcome != ClientReturned::Outcome::Dropped) {
-        messages(client, server, returned.bytesUp, returned.trained, returned.stamp.at);
-        span(Phase::Synchronise, returned.trained, returned.stamp.at);
+    std::vector<Event> events = activity_.eventsOf(returned, nanosecondsOf(now()));
+    for (Event& event : events) {
+        Stamp& stamp = stampOf(event);
+        stamp.run = sequence_.run;
+        stamp.sequence = stamp.rank.value == returned.client ? eventCounts_[stamp.rank.index()]++
+                                                             : sequence_.stamp(stamp.at).sequence;
     }
     shared_.sink.publish(events);
 }

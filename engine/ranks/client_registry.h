@@ -6,13 +6,14 @@
 #include <string>
 #include <vector>
 
+#include "engine/algorithms/federated/client_activity.h"
 #include "engine/algorithms/ports/clients.h"
+#include "engine/comm/lane_recorder.h"
 #include "engine/core/rank_state.h"
 #include "engine/data/client_split.h"
 #include "engine/events/event.h"
 #include "engine/model/model_plan.h"
 #include "engine/ranks/torch_clients.h"
-#include "engine/report/lane_recorder.h"
 #include "engine/report/rank_figures.h"
 
 namespace rondo {
@@ -51,8 +52,6 @@ class ClientRegistry final : public ClientRoster {
     void restore(const RankState& from);
 
   private:
-    /// Publishes messages and spans of one task of a client: one span for all its forward passes, then one
-    /// for all backward passes.
     void publishActivity(const ClientReturned& returned);
     const SharedRun& shared_;
     ClientData& data_;
@@ -62,7 +61,7 @@ class ClientRegistry final : public ClientRoster {
     std::map<std::string, std::vector<float>> remembered_;
     std::vector<ClientFigures> figures_;
     std::vector<JudgedUpdates> judged_;
-    double forwardShare_;                     ///< of the training time
+    const ClientActivity activity_;
     std::vector<std::uint64_t> eventCounts_;  ///< by client
     std::int64_t secureRounds_ = 0;
 };

@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "engine/algorithms/ports/clients.h"
+#include "engine/comm/lane_recorder.h"
 #include "engine/comm/local/local_runtime.h"
 #include "engine/compress/compressor.h"
 #include "engine/data/client_split.h"
 #include "engine/data/dataset.h"
-#include "engine/report/lane_recorder.h"
 #include "engine/tensors/optimizer.h"
 #include "engine/tensors/replica.h"
 

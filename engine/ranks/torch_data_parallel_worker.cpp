@@ -112,8 +112,8 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
         shared_.runtime.sideLane(rank_).post([this, bucket, step = step_, exchange = std::move(exchange)] {
             LaneRecorder& lane = exchangeLane();
             lane.at(step.value, bucket.value);
-            lane.span(Phase::Synchronise,
-                      [&] { exchange(shared_.runtime.communicator(rank_, Lane::Communication)); });
+            lane.exchange(shared_.runtime.communicator(rank_, Lane::Communication), Phase::Synchronise,
+                          exchange);
             lane.at(step.value);
             if (&lane == &communication_) lane.flush();
         });
@@ -123,7 +123,7 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
         const Picoseconds begin = shared_.runtime.now();
         shared_.runtime.sideLane(rank_).finish();
         const Picoseconds end = shared_.runtime.now();
-        if (end > begin && shared_.runtime.sideLaneOverlaps()) compute_.record(Phase::Wait, begin, end);
+        if (shared_.runtime.sideLaneOverlaps()) compute_.recordBlockedBy(communication_, begin, end);
     }
 
     RankState state(bool floats) const override {

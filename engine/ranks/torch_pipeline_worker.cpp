@@ -22,10 +22,11 @@ class TorchPipelineWorker final : public TorchWorker, public PipelineWorker {
         compute_.at(op.step.value);
         compute_.onMicroBatch(op.op.microBatch, algorithm_.plan().chunks() > 1 ? op.op.chunk : kNone);
         compute_.awaits(peer);
-        const Picoseconds begin = shared_.runtime.now();
-        receive(network());
-        recordWait(begin, shared_.runtime.now());
+        compute_.exchange(network(), Phase::Wait, receive);
         compute_.awaits(Rank{kNone});
+    }
+    void finishSends(FunctionRef<void(Communicator&)> finish) override {
+        compute_.exchange(network(), std::nullopt, finish);
     }
     void endStep() override {
         const Step oldest{static_cast<std::int32_t>(stepsDone_)};

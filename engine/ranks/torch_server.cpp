@@ -8,6 +8,7 @@
 #include "engine/checkpoint/rank_states.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/compress/tally.h"
+#include "engine/report/time_split.h"
 
 namespace rondo {
 
@@ -85,23 +86,21 @@ std::unique_lock<std::mutex> TorchServer::guard() const {
 }
 
 void TorchServer::await(FunctionRef<void(Communicator&)> receive) {
-    const Picoseconds begin = shared_.runtime.now();
+    lane_.beginExchange(communicator());
     if (waitStarts_.empty()) {
         const auto guarded = guard();
         noteWaitStart();
     }
     receive(communicator());
     const auto guarded = guard();
-    const Picoseconds end = shared_.runtime.now();
-    lane_.record(Phase::Wait, begin, end);
-    waited_ += std::max(end - begin, Picoseconds{0});
+    waited_ += lane_.endExchange(Phase::Wait);
 }
 
 void TorchServer::answer(FunctionRef<void(Communicator&)> send) {
     std::vector<std::pair<SendState, std::pair<RankState, RankFigures>>> due;
     {
         const auto guarded = guard();
-        lane_.span(Phase::Synchronise, [&] { send(communicator()); });
+        lane_.exchange(communicator(), Phase::Synchronise, send);
         lane_.flush();
         noteWaitStart();
         std::erase_if(wanted_, [&](auto& wanted) {
@@ -137,7 +136,7 @@ void TorchServer::noteWaitStart() {
         least = std::min(least, answers.count);
     }
     answered_ = least;
-    waitStarts_[most] = {shared_.runtime.now(), waited_,
+    waitStarts_[most] = {shared_.runtime.now(), waited_, lane_.transferSeconds(),
                          virtualTime_ ? virtualTime_->card(rank_) : CardTimes{}};
     // States are wanted of recent borders only.
     constexpr std::size_t kMost = 1024;
@@ -228,6 +227,7 @@ double TorchServer::heldOutLoss(std::span<const float> weights) {
 
 RankFigures TorchServer::figures() const {
     RankFigures figures = before_;
+    figures.transferSeconds = transferSecondsOf(before_) + lane_.transferSeconds();
     for (std::size_t p = 0; p < kPhases; ++p) figures.phaseSeconds[p] += lane_.seconds()[p];
     for (const Lane lane : {Lane::Compute, Lane::Communication})
         for (const auto& [to, traffic] : shared_.runtime.meter(rank_, lane).sentTo())
@@ -268,6 +268,7 @@ std::pair<RankState, RankFigures> TorchServer::stateAt(Step border) {
     if (const auto after = waitStarts_.upper_bound(steps); after != waitStarts_.begin()) {
         const WaitStart& start = std::prev(after)->second;
         figures.phaseSeconds[static_cast<std::size_t>(Phase::Wait)] -= secondsOf(waited_ - start.waited);
+        figures.transferSeconds = transferSecondsOf(before_) + start.transferSeconds;
         if (virtualTime_) {
             addCard(state, start.card);
             state.counts.emplace_back(kServerGoesOn, start.at.count());

@@ -98,6 +98,7 @@ class TorchServer final : public Server {
     /// A moment when the server had answered all requests and began to wait.
     struct WaitStart {
         Picoseconds at{0}, waited{0};  ///< `waited`: in sum before it
+        double transferSeconds = 0;    ///< in sum before it
         CardTimes card;
     };
     void noteWaitStart();

@@ -26,9 +26,8 @@ class TorchStage::Pieces {
     /// Ends a piece, sums, begins the next one. Between two LibTorch calls.
     void sum(FunctionRef<void()> exchange) {
         endPiece();
-        const Picoseconds from = stage_.runtime_.now();
-        exchange();
-        stage_.lane_.record(Phase::Synchronise, from, stage_.runtime_.now());
+        stage_.lane_.exchange(stage_.runtime_.communicator(stage_.rank_, Lane::Compute), Phase::Synchronise,
+                              [&](Communicator&) { exchange(); });
         begin_ = stage_.runtime_.now();
     }
     void end() {

@@ -9,8 +9,8 @@
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/ports/stage.h"
+#include "engine/comm/lane_recorder.h"
 #include "engine/model/model_part.h"
-#include "engine/report/lane_recorder.h"
 #include "engine/report/step_meters.h"
 #include "engine/tensors/batch.h"
 #include "engine/tensors/split_backward.h"

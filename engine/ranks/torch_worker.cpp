@@ -5,6 +5,7 @@
 #include "engine/algorithms/planned_steps.h"
 #include "engine/compress/gradient_codec.h"
 #include "engine/ranks/tensor_floats.h"
+#include "engine/report/time_split.h"
 
 namespace rondo {
 
@@ -88,7 +89,7 @@ Values TorchWorker::trainedWeights() {
 }
 
 void TorchWorker::synchronise(FunctionRef<void(Communicator&)> exchange) {
-    compute_.span(Phase::Synchronise, [&] { exchange(shared_.runtime.communicator(rank_, Lane::Compute)); });
+    compute_.exchange(shared_.runtime.communicator(rank_, Lane::Compute), Phase::Synchronise, exchange);
 }
 
 void TorchWorker::reportStep(Step step) {
@@ -160,7 +161,7 @@ void TorchWorker::restore(const RankState& state) {
 
 void TorchWorker::goOn(const RankFigures& before) {
     before_ = before;
-    compute_.goOn(before.phaseSeconds);
+    compute_.goOn(before.phaseSeconds, transferSecondsOf(before));
     began_ = before.lastStepEnded.count() > 0;
     firstStepBegan_ = before.firstStepBegan;
     lastStepEnded_ = before.lastStepEnded;
@@ -175,6 +176,7 @@ RankFigures TorchWorker::figures() {
     figures.firstStepBegan = firstStepBegan_;
     figures.lastStepEnded = lastStepEnded_;
     figures.faults = faults_;
+    figures.transferSeconds = compute_.transferSeconds();
     for (LaneRecorder* lane : {&compute_, &communication_}) {
         lane->flush();
         for (std::size_t p = 0; p < kPhases; ++p) figures.phaseSeconds[p] += lane->seconds()[p];

@@ -5,10 +5,10 @@
 #include <vector>
 
 #include "engine/algorithms/ports/worker.h"
+#include "engine/comm/lane_recorder.h"
 #include "engine/compress/compressor.h"
 #include "engine/core/rank_state.h"
 #include "engine/ranks/shared_run.h"
-#include "engine/report/lane_recorder.h"
 #include "engine/report/rank_figures.h"
 #include "engine/report/step_totals.h"
 #include "engine/tensors/optimizer.h"

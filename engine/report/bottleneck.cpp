@@ -1,23 +1,36 @@
 #include "engine/report/bottleneck.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <cstdlib>
 #include <map>
+#include <span>
 #include <thread>
+#include <utility>
 
 #include "engine/algorithms/theory/predict.h"
 #include "engine/comm/cluster_links.h"
 #include "engine/core/plain_number.h"
 #include "engine/core/text.h"
 #include "engine/report/report.h"
+#include "engine/report/time_split.h"
 
 namespace rondo {
 
 namespace {
 
 std::string wholePercent(double fraction) {
-    return std::to_string(std::lround(100 * fraction)) + "%";
+    const long percent = std::lround(100 * fraction);
+    return percent == 100 && fraction < 1 - 1e-9 ? "over 99%" : std::to_string(percent) + "%";
+}
+
+std::string otherWorkersWait(std::int64_t count) {
+    constexpr std::array kWords{"two", "three", "four", "five", "six", "seven", "eight", "nine"};
+    if (count == 1) return "The other worker waits";
+    return "The other " +
+           (count < 10 ? kWords.at(static_cast<std::size_t>(count - 2)) : inGroups(std::to_string(count))) +
+           " workers wait";
 }
 
 std::string describeFault(const FaultHappened& fault) {
@@ -41,11 +54,13 @@ std::string describeFault(const FaultHappened& fault) {
 /// Weighs the possible causes of one interval of a training run. All times are seconds per step.
 class TrainingDiagnosis {
   public:
-    TrainingDiagnosis(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured)
+    TrainingDiagnosis(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured,
+                      std::span<const TimeSplit> split)
         : spec_(spec),
           traits_(traitsOf(spec)),
           prediction_(prediction),
           measured_(measured),
+          split_(split),
           steps_(static_cast<double>(measured.steps)),
           step_(measured.seconds / steps_),
           longest_(step_) {
@@ -81,11 +96,38 @@ class TrainingDiagnosis {
                                          : "No single worker or link limits this run."};
         }
         const double fraction = std::min(1.0, delay.stepSeconds / step_);
-        return {delay.kind, delay.rank, fraction,
-                delay.cause + ". This costs " + wholePercent(fraction) + " of the time."};
+        return {delay.kind, delay.rank, fraction, delay.cause + ". " + effectOf(delay, fraction) + "."};
     }
 
   private:
+    std::string effectOf(const Delay& delay, double fraction) const {
+        // Faults and sampled clients make the steps differ.
+        const bool regular = traits_.lockStep() && !traits_.hasClients() && measured_.faults.empty();
+        const std::string period = regular ? " of every step" : " of the time";
+        if (const auto waiting = waitingOfOthers(delay))
+            return otherWorkersWait(std::ssize(computing_) - 1) + " for " + wholePercent(*waiting) + period;
+        return "This costs " + wholePercent(fraction) + period;
+    }
+
+    /// The fraction of the time for which the others wait, if one worker holds them all up about equally.
+    std::optional<double> waitingOfOthers(const Delay& delay) const {
+        const std::size_t workers = computing_.size();
+        if (!delay.rank || delay.kind == BottleneckKind::Server || traits_.hasClients() || workers < 2 ||
+            split_.size() < workers)
+            return std::nullopt;
+        double min = 1, max = 0, sum = 0;
+        for (std::size_t rank = 0; rank < workers; ++rank) {
+            if (std::cmp_equal(rank, *delay.rank)) continue;
+            const auto& [compute, transfer, waiting] = split_[rank];
+            const double fraction = waiting > 0 ? waiting / (compute + transfer + waiting) : 0;
+            min = std::min(min, fraction);
+            max = std::max(max, fraction);
+            sum += fraction;
+        }
+        if (min < thresholdOf(delay) || max - min > 0.1) return std::nullopt;
+        return sum / static_cast<double>(workers - 1);
+    }
+
     double computingOf(std::size_t rank) const {
         return rank < measured_.computing.size() ? measured_.computing[rank] / steps_ : 0;
     }
@@ -159,7 +201,7 @@ class TrainingDiagnosis {
         if (workers + servers == 1 || (traits_.hasClients() && spec_.runOn == RunOn::Virtual)) return;
         if (traits_.mesh.pipeline > 1)
             longest_.consider(
-                {BottleneckKind::Bubble, std::nullopt, seconds, "Stages are idle in the pipeline bubble"});
+                {BottleneckKind::Bubble, std::nullopt, seconds, "The pipeline bubble is the bottleneck"});
         else if (servers > 0)
             longest_.consider({BottleneckKind::Server, workers, seconds, "The workers wait for the server"});
         else if (spec_.runOn == RunOn::Threads)
@@ -167,13 +209,14 @@ class TrainingDiagnosis {
                                "The threads spend CPU time on synchronising and copying gradients"});
         else
             longest_.consider({BottleneckKind::Link, std::nullopt, seconds,
-                               "Communication between the workers limits this run"});
+                               "Communication between the workers is the bottleneck"});
     }
 
     const RunSpec& spec_;
     const AlgorithmTraits traits_;
     const Prediction& prediction_;
     const MeasuredInterval& measured_;
+    const std::span<const TimeSplit> split_;  ///< by rank; may be empty
     const double steps_, step_;
     LongestDelay longest_;
     std::vector<double> computing_;  ///< by worker
@@ -181,10 +224,9 @@ class TrainingDiagnosis {
 };
 
 /// Serving has a bottleneck only if a resource is saturated. Otherwise the requests set the pace.
-Bottleneck diagnoseServing(const Report& report, const Prediction& prediction,
-                           const MeasuredInterval& measured) {
+Bottleneck diagnoseServing(const RunSpec& spec, const Prediction& prediction,
+                           const MeasuredInterval& measured, std::span<const LinkReport> traffic) {
     constexpr double kSaturated = 0.9;
-    const RunSpec& spec = report.spec;
     const auto busyText = [](double fraction) { return " busy " + wholePercent(fraction) + " of the time."; };
     std::vector<double> busy = measured.computing;
     busy.resize(static_cast<std::size_t>(spec.workers));
@@ -213,7 +255,7 @@ Bottleneck diagnoseServing(const Report& report, const Prediction& prediction,
         const ClusterLinks links(spec.cluster);
         // A slow NIC also occupies its peer, so each transfer is charged to its slower end.
         std::map<Rank, double> sending;
-        for (const LinkReport& link : report.links) {
+        for (const LinkReport& link : traffic) {
             const bool toSlower =
                 links.nic(link.to.value).bytesPerSecond < links.nic(link.from.value).bytesPerSecond;
             sending[toSlower ? link.to : link.from] +=
@@ -241,8 +283,14 @@ bool computesIn(Phase phase) {
 }
 
 Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured) {
+    return diagnose(spec, prediction, measured, {});
+}
+
+Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured,
+                    std::span<const TimeSplit> split) {
+    if (serves(spec) && measured.seconds > 0) return diagnoseServing(spec, prediction, measured, {});
     if (measured.steps <= 0 || !(measured.seconds > 0)) return {.text = "No steps have been timed."};
-    return TrainingDiagnosis(spec, prediction, measured).result();
+    return TrainingDiagnosis(spec, prediction, measured, split).result();
 }
 
 Bottleneck diagnose(const Report& report, const Prediction& prediction) {
@@ -254,8 +302,9 @@ Bottleneck diagnose(const Report& report, const Prediction& prediction) {
             if (phase == Phase::Preprocess) measured.begin = std::max(measured.begin, seconds);
         }
     }
-    if (serves(report.spec) && report.seconds > 0) return diagnoseServing(report, prediction, measured);
-    return diagnose(report.spec, prediction, measured);
+    if (serves(report.spec) && report.seconds > 0)
+        return diagnoseServing(report.spec, prediction, measured, report.links);
+    return diagnose(report.spec, prediction, measured, report.timeSplit);
 }
 
 std::optional<std::int64_t> sharedCores(const RunSpec& spec) {

@@ -5,6 +5,7 @@
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/core/sha256.h"
+#include "engine/report/time_split.h"
 #include "engine/robustness/attacks.h"
 
 namespace rondo {
@@ -139,6 +140,7 @@ double secondsOfSteps(const FiguresOfRanks& workers) {
 void measureInto(Report& report, const FiguresOfRanks& ranks, int workers) {
     const auto training = std::min(static_cast<std::size_t>(workers), ranks.size());
     measurePhases(report, ranks);
+    report.timeSplit = splitTime(ranks, report.seconds);
     if (traitsOf(report.spec).hasClients())
         measureClients(report, ranks, training);
     else
@@ -178,6 +180,8 @@ void addFigures(RankFigures& sum, const RankFigures& more) {
             sum.firstStepBegan = more.firstStepBegan;
         sum.lastStepEnded = std::max(sum.lastStepEnded, more.lastStepEnded);
     }
+    if (sum.transferSeconds || more.transferSeconds)
+        sum.transferSeconds = transferSecondsOf(sum) + transferSecondsOf(more);
     for (std::size_t p = 0; p < kPhases; ++p) sum.phaseSeconds[p] += more.phaseSeconds[p];
     for (const auto& [to, traffic] : more.sentTo) sum.sentTo[to] += traffic;
     sum.faults.insert(sum.faults.end(), more.faults.begin(), more.faults.end());

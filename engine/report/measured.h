@@ -15,7 +15,7 @@ using FiguresOfRanks = std::vector<std::optional<RankFigures>>;
 /// Seconds from the beginning of the first step on any worker to the end of the last.
 double secondsOfSteps(const FiguresOfRanks& workers);
 
-/// Adds the figures of all ranks to the report, also of a failed run: traffic, phases, staleness,
+/// Adds the figures of all ranks to the report, also of a failed run: traffic, phases, time split, staleness,
 /// compression, stages and faults. The first `workers` ranks train, the others are servers. If ranks joined
 /// or left during the run, call it once for each set of ranks.
 void measureInto(Report& report, const FiguresOfRanks& ranks, int workers);

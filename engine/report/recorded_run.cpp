@@ -67,6 +67,8 @@ class RunReader {
                            if (!virtual_ || !takesTime(e)) return;
                            auto& spans = run_.spans[{e.step, e.stamp.rank.value}];
                            spans.checksum += checksumOf(e);
+                           if (computesIn(e.phase)) spans.ofComputation += checksumOf(e);
+                           run_.separatesWaiting = run_.separatesWaiting || e.transferOnly;
                            spans.end = std::max(spans.end, e.stamp.at);
                        },
                        [this](const EventsDropped& e) { dropped_ += e.count; },

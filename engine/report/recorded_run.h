@@ -32,14 +32,17 @@ struct RecordedRun {
     bool cut = false;                ///< the recording ends before its run
     /// Whether `spans` are complete and in virtual time, which is exact.
     bool exactTimes = false;
+    /// False for recordings of Rondo 0.2.0 and earlier, whose transfer and Wait spans are cut differently.
+    bool separatesWaiting = false;
     std::map<LossKey, double> losses;
     struct Place {
         std::int32_t step = 0, rank = 0;
         auto operator<=>(const Place&) const = default;  // NOLINT(modernize-use-nullptr): there is no pointer
     };
     struct Spans {
-        std::uint64_t checksum = 0;  ///< of the begin and end of each
-        Nanoseconds end{0};          ///< of the last
+        std::uint64_t checksum = 0;       ///< of the begin and end of each
+        std::uint64_t ofComputation = 0;  ///< the same without transfers and waits
+        Nanoseconds end{0};               ///< of the last
     };
     /// Of each rank in each step. Where a recording is cut, without the last step of each rank.
     std::map<Place, Spans> spans;

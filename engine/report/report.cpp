@@ -127,6 +127,12 @@ struct ReportFields {
         io.objects("history", r.history, [](Io& item, auto& entry) { history(item, entry); });
         io.object("traffic", [&](Io& inner) { traffic(inner, r); });
         io.object("phases", [&](Io& inner) { phases(inner, r.phases); });
+        if (io.has("time_split", true))
+            io.objects("time_split", r.timeSplit, [](Io& item, auto& rank) {
+                item("compute", rank.compute);
+                item("transfer", rank.transfer);
+                item("waiting", rank.waiting);
+            });
         if (hasPart(io, "bubble_fraction", r.stages)) stages(io, *r.stages);
         if (io.has("clients", !r.clients.empty()))
             io.objects("clients", r.clients,
@@ -164,7 +170,10 @@ struct ReportFields {
 
 Report abridged(Report report, const ReportLimits& limits) {
     if (report.links.size() > limits.links) report.links.clear();
-    if (report.clients.size() > limits.links) report.clients.clear();
+    if (report.clients.size() > limits.links) {
+        report.clients.clear();
+        report.timeSplit.clear();
+    }
     if (report.history.size() <= limits.history) return report;
     const std::size_t last = report.history.size() - 1, stride = last / limits.history + 1;
     std::vector<HistoryEntry> thinned;

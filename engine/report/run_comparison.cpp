@@ -111,9 +111,11 @@ bool isBefore(const Span& a, const Span& b) {
 
 /// Where a recording is cut, what it lacks is no difference.
 bool differAt(const RecordedRun::Place& place, const RecordedRun& a, const RecordedRun& b) {
+    const bool comparesWaits = a.separatesWaiting == b.separatesWaiting;
     const auto inA = a.spans.find(place), inB = b.spans.find(place);
-    if (inA == a.spans.end()) return !a.cut;
-    if (inB == b.spans.end()) return !b.cut;
+    if (inA == a.spans.end()) return !a.cut && (comparesWaits || inB->second.ofComputation != 0);
+    if (inB == b.spans.end()) return !b.cut && (comparesWaits || inA->second.ofComputation != 0);
+    if (!comparesWaits) return inA->second.ofComputation != inB->second.ofComputation;
     return inA->second.checksum != inB->second.checksum;
 }
 
@@ -137,7 +139,8 @@ using Differs = FunctionRef<bool(const RecordedRun::Place&)>;
 std::optional<TimesComparison::Pair> firstPair(const RecordedRun& a, const RecordedRun& b, Nanoseconds by,
                                                Differs differs) {
     const OnlyIn early(a, b, [&](const Span& span) {
-        return span.stamp.at <= by && differs({span.step, span.stamp.rank.value});
+        const bool comparable = a.separatesWaiting == b.separatesWaiting || computesIn(span.phase);
+        return comparable && span.stamp.at <= by && differs({span.step, span.stamp.rank.value});
     });
     if (early.a.empty() && early.b.empty()) return std::nullopt;  // a file has changed meanwhile
     const bool fromA = early.b.empty() || (!early.a.empty() && isBefore(early.a.front(), early.b.front()));

@@ -48,13 +48,14 @@ struct ReplicaEvent {
 struct ServingRankFigures {
     std::array<double, kPhases> phaseSeconds{};
     std::map<Rank, LinkTraffic> sentTo;
+    std::optional<double> transferSeconds = 0;  ///< as in RankFigures
 };
 
 /// The replicas as the dispatcher sees them, whether simulated, on threads or remote. A replica serves a
 /// whole request: it is one worker, a pipeline, or a tensor-parallel group. All replicas start ready. The
 /// dispatcher models autoscaling, start-up delays and configured failures by not using a replica for a while.
 ///
-/// Replicas publish their workers' spans and messages (Phase::Forward, with the batch number as `step`).
+/// Replicas publish their workers' spans and messages (with the batch number as `step`).
 ///
 /// Thread: the dispatcher's.
 class Replicas {

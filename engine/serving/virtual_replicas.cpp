@@ -7,8 +7,10 @@
 #include <stdexcept>
 
 #include "engine/comm/virtual_time/network_model.h"
+#include "engine/comm/virtual_time/wire_time.h"
 #include "engine/control/pace.h"
 #include "engine/core/random.h"
+#include "engine/serving/replica_activity.h"
 #include "engine/serving/serving_costs.h"
 
 namespace rondo {
@@ -74,6 +76,7 @@ class VirtualReplicas final : public Replicas {
     Picoseconds sumOverRanks(Rank first, std::int64_t samples, Picoseconds from, std::int64_t step);
     bool paceTo(Picoseconds time);
     void tell(Rank rank, Picoseconds at, auto event);
+    void tellPart(Rank worker, const ExchangePart& part, std::int64_t step);
     void flush() const;
 
     const ServingInputs& run_;
@@ -90,6 +93,7 @@ class VirtualReplicas final : public Replicas {
     std::vector<Stage> stages_;
     std::deque<ReplicaEvent> news_;
     std::vector<ServingRankFigures> figures_;
+    std::vector<ReplicaActivity> activity_;  ///< by rank
     Pace pace_;
     std::uint64_t commandsSeen_ = ~std::uint64_t{0};
     const bool told_;                    ///< whether spans and messages are wanted
@@ -106,6 +110,7 @@ VirtualReplicas::VirtualReplicas(const ServingInputs& run, std::vector<float> ri
                &run.faults),
       stages_(static_cast<std::size_t>(shape_.replicas * shape_.stages)),
       figures_(static_cast<std::size_t>(dispatcher_.value) + 1),
+      activity_(figures_.size()),
       told_(run.sink.wantsSamples()) {}
 
 void VirtualReplicas::tell(Rank rank, Picoseconds at, auto event) {
@@ -115,6 +120,16 @@ void VirtualReplicas::tell(Rank rank, Picoseconds at, auto event) {
     events_.emplace_back(std::move(event));
     constexpr std::size_t kAtOnce = 256;
     if (events_.size() >= kAtOnce || pace_.limits()) flush();
+}
+
+void VirtualReplicas::tellPart(Rank worker, const ExchangePart& part, std::int64_t step) {
+    if (!told_ || nanosecondsOf(part.begin) == nanosecondsOf(part.end)) return;
+    tell(worker, part.end,
+         Span{.phase = part.transfer ? Phase::Synchronise : Phase::Wait,
+              .step = static_cast<std::int32_t>(step),
+              .begin = nanosecondsOf(part.begin),
+              .peer = part.transfer ? Rank{kNone} : part.peer,
+              .transferOnly = part.transfer});
 }
 
 void VirtualReplicas::flush() const {
@@ -159,6 +174,7 @@ void VirtualReplicas::send(Rank from, Rank to, std::int64_t bytes, std::int32_t 
     const NetworkModel::Departure departure = network_.depart(from, to, bytes, now_);
     if (departure.lost()) return vanish(sent.news.replica);
     figures_[from.index()].sentTo[to] += {bytes, bytes, 1};
+    activity_[from.index()].transfers(departure.begin, departure.begin + wireTimeOf(departure), to);
     push({Happening::What::Reaches, departure.arrival, 0, batch, to, from, departure, bytes});
 }
 
@@ -223,6 +239,7 @@ void VirtualReplicas::happen(const Happening& happening) {
 /// Its first byte is at the card.
 void VirtualReplicas::receive(const Happening& message) {
     const Picoseconds there = network_.arrive(message.at, message.departure);
+    activity_[message.at.index()].transfers(there - wireTimeOf(message.departure), there, message.from);
     push({Happening::What::There, there, 0, message.batch, message.at});
     Message told;
     told.from = message.from;
@@ -261,6 +278,8 @@ void VirtualReplicas::begin(std::size_t index) {
         longest = std::max(longest, time);
         batch.news.computed += time;
         figures_[worker.index()].phaseSeconds[static_cast<std::size_t>(Phase::Forward)] += secondsOf(time);
+        activity_[worker.index()].computes(
+            now_, now_ + time, [&](const ExchangePart& part) { tellPart(worker, part, batch.batch.number); });
         Span span;
         span.step = static_cast<std::int32_t>(batch.batch.number);
         span.begin = nanosecondsOf(now_);
@@ -298,6 +317,7 @@ Picoseconds VirtualReplicas::sumOverRanks(Rank first, std::int64_t samples, Pico
             message.step = static_cast<std::int32_t>(step);
             message.begin = nanosecondsOf(began);
             message.carries = Carries::PartialSums;
+            activity_[message.to.index()].transfers(began, end, message.from);
             tell(message.to, end, message);
         }
     }
@@ -381,6 +401,11 @@ std::optional<ReplicaEvent> VirtualReplicas::next(Picoseconds until) {
 }
 
 std::vector<ServingRankFigures> VirtualReplicas::figures() {
+    for (Rank rank{0}; rank <= dispatcher_; ++rank.value)
+        figures_[rank.index()].transferSeconds =
+            activity_[rank.index()].finish(now_, [&](const ExchangePart& part) {
+                if (rank != dispatcher_) tellPart(rank, part, kNone);
+            });
     flush();
     return figures_;
 }

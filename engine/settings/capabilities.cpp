@@ -90,8 +90,8 @@ std::vector<const Capability*> capabilitiesOf(const RunSpec& spec) {
 const std::string& Announcement::own() {
     static const std::string text = [] {
         std::string names;
-        for (const Capability& capability : kCapabilities)
-            names.append(names.empty() ? "" : " ").append(capability.name);
+        for (const Capability& capability : kCapabilities) names.append(capability.name).append(" ");
+        names.append(kTimeSplitCapability);
         return std::string(kProduct) + RONDO_VERSION " (" + names + ")";
     }();
     return text;
@@ -105,9 +105,13 @@ Announcement::Announcement(std::string_view text) {
     for (std::string name; names >> name;) capabilities_.push_back(name);
 }
 
+bool Announcement::has(std::string_view capability) const {
+    return std::ranges::count(capabilities_, capability) > 0;
+}
+
 const Capability* Announcement::firstMissing(const RunSpec& spec) const {
     for (const Capability* used : capabilitiesOf(spec))
-        if (std::ranges::count(capabilities_, used->name) == 0) return used;
+        if (!has(used->name)) return used;
     return nullptr;
 }
 

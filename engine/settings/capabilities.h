@@ -18,6 +18,9 @@ struct Capability {
     bool (*usedBy)(const RunSpec&);
 };
 
+/// Announced by programs that read a rank's transfer time. No run needs it.
+inline constexpr std::string_view kTimeSplitCapability = "time_split";
+
 /// The capabilities that a run uses.
 std::vector<const Capability*> capabilitiesOf(const RunSpec& spec);
 
@@ -33,6 +36,7 @@ class Announcement {
 
     bool announced() const { return !version_.empty(); }
     const std::string& version() const { return version_; }
+    bool has(std::string_view capability) const;
 
     /// The first capability of the run that the machine has not announced, or null if it has all of them.
     const Capability* firstMissing(const RunSpec& spec) const;

@@ -216,6 +216,7 @@ SendTicket WsCommunicator::beginSend(Rank to, const Parcel& parcel) {
         header.begin = departure.begin.count();
         freed = departure.freed;
         lost = departure.lost;
+        if (!lost) transfers_.sent(departure.begin, freed, to);
         if (lost) peer(to).why = kLinkCut;
     }
     PendingSend& message = newSend();
@@ -306,6 +307,7 @@ void WsCommunicator::settle() {
 }
 
 void WsCommunicator::released(PendingSend& message) {
+    if (transfers_.isOpen()) lastWritten_ = options_.now();
     if (message.abandoned) freeSends_.push_back(&message);
 }
 

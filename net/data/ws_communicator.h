@@ -16,6 +16,7 @@
 #include "engine/comm/communicator.h"
 #include "engine/comm/in_pieces.h"
 #include "engine/comm/links.h"
+#include "engine/comm/transfer_log.h"
 #include "net/data/peer_connection.h"
 #include "net/data/shaper.h"
 #include "net/data/ws_network.h"
@@ -26,7 +27,10 @@ inline constexpr const char* kLinkCut = "the link between them is permanently cu
 
 /// One lane of a WsNetwork: its connections, the messages that have arrived on them, and the io_context that
 /// runs while the lane's thread is in one of the calls here.
-class WsCommunicator final : public Communicator, public PiecewiseReceiver, public ConnectionOwner {
+class WsCommunicator final : public Communicator,
+                             public PiecewiseReceiver,
+                             public LogsTransfers,
+                             public ConnectionOwner {
   public:
     struct Options {
         Rank rank;
@@ -120,6 +124,9 @@ class WsCommunicator final : public Communicator, public PiecewiseReceiver, publ
     void sendToSelf(const FrameHeader& header, ReceivedBytes body);
 
     // Receiving.
+    /// Reports how long a receive that was `called` at that time waited for the message's departure.
+    void logWait(Nanoseconds called, const FrameHeader& header);
+    Nanoseconds lastWritten_{0};  ///< when the kernel last took the end of a message
     enum class Hopeless { No, SenderGone, InboxFull };
     /// Waits for a message that `take` finds. `hopeless` says why it can't come any more, if so; `sender`
     /// names the rank that should send it.

@@ -56,6 +56,7 @@ void WsCommunicator::broken(PeerConnection& connection, const std::string& why) 
 ReceivedMessage WsCommunicator::await(FunctionRef<std::optional<ReceivedMessage>()> take,
                                       FunctionRef<Hopeless()> hopeless, FunctionRef<std::string()> sender) {
     throwIfCancelled();
+    const Nanoseconds called = options_.now();
     std::optional<ReceivedMessage> message;
     Hopeless end = Hopeless::No;
     runUntil(
@@ -68,6 +69,7 @@ ReceivedMessage WsCommunicator::await(FunctionRef<std::optional<ReceivedMessage>
         deadlineOfCall());
     if (message) {
         if (PeerConnection* by = peer(Rank{message->header.from}).connection) by->madeRoom(message->weight());
+        logWait(called, message->header);
         return std::move(*message);
     }
     throwIfCancelled();
@@ -78,6 +80,15 @@ ReceivedMessage WsCommunicator::await(FunctionRef<std::optional<ReceivedMessage>
                              waits + ", but its receive buffer is full of other messages (" +
                                  std::to_string(options_.limits.early) + " bytes)");
     throwAfterWithdrawal(CommError::Kind::Deadline, waits + ", which sent nothing before the deadline");
+}
+
+void WsCommunicator::logWait(Nanoseconds called, const FrameHeader& header) {
+    // The departure was read from another machine's clock.
+    const Nanoseconds departed = std::max(called, std::min(Nanoseconds(header.begin), options_.now()));
+    // Until its own messages were written, the rank was sending. If that took until after the departure, it
+    // was blocked by a peer that wasn't reading yet.
+    const Nanoseconds idleFrom = lastWritten_ <= departed ? std::max(called, lastWritten_) : called;
+    transfers_.waited(idleFrom, departed, Rank{header.from});
 }
 
 ReceivedMessage WsCommunicator::awaitFrom(Rank from, Tag tag) {

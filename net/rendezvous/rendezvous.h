@@ -8,6 +8,7 @@
 
 #include "net/rendezvous/connect_world.h"
 #include "net/rendezvous/peer_acceptor.h"
+#include "net/websocket/io_thread.h"
 
 namespace rondo::net {
 

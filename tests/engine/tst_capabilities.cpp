@@ -25,6 +25,8 @@ class TestCapabilities : public QObject {
         QCOMPARE(capabilitiesOf(privateRun()).size(), std::size_t{2});
         QVERIFY(!own.whyUnfit(privateRun()));
         QVERIFY(Announcement::own().size() <= 1000);
+        QVERIFY(own.has(kTimeSplitCapability));
+        QVERIFY(!Announcement("rondo/0.2.0 (serving attacks)").has(kTimeSplitCapability));
     }
 
     void plainRun_needsNoCapability() {

@@ -3,9 +3,9 @@
 #include <atomic>
 #include <thread>
 
+#include "engine/comm/lane_recorder.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
 #include "engine/events/event_queue.h"
-#include "engine/report/lane_recorder.h"
 #include "tests/support/samples/one_of_each.h"
 #include "tests/support/test_main.h"
 

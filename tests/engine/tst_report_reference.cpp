@@ -126,6 +126,26 @@ std::vector<Section> sections() {
              {"traffic.links[].wire_bytes", "integer", "bytes", "Payload plus framing on this link."},
              {"traffic.links[].messages", "integer", "", "Messages on this link."},
          }},
+        {"Compute, transfer and waiting",
+         "The three times of a rank add up to `seconds`. A message is on the wire for α + S/β, so latency "
+         "counts "
+         "as transfer. In a simulated federated run the ranks are the clients and then the server, as in "
+         "`traffic`. Gloo's built-in all-reduce, and workers or checkpoints of Rondo 0.2.0 and earlier, "
+         "don't "
+         "tell transfer from waiting; both then count as transfer.",
+         {
+             {"time_split", "list of objects", "", "One object for each rank: workers first, then servers.",
+              "absent in reports of Rondo 0.2.0 and earlier"},
+             {"time_split[].compute", "number", "s",
+              "Loading batches, forward and backward passes, and optimiser steps."},
+             {"time_split[].transfer", "number", "s",
+              "Time in which a message from or to the rank was on the wire and the rank did not compute. On "
+              "real "
+              "machines it includes encoding, copying and summing messages."},
+             {"time_split[].waiting", "number", "s",
+              "The rest: waiting for a slower rank, behind other ranks' messages, in the pipeline bubble, or "
+              "for work."},
+         }},
         {"Time by phase",
          "A rank computes and communicates at the same time, so its phases can add up to more than "
          "`seconds`. A phase in which the rank spent no time is absent.",
@@ -143,7 +163,7 @@ std::vector<Section> sections() {
              {"phases.RANK.backward_weight", "number", "s",
               "Backward passes: gradients with respect to the weights."},
              {"phases.RANK.synchronise", "number", "s",
-              "Communication, such as an all-reduce or a push and pull."},
+              "Communication, such as an all-reduce or a push and pull, including the waits within it."},
              {"phases.RANK.update", "number", "s", "Optimiser steps."},
              {"phases.RANK.recompute", "number", "s", "Activation recomputation."},
              {"phases.RANK.evaluate", "number", "s", "Evaluation on the test set."},

@@ -2,10 +2,10 @@
 #include <cmath>
 
 #include "engine/comm/collectives/collectives.h"
+#include "engine/comm/lane_recorder.h"
 #include "engine/comm/virtual_time/fiber.h"
 #include "engine/comm/virtual_time/network_model.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
-#include "engine/report/lane_recorder.h"
 #include "tests/support/test_main.h"
 
 namespace tst_virtual_time {

@@ -119,6 +119,7 @@ class TestCoordinated : public QObject {
             QCOMPARE(result.report.links[i].traffic, threads.report.links[i].traffic);
         }
         QCOMPARE(result.report.phases.size(), threads.report.phases.size());
+        QCOMPARE(result.report.timeSplit.size(), threads.report.timeSplit.size());
         QCOMPARE(elsewhere.sink.worlds.size(), std::size_t{1});
     }
 

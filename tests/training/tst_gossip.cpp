@@ -29,6 +29,29 @@ double lastDistance(const Report& report) {
 class TestGossip : public QObject {
     Q_OBJECT
   private Q_SLOTS:
+    void projectedWeights_tellTwoCliquesApart() {
+        RunSpec spec = gossipSpec(
+            RunOn::Virtual, 6, 8,
+            {.graph = GraphKind::Edges, .edges = {{0, 1}, {1, 2}, {0, 2}, {3, 4}, {4, 5}, {3, 5}, {2, 3}}});
+        spec.split = ShardsSplit{1};
+        spec.stop = {.steps = 35};
+        const TracedRun run(spec);
+        const auto projected = eventsOfKind<WeightsProjected>(run.events);
+        QCOMPARE(projected.front().step, 0);
+        QCOMPARE(projected.front().positions, std::vector<float>(6));
+        QCOMPARE(projected.back().step, 35);
+        const float side = projected.back().positions[0];
+        for (const WeightsProjected& event : projected) {
+            if (event.step < 10) continue;
+            for (const std::size_t worker : {0, 1}) QVERIFY(event.positions[worker] * side > 0);
+            for (const std::size_t worker : {4, 5}) QVERIFY(event.positions[worker] * side < 0);
+        }
+        double squares = 0;
+        for (const float position : projected.back().positions) squares += position * position;
+        const double spread = std::sqrt(squares / 6) / lastDistance(run.report);
+        QVERIFY2(spread > 0.5 && spread < 1.4, qPrintable(QString::number(spread)));
+    }
+
     void fullGraph_isSynchronousTraining_data() {
         QTest::addColumn<bool>("isVirtual");
         QTest::addColumn<int>("workers");
@@ -126,4 +149,5 @@ RONDO_TEST(TestGossip)
 
 }  // namespace tst_gossip
 
+#include "tests/support/runs/traced_run.h"
 #include "tst_gossip.moc"

@@ -135,7 +135,8 @@ json::object comparable(const Report& report, bool time) {
     for (const char* name : {"wall_seconds", "phases", "bottleneck", "spec", "predicted", "events_dropped"})
         all.erase(name);
     if (time) return all;
-    for (const char* name : {"seconds", "samples_per_second", "bubble_fraction", "faults"}) all.erase(name);
+    for (const char* name : {"seconds", "samples_per_second", "bubble_fraction", "faults", "time_split"})
+        all.erase(name);
     // Threads add their weights to the mean in any order: its last digits differ.
     const bool mean = std::holds_alternative<GossipAlgorithm>(report.spec.algorithm);
     for (json::value& entry : all["history"].as_array()) {

@@ -499,9 +499,13 @@ class TestTraining : public QObject {
                                                                    {Phase::Load, 6},
                                                                    {Phase::Forward, 6},
                                                                    {Phase::BackwardInput, 6},
-                                                                   {Phase::Synchronise, 6},
                                                                    {Phase::Update, 6}})
                 QCOMPARE((spans[{rank, phase}]), count);
+        // Waits for peers cut a step's transfer into pieces: 4 sends, and what lies between 8 waits.
+        for (int rank = 0; rank < 3; ++rank) {
+            const int transfers = spans[{rank, Phase::Synchronise}];
+            QVERIFY(transfers >= 6 && transfers <= 6 * 13);
+        }
     }
 
     void adam_matchesAPlainLoop() {

@@ -36,9 +36,9 @@ class Server {
     virtual Step firstStep() const = 0;
     virtual std::int64_t startsWith(Rank worker) const = 0;
 
-    /// Receives a message. The time is shown as waiting.
+    /// Receives a message. The time counts towards the report's `wait` phase.
     virtual void await(FunctionRef<void(Communicator&)> receive) = 0;
-    /// Sends. The time is shown as synchronising.
+    /// Sends. The time counts towards its `synchronise` phase.
     virtual void answer(FunctionRef<void(Communicator&)> send) = 0;
     /// One optimiser update of the shard with a gradient of the same size (empty if weights are only
     /// counted), at `rate` times the learning rate.

@@ -48,8 +48,10 @@ class PipelineWorker : public virtual Worker {
   public:
     virtual Stage& stage() = 0;
     virtual Communicator& network() = 0;
-    /// Receives what `op` needs from `peer`, and records the time as waiting for that peer.
+    /// Receives what `op` needs from `peer`, and records the transfer and the wait for that peer.
     virtual void await(Rank peer, const StageOp& op, FunctionRef<void(Communicator&)> receive) = 0;
+    /// Blocks until earlier sends have finished, and records the time.
+    virtual void finishSends(FunctionRef<void(Communicator&)> finish) = 0;
 };
 
 }  // namespace rondo

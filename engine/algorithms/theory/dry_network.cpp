@@ -5,10 +5,11 @@
 #include <stdexcept>
 
 #include "engine/comm/ring_shortcut.h"
+#include "engine/comm/transfer_log.h"
 
 namespace rondo {
 
-class DryNetwork::Endpoint final : public Communicator, public RingShortcut {
+class DryNetwork::Endpoint final : public Communicator, public RingShortcut, public LogsTransfers {
   public:
     Endpoint(DryNetwork& network, Rank rank, Lane lane)
         : network_(network), comm_(network.runtime_.communicator(rank, lane)), lane_(lane) {}
@@ -30,6 +31,11 @@ class DryNetwork::Endpoint final : public Communicator, public RingShortcut {
         comm_.setDeadline(deadline);
     }
 
+    TransferLog& openTransferLog(Picoseconds now) override {
+        log_ = &dynamic_cast<LogsTransfers&>(comm_).openTransferLog(now);
+        return *log_;
+    }
+
     /// No member can finish before all have entered. So the last one to enter computes when each finishes,
     /// and tells them in control messages, which take no time.
     void passAround(std::span<const Rank> members, double bytes) override {
@@ -40,7 +46,8 @@ class DryNetwork::Endpoint final : public Communicator, public RingShortcut {
         Ring& ring = entry->second;
         ring.clocks.resize(members.size());
         const auto position = static_cast<std::size_t>(std::ranges::find(members, rank()) - members.begin());
-        ring.clocks[position] = secondsOf(runtime.now());
+        const Picoseconds entered = runtime.now();
+        ring.clocks[position] = secondsOf(entered);
         if (++ring.entered == members.size()) {
             network_.advance(ring.clocks, members, bytes);
             for (std::size_t i = 0; i < members.size(); ++i)
@@ -52,9 +59,23 @@ class DryNetwork::Endpoint final : public Communicator, public RingShortcut {
         double end = 0;
         receiveAny(kRingEnds, [&](Rank, ReceivedBytes told) { std::memcpy(&end, told.data(), sizeof end); });
         runtime.charge(picosecondsOf(end - secondsOf(runtime.now())));
+        if (log_) logRing(members, position, bytes, entered);
     }
 
   private:
+    /// In each of the N−1 ring steps a rank transfers for as long as the slower of its two links takes.
+    void logRing(std::span<const Rank> members, std::size_t position, double bytes, Picoseconds entered) {
+        const std::size_t n = members.size();
+        const Rank left = members[(position + n - 1) % n], right = members[(position + 1) % n];
+        const double each = std::max(network_.links_.between(left.value, rank().value).seconds(bytes),
+                                     network_.links_.between(rank().value, right.value).seconds(bytes));
+        const Picoseconds end = network_.runtime_.now();
+        const Picoseconds begin = end - picosecondsOf(each * static_cast<double>(n - 1));
+        // The two sums round differently.
+        log_->received(begin - entered < Nanoseconds{1} ? entered : begin, end, left);
+    }
+
+    TransferLog* log_ = nullptr;
     DryNetwork& network_;
     Communicator& comm_;
     const Lane lane_;

@@ -1,11 +1,13 @@
 #include "engine/algorithms/theory/dry_ranks.h"
 
 #include <algorithm>
+#include <deque>
 #include <utility>
 
 #include "engine/algorithms/theory/dry_network.h"
 #include "engine/algorithms/theory/stage_traffic.h"
 #include "engine/comm/collectives/collectives.h"
+#include "engine/comm/lane_recorder.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
 #include "engine/compress/compressor.h"
 
@@ -17,6 +19,20 @@ Values sizeOnly(std::int64_t elements) {
     return Values::counted(static_cast<std::size_t>(elements));
 }
 
+/// Records the two lanes of a rank, as a real run does.
+struct DryLanes {
+    DryLanes(Runtime& runtime, Rank rank, EventSink& sink)
+        : sequence{0, rank},
+          compute(runtime, sequence, Lane::Compute, sink),
+          communication(runtime, sequence, Lane::Communication, sink) {
+        runtime.observe(rank, Lane::Compute, &compute);
+        runtime.observe(rank, Lane::Communication, &communication);
+    }
+    LaneRecorder& of(Lane lane) { return lane == Lane::Compute ? compute : communication; }
+    EventSequence sequence;
+    LaneRecorder compute, communication;
+};
+
 /// What all ranks of a dry run share. They are fibers of one thread.
 struct DryWorld {
     const RunSpec& spec;
@@ -27,11 +43,25 @@ struct DryWorld {
     CostModel costs;
     std::vector<BucketRange> buckets;
     DryTimes times;
+    std::deque<DryLanes> lanes = {};  ///< by rank; empty unless the run is traced
 
-    void compute(Rank rank, Picoseconds duration) {
+    LaneRecorder* recorder(Rank rank, Lane lane = Lane::Compute) {
+        return lanes.empty() ? nullptr : &lanes[rank.index()].of(lane);
+    }
+    void exchange(Rank rank, Lane lane, FunctionRef<void(Communicator&)> work) {
+        Communicator& comm = network.communicator(rank, lane);
+        if (LaneRecorder* traced = recorder(rank, lane))
+            traced->exchange(comm, std::nullopt, work);
+        else
+            work(comm);
+    }
+
+    void compute(Rank rank, Picoseconds duration, Phase phase, bool fused = false) {
         network.addCost(1);
         times.computing[rank.index()] += secondsOf(duration);
         runtime.charge(duration);
+        if (LaneRecorder* traced = recorder(rank); traced && duration.count() > 0)
+            traced->record(phase, runtime.now() - duration, runtime.now(), fused);
     }
 };
 
@@ -45,11 +75,12 @@ class DryWorker : public virtual Worker {
     bool beginStep() override {
         if (step_ + 1 >= world_.steps.first + world_.steps.count) return false;
         ++step_;
+        if (LaneRecorder* traced = world_.recorder(rank_)) traced->at(step().value);
         return true;
     }
     void endStep() override { world_.times.seconds = secondsOf(world_.runtime.now()); }
     void synchronise(FunctionRef<void(Communicator&)> exchange) override {
-        exchange(world_.network.communicator(rank_, Lane::Compute));
+        world_.exchange(rank_, Lane::Compute, exchange);
     }
 
   protected:
@@ -67,9 +98,11 @@ class DryPipelineWorker final : public DryWorker, public PipelineWorker, public 
 
     Stage& stage() override { return *this; }
     Communicator& network() override { return world_.network.communicator(rank_, Lane::Compute); }
-    void await(Rank, const StageOp&, FunctionRef<void(Communicator&)> receive) override {
-        receive(network());
+    void await(Rank peer, const StageOp& op, FunctionRef<void(Communicator&)> receive) override {
+        label(op, peer);
+        synchronise(receive);
     }
+    void finishSends(FunctionRef<void(Communicator&)> finish) override { synchronise(finish); }
 
     Values input(const StageOp& op) override { return cutAfter(op, partOf(op) - 1); }
     Values output(const StageOp& op) override { return cutAfter(op, partOf(op)); }
@@ -77,28 +110,10 @@ class DryPipelineWorker final : public DryWorker, public PipelineWorker, public 
     Values inputGradient(const StageOp& op) override { return input(op); }
 
     void compute(const StageOp& op, FunctionRef<void(Values)> sum) override {
-        const int part = partOf(op);
-        const std::int64_t samples = samplesOf(op);
-        const auto costs = costs_.of(part, rank_, samples, plan_.frozenAt(op.step));
-        const PartSums& sums = traffic_.ofPart(part, op.step).sums;
-        // n tensor-parallel sums cut a pass into n + 1 equal pieces.
-        const auto pass = [&](Picoseconds time, std::span<const std::int64_t> interruptions) {
-            const Picoseconds piece = time / (std::ssize(interruptions) + 1);
-            for (const std::int64_t elements : interruptions) {
-                world_.compute(rank_, piece);
-                sum(sizeOnly(elements * samples));
-            }
-            world_.compute(rank_, time - piece * std::ssize(interruptions));
-        };
-        const Pass kind = op.op.pass;
-        if (kind == Pass::Forward) return pass(costs.forward, sums.forward);
-        if (!plan_.scheduleAt(op.step).beginsBackward(kind, part)) return pass(costs.backwardWeight, {});
-        if (plan_.schedule.recompute) pass(costs.forward, sums.forward);
-        pass((kind != Pass::BackwardWeight ? costs.backwardInput : Picoseconds{0}) +
-                 (kind != Pass::BackwardInput ? costs.backwardWeight : Picoseconds{0}),
-             sums.backward);
+        label(op, Rank{kNone});
+        computePasses(op, sum);
+        if (LaneRecorder* traced = world_.recorder(rank_)) traced->onMicroBatch(kNone, kNone);
     }
-
     std::vector<Values> learning(Step step) override {
         std::vector<Values> ranges;
         for (const FloatRange& range : traffic_.trainable(place_.stage, step))
@@ -108,10 +123,43 @@ class DryPipelineWorker final : public DryWorker, public PipelineWorker, public 
     void update(Step step) override {
         std::int64_t parameters = 0;
         for (const FloatRange& range : traffic_.trainable(place_.stage, step)) parameters += range.size();
-        if (parameters > 0) world_.compute(rank_, costs_.update(rank_, parameters));
+        if (parameters > 0) world_.compute(rank_, costs_.update(rank_, parameters), Phase::Update);
     }
 
   private:
+    void label(const StageOp& op, Rank awaited) {
+        LaneRecorder* traced = world_.recorder(rank_);
+        if (!traced) return;
+        traced->at(op.step.value);
+        traced->onMicroBatch(op.op.microBatch, plan_.chunks() > 1 ? op.op.chunk : kNone);
+        traced->awaits(awaited);
+    }
+    void computePasses(const StageOp& op, FunctionRef<void(Values)> sum) {
+        const int part = partOf(op);
+        const std::int64_t samples = samplesOf(op);
+        const auto costs = costs_.of(part, rank_, samples, plan_.frozenAt(op.step));
+        const PartSums& sums = traffic_.ofPart(part, op.step).sums;
+        // n tensor-parallel sums cut a pass into n + 1 equal pieces.
+        const auto pass = [&](Phase phase, Picoseconds time, std::span<const std::int64_t> interruptions) {
+            const bool fused = phase == Phase::BackwardInput && op.op.pass == Pass::Backward;
+            const Picoseconds piece = time / (std::ssize(interruptions) + 1);
+            for (const std::int64_t elements : interruptions) {
+                world_.compute(rank_, piece, phase, fused);
+                synchronise([&](Communicator&) { sum(sizeOnly(elements * samples)); });
+            }
+            world_.compute(rank_, time - piece * std::ssize(interruptions), phase, fused);
+        };
+        const Pass kind = op.op.pass;
+        if (kind == Pass::Forward) return pass(Phase::Forward, costs.forward, sums.forward);
+        if (!plan_.scheduleAt(op.step).beginsBackward(kind, part))
+            return pass(Phase::BackwardWeight, costs.backwardWeight, {});
+        if (plan_.schedule.recompute) pass(Phase::Recompute, costs.forward, sums.forward);
+        pass(kind == Pass::BackwardWeight ? Phase::BackwardWeight : Phase::BackwardInput,
+             (kind != Pass::BackwardWeight ? costs.backwardInput : Picoseconds{0}) +
+                 (kind != Pass::BackwardInput ? costs.backwardWeight : Picoseconds{0}),
+             sums.backward);
+    }
+
     int partOf(const StageOp& op) const { return plan_.partOf(place_.stage, op.op.chunk); }
     std::int64_t samplesOf(const StageOp& op) const {
         const auto [begin, end] =
@@ -136,7 +184,7 @@ class DryDataParallelWorker final : public DryWorker, public DataParallelWorker 
     void train() override { algorithm_.train(*this); }
     void skipTo(Step next) override { step_ = next.value - 1; }
 
-    void forward() override { world_.compute(rank_, world_.costs.forward(rank_, samples())); }
+    void forward() override { world_.compute(rank_, world_.costs.forward(rank_, samples()), Phase::Forward); }
     void backward(FunctionRef<void(Bucket)> ready) override {
         const std::vector<LayerTimes> layers = world_.costs.backward(rank_, samples());
         Picoseconds pending{0};
@@ -146,13 +194,13 @@ class DryDataParallelWorker final : public DryWorker, public DataParallelWorker 
             pending += times.backwardInput;
             if (layer >= world_.model.frozenLayers) pending += times.backwardWeight;
             for (; bucket < world_.buckets.size() && world_.buckets[bucket].completedBy >= layer; ++bucket) {
-                world_.compute(rank_, std::exchange(pending, Picoseconds{0}));
+                world_.compute(rank_, std::exchange(pending, Picoseconds{0}), Phase::BackwardInput, true);
                 ready(Bucket{static_cast<std::int32_t>(bucket)});
             }
         }
-        world_.compute(rank_, pending);
+        world_.compute(rank_, pending, Phase::BackwardInput, true);
     }
-    void update() override { world_.compute(rank_, world_.costs.update(rank_)); }
+    void update() override { world_.compute(rank_, world_.costs.update(rank_), Phase::Update); }
     void scaleForMean() override {}
     void scaleToLocalMean() override {}
 
@@ -161,12 +209,20 @@ class DryDataParallelWorker final : public DryWorker, public DataParallelWorker 
     Values gradients() override { return weights(); }
     Values gradients(Bucket bucket) override { return sizeOnly(world_.buckets[bucket.index()].elements()); }
 
-    void communicate(Bucket, std::function<void(Communicator&)> exchange) override {
-        world_.runtime.sideLane(rank_).post([this, exchange = std::move(exchange)] {
-            exchange(world_.network.communicator(rank_, Lane::Communication));
+    void communicate(Bucket bucket, std::function<void(Communicator&)> exchange) override {
+        world_.runtime.sideLane(rank_).post([this, bucket, exchange = std::move(exchange)] {
+            if (LaneRecorder* traced = world_.recorder(rank_, Lane::Communication))
+                traced->at(step().value, bucket.value);
+            world_.exchange(rank_, Lane::Communication, exchange);
         });
     }
-    void finishCommunication() override { world_.runtime.sideLane(rank_).finish(); }
+    void finishCommunication() override {
+        const Picoseconds begin = world_.runtime.now();
+        world_.runtime.sideLane(rank_).finish();
+        if (LaneRecorder* traced = world_.recorder(rank_))
+            traced->recordBlockedBy(*world_.recorder(rank_, Lane::Communication), begin,
+                                    world_.runtime.now());
+    }
 
   private:
     std::int64_t samples() const { return world_.steps.samples(rank_.value, step_); }
@@ -189,11 +245,11 @@ class DryServer final : public Server {
     std::int64_t startsWith(Rank) const override { return world_.steps.first; }
 
     void await(FunctionRef<void(Communicator&)> receive) override {
-        receive(world_.network.communicator(rank_, Lane::Compute));
+        world_.exchange(rank_, Lane::Compute, receive);
     }
     void answer(FunctionRef<void(Communicator&)> send) override { await(send); }
     void update(std::span<const float>, double) override {
-        world_.compute(rank_, world_.costs.update(rank_) / servers());
+        world_.compute(rank_, world_.costs.update(rank_) / servers(), Phase::Update);
     }
 
     void noteStaleness(Rank, std::int64_t) override {}
@@ -232,6 +288,8 @@ std::optional<DryTimes> runDryRanks(const RunSpec& spec, const ModelPlan& model,
                    .costs = CostModel(spec, model),
                    .buckets = planBuckets(model, spec.algorithm),
                    .times = {.computing = std::vector<double>(static_cast<std::size_t>(ranks))}};
+    for (Rank rank{0}; steps.trace && rank.value < ranks; ++rank.value)
+        world.lanes.emplace_back(*runtime, rank, *steps.trace);
     // Workers live outside their fibers, because a communication lane may outlast a cancelled fiber.
     std::vector<std::unique_ptr<DryWorker>> dryWorkers;
     dryWorkers.reserve(static_cast<std::size_t>(workers));
@@ -249,6 +307,10 @@ std::optional<DryTimes> runDryRanks(const RunSpec& spec, const ModelPlan& model,
         });
     } catch (const std::runtime_error&) {
         return std::nullopt;  // the run itself reports a deadlock, or too little memory for its fibers
+    }
+    for (DryLanes& lanes : world.lanes) {
+        lanes.compute.flush();
+        lanes.communication.flush();
     }
     world.times.cost = network.cost();
     return std::move(world.times);

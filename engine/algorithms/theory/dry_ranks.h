@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/algorithms/make_algorithm.h"
+#include "engine/events/event_sink.h"
 #include "engine/model/model_plan.h"
 
 namespace rondo {
@@ -15,6 +16,7 @@ struct DrySteps {
     std::int64_t first = 0, count = 1;
     /// The number of samples of a data-parallel replica in a step.
     std::function<std::int64_t(int replica, std::int64_t step)> samples;
+    EventSink* trace = nullptr;  ///< gets the ranks' spans and messages, if it is set
 };
 
 struct DryTimes {

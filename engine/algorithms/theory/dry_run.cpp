@@ -58,13 +58,23 @@ std::optional<DryTimes> DryRun::simulate(const StepKind& kind, std::int64_t coun
     return runDryRanks(spec_, model_, algorithm_, {kind.first, count, samples}, kMaxDryCost);
 }
 
-std::optional<DryTimes> DryRun::simulateAll(bool evenShards) const {
+DrySteps DryRun::firstSteps(std::int64_t count, bool evenShards) const {
     const std::int64_t all = trainSamples_.value_or(globalBatch_);
-    const auto samples = [&](int replica, std::int64_t step) {
+    const auto samples = [this, all, evenShards](int replica, std::int64_t step) {
         const std::int64_t index = step % ((all + globalBatch_ - 1) / globalBatch_);
         return slice(replica, index, std::min(globalBatch_, all - index * globalBatch_), evenShards);
     };
-    return runDryRanks(spec_, model_, algorithm_, {0, steps_, samples}, kMaxDryCost);
+    return {0, count, samples};
+}
+
+std::optional<DryTimes> DryRun::simulateAll(bool evenShards) const {
+    return runDryRanks(spec_, model_, algorithm_, firstSteps(steps_, evenShards), kMaxDryCost);
+}
+
+std::optional<DryTimes> DryRun::trace(std::int64_t count, EventSink& sink, std::int64_t maxCost) const {
+    DrySteps steps = firstSteps(count, false);
+    steps.trace = &sink;
+    return runDryRanks(spec_, model_, algorithm_, steps, maxCost);
 }
 
 std::optional<DryRun::Estimate> DryRun::on(const ClusterSpec& cluster, bool evenShards) {

@@ -27,6 +27,9 @@ class DryRun {
     /// The run on that cluster. `evenShards` gives every worker the same number of samples. Empty if the run
     /// deadlocks, or if one step has more than about a million messages outside of rings.
     std::optional<Estimate> on(const ClusterSpec& cluster, bool evenShards = false);
+    /// Simulates the first `count` steps on the run's cluster, and publishes their spans and messages. Empty
+    /// if they deadlock or cost more than `maxCost` messages.
+    std::optional<DryTimes> trace(std::int64_t count, EventSink& sink, std::int64_t maxCost) const;
     /// The number of steps that an estimate covers.
     std::int64_t steps() const { return steps_; }
 
@@ -35,6 +38,8 @@ class DryRun {
     std::int64_t slice(int replica, std::int64_t index, std::int64_t samples, bool evenShards) const;
     std::optional<DryTimes> simulate(const StepKind& kind, std::int64_t count, bool evenShards) const;
     std::optional<DryTimes> simulateAll(bool evenShards) const;
+    /// The first `count` steps of the run.
+    DrySteps firstSteps(std::int64_t count, bool evenShards) const;
 
     RunSpec spec_;
     const ModelPlan& model_;

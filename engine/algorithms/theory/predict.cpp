@@ -10,6 +10,7 @@
 #include "engine/algorithms/robustness_theory.h"
 #include "engine/algorithms/theory/dry_run.h"
 #include "engine/algorithms/theory/predict_parts.h"
+#include "engine/algorithms/theory/predict_quickly.h"
 #include "engine/algorithms/theory/predict_rounds.h"
 #include "engine/algorithms/theory/step_cost.h"
 #include "engine/algorithms/theory/warm_up.h"
@@ -165,8 +166,19 @@ void predictByDryRun(Prediction& p, const RunSpec& spec, const ModelPlan& model,
     }
 }
 
+/// The same from steps that the caller has simulated.
+void extrapolate(Prediction& p, const RunSpec& spec, const std::optional<StepSeconds>& steps) {
+    if (hasUnequalNics(spec.cluster)) p.seconds = p.stepSeconds = p.collectiveSeconds = std::nullopt;
+    if (!steps) return;
+    p.stepSeconds = steps->later;
+    if (p.steps)
+        p.seconds = *p.steps > 0 ? steps->first + static_cast<double>(*p.steps - 1) * steps->later : 0;
+}
+
+/// With `given`, nothing is simulated here.
 Prediction predictFrom(const RunSpec& spec, std::optional<std::int64_t> trainSamples,
-                       const SampleShape& shape, std::span<const std::int64_t> amounts) {
+                       const SampleShape& shape, std::span<const std::int64_t> amounts,
+                       const std::optional<StepSeconds>* given = nullptr) {
     Prediction p;
     const ModelPlan model = planModel(spec, shape);
     const AlgorithmTraits traits = traitsOf(spec);
@@ -199,7 +211,8 @@ Prediction predictFrom(const RunSpec& spec, std::optional<std::int64_t> trainSam
     if (traits.shardsModel()) predictParts(p, spec, model, trainSamples);
     if (spec.runOn != RunOn::Virtual) return p;
     if (traits.hasClients()) {
-        if (!trainSamples) return p;
+        if (given) extrapolate(p, spec, *given);
+        if (given || !trainSamples) return p;
         if (const auto rounds = predictRounds(spec, model, *trainSamples, amounts, p.steps)) {
             p.stepSeconds = rounds->roundSeconds;
             if (p.steps) p.seconds = static_cast<double>(*p.steps) * rounds->roundSeconds;
@@ -217,7 +230,12 @@ Prediction predictFrom(const RunSpec& spec, std::optional<std::int64_t> trainSam
         for (const StepKind& kind : kinds)
             *p.seconds += static_cast<double>(kind.steps) * step.step(kind.samples);
     }
-    if (!closedFormIsExact(spec, amounts)) predictByDryRun(p, spec, model, trainSamples, amounts);
+    if (!closedFormIsExact(spec, amounts)) {
+        if (given)
+            extrapolate(p, spec, *given);
+        else
+            predictByDryRun(p, spec, model, trainSamples, amounts);
+    }
     // If workers don't wait for each other, the run as a whole has no steps.
     if (!traits.lockStep()) p.stepSeconds.reset();
     if (p.seconds && *p.seconds > 0 && std::isfinite(*p.seconds)) {
@@ -282,6 +300,28 @@ std::vector<std::int64_t> knownAmounts(const RunSpec& spec, std::int64_t samples
         amounts.push_back(samples / spec.workers + (worker < samples % spec.workers ? 1 : 0));
     return amounts;
 }
+/// The training samples, as far as the settings determine them.
+struct KnownSamples {
+    std::optional<std::int64_t> total;
+    std::vector<std::int64_t> amounts = {};  ///< by worker
+};
+
+KnownSamples knownSamples(const ResolvedRun& run) {
+    const RunSpec& spec = run.spec();
+    const auto samples = run.data().trainSamples;
+    const std::int64_t classes = run.data().shape.classes;
+    if (samples)
+        if (auto amounts = knownAmounts(spec, *samples, classes); !amounts.empty()) {
+            const std::int64_t total = std::accumulate(amounts.begin(), amounts.end(), std::int64_t{0});
+            return {total, std::move(amounts)};
+        }
+    // Some samples may belong to no worker.
+    const auto* labels = std::get_if<LabelsSplit>(&spec.split);
+    const bool some = labels && spec.workers * labels->perWorker < classes;
+    if (workersOwnSamples(spec) && (some || !spec.missingParts.empty())) return {};
+    return {samples};
+}
+
 }  // namespace
 
 Prediction predict(const RunSpec& spec) {
@@ -291,15 +331,18 @@ Prediction predict(const RunSpec& spec) {
 Prediction predict(const ResolvedRun& run) {
     const RunSpec& spec = run.spec();
     const SampleShape& shape = run.data().shape;
-    auto samples = run.data().trainSamples;
-    if (samples)
-        if (const auto amounts = knownAmounts(spec, *samples, shape.classes); !amounts.empty())
-            return predict(spec, *samples, shape, amounts);
-    // Some samples may belong to no worker.
-    const auto* labels = std::get_if<LabelsSplit>(&spec.split);
-    const bool some = labels && spec.workers * labels->perWorker < shape.classes;
-    if (workersOwnSamples(spec) && (some || !spec.missingParts.empty())) samples.reset();
-    return samples ? predict(spec, *samples, shape) : withBound(predictFrom(spec, samples, shape, {}), spec);
+    const KnownSamples known = knownSamples(run);
+    return known.total ? predict(spec, *known.total, shape, known.amounts)
+                       : withBound(predictFrom(spec, std::nullopt, shape, {}), spec);
+}
+
+Prediction predictQuickly(const ResolvedRun& run, std::optional<StepSeconds> steps) {
+    const RunSpec& spec = run.spec();
+    const KnownSamples known = knownSamples(run);
+    Prediction p = predictFrom(spec, known.total, run.data().shape, known.amounts, &steps);
+    if (const auto* dgc = std::get_if<DgcCompression>(&spec.compression); dgc && dgc->warmupEpochs > 0)
+        p.seconds = p.samplesPerSecond = std::nullopt;
+    return withBound(std::move(p), spec);
 }
 
 namespace {

@@ -43,6 +43,17 @@ std::string workerName(std::int32_t rank) {
     return "Worker " + std::to_string(rank);
 }
 
+std::string bandwidthText(double gbitPerS) {
+    if (gbitPerS >= 1) return roundedNumber(gbitPerS, 3) + " Gbit/s";
+    return gbitPerS >= 1e-3 ? roundedNumber(gbitPerS * 1e3, 3) + " Mbit/s"
+                            : roundedNumber(gbitPerS * 1e6, 3) + " kbit/s";
+}
+
+std::string latencyText(double microseconds) {
+    return microseconds >= 1000 ? roundedNumber(microseconds / 1000, 3) + " ms"
+                                : roundedNumber(microseconds, 3) + " µs";
+}
+
 std::int32_t busiestWorker(const RunSpec& spec, const DryRun::Estimate& estimate) {
     const auto begin = estimate.computing.begin();
     return static_cast<std::int32_t>(std::max_element(begin, begin + spec.workers) - begin);
@@ -94,15 +105,17 @@ class WhatIf {
         if (traits_.mesh.pipeline > 1 && spec_.runOn == RunOn::Virtual) considerPipeline(longest);
         longest.consider(bandwidth());
         longest.consider({DelayKind::Latency, std::nullopt, gain(withoutLatency(repairedExcept(nullptr))),
-                          "This run is limited by latency, not bandwidth"});
+                          "Network latency is the bottleneck, not bandwidth"});
         if (traits_.servers > 0)
             longest.consider({DelayKind::Server, firstServer(), perStep(repaired->computing.back()),
-                              "The workers wait for the server's optimiser step"});
+                              "The server's optimiser step is the bottleneck"});
         return longest.delay();
     }
 
   private:
     double perStep(double seconds) const { return seconds / static_cast<double>(dryRun_.steps()); }
+    /// With the second NIC, if there is one.
+    double nicRate(double gbitPerS) const { return gbitPerS + spec_.cluster.link.secondGbitPerS.value_or(0); }
     std::int32_t firstServer() const { return static_cast<std::int32_t>(spec_.workers); }
 
     ClusterSpec repairedExcept(const WorkerProperty* kept) const {
@@ -137,14 +150,14 @@ class WhatIf {
     Delay slowNic() {
         const std::int32_t rank = bandwidth_.worst();
         return {DelayKind::Link, rank, -gain(repairedExcept(&bandwidth_)),
-                workerName(rank) + " has a slow link: " + roundedNumber(bandwidth_.of(rank)) +
-                    " Gbit/s instead of " + roundedNumber(bandwidth_.typical()) + " Gbit/s"};
+                workerName(rank) + "'s " + bandwidthText(nicRate(bandwidth_.of(rank))) +
+                    " link is the bottleneck"};
     }
     Delay distantNic() {
         const std::int32_t rank = latency_.worst();
         return {DelayKind::Latency, rank, -gain(repairedExcept(&latency_)),
-                workerName(rank) + " has a high-latency link: " + roundedNumber(-latency_.of(rank)) +
-                    " µs instead of " + roundedNumber(-latency_.typical()) + " µs"};
+                workerName(rank) + "'s link is the bottleneck, with a latency of " +
+                    latencyText(-latency_.of(rank))};
     }
 
     Delay bandwidth() {
@@ -154,18 +167,23 @@ class WhatIf {
             cluster.groups.gbitPerS = kUnlimitedRate;
             if (const double racks = gain(cluster); racks > all / 2)
                 return {DelayKind::Link, std::nullopt, racks,
-                        "This run is limited by the bandwidth between racks"};
+                        "The " + bandwidthText(spec_.cluster.groups.gbitPerS) +
+                            " links between the racks are the bottleneck"};
         }
         const int servers = traits_.servers;
+        const std::string serverRate = bandwidthText(nicRate(spec_.cluster.link.gbitPerS));
         // A server has N/K times the traffic of a worker.
         const double serverLoad = static_cast<double>(spec_.workers) / spec_.cluster.link.gbitPerS;
         if (servers > 0 && servers < spec_.workers && serverLoad / servers > 1 / bandwidth_.typical())
             return {DelayKind::Server, firstServer(), all,
-                    servers == 1 ? "The server's link is saturated by the traffic of all workers"
-                                 : "The servers' links are saturated by the traffic of all workers"};
+                    (servers == 1 ? "The server's " + serverRate + " link is"
+                                  : "The servers' " + serverRate + " links are") +
+                        " saturated by " + inGroups(std::to_string(spec_.workers)) + " workers"};
         if (traits_.star && spec_.workers > 2)
-            return {DelayKind::Link, 0, all, "Worker 0 is the centre of the star, and its link is saturated"};
-        return {DelayKind::Link, std::nullopt, all, "This run is limited by link bandwidth"};
+            return {DelayKind::Link, 0, all,
+                    "All traffic passes through worker 0, so its link is the bottleneck"};
+        return {DelayKind::Link, std::nullopt, all,
+                "The " + bandwidthText(nicRate(bandwidth_.typical())) + " links are the bottleneck"};
     }
 
     void considerPipeline(LongestDelay& longest) {
@@ -178,10 +196,10 @@ class WhatIf {
         // An outlier that matters has become the slowest stage, whichever stage has the most work.
         if (!longest.found())
             longest.consider({DelayKind::Worker, busiest, perStep(most - mean),
-                              workerName(busiest) + " holds the heaviest pipeline stage, with " +
+                              workerName(busiest) + "'s stage is the bottleneck, with " +
                                   roundedNumber(most / mean, 2) + "× the average work"});
         longest.consider({DelayKind::Bubble, std::nullopt, perStep(ideal->seconds - most),
-                          "Stages are idle in the pipeline bubble"});
+                          "The pipeline bubble is the bottleneck"});
     }
 
     const RunSpec& spec_;

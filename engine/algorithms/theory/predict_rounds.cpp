@@ -52,9 +52,9 @@ class RoundDelays {
         stragglers(slowDevices_, BottleneckKind::Worker, "slower devices or more samples");
         stragglers(slowLinks_, BottleneckKind::Link, "slow links");
         longest.consider({BottleneckKind::Link, std::nullopt, transfer_ / rounds,
-                          "This run is limited by the clients' bandwidth"});
+                          "The clients' bandwidth is the bottleneck"});
         longest.consider({BottleneckKind::Latency, std::nullopt, latency_ / rounds,
-                          "This run is limited by latency, not bandwidth"});
+                          "Network latency is the bottleneck, not bandwidth"});
         return longest.delay();
     }
 

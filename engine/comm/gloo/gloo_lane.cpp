@@ -206,6 +206,7 @@ void GlooLane::finishSend(SendTicket ticket) {
 std::int64_t GlooLane::receive(Rank from, Tag tag, FunctionRef<void(ReceivedBytes)> consume) {
     enter();
     const Time due = this->due();
+    const Nanoseconds called = now_();
     auto incoming = takeLeftOver(from.value, tag);
     Outcome outcome = Outcome::Done;
     if (!incoming) {
@@ -223,12 +224,14 @@ std::int64_t GlooLane::receive(Rank from, Tag tag, FunctionRef<void(ReceivedByte
         leftOver_.push_back({from.value, tag, std::move(incoming)});
         fail(outcome, words(from));
     }
-    return take(std::move(incoming), from, tag, due, [&](Rank, ReceivedBytes bytes) { consume(bytes); });
+    return take(std::move(incoming), from, tag, due, called,
+                [&](Rank, ReceivedBytes bytes) { consume(bytes); });
 }
 
 Rank GlooLane::receiveAny(Tag tag, FunctionRef<void(Rank, ReceivedBytes)> consume) {
     enter();
     const Time due = this->due();
+    const Nanoseconds called = now_();
     auto incoming = takeLeftOver(kAnyPeer, tag);
     for (;;) {
         if (!incoming) {
@@ -247,7 +250,7 @@ Rank GlooLane::receiveAny(Tag tag, FunctionRef<void(Rank, ReceivedBytes)> consum
                                             [&] { return peers_->present().empty(); });
         if (outcome == Outcome::Done) {
             const Rank from = rankOfGloo(peer, worldSize_);
-            take(std::move(incoming), from, tag, due, consume);
+            take(std::move(incoming), from, tag, due, called, consume);
             return from;
         }
         if (outcome == Outcome::Gone && !peers_->present().empty()) {
@@ -260,9 +263,11 @@ Rank GlooLane::receiveAny(Tag tag, FunctionRef<void(Rank, ReceivedBytes)> consum
 }
 
 std::int64_t GlooLane::take(std::unique_ptr<Incoming> incoming, Rank from, Tag tag, Time due,
-                            FunctionRef<void(Rank, ReceivedBytes)> consume) {
+                            Nanoseconds called, FunctionRef<void(Rank, ReceivedBytes)> consume) {
     Header header;
     std::memcpy(&header, incoming->memory.get(), sizeof header);
+    transfers_.waited(called, std::clamp(Nanoseconds(header.begin), Nanoseconds{0}, std::max(called, now_())),
+                      from);
     ReceivedBytes bytes(incoming->memory.get() + sizeof header, header.bodyBytes);
     if (header.bodyBytes > kInHeader) {
         if (incoming->bodySize < header.bodyBytes) {
@@ -321,6 +326,7 @@ bool GlooLane::sumOverAll(Values values, std::int32_t bucket) {
             fail(wait_.cancelled() ? Outcome::Cancelled : Outcome::Gone, "the other ranks of an all-reduce");
         }
     }
+    transfers_.setInseparable();  // Gloo doesn't say when the last rank joined
     countAsRing(values.size(), bucket, begin, now_());
     return true;
 }

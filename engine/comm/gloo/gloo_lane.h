@@ -12,6 +12,7 @@
 #include "engine/comm/gloo/gloo_peers.h"
 #include "engine/comm/gloo/gloo_rendezvous.h"
 #include "engine/comm/links.h"
+#include "engine/comm/transfer_log.h"
 #include "engine/core/clock.h"
 
 namespace rondo {
@@ -19,7 +20,7 @@ namespace rondo {
 /// The communicator of one lane over a Gloo group. A message is a header that includes a small body; a larger
 /// body follows as a second message. Gloo pairs messages by sender and tag, and sends nothing before the
 /// receiver asks for it.
-class GlooLane final : public Communicator {
+class GlooLane final : public Communicator, public LogsTransfers {
   public:
     GlooLane(c10::intrusive_ptr<GlooGroup> group, Rank rank, int worldSize,
              const std::function<Nanoseconds()>& now);
@@ -55,7 +56,7 @@ class GlooLane final : public Communicator {
     std::unique_ptr<Outgoing> freshOutgoing();
     std::unique_ptr<Incoming> freshIncoming();
     std::unique_ptr<Incoming> takeLeftOver(int from, Tag tag);
-    std::int64_t take(std::unique_ptr<Incoming> incoming, Rank from, Tag tag, Time due,
+    std::int64_t take(std::unique_ptr<Incoming> incoming, Rank from, Tag tag, Time due, Nanoseconds called,
                       FunctionRef<void(Rank, ReceivedBytes)> consume);
     /// Throws the CommError for the outcome of a wait. Pending sends of the caller's memory are taken back
     /// first.

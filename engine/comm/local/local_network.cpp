@@ -9,6 +9,8 @@
 #include <optional>
 #include <thread>
 
+#include "engine/comm/transfer_log.h"
+
 namespace rondo {
 
 namespace {
@@ -89,6 +91,7 @@ struct PendingSend {
     Parcel parcel;
     Rank from;
     Nanoseconds begin{0};
+    Nanoseconds readBegin{0}, readEnd{0};  ///< set by the receiver before `done`
     std::uint64_t id = 0;
     std::atomic<bool> done = false;
 };
@@ -99,7 +102,7 @@ std::string words(Rank rank) {
 
 }  // namespace
 
-class LocalCommunicator final : public Communicator {
+class LocalCommunicator final : public Communicator, public LogsTransfers {
   public:
     LocalCommunicator(LocalNetwork& network, Rank rank, int worldSize, Lane lane, bool spin)
         : network_(network), rank_(rank), worldSize_(worldSize), lane_(lane), bell_(spin) {}
@@ -132,6 +135,7 @@ class LocalCommunicator final : public Communicator {
                                         [&](const Pending& u) { return u.send->id == ticket.id; });
         if (place == pending_.end()) return;
         const Pending pending = *place;
+        const Nanoseconds called = network_.now_();
         const auto received = [&] { return pending.send->done.load(std::memory_order_acquire); };
         if (!waitFor(received, [&] { return network_.left(pending.to); }) && !received()) {
             const bool gone = network_.left(pending.to);
@@ -140,6 +144,9 @@ class LocalCommunicator final : public Communicator {
                 gone ? words(pending.to) + " exited without receiving from " + words(rank_)
                      : words(rank_) + " timed out waiting for " + words(pending.to) + " to receive");
         }
+        transfers_.waited(called, pending.send->readBegin, pending.to);
+        if (pending.send->parcel.traffic == Traffic::Data)
+            transfers_.sent(pending.send->readBegin, pending.send->readEnd, pending.to);
         std::erase_if(pending_, [&](const Pending& u) { return u.send == pending.send; });
         free_.push_back(pending.send);
     }
@@ -219,6 +226,7 @@ class LocalCommunicator final : public Communicator {
     template <class Matches, class Hopeless>
     PendingSend* await(Matches&& matches, Hopeless&& hopeless, const std::string& sender) {
         throwIfCancelled();
+        const Nanoseconds called = network_.now_();
         PendingSend* found = nullptr;
         const bool arrived = waitFor(
             [&] {
@@ -235,7 +243,11 @@ class LocalCommunicator final : public Communicator {
                 return true;
             },
             hopeless);
-        if (arrived) return found;
+        if (arrived) {
+            found->readBegin = network_.now_();
+            transfers_.waited(called, found->readBegin, found->from);
+            return found;
+        }
         const bool gone = hopeless();
         throwAfterTakingBack(gone ? CommError::Kind::PeerGone : CommError::Kind::Deadline,
                              words(rank_) + (gone ? " was waiting for " + sender + ", which has exited"
@@ -255,16 +267,18 @@ class LocalCommunicator final : public Communicator {
                 sender.bell_.ring();
             }
         };
+        Nanoseconds end{0};
         try {
             const Release release{send, peer(from)};
             consume(from, parcel.bytes);
+            end = send.readEnd = network_.now_();
         } catch (...) {
             takeBackEverything();
             throw;
         }
         if (observer && parcel.traffic == Traffic::Data)
             observer->delivered({from, rank_, parcel.payloadBytes, parcel.payloadBytes, parcel.bucket,
-                                 parcel.chunk, begin, network_.now_(), parcel.microBatch, parcel.carries});
+                                 parcel.chunk, begin, end, parcel.microBatch, parcel.carries});
         return parcel.payloadBytes;
     }
 

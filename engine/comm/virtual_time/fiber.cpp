@@ -10,6 +10,9 @@
 #endif
 #if defined(__SANITIZE_THREAD__)
 #include <sanitizer/tsan_interface.h>
+
+#include <map>
+#include <vector>
 #endif
 
 namespace rondo {
@@ -17,15 +20,50 @@ namespace rondo {
 namespace {
 thread_local int noSwitchSections = 0;
 
-boost::context::stack_context newStack(boost::context::protected_fixedsize_stack& stacks) {
-    try {
-        return stacks.allocate();
-    } catch (const std::bad_alloc&) {
-        throw std::runtime_error(
-            "Out of memory while allocating a rank's stack. Use fewer workers, or raise the limit with "
-            "`ulimit -v`.");
+/// Allocates guarded stacks, and keeps them for the thread's next fibers. A prediction runs many short
+/// simulations, which would otherwise spend most of their time mapping memory.
+class ReusedStacks {
+  public:
+    explicit ReusedStacks(std::size_t bytes) : bytes_(bytes) {}
+
+    boost::context::stack_context allocate() const {
+        if (auto& stacks = unused().bySize[bytes_]; !stacks.empty()) {
+            const boost::context::stack_context stack = stacks.back();
+            stacks.pop_back();
+            return stack;
+        }
+        try {
+            return boost::context::protected_fixedsize_stack(bytes_).allocate();
+        } catch (const std::bad_alloc&) {
+            throw std::runtime_error(
+                "Out of memory while allocating a rank's stack. Use fewer workers, or raise the limit with "
+                "`ulimit -v`.");
+        }
     }
-}
+    void deallocate(boost::context::stack_context& stack) const noexcept {
+        try {
+            unused().bySize[bytes_].push_back(stack);
+        } catch (const std::bad_alloc&) {
+            boost::context::protected_fixedsize_stack(bytes_).deallocate(stack);
+        }
+    }
+
+  private:
+    struct Unused {
+        std::map<std::size_t, std::vector<boost::context::stack_context>> bySize;
+        ~Unused() {
+            for (auto& [bytes, stacks] : bySize)
+                for (auto& stack : stacks) boost::context::protected_fixedsize_stack(bytes).deallocate(stack);
+        }
+    };
+    static Unused& unused() {
+        thread_local Unused stacks;
+        return stacks;
+    }
+
+    std::size_t bytes_;
+};
+
 }  // namespace
 
 NoSwitchSection::NoSwitchSection() {
@@ -90,8 +128,8 @@ struct Fiber::Sanitizer {
 };
 
 Fiber::Fiber(std::function<void()> body, std::size_t stackBytes) : sanitizer_(new Sanitizer) {
-    boost::context::protected_fixedsize_stack stacks(stackBytes);
-    const boost::context::stack_context stack = newStack(stacks);
+    ReusedStacks stacks(stackBytes);
+    const boost::context::stack_context stack = stacks.allocate();
     sanitizer_->setStack(stack.sp, stack.size);
     context_ =
         boost::context::fiber(std::allocator_arg, boost::context::preallocated(stack.sp, stack.size, stack),

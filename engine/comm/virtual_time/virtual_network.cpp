@@ -5,10 +5,12 @@
 #include <deque>
 
 #include "engine/comm/communicator.h"
+#include "engine/comm/transfer_log.h"
+#include "engine/comm/virtual_time/wire_time.h"
 
 namespace rondo {
 
-class VirtualCommunicator final : public Communicator, private Scheduler::Target {
+class VirtualCommunicator final : public Communicator, public LogsTransfers, private Scheduler::Target {
   public:
     VirtualCommunicator(VirtualNetwork& network, Rank rank, int worldSize, Lane lane)
         : network_(network), rank_(rank), worldSize_(worldSize), lane_(lane) {}
@@ -16,6 +18,14 @@ class VirtualCommunicator final : public Communicator, private Scheduler::Target
     Rank rank() const override { return rank_; }
     int worldSize() const override { return worldSize_; }
     void setDeadline(std::optional<std::chrono::nanoseconds> deadline) override { deadline_ = deadline; }
+
+    TransferLog& openTransferLog(Picoseconds now) override {
+        transfers_.open(now, TransferLog::Unreported::Waiting);
+        // Earlier messages may still be leaving or arriving.
+        transfers_.sent(now, network_.model_.sendFree(rank_), Rank{kNone});
+        transfers_.received(now, receivingUntil_, Rank{kNone});
+        return transfers_;
+    }
 
     SendTicket beginSend(Rank to, const Parcel& parcel) override {
         Scheduler& scheduler = network_.scheduler_;
@@ -46,6 +56,9 @@ class VirtualCommunicator final : public Communicator, private Scheduler::Target
             network_.free_.push_back(id);
             return {kLost + static_cast<std::uint64_t>(to.value)};
         }
+        if (parcel.traffic == Traffic::Data)
+            transfers_.sent(message.departure.begin, message.departure.begin + wireTimeOf(message.departure),
+                            to);
         scheduler.callAt(message.departure.arrival, rank_.value, network_, id);
         return {static_cast<std::uint64_t>(message.departure.freed.count())};
     }
@@ -69,6 +82,11 @@ class VirtualCommunicator final : public Communicator, private Scheduler::Target
     void accept(std::uint32_t id) {
         const auto& message = network_.messages_[id];
         inbox_.push_back(id);
+        if (message.traffic == Traffic::Data) {
+            transfers_.received(message.arrived - wireTimeOf(message.departure), message.arrived,
+                                message.from);
+            receivingUntil_ = message.arrived;
+        }
         if (waiting_ && !wakeSet_ && matches(message, from_, tag_)) {
             wakeSet_ = true;
             network_.scheduler_.wakeAt(message.arrived, rank_.value, fiber_);
@@ -164,6 +182,7 @@ class VirtualCommunicator final : public Communicator, private Scheduler::Target
     const Lane lane_;
     std::optional<std::chrono::nanoseconds> deadline_;
     std::deque<std::uint32_t> inbox_;
+    Picoseconds receivingUntil_{0};  ///< when the latest message in the inbox has arrived
     bool waiting_ = false, wakeSet_ = false, timedOut_ = false;
     Rank from_;
     Tag tag_ = 0;

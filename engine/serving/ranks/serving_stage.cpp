@@ -31,6 +31,7 @@ ServingStage::ServingStage(const Context& context, ModelPart part)
 
 ServingStage::Work ServingStage::infer(std::int64_t batchSize, FunctionRef<torch::Tensor()> inputs,
                                        FunctionRef<double()> slowdown) {
+    if (idleSince_) lane_.publish({.begin = *idleSince_, .end = context_.runtime.now()});
     const torch::Tensor activations = isFirst() ? torch::Tensor() : receiveActivations(batchSize);
     waitWhileStalled();
     Runtime& runtime = context_.runtime;
@@ -47,14 +48,16 @@ ServingStage::Work ServingStage::infer(std::int64_t batchSize, FunctionRef<torch
     };
     torch::Tensor outputs = layers_.forward(isFirst() ? inputs() : activations, [&](torch::Tensor& values) {
         endCompute();
-        ringAllReduce(*tensorGroup_, floatsOfTensor(values),
-                      {.tag = kPartialSumsTag, .carries = Carries::PartialSums});
+        lane_.exchange(network(), Phase::Synchronise, [&](Communicator&) {
+            ringAllReduce(*tensorGroup_, floatsOfTensor(values),
+                          {.tag = kPartialSumsTag, .carries = Carries::PartialSums});
+        });
         from = std::max(work.ended, runtime.now());
-        lane_.record(Phase::Synchronise, work.ended, from);
     });
     if (isOutput()) work.predictions = predictedClasses(outputs);
     endCompute();
     if (!layers_.part().last()) sendActivations(std::move(outputs));
+    idleSince_ = runtime.now();
     return work;
 }
 
@@ -75,17 +78,17 @@ torch::Tensor ServingStage::receiveActivations(std::int64_t batchSize) {
     const auto& sampleShape = context_.model.layers[previousLayer].outputShape;
     shape.insert(shape.end(), sampleShape.begin(), sampleShape.end());
     torch::Tensor values = torch::empty(shape);
-    const Picoseconds from = context_.runtime.now();
     const Rank sender{context_.rank.value - context_.shape.tensor};
     lane_.awaits(sender);
-    receiveInto(network(), sender, kActivationsTag, std::as_writable_bytes(floatsOfTensor(values)));
-    lane_.record(Phase::Wait, from, context_.runtime.now());
+    lane_.exchange(network(), Phase::Wait, [&](Communicator& comm) {
+        receiveInto(comm, sender, kActivationsTag, std::as_writable_bytes(floatsOfTensor(values)));
+    });
     lane_.awaits(Rank{kNone});
     return values;
 }
 
 void ServingStage::sendActivations(torch::Tensor outputs) {
-    finishSending();
+    lane_.exchange(network(), std::nullopt, [&](Communicator&) { finishSending(); });
     sent_ = std::move(outputs);
     Parcel parcel = parcelOf(floatsOfTensor(sent_), kActivationsTag);
     parcel.carries = Carries::Activations;
@@ -99,6 +102,7 @@ void ServingStage::finishSending() {
 RankFigures ServingStage::figures() const {
     RankFigures figures;
     figures.phaseSeconds = lane_.seconds();
+    figures.transferSeconds = lane_.transferSeconds();
     figures.sentTo = context_.runtime.meter(context_.rank, Lane::Compute).sentTo();
     return figures;
 }

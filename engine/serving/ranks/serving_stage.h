@@ -5,9 +5,9 @@
 #include <stop_token>
 #include <vector>
 
+#include "engine/comm/lane_recorder.h"
 #include "engine/comm/runtime.h"
 #include "engine/comm/sub_communicator.h"
-#include "engine/report/lane_recorder.h"
 #include "engine/report/rank_figures.h"
 #include "engine/serving/ranks/served_model.h"
 #include "engine/serving/serving_parts.h"
@@ -64,6 +64,7 @@ class ServingStage {
     std::optional<SubCommunicator> tensorGroup_;  ///< only with tensor parallelism
     torch::Tensor sent_;                          ///< kept alive while the next stage may read it
     std::optional<SendTicket> sending_;
+    std::optional<Picoseconds> idleSince_;  ///< the end of the previous batch
 };
 
 }  // namespace rondo

@@ -98,7 +98,7 @@ void ServingThread::infer(InFlightBatch& batch) {
 
 ServingRankFigures ServingThread::figures() const {
     RankFigures measured = stage_.figures();
-    ServingRankFigures figures{measured.phaseSeconds, std::move(measured.sentTo)};
+    ServingRankFigures figures{measured.phaseSeconds, std::move(measured.sentTo), measured.transferSeconds};
     if (responseTraffic_.messages > 0) figures.sentTo[dispatcher_] += responseTraffic_;
     return figures;
 }

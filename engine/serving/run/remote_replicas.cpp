@@ -5,12 +5,14 @@
 #include <boost/json/serialize.hpp>
 #include <deque>
 
+#include "engine/comm/lane_recorder.h"
 #include "engine/coordinator/coordinator_clock.h"
 #include "engine/core/scope_exit.h"
 #include "engine/core/text.h"
-#include "engine/report/lane_recorder.h"
+#include "engine/report/time_split.h"
 #include "engine/serving/ranks/served_model.h"
 #include "engine/serving/real_time.h"
+#include "engine/serving/replica_activity.h"
 #include "engine/serving/serving_costs.h"
 #include "engine/settings/run_spec_json.h"
 
@@ -70,9 +72,11 @@ class RemoteReplicas final : public Replicas {
         LaneRecorder recorder;
         std::map<Rank, LinkTraffic> sentTo;
         std::array<double, kPhases> ownSeconds{};  ///< measured by the rank
+        double ownTransferSeconds = 0;
+        ReplicaActivity activity;  ///< of the dispatcher, or of a rank that is a whole replica
         void recordSend(RankLane& to, std::int64_t bytes, Nanoseconds begin, Nanoseconds end);
         void add(const RankFigures& own);
-        ServingRankFigures figures();
+        ServingRankFigures figures(Picoseconds now);
     };
     /// A rank and the member that holds it. The member idles until its replica has all members, connects to
     /// them, serves, and reports its metrics when it leaves.
@@ -412,7 +416,14 @@ void RemoteReplicas::measure(std::size_t index, PendingBatch& pending, const Inf
         dispatcher().recordSend(lane, costs_.requestBytes(count), pending.sent, arrived);
         response.arrived = arrived;
     }
-    if (!isModelParallel()) lane.recorder.record(Phase::Forward, began, ended);
+    if (isInput(index)) dispatcher().activity.transfers(pending.sent, arrived, lane.sequence.rank);
+    if (isOutput(index)) dispatcher().activity.transfers(ended, now, lane.sequence.rank);
+    if (!isModelParallel()) {
+        lane.activity.transfers(pending.sent, arrived, dispatcher().sequence.rank);
+        lane.activity.computes(began, ended, [&](const ExchangePart& part) { lane.recorder.publish(part); });
+        lane.recorder.record(Phase::Forward, began, ended);
+        lane.activity.transfers(ended, now, dispatcher().sequence.rank);
+    }
     if (isOutput(index)) {
         lane.recordSend(dispatcher(), costs_.responseBytes(count), ended, now);
         work.accuracy = accuracyPerSample(run_.data.test, pending.batch.samples, report.answers);
@@ -439,12 +450,14 @@ void RemoteReplicas::RankLane::recordSend(RankLane& to, std::int64_t bytes, Nano
 
 void RemoteReplicas::RankLane::add(const RankFigures& own) {
     for (std::size_t phase = 0; phase < kPhases; ++phase) ownSeconds[phase] += own.phaseSeconds[phase];
+    ownTransferSeconds += transferSecondsOf(own);
     for (const auto& [to, traffic] : own.sentTo) sentTo[to] += traffic;
 }
 
-ServingRankFigures RemoteReplicas::RankLane::figures() {
+ServingRankFigures RemoteReplicas::RankLane::figures(Picoseconds now) {
     recorder.flush();
-    ServingRankFigures figures{recorder.seconds(), sentTo};
+    ServingRankFigures figures{recorder.seconds(), sentTo,
+                               ownTransferSeconds + activity.finish(now, [](const ExchangePart&) {})};
     for (std::size_t phase = 0; phase < kPhases; ++phase) figures.phaseSeconds[phase] += ownSeconds[phase];
     return figures;
 }
@@ -533,7 +546,7 @@ void RemoteReplicas::gatherFigures() {
 std::vector<ServingRankFigures> RemoteReplicas::figures() {
     if (isModelParallel()) gatherFigures();
     std::vector<ServingRankFigures> figures;
-    for (const auto& lane : lanes_) figures.push_back(lane->figures());
+    for (const auto& lane : lanes_) figures.push_back(lane->figures(clock_.now()));
     return figures;
 }
 

@@ -151,6 +151,7 @@ void ServingRun::report(const ServingOutcome& outcome) {
     for (ServingRankFigures& rank : replicas_->figures()) {
         RankFigures& figures = ranks.emplace_back().emplace();
         figures.phaseSeconds = rank.phaseSeconds;
+        figures.transferSeconds = rank.transferSeconds;
         figures.sentTo = std::move(rank.sentTo);
     }
     measureInto(report, ranks, ranks_);

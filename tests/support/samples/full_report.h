@@ -60,9 +60,9 @@ inline Report fullReport() {
     Report report;
     auto& [status, error, spec, data, steps, rounds, parameters, testAccuracy, testLoss, trainLoss, seconds,
            wallSeconds, samplesPerSecond, weightsSha256, weightsL2, updateL2, history, links, traffic,
-           rankTraffic, phases, staleness, clockSpreadMax, stages, clients, compression, serving, faults,
-           secondEigenvalue, backdoorAccuracy, epsilon, secureRounds, liars, leftOut, bottleneck, predicted,
-           eventsDropped] = report;
+           rankTraffic, phases, timeSplit, staleness, clockSpreadMax, stages, clients, compression, serving,
+           faults, secondEigenvalue, backdoorAccuracy, epsilon, secureRounds, liars, leftOut, bottleneck,
+           predicted, eventsDropped] = report;
     status = RunState::Stopped;
     error = "the queue is full";
     spec.algorithm = FederatedAlgorithm{};
@@ -96,6 +96,7 @@ inline Report fullReport() {
     links = {{Rank{0}, Rank{1}, {400, 420, 4}}, {Rank{1}, Rank{0}, {800, 820, 4}}};
     traffic = {1200, 1240, 8};
     rankTraffic = {{400, 800}, {800, 400}};
+    timeSplit = {{0.5, 0.25, 1}, {0.125, 1.5, 0.125}};
     phases.resize(2);
     for (int i = 0; i < kPhases; ++i) phases[1][static_cast<Phase>(i)] = 0.125 * (i + 1);
     staleness = std::vector<std::int64_t>{1, 2, 1};

@@ -71,6 +71,7 @@ inline std::vector<Event> oneOfEach() {
         PictureGuessed{stamp(-1, 20, 38), most, 3, 20, 300, 2, 1, {0, 255}, {1, 254}, 7, 7, 0.25, "Ü"},
         RespondentsChanged{stamp(-1, 0, 39), 1024},
         VoteCast{stamp(-1, 0, 40), R"({"poll":1,"voter":2,"answer":[0]})"},
+        WeightsProjected{stamp(-1, 0, 41), 25, {-0.5f, 0.125f, 0.375f}},
         RunEnded{stamp(-1, 10, 14), RunState::Stopped, std::string(70000, 'r')},
     };
 }
@@ -101,6 +102,7 @@ inline RankFigures fullFigures() {
     figures.clockSpread = 6;
     figures.judged = {{3, 1}, {}, {kMostInteger, kLeastInteger}};
     figures.epsilon = 2.5;
+    figures.transferSeconds = 0.75;
     return figures;
 }
 

@@ -4,9 +4,12 @@
 #include <atomic>
 #include <cstdint>
 #include <limits>
+#include <optional>
+#include <span>
 #include <vector>
 
 #include "engine/comm/runtime.h"
+#include "engine/comm/transfer_log.h"
 #include "engine/events/event_sink.h"
 
 namespace rondo {
@@ -43,7 +46,7 @@ class LaneRecorder final : public DeliveryObserver {
         microBatch_ = microBatch;
         chunk_ = chunk;
     }
-    /// Sets the rank that the following waits are for.
+    /// Sets the rank that the following transfers and waits are for.
     void awaits(Rank peer) { awaited_ = peer; }
 
     /// Does `work` and records it as a span of that phase.
@@ -54,17 +57,44 @@ class LaneRecorder final : public DeliveryObserver {
         record(phase, begin, runtime_.now(), fused);
     }
     void record(Phase phase, Picoseconds begin, Picoseconds end, bool fused = false);
+
+    /// Runs a blocking exchange on `comm`, and records it as transfer and Wait spans (transfer_log.h). Its
+    /// whole duration is added to the seconds of `phase`, if one is given.
+    template <class Work>
+    void exchange(Communicator& comm, std::optional<Phase> phase, Work&& work) {
+        beginExchange(comm);
+        work(comm);
+        endExchange(phase);
+    }
+    void beginExchange(Communicator& comm);
+    /// Returns the duration of the exchange.
+    Picoseconds endExchange(std::optional<Phase> phase);
+    /// Records that this lane was blocked until the rank's communication lane, now idle, had finished. The
+    /// transfers that computation didn't hide appear on both lanes. The time is added to Phase::Wait.
+    void recordBlockedBy(LaneRecorder& communication, Picoseconds begin, Picoseconds end);
+    /// Publishes a transfer or a wait without adding it to any seconds.
+    void publish(const ExchangePart& part, bool separated = true);
+
     void delivered(const Delivery& delivery) override;
     void flush();
 
     const std::array<double, kPhases>& seconds() const { return seconds_; }
+    /// The time of this lane's transfer spans.
+    double transferSeconds() const { return transferSeconds_; }
     /// Continues from earlier seconds. Before the first span.
-    void goOn(const std::array<double, kPhases>& seconds) { seconds_ = seconds; }
+    void goOn(const std::array<double, kPhases>& seconds, double transferSeconds) {
+        seconds_ = seconds;
+        transferSeconds_ = transferSeconds;
+    }
     /// Payload bytes received from the ranks from countReceivedFrom() on.
     std::int64_t receivedBytes() const { return receivedBytes_; }
     void countReceivedFrom(Rank first) { countFrom_ = first; }
 
   private:
+    Span spanOf(Phase phase, Picoseconds begin, Picoseconds end);
+    void add(Event event);
+    void recordParts(std::span<const ExchangePart> parts, bool separated);
+
     Runtime& runtime_;
     EventSequence& sequence_;
     const Lane lane_;
@@ -76,6 +106,14 @@ class LaneRecorder final : public DeliveryObserver {
     Rank countFrom_{std::numeric_limits<std::int32_t>::max()};
     std::int64_t receivedBytes_ = 0;
     std::vector<Event> waiting_;
+
+    double transferSeconds_ = 0;
+    Picoseconds exchangeBegin_{0};
+    TransferLog* log_ = nullptr;  ///< of the current exchange
+    TransferLog ownLog_;          ///< if there is no communicator that keeps one
+    // Of the communication lane, since the compute lane last waited for it.
+    std::vector<ExchangePart> transfers_;
+    bool separated_ = true;
 };
 
 }  // namespace rondo

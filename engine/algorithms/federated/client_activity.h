@@ -1,0 +1,29 @@
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "engine/events/event.h"
+#include "engine/model/model_plan.h"
+
+namespace rondo {
+
+/// Turns the tasks of simulated clients into spans and messages. Each client is a rank, and the server is the
+/// rank after the last client.
+class ClientActivity {
+  public:
+    ClientActivity(const RunSpec& spec, const ModelPlan& model);
+
+    /// The download, one span for all forward passes, one for all backward passes, the upload, and the wait
+    /// until the round ends. Stamps have only their rank and time.
+    std::vector<Event> eventsOf(const ClientReturned& task, Nanoseconds roundEnd) const;
+
+  private:
+    void addMessages(std::vector<Event>& events, Message whole) const;
+
+    const Rank server_;
+    const std::int64_t controlBytes_;  ///< of SCAFFOLD's control variate; 0 without it
+    double forwardFraction_ = 0;       ///< of the training time
+};
+
+}  // namespace rondo

@@ -1,0 +1,26 @@
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "engine/events/event.h"
+#include "engine/model/resolved_run.h"
+
+namespace rondo {
+
+/// The first steps of a simulated run, without training (step_preview.h).
+struct StepTrace {
+    std::vector<Event> events;  ///< spans and messages
+    std::int64_t steps = 1;
+    double seconds = 0;
+    std::int64_t cost = 0;  ///< of simulating one step, in messages
+};
+
+// Each is empty if the steps can't be simulated, and may throw BadInput for invalid settings.
+std::optional<StepTrace> traceSteps(const ResolvedRun& run, std::int64_t steps, bool withEvents);
+/// All clients get equally many samples.
+std::optional<StepTrace> traceRound(const ResolvedRun& run);
+/// Each replica serves one batch of `batchSize` requests.
+std::optional<StepTrace> traceBatch(const ResolvedRun& run, std::int64_t batchSize);
+
+}  // namespace rondo
