@@ -29,8 +29,8 @@ inline constexpr const char* kLinkCut = "the link between them is permanently cu
 /// runs while the lane's thread is in one of the calls here.
 class WsCommunicator final : public Communicator,
                              public PiecewiseReceiver,
-                             public LogsTransfers,
-                             public ConnectionOwner {
+                             public ConnectionOwner,
+                             public LogsTransfers {
   public:
     struct Options {
         Rank rank;
