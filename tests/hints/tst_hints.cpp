@@ -9,6 +9,7 @@
 
 #include "engine/algorithms/federated/device_inference.h"
 #include "engine/algorithms/pipeline/pipeline_theory.h"
+#include "engine/algorithms/theory/predict.h"
 #include "engine/checkpoint/weights_file.h"
 #include "engine/data/data_files.h"
 #include "engine/events/recording.h"
@@ -19,6 +20,7 @@
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/preset_window.h"
+#include "ui/window/speed_button.h"
 
 namespace tst_hints {
 
@@ -153,7 +155,10 @@ class TestHints : public QObject {
     void first_run() {
         RunSpec slowed = brief(preset_->spec());
         slowed.cluster.overrides = {{.worker = 2, .speed = 0.25}};
-        more(reportOf(slowed).seconds, 2 * reportOf(brief(preset_->spec())).seconds);
+        const Report usual = reportOf(brief(preset_->spec()));
+        // Every step lasts longer by the three extra computations of the slow worker.
+        const double extra = 3 * *predict(preset_->spec()).computeSeconds * static_cast<double>(usual.steps);
+        about(reportOf(slowed).seconds - usual.seconds, extra, 0.05 * extra);
     }
 
     void welcome() {

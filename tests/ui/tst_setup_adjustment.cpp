@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <boost/json/parse.hpp>
 
+#include "engine/algorithms/unused_settings.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/places.h"
 #include "tests/support/test_main.h"
@@ -192,6 +193,17 @@ class TestSetupAdjustment final : public QObject {
             document_->chooseStrategy(Strategy::ParameterServer);
             QCOMPARE(document_->name() == name, kept);
         }
+    }
+
+    void warningAboutADisabledSetting_isLeftToTheForm() {
+        document_->change("run_on", "threads", false);
+        document_->change("faults", json::parse(R"([{"kind": "slow", "worker": 1, "at_step": 999}])"), false);
+        QStringList shown;
+        for (const Problem& unused : unusedSettings(spec())) shown << runWarningText(unused.what, spec());
+        QCOMPARE(
+            shown,
+            QStringList(
+                {"“After step” has no effect: the run ends after 300 steps, before the fault occurs.", ""}));
     }
 
     void messages_useTheLabelsOfTheForm_data() {

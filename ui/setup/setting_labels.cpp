@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "engine/algorithms/unused_settings.h"
 #include "engine/settings/form.h"
 #include "ui/setup/json_paths.h"
 #include "ui/setup/option_labels.h"
@@ -184,6 +185,12 @@ QString labelledProblem(const Problem& problem, const RunSpec& spec) {
     if (!item.isEmpty()) label = label.isEmpty() ? item : item + QStringLiteral(", ") + label;
     return label.isEmpty() ? problemSentence(problem)
                            : label + QStringLiteral(": ") + problemSentence(problem);
+}
+
+QString runWarningText(const std::string& warning, const RunSpec& spec) {
+    for (const Problem& unused : unusedSettings(spec))
+        if (unused.what == warning && !reasonsForNoEffect(spec, {unused.where}).empty()) return {};
+    return inFormLabels(QString::fromStdString(warning), {});
 }
 
 QString adjustmentSentence(const RunSpec& requested, const RunSpec& adjusted) {

@@ -22,6 +22,10 @@ QString problemSentence(const Problem& problem);
 /// The same after the setting's label in `spec`: "Fault 2, Worker: Expected 0 to 3, not 9."
 QString labelledProblem(const Problem& problem, const RunSpec& spec);
 
+/// A run's warning in the form's labels. Empty if it is about a setting that the form disables, since the
+/// form states the reason and the user cannot change the value.
+QString runWarningText(const std::string& warning, const RunSpec& spec);
+
 /// What an adjustment did: "Rondo also set Model to MLP and removed 1 fault." Empty if the settings are
 /// equal.
 QString adjustmentSentence(const RunSpec& requested, const RunSpec& adjusted);

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/config/spec_visitor.h"
 #include "engine/settings/validate.h"
 #include "ui/setup/load_settings.h"
 #include "ui/setup/model_fitting.h"
@@ -51,7 +52,8 @@ void chooseBalancedModel(const ResolvedRun& before, RunSpec& next) {
     }
     replaceModel(next, balancedMlp(meshOf(next).pipeline, before.data().shape));
     // Plain SGD barely moves an MLP of this depth.
-    if (!std::holds_alternative<AdamOptimizer>(next.optimizer)) next.optimizer = AdamOptimizer{};
+    if (!std::holds_alternative<AdamOptimizer>(next.optimizer))
+        next.optimizer = AdamOptimizer{.learningRate = 0.003};
 }
 
 /// Slows the simulated devices down until a stage's forward pass takes ten times as long as a transfer.
@@ -72,8 +74,11 @@ void letComputeDominate(const ResolvedRun& before, RunSpec& next) {
 }
 
 void preparePipeline(const ResolvedRun& before, RunSpec& next) {
-    constexpr std::int64_t kMinBatch = 64;
-    if (next.runOn != RunOn::Lab) next.workers = kNewWorkers;
+    constexpr std::int64_t kMinBatch = 128;
+    if (const auto* mesh = std::get_if<HybridAlgorithm>(&next.algorithm))
+        next.workers = std::min(mesh->data * mesh->pipeline * mesh->tensor, RunLimits::workers);
+    else if (next.runOn != RunOn::Lab)
+        next.workers = kNewWorkers;
     next.batch = nextMultiple(std::max(next.batch, kMinBatch), stagesOf(next)->microBatches);
     next.split = IidSplit{};
     next.compression = NoCompression{};
@@ -128,7 +133,7 @@ void applyStrategyDefaults(const ResolvedRun& before, RunSpec& next) {
     if (strategy == strategyOf(before.spec())) return;
     if (next.workers == 1 && strategy != Strategy::Single) next.workers = kNewWorkers;
     convertRunLength(before.spec(), next);
-    if (strategy == Strategy::Pipeline) preparePipeline(before, next);
+    if (stagesOf(next)) preparePipeline(before, next);
     if (strategy == Strategy::Serving) prepareServing(before, next);
 }
 
