@@ -49,6 +49,7 @@ class PausableClock {
     std::atomic<Nanoseconds::rep> pausedFor_ = 0, frozenAt_ = -1;
 };
 
+/// Runs each rank on a thread of its own.
 class LocalRuntime final : public Runtime {
   public:
     LocalRuntime(int worldSize, RunControl& control, SideLanePolicy policy, int workers,

@@ -8,6 +8,7 @@ namespace rondo {
 
 namespace {
 
+/// A rank's communication lane. Its fiber starts with the first work that is posted.
 class FiberLane final : public SideLane {
   public:
     FiberLane(Scheduler& scheduler, Rank rank) : scheduler_(scheduler), rank_(rank) {}
