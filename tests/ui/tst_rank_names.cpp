@@ -84,7 +84,7 @@ class tst_rank_names : public QObject {
         slow.step = 1;
         store.apply(std::vector<Event>{slow});
         QVERIFY(cardTip(store, 2).startsWith("Stage 2 of 4\n"));
-        QVERIFY2(cardTip(store, 2).contains("stage 2 ×4 slower") &&
+        QVERIFY2(cardTip(store, 2).contains("stage 2 is 4× slower") &&
                      cardTip(store, 2).contains("step 2 of stage 2"),
                  qPrintable(cardTip(store, 2)));
         QVERIFY(laneTip(store, 2).startsWith("Stage 2: Forward of micro-batch 0"));

@@ -20,9 +20,11 @@ QString nameOf(FaultKind kind, int worker, int peer, double factor, const RankNa
         const auto end = [&](int rank) {
             return rank < names.workers ? QString::number(rank) : rankWord(rank, names);
         };
-        return tr("link %1–%2 %3").arg(end(worker), end(peer), badge);
+        return (kind == FaultKind::DegradeLink ? tr("link %1–%2 is %3") : tr("link %1–%2 %3"))
+            .arg(end(worker), end(peer), badge);
     }
-    return tr("%1 %2").arg(rankWord(worker, names), badge);
+    // "worker 2 4× slower" would read as one number.
+    return (kind == FaultKind::Slow ? tr("%1 is %2") : tr("%1 %2")).arg(rankWord(worker, names), badge);
 }
 
 /// The loss of a worker that the others depend on. Only processes can regroup with a smaller world size.
@@ -78,11 +80,11 @@ QString faultBadge(FaultKind kind, double factor) {
     switch (kind) {
         case FaultKind::Slow:
         case FaultKind::DegradeLink:
-            return tr("×%1 slower").arg(factor, 0, 'g', 3);
+            return tr("%1× slower").arg(factor, 0, 'g', 3);
         case FaultKind::Pause:
             return tr("paused");
         case FaultKind::Restart:
-            return tr("restarts");
+            return tr("restarting");
         case FaultKind::Kill:
             return tr("killed");
         case FaultKind::CutLink:
@@ -108,8 +110,8 @@ QString faultTip(const FaultHappened& fault, const RankNames& names) {
             : tr(" (step %1 of %2)").arg(stepNumber(fault.step)).arg(rankWord(fault.stamp.rank.value, names));
     const bool lasts = std::isfinite(fault.seconds) && fault.kind != FaultKind::Kill;
     const QString when =
-        lasts ? tr("from %1 on, for %2%3").arg(durationText(begin), durationText(fault.seconds), step)
-              : tr("from %1 on, for good%2").arg(durationText(begin), step);
+        lasts ? tr("Starts at %1 and lasts %2%3").arg(durationText(begin), durationText(fault.seconds), step)
+              : tr("Starts at %1 and is permanent%2").arg(durationText(begin), step);
     return faultName(fault, names) + QLatin1Char('\n') + when;
 }
 

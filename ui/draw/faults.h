@@ -16,14 +16,14 @@
 
 namespace rondo::ui {
 
-/// One or two words for a badge: "×4 slower", "paused", "killed", "cut".
+/// One or two words for a badge: "4× slower", "paused", "killed", "cut".
 QString faultBadge(FaultKind kind, double factor);
-/// With the worker or link: "worker 2 ×4 slower", "link 2–3 cut".
+/// With the worker or link: "worker 2 is 4× slower", "link 2–3 cut".
 QString faultName(const FaultHappened& fault, const RankNames& names);
 /// The same for a fault in the settings, which is yet to come.
 QString faultName(const FaultSpec& fault, const RankNames& names);
-/// Name, time and duration: "worker 2 ×4 slower
-/// from 1.2 s on, for 300 ms (its step 14)".
+/// Name, time and duration: "worker 2 is 4× slower
+/// Starts at 1.2 s and lasts 300 ms (step 14 of worker 2)".
 QString faultTip(const FaultHappened& fault, const RankNames& names);
 
 /// The effect of such a fault on the algorithm: "synchronous: all wait for it". `lasts`: it ends by itself.

@@ -5,6 +5,7 @@
 #include <bit>
 #include <cmath>
 
+#include "engine/algorithms/topology.h"
 #include "engine/comm/collectives/chunk_history.h"
 #include "engine/data/data_files.h"
 #include "engine/serving/queue_theory.h"
@@ -14,7 +15,6 @@
 #include "ui/draw/phases.h"
 #include "ui/draw/plot_frame.h"
 #include "ui/schedules/schedule_painter.h"
-#include "ui/topology/topology_layout.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -43,8 +43,9 @@ class WordPainter {
             const double angle = 2 * M_PI * rank / workers;
             return area_.center() + QPointF(1.6 * reach * std::sin(angle), -reach * std::cos(angle));
         };
-        for (const LinkId link : linksOf(*spec)) {
-            const QLineF line(placeOf(link.from), placeOf(link.to));
+        constexpr std::size_t kMaxLinks = 600;
+        for (const auto& [from, to] : topologyOf(*spec, kMaxLinks).links) {
+            const QLineF line(placeOf(from.value), placeOf(to.value));
             const double gap = (radius + 2) / line.length();
             arrow(line.pointAt(gap), line.pointAt(1 - gap));
         }
@@ -170,7 +171,7 @@ class WordPainter {
         return row.adjusted(gutter * unit_, 0, 0, 0).toRect();
     }
     void arrow(QPointF from, QPointF to) {
-        const QPointF back = (from - to) / lengthOf(from - to) * 0.45 * unit_,
+        const QPointF back = (from - to) / QLineF(from, to).length() * 0.45 * unit_,
                       side(back.y() / 2.5, -back.x() / 2.5);
         painter_.setPen(QPen(theme_.text, 1));
         painter_.setBrush(theme_.text);

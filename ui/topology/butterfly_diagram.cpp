@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cmath>
 
 #include "engine/comm/collectives/collectives.h"
 #include "ui/draw/number_text.h"
@@ -94,7 +95,7 @@ void ButterflyDiagram::addOutliers(DiagramLayout& layout) const {
 
 std::optional<QPointF> ButterflyDiagram::pointOn(LinkId link, double progress) const {
     // Partners cross in the middle, where their dots would hide each other in a still picture.
-    return Diagram::pointOn(link, progress * progress);
+    return Diagram::pointOn(link, std::pow(progress, 1.6));
 }
 
 void ButterflyDiagram::paintStatic(QPainter& painter, LabelPlacer& labels) const {
@@ -105,7 +106,8 @@ void ButterflyDiagram::paintStatic(QPainter& painter, LabelPlacer& labels) const
 }
 
 void ButterflyDiagram::paintLive(QPainter& painter, LabelPlacer& labels) const {
-    paintGraph(painter, labels);
+    paintLinks(painter, labels, scene_, layout());
+    paintWorkers(painter, labels);
     for (const DiagramNode& node : layout().nodes)
         paintWorkerCaption(painter, labels, scene_, node, {LabelSide::Above}, pitch_ - 4);
     paintLinkCaptions(painter, labels, scene_, layout());

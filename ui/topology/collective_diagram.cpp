@@ -68,8 +68,7 @@ bool CollectiveDiagram::animates() const {
            plan().rounds() > 0 && !scene_.run().messages().empty();
 }
 
-void CollectiveDiagram::paintGraph(QPainter& painter, LabelPlacer& labels) const {
-    paintLinks(painter, labels, scene_, layout());
+void CollectiveDiagram::paintWorkers(QPainter& painter, LabelPlacer& labels) const {
     for (const DiagramNode& node : layout().nodes) paintWorker(painter, scene_, node);
     paintAlerts(painter, labels, scene_, layout());
 }

@@ -21,8 +21,8 @@ class CollectiveDiagram : public Diagram {
     const ExchangePlan& plan() const;
     const ExchangeFrame& frame() const;
     virtual QColor colourOf(const Message&) const { return {}; }
-    /// Links, workers and alerts.
-    void paintGraph(QPainter& painter, LabelPlacer& labels) const;
+    /// With their alerts and those of the links.
+    void paintWorkers(QPainter& painter, LabelPlacer& labels) const;
     /// The diameter of nodes that have `room` pixels each.
     double nodeSizeFor(double room) const;
 

@@ -133,8 +133,8 @@ DiagramFrame DiagramFrame::of(const QRectF& view, const Theme& theme, bool hasKe
     const double line = std::ceil(QFontMetricsF(titleFont(theme)).height());
     const QRectF inner = view.adjusted(theme.space(2), theme.space(1), -theme.space(2), -theme.space(1));
     const bool tall = inner.height() >= 22 * line;
-    const int bannerLines = inner.width() < 72 * theme.fontPixels && inner.height() >= 15 * line ? 2 : 1;
-    const double row = line + theme.space(2);
+    const int bannerLines = inner.width() < 72 * theme.fontPixels && inner.height() >= 19 * line ? 2 : 1;
+    const double row = line + theme.space(tall ? 2 : 1);
     DiagramFrame frame;
     frame.heading = {inner.left(), inner.top(), inner.width(), row};
     frame.banner = {inner.left(), frame.heading.bottom() + 2, inner.width(),
@@ -144,8 +144,9 @@ DiagramFrame DiagramFrame::of(const QRectF& view, const Theme& theme, bool hasKe
     if (hasKey) frame.key = frame.legend;
     if (hasKey && tall && !theme.sparse)
         frame.legend = {inner.left(), frame.key.top() - line, inner.width(), line};
-    const double top = frame.banner.bottom() + theme.space(1);
-    frame.picture = {inner.left(), top, inner.width(), std::max(1.0, frame.legend.top() - 2 - top)};
+    const double top = frame.banner.bottom() + theme.space(1) + 2;
+    frame.picture = {inner.left(), top, inner.width(),
+                     std::max(1.0, frame.legend.top() - theme.space(1) - top)};
     return frame;
 }
 

@@ -35,8 +35,9 @@ QString activityWord(const DiagramScene& scene, Activity activity) {
 
 QStringList activityWordings(const DiagramScene& scene, const DiagramNode& node) {
     if (!scene.isPresent(node.rank)) return {tr("not in the run"), tr("absent")};
-    if (scene.showsMoment() && node.count == 1) return {activityWord(scene, scene.activityOf(node.rank))};
-    const TimeSplit shares = scene.sharesOf(node.rank, node.count);
+    if (node.count > 1) return {tr("%1–%2").arg(node.rank).arg(node.rank + node.count - 1)};
+    if (scene.showsMoment()) return {activityWord(scene, scene.activityOf(node.rank))};
+    const TimeSplit shares = scene.sharesOf(node.rank);
     const auto [fraction, activity] = std::max({std::pair(shares.compute, Activity::Computing),
                                                 std::pair(shares.transfer, Activity::Transferring),
                                                 std::pair(shares.waiting, Activity::Waiting)});
@@ -55,20 +56,16 @@ QStringList workerAlertWordings(const DiagramScene& scene, int rank) {
     if (const double speed = scene.speedOf(rank); speed != 1)
         parts << tr("%1× speed").arg(threeDigits(speed));
     if (parts.isEmpty()) return {};
-    return {parts.join(QStringLiteral(" · ")), parts.front()};
+    return {parts.join(QStringLiteral(" · ")), parts.front(),
+            QString(parts.front()).replace(QLatin1Char(' '), QLatin1Char('\n'))};
 }
 
 QStringList slowLinkWordings(const DiagramScene& scene, const DiagramLink& link) {
     if (!hasKnownBandwidth(scene.spec())) return {};
     const LinkTerms terms = ClusterLinks(scene.spec().cluster).between(link.link.from, link.link.to);
-    const bool latencyLimits =
-        scene.bottleneck.kind == BottleneckKind::Latency && scene.isBottleneck(link.link);
-    const bool onlyDistant = terms.bytesPerSecond >= scene.spec().cluster.link.gbitPerS * 1e9 / 8 &&
-                             (scene.hasSlowNic(link.link.from) || scene.hasSlowNic(link.link.to));
-    if (!latencyLimits && !onlyDistant)
+    if (terms.bytesPerSecond < scene.spec().cluster.link.gbitPerS * 1e9 / 8)
         return linkWordings({}, terms.bytesPerSecond, utilisationOf(scene, link));
-    const QString latency = terms.latency < 1e-3 ? tr("%1 µs").arg(threeDigits(terms.latency * 1e6))
-                                                 : tr("%1 ms").arg(threeDigits(terms.latency * 1e3));
+    const QString latency = latencyLabel(terms.latency);
     return {tr("%1 latency per message").arg(latency), tr("%1 latency").arg(latency), latency};
 }
 
@@ -91,9 +88,7 @@ void paintLinkAlerts(QPainter& painter, LabelPlacer& labels, const DiagramScene&
         const int slow = scene.hasSlowNic(link.link.from) ? link.link.from
                          : scene.hasSlowNic(link.link.to) ? link.link.to
                                                           : kNone;
-        const bool general =
-            !scene.bottleneck.rank && scene.isBottleneck(link.link) && !scene.crossesRacks(link.link);
-        if ((slow != kNone || general) && !namedNics.contains(slow) && label(slowLinkWordings(scene, link)))
+        if (slow != kNone && !namedNics.contains(slow) && label(slowLinkWordings(scene, link)))
             namedNics.insert(slow);
     }
 }
@@ -105,6 +100,11 @@ QString bandwidthLabel(double bytesPerSecond) {
     return bits >= 0.9995e9   ? tr("%1 Gbit/s").arg(threeDigits(bits / 1e9))
            : bits >= 0.9995e6 ? tr("%1 Mbit/s").arg(threeDigits(bits / 1e6))
                               : tr("%1 kbit/s").arg(threeDigits(bits / 1e3));
+}
+
+QString latencyLabel(double seconds) {
+    return seconds < 1e-3 ? tr("%1 µs").arg(threeDigits(seconds * 1e6))
+                          : tr("%1 ms").arg(threeDigits(seconds * 1e3));
 }
 
 QString percentLabel(double fraction) {
@@ -126,9 +126,10 @@ void paintAlerts(QPainter& painter, LabelPlacer& labels, const DiagramScene& sce
     for (const DiagramNode& node : layout.nodes) {
         const QStringList wordings = node.count == 1 ? workerAlertWordings(scene, node.rank) : QStringList();
         if (wordings.isEmpty() || ++attempts > kMaxAlerts) continue;
-        const bool harmless = scene.speedOf(node.rank) > 1 && wordings.front() == wordings.back();
+        const bool harmless =
+            scene.speedOf(node.rank) > 1 && !scene.faultOf(node.rank) && !scene.isByzantine(node.rank);
         DiagramLabel label{.wordings = wordings, .tone = harmless ? LabelTone::Pill : LabelTone::Alert};
-        for (const double distance : {2.0, scene.unit(), 2 * scene.unit()}) {
+        for (const double distance : {2.0, scene.unit(), 2 * scene.unit(), 3 * scene.unit()}) {
             label.anchor = node.box.adjusted(-distance, -distance, distance, distance);
             if (labels.paint(painter, scene.theme, label)) break;
         }
@@ -138,46 +139,48 @@ void paintAlerts(QPainter& painter, LabelPlacer& labels, const DiagramScene& sce
 
 void paintWorkerCaption(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
                         const DiagramNode& node, std::vector<LabelSide> sides, double maxWidth) {
-    const QString name = node.count > 1   ? tr("%1–%2").arg(node.rank).arg(node.rank + node.count - 1)
-                         : scene.hasRun() ? scene.focus.machineOf(node.rank)
-                                          : QString();
+    const QString name = node.count == 1 && scene.hasRun() ? scene.focus.machineOf(node.rank) : QString();
     QStringList wordings = activityWordings(scene, node);
     if (!name.isEmpty()) {
         wordings = wordings.mid(0, 1);
         for (QString& text : wordings) text = text.isEmpty() ? name : tr("%1\n%2").arg(name, text);
         wordings << name;
     }
+    const double stack = node.count > 1 ? kStackDepth * node.box.width() : 0;
     labels.paint(painter, scene.theme,
-                 {wordings, node.box.adjusted(-1, -1, 1, 1), std::move(sides), LabelTone::Muted, maxWidth});
+                 {wordings, node.box.adjusted(-1, -1 - stack, 1 + stack, 1), std::move(sides),
+                  LabelTone::Muted, maxWidth});
 }
 
 void paintLinkCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
                        const DiagramLayout& layout) {
-    std::vector<const DiagramLink*> ordinary;
+    const DiagramLink* busiest = nullptr;
+    bool hasOthers = false;
     for (const DiagramLink& link : layout.links) {
-        if (scene.run().isRelayed(link.link))
+        const LinkId id = link.link;
+        if (scene.run().isRelayed(id))
             labels.paintBeside(painter, scene.theme, link, {tr("relayed")}, LabelTone::Pill);
-        else if (link.link.from != link.link.to && !scene.crossesRacks(link.link) &&
-                 arrowStyleOf(scene, link).colour != scene.theme.fault)
-            ordinary.push_back(&link);
+        if (id.from == id.to || scene.crossesRacks(id) || scene.hasSlowNic(id.from) ||
+            scene.hasSlowNic(id.to) || scene.faultOf(id))
+            hasOthers = true;
+        else if (!busiest || scene.load.bytesPerSecond(id) > scene.load.bytesPerSecond(busiest->link))
+            busiest = &link;
     }
-    // Rates are rounded for the comparison, so that the label doesn't jump between links that are alike.
-    const auto magnitude = [&](const DiagramLink* link) {
-        return std::floor(std::log10(1 + scene.load.bytesPerSecond(link->link)));
-    };
-    std::ranges::stable_sort(ordinary, std::greater<>(), magnitude);
-    ordinary.resize(std::min<std::size_t>(ordinary.size(), 8));
-    const ClusterLinks cluster(scene.spec().cluster);
-    for (const DiagramLink* link : ordinary) {
-        const double rate = scene.load.bytesPerSecond(link->link);
-        QStringList wordings;
-        if (hasKnownBandwidth(scene.spec()))
-            wordings = linkWordings({}, cluster.between(link->link.from, link->link.to).bytesPerSecond,
-                                    utilisationOf(scene, *link));
-        else if (rate > 0 && scene.hasRun())
-            wordings << rateText(rate);
-        if (labels.paintBeside(painter, scene.theme, *link, wordings, LabelTone::Muted)) return;
-    }
+    if (!busiest) return;
+    const bool limits = !scene.bottleneck.rank && scene.isBottleneck(busiest->link);
+    const QString name = hasOthers ? tr("Other links:") : tr("Links:");
+    const double rate = scene.load.bytesPerSecond(busiest->link);
+    const LinkTerms terms = ClusterLinks(scene.spec().cluster).between(busiest->link.from, busiest->link.to);
+    QStringList wordings;
+    if (!hasKnownBandwidth(scene.spec()))
+        wordings << (rate > 0 && scene.hasRun() ? tr("Busiest link:\n%1").arg(rateText(rate)) : QString());
+    else if (limits && scene.bottleneck.kind == BottleneckKind::Latency)
+        wordings << tr("%1 %2 latency").arg(name, latencyLabel(terms.latency))
+                 << tr("%1\nlatency").arg(latencyLabel(terms.latency));
+    else
+        wordings = linkWordings(name, terms.bytesPerSecond, utilisationOf(scene, *busiest));
+    wordings.removeAll(QString());
+    labels.paintInCorner(painter, scene.theme, wordings, limits ? LabelTone::Alert : LabelTone::Muted);
 }
 
 }  // namespace rondo::ui

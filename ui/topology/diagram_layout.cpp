@@ -52,6 +52,7 @@ QPointF DiagramNode::edgeTowards(QPointF target, double gap) const {
     const double reach = round ? box.width() / 2
                                : 0.5 / std::max(std::abs(way.x()) / std::max(box.width(), 1.0),
                                                 std::abs(way.y()) / std::max(box.height(), 1.0));
+    if (round && count > 1) gap += kStackDepth * box.width() * std::max(0.0, way.x() - way.y());
     return box.center() + way * std::min(reach + gap, length);
 }
 

@@ -11,6 +11,9 @@
 
 namespace rondo::ui {
 
+/// How far the stack of a group reaches beyond its box, up and to the right, as a fraction of its width.
+inline constexpr double kStackDepth = 0.12;
+
 /// One rank in a diagram, or a group of `count` consecutive ranks that are drawn as one.
 struct DiagramNode {
     int rank = 0;

@@ -69,7 +69,7 @@ void paintNodeNumber(QPainter& painter, const DiagramScene& scene, const Diagram
                      const QColor& ink) {
     if (scene.thumbnail) return;
     const QString text = node.count > 1 ? tr("×%1").arg(node.count) : rankNumber(node.rank, scene.names());
-    const QRectF inside = grownBy(node.box, -0.13 * node.box.width());
+    const QRectF inside = node.box.adjusted(0.1 * node.box.width(), 0, -0.1 * node.box.width(), 0);
     painter.setPen(ink);
     for (const TextStyle style : {TextStyle::Title, TextStyle::Section}) {
         painter.setFont(fontOf(scene.theme, style));
@@ -126,6 +126,9 @@ ArrowStyle arrowStyleOf(const DiagramScene& scene, const DiagramLink& link) {
     const bool limits = scene.isBottleneck(link.link);
     const bool slow = scene.hasSlowNic(link.link.from) || scene.hasSlowNic(link.link.to);
     ArrowStyle style = arrowStyleFor(scene.theme, utilisationOf(scene, link), limits || slow || fault);
+    // The bandwidth of real links is unknown, so they only show that they are in use.
+    if (!style.halo && !hasKnownBandwidth(scene.spec()) && scene.load.bytesPerSecond(link.link) > 0)
+        style = arrowStyleFor(scene.theme, 0.25);
     style.cut = fault && fault->kind == FaultKind::CutLink;
     style.dashed = fault && !style.cut;
     // If all links are to blame, a halo would single out none of them.
@@ -149,7 +152,8 @@ void paintWorker(QPainter& painter, const DiagramScene& scene, const DiagramNode
     painter.setBrush(ground);
     painter.setPen(QPen(theme.line, 1.2));
     for (int copy = node.count > 1 ? 2 : 0; copy > 0; --copy)
-        painter.drawEllipse(node.box.translated(QPointF(0.075, -0.075) * (copy * node.box.width())));
+        painter.drawEllipse(
+            node.box.translated(QPointF(1, -1) * (copy * kStackDepth / 2 * node.box.width())));
 
     const TimeSplit shares = present && !fill.isValid() ? ringSharesOf(scene, node) : TimeSplit{};
     const bool hasRing = shares != TimeSplit{};
@@ -231,7 +235,7 @@ void paintAlertBadge(QPainter& painter, QPointF centre, double radius, const The
 }
 
 void paintMessageDot(QPainter& painter, QPointF centre, const QColor& colour, const Theme& theme) {
-    const double side = 0.9 * theme.fontPixels;
+    const double side = 0.85 * theme.fontPixels;
     painter.setPen(QPen(theme.panel, 1.5));
     painter.setBrush(colour);
     painter.drawRoundedRect(boxAround(centre, side, side), side / 4, side / 4);

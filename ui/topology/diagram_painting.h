@@ -50,17 +50,20 @@ QColor activityColour(const Theme& theme, Activity activity);
 /// Labels for stragglers ("0.25× speed"), attackers, faults and slow links ("10 Mbit/s · 100% used").
 void paintAlerts(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
                  const DiagramLayout& layout);
-/// What a worker is doing ("computing") or mostly does ("waiting 94%"), and its machine or its group's ranks.
+/// What a worker is doing ("computing") or mostly does ("waiting 94%"), and its machine. For a group, its
+/// ranks.
 void paintWorkerCaption(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
                         const DiagramNode& node, std::vector<LabelSide> sides = DiagramLabel{}.sides,
                         double maxWidth = DiagramLabel{}.maxWidth);
-/// The utilisation or rate of the busiest ordinary link, and of relayed links.
+/// In a corner, the bandwidth and utilisation of the busiest link that has no alert. Also marks relayed
+/// links.
 void paintLinkCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
                        const DiagramLayout& layout);
 
 /// Wordings such as "uplink 1 Gbit/s · 87% used", longest first. `name` may be empty.
 QStringList linkWordings(const QString& name, double bytesPerSecond, std::optional<double> utilisation);
 QString bandwidthLabel(double bytesPerSecond);  ///< "10 Mbit/s"
+QString latencyLabel(double seconds);           ///< "50 µs"
 QString percentLabel(double fraction);          ///< "94%", or "<1%"
 
 }  // namespace rondo::ui

@@ -61,7 +61,7 @@ QString describeLink(const DiagramScene& scene, const DiagramLink& link) {
     if (hasKnownBandwidth(scene.spec())) {
         const ClusterLinks cluster(scene.spec().cluster);
         const LinkTerms terms = own ? cluster.nic(from) : cluster.between(from, to);
-        lines << tr("%1, %2 latency").arg(bandwidthLabel(terms.bytesPerSecond), durationText(terms.latency));
+        lines << tr("%1, %2 latency").arg(bandwidthLabel(terms.bytesPerSecond), latencyLabel(terms.latency));
     }
     if (const auto utilisation = utilisationOf(scene, link))
         lines << markedIfPredicted(scene, tr("Carries data %1 of the time").arg(percentLabel(*utilisation)));

@@ -58,16 +58,20 @@ bool LabelPlacer::isFree(const QRectF& box, bool hasPlate) const {
             std::ranges::none_of(lines_, [&](const QLineF& line) { return lineCrossesBox(line, padded); }));
 }
 
+bool LabelPlacer::hasLabelAt(QPointF point) const {
+    return std::ranges::any_of(labels_, [point](const QRectF& box) { return box.contains(point); });
+}
+
 QSizeF LabelPlacer::sizeOf(const Theme& theme, const QString& text, LabelTone tone) {
     const QSizeF size = QFontMetricsF(fontOfTone(theme, tone)).size(0, text);
     const QSizeF padding = standsOnPlate(tone) ? QSizeF(theme.space(4), theme.space(1) + 1) : QSizeF(2, 0);
     return QSizeF(std::ceil(size.width()), std::ceil(size.height())) + padding;
 }
 
-std::optional<QRectF> LabelPlacer::tryAt(QPainter& painter, const Theme& theme, const QRectF& box,
-                                         const QString& text, LabelTone tone) {
-    if (!isFree(box, standsOnPlate(tone))) return std::nullopt;
+QRectF LabelPlacer::paintAt(QPainter& painter, const Theme& theme, const QRectF& box, const QString& text,
+                            LabelTone tone) {
     reserve(box);
+    labels_.push_back(box);
     const bool alert = tone == LabelTone::Alert;
     if (standsOnPlate(tone)) {
         const double radius = std::min(box.height() / 2, 0.8 * theme.fontPixels);
@@ -87,13 +91,15 @@ std::optional<QRectF> LabelPlacer::paint(QPainter& painter, const Theme& theme, 
         if (text.isEmpty()) continue;
         const QSizeF size = sizeOf(theme, text, label.tone);
         if (size.width() > label.maxWidth) continue;
-        for (const LabelSide side : label.sides) {
-            QRectF box = boxOnSide(label.anchor, size, side);
-            if (side == LabelSide::Below || side == LabelSide::Above)
-                box.moveLeft(
-                    std::max(bounds_.left(), std::min(box.left(), bounds_.right() - box.width() - 0.5)));
-            if (const auto placed = tryAt(painter, theme, box, text, label.tone)) return placed;
-        }
+        // A plate may cover lines, but only if there is no other place.
+        for (const bool coversLines : {false, standsOnPlate(label.tone)})
+            for (const LabelSide side : label.sides) {
+                QRectF box = boxOnSide(label.anchor, size, side);
+                if (side == LabelSide::Below || side == LabelSide::Above)
+                    box.moveLeft(
+                        std::max(bounds_.left(), std::min(box.left(), bounds_.right() - box.width() - 0.5)));
+                if (isFree(box, coversLines)) return paintAt(painter, theme, box, text, label.tone);
+            }
     }
     return std::nullopt;
 }
@@ -115,11 +121,25 @@ std::optional<QRectF> LabelPlacer::paintBeside(QPainter& painter, const Theme& t
                 for (const double along : {0.5, 0.35, 0.65, 0.2, 0.8}) {
                     const QRectF box =
                         boxAround(link.at(along) + normal * offset, size.width(), size.height());
-                    if (!isFree(box, coversLines)) continue;
-                    if (const auto placed = tryAt(painter, theme, box, text, tone)) return placed;
+                    if (isFree(box, coversLines)) return paintAt(painter, theme, box, text, tone);
                 }
         }
         if (!standsOnPlate(tone)) break;
+    }
+    return std::nullopt;
+}
+
+std::optional<QRectF> LabelPlacer::paintInCorner(QPainter& painter, const Theme& theme,
+                                                 const QStringList& wordings, LabelTone tone) {
+    if (bounds_.isEmpty()) return std::nullopt;
+    for (const QString& text : wordings) {
+        const QSizeF size = sizeOf(theme, text, tone);
+        const double dx = size.width() / 2 + kLabelGap, dy = size.height() / 2 + kLabelGap;
+        const QRectF centres = bounds_.adjusted(dx, dy, -dx, -dy);
+        for (const QPointF centre :
+             {centres.topLeft(), centres.topRight(), centres.bottomLeft(), centres.bottomRight()})
+            if (const QRectF box = boxAround(centre, size.width(), size.height()); isFree(box, false))
+                return paintAt(painter, theme, box, text, tone);
     }
     return std::nullopt;
 }

@@ -41,20 +41,24 @@ class LabelPlacer {
     /// Keeps labels without a plate off this line.
     void reserve(const DiagramLink& link);
     bool isFree(const QRectF& box, bool hasPlate = true) const;
+    bool hasLabelAt(QPointF point) const;
 
     /// Paints the first wording that fits on one of the sides, and returns its box.
     std::optional<QRectF> paint(QPainter& painter, const Theme& theme, const DiagramLabel& label);
     /// The same beside a link, as close to its middle as possible.
     std::optional<QRectF> paintBeside(QPainter& painter, const Theme& theme, const DiagramLink& link,
                                       const QStringList& wordings, LabelTone tone);
+    /// The same in a free corner, for a label about the whole picture.
+    std::optional<QRectF> paintInCorner(QPainter& painter, const Theme& theme, const QStringList& wordings,
+                                        LabelTone tone);
     static QSizeF sizeOf(const Theme& theme, const QString& text, LabelTone tone);
 
   private:
-    std::optional<QRectF> tryAt(QPainter& painter, const Theme& theme, const QRectF& box, const QString& text,
-                                LabelTone tone);
+    QRectF paintAt(QPainter& painter, const Theme& theme, const QRectF& box, const QString& text,
+                   LabelTone tone);
 
     QRectF bounds_;
-    std::vector<QRectF> taken_;
+    std::vector<QRectF> taken_, labels_;
     std::vector<QLineF> lines_;
 };
 

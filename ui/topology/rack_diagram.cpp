@@ -42,7 +42,7 @@ DiagramLayout RackDiagram::arrange(const QRectF& area) {
                  width = pitch - std::min(0.14 * pitch, 3 * unit);
     const double bottom = area.bottom() - (scene_.thumbnail ? 2 : 1.4 * unit);
     const double top = std::min(area.top() + std::max(0.27 * area.height(), 2.5 * unit), bottom - 1);
-    switch_ = boxAround({area.center().x(), area.top() + 0.7 * unit}, 3 * unit, 1.2 * unit);
+    switch_ = boxAround({area.center().x(), area.top() + 0.7 * unit}, (2 + boxes) * unit, 1.2 * unit);
     DiagramLayout layout;
     double x = area.center().x() - pitch * (boxes - 1) / 2;
     for (Rack& rack : racks_) {
@@ -77,7 +77,6 @@ void RackDiagram::fill(const Rack& rack, DiagramLayout& layout) const {
 
 void RackDiagram::connect(DiagramLayout& layout) {
     const std::vector<LinkId> links = plan().links();
-    const bool flatRing = plan().collective != Collective::Hierarchical && std::ssize(links) == plan().ranks;
     const auto portOf = [](const Rack& rack) {
         return DiagramNode{.box = boxAround({rack.racks.box.center().x(), rack.racks.box.top()}, 2, 2)};
     };
@@ -89,19 +88,23 @@ void RackDiagram::connect(DiagramLayout& layout) {
         const Rack *sender = rackOf(link.from), *receiver = rackOf(link.to);
         if (sender != receiver) {
             racks_[static_cast<std::size_t>(sender - racks_.data())].leaving.push_back(link);
-            if (!flatRing) continue;
-            stubs_.push_back(DiagramLink::between(link, *from, portOf(*sender)));
-            stubs_.push_back(DiagramLink::between(link, portOf(*receiver), *to));
+            if (plan().collective == Collective::Hierarchical) continue;  // every worker would have both
+            if (drawn.emplace(from, nullptr).second)
+                stubs_.push_back(DiagramLink::between(link, *from, portOf(*sender)));
+            if (drawn.emplace(nullptr, to).second)
+                stubs_.push_back(DiagramLink::between(link, portOf(*receiver), *to));
         } else if (drawn.insert(std::minmax({from, to})).second) {
             const bool twoWay = std::ranges::binary_search(links, LinkId{link.to, link.from});
             layout.links.push_back(DiagramLink::between(link, *from, *to, twoWay));
         }
     }
     inside_ = layout;
-    const DiagramNode hub{.box = switch_, .round = false};
+    const double span = racks_.back().racks.box.right() - racks_.front().racks.box.left();
     for (Rack& rack : racks_) {
         if (rack.leaving.empty()) continue;
-        rack.uplink = DiagramLink::between(rack.leaving.front(), portOf(rack), hub);
+        const QPointF port = portOf(rack).box.center() - QPointF(0, 3);
+        const double offset = (port.x() - switch_.center().x()) / span * switch_.width();
+        rack.uplink = {rack.leaving.front(), port, {switch_.center().x() + offset, switch_.bottom() + 4}};
         layout.links.push_back(rack.uplink);
     }
 }
@@ -171,18 +174,8 @@ void RackDiagram::paintLive(QPainter& painter, LabelPlacer& labels) const {
         paintArrow(painter, stub, arrowStyleFor(scene_.theme, std::nullopt));
         labels.reserve(stub);
     }
-    for (const DiagramNode& node : layout().nodes) paintWorker(painter, scene_, node);
-    if (!uplinks.links.empty() && hasKnownBandwidth(scene_.spec())) {
-        const DiagramLink& uplink = uplinks.links.front();
-        const LinkTerms terms = ClusterLinks(scene_.spec().cluster).between(uplink.link.from, uplink.link.to);
-        labels.paint(
-            painter, scene_.theme,
-            {linkWordings(tr("uplink"), terms.bytesPerSecond, utilisationOf(scene_, uplink)),
-             switch_.translated(0, 0.2 * scene_.unit()).adjusted(-scene_.unit(), 0, scene_.unit(), 0),
-             {LabelSide::Right, LabelSide::Left, LabelSide::Below},
-             scene_.isBottleneck(uplink.link) ? LabelTone::Alert : LabelTone::Pill});
-    }
-    paintAlerts(painter, labels, scene_, layout());
+    paintUplinkLabel(painter, labels, uplinks);
+    paintWorkers(painter, labels);
     for (const DiagramNode& node : layout().nodes) {
         const Rack* rack = rackOf(node.rank);
         if (rack &&
@@ -190,6 +183,25 @@ void RackDiagram::paintLive(QPainter& painter, LabelPlacer& labels) const {
             paintWorkerCaption(painter, labels, scene_, node, {LabelSide::Below, LabelSide::Above},
                                rack->racks.box.width());
     }
+}
+
+void RackDiagram::paintUplinkLabel(QPainter& painter, LabelPlacer& labels,
+                                   const DiagramLayout& uplinks) const {
+    // A worker's slow NIC has a label of its own, and says nothing about the uplinks.
+    const auto uplink = std::ranges::find_if(uplinks.links, [this](const DiagramLink& one) {
+        return !scene_.hasSlowNic(one.link.from) && !scene_.hasSlowNic(one.link.to);
+    });
+    if (uplink == uplinks.links.end() || !hasKnownBandwidth(scene_.spec())) return;
+    const LinkTerms terms = ClusterLinks(scene_.spec().cluster).between(uplink->link.from, uplink->link.to);
+    const QStringList wordings =
+        scene_.bottleneck.kind == BottleneckKind::Latency && scene_.isBottleneck(uplink->link)
+            ? QStringList{tr("uplink %1 latency").arg(latencyLabel(terms.latency))}
+            : linkWordings(tr("uplink"), terms.bytesPerSecond, utilisationOf(scene_, *uplink));
+    labels.paint(painter, scene_.theme,
+                 {wordings,
+                  switch_.adjusted(-scene_.unit(), 0, scene_.unit(), 0),
+                  {LabelSide::Right, LabelSide::Left, LabelSide::Below},
+                  scene_.isBottleneck(uplink->link) ? LabelTone::Alert : LabelTone::Pill});
 }
 
 QStringList RackDiagram::legend() const {

@@ -29,10 +29,11 @@ class RackDiagram final : public CollectiveDiagram {
     const Rack* rackOf(int rank) const;
     /// The link that the uplink shows: one with a fault, the bottleneck, or the busiest.
     DiagramLink shownUplink(const Rack& rack) const;
+    void paintUplinkLabel(QPainter& painter, LabelPlacer& labels, const DiagramLayout& uplinks) const;
 
     std::vector<Rack> racks_;
     DiagramLayout inside_;            ///< the layout without its uplinks
-    std::vector<DiagramLink> stubs_;  ///< between workers and their rack's uplink, in a flat ring
+    std::vector<DiagramLink> stubs_;  ///< between workers and their rack's uplink
     QRectF switch_;
 };
 

@@ -50,29 +50,33 @@ int RingDiagram::chunks() const {
 DiagramLayout RingDiagram::arrange(const QRectF& area) {
     const std::vector<int> ranks = scene_.workerRanks();
     const int workers = static_cast<int>(ranks.size());
-    const double unit = scene_.unit(), largest = nodeSizeFor(area.height() / 5.5);
+    const double unit = scene_.unit(),
+                 largest = nodeSizeFor(area.height() / (scene_.theme.sparse ? 4.8 : 5.5));
     const QSizeF bars(std::min(0.8 * chunks(), 4.0) * unit, std::min(1.7 * unit, 0.6 * largest));
     const auto radiiWithin = [&](double marginX, double marginY) {
         const double y = std::max(1.0, (area.height() - largest) / 2 - marginY);
-        const double stretch = workers <= kMaxRingWithSideBars ? 1.35 : 2.1;
+        const double stretch = (workers <= 4                      ? 1.35
+                                : workers <= kMaxRingWithSideBars ? 1.7
+                                                                  : 2.4) *
+                               (scene_.theme.sparse ? 1.3 : 1);
         return QSizeF(std::clamp((area.width() - largest) / 2 - marginX, 1.0, stretch * y), y);
     };
     const QSizeF withBars =
-        radiiWithin(bars.width() + 10, workers > kMaxRingWithSideBars ? bars.height() + 6 : 8);
-    const bool hasBars = chunks() > 0 && workers <= 16 && bars.height() >= 0.9 * unit &&
+        radiiWithin(bars.width() + 10, workers > kMaxRingWithSideBars ? bars.height() + 6 : 11);
+    const bool hasBars = chunks() > 0 && workers <= 16 && bars.height() >= 0.8 * unit &&
                          ellipseLength(withBars) / workers >= std::max(3.2 * unit, bars.width() + 4);
-    radii_ = hasBars ? withBars : radiiWithin(8, 8);
+    radii_ = hasBars ? withBars : radiiWithin(2.5 * unit, 8);
     centre_ = area.center();
 
     const double length = ellipseLength(radii_);
-    const bool grouped = workers > std::clamp(static_cast<int>(length / (3 * unit)), 4, 32);
+    const bool grouped = workers > std::clamp(static_cast<int>(length / (3.3 * unit)), 4, 32);
     DiagramLayout layout;
     layout.nodes =
         groupRanks(ranks, grouped ? std::clamp(static_cast<int>(length / (5.5 * unit)), 4, 12) : workers,
                    scene_.outliers());
     const int count = static_cast<int>(layout.nodes.size());
     const double size = count == 1 ? std::min(2 * largest, area.height() / 2)
-                                   : std::min(largest, nodeSizeFor(0.58 * length / std::max(count, 1)));
+                                   : std::min(largest, nodeSizeFor(0.5 * length / std::max(count, 1)));
     const std::vector<QPointF> points = evenlyOnEllipse(count, radii_);
     for (std::size_t i = 0; i < points.size(); ++i)
         layout.nodes[i].box = boxAround(centre_ + points[i], size, size);
@@ -106,7 +110,7 @@ void RingDiagram::placeBars(const DiagramLayout& layout, QSizeF size) {
         if (std::ssize(layout.nodes) <= kMaxRingWithSideBars) {
             // Beside the node, which leaves the full height to the ring.
             const double lift =
-                std::abs(outward.y()) > 0.8 ? std::copysign(size.height() / 2 + 5, outward.y()) : 0;
+                std::abs(outward.y()) > 0.8 ? std::copysign(size.height() / 2 + 8, outward.y()) : 0;
             offset = {std::copysign(radius + size.width() / 2, outward.x() + 0.01), lift};
         } else {
             const double clear =
@@ -167,7 +171,8 @@ void RingDiagram::paintShortcuts(QPainter& painter) const {
 void RingDiagram::paintLive(QPainter& painter, LabelPlacer& labels) const {
     if (plan().allToAll) paintShortcuts(painter);
     paintBars(painter, labels);
-    paintGraph(painter, labels);
+    paintLinks(painter, labels, scene_, layout());
+    paintWorkers(painter, labels);
     const bool crowded = std::ssize(layout().nodes) > kMaxRingWithCaptions;
     for (const DiagramNode& node : layout().nodes) {
         if (crowded && node.count == 1 && scene_.focus.machineOf(node.rank).isEmpty()) continue;
@@ -177,7 +182,10 @@ void RingDiagram::paintLive(QPainter& painter, LabelPlacer& labels) const {
         const LabelSide outer = outward.x() > 0 ? LabelSide::Right : LabelSide::Left;
         paintWorkerCaption(
             painter, labels, scene_, node,
-            std::abs(outward.x()) < 0.3 ? std::vector{vertical, inner} : std::vector{outer, inner, vertical});
+            std::abs(outward.x()) < 0.3
+                ? std::vector{vertical, inner}
+                : std::vector{outer, inner, vertical,
+                              vertical == LabelSide::Above ? LabelSide::Below : LabelSide::Above});
     }
     paintLinkCaptions(painter, labels, scene_, layout());
 }
@@ -196,7 +204,7 @@ QStringList RingDiagram::legend() const {
     if (!bars_.empty())
         return {tr("Each bar is a chunk; it fills as gradients are summed"), tr("Bars: chunks being summed")};
     if (std::ssize(layout().nodes) < plan().ranks)
-        return {tr("Each stack is a stretch of the ring; ×n is its number of workers"),
+        return {tr("Each stack is a group of consecutive workers in the ring"),
                 tr("Stacks: groups of workers")};
     return {tr("In each step, every worker sends one chunk to its neighbour")};
 }

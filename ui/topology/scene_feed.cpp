@@ -3,6 +3,8 @@
 #include <exception>
 #include <utility>
 
+#include "engine/report/step_preview.h"
+
 namespace rondo::ui {
 
 namespace {
@@ -130,7 +132,7 @@ void SceneFeed::predict() {
     const auto outcome = std::make_shared<Outcome>();
     const auto work = [outcome, run = scene_.preview] {
         try {
-            *outcome = {};
+            *outcome = {previewStep(run), previewBottleneck(run)};
         } catch (const std::exception& error) {  // the settings may be invalid, which the form reports
             outcome->bottleneck.text = std::string("There is no prediction: ") + error.what();
         }

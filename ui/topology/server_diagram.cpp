@@ -48,16 +48,16 @@ DiagramLayout ServerDiagram::arrange(const QRectF& area) {
     };
     const int maxWorkers = std::ssize(ranks) <= fitting(2.4 * unit, 32) ? 32 : fitting(4.4 * unit, 12);
     std::vector<DiagramNode> workers = groupRanks(ranks, maxWorkers, scene_.outliers());
-    std::vector<DiagramNode> hubs = groupRanks(hubRanks, fitting(5 * unit, 8), {});
+    std::vector<DiagramNode> hubs = groupRanks(hubRanks, fitting(9 * unit, 8), {});
 
-    const double text = scene_.thumbnail ? 0.2 * unit : std::min(unit, area.height() / 12);
+    const double text = scene_.thumbnail ? 0.2 * unit : std::min(unit, area.height() / 10);
     pitch_ = std::min(area.width() / static_cast<double>(std::max<std::size_t>(1, workers.size())), 9 * unit);
     const double size =
         std::clamp(std::min(0.76 * pitch_, area.height() / (scene_.thumbnail ? 5 : 6.2)), 6.0, 3.2 * unit);
     const double hubHeight = std::clamp(area.height() / (scene_.thumbnail ? 4.5 : 7.5), 6.0, 3.2 * unit);
     const double hubPitch = std::min(area.width() / static_cast<double>(hubs.size()), 6.5 * unit);
     const double x = area.center().x(), hubBottom = area.top() + 1.5 * text + hubHeight;
-    const double rowTop = area.bottom() - 2.4 * text - size;
+    const double rowTop = area.bottom() - (pitch_ < 5.2 * unit ? 2.4 : 1.7) * text - size;
     placeInRow(workers, {x, rowTop + size / 2}, pitch_, {size, size});
     placeInRow(hubs, {x, hubBottom - hubHeight / 2}, hubPitch,
                {(traits_.servers > 0 ? 1.25 : 1) * hubHeight, hubHeight});
@@ -65,7 +65,7 @@ DiagramLayout ServerDiagram::arrange(const QRectF& area) {
         std::max(hubPitch * static_cast<double>(hubs.size() - 1) + 2 * unit,
                  std::min(0.2 * area.width(), unit * (2 + 0.6 * static_cast<double>(workers.size()))));
     switch_ =
-        boxAround({x, hubBottom + 0.4 * (rowTop - hubBottom)}, switchWidth, std::min(unit, 0.4 * hubHeight));
+        boxAround({x, hubBottom + 0.44 * (rowTop - hubBottom)}, switchWidth, std::min(unit, 0.4 * hubHeight));
 
     DiagramLayout layout{.nodes = workers, .links = {}, .handles = {}};
     for (const DiagramNode& worker : workers) {
@@ -115,7 +115,7 @@ void ServerDiagram::paintStatic(QPainter& painter, LabelPlacer& labels) const {
                       node.box.adjusted(0, -2, 0, 0),
                       {LabelSide::Above, LabelSide::Left},
                       LabelTone::Strong,
-                      hubs_ == 1 ? DiagramLabel{}.maxWidth : 5 * scene_.unit()});
+                      hubs_ == 1 ? DiagramLabel{}.maxWidth : 6.2 * scene_.unit()});
     }
 }
 

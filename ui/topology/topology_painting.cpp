@@ -86,7 +86,7 @@ void TopologyView::paintMessages(QPainter& painter, LabelPlacer& labels) {
         const auto point = diagram_->pointOn({one.message.from.value, one.message.to.value}, one.progress);
         if (!point) continue;
         if (one.message == selectedMessage_) selected = point;
-        if (++painted <= kMaxPaintedMessages)
+        if (!labels.hasLabelAt(*point) && ++painted <= kMaxPaintedMessages)
             paintMessageDot(painter, *point, one.colour.isValid() ? one.colour : theme.communication, theme);
     }
     if (!selected) return selectedMessage_.reset();  // it has arrived, or a later step has replaced it

@@ -70,7 +70,6 @@ class TopologyView final : public QWidget {
     void linkRemoved(int a, int b);
     void boundaryMoved(int boundary, int firstLayer);  ///< as in StagesSpec::cutAt
     void layoutChanged();
-    void editWanted();  ///< never emitted
 
   protected:
     void paintEvent(QPaintEvent* event) override;

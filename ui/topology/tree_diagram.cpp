@@ -78,8 +78,8 @@ DiagramLayout TreeDiagram::arrange(const QRectF& area) {
 
     const int rows = std::ranges::max(slots, {}, &TreeSlot::row).row + 1;
     const double dx = std::min(area.width() / columns, 11 * unit),
-                 dy = std::min(area.height() / rows, 8 * unit);
-    const double size = nodeSizeFor(std::min(0.75 * dx, (subtreeSize_ > 1 ? 0.66 : 0.6) * dy));
+                 dy = std::min((area.height() - unit) / (rows - 0.4), 8 * unit);
+    const double size = nodeSizeFor(std::min(0.75 * dx, (subtreeSize_ > 1 ? 0.6 : 0.55) * dy));
     for (TreeSlot& slot : slots)
         slot.node.box = boxAround(area.center() + QPointF((slot.column - (columns - 1) / 2.0) * dx,
                                                           (slot.row - (rows - 1) / 2.0) * dy),
@@ -98,7 +98,15 @@ DiagramLayout TreeDiagram::arrange(const QRectF& area) {
 }
 
 void TreeDiagram::paintLive(QPainter& painter, LabelPlacer& labels) const {
-    paintGraph(painter, labels);
+    // The arrows point the way that the data flows in the stage that is shown.
+    const bool firstStage = 2 * frame().round.value_or(0) < plan().rounds();
+    for (const DiagramLink& link : layout().links) {
+        const bool up = firstStage != plan().mapReduce;
+        paintArrow(painter, {link.link, up ? link.from : link.to, up ? link.to : link.from},
+                   arrowStyleOf(scene_, link));
+        labels.reserve(link);
+    }
+    paintWorkers(painter, labels);
     if (const DiagramNode* root = layout().nodeOf(0); root && root->count == 1)
         labels.paint(painter, scene_.theme,
                      {{plan().mapReduce ? tr("Driver") : tr("Root")},
@@ -113,8 +121,7 @@ void TreeDiagram::paintLive(QPainter& painter, LabelPlacer& labels) const {
 }
 
 QStringList TreeDiagram::legend() const {
-    if (subtreeSize_ > 1)
-        return {tr("Each stack is a subtree; ×n is its number of workers"), tr("Stacks: subtrees")};
+    if (subtreeSize_ > 1) return {tr("Each stack is a subtree of workers"), tr("Stacks: subtrees")};
     if (plan().mapReduce)
         return {tr("The driver broadcasts the weights; the workers' gradients are summed on the way back up"),
                 tr("Weights go down, gradients come back up")};
