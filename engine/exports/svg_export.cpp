@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cctype>
 #include <cmath>
 
 #include "engine/core/svg.h"
@@ -19,7 +20,29 @@ std::string SvgPage::whole() const {
 namespace {
 
 constexpr StepRange kEarlySteps{2, 4};
-constexpr std::size_t kMostInTitle = 44;  // characters
+
+/// Breaks a title into lines that fit the page, between words if it can. The reader's font is unknown, so the
+/// widths of the letters are generous estimates.
+std::vector<std::string> svgTitleLines(std::string_view title) {
+    constexpr double kRoom = SvgPage::kWidth - 24, kWideLetter = 20, kNarrowLetter = 12;
+    const auto widthOf = [](unsigned char c) {
+        if ((c & 0xc0) == 0x80) return 0.0;  // continues a UTF-8 character
+        return c >= 0x80 || std::isupper(c) || c == 'm' || c == 'w' ? kWideLetter : kNarrowLetter;
+    };
+    std::vector<std::string> lines;
+    while (!title.empty()) {
+        std::size_t end = 0;
+        for (double width = 0; end < title.size(); ++end) {
+            width += widthOf(static_cast<unsigned char>(title[end]));
+            if (width > kRoom) break;
+        }
+        if (const auto space = title.rfind(' ', end); end < title.size() && space != title.npos)
+            end = space + 1;
+        lines.emplace_back(title.substr(0, end));
+        title.remove_prefix(end);
+    }
+    return lines;
+}
 
 class SvgExport final : public RunExport {
   public:
@@ -32,7 +55,7 @@ class SvgExport final : public RunExport {
             if (span->step == kNone ? isNear() : isWanted(span->step + std::int64_t{1}))
                 spans_.push_back(*span);
         } else if (const auto* started = std::get_if<RunStarted>(&event)) {
-            name_ = shortened(nameOfRun(*started), kMostInTitle);
+            name_ = nameOfRun(*started);
             workers_ = started->workers;
         } else if (std::holds_alternative<ClientsDescribed>(event)) {
             page_.member = "client";
@@ -44,9 +67,11 @@ class SvgExport final : public RunExport {
     }
 
     void finish() override {
-        page_.body =
-            svg::words(12, 26, name_, "font-size=\"18\" font-weight=\"bold\"") + svg::words(12, 46, facts());
-        page_.y = 58;
+        page_.y = 4;
+        for (const std::string& line : svgTitleLines(name_))
+            page_.body += svg::words(12, page_.y += 22, line, "font-size=\"18\" font-weight=\"bold\"");
+        page_.body += svg::words(12, page_.y += 20, facts());
+        page_.y += 12;
         if (std::none_of(curve_.rows().begin(), curve_.rows().end(), isMeasured))
             page_.body += svg::words(12, page_.y += 16, "The recording contains no loss or accuracy.");
         else

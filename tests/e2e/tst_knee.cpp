@@ -52,7 +52,7 @@ class TestKnee final : public QObject {
         QCOMPARE(window_->store().serving().answered(), 4000);
         QVERIFY2(panel->figures().words().contains("theory"), qPrintable(panel->figures().words()));
         const QString status = window_->topBar().status();
-        QVERIFY2(status.contains("95% within"), qPrintable(status));
+        QVERIFY2(status.contains("p95 latency"), qPrintable(status));
         // Back to training: the curves are there again as soon as the run is cleared.
         window_->document().change("task", "train", false);
         window_->document().change("stop.steps", 100, false);  // else the settings can't run

@@ -11,6 +11,8 @@
 #include <QProcess>
 #include <QPushButton>
 #include <QRegularExpression>
+#include <QScrollArea>
+#include <QScrollBar>
 #include <QStandardPaths>
 #include <QTemporaryDir>
 #include <QTest>
@@ -174,6 +176,8 @@ class TestViewPicture final : public QObject {
                 if (!fine) problems << QStringLiteral("%1: %2").arg(panel.name, what);
             };
             for (const QString& problem : test::textProblems(picture.stage())) check(false, problem);
+            for (const auto* area : picture.stage().findChildren<QScrollArea*>())
+                check(area->verticalScrollBar()->maximum() == 0, "its end is scrolled out of sight");
             const QImage image = QImage::fromData(png, "PNG");
             check(use > 0 || image.size() == QSize(1920, 1080), "size");
             const auto [ink, light] = inkAndLight(image);
@@ -198,6 +202,22 @@ class TestViewPicture final : public QObject {
         QVERIFY2(problems.isEmpty(), qPrintable(problems.join('\n')));
         // A run that goes on moves by itself.
         QVERIFY(run == "pipeline" || window_->centralWidget()->grab().toImage() == before);
+    }
+
+    void longTitle_isWrittenInFullOnASlide() {
+        window_->store().apply(test::RingRun{}.all());
+        for (const QString& title :
+             {QString("A parameter server with one slow link. ").repeated(6), QString(150, 'W')})
+            for (const char* name : {"topology", "curves", "results"}) {
+                ViewPicture picture(panelNamed(name), Focus(), PictureUse::Slide, title);
+                QCOMPARE(test::textProblems(picture.stage()), QStringList());
+                QString written;
+                for (QXmlStreamReader xml(picture.file(PictureFormat::Svg)); !xml.atEnd();)
+                    if (xml.readNext() == QXmlStreamReader::StartElement && xml.name() == u"text")
+                        written += xml.readElementText();
+                QVERIFY(written.remove(' ').startsWith(QString(title).remove(' ')));
+                QCOMPARE(picture.image().size(), QSize(1920, 1080));
+            }
     }
 
     void millionsOfSpans_stayASmallFile() {

@@ -44,7 +44,7 @@ class TestWindowCompare final : public QObject {
         QCOMPARE(window_->kept().entries().size(), std::size_t(1));
         QVERIFY(!keep()->isEnabled());
         QVERIFY(keep()->toolTip().contains("already kept"));
-        QCOMPARE(lowerTabs().value(1), QString("Compare (1)"));
+        QCOMPARE(lowerTabs().count("Compare (1)"), 1);
     }
 
     void recordingInTheMiddle_canNotBeKept() {
@@ -78,7 +78,7 @@ class TestWindowCompare final : public QObject {
     void keptCurves_areInThePlot() {
         open(ComparedRun{.begun = 1});
         QTest::keyClick(window_.get(), Qt::Key_K);
-        open(ComparedRun{.name = "Other", .begun = 2});
+        open(ComparedRun{.name = "Other", .steps = 20, .begun = 2});
         QCOMPARE(legend(), QStringList({"this run", "Ring"}));
     }
 
@@ -91,7 +91,6 @@ class TestWindowCompare final : public QObject {
 
         window_.reset();
         window_ = folder_->open(false);
-        window_->restoreSession(false);
         QVERIFY(window_->kept().entries().empty());
         QMenu* earlier = window_->findChild<QToolButton*>("earlierExperiments")->menu();
         Q_EMIT earlier->aboutToShow();

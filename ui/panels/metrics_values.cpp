@@ -3,9 +3,13 @@
 #include <algorithm>
 #include <cmath>
 #include <optional>
+#include <set>
+#include <span>
+#include <utility>
 #include <vector>
 
 #include "engine/algorithms/federated/federated.h"
+#include "engine/report/step_preview.h"
 #include "ui/draw/number_text.h"
 #include "ui/draw/outcome_words.h"
 #include "ui/store/run_store.h"
@@ -60,8 +64,16 @@ std::optional<double> reportedEfficiency(const Report& report, int workers) {
 }
 
 std::optional<double> predictedEfficiency(const ResolvedRun& run, double stepSeconds) {
-    if (!run.spec().cluster.overrides.empty()) return {};
-    return computeFraction(predict(run).computeSeconds.value_or(0), stepSeconds);
+    // The preview of an asynchronous run has several steps, so this counts the steps of each worker.
+    double compute = 0;
+    std::set<std::pair<int, int>> workerSteps;
+    for (const Event& event : previewStep(run)) {
+        const auto* span = std::get_if<Span>(&event);
+        if (!span || span->stamp.rank.value >= run.spec().workers || !computesIn(span->phase)) continue;
+        compute += secondsOf(span->stamp.at - span->begin);
+        if (span->step != kNone) workerSteps.emplace(span->stamp.rank.value, span->step);
+    }
+    return computeFraction(compute, stepSeconds * static_cast<double>(workerSteps.size()));
 }
 
 void takeRecentSteps(MetricNumbers& numbers, const RunStore& store) {
@@ -202,7 +214,8 @@ MetricChoice characteristicMetric(const RunSpec& spec, const MetricNumbers& meas
                 theory.bubble,
                 roundedPercent,
                 {},
-                tr("The fraction of a step in which a pipeline stage is idle.")};
+                tr("The fraction of a step in which the stage with the longest span from first to last pass "
+                   "is idle.")};
     if (traitsOf(spec).hasClients())
         return {{tr("Updates")},  measured.updates,
                 theory.updates,   wholeText,
@@ -252,7 +265,7 @@ HeadlineMetrics predictedMetrics(const ResolvedRun& run) {
     const RunSpec& spec = run.spec();
     MetricNumbers theory;
     try {
-        theory = predictedNumbers(predict(run));
+        theory = predictedNumbers(previewPrediction(run));
         if (traitsOf(spec).hasClients())
             theory.updates = static_cast<double>(updatesPerRound(spec));
         else if (theory.stepSeconds && !theory.bubble && !theory.compression)

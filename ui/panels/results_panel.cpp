@@ -132,7 +132,15 @@ void ResultsPanel::resizeEvent(QResizeEvent* event) {
     if (tablesThatFit() != tables_) makePage();
 }
 
+void ResultsPanel::mirror(const ResultsPanel&) {
+    setSizePolicy(QSizePolicy::Preferred, QSizePolicy::Maximum);
+    exported_ = true;
+    theme_.sparse = false;
+    makePage();
+}
+
 int ResultsPanel::tablesThatFit() const {
+    if (exported_) return 1;
     return std::clamp(width() / theme_.space(theme_.sparse ? 70 : 84), 1, 3);
 }
 

@@ -20,7 +20,8 @@ class ResultsPanel final : public QScrollArea {
 
     /// A row for each figure, those of stages one below the other.
     Sheet sheet() const;
-    void mirror(const ResultsPanel&) { setSizePolicy(QSizePolicy::Preferred, QSizePolicy::Maximum); }
+    /// For an exported image: one table with all its notes.
+    void mirror(const ResultsPanel&);
     QSize pictureSize() const;
     QString theory() const { return theory_; }  ///< in words, below the table; of pipelines
 
@@ -49,6 +50,7 @@ class ResultsPanel final : public QScrollArea {
     QString theory_;
     Theme theme_ = Theme::light();
     int tables_ = 1;
+    bool exported_ = false;
 };
 
 }  // namespace rondo::ui

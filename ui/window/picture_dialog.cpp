@@ -88,7 +88,7 @@ void PictureDialog::refresh() {
     Focus seen;
     seen.mirror(focus_);
     if (!cursor_->isChecked()) seen.setCursor({});
-    title_ = run_.isEmpty() ? titleOf(panel()) : run_ + QStringLiteral(": ") + titleOf(panel());
+    title_ = titleOf(panel(), run_);
     const ViewPicture picture(panel(), seen, use(), title_);
     image_ = picture.image();
     paper_ = picture.millimetres();
@@ -125,6 +125,10 @@ void PictureDialog::showSize() {
 QByteArray PictureDialog::file(PictureFormat format) const {
     if (format == PictureFormat::Png) return png_.isEmpty() ? pngOf(image_, title_) : png_;
     return format == PictureFormat::Svg ? svg_ : pdf_;
+}
+
+QString titleOf(const Panel& panel, const QString& run) {
+    return run.isEmpty() ? titleOf(panel) : run + QStringLiteral(": ") + titleOf(panel);
 }
 
 QString titleOf(const Panel& panel) {

@@ -51,5 +51,7 @@ class PictureDialog final : public QDialog {
 
 /// What a panel is called: its tab, or the first words for a screen reader.
 QString titleOf(const Panel& panel);
+/// The same after the name of a run, if there is one.
+QString titleOf(const Panel& panel, const QString& run);
 
 }  // namespace rondo::ui

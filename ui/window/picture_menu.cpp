@@ -112,8 +112,7 @@ void PictureMenu::savePicture(const Panel& panel) {
     Focus seen;
     seen.mirror(focus_);
     seen.setCursor(cursor_);
-    PictureDialog dialog(panels_.table(), panel, seen, QString::fromStdString(store_.spec().name), session_,
-                         &window_);
+    PictureDialog dialog(panels_.table(), panel, seen, runName(), session_, &window_);
     if (dialog.exec() != QDialog::Accepted) return;
     std::vector<FileKind> kinds;
     kinds.reserve(std::size(kFormats));
@@ -133,7 +132,8 @@ void PictureMenu::copyPicture(const Panel& panel) {
     Focus seen;
     seen.mirror(focus_);
     seen.setCursor(cursor_);
-    const QImage image = ViewPicture(panel, seen, PictureDialog::lastUse(session_), {}).image();
+    const QImage image =
+        ViewPicture(panel, seen, PictureDialog::lastUse(session_), titleOf(panel, runName())).image();
     QGuiApplication::clipboard()->setImage(image);
     say(tr("Copied an image of %1 (%2 × %3 pixels)")
             .arg(titleOf(panel))
@@ -151,6 +151,10 @@ void PictureMenu::copyTable(const Panel& panel) {
     const Sheet sheet = panel.sheet();
     QGuiApplication::clipboard()->setText(sheet.tabbed());
     say(tr("Copied the table of %1 (%2 rows)").arg(titleOf(panel)).arg(sheet.rows.size()));
+}
+
+QString PictureMenu::runName() const {
+    return store_.hasRun() ? QString::fromStdString(store_.spec().name) : QString();
 }
 
 QString PictureMenu::proposed(const Panel& panel, const QString& suffix) const {

@@ -41,6 +41,7 @@ class PictureMenu final : public QObject {
     void addActions(const Panel& panel);
     void onFocus(const QWidget* now);
     void say(const QString& done);
+    QString runName() const;  ///< empty without a run
     QString proposed(const Panel& panel, const QString& suffix) const;
 
     QMainWindow& window_;

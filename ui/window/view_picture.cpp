@@ -1,10 +1,12 @@
 #include "ui/window/view_picture.h"
 
 #include <QBuffer>
+#include <QLayout>
 #include <QPageSize>
 #include <QPainter>
 #include <QPdfWriter>
 #include <QTableView>
+#include <QTextLayout>
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -12,11 +14,28 @@
 
 #include "ui/draw/controls.h"
 #include "ui/draw/svg_device.h"
+#include "ui/draw/widgets.h"
 #include "ui/window/panel_table.h"
 
 namespace rondo::ui {
 
 namespace {
+
+/// Breaks between words, and within a word that is wider than a line.
+QStringList slideTitleLines(const QString& text, const QFont& font, int width) {
+    QTextLayout layout(text, font);
+    QTextOption option;
+    option.setWrapMode(QTextOption::WrapAtWordBoundaryOrAnywhere);
+    layout.setTextOption(option);
+    QStringList lines;
+    layout.beginLayout();
+    for (QTextLine line = layout.createLine(); line.isValid(); line = layout.createLine()) {
+        line.setLineWidth(width);
+        lines << text.mid(line.textStart(), line.textLength());
+    }
+    layout.endLayout();
+    return lines;
+}
 
 /// Hides the row that is cut off at the lower edge, and those below.
 void hideCutRow(QTableView& table) {
@@ -55,14 +74,42 @@ ViewPicture::ViewPicture(const Panel& panel, const Focus& focus, PictureUse use,
     stage_.show();
     view_ = panel.mirror(stage_, focus_, paper_.theme);
     if (panel.pictureSize) stage_.resize(sizeFor(panel.pictureSize(*view_)));
-    QRect place = stage_.rect();
+    // A view that is made of labels may need more space for them than it asked for.
+    if (view_->layout() && use != PictureUse::Slide)
+        stage_.resize(std::max(stage_.width(), view_->layout()->totalMinimumSize().width()), stage_.height());
+    if (view_->layout() && view_->hasHeightForWidth() && use != PictureUse::Slide)
+        stage_.resize(stage_.width(),
+                      std::max(stage_.height(), view_->layout()->totalMinimumHeightForWidth(stage_.width())));
+    QRect place = use == PictureUse::Slide ? makeSlideFrame() : stage_.rect();
+    const QPoint centre = place.center();
     if (panel.pictureSize && view_->sizePolicy().verticalPolicy() == QSizePolicy::Maximum) {
         place.setHeight(std::min(place.height(), panel.pictureSize(*view_).height()));
-        place.moveCenter(stage_.rect().center());
+        place.moveCenter(centre);
     }
     view_->setGeometry(place);
     hideControls(*view_);
     for (auto* table : view_->findChildren<QTableView*>()) hideCutRow(*table);
+}
+
+QRect ViewPicture::makeSlideFrame() {
+    // The slide grows around the view, which keeps the size that its text was laid out for.
+    const QSize inner = stage_.size();
+    const int margin = inner.width() / 40;
+    int top = margin;
+    if (!title_.isEmpty()) {
+        heading_ = styledLabel({}, TextStyle::Heading, &stage_);
+        const QFont font = fontOf(paper_.theme, TextStyle::Heading);
+        heading_->setFont(font);
+        heading_->setText(slideTitleLines(title_.simplified(), font, inner.width()).join(u'\n'));
+        heading_->show();
+        heading_->adjustSize();
+        top += heading_->height() + margin / 2;
+    }
+    const int width = std::max(inner.width() + 2 * margin,
+                               static_cast<int>(std::ceil((top + inner.height() + margin) / paper_.most)));
+    stage_.resize(width, static_cast<int>(std::lround(width * paper_.most)));
+    if (heading_) heading_->move(margin, margin);
+    return stage_.rect().adjusted(margin, top, -margin, -margin);
 }
 
 QSize ViewPicture::sizeFor(QSize needed) const {
@@ -82,6 +129,7 @@ QSizeF ViewPicture::millimetres() const {
 
 void ViewPicture::paint(QPainter& painter) const {
     painter.fillRect(stage_.rect(), paper_.theme.panel);
+    if (heading_) heading_->render(&painter, heading_->pos(), {}, QWidget::DrawChildren);
     view_->render(&painter, view_->pos(), {}, QWidget::DrawChildren);
 }
 

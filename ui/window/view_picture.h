@@ -1,6 +1,7 @@
 #pragma once
 
 #include <QImage>
+#include <QLabel>
 #include <QWidget>
 
 #include "ui/draw/theme.h"
@@ -22,7 +23,8 @@ enum class PictureFormat { Png, Svg, Pdf };
 /// widget that is never on the screen, so that the window doesn't change. Thread: GUI only.
 class ViewPicture {
   public:
-    /// `focus`: time cursor and selection that are shown. `title`: for those who can't see the picture.
+    /// `focus`: time cursor and selection that are shown. `title`: stored in the file, and written in full
+    /// above a slide.
     ViewPicture(const Panel& panel, const Focus& focus, PictureUse use, QString title);
 
     QSizeF millimetres() const;
@@ -35,6 +37,8 @@ class ViewPicture {
 
   private:
     QSize sizeFor(QSize needed) const;
+    /// Adds margins and the title to the stage, and returns the place of the view.
+    QRect makeSlideFrame();
     void paint(QPainter& painter) const;
     QByteArray svg() const;
     QByteArray pdf() const;
@@ -45,6 +49,7 @@ class ViewPicture {
     Focus focus_;
     QWidget stage_;  ///< hidden; gives the view its style
     QWidget* view_ = nullptr;
+    QLabel* heading_ = nullptr;  ///< of a slide
 };
 
 /// The contents of a PNG file. Cost: a tenth of a second for a slide. Thread: any.
