@@ -203,6 +203,16 @@ class TestStrategyDiagrams final : public QObject {
         QVERIFY(layout().nodeOf(2001) && layout().nodeOf(2001)->count == 1);
     }
 
+    void mesh_keepsLinkAlertsOffItsHeaders() {
+        RunEnded ended;
+        ended.report = R"({"status": "finished", "bottleneck": {"kind": "latency", "text": "Latency."}})";
+        RunSpec spec = specOf(HybridAlgorithm{.data = 4}, 16);
+        spec.model = MlpModel{{8, 8, 8}};
+        store_->apply(std::vector<Event>{startOf(spec), ended});
+        QVERIFY(text().contains("µs"));
+        QCOMPARE(test::textProblems(*view_), QStringList());
+    }
+
     void gossip_drawsTwoCliquesOnEitherSideOfTheirBridge() {
         const GossipLayout graph(twoCliques(), 10);
         QVERIFY(graph.bridge() == GossipEdge({0, 5}));

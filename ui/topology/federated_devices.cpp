@@ -10,8 +10,8 @@ namespace rondo::ui {
 
 namespace {
 
-constexpr double kDeviceCellAspect = 0.72;                // width over height
-constexpr double kMinDeviceCell = 2, kMaxDeviceCell = 5;  // heights, in units
+constexpr double kDeviceCellAspect = 0.72;                  // width over height
+constexpr double kMinDeviceCell = 2, kMaxDeviceCell = 7.5;  // heights, in units
 constexpr int kMaxDevices = 200;
 constexpr int kLabelColours = static_cast<int>(kClassColours.size());
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/algorithms/graph.h"
 #include "ui/draw/number_text.h"
 #include "ui/topology/diagram_key.h"
 #include "ui/topology/gossip_graph.h"
@@ -85,7 +86,7 @@ class GossipDiagram final : public Diagram {
         if (presentWorkers() != graph_.workers()) graph_ = GossipLayout(algorithm_, presentWorkers());
         QRectF area = whole;
         keyRow_ = scene_.hasRun() && !scene_.theme.sparse ? takeKeyRow(area, scene_) : QRectF();
-        placed_ = graph_.fit(area, 1.35 * scene_.unit());
+        placed_ = graph_.fit(area, std::max(1.35 * scene_.unit(), area.height() / 17));
         DiagramLayout layout;
         // Lookups in the layout are linear, so a large graph lists groups at the place of their first worker.
         layout.nodes = groupIndices(graph_.workers(), kMaxNodes, scene_.outliers());

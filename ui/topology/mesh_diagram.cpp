@@ -24,6 +24,10 @@ class MeshDiagram final : public Diagram {
             paintReplica(painter, row);
         for (std::size_t column = 0; !isTensorOnly() && column < stages_.size(); ++column)
             paintStageHeader(painter, column);
+        labels.reserve(
+            QRectF(grid_.left(), grid_.top() - headers_.height(), grid_.width(), headers_.height()));
+        labels.reserve(
+            QRectF(grid_.left() - headers_.width(), grid_.top(), headers_.width(), grid_.height()));
         std::vector<KeyEntry> entries;
         const auto add = [&](Axis axis, int size, const QString& brief, const QString& full) {
             const bool roomy = keyRow_.width() > 38 * scene_.unit() || isTensorOnly();
@@ -97,7 +101,7 @@ class MeshDiagram final : public Diagram {
         const double perRank =
             std::min(area.width() / columns / (ranks + 0.35), (isTensorOnly() ? 13 : 7) * unit);
         cell_ = {perRank * (ranks + 0.35), std::min(area.height() / rows, 8 * unit)};
-        radius_ = std::min({0.3 * perRank, 0.24 * cell_.height(), 1.4 * unit});
+        radius_ = std::min({0.3 * perRank, 0.27 * cell_.height(), 1.4 * unit});
         rankStep_ = perRank;
         grid_ = boxAround(area.center(), columns * cell_.width(), rows * cell_.height());
         if (isTensorOnly()) {
@@ -178,7 +182,7 @@ class MeshDiagram final : public Diagram {
 
     /// The box around the tensor ranks of one stage.
     QRectF cellBox(std::size_t row, std::size_t column) const {
-        const double margin = 0.35 * radius_;
+        const double margin = 0.25 * radius_;
         return (nodeAt(row, column, 0).box | nodeAt(row, column, tensor_.size() - 1).box)
             .adjusted(-margin, -margin, margin, margin);
     }

@@ -130,17 +130,24 @@ void StageCard::paintPass(QPainter& painter) const {
     const bool known = shares.compute + shares.transfer + shares.waiting > 0;
     const bool bubble = scene_.bottleneck.kind == BottleneckKind::Bubble,
                slow = scene_.isBottleneck(node_.rank);
-    if (known) paintBusyBar(painter, theme, bar_, shares.compute, slow ? theme.fault : theme.forward, bubble);
+    if (known) {
+        paintBusyBar(painter, theme, bar_, shares.compute + shares.transfer, theme.communication, bubble);
+        painter.fillRect(QRectF(bar_.topLeft(), QSizeF(shares.compute * bar_.width(), bar_.height())),
+                         slow ? theme.fault : theme.forward);
+    }
     if (!scene_.hasRun() || !scene_.showsMoment() || node_.count > 1) {
         if (!known) return;
-        const QString percent = percentLabel(bubble ? 1 - shares.compute : shares.compute);
+        const QString percent = percentLabel(bubble ? shares.waiting : shares.compute);
         return paintNodeText(painter, scene_, pass_.adjusted(-2, 0, 2, 0),
                              {(bubble ? tr("%1 idle") : tr("%1 busy")).arg(percent), percent},
                              TextStyle::Caption, bubble || slow ? theme.faultText : theme.mutedText);
     }
     const std::optional<LaneSpan> span = scene_.spanOf(node_.rank);
     if (!span || !isPass(span->phase)) {
-        const QString word = span && span->phase == Phase::Update ? tr("updating") : tr("idle");
+        const Phase phase = span ? span->phase : Phase::Wait;
+        const QString word = phase == Phase::Wait          ? tr("idle")
+                             : phase == Phase::Synchronise ? tr("transfer")
+                                                           : phaseName(phase).toLower();
         return paintNodeText(painter, scene_, pass_, {word}, TextStyle::Caption, theme.mutedText);
     }
     const QRectF pill = boxAround(pass_.center(), std::min(pass_.width(), 3 * scene_.unit()), pass_.height());

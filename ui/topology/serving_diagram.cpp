@@ -75,7 +75,9 @@ class ServingDiagram final : public Diagram {
 
     std::optional<std::vector<TravellingMessage>> messages() const override {
         // Thousands of requests per second would only flicker.
-        return scene_.showsMoment() ? std::nullopt : std::optional(std::vector<TravellingMessage>{});
+        const bool grouped = std::ssize(layout().nodes) <= scene_.workers();
+        return scene_.showsMoment() && !grouped ? std::nullopt
+                                                : std::optional(std::vector<TravellingMessage>{});
     }
 
   protected:

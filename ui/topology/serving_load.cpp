@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/report/step_preview.h"
 #include "engine/settings/validate.h"
 
 namespace rondo::ui {
@@ -62,7 +63,7 @@ ServingLoad ServingLoad::of(const DiagramScene& scene, const std::optional<Servi
 
 std::optional<ServingFigures> predictedServing(const DiagramScene& scene) {
     if (scene.hasRun() || scene.thumbnail || !validate(scene.resolved()).empty()) return {};
-    return predict(scene.resolved()).serving;
+    return previewPrediction(scene.resolved()).serving;
 }
 
 }  // namespace rondo::ui
