@@ -84,7 +84,6 @@ RunList::RunList(RunController& controller, const KeptRuns& kept, int gigabytes,
     open_->setProperty("accent", true);
     empty_->setProperty("muted", true);
     empty_->setAlignment(Qt::AlignCenter);
-    setFocusProxy(table_);
 
     auto* top = new QHBoxLayout;
     top->setSpacing(16);
@@ -178,7 +177,7 @@ void RunList::present() {
     showProblem({});
     refresh();
     show();
-    table_->setFocus();
+    table_->isHidden() ? search_->setFocus() : table_->setFocus();
 }
 
 void RunList::showEvent(QShowEvent* /*event*/) {
