@@ -137,24 +137,45 @@ std::vector<FaultPlan::Struck> FaultPlan::untold(Picoseconds now) {
     return struck;
 }
 
-double FaultPlan::slowness(Rank worker, Picoseconds now) const {
+namespace {
+
+/// The product of the factors of the matching faults in effect. A recovery (recovery.h) ends the permanent
+/// ones before it.
+template <class Entry, class Matches>
+double slowdownOf(const std::vector<Entry>& entries, Matches matches, Picoseconds now) {
+    // Of faults that begin together, the one that was added later counts as later.
+    const auto orderOf = [](const Entry& entry) { return std::pair{*entry.begin, &entry}; };
+    const Entry* recovery = nullptr;
+    for (const Entry& entry : entries)
+        if (matches(entry) && entry.activeAt(now) && entry.fault.factor == 1 && !entry.fault.forSeconds &&
+            (!recovery || orderOf(*recovery) < orderOf(entry)))
+            recovery = &entry;
     double factor = 1;
-    if (!any_.load(std::memory_order_acquire)) return factor;
-    const std::lock_guard lock(mutex_);
-    for (const Entry& entry : entries_)
-        if (entry.fault.kind == FaultKind::Slow && entry.fault.worker == worker.value && entry.activeAt(now))
+    for (const Entry& entry : entries)
+        if (matches(entry) && entry.activeAt(now) &&
+            (entry.fault.forSeconds || !recovery || orderOf(*recovery) < orderOf(entry)))
             factor *= entry.fault.factor;
     return factor;
 }
 
-double FaultPlan::slowness(Rank from, Rank to, Picoseconds now) const {
-    double factor = 1;
-    if (!any_.load(std::memory_order_acquire)) return factor;
+}  // namespace
+
+double FaultPlan::slowness(Rank worker, Picoseconds now) const {
+    const auto slows = [&](const Entry& entry) {
+        return entry.fault.kind == FaultKind::Slow && entry.fault.worker == worker.value;
+    };
+    if (!any_.load(std::memory_order_acquire)) return 1;
     const std::lock_guard lock(mutex_);
-    for (const Entry& entry : entries_)
-        if (entry.fault.kind == FaultKind::DegradeLink && entry.between(from, to) && entry.activeAt(now))
-            factor *= entry.fault.factor;
-    return factor;
+    return slowdownOf(entries_, slows, now);
+}
+
+double FaultPlan::slowness(Rank from, Rank to, Picoseconds now) const {
+    const auto degrades = [&](const Entry& entry) {
+        return entry.fault.kind == FaultKind::DegradeLink && entry.between(from, to);
+    };
+    if (!any_.load(std::memory_order_acquire)) return 1;
+    const std::lock_guard lock(mutex_);
+    return slowdownOf(entries_, degrades, now);
 }
 
 Picoseconds FaultPlan::openFrom(Rank from, Rank to, Picoseconds now) const {

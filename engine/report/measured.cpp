@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/control/recovery.h"
 #include "engine/core/sha256.h"
 #include "engine/report/time_split.h"
 #include "engine/robustness/attacks.h"
@@ -154,7 +155,7 @@ void measureInto(Report& report, const FiguresOfRanks& ranks, int workers) {
         if (!rank) continue;
         if (rank->epsilon) report.epsilon = std::max(report.epsilon.value_or(0), *rank->epsilon);
         report.secureRounds += rank->secureRounds;
-        report.faults.insert(report.faults.end(), rank->faults.begin(), rank->faults.end());
+        for (const FaultHappened& fault : rank->faults) recordFault(report.faults, fault);
     }
 }
 

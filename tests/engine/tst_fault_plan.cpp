@@ -3,6 +3,7 @@
 
 #include "engine/comm/virtual_time/network_model.h"
 #include "engine/control/fault_plan.h"
+#include "engine/control/recovery.h"
 #include "tests/support/test_main.h"
 
 namespace tst_fault_plan {
@@ -50,6 +51,33 @@ class TestFaultPlan : public QObject {
         QVERIFY(plan.enter(Rank{1}, Step{6}, ms(60)).empty());  // reported once
         QCOMPARE(plan.slowness(Rank{1}, ms(1000)), 4.0);
         QCOMPARE(plan.slowness(Rank{0}, ms(1000)), 1.0);
+    }
+
+    void factorOne_endsEarlierPermanentSlowdowns() {
+        FaultPlan plan({atStep(fault(FaultKind::Slow, 1), 0), from(fault(FaultKind::Slow, 1), 0, 1)});
+        plan.enter(Rank{1}, Step{0}, ms(0));
+        QCOMPARE(plan.slowness(Rank{1}, ms(5)), 16.0);
+        plan.add({.kind = FaultKind::Slow, .worker = 1, .factor = 1});
+        plan.add({.kind = FaultKind::Slow, .worker = 1, .factor = 2});
+        plan.enter(Rank{1}, Step{1}, ms(10));
+        QCOMPARE(plan.slowness(Rank{1}, ms(5)), 16.0);
+        QCOMPARE(plan.slowness(Rank{1}, ms(10)), 8.0);
+        QCOMPARE(plan.slowness(Rank{1}, ms(2000)), 2.0);
+    }
+
+    void recordedRecovery_givesItsOwnLinkADuration() {
+        const auto degraded = [](int from, int to, int second, double factor) {
+            FaultHappened event{.kind = FaultKind::DegradeLink, .peer = Rank{to}, .factor = factor};
+            event.stamp.rank = Rank{from};
+            event.stamp.at = std::chrono::seconds(second);
+            return event;
+        };
+        std::vector<FaultHappened> faults;
+        for (const auto& event : {degraded(1, 2, 1, 4), degraded(1, 3, 2, 4), degraded(2, 1, 4, 1)})
+            recordFault(faults, event);
+        QCOMPARE(faults.size(), std::size_t{2});
+        QCOMPARE(faults[0].seconds, 3.0);
+        QCOMPARE(faults[1].seconds, std::numeric_limits<double>::infinity());
     }
 
     void skippedStep_countsAsEntered() {

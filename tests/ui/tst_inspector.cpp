@@ -220,6 +220,15 @@ class TestInspector final : public QObject {
         Lab::key(Qt::Key_Escape);
     }
 
+    void stageBoundary_isDragged_asOneUndoStep() {
+        lab_->load(preset("pipeline-unbalanced"));
+        const DiagramHandle last = lab_->picture.diagram().layout().handles.back();
+        const DiagramHandle::Stop stop = last.stops.back();
+        drag(last.box.center().toPoint(), stop.box.center().toPoint());
+        QCOMPARE(stagesOf(lab_->spec())->cutAt, (std::vector<std::int64_t>{1, 2, stop.firstLayer}));
+        QCOMPARE(lab_->undoStack().count(), 1);
+    }
+
     void popover_staysInThePicture_offItsSubject_andLegible() {
         for (const Theme* theme : {&Theme::projector(), &Theme::light()}) {
             lab_->window->setTheme(*theme);

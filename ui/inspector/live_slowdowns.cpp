@@ -4,6 +4,7 @@
 #include <QUndoCommand>
 #include <cmath>
 
+#include "engine/control/recovery.h"
 #include "ui/store/fault_times.h"
 
 namespace rondo::ui {
@@ -53,8 +54,7 @@ double LiveSlowdowns::reportedFactorOf(Target target) const {
     for (const FaultHappened& fault : context_.store.faults()) {
         const bool matches = target.peer == kNone ? strikes(fault, target.worker)
                                                   : strikes(fault, LinkId{target.worker, target.peer});
-        const bool slows = fault.kind == FaultKind::Slow || fault.kind == FaultKind::DegradeLink;
-        if (matches && slows && std::isinf(fault.seconds)) factor *= fault.factor;
+        if (matches && isSlowdown(fault.kind) && std::isinf(fault.seconds)) factor *= fault.factor;
     }
     return factor;
 }

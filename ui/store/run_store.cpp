@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "engine/algorithms/federated/federated.h"
+#include "engine/control/recovery.h"
 #include "engine/data/data_files.h"
 #include "engine/json/read_json.h"
 #include "engine/settings/run_spec_json.h"
@@ -174,7 +175,7 @@ void RunStore::take(const GradientApplied& event, Changes&) {
 void RunStore::take(const FaultHappened& event, Changes&) {
     auto& faults = listOf<FaultHappened>();
     if (faults.size() >= most_.notices) return;
-    faults.push_back(event);
+    recordFault(faults, event);
     // A killed worker does not come back, whatever duration a stream gives.
     if (event.kind == FaultKind::Kill) faults.back().seconds = std::numeric_limits<double>::infinity();
 }

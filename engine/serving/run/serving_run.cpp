@@ -4,6 +4,7 @@
 #include <numeric>
 #include <stdexcept>
 
+#include "engine/control/recovery.h"
 #include "engine/coordinator/run_frame.h"
 #include "engine/ranks/shared_run.h"
 #include "engine/serving/arrivals.h"
@@ -155,7 +156,7 @@ void ServingRun::report(const ServingOutcome& outcome) {
         figures.sentTo = std::move(rank.sentTo);
     }
     measureInto(report, ranks, ranks_);
-    report.faults = outcome.faults;
+    for (const FaultHappened& fault : outcome.faults) recordFault(report.faults, fault);
     if (initialWeights_.empty()) return;
     measureWeights(report, initialWeights_, initialWeights_);
     result_.weights = initialWeights_;
