@@ -93,7 +93,13 @@ void BoundaryView::refresh() {
 
 void BoundaryView::requestSample() {
     const RunSpec* spec = shownSpec();
-    if (!spec || !isVisible() || requested_ == std::pair(spec->data, spec->seed)) return;
+    if (!spec) {
+        stop_.request_stop();
+        requested_.reset();
+        sample_.reset();
+        return;
+    }
+    if (!isVisible() || requested_ == std::pair(spec->data, spec->seed)) return;
     if (showsRun() && store_.preview() && !store_.preview()->labels.empty()) return;
     requested_.emplace(spec->data, spec->seed);
     sample_.reset();

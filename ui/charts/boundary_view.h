@@ -29,6 +29,7 @@ class BoundaryView final : public QWidget {
     void mirror(const BoundaryView& shown);
     /// Null while the data is being read, and if the run's events have samples.
     const DataSample* sample() const { return sample_.get(); }
+    bool isReading() const { return reader_.busy(); }
     /// The square of the decision boundary.
     QRectF planeArea() const;
     QSize sizeHint() const override { return {300, 300}; }

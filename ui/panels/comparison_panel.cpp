@@ -43,7 +43,7 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& referen
       table_(new QTableView),
       pages_(new QStackedWidget),
       target_(new QDoubleSpinBox),
-      targetName_(new QLabel),
+      targetName_(new QLabel(tr("&Target accuracy"), this)),
       remove_(textButton(this, tr("Remove"), tr("Removes the selected runs from the comparison (Delete)"))),
       putBack_(textButton(this, tr("Put back"), tr("Restores the runs that you removed last"))),
       copy_(textButton(this, tr("Copy"), tr("Copies the table to the clipboard (Ctrl+C)"))),
@@ -120,7 +120,8 @@ void ComparisonPanel::setTheme(const Theme& theme) {
     model_->setTheme(theme);
     table_->setIconSize({theme.fontPixels * 5 / 2, theme.fontPixels});
     dress(*table_, theme);
-    targetName_->setText(theme.sparse ? tr("&Target") : tr("&Target accuracy"));
+    targetName_->setVisible(!theme.sparse);
+    target_->setPrefix(theme.sparse ? tr("Target ") : QString());
     for (QToolButton* one : {putBack_, copy_, export_}) one->setVisible(!theme.sparse);
     refresh();
     updateGeometry();

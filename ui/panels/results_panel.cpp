@@ -146,7 +146,7 @@ int ResultsPanel::tablesThatFit() const {
 
 QLayout* ResultsPanel::makeTable(std::span<const Row> rows) const {
     auto* grid = new QGridLayout;
-    grid->setHorizontalSpacing(theme_.space(3));
+    grid->setHorizontalSpacing(theme_.space(tables_ > 1 ? 3 : 1) + 2);
     grid->setVerticalSpacing(theme_.space(1));
     const bool predicts = std::ranges::any_of(rows, [](const Row& row) { return !row.predicted.isEmpty(); });
     const int columns = !predicts ? 2 : theme_.sparse ? 3 : 4;
@@ -161,6 +161,7 @@ QLayout* ResultsPanel::makeTable(std::span<const Row> rows) const {
             label->setProperty("muted", column > 1);
             label->setToolTip(row.tip);
             label->setWordWrap(column == 0);
+            if (column == 0) label->setMinimumWidth(theme_.space(8));
             if (column == 1) label->setTextInteractionFlags(Qt::TextSelectableByMouse);
             label->setContextMenuPolicy(Qt::NoContextMenu);  // the panel has one
             grid->addWidget(label, line, column, column == 0 ? Qt::Alignment() : Qt::AlignRight);
@@ -176,7 +177,8 @@ void ResultsPanel::makePage() {
     tables_ = tablesThatFit();
     auto* page = new QWidget;
     auto* column = new QVBoxLayout(page);
-    column->setContentsMargins(theme_.space(3), theme_.space(2), theme_.space(3), theme_.space(1));
+    const int margin = theme_.space(tables_ > 1 ? 3 : 2);
+    column->setContentsMargins(margin, theme_.space(2), margin, theme_.space(1));
     column->setSpacing(theme_.space(2));
     const auto addSentence = [column](const QString& text, TextStyle style) {
         QLabel* label = styledLabel(text, style);
