@@ -119,6 +119,17 @@ class TestTimeSplit : public QObject {
                                                      "five workers wait for 99% of every step."));
     }
 
+    void straggler_isTheBottleneck_ifAFasterServerWouldHardlyHelp() {
+        RunSpec spec = timedRing(8);
+        spec.algorithm = ParameterServerAlgorithm{};
+        spec.stop = {.steps = 40};
+        QVERIFY(train(spec).report.bottleneck.text.starts_with("The server's 1 Gbit/s link is saturated by 8 workers."));
+        spec.cluster.overrides = {{.worker = 3, .speed = 0.03}};
+        const Bottleneck found = train(spec).report.bottleneck;
+        QCOMPARE(found.kind, BottleneckKind::Worker);
+        QCOMPARE(found.rank, std::optional(3));
+    }
+
     void equalRing_neverWaits_evenIfLatencyLimitsIt() {
         RunSpec spec = timedRing(5);
         spec.cluster.link.latencyUs = 20'000;

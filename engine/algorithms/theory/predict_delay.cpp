@@ -74,11 +74,12 @@ ClusterSpec withUnlimitedBandwidth(ClusterSpec cluster) {
 
 /// Compares the cluster with a repaired one, in which no worker is worse than a typical one. An outlier costs
 /// what it adds to the repaired cluster, so that two outliers can't hide each other. Latency, bandwidth and
-/// the bubble cost what the repaired cluster would gain without them.
+/// the bubble cost what the repaired cluster would gain without them, unless a straggler hides them.
 class WhatIf {
   public:
-    WhatIf(const RunSpec& spec, DryRun& dryRun, bool unevenShards)
+    WhatIf(const RunSpec& spec, const ModelPlan& model, DryRun& dryRun, bool unevenShards)
         : spec_(spec),
+          modelBytes_(4 * static_cast<double>(model.trainedParameters())),
           dryRun_(dryRun),
           unevenShards_(unevenShards),
           speed_(spec, 1, [](const WorkerOverride& own) { return own.speed; }),
@@ -98,13 +99,15 @@ class WhatIf {
         if (!repaired) return std::nullopt;
         repairedSeconds_ = repaired->seconds;
         LongestDelay longest(perStep(actual->seconds));
+        actualSeconds_ = actual->seconds;
         if (stragglers) longest.consider(straggler());
+        if (longest.found()) stragglerSeconds_ = longest.delay().stepSeconds;
         if (bandwidth_.hasOutliers()) longest.consider(slowNic());
         if (latency_.hasOutliers()) longest.consider(distantNic());
         if (spec_.workers + traits_.servers == 1) return longest.delay();
         if (traits_.mesh.pipeline > 1 && spec_.runOn == RunOn::Virtual) considerPipeline(longest);
         longest.consider(bandwidth());
-        longest.consider({DelayKind::Latency, std::nullopt, gain(withoutLatency(repairedExcept(nullptr))),
+        longest.consider({DelayKind::Latency, std::nullopt, saving(withoutLatency(repairedExcept(nullptr))),
                           "Network latency is the bottleneck, not bandwidth"});
         if (traits_.servers > 0)
             longest.consider({DelayKind::Server, firstServer(), perStep(repaired->computing.back()),
@@ -135,6 +138,16 @@ class WhatIf {
         return estimate ? perStep(repairedSeconds_ - estimate->seconds) : 0;
     }
 
+    /// The same for an improved network, but no more than it gains while a straggler sets the pace.
+    double saving(ClusterSpec improved) {
+        const double withoutStraggler = gain(improved);
+        if (stragglerSeconds_ == 0 || withoutStraggler <= stragglerSeconds_) return withoutStraggler;
+        for (WorkerOverride& own : improved.overrides) own.speed = speed_.of(own.worker);
+        const auto estimate = dryRun_.on(improved);
+        if (!estimate) return withoutStraggler;
+        return std::min(withoutStraggler, perStep(repairedSeconds_ - estimate->seconds) + stragglerSeconds_);
+    }
+
     Delay straggler() {
         const auto estimate = dryRun_.on(repairedExcept(&speed_));
         if (!estimate) return {};
@@ -162,28 +175,35 @@ class WhatIf {
 
     Delay bandwidth() {
         ClusterSpec cluster = repairedExcept(nullptr);
-        const double all = gain(withUnlimitedBandwidth(cluster));
+        const double all = saving(withUnlimitedBandwidth(cluster));
         if (cluster.groups.size > 0) {
             cluster.groups.gbitPerS = kUnlimitedRate;
-            if (const double racks = gain(cluster); racks > all / 2)
+            if (const double racks = saving(cluster); racks > all / 2)
                 return {DelayKind::Link, std::nullopt, racks,
                         "The " + bandwidthText(spec_.cluster.groups.gbitPerS) +
                             " links between the racks are the bottleneck"};
         }
         const int servers = traits_.servers;
-        const std::string serverRate = bandwidthText(nicRate(spec_.cluster.link.gbitPerS));
         // A server has N/K times the traffic of a worker.
         const double serverLoad = static_cast<double>(spec_.workers) / spec_.cluster.link.gbitPerS;
         if (servers > 0 && servers < spec_.workers && serverLoad / servers > 1 / bandwidth_.typical())
-            return {DelayKind::Server, firstServer(), all,
-                    (servers == 1 ? "The server's " + serverRate + " link is"
-                                  : "The servers' " + serverRate + " links are") +
-                        " saturated by " + inGroups(std::to_string(spec_.workers)) + " workers"};
+            return {DelayKind::Server, firstServer(), all, describeServerLinks()};
         if (traits_.star && spec_.workers > 2)
             return {DelayKind::Link, 0, all,
                     "All traffic passes through worker 0, so its link is the bottleneck"};
         return {DelayKind::Link, std::nullopt, all,
                 "The " + bandwidthText(nicRate(bandwidth_.typical())) + " links are the bottleneck"};
+    }
+
+    std::string describeServerLinks() const {
+        constexpr double kSaturated = 0.85;
+        const double gbitPerS = nicRate(spec_.cluster.link.gbitPerS);
+        const double replying = static_cast<double>(spec_.workers) * modelBytes_ / traits_.servers / (gbitPerS * 1e9 / 8);
+        const std::string links = traits_.servers == 1 ? "The server's " + bandwidthText(gbitPerS) + " link is"
+                                                       : "The servers' " + bandwidthText(gbitPerS) + " links are";
+        const std::string workers = inGroups(std::to_string(spec_.workers)) + " workers";
+        return links + (replying >= kSaturated * perStep(actualSeconds_) ? " saturated by " + workers
+                                                                        : " the bottleneck, shared by " + workers);
     }
 
     void considerPipeline(LongestDelay& longest) {
@@ -204,10 +224,12 @@ class WhatIf {
 
     const RunSpec& spec_;
     const AlgorithmTraits traits_ = traitsOf(spec_);
+    const double modelBytes_;
     DryRun& dryRun_;
     const bool unevenShards_;
     const WorkerProperty speed_, bandwidth_, latency_;  ///< latencies are negated
-    double repairedSeconds_ = 0;
+    double actualSeconds_ = 0, repairedSeconds_ = 0;
+    double stragglerSeconds_ = 0;  ///< what a straggler adds to a step, if that matters
 };
 
 }  // namespace
@@ -228,7 +250,7 @@ std::optional<Delay> predictDelay(const RunSpec& spec, const ModelPlan& model, s
     if (!amounts.empty()) trainSamples = std::accumulate(amounts.begin(), amounts.end(), std::int64_t{0});
     DryRun dryRun(simulated, model, trainSamples, amounts, steps, kSimulatedSteps);
     const bool uneven = !amounts.empty() && std::ranges::max(amounts) > std::ranges::min(amounts) + 1;
-    return WhatIf(simulated, dryRun, uneven).longestDelay();
+    return WhatIf(simulated, model, dryRun, uneven).longestDelay();
 }
 
 }  // namespace rondo
