@@ -19,6 +19,7 @@ namespace rondo {
 ///
 /// It differs from the run in three ways. A data-parallel backward pass has one span per gradient bucket, not
 /// two per layer. Rings of more than 32 ranks and steps with very many messages have no Message events.
+/// Such a ring's transfers are estimates, combined into one span for each half of the all-reduce.
 /// Shards whose sizes depend on the data are taken to be equal, which a Notice says.
 ///
 /// Empty if the cluster isn't simulated (only measuring tells its times), if the data files are missing, and

@@ -120,11 +120,12 @@ class TestTimeSplit : public QObject {
     }
 
     void straggler_isTheBottleneck_ifAFasterServerWouldHardlyHelp() {
-        RunSpec spec = timedRing(8);
+        RunSpec spec = timedRing(16);
         spec.algorithm = ParameterServerAlgorithm{};
         spec.stop = {.steps = 40};
-        QVERIFY(train(spec).report.bottleneck.text.starts_with("The server's 1 Gbit/s link is saturated by 8 workers."));
-        spec.cluster.overrides = {{.worker = 3, .speed = 0.03}};
+        QVERIFY(train(spec).report.bottleneck.text.starts_with(
+            "The server's 1 Gbit/s link is saturated by 16 workers."));
+        spec.cluster.overrides = {{.worker = 3, .speed = 0.015}};
         const Bottleneck found = train(spec).report.bottleneck;
         QCOMPARE(found.kind, BottleneckKind::Worker);
         QCOMPARE(found.rank, std::optional(3));
@@ -181,7 +182,7 @@ class TestTimeSplit : public QObject {
                 COMPARE_SECONDS(predicted[rank].*part, measured[rank].*part, 1e-7);
     }
 
-    void previewOfALargeRing_keepsTheTotalsWithoutMessages() {
+    void previewOfALargeRing_estimatesItsTransfersWithoutMessages() {
         RunSpec spec = timedRing(40);
         spec.stop = {.steps = 1};
         spec.cluster.overrides = {{.worker = 7, .speed = 0.1}};
@@ -191,7 +192,7 @@ class TestTimeSplit : public QObject {
         const auto predicted = splitOfSpans(preview);
         for (std::size_t rank = 0; rank < 40; ++rank)
             COMPARE_SECONDS(predicted.at(rank).transfer, report.timeSplit[rank].transfer,
-                            0.02 * report.seconds);
+                            0.05 * report.seconds);
         QCOMPARE(previewBottleneck(resolveRun(spec)).rank, std::optional(7));
     }
 

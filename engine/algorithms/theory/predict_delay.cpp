@@ -198,12 +198,15 @@ class WhatIf {
     std::string describeServerLinks() const {
         constexpr double kSaturated = 0.85;
         const double gbitPerS = nicRate(spec_.cluster.link.gbitPerS);
-        const double replying = static_cast<double>(spec_.workers) * modelBytes_ / traits_.servers / (gbitPerS * 1e9 / 8);
-        const std::string links = traits_.servers == 1 ? "The server's " + bandwidthText(gbitPerS) + " link is"
-                                                       : "The servers' " + bandwidthText(gbitPerS) + " links are";
+        const double replying =
+            static_cast<double>(spec_.workers) * modelBytes_ / traits_.servers / (gbitPerS * 1e9 / 8);
+        const std::string links = traits_.servers == 1
+                                      ? "The server's " + bandwidthText(gbitPerS) + " link is"
+                                      : "The servers' " + bandwidthText(gbitPerS) + " links are";
         const std::string workers = inGroups(std::to_string(spec_.workers)) + " workers";
-        return links + (replying >= kSaturated * perStep(actualSeconds_) ? " saturated by " + workers
-                                                                        : " the bottleneck, shared by " + workers);
+        return links + (replying >= kSaturated * perStep(actualSeconds_)
+                            ? " saturated by " + workers
+                            : " the bottleneck, shared by " + workers);
     }
 
     void considerPipeline(LongestDelay& longest) {
