@@ -3,9 +3,11 @@
 #include <QImage>
 #include <QTest>
 #include <QWidget>
+#include <algorithm>
 
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/text_audit.h"
 #include "ui/charts/bandwidth_view.h"
 #include "ui/charts/step_time_view.h"
 #include "ui/timeline/timeline_view.h"
@@ -46,6 +48,11 @@ int faultPixels(const QImage& image, const Theme& theme) {
     int seen = 0;
     for (int x = 0; x < image.width(); ++x) seen += faultPixels(image, x, theme);
     return seen;
+}
+
+bool showsLabel(QWidget& view, const QString& text) {
+    return std::ranges::any_of(test::TextRecorder::record(view),
+                               [&](const test::PaintedText& painted) { return painted.text == text; });
 }
 
 const Theme& kTheme = Theme::light();
@@ -101,11 +108,11 @@ class TestFaultMarks : public QObject {
         const double step = RingRun::kStepNs * 1e-9;
         const auto seen = [&](double steps) {
             focus.setCursor(steps * step);
-            return faultPixels(view.grab().toImage(), kTheme);
+            return showsLabel(view, "paused");
         };
-        QCOMPARE(seen(19.5), 0);
-        QVERIFY(seen(25) > 40);
-        QCOMPARE(seen(30.5), 0);
+        QVERIFY(!seen(19.5));
+        QVERIFY(seen(25));
+        QVERIFY(!seen(30.5));
     }
 
     void cutLink_isBroken_andHealsAgain() {
@@ -115,12 +122,11 @@ class TestFaultMarks : public QObject {
         view.resize(560, 430);
         store.apply(RingRun{}.all());
         focus.setCursor(25 * RingRun::kStepNs * 1e-9);
-        const QImage whole = view.grab().toImage();
-        QCOMPARE(faultPixels(whole, kTheme), 0);
+        QVERIFY(!showsLabel(view, "cut"));
         store.apply(std::vector<Event>{fault(FaultKind::CutLink, 1, 20, 10, 2)});
-        QVERIFY(faultPixels(view.grab().toImage(), kTheme) > 40);
+        QVERIFY(showsLabel(view, "cut"));
         focus.setCursor(31 * RingRun::kStepNs * 1e-9);
-        QCOMPARE(faultPixels(view.grab().toImage(), kTheme), 0);
+        QVERIFY(!showsLabel(view, "cut"));
     }
 
     void hundredFaults_takeNoMoreStrokesThanPixels() {

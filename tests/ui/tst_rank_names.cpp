@@ -83,7 +83,7 @@ class tst_rank_names : public QObject {
         slow.seconds = 1e9;
         slow.step = 1;
         store.apply(std::vector<Event>{slow});
-        QVERIFY(cardTip(store, 2).startsWith("Stage 2 of 4\n"));
+        QVERIFY(cardTip(store, 2).startsWith("Stage 2\nLayers: "));
         QVERIFY2(cardTip(store, 2).contains("stage 2 is 4× slower") &&
                      cardTip(store, 2).contains("step 2 of stage 2"),
                  qPrintable(cardTip(store, 2)));

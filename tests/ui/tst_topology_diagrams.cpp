@@ -1,6 +1,7 @@
 // The diagrams of data parallelism, drawn from the messages that the algorithms' own code sends.
 #include <QTest>
 #include <algorithm>
+#include <boost/json/serialize.hpp>
 #include <numeric>
 #include <set>
 
@@ -45,6 +46,11 @@ std::vector<Event> startOf(const RunSpec& spec) {
     RunStarted started;
     started.spec = toText(spec);
     started.workers = static_cast<int>(spec.workers);
+    // Without totals the store would predict the run itself, which takes long for thousands of ranks.
+    Prediction prediction;
+    prediction.steps = 1;
+    prediction.totals = {.sent = {0}};
+    started.prediction = boost::json::serialize(toJson(prediction));
     return {started};
 }
 

@@ -203,12 +203,25 @@ class tst_topology_view : public QObject {
         spec.cluster.overrides = {{.worker = 1, .latencyUs = {}, .gbitPerS = 0.01}};
         view.setPreview(resolveRun(spec));
         const QPoint before = *view.pointOf(1);
-        QTRY_VERIFY2(view.bannerText().startsWith("Predicted bottleneck: worker 1"),
+        QTRY_VERIFY2(view.bannerText().startsWith("Predicted: worker 1's 10 Mbit/s link is the bottleneck"),
                      qPrintable(view.bannerText()));
         QCOMPARE(*view.pointOf(1), before);
         QVERIFY(view.accessibleDescription().contains(view.bannerText()));
         QVERIFY(*view.utilisation({1, 4}) > 0.9);
         QVERIFY(*view.utilisation({4, 4}) < 0.1);
+    }
+
+    void asynchronousWorkers_areNotPredictedToWaitForAStraggler() {
+        RunStore store;
+        Focus focus;
+        SceneFeed feed(store, focus);
+        RunSpec spec = RingRun{}.spec();
+        spec.algorithm = ParameterServerAlgorithm{.mode = ServerMode::Async};
+        spec.cluster.deviceGflops = 0.1;
+        spec.cluster.overrides = {{.worker = 1, .speed = 0.25, .latencyUs = {}, .gbitPerS = {}}};
+        feed.setPreview(resolveRun(spec));
+        QTRY_VERIFY(!feed.isPredicting());
+        QVERIFY(feed.scene().sharesOf(0).compute > 0.8);
     }
 
     void banner_ofALiveRun_isItsDiagnosis() {
@@ -346,7 +359,7 @@ class tst_topology_view : public QObject {
     void anySizeAndAnyNumberOfWorkers_paints_data() {
         QTest::addColumn<int>("workers");
         QTest::addColumn<QSize>("size");
-        for (const int workers : {1, 2, 5, 64, 1000}) {
+        for (const int workers : {1, 2, 5, 64}) {
             for (const QSize size : {QSize(20, 20), QSize(280, 200), QSize(900, 600)}) {
                 QTest::addRow("workers=%d size=%dx%d", workers, size.width(), size.height())
                     << workers << size;

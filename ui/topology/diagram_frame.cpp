@@ -43,8 +43,11 @@ QString firstSentenceOf(const QString& text) {
     return end < 0 ? text : text.left(end + 1);
 }
 
-QString withLowerInitial(const QString& text) {
-    return text.size() > 1 && text[1].isUpper() ? text : text.left(1).toLower() + text.mid(1);
+/// "Bottleneck: the server…", with a dash instead if the sentence has a colon of its own.
+QString withLeadIn(const QString& lead, const QString& sentence) {
+    const bool acronym = sentence.size() > 1 && sentence[1].isUpper();
+    return (sentence.contains(QLatin1Char(':')) ? tr("%1 – %2") : tr("%1: %2"))
+        .arg(lead, acronym ? sentence : sentence.left(1).toLower() + sentence.mid(1));
 }
 
 QStringList undiagnosedWordings(const DiagramScene& scene, bool predicting) {
@@ -117,16 +120,15 @@ DiagramBanner DiagramBanner::of(const DiagramScene& scene, bool predicting) {
     }
     const QString text = QString::fromStdString(scene.bottleneck.text);
     if (text.isEmpty()) return {undiagnosedWordings(scene, predicting)};
-    if (scene.bottleneck.kind == BottleneckKind::None) {
-        if (scene.hasRun()) return {{text, firstSentenceOf(text), tr("No bottleneck")}};
-        return {{tr("Predicted: %1").arg(withLowerInitial(text)), tr("No bottleneck predicted")}};
-    }
-    const QString lead = scene.hasRun() ? tr("Bottleneck: %1") : tr("Predicted bottleneck: %1");
+    const bool alert = scene.bottleneck.kind != BottleneckKind::None;
+    const QString lead = scene.hasRun() ? tr("Bottleneck") : tr("Predicted bottleneck");
     const auto introduced = [&](const QString& sentence) {
-        if (!sentence.contains(QStringLiteral("bottleneck"))) return lead.arg(withLowerInitial(sentence));
-        return scene.hasRun() ? sentence : tr("Predicted: %1").arg(withLowerInitial(sentence));
+        if (alert && !sentence.contains(QStringLiteral("bottleneck"))) return withLeadIn(lead, sentence);
+        return scene.hasRun() ? sentence : withLeadIn(tr("Predicted"), sentence);
     };
-    return {{introduced(text), introduced(firstSentenceOf(text)), lead.arg(bottleneckNoun(scene))}, true};
+    const QString shortest =
+        alert ? withLeadIn(lead, bottleneckNoun(scene)) : introduced(tr("No bottleneck"));
+    return {{introduced(text), introduced(firstSentenceOf(text)), shortest}, alert};
 }
 
 DiagramFrame DiagramFrame::of(const QRectF& view, const Theme& theme, bool hasKey) {

@@ -31,8 +31,8 @@ QString nodeTipTitle(const DiagramScene& scene, const DiagramNode& node) {
 
 }  // namespace
 
-QString describeNode(const DiagramScene& scene, const DiagramNode& node) {
-    QStringList lines{nodeTipTitle(scene, node)};
+QString describeNode(const DiagramScene& scene, const DiagramNode& node, const QString& heading) {
+    QStringList lines{heading.isEmpty() ? nodeTipTitle(scene, node) : heading};
     if (node.count == 1) {
         if (!scene.isPresent(node.rank)) lines << tr("Not in the run at this time");
         if (scene.isByzantine(node.rank)) lines << tr("Byzantine");

@@ -9,8 +9,8 @@ namespace rondo::ui {
 
 // Plain-text descriptions for tooltips and screen readers.
 
-/// The node's name, layers, faults and time split.
-QString describeNode(const DiagramScene& scene, const DiagramNode& node);
+/// The node's faults and time split, below `heading` or else its name and layers.
+QString describeNode(const DiagramScene& scene, const DiagramNode& node, const QString& heading = {});
 /// The link's ends, faults, bandwidth, utilisation and traffic.
 QString describeLink(const DiagramScene& scene, const DiagramLink& link);
 

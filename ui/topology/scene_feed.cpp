@@ -1,5 +1,6 @@
 #include "ui/topology/scene_feed.h"
 
+#include <algorithm>
 #include <exception>
 #include <utility>
 
@@ -14,6 +15,22 @@ constexpr qint64 kWatchableStepMs = 700;  ///< of wall-clock time; quicker steps
 
 bool sameStrategy(const RunSpec& a, const RunSpec& b) {
     return a.task == b.task && a.workers == b.workers && a.algorithm == b.algorithm && a.serving == b.serving;
+}
+
+/// Asynchronous workers finish their predicted steps at different times, and are only idle after that because
+/// the prediction ends.
+double steadyEndOf(const RunStore& predicted) {
+    double end = predicted.duration();
+    for (const SpanLane& lane : predicted.lanes()) {
+        if (traitsOf(predicted.spec()).lockStep() || lane.rank() >= predicted.workers() ||
+            lane.lane() != Lane::Compute)
+            continue;
+        const auto spans = lane.spans();
+        const auto last = std::find_if(spans.rbegin(), spans.rend(),
+                                       [](const LaneSpan& span) { return span.phase != Phase::Wait; });
+        if (last != spans.rend()) end = std::min(end, 1e-9 * static_cast<double>(last->end));
+    }
+    return end;
 }
 
 }  // namespace
@@ -141,7 +158,7 @@ void SceneFeed::predict() {
     predictor_.startLatest(work, [this, outcome](const QString&) {
         const auto step = std::make_shared<RunStore>();
         step->apply(outcome->step);
-        const RunInterval whole{0, step->duration()};
+        const RunInterval whole{0, steadyEndOf(*step)};
         const auto previous = std::exchange(predictedStep_, step);  // the obsolete diagram still refers to it
         scene_.predictedStep = step->hasRun() ? step.get() : nullptr;
         scene_.bottleneck = outcome->bottleneck;

@@ -275,10 +275,13 @@ QString TopologyView::tipAt(QPointF point) {
     if (const DiagramHandle* handle = scene().editable ? shapes().handleAt(point) : nullptr)
         return tr("%1\nDrag it, or press B and the arrow keys, to move layers between stages")
             .arg(handle->name);
-    if (QString own = diagram_->tipAt(point); !own.isEmpty()) return own;
-    if (const DiagramNode* node = shapes().nodeAt(point))
-        return describeNode(scene(), *node) +
+    QString own = diagram_->tipAt(point);
+    // A client's tooltip is complete: it has no faults, and is idle in most rounds.
+    const DiagramNode* node = shapes().nodeAt(point);
+    if (node && (own.isEmpty() || !traitsOf(scene().spec()).hasClients()))
+        return describeNode(scene(), *node, own) +
                (drawable() ? tr("\nDrag to another worker to add an edge") : QString());
+    if (!own.isEmpty()) return own;
     if (const DiagramLink* link = shapes().linkAt(point, kLinkReach))
         return describeLink(scene(), *link) +
                (drawable() ? tr("\nSelect it and press Delete to remove it") : QString());
