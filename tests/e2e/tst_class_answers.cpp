@@ -143,7 +143,7 @@ class TestClassAnswers final : public QObject {
         front().openLesson("server");
         QVERIFY(student.types("2") && comesToShow(lesson(), "1 of 1"));
         ::kill(static_cast<pid_t>(front().controller().enginePid()), SIGKILL);
-        QVERIFY(comesToShow(student.pane(), "No connection"));
+        QVERIFY(comesToShow(student.pane(), "connection to the host was lost"));
         QVERIFY(comesToShow(student.pane(), "Counted"));
         student.start();
         student.window->watch(place_);

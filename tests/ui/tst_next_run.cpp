@@ -8,6 +8,7 @@
 #include "tests/support/samples/pipeline_run.h"
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
+#include "ui/charts/boundary_view.h"
 #include "ui/curves/kept_runs.h"
 #include "ui/room/room_keeper.h"
 #include "ui/setup/class_names.h"
@@ -93,6 +94,9 @@ struct Shown {
     }
     std::vector<QImage> pictures() const {
         QCoreApplication::processEvents();
+        for (const auto& panel : panels)
+            if (const auto* data = qobject_cast<BoundaryView*>(panel.get()))
+                (void)QTest::qWaitFor([data] { return !data->isReading(); }, 30'000);
         std::vector<QImage> all;
         for (const auto& panel : panels) all.push_back(panel->grab().toImage());
         return all;

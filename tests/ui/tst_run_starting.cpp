@@ -58,7 +58,7 @@ class TestRunStarting final : public QObject {
         parts_->document.change("batch", -3, false);
         parts_->starter.run();
         QCOMPARE(starting.count(), 0);
-        QVERIFY(parts_->messages.text().contains("batch: -3"));
+        QVERIFY(parts_->messages.text().contains("Batch size"));
         parts_->document.undoStack().undo();
         QCOMPARE(parts_->messages.count(), 0);
         parts_->starter.run();
@@ -70,23 +70,25 @@ class TestRunStarting final : public QObject {
     void settingOnWhichARunFailed_isMarkedInTheForm() {
         parts_->starter.run();
         parts_->end(RunState::Failed, R"({"status": "failed", "error": "batch: too large for this data"})");
-        QCOMPARE(parts_->form.editor("batch")->problem(), QString("too large for this data"));
+        QCOMPARE(parts_->form.editor("batch")->problem(), QString("Too large for this data."));
         parts_->document.change("batch", 16, false);
         QVERIFY(parts_->form.editor("batch")->problem().isEmpty());
     }
 
     void changedSettings_areMarkedForTheNextRun() {
         parts_->starter.run();
-        QVERIFY(parts_->starter.note()->isHidden());
+        QVERIFY(parts_->starter.note().isEmpty());
         parts_->document.change("batch", 77, false);
-        QVERIFY(!parts_->starter.note()->isHidden());
+        QVERIFY(!parts_->starter.note().isEmpty());
     }
 
     void series_keepsEachRun_andStartsTheNext() {
         QSignalSpy ended(&parts_->series, &RunSeries::ended);
         const ComparedRun first{.name = "first"}, second{.name = "second", .begun = 1};
         QVERIFY(parts_->series.run({first.spec(), second.spec()}));
-        QVERIFY(runStatus(parts_->controller, parts_->store, parts_->series.text()).startsWith("1 of 2: "));
+        QVERIFY(runStatus(parts_->controller, parts_->store, parts_->series.text())
+                    .front()
+                    .startsWith("1 of 2: "));
         parts_->store.apply(first.events());
         QCOMPARE(parts_->kept.entries().size(), std::size_t{1});
         parts_->runDeferred();

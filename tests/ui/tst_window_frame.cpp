@@ -106,18 +106,21 @@ class TestWindowFrame final : public QObject {
     void tabKey_staysInTheVisiblePlace() {
         for (const Place place : kPlaces) {
             window_->showPlace(place);
-            QCoreApplication::processEvents();
-            QWidget* const start = window_->topBar().placeTabs();
-            start->setFocus();
-            int stops = 0;
-            do {
-                QTest::keyClick(QApplication::focusWidget(), Qt::Key_Tab);
-                QVERIFY(QApplication::focusWidget()->isVisible());
-                QVERIFY(place == Place::Lab || !child<LabPage>()->isAncestorOf(QApplication::focusWidget()));
-                QVERIFY(++stops < 200);
-            } while (QApplication::focusWidget() != start);
-            QVERIFY(stops >= 3);
+            const QList<QWidget*> stops = tabRound();
+            QVERIFY2(stops.size() >= 3, qPrintable(QString::number(static_cast<int>(place))));
+            for (const QWidget* stop : stops)
+                QVERIFY(stop->isVisible() && (place == Place::Lab || !child<LabPage>()->isAncestorOf(stop)));
         }
+    }
+
+    void tabKey_isNeverTrappedByAPanel() {
+        QStringList traps;
+        for (const Panel& panel : window_->panels().table()) {
+            if (panel.place != PanelPlace::Lower) continue;
+            window_->panels().show({panel.name});
+            if (tabRound().isEmpty()) traps << panel.name;
+        }
+        QCOMPARE(traps.join(' '), QString());
     }
 
     void everyMenuEntry_worksAfterItsMenuWasOpenedTwice() {
@@ -331,6 +334,18 @@ class TestWindowFrame final : public QObject {
     template <class Widget>
     Widget* child() const {
         return window_->findChild<Widget*>();
+    }
+    /// The stops of the Tab key from the tabs of the places back to them; empty if it never returns.
+    QList<QWidget*> tabRound() const {
+        QCoreApplication::processEvents();
+        QWidget* const start = window_->topBar().placeTabs();
+        start->setFocus();
+        QList<QWidget*> stops;
+        while (!stops.contains(QApplication::focusWidget())) {
+            stops << QApplication::focusWidget();
+            QTest::keyClick(stops.last(), Qt::Key_Tab);
+        }
+        return start->hasFocus() ? stops : QList<QWidget*>();
     }
     QList<QRect> cards() const {
         QList<QRect> all;

@@ -86,6 +86,24 @@ void Frame::orderTabStops() {
     for (std::size_t i = 1; i < stops.size(); ++i) setTabOrder(stops[i - 1], stops[i]);
 }
 
+/// Qt's search ends at a visible widget whose focus proxy is hidden, such as a panel with nothing to show,
+/// and leaves the focus where it was. The search then continues here.
+bool Frame::focusNextPrevChild(bool next) {
+    QWidget* const from = window()->focusWidget();
+    const bool handled = QWidget::focusNextPrevChild(next);
+    const QWidget* reached = window()->focusWidget();
+    if (!from || (reached && reached != from && reached->isVisible())) return handled;
+    const auto after = [next](QWidget* one) {
+        return next ? one->nextInFocusChain() : one->previousInFocusChain();
+    };
+    for (QWidget* one = after(from); one != from; one = after(one)) {
+        if (!takesTab(*one) || !one->isVisible() || !one->isEnabled() || one->window() != window()) continue;
+        one->setFocus(next ? Qt::TabFocusReason : Qt::BacktabFocusReason);
+        return true;
+    }
+    return handled;
+}
+
 void Frame::paintEvent(QPaintEvent* event) {
     QWidget::paintEvent(event);
     if (!std::exchange(painted_, true)) Q_EMIT painted();

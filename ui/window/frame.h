@@ -47,6 +47,7 @@ class Frame final : public QWidget {
 
   protected:
     void paintEvent(QPaintEvent* event) override;
+    bool focusNextPrevChild(bool next) override;
 
   private:
     struct Page {

@@ -4,6 +4,7 @@
 
 #include "ui/draw/number_text.h"
 #include "ui/panels/message_bar.h"
+#include "ui/setup/setting_labels.h"
 
 namespace rondo::ui {
 
@@ -38,8 +39,9 @@ void RunNotices::showNotices() {
         const Notice& notice = notices[noticesShown_];
         const bool information = notice.kind == Notice::Kind::Information;
         if (replay && information) continue;
-        messages_.show(information ? Severity::Information : Severity::Warning,
-                       QString::fromStdString(notice.text));
+        const QString text =
+            information ? QString::fromStdString(notice.text) : runWarningText(notice.text, store_.spec());
+        if (!text.isEmpty()) messages_.show(information ? Severity::Information : Severity::Warning, text);
     }
 }
 

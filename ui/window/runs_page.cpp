@@ -20,7 +20,6 @@ RunsPage::RunsPage(RunList& list, const Session& session, QWidget* parent)
       recent_(new QListWidget),
       noRecent_(styledLabel(tr("Settings files that you open or save appear here."), TextStyle::Caption)) {
     setObjectName(QStringLiteral("runsPage"));
-    list_.setWindowFlags(Qt::Widget);
     wideCard().addWidget(&list_, 1);
     QPushButton* open = styledButton(tr("Open a file…"), ButtonStyle::Secondary);
     recent_->setObjectName(QStringLiteral("recentFiles"));
