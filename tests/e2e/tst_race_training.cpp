@@ -86,8 +86,8 @@ class tst_race_training : public QObject {
         QVERIFY(distance(2) <= 1e-4 * moved);
         QVERIFY(distance(3) > 0.05 * moved);
         const QString words = panel_->words();
-        QVERIFY2(words.contains("1F1B and ZB-H1's are the same"), qPrintable(words));
-        QVERIFY2(words.contains("PipeDream's, which moved by"), qPrintable(words));
+        QVERIFY2(words.contains("the weights of 1F1B and ZB-H1"), qPrintable(words));
+        QVERIFY2(words.contains("PipeDream ends"), qPrintable(words));
         // Between its backwards the next batch begins already.
         const auto& streamed = panel_->runs()[3].track.spans(0);
         QVERIFY(std::any_of(streamed.begin(), streamed.end(),
@@ -132,7 +132,7 @@ class tst_race_training : public QObject {
         QCOMPARE(train->text(), QStringLiteral("Cancel"));
         QTest::mouseClick(train, Qt::LeftButton);
         QVERIFY(!panel_->training() && panel_->runs().empty());
-        QCOMPARE(train->text(), QStringLiteral("Train them"));
+        QCOMPARE(train->text(), QStringLiteral("Train"));
     }
 
   private:

@@ -24,13 +24,13 @@ std::vector<RankLanes> ranksOf(int count, bool network, bool stage = false) {
 class tst_lane_layout : public QObject {
     Q_OBJECT
   private Q_SLOTS:
-    void rows_fillTheHeightAndNeverOverlap_data() {
+    void rows_fillTheHeight_data() {
         QTest::addColumn<int>("ranks");
         QTest::addColumn<int>("available");
         for (const auto& [ranks, available] : {std::pair(1, 139), {2, 250}, {4, 139}, {9, 139}, {19, 139}})
             QTest::addRow("ranks=%d available=%d", ranks, available) << ranks << available;
     }
-    void rows_fillTheHeightAndNeverOverlap() {
+    void rows_fillTheHeight() {
         QFETCH(int, ranks);
         QFETCH(int, available);
         const LaneLayout layout = LaneLayout::of(ranksOf(ranks, true), available, 13);
@@ -38,7 +38,8 @@ class tst_lane_layout : public QObject {
         QVERIFY(layout.contentHeight <= available && layout.contentHeight > 0.9 * available);
         int bottom = 0;
         for (const LaneRow& row : layout.rows) {
-            QVERIFY(row.top >= bottom && row.height >= 2);
+            QVERIFY(row.height >= 2 && (row.overlay ? row.lower() == bottom : row.top >= bottom));
+            QCOMPARE(layout.rowAt(row.top), static_cast<int>(&row - layout.rows.data()));
             bottom = row.top + row.height;
         }
         QCOMPARE(bottom, layout.contentHeight);

@@ -177,11 +177,12 @@ void BandwidthView::paintEvent(QPaintEvent*) {
     QPainter painter(this);
     painter.fillRect(rect(), theme_.panel);
     if (store_.links().empty()) {
-        paintPlaceholder(painter, rect(),
-                         {store_.hasRun() && store_.workers() == 1
-                              ? tr("A single worker sends nothing.")
-                              : tr("Run an experiment to see the traffic on each link.")},
-                         theme_);
+        paintPlaceholder(
+            painter, rect(),
+            {store_.hasRun() && store_.workers() == 1
+                 ? tr("A single worker sends nothing.")
+                 : tr("The traffic on each link appears here once the first message has arrived.")},
+            theme_);
     } else {
         std::vector<Swatch> legend{{tr("Throughput"), theme_.communication}};
         if (const auto capacity = totalCapacity(); capacity && *capacity <= frame().yHigh)

@@ -91,7 +91,7 @@ void StepTimeView::paintEvent(QPaintEvent*) {
         return paintPlaceholder(
             painter, rect(),
             {serves(store_.spec()) ? tr("Inference serving has no training steps.")
-                                   : tr("Run an experiment to see how long each step takes.")},
+                                   : tr("Step times appear here once the first step has finished.")},
             theme_);
     const PlotFrame frame = this->frame();
     if (frame.area.width() < 20 || frame.area.height() < 20) return;

@@ -15,6 +15,11 @@
 
 namespace rondo::ui {
 
+QString WhyView::stepName() const {
+    return (traitsOf(store_.spec()).hasClients() ? tr("round %1") : tr("step %1"))
+        .arg(countText(stepNumber(step_)));
+}
+
 QRectF WhyView::pathArea() const {
     if (path_.empty() || width() < 52 * theme_.fontPixels) return {};
     const double left = std::round(width() * 0.64);
@@ -46,19 +51,20 @@ void WhyView::paintEvent(QPaintEvent*) {
     QPainter painter(this);
     painter.fillRect(rect(), theme_.panel);
     if (splits_.empty())
-        return paintPlaceholder(painter, rect(),
-                                {tr("Run an experiment to see how much of its time each worker computes, "
-                                    "transfers data and waits.")},
-                                theme_);
+        return paintPlaceholder(
+            painter, rect(),
+            {tr("During a run, this view shows how much of its time each worker spends computing, "
+                "transferring data and waiting.")},
+            theme_);
     paintSplits(painter);
     if (!pathArea().isEmpty()) paintPath(painter);
 }
 
 void WhyView::paintSplits(QPainter& painter) const {
     const RankNames names = RankNames::of(store_);
-    const QString title = focus_.cursor() && shownStep()
-                              ? tr("Time split in step %1").arg(countText(stepNumber(step_)))
-                              : tr("Time split of the run");
+    const QString title = focus_.cursor() && shownStep() ? tr("Time split in %1").arg(stepName())
+                          : names.clients                ? tr("Time split while sampled")
+                                                         : tr("Time split of the run");
     QStringList titles{title, tr("Time split")};
     if (splits_.size() < ranks_) {
         const QString sample = (names.clients ? tr("%1 of %2 clients") : tr("%1 of %2 ranks"))
@@ -102,7 +108,7 @@ void WhyView::paintSplits(QPainter& painter) const {
 void WhyView::paintPath(QPainter& painter) const {
     const QRectF area = pathArea(), bar = strip();
     const double begin = secondsOf(path_.front().begin), whole = secondsOf(path_.back().end) - begin;
-    const QString title = tr("Critical path of step %1").arg(countText(stepNumber(step_)));
+    const QString title = tr("Critical path of %1").arg(stepName());
     paintChartHead(painter, QRectF(area.left(), 0, area.width(), chartHeadHeight(theme_)),
                    {tr("%1: %2").arg(title, durationText(whole)), title, tr("Critical path")}, {}, theme_);
     if (whole <= 0) return;

@@ -93,10 +93,11 @@ void WhyView::measureSplits() {
     const TimeWindow interval =
         step ? TimeWindow{step->begin, step->seconds} : TimeWindow{0, store_.duration()};
     const std::vector<int> ranks = step ? ranksActiveIn(store_, interval) : ranksWithSpans(store_);
-    ranks_ = ranks.size();
+    ranks_ = step ? ranks.size() : std::max(ranks.size(), static_cast<std::size_t>(store_.clients().count()));
     const auto rows =
         static_cast<std::size_t>(std::max(1.0, splitsArea().height() / (theme_.fontPixels + 2)));
-    // The report also covers events that were dropped or forgotten. Its ranks are not the simulated clients.
+    // The report also covers events that were dropped or forgotten. But it counts the rounds in which a
+    // client was not sampled as waiting, which would hide how the clients differ.
     const bool reported = !step && store_.result() && !RankNames::of(store_).clients;
     splits_.clear();
     for (const int rank :

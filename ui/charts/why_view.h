@@ -51,6 +51,7 @@ class WhyView final : public QWidget {
     QString nameOf(Rank rank, Rank peer) const;
 
     // Geometry and painting are in why_paint.cpp.
+    QString stepName() const;
     QRectF splitsArea() const;
     QRectF pathArea() const;  ///< empty if there is no path or no room for it
     QRectF splitRow(std::size_t index) const;

@@ -1,6 +1,5 @@
 #include "ui/draw/phases.h"
 
-#include <QPolygonF>
 #include <algorithm>
 #include <cmath>
 
@@ -93,15 +92,6 @@ QString stateName(RunState state) {
     return {};
 }
 
-namespace {
-
-QPolygonF arrow(const QRectF& box, bool toRight) {
-    const double tip = toRight ? box.right() : box.left(), back = toRight ? box.left() : box.right();
-    return QPolygonF({{back, box.top()}, {tip, box.center().y()}, {back, box.bottom()}});
-}
-
-}  // namespace
-
 void paintPhaseGround(QPainter& painter, const QRectF& box, Phase phase, const Theme& theme) {
     const QColor colour = theme.colourOf(phase);
     painter.fillRect(box, colour);
@@ -112,67 +102,6 @@ void paintPhaseGround(QPainter& painter, const QRectF& box, Phase phase, const T
     const QColor ink = mixed(colour, theme.panel, 0.6);
     painter.fillRect(QRectF(box.left(), box.bottom() - bar, box.width(), bar), ink);
     if (phase == Phase::Partition) painter.fillRect(QRectF(box.left(), box.top(), box.width(), bar), ink);
-}
-
-void paintPhaseMark(QPainter& painter, const QRectF& box, Phase phase, const Theme& theme) {
-    painter.save();
-    painter.setRenderHint(QPainter::Antialiasing, true);
-    const QColor colour = theme.colourOf(phase);
-    painter.setPen(QPen(theme.isDark ? colour.lighter(115) : theme.phaseOutline, 1));
-    painter.setBrush(colour);
-    const QRectF inner = box.adjusted(1, 1, -1, -1);
-    switch (phase) {
-        case Phase::Forward:
-            painter.drawPolygon(arrow(inner, true));
-            break;
-        case Phase::Recompute:
-            painter.drawPolygon(arrow(inner.adjusted(0, 0, -inner.width() / 3, 0), true));
-            painter.drawPolygon(arrow(inner.adjusted(inner.width() / 3, 0, 0, 0), true));
-            break;
-        case Phase::BackwardInput:
-            painter.drawPolygon(arrow(inner, false));
-            break;
-        case Phase::BackwardWeight:
-            painter.drawPolygon(arrow(inner.adjusted(inner.width() / 3, 0, 0, 0), false));
-            painter.drawPolygon(arrow(inner.adjusted(0, 0, -inner.width() / 3, 0), false));
-            break;
-        case Phase::Update:
-            painter.drawRect(inner.adjusted(1, 1, -1, -1));
-            break;
-        case Phase::Synchronise: {
-            const double middle = inner.center().y();
-            painter.setPen(QPen(colour, 1.6));
-            const double up = middle - inner.height() / 4, down = middle + inner.height() / 4,
-                         head = inner.height() / 4;
-            painter.drawLine(QPointF(inner.left(), up), QPointF(inner.right(), up));
-            painter.drawLine(QPointF(inner.right() - head, up - head), QPointF(inner.right(), up));
-            painter.drawLine(QPointF(inner.left(), down), QPointF(inner.right(), down));
-            painter.drawLine(QPointF(inner.left() + head, down + head), QPointF(inner.left(), down));
-            break;
-        }
-        case Phase::Wait:
-            painter.setPen(QPen(theme.waitHatch, 1));
-            painter.drawRect(inner);
-            paintHatch(painter, inner, theme.waitHatch, 4);
-            break;
-        case Phase::Preprocess:
-        case Phase::Partition:
-        case Phase::Load: {
-            const double tip = inner.bottom() - (phase == Phase::Preprocess ? 3 : 0);
-            painter.drawPolygon(QPolygonF({inner.topLeft(), inner.topRight(), {inner.center().x(), tip}}));
-            if (phase == Phase::Preprocess) painter.drawLine(inner.bottomLeft(), inner.bottomRight());
-            if (phase == Phase::Partition)
-                painter.drawLine(QPointF(inner.center().x(), inner.top()), QPointF(inner.center().x(), tip));
-            break;
-        }
-        case Phase::Evaluate:
-            painter.setPen(QPen(colour, 2.2));
-            painter.drawPolyline(QPolygonF({{inner.left(), inner.center().y()},
-                                            {inner.left() + inner.width() * 0.38, inner.bottom() - 1},
-                                            {inner.right(), inner.top()}}));
-            break;
-    }
-    painter.restore();
 }
 
 }  // namespace rondo::ui

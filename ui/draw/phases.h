@@ -15,14 +15,9 @@ QString phaseName(Phase phase, bool fused = true);
 QString phaseInitial(Phase phase, bool fused = true);
 /// The name of Synchronise in a run; see RunStore::transferIncludesWaiting().
 QString transferName(bool includesWaiting);
-/// For the card of a worker: "Forward pass".
+/// What a worker is doing: "Forward pass".
 QString phaseSentence(Phase phase, bool fused = true);
 QString stateName(RunState state);
-
-/// A small mark that shows the phase by its shape, without colour: forward points right, backward left,
-/// update is a square, transfer two opposite arrows, wait a hatched box, loading a triangle that points
-/// down (pre-processing: on a line; partition: divided), evaluate a tick.
-void paintPhaseMark(QPainter& painter, const QRectF& box, Phase phase, const Theme& theme);
 
 /// Fills a box with the flat colour of a phase. Waiting is hatched.
 void paintPhaseGround(QPainter& painter, const QRectF& box, Phase phase, const Theme& theme);

@@ -58,7 +58,7 @@ void ScheduleView::paintLanes(QPainter& painter, const ScheduleLayout& layout, d
             const QRectF lane = layout.lane(racer, stage).translated(0, top);
             if (lane.bottom() < 0 || lane.top() > height) continue;
             lanes.paint(painter, racers_[i].track, stage, window_, lane);
-            if (stage % nameStride != 0) continue;
+            if (stage % nameStride != 0 || layout.laneHeight() < 7) continue;
             painter.setFont(names);
             painter.setPen(theme_.mutedText);
             painter.drawText(layout.name(racer, stage).translated(-6, top).adjusted(0, -5, 0, 5),
@@ -91,6 +91,7 @@ void ScheduleView::paintLive(QPainter& painter, const ScheduleLayout& layout, do
             const double from = std::max(x, layout.left());
             painter.fillRect(QRectF(from, block.top(), layout.right() - from, block.height()), veil);
         }
+        if (!showsStageGauges()) continue;
         const double half = bubbleWidth();
         for (int stage = 0; stage < racers_[i].track.stages(); ++stage) {
             const QRectF bars = layout.bars(racer, stage).translated(0, top);
@@ -137,6 +138,7 @@ void ScheduleView::paintWords(QPainter& painter, int place, const QRectF& room) 
 
     const StageMoment total = racer.track.total(clock_);
     const int lines = static_cast<int>((room.height() - head.height()) / line);
+    if (lines < 1) return;
     double y = head.bottom() + 1;
     const double label = metrics.horizontalAdvance(tr("Activations")) + 6;
     const auto gauge = [&](const QString& name, double x, double nameWidth, double wide, double bar,
@@ -153,7 +155,8 @@ void ScheduleView::paintWords(QPainter& painter, int place, const QRectF& room) 
         gauge(tr("Activations"), left, label, width, bar, memoryOf(total, mostHeldInAll_, true));
     } else {
         const double held = metrics.horizontalAdvance(tr("Stored")) + 5, half = width / 2;
-        gauge(tr("Bubble"), left, label, half, half - label - metrics.horizontalAdvance("88.8%") - 10,
+        const double name = metrics.horizontalAdvance(tr("Bubble")) + 5;
+        gauge(tr("Bubble"), left, name, half, half - name - metrics.horizontalAdvance("88.8%") - 10,
               bubbleOf(total, racer));
         gauge(tr("Stored"), left + half + 4, held, half - 4,
               half - 4 - held - metrics.horizontalAdvance("88/88") - 6,
@@ -189,6 +192,11 @@ ScheduleView::Gauge ScheduleView::bubbleOf(const StageMoment& moment) const {
 
 ScheduleView::Gauge ScheduleView::memoryOf(const StageMoment& moment, double most, bool words) const {
     Gauge gauge;
+    if (moment.over) {  // nothing is stored any more, so only the peak says something
+        gauge.share = most > 0 ? moment.peak / most : 0;
+        gauge.text = (words ? tr("peak %1") : QStringLiteral("%1")).arg(activationsText(moment.peak));
+        return gauge;
+    }
     gauge.share = most > 0 ? moment.held / most : 0;
     gauge.mark = most > 0 ? moment.peak / most : 0;
     gauge.text = (words ? tr("%1, peak %2") : QStringLiteral("%1/%2"))
@@ -264,11 +272,13 @@ void ScheduleView::paintAxis(QPainter& painter, const ScheduleLayout& layout) co
     const QFontMetricsF metrics(painter.font());
     paintLegend(painter, QRectF(10, 0, layout.left() - 16, height));
     painter.setPen(theme_.mutedText);
-    const double half = bubbleWidth();
-    painter.drawText(QRectF(layout.right() + 10, 0, half, height), Qt::AlignLeft | Qt::AlignVCenter,
-                     tr("Bubble"));
-    painter.drawText(QRectF(layout.right() + half + 10, 0, heldWidth(), height),
-                     Qt::AlignLeft | Qt::AlignVCenter, tr("Activations"));
+    if (showsStageGauges()) {
+        const double half = bubbleWidth();
+        painter.drawText(QRectF(layout.right() + 10, 0, half, height), Qt::AlignLeft | Qt::AlignVCenter,
+                         tr("Bubble"));
+        painter.drawText(QRectF(layout.right() + half + 10, 0, heldWidth(), height),
+                         Qt::AlignLeft | Qt::AlignVCenter, tr("Activations"));
+    }
     if (end_ <= 0) return;
 
     const double span = layout.right() - layout.left();

@@ -96,6 +96,14 @@ bool ScheduleView::longNames() const {
     return viewport()->width() >= 60 * theme_.fontPixels;
 }
 
+bool ScheduleView::isLow() const {
+    return !wholeFormulas_ && height() < 13 * theme_.fontPixels;
+}
+
+bool ScheduleView::showsStageGauges() const {
+    return !isLow() && width() >= 70 * theme_.fontPixels;
+}
+
 double ScheduleView::barWidth() const {
     return 2.6 * theme_.fontPixels;
 }
@@ -120,9 +128,13 @@ ScheduleLayout::Sizes ScheduleView::sizes() const {
     // Formulas are long, so a wide window gives them more space.
     sizes.words = std::clamp(0.24 * viewport()->width(), 20.0 * theme_.fontPixels, 27.0 * theme_.fontPixels);
     sizes.names = metrics.horizontalAdvance(longNames() ? tr("Stage %1").arg(88) : QStringLiteral("88")) + 10;
-    sizes.bars = bubbleWidth() + heldWidth();
+    sizes.bars = showsStageGauges() ? bubbleWidth() + heldWidth() : theme_.space(3);
     sizes.leastBlock = wholeFormulas_ ? heightOfWords(sizes.words) : 2 * lineHeight() + 2;
     sizes.leastLane = std::round(theme_.fontPixels * 0.62);
+    if (isLow() && theme_.sparse) {  // one line for each schedule, so that three fit without scrolling
+        sizes.leastBlock = lineHeight() + 2;
+        sizes.leastLane = 6;
+    }
     sizes.mostLane = std::round(theme_.fontPixels * 2.4);
     sizes.gap = 5;
     return sizes;

@@ -81,6 +81,9 @@ class ScheduleView final : public QAbstractScrollArea {
     double headHeight() const;  ///< the top of the first schedule
     double lineHeight() const;
     bool longNames() const;
+    bool isLow() const;
+    /// The bubble and the activations of each stage are shown only where the lanes keep enough room.
+    bool showsStageGauges() const;
     double barWidth() const;
     double bubbleWidth() const;  ///< the column of bubbles
     double heldWidth() const;    ///< the column of activations

@@ -9,10 +9,11 @@ namespace {
 constexpr int kMaxPitchInLines = 11;
 
 void addRowsOf(const RankLanes& rank, const RankBand& band, int fontPixels, std::vector<LaneRow>& rows) {
-    const int network = rank.network ? std::max(2, band.height * (rank.stage ? 2 : 4) / 10) : 0;
-    int lane = band.height - (rank.network ? network + 1 : 0);
+    const bool overlay = rank.network && band.height < 2 * fontPixels;
+    const int network = std::max(2, band.height * (overlay || rank.stage ? 25 : 40) / 100);
+    int lane = band.height - (rank.network && !overlay ? network + 1 : 0);
     const auto take = [&](int wanted, int minLane) {
-        const int taken = rank.stage && lane - wanted >= minLane ? wanted : 0;
+        const int taken = rank.stage && !overlay && lane - wanted >= minLane ? wanted : 0;
         lane -= taken;
         return taken;
     };
@@ -20,7 +21,8 @@ void addRowsOf(const RankLanes& rank, const RankBand& band, int fontPixels, std:
     const int ideal = memory > 0 ? take(std::clamp(band.height / 7, 6, 12), 2 * fontPixels - 2) : 0;
     rows.push_back({rank.rank, Lane::Compute, band.top + ideal, lane, ideal, memory});
     if (rank.network)
-        rows.push_back({rank.rank, Lane::Communication, band.top + band.height - network, network});
+        rows.push_back(
+            {rank.rank, Lane::Communication, band.top + band.height - network, network, 0, 0, overlay});
 }
 
 }  // namespace
@@ -44,7 +46,10 @@ LaneLayout LaneLayout::of(std::span<const RankLanes> ranks, int available, int f
 int LaneLayout::rowAt(int y) const {
     const auto row =
         std::partition_point(rows.begin(), rows.end(), [y](const LaneRow& one) { return one.lower() <= y; });
-    return row != rows.end() && row->upper() <= y ? static_cast<int>(row - rows.begin()) : -1;
+    if (row == rows.end() || y < row->upper()) return -1;
+    const auto next = std::next(row);
+    return static_cast<int>((next != rows.end() && next->overlay && next->top <= y ? next : row) -
+                            rows.begin());
 }
 
 RowPart LaneLayout::partAt(int row, int y) const {

@@ -13,6 +13,7 @@ struct LaneRow {
     Lane lane = Lane::Compute;
     int top = 0, height = 0;    ///< of the lane itself
     int ideal = 0, memory = 0;  ///< heights of the ideal schedule above and the memory below; 0: hidden
+    bool overlay = false;       ///< a strip along the lower edge of the compute lane
     int upper() const { return top - ideal; }
     int lower() const { return top + height + memory; }
 };
@@ -34,6 +35,7 @@ enum class RowPart { Ideal, Lane, Memory };
 
 /// The ranks share the available height equally, with a gap between them. A stage shows its memory, and then
 /// its ideal schedule, only if its lane stays high enough for the numbers of the micro-batches.
+/// A rank that is too low for two lanes has its communication lane as an overlay.
 struct LaneLayout {
     static constexpr int kMinPitch = 7;  ///< pixels that a rank needs, including its gap
 

@@ -62,8 +62,8 @@ LanePainter::LanePainter(const Theme& theme, double pixelRatio) : theme_(theme),
 }
 
 void LanePainter::paintSpans(QPainter& painter, std::span<const LaneSpan> spans, const TimeWindow& window,
-                             const QRectF& row, const TransferLabel& transferLabel) {
-    chooseType(painter, row.height());
+                             const QRectF& row, const TransferLabel& transferLabel, int covered) {
+    chooseType(painter, row.height() - (covered > 0 ? covered - 1 : 0));
     const RowScale scale(window, row);
     // Widening the shortest spans never takes more than a twelfth of the row.
     const double minWidth =
@@ -79,7 +79,18 @@ void LanePainter::paintSpans(QPainter& painter, std::span<const LaneSpan> spans,
         paintBox(painter, box, span.phase);
         if (span.phase == Phase::Wait) continue;
         if (span.chunk > 0) paintDogEar(painter, box, inks_[static_cast<std::size_t>(span.phase)]);
-        if (type_ && box.width() >= type_->digit + 3) paintLabel(painter, span, box, transferLabel);
+        if (type_ && box.width() >= type_->digit + 3)
+            paintLabel(painter, span, box.adjusted(0, 0, 0, -covered), transferLabel);
+    }
+}
+
+void LanePainter::paintTransfers(QPainter& painter, std::span<const LaneSpan> spans, const TimeWindow& window,
+                                 const QRectF& row) {
+    const RowScale scale(window, row);
+    for (const LaneSpan& span : spans) {
+        const double left = scale.xOf(span.begin), right = scale.xOf(span.end);
+        if (span.phase == Phase::Synchronise && right > left)
+            paintFlat(painter, QRectF(left, row.top(), right - left, row.height()), span.phase);
     }
 }
 
@@ -126,9 +137,9 @@ void LanePainter::paintWaiting(QPainter& painter, const QRectF& box) {
 
 void LanePainter::paintBox(QPainter& painter, const QRectF& box, Phase phase) {
     if (phase == Phase::Wait) return paintWaiting(painter, box);
-    drawn_.set(static_cast<std::size_t>(phase));
     if (box.width() < kMinRoundedWidth || box.height() < kMinRoundedHeight)
         return paintFlat(painter, box, phase);
+    drawn_.set(static_cast<std::size_t>(phase));
     if (pixelRatio_ > 0) {
         paintPhaseGround(painter, box, phase, theme_);
         const Caps& caps = capsOf(static_cast<int>(box.height()));
@@ -145,6 +156,7 @@ void LanePainter::paintBox(QPainter& painter, const QRectF& box, Phase phase) {
 }
 
 void LanePainter::paintFlat(QPainter& painter, const QRectF& box, Phase phase) {
+    drawn_.set(static_cast<std::size_t>(phase));
     paintPhaseGround(painter, box.adjusted(0, 0, box.width() >= kMinGappedWidth ? -1 : 0, 0), phase, theme_);
 }
 

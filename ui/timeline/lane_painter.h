@@ -28,9 +28,13 @@ class LanePainter {
     /// `pixelRatio` 0: for vector output, without cached pixels.
     LanePainter(const Theme& theme, double pixelRatio);
 
-    /// A box for each span. `row` covers the time of `window`. Use paintColumns() if needsColumns().
+    /// A box for each span. `row` covers the time of `window`. Use paintColumns() if needsColumns(). Labels
+    /// keep clear of the lowest `covered` pixels.
     void paintSpans(QPainter& painter, std::span<const LaneSpan> spans, const TimeWindow& window,
-                    const QRectF& row, const TransferLabel& transferLabel = {});
+                    const QRectF& row, const TransferLabel& transferLabel = {}, int covered = 0);
+    /// Only the transfers among the spans, without labels.
+    void paintTransfers(QPainter& painter, std::span<const LaneSpan> spans, const TimeWindow& window,
+                        const QRectF& row);
     void paintColumns(QPainter& painter, std::span<const std::int64_t> edges, const TimesBetween& times,
                       const TimeWindow& window, const QRectF& row);
     /// The ideal schedule above a lane, in faint colours.

@@ -65,6 +65,12 @@ void TimelineLanes::drawSpans(QPainter& painter) {
             return labels.label(row.rank, span);
         };
         const auto spans = lane->visible(nsOf(window.begin), nsOf(window.end));
+        // An overlay would distort the proportions of columns, and hide compute behind its waits.
+        if (row.overlay) {
+            if (edges.empty() && !needsColumns(spans.size(), place.width()))
+                painter_->paintTransfers(painter, spans, window, place);
+            continue;
+        }
         if (needsColumns(spans.size(), place.width())) {
             if (edges.empty()) edges = columnEdges(window, place.width(), store.steps());
             const auto times = [&](std::int64_t from, std::int64_t to) {
@@ -73,12 +79,14 @@ void TimelineLanes::drawSpans(QPainter& painter) {
             painter_->paintColumns(painter, edges, times, window, place);
             continue;
         }
-        painter_->paintSpans(painter, spans, window, place, label);
+        const LaneRow* next = &row == &scene_.layout.rows.back() ? nullptr : &row + 1;
+        const int covered = next && next->overlay ? next->height : 0;
+        painter_->paintSpans(painter, spans, window, place, label, covered);
         if (const Span* open = store.underWay(row.rank, row.lane)) {
             LaneSpan soFar = LaneSpan::of(*open);
             soFar.end = std::min(soFar.end, nsOf(store.duration()));
             if (soFar.end > nsOf(window.begin))
-                painter_->paintSpans(painter, {&soFar, 1}, window, place, label);
+                painter_->paintSpans(painter, {&soFar, 1}, window, place, label, covered);
         }
     }
 }

@@ -7,6 +7,7 @@
 #include <cmath>
 #include <utility>
 
+#include "engine/report/step_preview.h"
 #include "ui/draw/chart_text.h"
 #include "ui/draw/strokes.h"
 #include "ui/timeline/shown_ranks.h"
@@ -82,6 +83,7 @@ void TimelineView::onShownChanged() {
 void TimelineView::predictStep() {
     predictionStale_ = false;
     prediction_.clear();
+    prediction_.apply(previewStep(*shown_.preview()));
     showStore(prediction_);
 }
 
@@ -89,7 +91,7 @@ void TimelineView::showStore(const RunStore& store) {
     scene_.store = &store;
     scene_.sums = std::make_unique<AreaSums>(store);
     scene_.predicted = &store == &prediction_;
-    scene_.bottleneck = bottleneckSoFar(store);
+    scene_.bottleneck = scene_.predicted ? previewBottleneck(*shown_.preview()) : bottleneckSoFar(store);
     scene_.phases.reset();
     area_.select({});
     chosen_.choose({});
