@@ -20,7 +20,7 @@ using namespace rondo;
 using namespace rondo::ui;
 using rondo::test::ComparedRun;
 using rondo::test::RingRun;
-using enum Quantity;
+using enum CurveQuantity;
 
 namespace {
 
@@ -42,7 +42,7 @@ struct Drawn {
         QCoreApplication::processEvents();
     }
     const CurveCanvas::Scene& scene() const { return view.canvas().scene(); }
-    const CurveChart& chart(Quantity quantity) const {
+    const CurveChart& chart(CurveQuantity quantity) const {
         return *std::ranges::find(scene().charts, quantity, &CurveChart::quantity);
     }
     QStringList texts() const {

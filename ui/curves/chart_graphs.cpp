@@ -42,7 +42,7 @@ ChartGraphs::ChartGraphs(QCustomPlot& plot, const CurveChart& chart, Along along
     rect_->setAutoMargins(QCP::msNone);
     rect_->setMargins({});
     rect_->setOuterRect(frame.area.toRect());
-    if (quantity_ == Quantity::Backdoor) rect_->setBackground(theme.faultSoft);
+    if (quantity_ == CurveQuantity::Backdoor) rect_->setBackground(theme.faultSoft);
 
     QCPAxis &x = *rect_->addAxis(QCPAxis::atBottom), &y = *rect_->addAxis(QCPAxis::atLeft);
     styleAxis(x, theme);
@@ -81,7 +81,7 @@ void ChartGraphs::styleAxis(QCPAxis& axis, const Theme& theme) const {
     axis.setTickLabelFont(captionFont(theme));
     axis.setTickLabelColor(theme.mutedText);
     axis.grid()->setLayer(kComparedLayer);
-    axis.grid()->setPen(QPen(quantity_ == Quantity::Backdoor ? faded(theme.fault, 50) : theme.grid, 1));
+    axis.grid()->setPen(QPen(quantity_ == CurveQuantity::Backdoor ? faded(theme.fault, 50) : theme.grid, 1));
     axis.grid()->setZeroLinePen(Qt::NoPen);
 }
 

@@ -26,7 +26,7 @@ class ChartGraphs final {
     void fill(QCPGraph& graph, const std::vector<CurveXY>& line, const QPen& pen) const;
 
     QCustomPlot& plot_;
-    Quantity quantity_;
+    CurveQuantity quantity_;
     bool showsRaw_;
     QCPAxisRect* rect_;
     std::vector<QCPGraph*> graphs_;  ///< owned by the plot

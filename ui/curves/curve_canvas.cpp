@@ -132,15 +132,15 @@ ChartHeader CurveCanvas::headerOf(const CurveChart& chart) const {
         const StepPoint& step = store_.steps()[*index];
         const CurveXY* point = pointUpTo(scene().current[chart.quantity].line, xOfStep(*index) * (1 + 1e-9));
         if (!point) return header;
-        value = chart.quantity == Quantity::Loss ? step.loss : point->y;
+        value = chart.quantity == CurveQuantity::Loss ? step.loss : point->y;
         const QString when =
             (curves_->countsRounds() ? tr("round %1") : tr("step %1")).arg(countText(stepNumber(step.step)));
         if (&chart == &scene_.charts.front())
             header.details = {tr("%1 · %2").arg(when, durationText(step.seconds)), when};
     }
     header.value = chart.valueText(value);
-    header.warning = chart.quantity == Quantity::Backdoor ||
-                     (chart.quantity == Quantity::Loss && !(value <= curves_->ceiling()));
+    header.warning = chart.quantity == CurveQuantity::Backdoor ||
+                     (chart.quantity == CurveQuantity::Loss && !(value <= curves_->ceiling()));
     return header;
 }
 

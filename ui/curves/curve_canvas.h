@@ -60,7 +60,7 @@ class CurveCanvas final : public QCustomPlot {
     void invalidate(bool compared);
     /// The current run first.
     std::vector<const PlottedRun*> allRuns() const;
-    std::vector<Quantity> wantedQuantities() const;
+    std::vector<CurveQuantity> wantedQuantities() const;
     double rightEnd() const;
     void layOut() const;
     QRectF layOutFooter(QRectF space) const;

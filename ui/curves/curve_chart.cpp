@@ -16,8 +16,8 @@ namespace {
 
 constexpr double kAxisHeadroom = 1.03;  ///< so that a line at the top is not cut in half
 
-bool isFraction(Quantity quantity) {
-    return quantity == Quantity::Accuracy || quantity == Quantity::Backdoor;
+bool isFraction(CurveQuantity quantity) {
+    return quantity == CurveQuantity::Accuracy || quantity == CurveQuantity::Backdoor;
 }
 
 /// The smallest and largest loss that the axis covers; 0 if there is none.
@@ -46,7 +46,7 @@ double roundedUp(double value) {
 void CurveChart::fitY(Runs runs, bool logarithmic) {
     frame.yHigh = kAxisHeadroom;
     if (isFraction(quantity)) return;
-    if (quantity != Quantity::Loss) {
+    if (quantity != CurveQuantity::Loss) {
         double high = 0;
         for (const PlottedRun* run : runs)
             for (const CurveXY& point : (*run)[quantity].line)
@@ -66,7 +66,8 @@ QString CurveChart::yTickText(double value, double step) const {
     if (frame.yIsPower) return significantText(value);
     if (isFraction(quantity)) return wholeText(value * 100) + u'%';
     if (value == 0) return QStringLiteral("0");
-    return quantity == Quantity::Progress && value != std::floor(value) ? QString() : numberText(value, step);
+    return quantity == CurveQuantity::Progress && value != std::floor(value) ? QString()
+                                                                             : numberText(value, step);
 }
 
 double CurveChart::gutter(const Theme& theme) const {
@@ -80,16 +81,16 @@ double CurveChart::gutter(const Theme& theme) const {
 
 QStringList CurveChart::titles() const {
     switch (quantity) {
-        case Quantity::Loss:
+        case CurveQuantity::Loss:
             return {tr("Training loss"), tr("Loss")};
-        case Quantity::Accuracy:
+        case CurveQuantity::Accuracy:
             return {tr("Test accuracy"), tr("Accuracy")};
-        case Quantity::Backdoor:
+        case CurveQuantity::Backdoor:
             return {tr("Backdoor success rate (lower is safer)"), tr("Backdoor success rate"),
                     tr("Backdoor")};
-        case Quantity::Epsilon:
+        case CurveQuantity::Epsilon:
             return {tr("Privacy loss ε"), tr("ε")};
-        case Quantity::Progress:
+        case CurveQuantity::Progress:
             return {tr("Steps completed"), tr("Steps")};
     }
     return {};
@@ -97,8 +98,8 @@ QStringList CurveChart::titles() const {
 
 QString CurveChart::valueText(double value) const {
     if (isFraction(quantity)) return percentText(value);
-    if (quantity == Quantity::Epsilon) return epsilonText(value);
-    if (quantity == Quantity::Progress) return wholeText(value);
+    if (quantity == CurveQuantity::Epsilon) return epsilonText(value);
+    if (quantity == CurveQuantity::Progress) return wholeText(value);
     if (!std::isfinite(value)) return std::isnan(value) ? tr("NaN") : QStringLiteral("∞");
     return value >= 1000 || value < 1e-3 ? significantText(value) : lossText(value);
 }

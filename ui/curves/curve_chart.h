@@ -13,7 +13,7 @@ namespace rondo::ui {
 struct CurveChart {
     using Runs = std::span<const PlottedRun* const>;
 
-    Quantity quantity = Quantity::Loss;
+    CurveQuantity quantity = CurveQuantity::Loss;
     QRectF header = {};
     PlotFrame frame = {};
     bool labelsX = true;

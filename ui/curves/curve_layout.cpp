@@ -17,7 +17,7 @@ const CurveCanvas::Scene& CurveCanvas::scene() const {
             scene_.compared =
                 comparedRuns(*kept_, store_, settings_.options, theme_, focus_.liarsHidden(), scene_.current);
         std::erase_if(scene_.compared, [this](const PlottedRun& run) {
-            return run[Quantity::Progress].line.empty() == settings_.shapeOnly;
+            return run[CurveQuantity::Progress].line.empty() == settings_.shapeOnly;
         });
     }
     scene_.current = PlottedRun::of(*curves_, settings_.options, scene_.current.names, scene_.current.style);
@@ -34,11 +34,11 @@ std::vector<const PlottedRun*> CurveCanvas::allRuns() const {
 }
 
 /// The most important first.
-std::vector<Quantity> CurveCanvas::wantedQuantities() const {
-    using enum Quantity;
+std::vector<CurveQuantity> CurveCanvas::wantedQuantities() const {
+    using enum CurveQuantity;
     if (settings_.shapeOnly) return {Progress};
     const auto runs = allRuns();
-    const auto occurs = [&](Quantity quantity) {
+    const auto occurs = [&](CurveQuantity quantity) {
         return std::ranges::any_of(
             runs, [&](const PlottedRun* run) { return !run->isPrevious && !(*run)[quantity].line.empty(); });
     };
@@ -107,7 +107,7 @@ void CurveCanvas::layOutCharts(const QRectF& space) const {
     const double header = ChartHeader::heightIn(theme_), labels = line + 6, gap = theme_.space(2);
     const bool flags = std::ranges::any_of(runs, [](const PlottedRun* run) { return run->flag.has_value(); });
 
-    std::vector<Quantity> quantities = wantedQuantities();
+    std::vector<CurveQuantity> quantities = wantedQuantities();
     const bool sideBySide = space.width() >= theme_.space(120) && space.width() > 1.7 * space.height();
     const double fit = sideBySide ? space.width() / theme_.space(58)
                                   : (space.height() - labels) / (header + 2.5 * line + gap);
@@ -118,7 +118,7 @@ void CurveCanvas::layOutCharts(const QRectF& space) const {
 
     scene_.charts.clear();
     double gutter = 0;
-    for (const Quantity quantity : quantities) {
+    for (const CurveQuantity quantity : quantities) {
         CurveChart& chart = scene_.charts.emplace_back(CurveChart{quantity});
         chart.fitY(runs, settings_.logarithmic);
         chart.frame.xHigh = 1.01 * rightEnd();
@@ -133,7 +133,8 @@ void CurveCanvas::layOutCharts(const QRectF& space) const {
     for (CurveChart& chart : scene_.charts) {
         chart.header = QRectF(box.topLeft(), QSizeF(box.width(), header));
         chart.labelsX = labelEach || &chart == &scene_.charts.back();
-        const double above = header + (flags && chart.quantity == Quantity::Loss ? line + 1 : line / 2 + 1);
+        const double above =
+            header + (flags && chart.quantity == CurveQuantity::Loss ? line + 1 : line / 2 + 1);
         chart.frame.area = box.adjusted(gutter, above, -theme_.space(2), labelEach ? -labels : -gap).toRect();
         box.translate(across, down);
     }

@@ -97,7 +97,7 @@ void CurveCanvas::paintForeground(QPainter& painter, const CurveChart& chart) co
     painter.setRenderHint(QPainter::Antialiasing);
     chart.paintEnd(painter, scene_.current);
     painter.restore();
-    if (chart.quantity == Quantity::Loss) chart.paintFlags(painter, runs, theme_);
+    if (chart.quantity == CurveQuantity::Loss) chart.paintFlags(painter, runs, theme_);
     if (const auto index = focus_.cursor() ? stepIndexAt(store_.steps(), *focus_.cursor()) : std::nullopt) {
         const double x = settings_.options.along == Along::Seconds ? *focus_.cursor() : xOfStep(*index);
         const double pixel = std::min(std::round(chart.frame.xOf(x)), area.right());

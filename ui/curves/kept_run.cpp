@@ -101,9 +101,9 @@ void takeOtherCurves(KeptRun& run, const RunStore& store) {
     if (store.all<TrustMeasured>().empty() && !run.spec.weights.modelled) return;
     RunCurves curves;
     curves.follow(store);
-    run.backdoor = curves[Quantity::Backdoor].points();
-    run.privacy = curves[Quantity::Epsilon].points();
-    run.progress = curves[Quantity::Progress].points();
+    run.backdoor = curves[CurveQuantity::Backdoor].points();
+    run.privacy = curves[CurveQuantity::Epsilon].points();
+    run.progress = curves[CurveQuantity::Progress].points();
 }
 
 }  // namespace

@@ -12,7 +12,7 @@ namespace rondo::ui {
 
 namespace {
 
-std::vector<CurveXY> extremesOf(const RunCurves& curves, Quantity quantity, Along along) {
+std::vector<CurveXY> extremesOf(const RunCurves& curves, CurveQuantity quantity, Along along) {
     const ThinnedCurve& curve = curves[quantity];
     std::vector<CurvePoint> points = curve.points();
     if (!points.empty() && points.back().step != curve.last().step) points.push_back(curve.last());
@@ -37,12 +37,12 @@ std::optional<PlottedRun::Flag> flagOf(const RunCurves& curves, Along along) {
 }
 
 void measureLoss(PlottedRun& run, const RunCurves& curves) {
-    if (curves[Quantity::Loss].empty()) return;
+    if (curves[CurveQuantity::Loss].empty()) return;
     run.startLoss = curves.startLoss();
     // A run that leaves the plot needs only enough room to show it take off.
     const double limit = run.flag ? 1.5 * run.startLoss : curves.ceiling();
     run.maxLoss = run.flag ? limit : 0;
-    for (const CurveXY& point : run[Quantity::Loss].line) {
+    for (const CurveXY& point : run[CurveQuantity::Loss].line) {
         if (!(point.y > 0 && point.y <= limit)) continue;
         run.maxLoss = std::max(run.maxLoss, point.y);
         run.minLoss = run.minLoss > 0 ? std::min(run.minLoss, point.y) : point.y;
@@ -134,15 +134,17 @@ PlottedRun PlottedRun::of(const RunCurves& curves, const PlotOptions& options, Q
     PlottedRun run{std::move(names), std::move(style)};
     for (std::size_t quantity = 0; quantity < kQuantities; ++quantity) {
         auto& line = run.series[quantity].line =
-            extremesOf(curves, static_cast<Quantity>(quantity), options.along);
+            extremesOf(curves, static_cast<CurveQuantity>(quantity), options.along);
         if (!line.empty()) run.right = std::max(run.right, line.back().x);
     }
-    if (auto& progress = run.series[static_cast<std::size_t>(Quantity::Progress)].line; !progress.empty())
+    if (auto& progress = run.series[static_cast<std::size_t>(CurveQuantity::Progress)].line;
+        !progress.empty())
         progress.insert(progress.begin(), CurveXY{});
     if (options.smooth) {
-        Series& loss = run.series[static_cast<std::size_t>(Quantity::Loss)];
+        Series& loss = run.series[static_cast<std::size_t>(CurveQuantity::Loss)];
         const auto xOf = [&](const CurvePoint& point) { return curves.xOf(point, options.along); };
-        loss.raw = std::exchange(loss.line, smoothed(curves[Quantity::Loss].means(xOf), curves.ceiling()));
+        loss.raw =
+            std::exchange(loss.line, smoothed(curves[CurveQuantity::Loss].means(xOf), curves.ceiling()));
     }
     run.flag = flagOf(curves, options.along);
     measureLoss(run, curves);

@@ -39,7 +39,9 @@ struct PlottedRun {
     double minLoss = 0, maxLoss = 0;  ///< of the positive values that the axis should cover
     bool isGroup = false, isPrevious = false;
 
-    const Series& operator[](Quantity quantity) const { return series[static_cast<std::size_t>(quantity)]; }
+    const Series& operator[](CurveQuantity quantity) const {
+        return series[static_cast<std::size_t>(quantity)];
+    }
     bool empty() const { return !(right > 0); }
 
     static PlottedRun of(const RunCurves& curves, const PlotOptions& options, QStringList names,

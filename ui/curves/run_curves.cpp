@@ -24,10 +24,10 @@ std::span<const Item> addedSince(const std::vector<Item>& items, quint64 ever, q
 RunCurves::RunCurves(const KeptRun& run) : stepsPerEpoch_(run.stepsPerEpoch) {
     start(run.spec);
     for (const CurvePoint& point : run.loss) addLoss(point);
-    for (const CurvePoint& point : run.accuracy) curve(Quantity::Accuracy).add(point);
-    for (const CurvePoint& point : run.backdoor) curve(Quantity::Backdoor).add(point);
-    for (const CurvePoint& point : run.privacy) curve(Quantity::Epsilon).add(point);
-    for (const CurvePoint& point : run.progress) curve(Quantity::Progress).add(point);
+    for (const CurvePoint& point : run.accuracy) curve(CurveQuantity::Accuracy).add(point);
+    for (const CurvePoint& point : run.backdoor) curve(CurveQuantity::Backdoor).add(point);
+    for (const CurvePoint& point : run.privacy) curve(CurveQuantity::Epsilon).add(point);
+    for (const CurvePoint& point : run.progress) curve(CurveQuantity::Progress).add(point);
 }
 
 void RunCurves::start(const RunSpec& spec) {
@@ -43,11 +43,11 @@ void RunCurves::follow(const RunStore& store) {
     for (const StepPoint& step : addedSince(store.steps(), store.stepHistory().ever(), stepsTaken_)) {
         const CurvePoint point{step.step, step.seconds, learns ? step.loss : step.step + 1,
                                static_cast<double>(step.payloadBytes), step.step + 1};
-        learns ? addLoss(point) : curve(Quantity::Progress).add(point);
+        learns ? addLoss(point) : curve(CurveQuantity::Progress).add(point);
     }
     if (!learns) return;
     for (const Evaluated& one : addedSince(store.evaluations(), store.evaluationsEver(), evaluationsTaken_))
-        curve(Quantity::Accuracy)
+        curve(CurveQuantity::Accuracy)
             .add({one.step, secondsOf(one.stamp.at), one.testAccuracy, static_cast<double>(one.payloadBytes),
                   one.step});
     followTrust(store);
@@ -62,21 +62,21 @@ void RunCurves::followTrust(const RunStore& store) {
         // Only the evaluation, which comes first, has the bytes.
         const auto test = std::ranges::lower_bound(tests, next->step, {}, &Evaluated::step);
         const double bytes = test == tests.end() ? 0 : static_cast<double>(test->payloadBytes);
-        const auto add = [&](Quantity quantity, double value) {
+        const auto add = [&](CurveQuantity quantity, double value) {
             if (!std::isnan(value))
                 curve(quantity).add({next->step, secondsOf(next->stamp.at), value, bytes, next->step});
         };
-        add(Quantity::Backdoor, next->backdoorAccuracy);
-        add(Quantity::Epsilon, next->epsilon);
+        add(CurveQuantity::Backdoor, next->backdoorAccuracy);
+        add(CurveQuantity::Epsilon, next->epsilon);
     }
 }
 
 void RunCurves::addLoss(const CurvePoint& point) {
     constexpr double kUntrainedLoss = 3;  // about ln(classes)
     constexpr double kDivergedGrowth = 1000, kLocalBaseline = 10;
-    if (curve(Quantity::Loss).empty() && std::isfinite(point.value) && point.value > 0)
+    if (curve(CurveQuantity::Loss).empty() && std::isfinite(point.value) && point.value > 0)
         startLoss_ = trainsLocally_ ? std::min(point.value, kUntrainedLoss) : point.value;
-    curve(Quantity::Loss).add(point);
+    curve(CurveQuantity::Loss).add(point);
     const double limit = kDivergedGrowth * (trainsLocally_ ? kLocalBaseline : std::max(1.0, startLoss_));
     if (!divergence_ && !(std::abs(point.value) <= limit)) divergence_ = point;
     if (point.value > (spike_ ? spike_->value : ceiling())) spike_ = point;

@@ -13,7 +13,7 @@ class RunStore;
 struct KeptRun;
 
 /// What a plot shows. Accuracy and Backdoor are fractions. Progress counts the steps of a shape-only run.
-enum class Quantity { Loss, Accuracy, Backdoor, Epsilon, Progress };
+enum class CurveQuantity { Loss, Accuracy, Backdoor, Epsilon, Progress };
 inline constexpr std::size_t kQuantities = 5;
 
 /// The x axis of the plots.
@@ -27,7 +27,7 @@ class RunCurves {
     /// Reads what is new in the store. Another run needs another object.
     void follow(const RunStore& store);
 
-    const ThinnedCurve& operator[](Quantity quantity) const {
+    const ThinnedCurve& operator[](CurveQuantity quantity) const {
         return curves_[static_cast<std::size_t>(quantity)];
     }
     double xOf(const CurvePoint& point, Along along) const;
@@ -45,7 +45,7 @@ class RunCurves {
 
   private:
     static constexpr std::size_t kBuckets = 512;
-    ThinnedCurve& curve(Quantity quantity) { return curves_[static_cast<std::size_t>(quantity)]; }
+    ThinnedCurve& curve(CurveQuantity quantity) { return curves_[static_cast<std::size_t>(quantity)]; }
     void start(const RunSpec& spec);
     void addLoss(const CurvePoint& point);
     void followTrust(const RunStore& store);

@@ -129,7 +129,7 @@ MetricNumbers predictedNumbers(const Prediction& prediction) {
     return numbers;
 }
 
-QString roundedPercent(double fraction) {
+QString headlinePercent(double fraction) {
     if (fraction > 0 && fraction < 0.0005) return QStringLiteral("<0.1%");
     return fraction > 0 && fraction < 0.0095 ? percentText(fraction) : wholeText(fraction * 100) + u'%';
 }
@@ -185,7 +185,7 @@ HeadlineMetrics servingMetrics(const ServingFigures& measured, const ServingFigu
             MetricChoice{{tr("Utilisation")},
                          measured.utilisation,
                          theory.utilisation,
-                         roundedPercent,
+                         headlinePercent,
                          {},
                          tr("The fraction of time in which the replicas compute.")}
                 .made()};
@@ -212,7 +212,7 @@ MetricChoice characteristicMetric(const RunSpec& spec, const MetricNumbers& meas
         return {{tr("Bubble")},
                 measured.bubble,
                 theory.bubble,
-                roundedPercent,
+                headlinePercent,
                 {},
                 tr("The fraction of a step in which the stage with the longest span from first to last pass "
                    "is idle.")};
@@ -223,7 +223,7 @@ MetricChoice characteristicMetric(const RunSpec& spec, const MetricNumbers& meas
     return {{tr("Efficiency")},
             measured.efficiency,
             theory.efficiency,
-            roundedPercent,
+            headlinePercent,
             tr("compute / step"),
             tr("The fraction of a step in which a worker computes, averaged over the workers.")};
 }
