@@ -112,8 +112,8 @@ class TrainingDiagnosis {
     /// The fraction of the time for which the others wait, if one worker holds them all up about equally.
     std::optional<double> waitingOfOthers(const Delay& delay) const {
         const std::size_t workers = computing_.size();
-        if (!delay.rank || delay.kind == BottleneckKind::Server || traits_.hasClients() || workers < 2 ||
-            split_.size() < workers)
+        if (!delay.rank || delay.kind == BottleneckKind::Server || traits_.hasClients() ||
+            !traits_.lockStep() || workers < 2 || split_.size() < workers)
             return std::nullopt;
         double min = 1, max = 0, sum = 0;
         for (std::size_t rank = 0; rank < workers; ++rank) {

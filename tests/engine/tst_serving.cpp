@@ -41,7 +41,7 @@ class Kept final : public EventSink {
     void publish(std::span<Event> batch) override {
         for (Event& event : batch) {
             if (auto* measured = std::get_if<ServingMeasured>(&event)) of.push_back(*measured);
-            if (std::holds_alternative<Span>(event)) ++spans;
+            if (const auto* span = std::get_if<Span>(&event); span && span->phase == Phase::Forward) ++spans;
         }
     }
     std::vector<ServingMeasured> of;

@@ -72,7 +72,8 @@ struct Worker {
 
 /// A room on loopback and its members.
 struct RoomOfWorkers {
-    explicit RoomOfWorkers(int workers, EventSink& sink) : room(loopback(), sink), place(room.open()) {
+    explicit RoomOfWorkers(int workers, EventSink& sink, const cli::Room::Options& options = loopback())
+        : room(options, sink), place(room.open()) {
         room.dismiss();
         for (int i = 0; i < workers; ++i)
             members.push_back(std::make_unique<Worker>(place, "desk-" + std::to_string(i)));
@@ -156,6 +157,25 @@ RunSpec specOf(AlgorithmSpec algorithm) {
 class TestRunsInARoom : public QObject {
     Q_OBJECT
   private Q_SLOTS:
+    void transferTime_isSentOnlyToAHostThatAnnouncesIt() {
+        RunSpec spec = smallSpec(RunOn::Lab, 2, 8);
+        spec.algorithm = GossipAlgorithm{};
+        spec.stop = {.steps = 3};
+        spec.faults = {{.kind = FaultKind::Pause, .worker = 1, .atStep = 1, .forSeconds = 0.2}};
+        for (const bool released : {false, true}) {
+            cli::Room::Options options = RoomOfWorkers::loopback();
+            if (released) options.host.software = "rondo/0.2.0 (serving)";
+            NullSink sink;
+            RoomOfWorkers all(2, sink, options);
+            RunControl control(2, false);
+            const Report report = all.room.train(spec, control, {.run = 1}).report;
+            QCOMPARE(report.error, std::string());
+            // Without the figure, worker 0's wait for its paused neighbour counts as transfer.
+            const double waited = report.phases[0].at(Phase::Synchronise) - report.timeSplit[0].transfer;
+            QCOMPARE(waited > 1e-6, !released);
+        }
+    }
+
     void everyPreset_runsInARoom_orIsRefusedWithTheReason() {
         // Settings that only a modelled cluster can have.
         const QMap<QString, QString> refusals{{"break-send-first", "algorithm.collective: send_first"},

@@ -4,6 +4,7 @@
 
 #include "engine/algorithms/theory/predict.h"
 #include "tests/support/runs/small_runs.h"
+#include "tests/support/runs/traced_run.h"
 #include "tests/support/test_main.h"
 
 namespace tst_gossip {
@@ -149,5 +150,4 @@ RONDO_TEST(TestGossip)
 
 }  // namespace tst_gossip
 
-#include "tests/support/runs/traced_run.h"
 #include "tst_gossip.moc"

@@ -79,7 +79,7 @@ class TestServingRuns : public QObject {
         QCOMPARE(log.all<RunStarted>().size(), std::size_t{1});
         QVERIFY(std::holds_alternative<RunEnded>(log.events.back()));
         QVERIFY(log.all<ServingMeasured>().size() > 100);
-        QCOMPARE(log.all<Span>().size(), static_cast<std::size_t>(report.steps));
+        QCOMPARE(std::ranges::count(log.all<Span>(), Phase::Forward, &Span::phase), report.steps);
         QCOMPARE(log.all<Message>().size(), 2 * static_cast<std::size_t>(report.steps));
     }
 
@@ -113,7 +113,10 @@ class TestServingRuns : public QObject {
         const RunSpec spec = servingRun();
         RunControl control(2, true);
         std::atomic<int> batches = 0;
-        Watching sink([&](const Event& event) { batches += std::holds_alternative<Span>(event); });
+        Watching sink([&](const Event& event) {
+            const auto* span = std::get_if<Span>(&event);
+            batches += span && span->phase == Phase::Forward;
+        });
         control.pause();
         Report report;
         std::thread run([&] { report = runServing(spec, control, sink, {.source = dataOnce}).report; });

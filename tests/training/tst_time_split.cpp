@@ -190,9 +190,12 @@ class TestTimeSplit : public QObject {
         QVERIFY(eventsOfKind<Message>(preview).empty());
         const Report report = train(spec).report;
         const auto predicted = splitOfSpans(preview);
-        for (std::size_t rank = 0; rank < 40; ++rank)
-            COMPARE_SECONDS(predicted.at(rank).transfer, report.timeSplit[rank].transfer,
-                            0.05 * report.seconds);
+        // The estimate counts the latency of all 78 ring steps, which overlap while a rank catches up. It
+        // misses that a rank may send one ring step (250 µs) ahead of what it receives.
+        for (std::size_t rank = 0; rank < 40; ++rank) {
+            const double excess = predicted.at(rank).transfer - report.timeSplit[rank].transfer;
+            QVERIFY2(excess > -2 * 250e-6 && excess < 78 * 50e-6 + 1e-6, qPrintable(QString::number(excess)));
+        }
         QCOMPARE(previewBottleneck(resolveRun(spec)).rank, std::optional(7));
     }
 
