@@ -176,8 +176,9 @@ void Confusion::paintEvent(QPaintEvent*) {
 void Confusion::paintHeads(QPainter& painter, const QRectF& area, int classes) const {
     const QFontMetricsF metrics(painter.font());
     painter.setPen(theme_.mutedText);
-    painter.drawText(QRectF(6, 0, area.left() - 12, area.top()), Qt::AlignVCenter | Qt::AlignRight,
-                     cornerWords());
+    const QRectF corner(6, 0, area.left() - 12, area.top());
+    const bool fits = metrics.horizontalAdvance(cornerWords()) <= corner.width();
+    painter.drawText(corner, Qt::AlignVCenter | Qt::AlignRight, fits ? cornerWords() : tr("true ↓"));
     painter.setPen(theme_.text);
     double nextTop = 0, nextLeft = 0;  // names that would overlap are left out
     for (int label = 0; label < classes; ++label) {

@@ -14,7 +14,7 @@
 namespace rondo::ui {
 
 CuriousPanel::CuriousPanel(const RunStore& store, QWidget* parent)
-    : RunPanel(store, tr("Gradient inversion"), {.words = 24, .whole = 60}, parent),
+    : RunPanel(store, tr("Gradient inversion"), {.words = 21, .whole = 45}, parent),
       distance_(addLine("title")),
       progress_(addLine()),
       sees_(addLine()),
@@ -107,8 +107,10 @@ void CuriousPanel::refresh() {
                                .arg(countText(last->attempts), countText(last->mostAttempts))
                          : QString());
     const auto sees = describeVisibleUpdate(next_.spec(), next_.data());
-    say(sees_, drawn ? QString::fromStdString(last->text) : sees ? QString::fromStdString(*sees) : QString());
-    say(hint_, tr("Try a larger batch, more local steps, compression or noise to defeat the attack."));
+    say(sees_, isSparse() ? QString() : QString::fromStdString(drawn ? last->text : sees.value_or("")));
+    say(hint_, isSparse()
+                   ? QString()
+                   : tr("Try a larger batch, more local steps, compression or noise to defeat the attack."));
     view_->setInstead(
         drawn        ? QString()
         : last       ? QString::fromStdString(last->text)

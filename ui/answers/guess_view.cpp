@@ -35,12 +35,18 @@ void GuessView::paintEvent(QPaintEvent*) {
         return;
     }
     const double gap = theme_.fontPixels, caption = theme_.fontPixels + 8.0;
-    const double side = std::min(height() - caption - 6, (width() - 3 * gap) / 3);
+    // The curve is beside the images or below them, whichever leaves them larger.
+    const double beside = std::min(height() - caption - 6, (width() - 3 * gap) / 3);
+    const double above = std::min(height() * 0.6 - caption, (width() - 2 * gap) / 2);
+    const double side = std::max(beside, above);
     if (side < 8) return;
-    paintPicture(painter, {gap / 2, 0, side, side + caption}, guesses.back(), true);
-    paintPicture(painter, {gap * 1.5 + side, 0, side, side + caption}, guesses.back(), false);
+    const double start = above > beside ? (width() - 2 * side - gap) / 2 : gap / 2;
+    paintPicture(painter, {start, 0, side, side + caption}, guesses.back(), true);
+    paintPicture(painter, {start + gap + side, 0, side, side + caption}, guesses.back(), false);
     const double left = 2.5 * gap + 2 * side;
-    paintCurve(painter, {left, 0, std::min(width() - left, 40.0 * theme_.fontPixels), height() - 2.0});
+    paintCurve(painter, above > beside ? QRectF(rect()).adjusted(0, side + caption + gap / 2, -gap / 2, -2)
+                                       : QRectF(left, 0, std::min(width() - left, 40.0 * theme_.fontPixels),
+                                                height() - 2.0));
 }
 
 void GuessView::paintPicture(QPainter& painter, const QRectF& area, const PictureGuessed& guess,
@@ -50,9 +56,11 @@ void GuessView::paintPicture(QPainter& painter, const QRectF& area, const Pictur
     const double caption = area.height() - area.width();
     painter.setFont(captionFont(theme_));
     painter.setPen(theme_.mutedText);
-    const QString words = original ? tr("Original") : tr("Reconstruction");
+    const bool fits = painter.fontMetrics().horizontalAdvance(tr("Reconstruction")) <= area.width();
     painter.drawText(QRectF(area.left(), 0, area.width(), caption), Qt::AlignCenter,
-                     QFontMetricsF(painter.font()).elidedText(words, Qt::ElideRight, area.width()));
+                     original ? tr("Original")
+                     : fits   ? tr("Reconstruction")
+                              : tr("Result"));
     if (pixels.size() < layout.bytes() || layout.bytes() == 0) return;
     const double longer = std::max(guess.width, guess.height);
     QRectF place(0, 0, area.width() * guess.width / longer, area.width() * guess.height / longer);
@@ -72,7 +80,7 @@ void GuessView::paintCurve(QPainter& painter, const QRectF& area) const {
     frame.area = PlotFrame::areaWithin(area.adjusted(0, caption, 0, 0), theme_, gutter);
     if (frame.area.width() < 40 || frame.area.height() < 20) return;
     painter.setPen(theme_.mutedText);
-    painter.drawText(QRectF(area.left(), 0, area.width(), caption), Qt::AlignCenter,
+    painter.drawText(QRectF(area.left(), area.top(), area.width(), caption), Qt::AlignCenter,
                      tr("Distance by iteration"));
     frame.xHigh = std::max(1, guesses.back().mostAttempts);
     frame.yHigh = 0.01;
