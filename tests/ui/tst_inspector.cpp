@@ -238,6 +238,7 @@ class TestInspector final : public QObject {
                 const auto check = [&] {
                     const QRect box = lab_->popover.geometry();
                     QVERIFY2(lab_->popover.isVisible() && lab_->picture.rect().contains(box), name);
+                    QVERIFY2(box.contains(lab_->popover.childrenRect().translated(box.topLeft())), name);
                     QVERIFY2(!box.intersects(lab_->picture.selectionRect()), name);
                     QCOMPARE(test::textProblems(lab_->popover), QStringList());
                 };

@@ -2,7 +2,6 @@
 
 #include <QKeyEvent>
 #include <QMenu>
-#include <cmath>
 
 #include "ui/charts/bandwidth_view.h"
 #include "ui/inspector/fault_actions.h"
@@ -142,13 +141,9 @@ void Inspector::place(bool stay) {
 }
 
 void Inspector::showUtilisation() {
-    constexpr double kSaturated = 0.9;
     if (popover_->isHidden()) return;
     const std::optional<LinkId>& link = editor_->part()->link;
-    const std::optional<double> used = link ? picture_.utilisation(*link) : std::nullopt;
-    if (!used) return popover_->setUtilisation({}, false);
-    const QString text = picture_.showsRun() ? tr("%1% used") : tr("%1% predicted use");
-    popover_->setUtilisation(text.arg(std::lround(100 * *used)), *used >= kSaturated);
+    popover_->setUtilisation(link ? picture_.utilisation(*link) : std::nullopt, !picture_.showsRun());
 }
 
 bool Inspector::eventFilter(QObject*, QEvent* event) {

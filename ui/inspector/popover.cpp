@@ -56,8 +56,8 @@ Popover::Popover(QWidget* picture) : QWidget(picture), note_(styledLabel({}, Tex
 
 QLayout* Popover::makeHead() {
     title_ = styledLabel({}, TextStyle::Title, this);
-    title_->setWordWrap(true);
     utilisation_ = styledLabel({}, TextStyle::Caption, this);
+    utilisation_->setAlignment(Qt::AlignRight | Qt::AlignVCenter);
     close_ = new QToolButton(this);
     close_->setObjectName(QStringLiteral("popoverClose"));
     close_->setAccessibleName(tr("Close"));
@@ -92,6 +92,8 @@ void Popover::setTheme(const Theme& theme) {
     const int side = rim() + theme.space(3), end = rim() + theme.space(2);
     layout()->setContentsMargins(side, end, side, end);
     layout()->setSpacing(theme.space(1));
+    // The head must not change its size when the utilisation does, as it can during a drag.
+    utilisation_->setFixedWidth(QFontMetrics(captionFont(theme)).horizontalAdvance(tr("100% used")) + 2);
     close_->setIcon(icon(QStringLiteral("close"), theme.mutedText));
     close_->setIconSize({theme.space(3), theme.space(3)});
     update();
@@ -102,9 +104,11 @@ void Popover::setTitle(const QString& title) {
     setAccessibleName(title);
 }
 
-void Popover::setUtilisation(const QString& text, bool saturated) {
-    utilisation_->setText(text);
-    restyle(*utilisation_, "problem", saturated);
+void Popover::setUtilisation(std::optional<double> fraction, bool predicted) {
+    constexpr double kSaturated = 0.9;
+    utilisation_->setText(fraction ? tr("%1% used").arg(std::lround(100 * *fraction)) : QString());
+    utilisation_->setToolTip(predicted ? tr("Predicted utilisation") : tr("Measured utilisation"));
+    restyle(*utilisation_, "problem", fraction.value_or(0) >= kSaturated);
 }
 
 void Popover::setNote(const QString& text) {
@@ -136,7 +140,8 @@ void Popover::placeBeside(const QRect& subject, const std::vector<Obstacle>& obs
     ensurePolished();
     layout()->invalidate();
     const int wide = std::max(theme_.space(60), layout()->totalMinimumSize().width());
-    const QSize needed(wide, layout()->totalHeightForWidth(wide));
+    const QSize needed(
+        wide, note_->isHidden() ? layout()->totalSizeHint().height() : layout()->totalHeightForWidth(wide));
     const QRect bounds = parentWidget()->rect(), here(pos(), needed);
     const bool fits = bounds.contains(here) && !here.intersects(subject_);
     setGeometry(stay && fits ? here : placeNextTo(subject_, needed, bounds, obstacles));

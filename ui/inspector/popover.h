@@ -33,7 +33,7 @@ class Popover final : public QWidget {
 
     void setTitle(const QString& title);
     /// Beside the title. A saturated link is marked.
-    void setUtilisation(const QString& text, bool saturated);
+    void setUtilisation(std::optional<double> fraction, bool predicted);
     void setNote(const QString& text);
     QString note() const;
     ValueSlider& slider(Quantity quantity) const { return *sliders_[static_cast<std::size_t>(quantity)]; }
