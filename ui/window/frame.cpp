@@ -86,22 +86,21 @@ void Frame::orderTabStops() {
     for (std::size_t i = 1; i < stops.size(); ++i) setTabOrder(stops[i - 1], stops[i]);
 }
 
-/// Qt's search ends at a visible widget whose focus proxy is hidden, such as a panel with nothing to show,
-/// and leaves the focus where it was. The search then continues here.
+/// Qt also stops at containers that have a focus proxy. That traps the Tab key if the proxy is hidden or
+/// comes earlier in the order, so only widgets that take the focus themselves count here.
 bool Frame::focusNextPrevChild(bool next) {
     QWidget* const from = window()->focusWidget();
-    const bool handled = QWidget::focusNextPrevChild(next);
-    const QWidget* reached = window()->focusWidget();
-    if (!from || (reached && reached != from && reached->isVisible())) return handled;
+    if (!from) return QWidget::focusNextPrevChild(next);
     const auto after = [next](QWidget* one) {
         return next ? one->nextInFocusChain() : one->previousInFocusChain();
     };
     for (QWidget* one = after(from); one != from; one = after(one)) {
         if (!takesTab(*one) || !one->isVisible() || !one->isEnabled() || one->window() != window()) continue;
+        window()->setAttribute(Qt::WA_KeyboardFocusChange);
         one->setFocus(next ? Qt::TabFocusReason : Qt::BacktabFocusReason);
         return true;
     }
-    return handled;
+    return false;
 }
 
 void Frame::paintEvent(QPaintEvent* event) {
