@@ -216,6 +216,23 @@ class tst_topology_diagrams : public QObject {
         QCOMPARE(real.bytesPerSecond({0, 1}), 12.5e6);
     }
 
+    void utilisation_isNotUnderstated_whenMessagesWereDropped() {
+        const test::RingRun run{.steps = 4, .ended = false};
+        std::vector<Event> events = run.all();
+        RunStore complete, thinned;
+        complete.apply(events);
+        std::erase_if(events, [](const Event& event) {
+            const auto* message = std::get_if<Message>(&event);
+            return message && message->step >= 2 && message->chunk > 0;
+        });
+        events.emplace_back(EventsDropped{{}, 80});
+        thinned.apply(events);
+        const auto utilisationIn = [](const RunStore& store) {
+            return linkLoadIn(store, intervalToMeasure(store, {})).utilisation({0, 1}).value_or(0);
+        };
+        QVERIFY(std::abs(utilisationIn(thinned) - utilisationIn(complete)) < 0.01);
+    }
+
     void groups_holdEveryRankOnce_withinTheirBudget() {
         for (const int count : {1, 9, 100, 1024}) {
             std::vector<int> ranks(static_cast<std::size_t>(count));

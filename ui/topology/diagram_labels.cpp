@@ -15,7 +15,7 @@ namespace {
 
 constexpr int kMaxAlerts = 12;  ///< of each kind; further ones are only marked
 
-QString threeDigits(double value) {
+QString compactNumber(double value) {
     return value >= 100 ? wholeText(value) : QString::number(value, 'g', 3);
 }
 
@@ -54,7 +54,7 @@ QStringList workerAlertWordings(const DiagramScene& scene, int rank) {
     if (const FaultHappened* fault = scene.faultOf(rank)) parts << faultBadge(fault->kind, fault->factor);
     if (scene.isByzantine(rank)) parts << tr("Byzantine");
     if (const double speed = scene.speedOf(rank); speed != 1)
-        parts << tr("%1× speed").arg(threeDigits(speed));
+        parts << tr("%1× speed").arg(compactNumber(speed));
     if (parts.isEmpty()) return {};
     return {parts.join(QStringLiteral(" · ")), parts.front(),
             QString(parts.front()).replace(QLatin1Char(' '), QLatin1Char('\n'))};
@@ -97,14 +97,14 @@ void paintLinkAlerts(QPainter& painter, LabelPlacer& labels, const DiagramScene&
 
 QString bandwidthLabel(double bytesPerSecond) {
     const double bits = 8 * bytesPerSecond;
-    return bits >= 0.9995e9   ? tr("%1 Gbit/s").arg(threeDigits(bits / 1e9))
-           : bits >= 0.9995e6 ? tr("%1 Mbit/s").arg(threeDigits(bits / 1e6))
-                              : tr("%1 kbit/s").arg(threeDigits(bits / 1e3));
+    return bits >= 0.9995e9   ? tr("%1 Gbit/s").arg(compactNumber(bits / 1e9))
+           : bits >= 0.9995e6 ? tr("%1 Mbit/s").arg(compactNumber(bits / 1e6))
+                              : tr("%1 kbit/s").arg(compactNumber(bits / 1e3));
 }
 
 QString latencyLabel(double seconds) {
-    return seconds < 1e-3 ? tr("%1 µs").arg(threeDigits(seconds * 1e6))
-                          : tr("%1 ms").arg(threeDigits(seconds * 1e3));
+    return seconds < 1e-3 ? tr("%1 µs").arg(compactNumber(seconds * 1e6))
+                          : tr("%1 ms").arg(compactNumber(seconds * 1e3));
 }
 
 QString percentLabel(double fraction) {

@@ -10,7 +10,7 @@ namespace rondo::ui {
 
 namespace {
 
-const WorkerOverride* overrideOfWorker(const RunSpec& spec, int rank) {
+const WorkerOverride* clusterOverrideFor(const RunSpec& spec, int rank) {
     const auto found = std::ranges::find(spec.cluster.overrides, rank, &WorkerOverride::worker);
     return found == spec.cluster.overrides.end() ? nullptr : &*found;
 }
@@ -117,12 +117,12 @@ const FaultHappened* DiagramScene::faultOf(LinkId link) const {
 }
 
 double DiagramScene::speedOf(int rank) const {
-    const WorkerOverride* own = overrideOfWorker(spec(), rank);
+    const WorkerOverride* own = clusterOverrideFor(spec(), rank);
     return own && spec().runOn == RunOn::Virtual ? own->speed : 1;
 }
 
 bool DiagramScene::hasSlowNic(int rank) const {
-    const WorkerOverride* own = overrideOfWorker(spec(), rank);
+    const WorkerOverride* own = clusterOverrideFor(spec(), rank);
     return own && hasKnownBandwidth(spec()) && slowsDownNic(*own, spec().cluster.link);
 }
 

@@ -4,6 +4,8 @@
 #include <map>
 #include <utility>
 
+#include "ui/topology/interval_metrics.h"
+
 namespace rondo::ui {
 
 ExchangeFrame ExchangeReplay::frame(const ExchangePlan& plan) {
@@ -19,7 +21,8 @@ ExchangeFrame ExchangeReplay::frame(const ExchangePlan& plan) {
     const bool moves = scene_.hasRun() && !events.over() && !scene_.paused;
     // After the last round, the result stays on the screen for the length of one more.
     const std::int64_t loopMs = kRoundMs * (rounds + 1), loop = scene_.animationMs / loopMs;
-    const bool lacksMessages = transfers_.empty() || events.steps().size() < 2 || !moves;
+    const bool lacksMessages =
+        (transfers_.empty() && events.eventsDropped() == 0) || events.steps().size() < 2 || !moves;
     if ((moves ? loop != loop_ : step_ != latestStep()) ||
         (lacksMessages && messagesSeen_ != events.messagesEver()))
         load(latestStep(), plan);
@@ -34,6 +37,10 @@ int ExchangeReplay::latestStep() const {
     const RunStore& events = scene_.events();
     const auto& steps = events.steps();
     if (steps.empty()) return events.messages().back().step;
+    if (events.eventsDropped() > 0) {
+        const StepPoint* complete = latestStepWithAllMessages(events, events.duration());
+        return complete ? complete->step : steps.back().step;
+    }
     // While ranks are still publishing, some messages of the latest step may be missing.
     const bool settled = events.over() || scene_.paused || steps.size() == 1;
     return steps[steps.size() - (settled ? 1 : 2)].step;
@@ -43,7 +50,13 @@ void ExchangeReplay::load(int step, const ExchangePlan& plan) {
     step_ = step;
     messagesSeen_ = scene_.events().messagesEver();
     transfers_.clear();
-    for (const Message& message : scene_.events().messages())
+    // A message's round follows from how many came before it, so a step with gaps cannot be shown.
+    const RunStore& events = scene_.events();
+    if (const auto index = indexOfStep(events.steps(), step); index && events.eventsDropped() > 0) {
+        const StepPoint& point = events.steps()[*index];
+        if (latestStepWithAllMessages(events, point.seconds) != &point) return;
+    }
+    for (const Message& message : events.messages())
         if (message.step == step) transfers_.push_back({message});
     std::ranges::stable_sort(transfers_, {}, [](const auto& transfer) { return transfer.message.begin; });
     std::map<std::pair<LinkId, int>, int> sentBefore;

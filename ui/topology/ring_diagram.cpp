@@ -173,7 +173,8 @@ void RingDiagram::paintLive(QPainter& painter, LabelPlacer& labels) const {
     paintBars(painter, labels);
     paintLinks(painter, labels, scene_, layout());
     paintWorkers(painter, labels);
-    const bool crowded = std::ssize(layout().nodes) > kMaxRingWithCaptions;
+    const bool crowded =
+        std::ssize(layout().nodes) > (scene_.theme.sparse ? kMaxRingWithSideBars : kMaxRingWithCaptions);
     for (const DiagramNode& node : layout().nodes) {
         if (crowded && node.count == 1 && scene_.focus.machineOf(node.rank).isEmpty()) continue;
         const QPointF outward = outwardAt(node.box.center() - centre_, radii_);
