@@ -126,6 +126,7 @@ class TestExport : public QObject {
         if (!canRead(false)) QSKIP("needs python3");
         QCOMPARE(exports({kWelcome, "--to", "svg", "--out", at("run.svg")}).code, 0);
         const QString texts = QJsonDocument(readAs("svg", at("run.svg"))["texts"].toArray()).toJson();
+        QVERIFY(texts.contains("Transfer and waiting"));  // the recording is of an earlier version
         for (const char* words :
              {"Ring of four", "Loss", "Accuracy", "\"Step\"", "rank 3", "Forward", "400 steps in "})
             QVERIFY2(texts.contains(words), words);

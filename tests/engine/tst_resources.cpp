@@ -46,6 +46,18 @@ class TestResources : public QObject {
                                   QString::fromUtf8(preset.at("file").as_string().c_str())));
     }
 
+    void oldRecording_opensWithTransferAndWaitingInOneSpan() {
+        const auto recording = readRecording(path("recordings/welcome.rondo"));
+        QVERIFY(recording.ok());
+        int synchronisations = 0;
+        for (const Event& event : recording->events)
+            if (const auto* span = std::get_if<Span>(&event); span && span->phase == Phase::Synchronise) {
+                QVERIFY(!span->transferOnly);
+                ++synchronisations;
+            }
+        QVERIFY(synchronisations > 0);
+    }
+
     void welcomeRecording_isARunOfTheWelcomePreset() {
         const auto recording = readRecording(path("recordings/welcome.rondo"));
         QVERIFY(recording.ok() && !recording->cut);
