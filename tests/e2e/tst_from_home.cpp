@@ -70,7 +70,8 @@ class TestFromHome final : public QObject {
         QCOMPARE(serversOf(spec()), 1);
         QCOMPARE(spec().workers, 6);
         QCOMPARE(spec().cluster.overrides.size(), std::size_t{1});
-        QTRY_VERIFY2(topology().bannerText().contains("worker 0"), qPrintable(topology().bannerText()));
+        QTRY_VERIFY2(topology().bannerText().contains("worker 0's", Qt::CaseInsensitive),
+                     qPrintable(topology().bannerText()));
         QVERIFY(actions_->count() <= 7);
     }
 
