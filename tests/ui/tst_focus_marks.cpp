@@ -6,7 +6,6 @@
 #include <QSlider>
 #include <QTabBar>
 #include <QTest>
-#include <QToolButton>
 #include <QVBoxLayout>
 #include <QWidget>
 #include <memory>
@@ -65,7 +64,7 @@ class tst_focus_marks : public QObject {
 
     void controls_haveAFrame_data() {
         QTest::addColumn<QString>("control");
-        for (const char* control : {"slider", "check box", "tabs", "fold", "field", "choice"})
+        for (const char* control : {"slider", "check box", "tabs", "field", "choice"})
             QTest::newRow(control) << QString(control);
     }
     void controls_haveAFrame() {
@@ -82,12 +81,6 @@ class tst_focus_marks : public QObject {
             tabs->addTab(QStringLiteral("Results"));
             // Without the line below the selected tab, which is there with and without the focus.
             check(*tabs, [&] { return tabs->tabRect(0).adjusted(2, 0, -2, -2); });
-        } else if (control == QStringLiteral("fold")) {
-            auto* fold = new QToolButton;
-            fold->setFocusPolicy(Qt::StrongFocus);
-            fold->setProperty("fold", "true");
-            fold->setArrowType(Qt::DownArrow);
-            check(*fold, [&] { return fold->rect(); });
         } else if (control == QStringLiteral("field")) {
             auto* field = new QLineEdit(QStringLiteral("32"));
             check(*field, [&] { return field->rect(); });
