@@ -68,7 +68,7 @@ void previewTraining(RunPreview& preview, const ResolvedRun& run) {
     }
 
     // The full prediction simulates about 300 steps, and the delay from the first step alone about 7.
-    constexpr std::int64_t kCostOfRank = 10, kMaxFullCost = 700, kMaxDelayCost = 50'000;
+    constexpr std::int64_t kCostOfRank = 10, kMaxFullCost = 700, kMaxDelayCost = 11'000;
     const std::int64_t cost = preview.trace->cost + kCostOfRank * ranks;
     const double traced = preview.trace->seconds;
     double stepSeconds = traced / static_cast<double>(steps);

@@ -26,7 +26,7 @@ namespace rondo {
 /// if the step deadlocks or is too large to simulate in time.
 std::vector<Event> previewStep(const ResolvedRun& run);
 
-/// What will limit the run. Its text is empty if that can't be known beforehand. Above about 1,000 ranks it
+/// What will limit the run. Its text is empty if that can't be known beforehand. Above about 600 ranks it
 /// is judged from the first step alone, and names a straggler but no single link.
 Bottleneck previewBottleneck(const ResolvedRun& run);
 
