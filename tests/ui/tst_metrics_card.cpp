@@ -40,6 +40,18 @@ class tst_metrics_card : public QObject {
         QVERIFY(card.metrics()[2].value.chopped(1).toDouble() > efficiency);
     }
 
+    void withoutPredictions_onlyARunGivesNumbers() {
+        RunStore store;
+        MetricsCard card(store);
+        card.setPreview(resolveRun(RingRun{}.spec()));
+        card.setShowsPredictions(false);
+        QCOMPARE(said(card).count(": – (not run yet)"), 3);
+        store.apply(RingRun{}.all());
+        const QString measured = said(card);
+        card.setPreview(resolveRun(RingRun{.workers = 7}.spec()));
+        QCOMPARE(said(card), measured);
+    }
+
     void realThreads_haveNoPredictedTime() {
         RunStore store;
         MetricsCard card(store);

@@ -119,6 +119,22 @@ class tst_timeline_preview : public QObject {
         QVERIFY(!textsOf(view).contains("Predicted"));
     }
 
+    void withoutPredictions_onlyRunsAreShown() {
+        RunStore store;
+        Focus focus;
+        TimelineView view(store, focus);
+        view.resize(1062, 182);
+        view.setPreview(slowLink());
+        QVERIFY(textsOf(view).contains("Predicted"));
+        view.setShowsPredictions(false);
+        QVERIFY(textsOf(view).join(' ').contains("Press Run to record it."));
+        store.apply(RingRun{}.all());
+        view.setPreview(ringOf(5));
+        QVERIFY(textsOf(view).contains("Worker 3") && !view.showsPrediction());
+        view.setShowsPredictions(true);
+        QVERIFY(textsOf(view).contains("Predicted"));
+    }
+
     void realHardware_saysWhyNothingIsPredicted() {
         RunStore store;
         Focus focus;

@@ -29,15 +29,29 @@ void MetricsCard::setTheme(const Theme& theme) {
     update();
 }
 
+void MetricsCard::setShowsPredictions(bool shows) {
+    showsPredictions_ = shows;
+    invalidate();
+}
+
+void MetricsCard::mirror(const MetricsCard& shown) {
+    setShowsPredictions(shown.showsPredictions_);
+    shown_.mirror(shown.shown_);
+}
+
 void MetricsCard::invalidate() {
     metrics_.reset();
     update();
 }
 
+HeadlineMetrics MetricsCard::currentMetrics() const {
+    if (!shown_.showsPreview()) return measuredMetrics(store_);
+    if (showsPredictions_) return predictedMetrics(*shown_.preview());
+    return store_.hasRun() ? measuredMetrics(store_) : blankMetrics(*shown_.preview());
+}
+
 const HeadlineMetrics& MetricsCard::metrics() const {
-    if (!metrics_)
-        metrics_ = shown_.showsPreview() && shown_.preview() ? predictedMetrics(*shown_.preview())
-                                                             : measuredMetrics(store_);
+    if (!metrics_) metrics_ = currentMetrics();
     return *metrics_;
 }
 

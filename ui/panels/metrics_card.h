@@ -17,7 +17,9 @@ class MetricsCard final : public QWidget {
     explicit MetricsCard(const RunStore& store, QWidget* parent = nullptr);
     void setTheme(const Theme& theme);
     void setPreview(const ResolvedRun& next) { shown_.setPreview(next); }
-    void mirror(const MetricsCard& shown) { shown_.mirror(shown.shown_); }
+    /// False where a prediction would give away the answer, as in a lesson: then only runs are shown.
+    void setShowsPredictions(bool shows);
+    void mirror(const MetricsCard& shown);
 
     const HeadlineMetrics& metrics() const;
     /// "Step time: 406 ms (theory 406 ms)", a line for each number.
@@ -33,12 +35,14 @@ class MetricsCard final : public QWidget {
 
   private:
     void invalidate();
+    HeadlineMetrics currentMetrics() const;
     QRectF columnOf(std::size_t index) const;
     QFont valueFont() const;
 
     const RunStore& store_;
     ShownRun shown_;
     Theme theme_ = Theme::light();
+    bool showsPredictions_ = true;
     mutable std::optional<HeadlineMetrics> metrics_;  ///< computed when it is needed
 };
 

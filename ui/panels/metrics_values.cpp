@@ -276,4 +276,11 @@ HeadlineMetrics predictedMetrics(const ResolvedRun& run) {
     return chosenMetrics(spec, {}, theory);
 }
 
+HeadlineMetrics blankMetrics(const ResolvedRun& run) {
+    HeadlineMetrics metrics = predictedMetrics(run);
+    for (HeadlineMetric& metric : metrics)
+        metric = {metric.names, QStringLiteral("–"), {tr("not run yet")}, tr("Press Run to measure it.")};
+    return metrics;
+}
+
 }  // namespace rondo::ui

@@ -24,5 +24,7 @@ using HeadlineMetrics = std::array<HeadlineMetric, 3>;
 HeadlineMetrics measuredMetrics(const RunStore& store);
 /// The same numbers for settings that have not run.
 HeadlineMetrics predictedMetrics(const ResolvedRun& run);
+/// Only their names.
+HeadlineMetrics blankMetrics(const ResolvedRun& run);
 
 }  // namespace rondo::ui

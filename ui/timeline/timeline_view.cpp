@@ -47,6 +47,10 @@ void TimelineView::setTheme(const Theme& theme) {
     layoutLanes();
 }
 
+void TimelineView::setShowsPredictions(bool shows) {
+    if (std::exchange(showsPredictions_, shows) != shows) onShownChanged();
+}
+
 void TimelineView::setInvites(bool toRun) {
     if (invites_ == toRun) return;
     invites_ = toRun;
@@ -57,6 +61,7 @@ void TimelineView::mirror(const TimelineView& shown) {
     scene_.exported = true;
     if (width() < 60 * scene_.theme.fontPixels) scene_.legendLines = 2;
     invites_ = false;
+    setShowsPredictions(shown.showsPredictions_);
     shown_.mirror(shown.shown_);
     if (predictionStale_) predictStep();
     layoutLanes();
@@ -75,8 +80,8 @@ QSize TimelineView::pictureSize() const {
 }
 
 void TimelineView::onShownChanged() {
-    predictionStale_ = shown_.showsPreview();
-    if (!predictionStale_) showStore(run_);
+    const bool wasStale = std::exchange(predictionStale_, wantsPrediction());
+    if (!predictionStale_ && (wasStale || scene_.predicted)) showStore(run_);
     update();
 }
 
@@ -136,7 +141,7 @@ void TimelineView::resizeEvent(QResizeEvent*) {
 }
 
 void TimelineView::onChanged(const RunStore::Changes& changes) {
-    if (shown_.showsPreview()) return;
+    if (wantsPrediction()) return;
     if (changes.reset) return showStore(run_);
     const bool more = changes.has<Span, StepCompleted>(), faults = changes.has<FaultHappened>();
     if (!more && !faults && !changes.state) return;

@@ -27,6 +27,8 @@ class TimelineView final : public QWidget {
     void setTheme(const Theme& theme);
     /// The settings in the form. Their step is predicted when it is first painted; see ShownRun.
     void setPreview(const ResolvedRun& next) { shown_.setPreview(next); }
+    /// False where a prediction would give away the answer, as in a lesson: then only runs are shown.
+    void setShowsPredictions(bool shows);
     /// Whether the empty timeline invites the user to press Run.
     void setInvites(bool toRun);
     /// Shows the same time and selection as `shown`, without controls, for an exported image.
@@ -79,6 +81,7 @@ class TimelineView final : public QWidget {
     void onChanged(const RunStore::Changes& changes);
     void onShownChanged();
     void onCursor();
+    bool wantsPrediction() const { return showsPredictions_ && shown_.showsPreview(); }
     void predictStep();
     void showStore(const RunStore& store);
     std::vector<int> ranksToShow() const;
@@ -113,7 +116,7 @@ class TimelineView final : public QWidget {
     Focus& focus_;
     ShownRun shown_;
     RunStore prediction_;
-    bool predictionStale_ = false;
+    bool showsPredictions_ = true, predictionStale_ = false;
     TimelineScene scene_;
     TimelineStages stages_;
     TimelineLanes lanes_;
