@@ -211,6 +211,23 @@ class tst_topology_view : public QObject {
         QVERIFY(*view.utilisation({4, 4}) < 0.1);
     }
 
+    void hiddenPredictions_giveNothingAway_untilTheRun() {
+        RunStore store;
+        Focus focus;
+        TopologyView view(store, focus);
+        show(view);
+        view.setShowsPredictions(false);
+        view.setPreview(resolveRun(RingRun{}.spec()));
+        const QImage plain = view.grab().toImage();
+        view.setShowsPredictions(true);
+        QTRY_VERIFY(view.utilisation({0, 1}));
+        view.setShowsPredictions(false);
+        QVERIFY(view.bannerText().startsWith("Not run yet") && !view.utilisation({0, 1}));
+        QCOMPARE(view.grab().toImage(), plain);
+        store.apply(RingRun{}.all());
+        QVERIFY(view.utilisation({0, 1}));
+    }
+
     void asynchronousWorkers_areNotPredictedToWaitForAStraggler() {
         RunStore store;
         Focus focus;

@@ -29,6 +29,7 @@ struct DiagramScene {
     bool fast = false;                        ///< a live run whose steps are too quick to follow
     bool paused = false;                      ///< the run, or its replay, stands still
     bool editable = false;                    ///< handles and hints for editing are shown
+    bool showsPredictions = true;             ///< false: a preview shows only what the settings say
     bool thumbnail = false;                   ///< no text at all, not even inside nodes
     std::int64_t animationMs = 0;             ///< a clock that only runs while the run does
 

@@ -56,8 +56,13 @@ void SceneFeed::setPreview(const ResolvedRun& next) {
     shown_.setPreview(next);
 }
 
+void SceneFeed::setShowsPredictions(bool on) {
+    if (std::exchange(scene_.showsPredictions, on) != on && !scene_.hasRun()) chooseSubject();
+}
+
 void SceneFeed::mirror(const SceneFeed& shown) {
     shown_.mirror(shown.shown_);
+    scene_.showsPredictions = shown.scene_.showsPredictions;
     scene_.fast = shown.scene_.fast;
     scene_.paused = shown.scene_.paused;
     scene_.animationMs = shown.scene_.animationMs;
@@ -79,7 +84,8 @@ bool SceneFeed::showsSettings() const {
 void SceneFeed::chooseSubject() {
     const bool showsRun = store_.hasRun() && !shown_.showsPreview();
     // While a slider moves, the last prediction stays until the next one arrives, so that nothing flickers.
-    const bool keepsPrediction = !showsRun && !scene_.hasRun() && shown_.preview() &&
+    const bool keepsPrediction = scene_.showsPredictions && !showsRun && !scene_.hasRun() &&
+                                 shown_.preview() &&
                                  sameStrategy(scene_.preview.spec(), shown_.preview()->spec());
     if (!keepsPrediction) forgetMeasurements();
     scene_.shownRun = showsRun ? &store_ : nullptr;
@@ -88,7 +94,7 @@ void SceneFeed::chooseSubject() {
     stepsSeen_ = store_.stepHistory().ever();
     sinceStep_.start();
     predictor_.forget();
-    if (!showsRun && shown_.preview()) predict();
+    if (scene_.showsPredictions && !showsRun && shown_.preview()) predict();
     Q_EMIT subjectChanged();
     if (showsRun) measure();
 }

@@ -22,6 +22,7 @@ class SceneFeed final : public QObject {
     DiagramScene& scene() { return scene_; }
     const DiagramScene& scene() const { return scene_; }
     void setPreview(const ResolvedRun& next);
+    void setShowsPredictions(bool on);
     void mirror(const SceneFeed& shown);
     bool isPredicting() const { return predictor_.awaited(); }
     /// True if an edit of the picture would apply to the settings in the form.

@@ -62,7 +62,8 @@ ServingLoad ServingLoad::of(const DiagramScene& scene, const std::optional<Servi
 }
 
 std::optional<ServingFigures> predictedServing(const DiagramScene& scene) {
-    if (scene.hasRun() || scene.thumbnail || !validate(scene.resolved()).empty()) return {};
+    if (scene.hasRun() || scene.thumbnail || !scene.showsPredictions || !validate(scene.resolved()).empty())
+        return {};
     return previewPrediction(scene.resolved()).serving;
 }
 

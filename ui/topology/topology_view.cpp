@@ -73,6 +73,10 @@ void TopologyView::setPreview(const ResolvedRun& next) {
     refresh();
 }
 
+void TopologyView::setShowsPredictions(bool on) {
+    feed_.setShowsPredictions(on);
+}
+
 void TopologyView::setPaused(bool on) {
     if (std::exchange(feed_.scene().paused, on) == on) return;
     if (on) {

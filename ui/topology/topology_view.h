@@ -33,6 +33,8 @@ class TopologyView final : public QWidget {
     void setInvites(bool toRun);
     /// The settings in the form. ShownRun decides when they replace the run.
     void setPreview(const ResolvedRun& next);
+    /// False in a lesson, where a predicted bottleneck, load or time split would give away the answer.
+    void setShowsPredictions(bool on);
     /// Messages stay on their links while the run is paused.
     void setPaused(bool on);
     void setWorkerButtons(bool canAdd, bool canRemove);
