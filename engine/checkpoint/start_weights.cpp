@@ -61,10 +61,11 @@ std::string takeWeightsFrom(const std::string& file, const ModelPlan& model, std
         throw BadInput(Problem{"model.start_from", what.starts_with(file) ? what : file + ": " + what});
     }
     std::string note =
-        "The layers of " + std::filesystem::path(file).filename().string() +
+        "Loaded the weights from " + std::filesystem::path(file).filename().string() +
         (pairing.empty()
-             ? " were matched to the model's by name."
-             : " were matched by shape and order where the names differ (file → model): " + pairing + ".");
+             ? ", matching the layers by name."
+             : ", matching the layers by shape and order where the names differ (file → model): " + pairing +
+                   ".");
     if (misfit.empty()) return note;
     return note + " The last layer, " + model.layers.back().name + ", is initialised randomly (" + file +
            ": " + misfit + ").";

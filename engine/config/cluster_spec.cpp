@@ -158,7 +158,8 @@ void FaultSpec::describe(SpecVisitor& v) {
                    forSeconds, {.low = 0, .high = RunLimits::seconds, .aboveLow = true});
     v.real({"factor",
             "Slowdown",
-            "Factor by which slow or degrade_link slows the worker or link down",
+            "Factor by which slow or degrade_link slows the worker or link down. Without a duration, 1 ends "
+            "earlier slowdowns",
             {},
             among({FaultKind::Slow, FaultKind::DegradeLink})},
            factor, {.low = 1, .high = 1e6});

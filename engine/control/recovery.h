@@ -13,7 +13,7 @@ inline bool isSlowdown(FaultKind kind) {
     return kind == FaultKind::Slow || kind == FaultKind::DegradeLink;
 }
 
-/// Appends `fault` to the earlier ones. A recovery instead sets the duration of the slowdowns that it ends.
+/// Appends `fault` to the earlier ones. A recovery that ends slowdowns sets their duration instead.
 void recordFault(std::vector<FaultHappened>& faults, const FaultHappened& fault);
 
 }  // namespace rondo

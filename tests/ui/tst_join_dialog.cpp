@@ -18,6 +18,7 @@
 #include "ui/room/join_card.h"
 #include "ui/room/join_dialog.h"
 #include "ui/room/join_words.h"
+#include "ui/window/speed_button.h"
 
 namespace tst_join_dialog {
 
@@ -249,7 +250,7 @@ class TestJoinDialog final : public QObject {
         window->join({"crash", "K7M-Q2X", {}, "desk 7"});
         QTRY_VERIFY(window->worker().away());
         JoinCard& shown = card(*window, "joinCard");
-        QVERIFY2(shown.detail().contains("ended (signal 9, killed)"), qPrintable(shown.detail()));
+        QVERIFY2(shown.detail().contains("exited (signal 9, killed)"), qPrintable(shown.detail()));
         QTest::mouseClick(button(shown, "joinAgain"), Qt::LeftButton);
         auto* dialog = window->findChild<JoinDialog*>();
         QVERIFY(dialog && dialog->complete());
@@ -269,8 +270,8 @@ class TestJoinDialog final : public QObject {
             QVERIFY2(key && !key->isEnabled(), name);
             QVERIFY2(key->toolTip().contains("only its host"), qPrintable(key->toolTip()));
         }
-        QVERIFY(!window->topBar().speedSlider()->isEnabled());
-        QCOMPARE(window->topBar().badge()->text(), QString("WATCH"));
+        QVERIFY(!window->topBar().speedButton()->isEnabled());
+        QVERIFY(window->topBar().status().startsWith("Watching"));
         QVERIFY(action(*window, "Stop")->isEnabled());
         QTest::keyClick(window.get(), Qt::Key_Period, Qt::ControlModifier);
         QVERIFY(!window->controller().watching());

@@ -7,6 +7,7 @@
 #include "engine/control/recovery.h"
 #include "engine/data/data_files.h"
 #include "engine/json/read_json.h"
+#include "engine/report/step_preview.h"
 #include "engine/settings/run_spec_json.h"
 #include "ui/store/span_lane.h"
 #include "ui/store/step_history.h"
@@ -138,7 +139,7 @@ void RunStore::take(const RunStarted& event, Changes& changes) {
     const auto* predicted = sent.value.if_object();
     if (predicted) readPrediction(*predicted, run_.prediction);
     if (!run_.prediction.totals && parsed && traitsOf(spec()).trains) {
-        run_.prediction = predict(resolved());
+        run_.prediction = previewPrediction(resolved());
         if (predicted) readPrediction(*predicted, run_.prediction);
     }
     changes.reset = changes.state = true;
