@@ -71,6 +71,14 @@ class TestExamplesLegible final : public QObject {
             }
         }
     }
+    /// Closes the messages one by one. Only an error may lie over other text.
+    void auditMessages() {
+        for (MessageBar& bar = window_->messages(); bar.count() > 0; bar.dismiss())
+            inEveryLook([&](const QString& look) {
+                if (bar.severity() != Severity::Error) return audit("with a message, " + look);
+                for (const QString& problem : test::textProblems(bar)) problems_ << look + ": " + problem;
+            });
+    }
     void verifyNoProblems() const {
         for (const QString& problem : problems_) qInfo("%s", qUtf8Printable(problem));
         QCOMPARE(problems_.size(), 0);
@@ -135,7 +143,7 @@ class TestExamplesLegible final : public QObject {
             screenshots_.isEmpty() ? controller.stop() : controller.resume();
             QVERIFY(reaches(State::Idle));
             QVERIFY(window_->store().hasRun());
-            window_->messages().dismissAll();
+            auditMessages();
             inEveryLook([&](const QString& look) {
                 audit("after the run, " + look);
                 save(QFileInfo(file).baseName() + "-" + look);

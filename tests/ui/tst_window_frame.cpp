@@ -23,6 +23,7 @@
 #include "ui/panels/message_bar.h"
 #include "ui/panels/metrics_card.h"
 #include "ui/panels/preset_hint.h"
+#include "ui/setup/form_sections.h"
 #include "ui/setup/setup_form.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/topology/topology_view.h"
@@ -230,6 +231,67 @@ class TestWindowFrame final : public QObject {
         }
     }
 
+    void message_takesTheRowOfTheHint_untilItGoes() {
+        test::chooseExample(*window_, "Parameter server vs. ring");
+        MessageBar& bar = window_->messages();
+        const QString story = QString("This is a long story. ").repeated(20).trimmed();
+        const auto coversCards = [&] {
+            for (int i = 0; i < 3; ++i) QTest::qWait(0);
+            const QRect place(bar.mapTo(window_.get(), QPoint()), bar.size());
+            return std::ranges::any_of(cards(), [&](const QRect& card) { return card.intersects(place); });
+        };
+        const auto showsAll = [&] {
+            return std::ranges::any_of(bar.findChildren<QLabel*>(),
+                                       [&](const QLabel* label) { return label->text() == story; });
+        };
+        const QWidget* hint = child<PresetHint>()->findChild<QLabel*>();
+        bar.show(Severity::Warning, story);
+        QVERIFY(!coversCards() && !showsAll() && !hint->isVisible());
+        QCOMPARE(test::textProblems(*window_), QStringList());
+        QTest::mouseClick(bar.findChild<QToolButton*>("moreMessages"), Qt::LeftButton);
+        QVERIFY(coversCards() && showsAll());
+        bar.dismiss();
+        bar.show(Severity::Error, story);
+        QVERIFY(coversCards() && showsAll());
+        QCOMPARE(test::textProblems(bar), QStringList());
+        bar.dismiss();
+        bar.show(Severity::Information, "All is well.");
+        auto* fade = bar.findChild<QTimer*>(QString(), Qt::FindDirectChildrenOnly);
+        QVERIFY(fade->isActive() && !hint->isVisible());
+        fade->start(0);
+        QTRY_VERIFY(bar.isHidden() && hint->isVisible());
+    }
+
+    void featuredCurves_swapCardsWithTheTopology() {
+        const QList<QRect> usual = cards();
+        window_->panels().feature("curves");
+        QTRY_VERIFY(child<CurvePlot>()->width() > 3 * child<TopologyView>()->width() / 2);
+        QVERIFY(child<TopologyView>()->isVisible() && child<MetricsCard>()->isVisible());
+        QTRY_COMPARE(cards(), usual);
+        child<LabPage>()->enlarge(PanelPlace::Picture);
+        QVERIFY(child<TopologyView>()->isVisible() && !child<CurvePlot>()->isVisible());
+        window_->panels().feature({});
+        QTRY_VERIFY(child<CurvePlot>()->isVisible() &&
+                    child<TopologyView>()->width() > 3 * child<CurvePlot>()->width() / 2);
+    }
+
+    void featuredPanel_keepsTheDarkTheme() {
+        window_->setTheme(Theme::dark());
+        for (const char* name : {"curves", "topology"}) {
+            window_->panels().feature(name);
+            QCoreApplication::processEvents();
+            const QImage plots = child<CurvePlot>()->grab().toImage();
+            QCOMPARE(plots.pixelColor(1, plots.height() - 2), Theme::dark().panel);
+        }
+    }
+
+    void servingWithoutTrainedWeights_saysSoInTheForm() {
+        window_->document().chooseStrategy(Strategy::Serving);
+        QVERIFY(sectionSummary(Section::Model, window_->document().readable(), false)
+                    .front()
+                    .endsWith("untrained"));
+    }
+
     void failedJoin_isReportedInAnyPlace() {
         window_->watch({"ws://127.0.0.1:1", "K7M-Q2X", {}, {}});
         window_->showPlace(Place::Home);
@@ -349,7 +411,7 @@ class TestWindowFrame final : public QObject {
     }
     QList<QRect> cards() const {
         QList<QRect> all;
-        for (const char* name : {"formCard", "centreCard", "curvesCard", "metricsCard", "bottomCard"}) {
+        for (const char* name : {"formCard", "centreCard", "sideCard", "metricsCard", "bottomCard"}) {
             const QWidget* card = window_->findChild<QWidget*>(name);
             all << QRect(card->mapTo(window_.get(), QPoint()), card->size());
         }

@@ -14,11 +14,8 @@
 namespace rondo::ui {
 
 CuriousPanel::CuriousPanel(const RunStore& store, QWidget* parent)
-    : RunPanel(store, tr("Gradient inversion"), {.words = 21, .whole = 45}, parent),
-      distance_(addLine("title")),
-      progress_(addLine()),
-      sees_(addLine()),
-      hint_(addLine("muted")) {
+    : RunPanel(store, tr("Gradient inversion"), {.words = 20, .whole = 45}, parent),
+      distance_(addLine("title")) {
     auto* controls = new QWidget(this);
     sender_ = new QLabel(controls);
     client_ = new QSpinBox(controls);
@@ -31,7 +28,10 @@ CuriousPanel::CuriousPanel(const RunStore& store, QWidget* parent)
     row->addWidget(sender_);
     row->addWidget(client_);
     row->addWidget(button_, 1);
-    addToColumn(controls);
+    addToColumn(controls);  // above the lines that come and go, so that the button stays under the mouse
+    progress_ = addLine();
+    sees_ = addLine();
+    hint_ = addLine("muted");
     view_ = new GuessView(store, this);
     setPicture(view_);
     setFocusProxy(client_);
@@ -100,15 +100,18 @@ void CuriousPanel::refresh() {
     const bool drawn = last && !last->guessed.empty();
     showWords(why.isEmpty());
     showPicture(why.isEmpty(), why);
-    say(distance_, drawn ? tr("Distance %1").arg(numberText(last->distance, 0.0001)) : QString());
+    say(distance_,
+        drawn ? tr("Distance %1").arg(numberText(last->distance, 0.0001)) : tr("Attack one update"));
     say(progress_, drawn ? tr("True label: %1. Reconstructed label: %2. Iteration %3 of %4")
                                .arg(last->label)
                                .arg(last->guessedLabel)
                                .arg(countText(last->attempts), countText(last->mostAttempts))
                          : QString());
     const auto sees = describeVisibleUpdate(next_.spec(), next_.data());
-    say(sees_, isSparse() ? QString() : QString::fromStdString(drawn ? last->text : sees.value_or("")));
-    say(hint_, isSparse()
+    QString seen = QString::fromStdString(drawn ? last->text : sees.value_or(""));
+    if (!seen.isEmpty() && !seen.endsWith(u'.')) seen += u'.';
+    say(sees_, isSparse() ? QString() : seen);
+    say(hint_, isSparse() || !drawn
                    ? QString()
                    : tr("Try a larger batch, more local steps, compression or noise to defeat the attack."));
     view_->setInstead(

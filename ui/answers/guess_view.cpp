@@ -28,47 +28,54 @@ void GuessView::paintEvent(QPaintEvent*) {
     QPainter painter(this);
     painter.setRenderHint(QPainter::Antialiasing);
     const auto& guesses = store_.all<PictureGuessed>();
-    if (!instead_.isEmpty() || guesses.empty() || guesses.back().guessed.empty()) {
-        painter.setFont(bodyFont(theme_));
-        painter.setPen(theme_.mutedText);
-        painter.drawText(rect().adjusted(16, 4, -16, -4), Qt::AlignCenter | Qt::TextWordWrap, instead_);
-        return;
-    }
+    const bool drawn = instead_.isEmpty() && !guesses.empty() && !guesses.back().guessed.empty();
     const double gap = theme_.fontPixels, caption = theme_.fontPixels + 8.0;
     // The curve is beside the images or below them, whichever leaves them larger.
     const double beside = std::min(height() - caption - 6, (width() - 3 * gap) / 3);
     const double above = std::min(height() * 0.6 - caption, (width() - 2 * gap) / 2);
     const double side = std::max(beside, above);
     if (side < 8) return;
-    const double start = above > beside ? (width() - 2 * side - gap) / 2 : gap / 2;
-    paintPicture(painter, {start, 0, side, side + caption}, guesses.back(), true);
-    paintPicture(painter, {start + gap + side, 0, side, side + caption}, guesses.back(), false);
-    const double left = 2.5 * gap + 2 * side;
-    paintCurve(painter, above > beside ? QRectF(rect()).adjusted(0, side + caption + gap / 2, -gap / 2, -2)
-                                       : QRectF(left, 0, std::min(width() - left, 40.0 * theme_.fontPixels),
-                                                height() - 2.0));
+    const bool stacked = above > beside;
+    const QRectF first(stacked ? (width() - 2 * side - gap) / 2 : gap / 2, gap / 4, side, side + caption);
+    const QRectF second = first.translated(side + gap, 0);
+    const double left = second.right() + gap;
+    const QRectF rest = stacked ? QRectF(rect()).adjusted(0, first.bottom() + gap / 2, -gap / 2, -2)
+                                : QRectF(left, 0, std::min(width() - left, 40 * gap), height() - 2.0);
+    const QRectF original = paintFrame(painter, first, true), result = paintFrame(painter, second, false);
+    if (drawn) {
+        paintImage(painter, original, guesses.back().original);
+        paintImage(painter, result, guesses.back().guessed);
+        return paintCurve(painter, rest);
+    }
+    painter.setFont(bodyFont(theme_));
+    painter.setPen(theme_.mutedText);
+    painter.drawText(rest.adjusted(gap / 2, 0, 0, 0),
+                     Qt::TextWordWrap | int{stacked ? Qt::AlignHCenter : Qt::AlignVCenter}, instead_);
 }
 
-void GuessView::paintPicture(QPainter& painter, const QRectF& area, const PictureGuessed& guess,
-                             bool original) const {
-    const auto& pixels = original ? guess.original : guess.guessed;
-    const PixelLayout layout = layoutOf(guess.width, guess.height, pixels.size(), 1, store_.spec().data);
-    const double caption = area.height() - area.width();
-    painter.setFont(captionFont(theme_));
-    painter.setPen(theme_.mutedText);
+QRectF GuessView::paintFrame(QPainter& painter, const QRectF& area, bool original) const {
+    const QRectF square = area.adjusted(0, area.height() - area.width(), 0, 0);
+    painter.setFont(titleFont(theme_));
+    painter.setPen(theme_.text);
     const bool fits = painter.fontMetrics().horizontalAdvance(tr("Reconstruction")) <= area.width();
-    painter.drawText(QRectF(area.left(), 0, area.width(), caption), Qt::AlignCenter,
+    painter.drawText(QRectF(area.topLeft(), square.topRight()), Qt::AlignCenter,
                      original ? tr("Original")
                      : fits   ? tr("Reconstruction")
                               : tr("Result"));
-    if (pixels.size() < layout.bytes() || layout.bytes() == 0) return;
-    const double longer = std::max(guess.width, guess.height);
-    QRectF place(0, 0, area.width() * guess.width / longer, area.width() * guess.height / longer);
-    place.moveCenter({area.center().x(), caption + area.width() / 2});
-    painter.drawImage(place, samplePicture(pixels, layout, theme_));
     painter.setPen(theme_.border);
-    painter.setBrush(Qt::NoBrush);
-    painter.drawRect(place);
+    painter.setBrush(theme_.raised);
+    painter.drawRect(square);
+    return square;
+}
+
+void GuessView::paintImage(QPainter& painter, const QRectF& square,
+                           const std::vector<std::uint8_t>& pixels) const {
+    const PictureGuessed& guess = store_.all<PictureGuessed>().back();
+    const PixelLayout layout = layoutOf(guess.width, guess.height, pixels.size(), 1, store_.spec().data);
+    if (pixels.size() < layout.bytes() || layout.bytes() == 0) return;
+    QRectF place({}, QSizeF(guess.width, guess.height).scaled(square.size(), Qt::KeepAspectRatio));
+    place.moveCenter(square.center());
+    painter.drawImage(place.adjusted(1, 1, -1, -1), samplePicture(pixels, layout, theme_));
 }
 
 void GuessView::paintCurve(QPainter& painter, const QRectF& area) const {

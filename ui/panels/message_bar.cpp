@@ -10,13 +10,14 @@
 #include <algorithm>
 
 #include "ui/draw/controls.h"
+#include "ui/panels/fitting_label.h"
 
 namespace rondo::ui {
 
 namespace {
 constexpr int kInformationMs = 8000;
-constexpr int kMostLines = 8;  ///< that are seen at once
-constexpr std::size_t kMost = 20;
+constexpr int kMaxMessageLines = 8;  ///< more lines scroll
+constexpr std::size_t kMaxMessages = 20;
 }  // namespace
 
 MessageBar::MessageBar(QWidget* parent) : QFrame(parent) {
@@ -38,7 +39,7 @@ MessageBar::MessageBar(QWidget* parent) : QFrame(parent) {
     more_->setCheckable(true);
     more_->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
     connect(more_, &QToolButton::toggled, this, [this](bool on) {
-        all_ = on;
+        expanded_ = on;
         refresh();
     });
     close_ = new QToolButton(this);
@@ -47,8 +48,8 @@ MessageBar::MessageBar(QWidget* parent) : QFrame(parent) {
     close_->setAccessibleName(tr("Close this message"));
     connect(close_, &QToolButton::clicked, this, &MessageBar::dismiss);
     line->addWidget(scroll_, 1);
-    line->addWidget(more_, 0, Qt::AlignTop);
-    line->addWidget(close_, 0, Qt::AlignTop);
+    line->addWidget(more_);
+    line->addWidget(close_);
     fade_.setSingleShot(true);
     fade_.setInterval(kInformationMs);
     connect(&fade_, &QTimer::timeout, this, [this] {
@@ -63,26 +64,33 @@ void MessageBar::setTheme(const Theme& theme) {
     refresh();
 }
 
+void MessageBar::setRowHeight(int pixels) {
+    if (std::exchange(rowHeight_, pixels) == pixels) return;
+    restyle(*this, "inRow", pixels > 0);
+    for (QWidget* button : {more_, close_}) restyle(*button, "inRow", pixels > 0);
+    refresh();
+}
+
 void MessageBar::add(Message message) {
     std::erase_if(messages_, [&](const Message& m) { return m.text == message.text; });
     messages_.push_back(std::move(message));
-    if (messages_.size() > kMost) messages_.erase(messages_.begin());
-    refresh();
+    if (messages_.size() > kMaxMessages) messages_.erase(messages_.begin());
+    onMessagesChanged();
 }
 
 void MessageBar::dismiss() {
     if (!messages_.empty()) messages_.pop_back();
-    refresh();
+    onMessagesChanged();
 }
 
 void MessageBar::withdraw(const QString& text) {
     std::erase_if(messages_, [&](const Message& m) { return m.text == text; });
-    refresh();
+    onMessagesChanged();
 }
 
 void MessageBar::dismissAll() {
     messages_.clear();
-    refresh();
+    onMessagesChanged();
 }
 
 QString MessageBar::text() const {
@@ -93,22 +101,27 @@ Severity MessageBar::severity() const {
     return messages_.empty() ? Severity::Information : messages_.back().severity;
 }
 
+void MessageBar::onMessagesChanged() {
+    if (count() < 2) more_->setChecked(false);
+    refresh();
+    Q_EMIT countChanged(count());
+}
+
 void MessageBar::refresh() {
     fade_.stop();
-    // With one message left there are none before it to show.
-    if (count() < 2 && more_->isChecked()) return more_->setChecked(false);
     setVisible(!messages_.empty());
-    Q_EMIT countChanged(count());
     if (messages_.empty()) return;
     listMessages();
     setAccessibleName(text());
-    more_->setIcon(icon(all_ ? QStringLiteral("down") : QStringLiteral("right"), theme_.mutedText));
-    more_->setText(all_ ? tr("Latest only") : tr("%1 more").arg(count() - 1));
-    more_->setToolTip(all_ ? tr("Show the latest message only") : tr("Show the messages before this one"));
-    more_->setVisible(count() > 1);
+    more_->setIcon(icon(expanded_ ? QStringLiteral("down") : QStringLiteral("right"), theme_.mutedText));
+    if (count() > 1)
+        more_->setText(expanded_ ? tr("Latest only") : tr("%1 more").arg(count() - 1));
+    else
+        more_->setText(expanded_ ? tr("Less") : tr("More"));
+    more_->setToolTip(expanded_ ? tr("Show the latest message only") : tr("Show all messages in full"));
     restyle(*this, "severity", static_cast<int>(severity()));
     fitHeight();
-    if (severity() == Severity::Information && !all_) fade_.start();
+    if (severity() == Severity::Information && !expanded_) fade_.start();
 }
 
 void MessageBar::listMessages() {
@@ -120,7 +133,7 @@ void MessageBar::listMessages() {
     grid->setVerticalSpacing(6);
     grid->setColumnStretch(1, 1);
     static const char* names[] = {"information", "warning", "error"};
-    const std::size_t shown = all_ ? messages_.size() : 1;
+    const std::size_t shown = expanded_ ? messages_.size() : 1;
     for (std::size_t i = 0; i < shown; ++i) {
         const Message& message = messages_[messages_.size() - 1 - i];
         const bool mild = message.severity == Severity::Information;
@@ -132,12 +145,13 @@ void MessageBar::listMessages() {
         words->setTextFormat(Qt::PlainText);
         words->setWordWrap(true);
         words->setTextInteractionFlags(Qt::TextSelectableByMouse);
+        if (i == 0) front_ = words;
         const int row = static_cast<int>(i);
-        grid->addWidget(sign, row, 0, Qt::AlignTop);
-        grid->addWidget(words, row, 1, Qt::AlignVCenter);
+        grid->addWidget(sign, row, 0, Qt::AlignVCenter);
+        grid->addWidget(words, row, 1);
         if (message.button.isEmpty()) continue;
         auto* button = new QPushButton(message.button);
-        grid->addWidget(button, row, 2, Qt::AlignTop);
+        grid->addWidget(button, row, 2, Qt::AlignVCenter);
         // Deferred: withdrawing the message deletes the button.
         connect(
             button, &QPushButton::clicked, this,
@@ -156,12 +170,35 @@ void MessageBar::resizeEvent(QResizeEvent* event) {
     fitHeight();
 }
 
-void MessageBar::fitHeight() {
+int MessageBar::listHeight() {
+    layout()->activate();
     QWidget* list = scroll_->widget();
-    if (!list) return;
     list->ensurePolished();
-    const int most = kMostLines * fontMetrics().lineSpacing();
-    const int needed = list->layout()->heightForWidth(std::max(1, scroll_->viewport()->width()));
+    list->layout()->invalidate();
+    return list->layout()->heightForWidth(std::max(1, scroll_->width()));
+}
+
+/// If not even the first sentence fits the row, the whole message is shown.
+void MessageBar::fitWording() {
+    const auto showWording = [this](const QString& wording) {
+        front_->setText(wording);
+        front_->setToolTip(wording == text() ? QString() : plainTip(text()));
+        more_->setVisible(count() > 1 || expanded_ || wording != text());
+    };
+    if (rowHeight_ > 0 && !expanded_ && severity() != Severity::Error)
+        for (const QString& wording : leadingSentences(text())) {
+            showWording(wording);
+            if (listHeight() <= rowHeight_ - 2 * frameWidth()) return;
+        }
+    showWording(text());
+}
+
+void MessageBar::fitHeight() {
+    if (!front_ || messages_.empty()) return;
+    fitWording();
+    const int most = kMaxMessageLines * fontMetrics().lineSpacing(), needed = listHeight();
+    const int margin = needed <= rowHeight_ ? 0 : 6;
+    layout()->setContentsMargins(10, margin, 6, margin);
     scroll_->setFixedHeight(std::clamp(needed, 18, most));
     // Tab stops here only where there is something to scroll with the arrow keys.
     scroll_->setFocusPolicy(needed > most ? Qt::StrongFocus : Qt::NoFocus);

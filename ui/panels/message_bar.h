@@ -23,6 +23,9 @@ class MessageBar final : public QFrame {
   public:
     explicit MessageBar(QWidget* parent = nullptr);
     void setTheme(const Theme& theme);
+    /// In a row of this height, a long message shows only its first sentences, and a button shows the rest.
+    /// Errors are never shortened and make the bar higher instead. 0 means that the bar is in no row.
+    void setRowHeight(int pixels);
     /// A message that is shown already is not shown twice.
     void show(Severity severity, const QString& text) { add({severity, text, {}, {}}); }
     /// With a button, which closes it and calls `accept`.
@@ -50,16 +53,21 @@ class MessageBar final : public QFrame {
         std::function<void()> accept;
     };
     void add(Message message);
+    void onMessagesChanged();
     void refresh();
     void listMessages();
+    int listHeight();
+    void fitWording();
     void fitHeight();
 
     Theme theme_ = Theme::light();
     std::vector<Message> messages_;  ///< the last is in front
-    bool all_ = false;               ///< those behind it are shown too
+    bool expanded_ = false;          ///< all messages are shown, in full
+    int rowHeight_ = 0;
+    QLabel* front_ = nullptr;  ///< the text of the message in front
     QScrollArea* scroll_;
     QToolButton *more_, *close_;
-    QTimer fade_;
+    QTimer fade_{this};
 };
 
 }  // namespace rondo::ui

@@ -13,6 +13,8 @@ namespace rondo::ui {
 
 PresetHint::PresetHint(QAction& compare, QWidget* parent)
     : QWidget(parent),
+      textArea_(new QWidget(this)),
+      words_(new QWidget(this)),
       text_(new FittingLabel(this)),
       more_(styledButton(tr("More"), ButtonStyle::Link, this)),
       compare_(new QToolButton(this)) {
@@ -28,11 +30,15 @@ PresetHint::PresetHint(QAction& compare, QWidget* parent)
     compare_->setDefaultAction(&compare);
     compare_->setToolButtonStyle(Qt::ToolButtonTextOnly);
     compare_->setFocusPolicy(Qt::StrongFocus);
-    auto* row = new QHBoxLayout(this);
-    row->setContentsMargins(0, 0, 0, 0);
-    row->addWidget(text_, 1);
-    row->addWidget(more_);
-    row->addWidget(compare_);
+    const auto rowIn = [](QWidget* parent, QWidget* stretched) {
+        auto* row = new QHBoxLayout(parent);
+        row->setContentsMargins(0, 0, 0, 0);
+        row->addWidget(stretched, 1);
+        return row;
+    };
+    rowIn(words_, text_)->addWidget(more_);
+    rowIn(textArea_, words_);
+    rowIn(this, textArea_)->addWidget(compare_);
     connect(text_, &FittingLabel::fitted, this, [this] { more_->setVisible(text_->isShortened()); });
     connect(more_, &QPushButton::clicked, this, &PresetHint::showFullText);
     refresh();
@@ -68,6 +74,10 @@ void PresetHint::setNote(const QString& note) {
 void PresetHint::setFallback(const QString& text) {
     fallback_ = text;
     refresh();
+}
+
+void PresetHint::setCovered(bool on) {
+    words_->setHidden(on);
 }
 
 QStringList PresetHint::sweep() const {

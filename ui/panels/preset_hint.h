@@ -31,6 +31,10 @@ class PresetHint final : public QWidget {
     void setNote(const QString& note);
     /// Shown when there is neither a hint nor a note.
     void setFallback(const QString& text);
+    /// The part of the line that is not taken by the comparison's button.
+    QWidget& textArea() const { return *textArea_; }
+    /// Leaves the text area empty while a message lies over it.
+    void setCovered(bool on);
     /// The example's hint; empty if the settings are not an example's.
     QString text() const;
     /// The runs that the example compares, in the syntax of `rondo-cli run --sweep`; empty for a single run.
@@ -49,6 +53,7 @@ class PresetHint final : public QWidget {
     Preset preset_;
     QString presetName_, name_, note_, fallback_;
     bool forNextRun_ = false;
+    QWidget *textArea_, *words_;
     FittingLabel* text_;
     QPushButton* more_;
     QToolButton* compare_;

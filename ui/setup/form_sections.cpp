@@ -54,6 +54,9 @@ QStringList dataSummary(const RunSpec& spec) {
 
 QStringList modelSummary(const ResolvedRun& run) {
     const QString kind = optionLabel("model.kind", nameOf(run.spec().model));
+    if (const WeightsSpec& weights = run.spec().weights;
+        serves(run.spec()) && !weights.modelled && weights.startFrom.empty())
+        return {tr("%1 · untrained").arg(kind), tr("Untrained")};
     try {
         const QString size = shortCountText(run.model().parameters());
         return QStringList{tr("%1 · %2 parameters").arg(kind, size)} + shorterAndShorter({kind, size});

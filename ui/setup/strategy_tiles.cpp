@@ -37,6 +37,8 @@ constexpr StrategyTile kStrategyTiles[]{
 StrategyTiles::StrategyTiles(QWidget* parent) : QWidget(parent), more_(new QMenu(this)) {
     auto* grid = new QGridLayout(this);
     grid->setContentsMargins(0, 0, 0, 0);
+    for (const int column : {0, 1, 2})
+        grid->setColumnStretch(column, column == 1 ? 7 : 6);  // "Param. server"
     for (const StrategyTile& entry : std::span(kStrategyTiles).first(kOwnTiles)) {
         QToolButton* tile = addTile();
         tile->setText(tr(entry.shortName));

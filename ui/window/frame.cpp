@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "ui/lessons/side_pane.h"
+#include "ui/panels/message_bar.h"
 #include "ui/window/lab_page.h"
 #include "ui/window/notice_overlay.h"
 #include "ui/window/tab_stops.h"

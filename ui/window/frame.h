@@ -14,6 +14,7 @@ class QStackedWidget;
 namespace rondo::ui {
 
 class LabPage;
+class MessageBar;
 class NoticeOverlay;
 class SidePane;
 class TopBar;
@@ -27,7 +28,7 @@ class Frame final : public QWidget {
         TopBar* bar;
         LabPage* lab;
         std::vector<SidePane*> sidePanes;  ///< a lesson and a class's question, left of the Lab or the Class
-        QWidget* messages;
+        MessageBar* messages;
     };
     explicit Frame(Parts parts);
     /// `make` is called when the place is first shown.

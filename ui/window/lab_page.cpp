@@ -80,7 +80,7 @@ LabPage::LabPage(const Parts& parts, Session& session)
         Q_EMIT rebuilt();
     });
     connect(parts_.panels, &PanelTabs::curvesWanted, this, [this] {
-        if (isVisible() && !hasRoomForCurves()) parts_.panels->feature(QStringLiteral("curves"));
+        if (isVisible() && !hasRoomForRightColumn()) parts_.panels->feature(QStringLiteral("curves"));
     });
     connect(parts_.form, &SetupForm::rebuilt, this, &LabPage::rebuilt);
 }
@@ -88,17 +88,19 @@ LabPage::LabPage(const Parts& parts, Session& session)
 void LabPage::makeCards() {
     formCard_ = labCard("formCard", parts_.form);
     centreCard_ = labCard("centreCard", parts_.panels->centre());
+    sideCard_ = labCard("sideCard", parts_.panels->curves());
     metricsCard_ = labCard("metricsCard", parts_.metrics);
     bottomCard_ = labCard("bottomCard", parts_.panels->tabs());
     rightColumn_ = new QWidget;
     QBoxLayout* right = gaplessBox(QBoxLayout::TopToBottom, rightColumn_, kCardGap);
-    right->addWidget(labCard("curvesCard", parts_.panels->curves()), 1);
+    right->addWidget(sideCard_, 1);
     right->addWidget(metricsCard_);
     columns_ = splitterOf(Qt::Horizontal, centreCard_, rightColumn_);
     rows_ = splitterOf(Qt::Vertical, columns_, bottomCard_);
     // Explicit minimum sizes keep a card's contents from moving its neighbours.
     formCard_->setMinimumHeight(1);
     centreCard_->setMinimumSize(280, 200);
+    sideCard_->setMinimumSize(1, 1);
     bottomCard_->setMinimumSize(400, 140);
 
     strip_ = new QWidget;
@@ -147,11 +149,13 @@ void LabPage::setTheme(const Theme& theme) {
 void LabPage::showUsualCards() {
     formShown_.setChecked(!theme_.sparse);
     metricsShown_.setChecked(!theme_.sparse);
+    parts_.panels->setShowsPredictions(true);
 }
 
 void LabPage::showFewerCards() {
     formShown_.setChecked(false);
     metricsShown_.setChecked(false);
+    parts_.panels->setShowsPredictions(false);
 }
 
 void LabPage::fillMenu(QMenu& menu) {
@@ -180,7 +184,7 @@ int LabPage::formWidth() const {
     return theme_.space(roomy ? 78 : 68);
 }
 
-bool LabPage::hasRoomForCurves() const {
+bool LabPage::hasRoomForRightColumn() const {
     return width() - (showsForm() ? formWidth() : 0) >= 2 * rightColumn_->minimumWidth() + theme_.space(24);
 }
 
@@ -206,14 +210,27 @@ void LabPage::makeRoomFor(const QWidget& panel, bool on) {
     sizeCards();
 }
 
-/// Featured curves take the centre card's room as well as their own.
+void LabPage::fillCards(bool curvesInCentre) {
+    const auto fill = [](QWidget* card, QWidget* content) {
+        if (content->parentWidget() == card) return;
+        content->parentWidget()->layout()->removeWidget(content);
+        card->layout()->addWidget(content);
+        content->show();
+    };
+    fill(curvesInCentre ? sideCard_ : centreCard_, parts_.panels->centre());
+    fill(curvesInCentre ? centreCard_ : sideCard_, parts_.panels->curves());
+}
+
 void LabPage::showCards() {
-    const bool wideCurves = parts_.panels->featured().place == PanelPlace::Curves;
+    using enum PanelPlace;
+    const bool curvesInCentre = parts_.panels->featured().place == Curves;
     const auto allows = [this](PanelPlace place) { return enlarged_.value_or(place) == place; };
+    fillCards(curvesInCentre);
     formCard_->setVisible(!enlarged_ && formShown_.isChecked());
-    centreCard_->setVisible(allows(PanelPlace::Picture) && !wideCurves);
-    rightColumn_->setVisible(allows(PanelPlace::Curves) && (enlarged_ || wideCurves || hasRoomForCurves()));
-    metricsCard_->setVisible(!enlarged_ && !wideCurves && metricsShown_.isChecked());
+    centreCard_->setVisible(allows(curvesInCentre ? Curves : Picture));
+    rightColumn_->setVisible(allows(curvesInCentre ? Picture : Curves) &&
+                             (enlarged_ || hasRoomForRightColumn()));
+    metricsCard_->setVisible(!enlarged_ && metricsShown_.isChecked());
     columns_->setVisible(enlarged_ != PanelPlace::Lower);
     bottomCard_->setVisible(allows(PanelPlace::Lower));
     sizeCards();
@@ -222,13 +239,13 @@ void LabPage::showCards() {
 bool LabPage::eventFilter(QObject* watched, QEvent* event) {
     if (event->type() != QEvent::MouseButtonDblClick || !watched->isWidgetType()) return false;
     const auto* clicked = static_cast<QWidget*>(watched);
-    const bool inCurves = rightColumn_->isAncestorOf(clicked);
+    const bool inCurves = parts_.panels->curves()->isAncestorOf(clicked);
     // A button or field keeps its own double click.
     if (inCurves && clicked->focusPolicy() & Qt::TabFocus && clicked->parent() != parts_.panels->curves())
         return false;
-    const PanelPlace place = inCurves                             ? PanelPlace::Curves
-                             : centreCard_->isAncestorOf(clicked) ? PanelPlace::Picture
-                                                                  : PanelPlace::Lower;
+    const PanelPlace place = inCurves                                         ? PanelPlace::Curves
+                             : parts_.panels->centre()->isAncestorOf(clicked) ? PanelPlace::Picture
+                                                                              : PanelPlace::Lower;
     enlarge(enlarged_ ? std::nullopt : std::optional(place));
     return true;
 }

@@ -17,9 +17,9 @@ class SetupForm;
 class ViewSwitch;
 
 /// The Lab's cards: the form on the left; the main view, the curves and the metrics beside it; the tabs below
-/// them. Sizes depend only on the window, the theme and the user's dragging, never on a card's contents. The
-/// projector theme leaves out the form and the metrics, and a narrow Lab leaves out the right column. Thread:
-/// GUI only.
+/// them. Featured curves swap cards with the topology. Sizes depend only on the window, the theme and the
+/// user's dragging, never on a card's contents. The projector theme leaves out the form and the metrics, and
+/// a narrow Lab leaves out the right column. Thread: GUI only.
 class LabPage final : public QWidget {
     Q_OBJECT
   public:
@@ -38,9 +38,9 @@ class LabPage final : public QWidget {
 
     bool showsForm() const { return formShown_.isChecked(); }
     void showForm(bool on) { formShown_.setChecked(on); }
-    /// Shows the form and the metrics unless the theme leaves them out.
+    /// Shows the predictions, and the form and the metrics unless the theme leaves them out.
     void showUsualCards();
-    /// Makes room for a lesson or a question. The predicted metrics would also give its answers away.
+    /// Makes room for a lesson or a question. Predictions are hidden, as they would give the answers away.
     void showFewerCards();
     /// Lets one card fill the Lab; without a place, shows all cards again. A double click on a tab, the
     /// topology or the curves does the same.
@@ -66,10 +66,11 @@ class LabPage final : public QWidget {
     };
     void makeCards();
     void watchDoubleClicks();
+    void fillCards(bool curvesInCentre);
     void showCards();
     void sizeCards();
     int formWidth() const;
-    bool hasRoomForCurves() const;
+    bool hasRoomForRightColumn() const;
     void onDragged();
     Proportions& proportions() { return theme_.sparse ? projected_ : usual_; }
 
@@ -78,7 +79,7 @@ class LabPage final : public QWidget {
     Theme theme_ = Theme::light();
     ViewSwitch* switch_;
     QWidget *formCard_ = nullptr, *strip_ = nullptr, *centreCard_ = nullptr, *rightColumn_ = nullptr;
-    QWidget *metricsCard_ = nullptr, *bottomCard_ = nullptr;
+    QWidget *sideCard_ = nullptr, *metricsCard_ = nullptr, *bottomCard_ = nullptr;
     QSplitter *columns_ = nullptr, *rows_ = nullptr;
     Proportions usual_{0.335, 0.34}, projected_{0.34, 0.33};
     std::optional<PanelPlace> enlarged_;

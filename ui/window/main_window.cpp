@@ -123,6 +123,8 @@ void MainWindow::makeFrame() {
                         .messages = messages_});
     setCentralWidget(frame_);
     lessons_->setStage(frame_, {lessons_->pane(), questions_->pane(), &topBar(), messages_});
+    frame_->notices().setRow(presets_->hint()->textArea());
+    connect(&frame_->notices(), &NoticeOverlay::rowCovered, presets_->hint(), &PresetHint::setCovered);
     // The status bar only holds and times the message that the toast shows.
     statusBar()->hide();
     connect(statusBar(), &QStatusBar::messageChanged, &frame_->notices(), &NoticeOverlay::showToast);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <QObject>
+#include <QRect>
 
 #include "ui/draw/theme.h"
 
@@ -9,23 +10,35 @@ class QWidget;
 
 namespace rondo::ui {
 
-/// Floats the message bar and a toast above the bottom of the window, so that neither moves anything.
+class MessageBar;
+
+/// Places the message bar and a toast so that neither moves anything: over a row that is reserved for them,
+/// or above the bottom of the window while that row is out of sight. If both are shown, the bar gets the row.
 class NoticeOverlay final : public QObject {
     Q_OBJECT
   public:
     /// `messages` becomes a child of `stage`. It shows and hides itself.
-    NoticeOverlay(QWidget& stage, QWidget& messages);
+    NoticeOverlay(QWidget& stage, MessageBar& messages);
     void setTheme(const Theme& theme);
+    /// `row` is a descendant of the stage.
+    void setRow(QWidget& row);
     /// An empty text hides the toast. Clicks go through it.
     void showToast(const QString& text);
+
+  Q_SIGNALS:
+    void rowCovered(bool on);
 
   protected:
     bool eventFilter(QObject* watched, QEvent* event) override;
 
   private:
     void place();
+    QRect rowRect() const;
+    QSize toastSize(int maxWidth) const;
 
-    QWidget &stage_, &messages_;
+    QWidget& stage_;
+    MessageBar& messages_;
+    QWidget* row_ = nullptr;
     QLabel* toast_;
     Theme theme_ = Theme::light();
 };

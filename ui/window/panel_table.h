@@ -44,6 +44,7 @@ struct Panel {
     std::function<void(const ResolvedRun&)> setPreview;  ///< the settings of the next run, as they are typed
     std::function<void(bool toRun)> setInvites;          ///< whether Run can be pressed here
     std::function<void(bool on)> setPaused;
+    std::function<void(bool on)> setShowsPredictions;  ///< off while they would answer a question
     /// Makes another widget in `stage`, as large as that, which shows the same for a picture.
     std::function<QWidget*(QWidget& stage, Focus& focus, const Theme& theme)> mirror;
     std::function<QSize(const QWidget& mirrored)> pictureSize;  ///< that such a widget needs at least
@@ -56,7 +57,7 @@ template <class Make>
 Panel panel(const char* name, const QString& tab, PanelPlace place, Focus& focus, Make make) {
     auto* widget = make(focus);
     using Widget = std::remove_pointer_t<decltype(widget)>;
-    Panel made{name, tab, place, widget, {}, {}, {}, {}, {}, {}, {}, {}};
+    Panel made{name, tab, place, widget, {}, {}, {}, {}, {}, {}, {}, {}, {}};
     if constexpr (requires { widget->setTheme(Theme::light()); })
         made.setTheme = [widget](const Theme& theme) { widget->setTheme(theme); };
     if constexpr (requires { Widget::concerns(RunSpec{}); }) made.concerns = &Widget::concerns;
@@ -68,6 +69,8 @@ Panel panel(const char* name, const QString& tab, PanelPlace place, Focus& focus
         made.setInvites = [widget](bool toRun) { widget->setInvites(toRun); };
     if constexpr (requires { widget->setPaused(true); })
         made.setPaused = [widget](bool on) { widget->setPaused(on); };
+    if constexpr (requires { widget->setShowsPredictions(true); })
+        made.setShowsPredictions = [widget](bool on) { widget->setShowsPredictions(on); };
     if constexpr (requires { widget->pictureSize(); })
         made.pictureSize = [](const QWidget& mirrored) {
             return static_cast<const Widget&>(mirrored).pictureSize();

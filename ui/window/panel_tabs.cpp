@@ -94,9 +94,15 @@ void PanelTabs::showServing(bool on) {
 }
 
 void PanelTabs::setTheme(const Theme& theme) {
+    theme_ = theme;
     for (const Panel& panel : table_)
         if (panel.setTheme) panel.setTheme(theme);
     lower_->setMaxTabs(theme.sparse ? kMaxProjectorTabs : kMaxLowerTabs);
+}
+
+void PanelTabs::setShowsPredictions(bool on) {
+    for (const Panel& panel : table_)
+        if (panel.setShowsPredictions) panel.setShowsPredictions(on);
 }
 
 void PanelTabs::forwardSettings() {
@@ -163,6 +169,10 @@ void PanelTabs::setFeatured(const Panel& panel) {
     }
     if (panel.place != PanelPlace::Picture) alternative_ = &panel;
     Q_EMIT featureChanged();
+    // Under a style sheet, a widget that gets another parent falls back to an earlier palette.
+    for (const Panel& moved : table_)
+        if (moved.setTheme && (&moved == &previous || &moved == &panel || moved.place == PanelPlace::Curves))
+            moved.setTheme(theme_);
 }
 
 void PanelTabs::feature(const QString& name) {

@@ -34,6 +34,8 @@ class PanelTabs final : public QObject {
     /// Switches the curves between those of a training run and those of a serving run.
     void showServing(bool on);
     void setTheme(const Theme& theme);
+    /// Whether panels show what is predicted for a run that has not started.
+    void setShowsPredictions(bool on);
     /// Brings panels to the front. Within a card, the first name wins.
     void show(const QStringList& names);
 
@@ -82,6 +84,7 @@ class PanelTabs final : public QObject {
     const RunController& controller_;
     QStackedWidget *centre_, *curves_;
     LowerTabs* lower_;
+    Theme theme_ = Theme::light();
     const Panel* featured_;
     const Panel* alternative_ = nullptr;
     QStringList wanted_;                    ///< the names of the last show(), whose tabs go first

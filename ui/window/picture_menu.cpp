@@ -74,6 +74,8 @@ void PictureMenu::onFocus(const QWidget* now) {
 }
 
 const Panel& PictureMenu::current() const {
+    if (current_->widget->isVisible() && current_->widget->window()->focusWidget() == current_->widget)
+        return *current_;
     // Another panel may have come to the front since.
     for (const Panel& panel : panels_.table())
         if (panel.widget == panels_.inFront(*current_)) return panel;

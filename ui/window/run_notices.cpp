@@ -39,8 +39,7 @@ void RunNotices::showNotices() {
         const Notice& notice = notices[noticesShown_];
         const bool information = notice.kind == Notice::Kind::Information;
         if (replay && information) continue;
-        const QString text =
-            information ? QString::fromStdString(notice.text) : runWarningText(notice.text, store_.spec());
+        const QString text = runWarningText(notice.text, store_.spec());
         if (!text.isEmpty()) messages_.show(information ? Severity::Information : Severity::Warning, text);
     }
 }
