@@ -7,7 +7,9 @@
 #include "engine/data/data_files.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/text_audit.h"
 #include "ui/answers/curious_panel.h"
+#include "ui/answers/guess_view.h"
 
 namespace tst_curious_panel {
 
@@ -66,6 +68,23 @@ class TestCuriousPanel : public QObject {
         QVERIFY2(panel_->words().startsWith("Distance 0.0125"), qPrintable(panel_->words()));
         QCOMPARE(button->text(), QString("Reconstruct"));
         QCOMPARE(panel_->sheet().rows.size(), 2);
+    }
+
+    void frames_areLabelledBeforeTheAttack_andTheButtonStaysInPlace() {
+        panel_->resize(680, 410);
+        QCoreApplication::processEvents();
+        QStringList painted;
+        for (const auto& one : test::TextRecorder::record(*panel_->findChild<GuessView*>()))
+            painted << one.text;
+        QVERIFY(painted.contains("Original") && painted.contains("Reconstruction"));
+        QCOMPARE(test::textProblems(*panel_), QStringList());
+        auto* button = panel_->findChild<QToolButton*>();
+        const QPoint before = button->mapTo(panel_.get(), QPoint());
+        button->click();
+        tell(1, 10, 0.05);
+        QCoreApplication::processEvents();
+        QCOMPARE(button->mapTo(panel_.get(), QPoint()), before);
+        QCOMPARE(test::textProblems(*panel_), QStringList());
     }
 
     void runAsItStands_isAttacked_whileItsSettingsStay() {

@@ -157,6 +157,15 @@ class TestWindowFrame final : public QObject {
         QVERIFY(!child<LessonPane>()->isVisible() && window_->setup().isVisible());
     }
 
+    void lesson_hidesThePredictedBottleneck_untilItIsClosed() {
+        const auto predicts = [this] { return child<TopologyView>()->bannerText().startsWith("Predict"); };
+        QVERIFY(predicts());
+        window_->openLesson("ring");
+        QVERIFY(!predicts());
+        test::chooseExample(*window_, "Gossip SGD");
+        QVERIFY(predicts());
+    }
+
     void lessonThatShowsTheClass_keepsItsPane() {
         window_->openLesson("ring");
         window_->panels().show({"class"});

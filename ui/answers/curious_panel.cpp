@@ -23,6 +23,7 @@ CuriousPanel::CuriousPanel(const RunStore& store, QWidget* parent)
     button_ = textButton(controls, tr("Reconstruct"),
                          tr("Reconstructs a training image from the update that this client would send now"));
     button_->setProperty("accent", true);
+    button_->setSizePolicy(QSizePolicy::Expanding, QSizePolicy::Fixed);  // as wide for "Stop"
     auto* row = new QHBoxLayout(controls);
     row->setContentsMargins(0, 2, 0, 2);
     row->addWidget(sender_);

@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "ui/draw/widgets.h"
+#include "ui/panels/metrics_card.h"
 #include "ui/setup/setup_form.h"
 #include "ui/window/tab_stops.h"
 #include "ui/window/view_switch.h"
@@ -149,13 +150,18 @@ void LabPage::setTheme(const Theme& theme) {
 void LabPage::showUsualCards() {
     formShown_.setChecked(!theme_.sparse);
     metricsShown_.setChecked(!theme_.sparse);
-    parts_.panels->setShowsPredictions(true);
+    showPredictions(true);
 }
 
 void LabPage::showFewerCards() {
     formShown_.setChecked(false);
     metricsShown_.setChecked(false);
-    parts_.panels->setShowsPredictions(false);
+    showPredictions(false);
+}
+
+void LabPage::showPredictions(bool on) {
+    parts_.panels->setShowsPredictions(on);
+    parts_.metrics->setShowsPredictions(on);
 }
 
 void LabPage::fillMenu(QMenu& menu) {

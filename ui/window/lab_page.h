@@ -13,6 +13,7 @@ class QSplitter;
 
 namespace rondo::ui {
 
+class MetricsCard;
 class SetupForm;
 class ViewSwitch;
 
@@ -26,7 +27,7 @@ class LabPage final : public QWidget {
     struct Parts {
         SetupForm* form;
         QWidget* hint;  ///< beside the switch of the main view
-        QWidget* metrics;
+        MetricsCard* metrics;
         PanelTabs* panels;
     };
     LabPage(const Parts& parts, Session& session);
@@ -65,6 +66,7 @@ class LabPage final : public QWidget {
         double right, bottom;
     };
     void makeCards();
+    void showPredictions(bool on);
     void watchDoubleClicks();
     void fillCards(bool curvesInCentre);
     void showCards();

@@ -50,7 +50,7 @@ QString PresetGuide::nextStep() const {
     if (controller_.source() == RunController::Source::Live)
         return tr("Change a setting and run again to compare the two runs.");
     return document_.validSpec().runOn == RunOn::Virtual
-               ? tr("Everything shown is a prediction until you press Run.")
+               ? tr("Until you press Run, all numbers are predictions.")
                : tr("Press Run to start the run with these settings.");
 }
 
