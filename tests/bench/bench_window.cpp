@@ -6,6 +6,7 @@
 #include <QTimer>
 #include <algorithm>
 #include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 #include <cstdio>
 #include <vector>
 
