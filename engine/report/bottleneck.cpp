@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <cmath>
 #include <cstdlib>
 #include <map>
@@ -15,6 +16,8 @@
 #include "engine/core/text.h"
 #include "engine/report/report.h"
 #include "engine/report/time_split.h"
+#include "engine/serving/saturation.h"
+#include "engine/serving/serving_parts.h"
 
 namespace rondo {
 
@@ -25,12 +28,12 @@ std::string wholePercent(double fraction) {
     return percent == 100 && fraction < 1 - 1e-9 ? "over 99%" : std::to_string(percent) + "%";
 }
 
-std::string otherWorkersWait(std::int64_t count) {
+std::string othersWait(std::int64_t count, const std::string& noun) {
     constexpr std::array kWords{"two", "three", "four", "five", "six", "seven", "eight", "nine"};
-    if (count == 1) return "The other worker waits";
+    if (count == 1) return "The other " + noun + " waits";
     return "The other " +
            (count < 10 ? kWords.at(static_cast<std::size_t>(count - 2)) : inGroups(std::to_string(count))) +
-           " workers wait";
+           " " + noun + "s wait";
 }
 
 std::string describeFault(const FaultHappened& fault) {
@@ -43,10 +46,10 @@ std::string describeFault(const FaultHappened& fault) {
         case FaultKind::DegradeLink:
             return link + " was " + roundedNumber(fault.factor) + "× slower because of a fault";
         case FaultKind::Slow:
-            return "Worker " + worker + " is a straggler: a fault made it " + roundedNumber(fault.factor) +
-                   "× slower";
+            return "Worker " + worker + " is a straggler because a fault made it " +
+                   roundedNumber(fault.factor) + "× slower";
         default:
-            return "Worker " + worker + " is a straggler: it " +
+            return "Worker " + worker + " is a straggler because it " +
                    (fault.kind == FaultKind::Pause ? "was paused" : "had to repeat its work");
     }
 }
@@ -91,7 +94,7 @@ class TrainingDiagnosis {
         const Delay& delay = longest_.delay();
         if (!longest_.found()) {
             const bool computeBound = !traits_.hasClients() && busiest_ >= step_ / 2;
-            return {.text = computeBound ? "There is no bottleneck: computation takes " +
+            return {.text = computeBound ? "The run is compute-bound. Computation takes " +
                                                wholePercent(busiest_ / step_) + " of the time."
                                          : "No single worker or link limits this run."};
         }
@@ -104,8 +107,14 @@ class TrainingDiagnosis {
         // Faults and sampled clients make the steps differ.
         const bool regular = traits_.lockStep() && !traits_.hasClients() && measured_.faults.empty();
         const std::string period = regular ? " of every step" : " of the time";
+        const auto workers = std::ssize(computing_);
         if (const auto waiting = waitingOfOthers(delay))
-            return otherWorkersWait(std::ssize(computing_) - 1) + " for " + wholePercent(*waiting) + period;
+            return othersWait(workers - 1, traits_.mesh.pipeline == workers ? "stage" : "worker") + " for " +
+                   wholePercent(*waiting) + period;
+        // This is less than the time in transfers, which includes their latency.
+        if (delay.kind == BottleneckKind::Link && !delay.rank && prediction_.delay &&
+            prediction_.delay->cause == delay.cause)
+            return "Unlimited bandwidth would save " + wholePercent(fraction) + period;
         return "This costs " + wholePercent(fraction) + period;
     }
 
@@ -190,7 +199,7 @@ class TrainingDiagnosis {
         const auto rank =
             static_cast<std::int32_t>(std::ranges::find(computing_, slowest) - computing_.begin());
         longest_.consider({BottleneckKind::Worker, rank, slowest - median,
-                           "Worker " + std::to_string(rank) + " is a straggler: it computes " +
+                           "Worker " + std::to_string(rank) + " is a straggler that computes " +
                                roundedNumber(slowest / median, 2) + "× slower than the others"});
     }
 
@@ -224,35 +233,56 @@ class TrainingDiagnosis {
 };
 
 /// Serving has a bottleneck only if a resource is saturated. Otherwise the requests set the pace.
-Bottleneck diagnoseServing(const RunSpec& spec, const Prediction& prediction,
-                           const MeasuredInterval& measured, std::span<const LinkReport> traffic) {
-    constexpr double kSaturated = 0.9;
-    const auto busyText = [](double fraction) { return " busy " + wholePercent(fraction) + " of the time."; };
-    std::vector<double> busy = measured.computing;
-    busy.resize(static_cast<std::size_t>(spec.workers));
-    double busyCores = 0;
-    for (double& fraction : busy) {
-        fraction = std::min(1.0, fraction / measured.seconds);
-        busyCores += fraction;
+class ServingDiagnosis {
+  public:
+    ServingDiagnosis(const RunSpec& spec, const MeasuredInterval& measured, const ServingFigures& figures)
+        : spec_(spec), figures_(figures), seconds_(measured.seconds), busy_(measured.computing) {
+        busy_.resize(static_cast<std::size_t>(spec.workers));
+        for (double& fraction : busy_) {
+            fraction = std::min(1.0, fraction / seconds_);
+            busyWorkers_ += fraction;
+        }
+        busiest_ = std::ranges::max(busy_);
     }
-    if (const auto cores = prediction.cores;
-        cores && spec.workers > *cores && busyCores >= kSaturated * static_cast<double>(*cores))
-        return {BottleneckKind::Cpu, std::nullopt,
-                1 - static_cast<double>(*cores) / static_cast<double>(spec.workers),
-                counted(spec.workers, "worker") + " share " + counted(*cores, "core") +
-                    ", and the CPU is saturated."};
 
-    const auto busiest = std::ranges::max_element(busy);
-    if (*busiest >= kSaturated) {
-        if (std::ranges::count_if(busy, [&](double other) { return other > kSaturated * *busiest; }) > 1)
-            return {BottleneckKind::Worker, std::nullopt, *busiest,
-                    "The workers are saturated: they are" + busyText(*busiest)};
-        const auto rank = static_cast<std::int32_t>(busiest - busy.begin());
-        return {BottleneckKind::Worker, rank, *busiest,
-                "Worker " + std::to_string(rank) + " is saturated: it is" + busyText(*busiest)};
+    Bottleneck result(const Prediction& prediction, std::span<const LinkReport> traffic) const {
+        if (const auto cores = prediction.cores;
+            cores && spec_.workers > *cores &&
+            isSaturated(spec_, busyWorkers_ / static_cast<double>(*cores), figures_.meanBatch))
+            return {BottleneckKind::Cpu, std::nullopt,
+                    1 - static_cast<double>(*cores) / static_cast<double>(spec_.workers),
+                    counted(spec_.workers, noun()) + " share " + counted(*cores, "core") +
+                        ", and the CPU is saturated."};
+        if (isSaturated(spec_, busiest_, figures_.meanBatch)) return saturatedWorkers();
+        if (const auto link = saturatedLink(traffic)) return *link;
+        return {.text = queuesInBursts() ? describeBursts() : describeHeadroom()};
     }
-    if (spec.runOn == RunOn::Virtual) {
-        const ClusterLinks links(spec.cluster);
+
+  private:
+    static std::string busyText(double fraction) { return "busy " + wholePercent(fraction) + " of the time"; }
+    std::string noun() const {
+        const ServingShape shape = servingShape(spec_);
+        return shape.stages > 1 ? "stage" : shape.tensor > 1 ? "rank" : "replica";
+    }
+    std::string workerName(std::int32_t rank) const {
+        std::string name = noun() + " " + std::to_string(rank);
+        name.front() = static_cast<char>(std::toupper(name.front()));
+        return name;
+    }
+
+    Bottleneck saturatedWorkers() const {
+        const auto isAsBusy = [this](double other) { return other > kSaturatedUtilisation * busiest_; };
+        if (std::ranges::count_if(busy_, isAsBusy) > 1)
+            return {BottleneckKind::Worker, std::nullopt, busiest_,
+                    "The " + noun() + "s are saturated. They are " + busyText(busiest_) + "."};
+        const auto rank = static_cast<std::int32_t>(std::ranges::max_element(busy_) - busy_.begin());
+        return {BottleneckKind::Worker, rank, busiest_,
+                workerName(rank) + " is saturated. It is " + busyText(busiest_) + "."};
+    }
+
+    std::optional<Bottleneck> saturatedLink(std::span<const LinkReport> traffic) const {
+        if (spec_.runOn != RunOn::Virtual) return std::nullopt;
+        const ClusterLinks links(spec_.cluster);
         // A slow NIC also occupies its peer, so each transfer is charged to its slower end.
         std::map<Rank, double> sending;
         for (const LinkReport& link : traffic) {
@@ -260,20 +290,53 @@ Bottleneck diagnoseServing(const RunSpec& spec, const Prediction& prediction,
                 links.nic(link.to.value).bytesPerSecond < links.nic(link.from.value).bytesPerSecond;
             sending[toSlower ? link.to : link.from] +=
                 static_cast<double>(link.traffic.payloadBytes) /
-                links.between(link.from.value, link.to.value).bytesPerSecond / measured.seconds;
+                links.between(link.from.value, link.to.value).bytesPerSecond / seconds_;
         }
         const auto most = std::ranges::max_element(sending, {}, [](const auto& nic) { return nic.second; });
-        if (most != sending.end() && most->second >= kSaturated) {
-            const std::int32_t rank = most->first.value;
-            const bool server = rank >= spec.workers;
-            const double fraction = std::min(1.0, most->second);
-            return {server ? BottleneckKind::Server : BottleneckKind::Link, rank, fraction,
-                    (server ? "The dispatcher" : "Worker " + std::to_string(rank)) +
-                        "'s link is saturated: it is" + busyText(fraction)};
-        }
+        if (most == sending.end() || most->second < kSaturatedUtilisation) return std::nullopt;
+        const std::int32_t rank = most->first.value;
+        const bool server = rank >= spec_.workers;
+        const double fraction = std::min(1.0, most->second);
+        return Bottleneck{server ? BottleneckKind::Server : BottleneckKind::Link, rank, fraction,
+                          (server ? "The dispatcher" : workerName(rank)) + "'s link is saturated. It is " +
+                              busyText(fraction) + "."};
     }
-    return {.text = "No worker is saturated: the busiest one is" + busyText(*busiest)};
-}
+
+    /// True if the slowest requests of a run with bursts wait far longer than it takes to serve them.
+    bool queuesInBursts() const {
+        constexpr double kLongWait = 10;
+        const RequestTimes &latency = figures_.latencyMs, &wait = figures_.waitMs;
+        return spec_.requests.arrivals == Arrivals::Burst && latency.p95 && latency.mean && wait.mean &&
+               *latency.p95 > kLongWait * (*latency.mean - *wait.mean) + spec_.batching.maxWaitMs;
+    }
+
+    std::string describeBursts() const {
+        const auto* replicas = std::get_if<ReplicaServing>(&spec_.serving);
+        const bool scales =
+            replicas && replicas->elastic.least > 0 && replicas->elastic.least < spec_.workers;
+        return "Bursts overload the " + noun() + (spec_.workers > 1 ? "s" : "") +
+               (scales ? " until the autoscaler catches up" : "") +
+               ". Requests queue up, although the average load is below capacity.";
+    }
+
+    std::string describeHeadroom() const {
+        const std::string busiest = spec_.workers > 1 ? "The busiest " + noun() : "The " + noun();
+        if (busiest_ < kSaturatedUtilisation)
+            return (spec_.workers > 1 ? "No " + noun() + " is saturated. The busiest one is "
+                                      : busiest + " is not saturated. It is ") +
+                   busyText(busiest_) + ".";
+        if (!figures_.meanBatch) return busiest + " is " + busyText(busiest_) + ".";
+        return "Batching keeps up with the load. " + busiest + " is " + busyText(busiest_) +
+               ", but its batches are only " +
+               wholePercent(*figures_.meanBatch / static_cast<double>(spec_.batching.maxBatch)) + " full.";
+    }
+
+    const RunSpec& spec_;
+    const ServingFigures figures_;
+    const double seconds_;
+    std::vector<double> busy_;  ///< the fraction of the time, by worker
+    double busyWorkers_ = 0, busiest_ = 0;
+};
 
 }  // namespace
 
@@ -288,7 +351,8 @@ Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const Mea
 
 Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured,
                     std::span<const TimeSplit> split) {
-    if (serves(spec) && measured.seconds > 0) return diagnoseServing(spec, prediction, measured, {});
+    if (serves(spec) && measured.seconds > 0)
+        return ServingDiagnosis(spec, measured, {}).result(prediction, {});
     if (measured.steps <= 0 || !(measured.seconds > 0)) return {.text = "No steps have been timed."};
     return TrainingDiagnosis(spec, prediction, measured, split).result();
 }
@@ -303,7 +367,8 @@ Bottleneck diagnose(const Report& report, const Prediction& prediction) {
         }
     }
     if (serves(report.spec) && report.seconds > 0)
-        return diagnoseServing(report.spec, prediction, measured, report.links);
+        return ServingDiagnosis(report.spec, measured, report.serving.value_or(ServingFigures{}))
+            .result(prediction, report.links);
     return diagnose(report.spec, prediction, measured, report.timeSplit);
 }
 

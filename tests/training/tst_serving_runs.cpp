@@ -62,6 +62,26 @@ class TestServingRuns : public QObject {
     QTemporaryDir folder_;
 
   private Q_SLOTS:
+    void diagnosis_tellsSaturationFromBatchingAndBursts() {
+        RunSpec spec = servingRun();
+        spec.workers = 1;
+        spec.batching.maxBatch = 8;
+        const auto textAt = [&spec](double perSecond) {
+            spec.requests.perSecond = perSecond;
+            Log log;
+            return QString::fromStdString(serve(spec, log).bottleneck.text).section('.', 0, 0);
+        };
+        QCOMPARE(textAt(50), QString("The replica is not saturated"));
+        QCOMPARE(textAt(800), QString("Batching keeps up with the load"));
+        QCOMPARE(textAt(3200), QString("Replica 0 is saturated"));
+        spec.batching.maxBatch = 1;
+        spec.requests.arrivals = Arrivals::Burst;
+        spec.requests.burstFactor = 10;
+        spec.requests.burstSeconds = 1;
+        spec.requests.burstEvery = 5;
+        QCOMPARE(textAt(40), QString("Bursts overload the replica"));
+    }
+
     void answers_areThoseOfTheTrainedModel() {
         RunSpec training = smallSpec(RunOn::Threads, 1, 32);
         const TrainingResult trained = train(training);

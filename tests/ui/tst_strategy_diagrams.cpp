@@ -1,16 +1,18 @@
 // What the pictures of federated learning, pipelines, meshes, gossip and serving claim.
 #include <QImage>
+#include <QRegularExpression>
 #include <QSignalSpy>
 #include <QTest>
 #include <memory>
 
+#include "engine/algorithms/federated/client_timeline.h"
 #include "engine/data/data_files.h"
 #include "tests/support/samples/made_events.h"
 #include "tests/support/samples/pipeline_run.h"
 #include "tests/support/samples/served_run.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"
-#include "ui/topology/federated_round.h"
+#include "ui/topology/federated_roster.h"
 #include "ui/topology/gossip_layout.h"
 #include "ui/topology/pipeline_stages.h"
 #include "ui/topology/serving_load.h"
@@ -88,7 +90,7 @@ class TestStrategyDiagrams final : public QObject {
         store_->apply(test::madeClients(30, 1));
         QCOMPARE(view_->diagram().status().first(), QString("Round 1 · 5 of 30 clients selected"));
         QVERIFY(texts().contains("4 of 5 updates aggregated"));
-        QVERIFY(texts().contains("Dropped out"));
+        QVERIFY(texts().contains("Offline or dropped out"));
         // Clients 13 and 23 mostly have label 3, and only the first was selected.
         QCOMPARE(colourOf(13, 0.5, 0.5), classColour(3));
         QVERIFY(colourOf(23, 0.5, 0.6).lightness() > classColour(3).lightness() + 20);
@@ -128,6 +130,9 @@ class TestStrategyDiagrams final : public QObject {
         QVERIFY(texts().contains("Server · Multi-Krum"));
         QVERIFY(texts().contains("5 of 10 updates aggregated"));
         QVERIFY(text().contains("4 Byzantine clients"));
+        QVERIFY2(
+            view_->bannerText().startsWith("4 of 10 clients are Byzantine, and Multi-Krum has caught 3."),
+            qPrintable(view_->bannerText()));
         QVERIFY(Theme::contrast(colourOf(6, 0, 0.5), Theme::light().fault) < 1.2);
         QVERIFY(Theme::contrast(colourOf(1, 0, 0.5), Theme::light().text) < 1.8);
         focus_->hideLiars(true);
@@ -144,6 +149,42 @@ class TestStrategyDiagrams final : public QObject {
         QVERIFY2(text().contains("more clients"), qPrintable(text()));
         QVERIFY(layout().nodes.size() < 210);
         QVERIFY(layout().nodeOf(4'999)->count > 4'700);
+        store_->apply(
+            std::vector<Event>{LiarsDescribed{{}, {3'333}},
+                               ClientReturned{{.at = at(9)}, ClientReturned::Outcome::Counted, 4'444, 1},
+                               StepCompleted{{.at = at(9)}, 1}});
+        QCOMPARE(layout().nodeOf(4'444)->count, 1);
+        QCOMPARE(layout().nodeOf(3'333)->count, 1);
+    }
+
+    void federated_clientIsOffline_exactlyIfTheSimulationCouldNotSelectIt() {
+        constexpr int kClients = 12;
+        RunSpec spec = specOf(FederatedAlgorithm{.clients = {.clients = kClients, .fraction = 1}}, 1);
+        spec.cluster.devices = {{.available = 0.6}, {.batteryJoules = 700}};
+        std::vector<Event> start = test::madeClients(kClients, 0);
+        start.front() = startOf(spec);
+        store_->apply(start);
+        ClientTimeline timeline(spec, {{.gflop = 500}});
+        const OfflineClients offline(spec);
+        for (int number = 0; number < 7; ++number) {
+            const RoundPlan plan = timeline.next();
+            std::vector<Event> events;
+            for (const ClientTask& task : plan.returns)
+                events.emplace_back(ClientReturned{.stamp = {.at = nanosecondsOf(task.returned)},
+                                                   .outcome = task.outcome,
+                                                   .client = static_cast<int>(task.client),
+                                                   .round = number,
+                                                   .begin = nanosecondsOf(task.begin),
+                                                   .joules = task.joules});
+            events.emplace_back(StepCompleted{{.at = nanosecondsOf(plan.ends)}, number});
+            store_->apply(events);
+            const FederatedRound round = FederatedRound::at(*store_, {});
+            for (int client = 0; client < kClients; ++client)
+                QCOMPARE(offline.wasOffline(*store_, round, client),
+                         std::ranges::count(plan.begins, client, &ClientTask::client) == 0);
+        }
+        QVERIFY(FederatedRound::at(*store_, {}).results.size() < kClients);
+        QVERIFY(texts().contains("Offline or dropped out"));
     }
 
     void pipeline_stacksTheActivationsThatItsScheduleKeeps() {
@@ -225,6 +266,16 @@ class TestStrategyDiagrams final : public QObject {
         QVERIFY(!GossipLayout(GossipAlgorithm{.graph = GraphKind::Line}, 10).bridge());
     }
 
+    void gossip_showsTheUtilisationOfTheNic_whichItsEdgesShare() {
+        RunSpec spec = specOf(GossipAlgorithm{}, 8);
+        spec.cluster.link.gbitPerS = 0.001;
+        preview(spec);
+        QTRY_VERIFY(view_->utilisation({0, 1}));
+        QVERIFY2(text().contains(QRegularExpression("per worker.*(99|100)% ",
+                                                    QRegularExpression::DotMatchesEverythingOption)),
+                 qPrintable(text()));
+    }
+
     void gossip_coloursConverge() {
         store_->apply(std::vector<Event>{startOf(specOf(GossipAlgorithm{}, 4)),
                                          WeightsProjected{{.at = at(1)}, 1, {-2, 2, 0, 0}},
@@ -263,6 +314,10 @@ class TestStrategyDiagrams final : public QObject {
         std::get<ServingMeasured>(events.back()).busy = 0.99;
         store_->apply(events);
         QVERIFY(texts().contains("Saturated"));
+        RunSpec batched = test::ServedRun{.maxBatch = 64}.spec();
+        batched.cluster.times.forwardMs = 10;
+        QVERIFY(!ServingLoad{.meanBatch = 30}.saturates(batched, 0.99));
+        QVERIFY(ServingLoad{.meanBatch = 63}.saturates(batched, 0.99));
     }
 
     void everySize_isLegible_data() {

@@ -184,8 +184,22 @@ class tst_topology_diagrams : public QObject {
         view.resize(698, 412);
         store.apply(test::RingRun{}.all());
         const QString text = textOf(view);
-        for (const char* part : {"Ring all-reduce · 4 workers", "% compute", "% used", "Reduce-scatter"})
+        for (const char* part :
+             {"Ring all-reduce · 4 workers", "Each worker:", "% compute", "% utilisation", "Reduce-scatter"})
             QVERIFY2(text.contains(part), qPrintable(text));
+    }
+
+    void finishedRun_namesAFaultThatIsOver_andAFailedOneItsCause() {
+        RunStore store;
+        Focus focus;
+        TopologyView view(store, focus);
+        view.resize(698, 412);
+        store.apply(test::RingRun{.ended = false}.all());
+        store.apply(std::vector<Event>{
+            FaultHappened{.stamp = {.rank = Rank{2}}, .kind = FaultKind::Slow, .seconds = 1e-4, .factor = 4},
+            RunEnded{.state = RunState::Failed, .report = R"({"error": "deadlock: all wait"})"}});
+        QVERIFY2(textOf(view).contains("4× slower"), qPrintable(textOf(view)));
+        QCOMPARE(view.bannerText(), QString("The run failed. Deadlock: all wait."));
     }
 
     void byzantineWorker_isMarked_unlessAttackersAreHidden() {

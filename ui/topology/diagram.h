@@ -38,6 +38,8 @@ class Diagram {
 
     /// Takes a batch of the run's events. Returns true if the layout and the static layer must be renewed.
     virtual bool follow(const RunStore::Changes&) { return false; }
+    /// True if the layout depends on the moment, and was made for another one.
+    virtual bool isOutdated() const { return false; }
     /// What only changes with the layout. It is cached as pixels, and its labels stay reserved.
     virtual void paintStatic(QPainter&, LabelPlacer&) const {}
     /// What depends on the moment, the measurements or the bottleneck. Painted in every frame.
@@ -50,6 +52,8 @@ class Diagram {
     virtual QStringList status() const { return {}; }
     /// Below the picture: "Each bar is a chunk; it fills as gradients are summed".
     virtual QStringList legend() const { return {}; }
+    /// In the banner, before the bottleneck: a sentence about something that slows down learning.
+    virtual QStringList finding() const { return {}; }
     /// True if the nodes are drawn by paintWorker. The view then adds the key to their rings' colours.
     virtual bool showsTimeSplit() const { return false; }
 

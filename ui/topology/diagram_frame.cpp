@@ -16,53 +16,6 @@ namespace rondo::ui {
 
 namespace {
 
-QString bottleneckNoun(const DiagramScene& scene) {
-    const auto rank = scene.bottleneck.rank;
-    const QString who = rank ? rankWord(*rank, scene.names()) : QString();
-    switch (scene.bottleneck.kind) {
-        case BottleneckKind::Worker:
-            return rank ? who : tr("the workers");
-        case BottleneckKind::Link:
-            return rank ? tr("%1's link").arg(who) : tr("bandwidth");
-        case BottleneckKind::Server:
-            return tr("the server");
-        case BottleneckKind::Latency:
-            return tr("latency");
-        case BottleneckKind::Bubble:
-            return tr("the pipeline bubble");
-        case BottleneckKind::Cpu:
-            return tr("the CPU");
-        case BottleneckKind::None:
-            break;
-    }
-    return {};
-}
-
-QString firstSentenceOf(const QString& text) {
-    const qsizetype end = text.indexOf(QStringLiteral(". "));
-    return end < 0 ? text : text.left(end + 1);
-}
-
-/// "Bottleneck: the server…", with a dash instead if the sentence has a colon of its own.
-QString withLeadIn(const QString& lead, const QString& sentence) {
-    const bool acronym = sentence.size() > 1 && sentence[1].isUpper();
-    return (sentence.contains(QLatin1Char(':')) ? tr("%1 – %2") : tr("%1: %2"))
-        .arg(lead, acronym ? sentence : sentence.left(1).toLower() + sentence.mid(1));
-}
-
-QStringList undiagnosedWordings(const DiagramScene& scene, bool predicting) {
-    if (!scene.hasRun()) {
-        if (predicting && scene.spec().runOn == RunOn::Virtual) return {tr("Predicting the bottleneck…")};
-        return {tr("Not run yet. The bottleneck appears here once it has been measured."), tr("Not run yet")};
-    }
-    if (scene.run().over())
-        return {tr("The run ended before its bottleneck was measured."), tr("No measurement")};
-    if (scene.run().state() == RunState::Preparing) return {tr("Preparing the run…")};
-    if (serves(scene.spec()))
-        return {tr("The bottleneck appears here when the run finishes."), tr("Measuring…")};
-    return {tr("Measuring the first step…")};
-}
-
 /// The latest fault in effect, and what follows from it.
 QStringList faultNoteWordings(const DiagramScene& scene) {
     const double moment = scene.focus.cursor().value_or(scene.run().duration());
@@ -110,26 +63,6 @@ double paintTimeSplitKey(QPainter& painter, const QRectF& row, const DiagramScen
 }
 
 }  // namespace
-
-DiagramBanner DiagramBanner::of(const DiagramScene& scene, bool predicting) {
-    if (scene.hasRun() && scene.run().state() == RunState::Failed) {
-        const QString detail = scene.run().stateDetail().simplified();
-        if (detail.isEmpty()) return {{tr("The run failed.")}, true};
-        const QString failed = tr("The run failed: %1");
-        return {{failed.arg(detail), failed.arg(firstSentenceOf(detail)), tr("The run failed.")}, true};
-    }
-    const QString text = QString::fromStdString(scene.bottleneck.text);
-    if (text.isEmpty()) return {undiagnosedWordings(scene, predicting)};
-    const bool alert = scene.bottleneck.kind != BottleneckKind::None;
-    const QString lead = scene.hasRun() ? tr("Bottleneck") : tr("Predicted bottleneck");
-    const auto introduced = [&](const QString& sentence) {
-        if (alert && !sentence.contains(QStringLiteral("bottleneck"))) return withLeadIn(lead, sentence);
-        return scene.hasRun() ? sentence : withLeadIn(tr("Predicted"), sentence);
-    };
-    const QString shortest =
-        alert ? withLeadIn(lead, bottleneckNoun(scene)) : introduced(tr("No bottleneck"));
-    return {{introduced(text), introduced(firstSentenceOf(text)), shortest}, alert};
-}
 
 DiagramFrame DiagramFrame::of(const QRectF& view, const Theme& theme, bool hasKey) {
     const double line = std::ceil(QFontMetricsF(titleFont(theme)).height());

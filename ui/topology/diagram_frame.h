@@ -5,17 +5,9 @@
 #include <QStringList>
 
 #include "ui/topology/diagram.h"
+#include "ui/topology/diagram_banner.h"
 
 namespace rondo::ui {
-
-/// The sentence above a diagram.
-struct DiagramBanner {
-    QStringList wordings;  ///< longest first
-    bool alert = false;
-
-    /// The bottleneck or the run's failure. `predicting`: a prediction is on its way.
-    static DiagramBanner of(const DiagramScene& scene, bool predicting);
-};
 
 /// The rows around a diagram: title and banner above it, legend and key below. Their places depend on the
 /// size, the theme and the kind of diagram alone, so nothing moves during a run.

@@ -1,11 +1,13 @@
 // The labels that diagram_painting.h declares.
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <set>
 #include <utility>
 
 #include "ui/draw/faults.h"
 #include "ui/draw/number_text.h"
+#include "ui/store/fault_times.h"
 #include "ui/topology/diagram_painting.h"
 #include "ui/tr.h"
 
@@ -49,13 +51,24 @@ QStringList activityWordings(const DiagramScene& scene, const DiagramNode& node)
     return {tr("%1 %2").arg(percentLabel(fraction), noun), tr("%1\n%2").arg(percentLabel(fraction), noun)};
 }
 
+/// The picture of a whole run also names a worker's last fault that is over: "4× slower for 500 ms".
+QStringList pastFaultWordings(const DiagramScene& scene, int rank) {
+    if (!scene.hasRun() || !scene.run().over() || scene.focus.cursor()) return {};
+    const auto& faults = scene.run().faults();
+    const auto last = std::find_if(faults.rbegin(), faults.rend(),
+                                   [rank](const FaultHappened& fault) { return strikes(fault, rank); });
+    if (last == faults.rend() || !std::isfinite(last->seconds)) return {};
+    const QString badge = faultBadge(last->kind, last->factor), duration = durationText(last->seconds);
+    return {tr("%1 for %2").arg(badge, duration), tr("%1\nfor %2").arg(badge, duration), badge};
+}
+
 QStringList workerAlertWordings(const DiagramScene& scene, int rank) {
     QStringList parts;
     if (const FaultHappened* fault = scene.faultOf(rank)) parts << faultBadge(fault->kind, fault->factor);
     if (scene.isByzantine(rank)) parts << tr("Byzantine");
     if (const double speed = scene.speedOf(rank); speed != 1)
         parts << tr("%1× speed").arg(compactNumber(speed));
-    if (parts.isEmpty()) return {};
+    if (parts.isEmpty()) return pastFaultWordings(scene, rank);
     return {parts.join(QStringLiteral(" · ")), parts.front(),
             QString(parts.front()).replace(QLatin1Char(' '), QLatin1Char('\n'))};
 }
@@ -67,6 +80,17 @@ QStringList slowLinkWordings(const DiagramScene& scene, const DiagramLink& link)
         return linkWordings({}, terms.bytesPerSecond, utilisationOf(scene, link));
     const QString latency = latencyLabel(terms.latency);
     return {tr("%1 latency per message").arg(latency), tr("%1 latency").arg(latency), latency};
+}
+
+/// Among the workers that have no label of their own for it.
+double busiestNicUtilisation(const DiagramScene& scene, const DiagramLayout& layout) {
+    double busiest = 0;
+    for (const DiagramNode& node : layout.nodes) {
+        const bool isHub = node.rank >= scene.workers() || (node.rank == 0 && traitsOf(scene.spec()).star);
+        if (!isHub && !scene.hasSlowNic(node.rank))
+            busiest = std::max(busiest, scene.load.sharedUtilisation(node.rank).value_or(0));
+    }
+    return busiest;
 }
 
 void paintLinkAlerts(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
@@ -111,12 +135,21 @@ QString percentLabel(double fraction) {
     return fraction > 0 && fraction < 0.005 ? tr("<1%") : tr("%1%").arg(std::lround(100 * fraction));
 }
 
-QStringList linkWordings(const QString& name, double bytesPerSecond, std::optional<double> utilisation) {
-    const QString bandwidth = bandwidthLabel(bytesPerSecond);
+QStringList linkWordings(const QString& name, double bytesPerSecond, std::optional<double> utilisation,
+                         bool perWorker) {
+    const QString rate = bandwidthLabel(bytesPerSecond);
+    const QString bandwidth = perWorker ? tr("%1 per worker").arg(rate) : rate;
     const QString named = name.isEmpty() ? bandwidth : tr("%1 %2").arg(name, bandwidth);
     if (!utilisation) return {named, bandwidth};
-    const QString used = tr("%1 used").arg(percentLabel(*utilisation));
-    return {tr("%1 · %2").arg(named, used), tr("%1\n%2").arg(named, used), tr("%1\n%2").arg(bandwidth, used),
+    const QString percent = percentLabel(*utilisation);
+    const QString full = tr("%1 utilisation").arg(percent), used = tr("%1 used").arg(percent);
+    return {tr("%1 · %2").arg(named, full),
+            tr("%1\n%2").arg(named, full),
+            tr("%1 · %2").arg(bandwidth, full),
+            tr("%1\n%2").arg(bandwidth, full),
+            tr("%1 · %2").arg(bandwidth, used),
+            tr("%1\n%2").arg(bandwidth, used),
+            QString(bandwidth).replace(tr(" per"), tr("\nper")) + tr("\n%1").arg(used),
             bandwidth};
 }
 
@@ -152,6 +185,35 @@ void paintWorkerCaption(QPainter& painter, LabelPlacer& labels, const DiagramSce
                   LabelTone::Muted, maxWidth});
 }
 
+std::vector<int> paintCommonCaption(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
+                                    const DiagramLayout& layout, QPointF centre, LabelTone tone) {
+    if (scene.showsMoment()) return {};
+    std::vector<DiagramNode> alike;
+    std::ranges::copy_if(layout.nodes, std::back_inserter(alike), [&](const DiagramNode& node) {
+        return node.count == 1 && scene.isPresent(node.rank) && scene.focus.machineOf(node.rank).isEmpty();
+    });
+    if (alike.empty()) return {};
+    std::ranges::sort(alike, {}, [&](const DiagramNode& node) { return scene.sharesOf(node.rank).compute; });
+    const DiagramNode median = alike[alike.size() / 2];
+    const QString caption = activityWordings(scene, median).value(0);
+    std::erase_if(alike, [&](const DiagramNode& node) {
+        constexpr double kTolerance = 0.02;
+        const TimeSplit own = scene.sharesOf(node.rank), usual = scene.sharesOf(median.rank);
+        return std::max(std::abs(own.compute - usual.compute), std::abs(own.transfer - usual.transfer)) >
+               kTolerance;
+    });
+    if (caption.isEmpty() || alike.size() < 2 || 2 * alike.size() <= layout.nodes.size()) return {};
+    const bool exact = std::ranges::all_of(
+        alike, [&](const DiagramNode& node) { return activityWordings(scene, node).value(0) == caption; });
+    const QString who = alike.size() == layout.nodes.size() ? tr("Each worker") : tr("Most workers");
+    const QString text = (exact ? tr("%1:\n%2") : tr("%1:\nabout %2")).arg(who, caption);
+    if (!labels.paint(painter, scene.theme, {{text}, boxAround(centre, 0, 0), {LabelSide::Centre}, tone}))
+        return {};
+    std::vector<int> ranks;
+    std::ranges::transform(alike, std::back_inserter(ranks), &DiagramNode::rank);
+    return ranks;
+}
+
 void paintLinkCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
                        const DiagramLayout& layout) {
     const DiagramLink* busiest = nullptr;
@@ -171,14 +233,18 @@ void paintLinkCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScen
     const QString name = hasOthers ? tr("Other links:") : tr("Links:");
     const double rate = scene.load.bytesPerSecond(busiest->link);
     const LinkTerms terms = ClusterLinks(scene.spec().cluster).between(busiest->link.from, busiest->link.to);
+    constexpr double kSharedMargin = 1.1;
+    const double shared = busiestNicUtilisation(scene, layout);
     QStringList wordings;
     if (!hasKnownBandwidth(scene.spec()))
         wordings << (rate > 0 && scene.hasRun() ? tr("Busiest link:\n%1").arg(rateText(rate)) : QString());
     else if (limits && scene.bottleneck.kind == BottleneckKind::Latency)
         wordings << tr("%1 %2 latency").arg(name, latencyLabel(terms.latency))
                  << tr("%1\nlatency").arg(latencyLabel(terms.latency));
+    else if (const auto own = utilisationOf(scene, *busiest); own && shared > kSharedMargin * *own)
+        wordings = linkWordings(name, terms.bytesPerSecond, shared, true);
     else
-        wordings = linkWordings(name, terms.bytesPerSecond, utilisationOf(scene, *busiest));
+        wordings = linkWordings(name, terms.bytesPerSecond, own);
     wordings.removeAll(QString());
     labels.paintInCorner(painter, scene.theme, wordings, limits ? LabelTone::Alert : LabelTone::Muted);
 }

@@ -164,9 +164,10 @@ void paintWorker(QPainter& painter, const DiagramScene& scene, const DiagramNode
                             present ? Qt::SolidLine : Qt::DashLine));
     painter.drawEllipse(node.box);
     if (hasRing) paintTimeRing(painter, node.box, shares, theme);
+    // A bold digit on a middle tone reads better in white, although black has slightly more contrast.
     paintNodeNumber(painter, scene, node,
                     !present         ? theme.mutedText
-                    : fill.isValid() ? Theme::inkOn(fill)
+                    : fill.isValid() ? Theme::inkOn(fill.darker(130))
                                      : theme.text);
     paintNodeMarks(painter, scene, node);
 }

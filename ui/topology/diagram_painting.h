@@ -3,6 +3,7 @@
 #include <QPainter>
 #include <QString>
 #include <optional>
+#include <vector>
 
 #include "ui/topology/diagram_layout.h"
 #include "ui/topology/diagram_scene.h"
@@ -55,13 +56,18 @@ void paintAlerts(QPainter& painter, LabelPlacer& labels, const DiagramScene& sce
 void paintWorkerCaption(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
                         const DiagramNode& node, std::vector<LabelSide> sides = DiagramLabel{}.sides,
                         double maxWidth = DiagramLabel{}.maxWidth);
-/// In a corner, the bandwidth and utilisation of the busiest link that has no alert. Also marks relayed
-/// links.
+/// One caption in `centre` for the workers that spend their time alike. Returns their ranks, which is none if
+/// the picture shows a moment or the caption does not fit.
+std::vector<int> paintCommonCaption(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
+                                    const DiagramLayout& layout, QPointF centre, LabelTone tone);
+/// In a corner, the bandwidth and utilisation of the busiest link that has no alert, or of the NIC that it
+/// shares with other links. Also marks relayed links.
 void paintLinkCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
                        const DiagramLayout& layout);
 
-/// Wordings such as "uplink 1 Gbit/s · 87% used", longest first. `name` may be empty.
-QStringList linkWordings(const QString& name, double bytesPerSecond, std::optional<double> utilisation);
+/// Wordings such as "uplink 1 Gbit/s · 87% utilisation", longest first. `name` may be empty.
+QStringList linkWordings(const QString& name, double bytesPerSecond, std::optional<double> utilisation,
+                         bool perWorker = false);
 QString bandwidthLabel(double bytesPerSecond);  ///< "10 Mbit/s"
 QString latencyLabel(double seconds);           ///< "50 µs"
 QString percentLabel(double fraction);          ///< "94%", or "<1%"

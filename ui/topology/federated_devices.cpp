@@ -36,7 +36,7 @@ void paintLabelBands(QPainter& painter, const Theme& theme, const QRectF& screen
     }
 }
 
-/// A cross for a rejected update, a clock for a late one, and a dash for a client that dropped out.
+/// A cross for a rejected update, a clock for a late one, and a dash for a client that is offline.
 void paintFateBadge(QPainter& painter, const Theme& theme, QPointF centre, double radius, UpdateFate fate) {
     painter.setPen(QPen(theme.panel, radius / 4));
     painter.setBrush(fate == UpdateFate::Rejected ? theme.text : theme.mutedText);
@@ -103,9 +103,9 @@ DeviceGrid DeviceGrid::within(QRectF area, int clients, double unit) {
     return grid;
 }
 
-QRectF DeviceGrid::boxOf(int client) const {
-    if (client >= shown) return group;
-    const int row = client / columns, column = client % columns;
+QRectF DeviceGrid::boxOf(int slot) const {
+    if (slot >= shown) return group;
+    const int row = slot / columns, column = slot % columns;
     return boxAround(origin + QPointF((column + 0.5) * cell.width(), (row + 0.5) * cell.height()),
                      device.width(), device.height());
 }
@@ -114,13 +114,13 @@ QRectF DeviceGrid::bounds() const {
     return boxOf(0) | boxOf(columns - 1) | boxOf(shown - 1) | group;
 }
 
-QPainterPath DeviceGrid::wire(int client, QPointF target) const {
-    const QRectF box = boxOf(client);
+QPainterPath DeviceGrid::wire(int slot, QPointF target) const {
+    const QRectF box = boxOf(slot);
     QPainterPath path;
-    if (client >= shown) {
+    if (slot >= shown) {
         const int middle = columns / 2;
         path.moveTo(origin.x() + middle * cell.width(), box.top());
-    } else if (client < columns) {
+    } else if (slot < columns) {
         path.moveTo(box.center().x(), box.top());
     } else {
         const double side = box.center().x() < target.x() ? 1 : -1, y = box.top() + 0.4 * box.height();
@@ -138,7 +138,8 @@ QPainterPath DeviceGrid::wire(int client, QPointF target) const {
 
 void paintDevice(QPainter& painter, const Theme& theme, const QRectF& box, const DeviceLook& look) {
     const double bezel = std::max(2.0, 0.13 * box.width());
-    const bool lost = look.fate == UpdateFate::DroppedOut || look.fate == UpdateFate::Late;
+    const std::optional<UpdateFate> fate = look.offline ? UpdateFate::DroppedOut : look.fate;
+    const bool lost = fate == UpdateFate::DroppedOut || fate == UpdateFate::Late;
     const QColor outline = look.byzantine                        ? theme.fault
                            : look.fate == UpdateFate::Aggregated ? theme.text
                                                                  : theme.line;
@@ -149,9 +150,8 @@ void paintDevice(QPainter& painter, const Theme& theme, const QRectF& box, const
     const double radius = std::clamp(0.3 * box.width(), 4.0, 0.62 * theme.fontPixels);
     const QPointF inset(0.3 * radius, 0);
     if (look.byzantine) paintByzantineBadge(painter, theme, box.topRight() - inset, radius);
-    if (look.fate && look.fate != UpdateFate::Aggregated)
-        paintFateBadge(painter, theme, box.bottomRight() - inset - QPointF(0, 0.3 * radius), radius,
-                       *look.fate);
+    if (fate && fate != UpdateFate::Aggregated)
+        paintFateBadge(painter, theme, box.bottomRight() - inset - QPointF(0, 0.3 * radius), radius, *fate);
 }
 
 KeyEntry labelKey(const DiagramScene& scene, int labels) {
@@ -169,7 +169,7 @@ KeyEntry labelKey(const DiagramScene& scene, int labels) {
 }
 
 KeyEntry fateKey(const Theme& theme, UpdateFate fate) {
-    const QStringList names{tr("Aggregated"), tr("Rejected"), tr("Late"), tr("Dropped out")};
+    const QStringList names{tr("Aggregated"), tr("Rejected"), tr("Late"), tr("Offline or dropped out")};
     const auto swatch = [&theme, fate](QPainter& painter, const QRectF& box) {
         if (fate != UpdateFate::Aggregated)
             return paintFateBadge(painter, theme, box.center(), 0.45 * box.height(), fate);

@@ -21,11 +21,11 @@ struct DeviceGrid {
     QRectF group;  ///< empty if all clients are shown
 
     static DeviceGrid within(QRectF area, int clients, double unit);
-    /// The box of a device, or of the group that contains the client.
-    QRectF boxOf(int client) const;
+    /// Slots count along the rows. From `shown` on, this is the box of the group.
+    QRectF boxOf(int slot) const;
     QRectF bounds() const;
-    /// Leads from the client between the devices above it, and then curves into `target` from below.
-    QPainterPath wire(int client, QPointF target) const;
+    /// Leads from the slot between the devices above it, and then curves into `target` from below.
+    QPainterPath wire(int slot, QPointF target) const;
 };
 
 struct DeviceLook {
@@ -33,6 +33,7 @@ struct DeviceLook {
     std::optional<UpdateFate> fate = {};         ///< empty unless the round selected it
     bool byzantine = false;
     bool dimmed = false;
+    bool offline = false;  ///< it could not be selected; it looks like one that dropped out
 };
 /// A phone whose screen is divided among its labels. Every state has a mark as well as a colour.
 void paintDevice(QPainter& painter, const Theme& theme, const QRectF& box, const DeviceLook& look);

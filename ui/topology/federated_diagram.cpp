@@ -4,11 +4,13 @@
 #include <cmath>
 #include <set>
 
+#include "engine/algorithms/federated/client_devices.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/robustness/attacks.h"
 #include "engine/robustness/robust_aggregation.h"
 #include "ui/draw/number_text.h"
 #include "ui/topology/federated_devices.h"
+#include "ui/topology/federated_roster.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -20,16 +22,25 @@ constexpr double kTrunkLength = 21;  // pixels: room for an arrowhead
 class FederatedDiagram final : public Diagram {
   public:
     explicit FederatedDiagram(const DiagramScene& scene)
-        : Diagram(scene), settings_(*clientsOf(scene.spec())), clients_(static_cast<int>(settings_.clients)) {
+        : Diagram(scene),
+          settings_(*clientsOf(scene.spec())),
+          clients_(static_cast<int>(settings_.clients)),
+          offline_(scene.run().spec()) {
         if (scene.thumbnail) thumbnailAttackers_ = selectAttackers(scene.spec());
     }
 
-    bool follow(const RunStore::Changes& changes) override { return changes.has<ClientsDescribed>(); }
+    bool follow(const RunStore::Changes& changes) override {
+        return changes.has<ClientsDescribed, LiarsDescribed>();
+    }
+    bool isOutdated() const override {
+        return (grid_.shown < clients_ || offline_.possible()) && arrangedFor_ != keyOf(round());
+    }
 
     void paintStatic(QPainter& painter, LabelPlacer& labels) const override {
-        for (int client = 0; client < grid_.shown; ++client)
-            paintDevice(painter, scene_.theme, grid_.boxOf(client),
-                        {.samples = samplesOf(client), .dimmed = true});
+        for (const int client : shown_)
+            paintDevice(
+                painter, scene_.theme, boxOf(client),
+                {.samples = samplesOf(client), .dimmed = true, .offline = offlineShown_.contains(client)});
         labels.reserve(grid_.bounds());
     }
 
@@ -78,6 +89,11 @@ class FederatedDiagram final : public Diagram {
                 tr("Each device shows its label distribution")};
     }
 
+    QString tipAt(QPointF point) const override {
+        if (!grid_.group.contains(point)) return {};
+        return tr("The clients that don't fit. Selected and Byzantine clients are shown first.");
+    }
+
     std::optional<std::vector<TravellingMessage>> messages() const override {
         return std::vector<TravellingMessage>{};  // paintWires draws them along its own paths
     }
@@ -93,18 +109,41 @@ class FederatedDiagram final : public Diagram {
                                    scene_.theme.sparse ? 0.85 * unit : unit);
         const double top = std::max(area.top(), grid_.origin.y() - 1.6 * wires - serverHeight);
         server_ = QRectF(area.center().x() - 0.625 * serverHeight, top, 1.25 * serverHeight, serverHeight);
+        chooseShownClients();
         DiagramLayout layout;
         layout.nodes.push_back({scene_.workers(), server_, 1, false});
         // In real time, the ranks are the workers that host the clients.
         if (!scene_.names().clients) return layout;
-        for (int client = 0; client < grid_.shown; ++client)
-            layout.nodes.push_back({client, grid_.boxOf(client), 1, false});
-        if (grid_.shown < clients_)
-            layout.nodes.push_back({grid_.shown, grid_.group, clients_ - grid_.shown, false});
+        for (const int client : shown_) layout.nodes.push_back({client, boxOf(client), 1, false});
+        // The group comes last, so it only answers for the clients in its range that have no node of their
+        // own.
+        int first = 0;
+        while (slotOf(first) < grid_.shown) ++first;
+        if (first < clients_) layout.nodes.push_back({first, grid_.group, clients_ - first, false});
         return layout;
     }
 
   private:
+    using RoundKey = std::pair<int, std::size_t>;
+    static RoundKey keyOf(const FederatedRound& round) { return {round.number, round.results.size()}; }
+
+    void chooseShownClients() {
+        const FederatedRound round = this->round();
+        arrangedFor_ = keyOf(round);
+        shown_ = clientsToShow(scene_, round, grid_.shown);
+        offlineShown_.clear();
+        for (const int client : shown_)
+            if (offline_.wasOffline(scene_.run(), round, client)) offlineShown_.insert(client);
+        for (const ClientReturned& result : round.results) offlineShown_.erase(result.client);
+    }
+    /// `grid_.shown` for a client in the group.
+    int slotOf(int client) const {
+        const auto found = std::ranges::lower_bound(shown_, client);
+        return found != shown_.end() && *found == client ? static_cast<int>(found - shown_.begin())
+                                                         : grid_.shown;
+    }
+    QRectF boxOf(int client) const { return grid_.boxOf(slotOf(client)); }
+
     const ClientHistory& history() const { return scene_.run().clients(); }
     FederatedRound round() const { return FederatedRound::at(scene_.run(), scene_.focus.cursor()); }
     std::span<const std::int32_t> samplesOf(int client) const {
@@ -129,39 +168,44 @@ class FederatedDiagram final : public Diagram {
         const std::optional<int> client = slowestClient();
         if (!client) return;
         const double margin = 0.2 * scene_.unit();
-        const QRectF halo = grid_.boxOf(*client).adjusted(-margin, -margin, margin, margin);
+        const QRectF halo = boxOf(*client).adjusted(-margin, -margin, margin, margin);
         paintRoundedBox(painter, halo, 2 * margin, {}, faded(scene_.theme.fault, 150), 1.2 * margin);
     }
 
     void paintWires(QPainter& painter, const FederatedRound& round) const {
         const Theme& theme = scene_.theme;
-        // The wires of later kinds are drawn on top.
+        // Slots. The wires of later kinds are drawn on top.
         std::set<int> idle, rejected, honest, byzantine;
-        for (int client = 0; round.results.empty() && client < grid_.columns; ++client) idle.insert(client);
+        for (int slot = 0; round.results.empty() && slot < grid_.columns; ++slot) idle.insert(slot);
         for (const ClientReturned& result : round.results) {
             const UpdateFate fate = fateOf(result);
-            if (fate == UpdateFate::Rejected && result.client < grid_.shown) rejected.insert(result.client);
-            if (fate != UpdateFate::Aggregated) continue;
-            (isAttacker(result.client) ? byzantine : honest).insert(std::min(result.client, grid_.shown));
+            const int slot = slotOf(result.client);
+            if (fate == UpdateFate::Rejected && slot < grid_.shown) rejected.insert(slot);
+            if (fate == UpdateFate::Aggregated) (isAttacker(result.client) ? byzantine : honest).insert(slot);
         }
         const double width = honest.size() > 30 ? 1 : theme.lineWidth;
-        const auto stroke = [&](const std::set<int>& clients, const QPen& pen) {
-            for (const int client : clients) painter.strokePath(grid_.wire(client, junction()), pen);
+        const auto stroke = [&](const std::set<int>& wires, const QPen& pen) {
+            for (const int slot : wires) painter.strokePath(grid_.wire(slot, junction()), pen);
         };
+        // In an attack, the fault colour is left to the attackers.
+        if (isLimitedByLinks() && attackers() == 0) {
+            const QPen glow(mixed(theme.fault, theme.panel, 0.72), width + (honest.size() > 30 ? 2 : 5));
+            stroke(idle, glow);
+            stroke(honest, glow);
+        }
         stroke(idle, QPen(theme.line, 1));
         stroke(rejected, QPen(theme.line, 1, Qt::DashLine));
         stroke(honest, QPen(theme.communication, width));
         stroke(byzantine, QPen(theme.fault, width + 0.5));
-        const QColor trunk = isLimitedByLinks() ? theme.fault
-                             : idle.empty()     ? theme.communication
-                                                : theme.line;
         paintArrow(painter, {{}, junction(), {junction().x(), server_.bottom() + 2}},
-                   {.colour = trunk, .width = 2.5, .halo = isLimitedByLinks()});
+                   {.colour = idle.empty() ? theme.communication : theme.line, .width = 2.5});
         if (!scene_.showsMoment()) return;
-        for (const ClientReturned& result : round.results)
-            if (honest.contains(result.client) || byzantine.contains(result.client) ||
-                rejected.contains(result.client))
+        for (const ClientReturned& result : round.results) {
+            const UpdateFate fate = fateOf(result);
+            if (slotOf(result.client) < grid_.shown &&
+                (fate == UpdateFate::Aggregated || fate == UpdateFate::Rejected))
                 paintTransfer(painter, result);
+        }
     }
 
     /// The model on its way to the client, or the update on its way back.
@@ -171,8 +215,8 @@ class FederatedDiagram final : public Diagram {
         };
         for (const double along :
              {1 - progress(result.begin, result.received), progress(result.trained, result.stamp.at)})
-            if (along > 0 && along < 1 && result.client < grid_.shown)
-                paintMessageDot(painter, grid_.wire(result.client, junction()).pointAtPercent(along),
+            if (along > 0 && along < 1)
+                paintMessageDot(painter, grid_.wire(slotOf(result.client), junction()).pointAtPercent(along),
                                 scene_.theme.communication, scene_.theme);
     }
 
@@ -180,18 +224,19 @@ class FederatedDiagram final : public Diagram {
         std::vector<std::optional<UpdateFate>> fates(static_cast<std::size_t>(grid_.shown));
         int selectedInGroup = 0, attackersInGroup = attackers();
         for (const ClientReturned& result : round.results) {
-            if (result.client >= grid_.shown)
+            if (const int slot = slotOf(result.client); slot < grid_.shown)
+                fates[static_cast<std::size_t>(slot)] = fateOf(result);
+            else
                 ++selectedInGroup;
-            else if (result.client >= 0)
-                fates[static_cast<std::size_t>(result.client)] = fateOf(result);
         }
-        for (int client = 0; client < grid_.shown; ++client) {
-            const std::optional<UpdateFate> fate = fates[static_cast<std::size_t>(client)];
+        for (const int client : shown_) {
+            const std::optional<UpdateFate> fate = fates[static_cast<std::size_t>(slotOf(client))];
             const bool attacker = isAttacker(client);
             attackersInGroup -= attacker ? 1 : 0;
             if (fate || attacker)
-                paintDevice(painter, scene_.theme, grid_.boxOf(client),
-                            {samplesOf(client), fate, attacker, fate != UpdateFate::Aggregated});
+                paintDevice(painter, scene_.theme, boxOf(client),
+                            {samplesOf(client), fate, attacker, fate != UpdateFate::Aggregated,
+                             offlineShown_.contains(client)});
         }
         if (grid_.group.isEmpty()) return;
         QStringList wordings{countedText(clients_ - grid_.shown, tr("1 more client"), tr("%1 more clients"))};
@@ -224,7 +269,7 @@ class FederatedDiagram final : public Diagram {
              {LabelSide::Right}});
     }
 
-    /// The two most important facts about attackers, privacy and the bottleneck, left of the server.
+    /// The two most important facts about attackers, privacy and the links, left of the server.
     void paintNotes(QPainter& painter, LabelPlacer& labels) const {
         std::vector<std::pair<QStringList, LabelTone>> notes;
         const QString attack = attackName(scene_.spec());
@@ -238,14 +283,27 @@ class FederatedDiagram final : public Diagram {
             notes.emplace_back(privacyWordings(), LabelTone::Pill);
         if (const std::optional<int> client = slowestClient())
             notes.push_back({{tr("Slowest: client %1").arg(*client)}, LabelTone::Alert});
-        if (isLimitedByLinks())
-            notes.push_back({{tr("Limited by the clients' links"), tr("Slow links")}, LabelTone::Alert});
+        if (scene_.spec().runOn == RunOn::Virtual) notes.emplace_back(clientLinkWordings(), LabelTone::Pill);
         for (int line = 0; line < std::min<int>(2, std::ssize(notes)); ++line) {
             const auto& [wordings, tone] = notes[static_cast<std::size_t>(line)];
             // Plates are higher than a line, so the second one moves down a little.
             const QRectF anchor = serverLine(line).translated(0, (0.1 + 0.25 * line) * scene_.unit());
             labels.paint(painter, scene_.theme, {wordings, anchor, {LabelSide::Left}, tone});
         }
+    }
+
+    QStringList clientLinkWordings() const {
+        const ClusterSpec& cluster = scene_.spec().cluster;
+        std::set<double> uploads;
+        for (const DeviceSpec& device : cluster.devices) uploads.insert(profileOf(device).upPerSecond);
+        if (uploads.size() > 1)
+            return {tr("Upload: %1 to %2")
+                        .arg(bandwidthLabel(*uploads.begin()), bandwidthLabel(*uploads.rbegin()))};
+        if (uploads.size() == 1) return {tr("%1 upload per client").arg(bandwidthLabel(*uploads.begin()))};
+        const DeviceProfile usual = profileOf(cluster);
+        if (scene_.bottleneck.kind == BottleneckKind::Latency)
+            return {tr("%1 latency").arg(latencyLabel(usual.latency))};
+        return {tr("%1 per client").arg(bandwidthLabel(usual.upPerSecond))};
     }
 
     QStringList privacyWordings() const {
@@ -262,6 +320,7 @@ class FederatedDiagram final : public Diagram {
     void paintClientKey(QPainter& painter, LabelPlacer& labels, const FederatedRound& round) const {
         std::vector<KeyEntry> entries;
         if (history().count() > 0) entries.push_back(labelKey(scene_, history().labels()));
+        if (!offlineShown_.empty()) fatesSeen_.insert(UpdateFate::DroppedOut);
         if (attackers() > 0) entries.push_back(byzantineKey(scene_.theme));
         for (const UpdateFate fate :
              {UpdateFate::Rejected, UpdateFate::DroppedOut, UpdateFate::Late, UpdateFate::Aggregated}) {
@@ -274,7 +333,11 @@ class FederatedDiagram final : public Diagram {
     const ClientsSpec settings_;
     const int clients_;
     std::vector<std::int32_t> thumbnailAttackers_;
+    const OfflineClients offline_;
     DeviceGrid grid_;
+    RoundKey arrangedFor_;
+    std::vector<int> shown_;  ///< the client in each slot of the grid, ascending
+    std::set<int> offlineShown_;
     QRectF server_, keyRow_;
     mutable std::set<UpdateFate> fatesSeen_;  ///< they stay in the key, so that it does not flicker
 };

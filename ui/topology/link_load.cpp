@@ -80,13 +80,13 @@ LinkLoad::LinkLoad(const RunSpec& spec, std::span<const Message> messages, doubl
     directed_ = directed.fractions();
     pairs_ = pairs.fractions();
     nics_ = nics.fractions();
+    sumRatesByNic(spec.cluster);
 }
 
 // Totals don't say whether the two directions overlap, so the busier one stands for both.
 LinkLoad::LinkLoad(const Report& report) : knowsBandwidth_(hasKnownBandwidth(report.spec)) {
     if (!(report.seconds > 0)) return;
     const ClusterLinks cluster(report.spec.cluster);
-    std::map<int, std::pair<double, double>> sentAndReceived;
     for (const LinkReport& entry : report.links) {
         const LinkId link{entry.from.value, entry.to.value};
         const double rate = static_cast<double>(entry.traffic.payloadBytes) / report.seconds;
@@ -94,11 +94,20 @@ LinkLoad::LinkLoad(const Report& report) : knowsBandwidth_(hasKnownBandwidth(rep
         directed_[link] = rate / cluster.between(link.from, link.to).bytesPerSecond;
         double& pair = pairs_[unorderedPair(link)];
         pair = std::max(pair, directed_[link]);
+    }
+    sumRatesByNic(report.spec.cluster);
+    nics_ = shared_;
+}
+
+void LinkLoad::sumRatesByNic(const ClusterSpec& cluster) {
+    const ClusterLinks links(cluster);
+    std::map<int, std::pair<double, double>> sentAndReceived;
+    for (const auto& [link, rate] : rates_) {
         sentAndReceived[link.from].first += rate;
         sentAndReceived[link.to].second += rate;
     }
     for (const auto& [rank, rates] : sentAndReceived)
-        nics_[{rank, rank}] = std::max(rates.first, rates.second) / cluster.nic(rank).bytesPerSecond;
+        shared_[{rank, rank}] = std::max(rates.first, rates.second) / links.nic(rank).bytesPerSecond;
 }
 
 std::optional<double> LinkLoad::lookUp(const std::map<LinkId, double>& busy, LinkId key) const {
@@ -117,6 +126,10 @@ std::optional<double> LinkLoad::pairUtilisation(LinkId link) const {
 
 std::optional<double> LinkLoad::nicUtilisation(int rank) const {
     return lookUp(nics_, {rank, rank});
+}
+
+std::optional<double> LinkLoad::sharedUtilisation(int rank) const {
+    return lookUp(shared_, {rank, rank});
 }
 
 double LinkLoad::bytesPerSecond(LinkId link) const {

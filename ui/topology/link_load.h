@@ -28,13 +28,16 @@ class LinkLoad {
     std::optional<double> utilisation(LinkId link) const;      ///< of one direction
     std::optional<double> pairUtilisation(LinkId link) const;  ///< data flows in either direction
     std::optional<double> nicUtilisation(int rank) const;      ///< the rank sends or receives
+    /// Of the busier direction of the rank's NIC, which all its links share.
+    std::optional<double> sharedUtilisation(int rank) const;
     double bytesPerSecond(LinkId link) const;
 
   private:
+    void sumRatesByNic(const ClusterSpec& cluster);
     std::optional<double> lookUp(const std::map<LinkId, double>& busy, LinkId key) const;
 
     bool knowsBandwidth_ = false;
-    std::map<LinkId, double> rates_, directed_, pairs_, nics_;
+    std::map<LinkId, double> rates_, directed_, pairs_, nics_, shared_;
 };
 
 /// True if the cluster's bandwidths apply to the run's links.

@@ -56,9 +56,9 @@ class MeshDiagram final : public Diagram {
         }
         for (const DiagramNode& node : layout().nodes) paintWorker(painter, scene_, node);
         paintAlerts(painter, labels, scene_, layout());
-        if (!isTensorOnly()) return;
-        for (const DiagramNode& node : layout().nodes)
-            paintWorkerCaption(painter, labels, scene_, node, {LabelSide::Below});
+        if (isTensorOnly())
+            for (const DiagramNode& node : layout().nodes)
+                paintWorkerCaption(painter, labels, scene_, node, {LabelSide::Below});
         paintLinkCaptions(painter, labels, scene_, layout());
     }
 

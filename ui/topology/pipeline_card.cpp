@@ -174,7 +174,7 @@ void StageCard::paintStack(QPainter& painter, double tallestStack) const {
         }
     };
     if (stored.now < stored.peak) paintLevel(std::min(stored.peak, tallestStack), theme.grid);
-    paintLevel(std::min(stored.now, tallestStack), theme.recompute);
+    paintLevel(std::min(stored.now, tallestStack), theme.line);
     const QString bytes = bytesText(stored.peakBytes);
     paintNodeText(painter, scene_, bytes_.adjusted(2, 0, -2, 0), {tr("peak %1").arg(bytes), bytes},
                   TextStyle::Caption, theme.text);

@@ -32,7 +32,7 @@ class PipelineDiagram final : public Diagram {
         for (const StageCard& card : cards_) card.paintLive(painter, tallest);
         for (const DiagramLink& link : layout().links) paintStageLink(painter, link);
         if (scene_.editable)
-            for (const DiagramHandle& handle : layout().handles) paintGrip(painter, handle.box);
+            for (const DiagramHandle& handle : layout().handles) paintHandle(painter, handle.box);
         paintStageKey(painter, labels);
         paintAlerts(painter, labels, scene_, layout());
         for (const DiagramNode& node : layout().nodes)
@@ -63,9 +63,9 @@ class PipelineDiagram final : public Diagram {
     }
 
     QStringList legend() const override {
-        if (scene_.theme.sparse) return {tr("Stacks: stored activations · hatched: idle time")};
+        if (scene_.theme.sparse) return {tr("Slab: one stored micro-batch · hatched: idle time")};
         if (scene_.editable && !layout().handles.empty())
-            return {tr("Drag a grip onto a layer to move the boundary between two stages")};
+            return {tr("Drag a handle onto a layer to move the boundary between two stages")};
         return {tr("A stage stores each micro-batch's activations until its backward pass")};
     }
 
@@ -142,7 +142,7 @@ class PipelineDiagram final : public Diagram {
                                 true});
     }
 
-    /// A grip rests between two cards. Its other stops lie between the layers that these cards list.
+    /// A handle rests between two cards. Its other stops lie between the layers that these cards list.
     void addHandles(DiagramLayout& layout, double gap) const {
         const StagePlan& plan = *stages_.plan();
         const double unit = scene_.unit();
@@ -183,19 +183,19 @@ class PipelineDiagram final : public Diagram {
         const Theme& theme = scene_.theme;
         const bool bubble = scene_.bottleneck.kind == BottleneckKind::Bubble;
         const auto slab = [&](QPainter& on, const QRectF& box) {
-            paintRoundedBox(on, boxAround(box.center(), box.width(), box.height() / 2), 2, theme.recompute);
+            paintRoundedBox(on, boxAround(box.center(), box.width(), box.height() / 2), 2, theme.line);
         };
         const auto idle = [&](QPainter& on, const QRectF& box) {
             paintBusyBar(on, theme, boxAround(box.center(), box.width(), box.height() / 2), 0, {}, bubble);
         };
         paintKey(painter, labels, scene_, keyRow_,
-                 {{tr("Stored activations"), slab},
+                 {{tr("Activations of one micro-batch"), slab},
                   {bubble ? tr("Pipeline bubble") : tr("Idle"), idle},
                   arrowKey(tr("Forward"), {theme.forward, theme.lineWidth}),
                   arrowKey(tr("Backward"), {theme.backwardInput, theme.lineWidth})});
     }
 
-    void paintGrip(QPainter& painter, const QRectF& box) const {
+    void paintHandle(QPainter& painter, const QRectF& box) const {
         const Theme& theme = scene_.theme;
         paintRoundedBox(painter, box, box.width() / 3, theme.panel, theme.accent);
         for (const double side : {-0.14, 0.14})

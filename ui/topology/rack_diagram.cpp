@@ -193,10 +193,11 @@ void RackDiagram::paintUplinkLabel(QPainter& painter, LabelPlacer& labels,
     });
     if (uplink == uplinks.links.end() || !hasKnownBandwidth(scene_.spec())) return;
     const LinkTerms terms = ClusterLinks(scene_.spec().cluster).between(uplink->link.from, uplink->link.to);
+    // The simulated uplink is not shared: every worker has this bandwidth to the other racks.
     const QStringList wordings =
         scene_.bottleneck.kind == BottleneckKind::Latency && scene_.isBottleneck(uplink->link)
             ? QStringList{tr("uplink %1 latency").arg(latencyLabel(terms.latency))}
-            : linkWordings(tr("uplink"), terms.bytesPerSecond, utilisationOf(scene_, *uplink));
+            : linkWordings(tr("uplink"), terms.bytesPerSecond, utilisationOf(scene_, *uplink), true);
     labels.paint(painter, scene_.theme,
                  {wordings,
                   switch_.adjusted(-scene_.unit(), 0, scene_.unit(), 0),

@@ -86,16 +86,18 @@ class ServingDiagram final : public Diagram {
         area_ = whole;
         const QRectF area = scene_.thumbnail ? whole : whole.adjusted(0, 1.8 * unit, 0, -1.5 * unit);
         const auto xAt = [&](double fraction) { return area.left() + fraction * area.width(); };
-        square_ = (xAt(0.41) - xAt(0.15)) / (kQueueColumns + 0.6);
-        queue_ =
-            boxAround({xAt(0.28), area.center().y()}, xAt(0.41) - xAt(0.15), (kQueueRows + 0.6) * square_);
+        square_ = std::max(
+            1.0, std::min(0.28 * area.width() / (kQueueColumns + 0.6), area.height() / (kQueueRows + 0.6)));
+        queue_ = boxAround({xAt(0.285), area.center().y()}, (kQueueColumns + 0.6) * square_,
+                           (kQueueRows + 0.6) * square_);
         const double gap = (mesh_.cutsModel() ? 1.1 : 0.3) * unit;
         DiagramLayout layout;
         layout.nodes =
             groupIndices(scene_.workers(), static_cast<int>((area.height() + gap) / (1.3 * unit + gap)),
                          scene_.outliers());
         const auto count = static_cast<double>(layout.nodes.size());
-        const double height = std::min((area.height() + gap) / count - gap, 4.4 * unit);
+        const double height =
+            std::min((area.height() + gap) / count - gap, std::max(4.4 * unit, queue_.height()));
         column_ =
             boxAround({xAt(0.65), area.center().y()}, xAt(0.8) - xAt(0.5), count * (height + gap) - gap);
         exit_ = {xAt(0.86), area.center().y()};
@@ -111,13 +113,13 @@ class ServingDiagram final : public Diagram {
     }
 
   private:
-    static constexpr int kQueueColumns = 10, kQueueRows = 4;
+    static constexpr int kQueueColumns = 8, kQueueRows = 5;
 
     ServingLoad load() const { return ServingLoad::of(scene_, predicted_); }
     bool autoscales() const { return replicas_.elastic.least > 0; }
     bool isSaturated(const ServingLoad& load) const {
         const bool reported = scene_.bottleneck.kind == BottleneckKind::Worker && !scene_.bottleneck.rank;
-        return load.saturated() || (reported && load.basis != Basis::Moment);
+        return load.saturates(scene_.spec(), load.busy) || (reported && load.basis != Basis::Moment);
     }
 
     static double requestsPerSquare(const ServingLoad& load) {
@@ -202,8 +204,9 @@ class ServingDiagram final : public Diagram {
         const Theme& theme = scene_.theme;
         const double unit = scene_.unit();
         const bool runs = mesh_.cutsModel() || node.rank < load.running;
-        const std::optional<double> busy = runs ? busyOf(node, load) : std::nullopt;
-        const bool saturated = busy.value_or(0) >= 0.9;
+        const std::optional<double> measured = busyOf(node, load);
+        const double busy = runs ? measured.value_or(0) : 0;
+        const bool saturated = load.saturates(scene_.spec(), busy);
         if (runs)
             paintNodeCard(painter, scene_, node.box, node.count > 1, saturated);
         else
@@ -220,8 +223,7 @@ class ServingDiagram final : public Diagram {
                       namesOfWorker(node), tall ? TextStyle::Title : TextStyle::Caption,
                       runs ? theme.text : theme.mutedText, Qt::AlignLeft | Qt::AlignVCenter);
         const bool starting = node.rank < load.running + load.starting;
-        const QString state = busy       ? percentLabel(*busy)
-                              : runs     ? QString()
+        const QString state = runs       ? (measured ? percentLabel(busy) : QString())
                               : starting ? tr("starting")
                                          : tr("off");
         paintNodeText(painter, scene_, tall && !runs ? line.translated(0, unit) : line, {state},
@@ -233,8 +235,7 @@ class ServingDiagram final : public Diagram {
             bar.adjust(line.width() / 2, 0, -2.4 * unit, 0);
             bar.moveCenter({bar.center().x(), line.center().y()});
         }
-        if (bar.width() > 0)
-            paintBusyBar(painter, theme, bar, busy.value_or(0), saturated ? theme.fault : theme.forward);
+        if (bar.width() > 0) paintBusyBar(painter, theme, bar, busy, saturated ? theme.fault : theme.forward);
         if (batches && batchSize() > 1) paintBatch(painter, line.translated(0, 2.2 * unit), load);
     }
 

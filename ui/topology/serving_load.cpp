@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "engine/report/step_preview.h"
+#include "engine/serving/saturation.h"
 #include "engine/settings/validate.h"
 
 namespace rondo::ui {
@@ -59,6 +60,12 @@ ServingLoad ServingLoad::of(const DiagramScene& scene, const std::optional<Servi
     if (latest.end > 0) load.requestsPerSecond = static_cast<double>(history.asked()) / latest.end;
     load.running = history.mostReplicas();
     return load;
+}
+
+bool ServingLoad::saturates(const RunSpec& spec, std::optional<double> utilisation) const {
+    // The mean batch is that of the whole run. At a moment, the queue shows how full the next ones will be.
+    const double next = basis == Basis::Moment ? queue.value_or(0) / std::max(1, running) : 0;
+    return isSaturated(spec, utilisation.value_or(0), std::max(next, meanBatch.value_or(1)));
 }
 
 std::optional<ServingFigures> predictedServing(const DiagramScene& scene) {

@@ -18,7 +18,8 @@ struct ServingLoad {
 
     /// `predicted` is used for a scene without a run. O(ServingHistory::kMostPoints).
     static ServingLoad of(const DiagramScene& scene, const std::optional<ServingFigures>& predicted);
-    bool saturated() const { return busy.value_or(0) >= 0.9; }
+    /// For a worker that is busy for this fraction of the time.
+    bool saturates(const RunSpec& spec, std::optional<double> utilisation) const;
 };
 
 /// What queueing theory predicts for the scene's settings; empty if they are invalid.

@@ -24,6 +24,14 @@ QToolButton* workerCountButton(const QString& name, const QString& key, QWidget*
     return button;
 }
 
+/// Diagrams measure their nodes in lines of text, so a larger font lets them fill a large view.
+Theme zoomedToFill(Theme theme, QSize view) {
+    constexpr int kWidthInEms = 62, kHeightInEms = 36;
+    const int fitting = std::min(view.width() / kWidthInEms, view.height() / kHeightInEms);
+    theme.fontPixels = std::clamp(fitting, theme.fontPixels, theme.fontPixels * 5 / 4);
+    return theme;
+}
+
 }  // namespace
 
 TopologyView::TopologyView(const RunStore& store, Focus& focus, QWidget* parent)
@@ -58,7 +66,7 @@ TopologyView::TopologyView(const RunStore& store, Focus& focus, QWidget* parent)
 }
 
 void TopologyView::setTheme(const Theme& theme) {
-    feed_.scene().theme = theme;
+    theme_ = theme;
     addWorker_->setIcon(icon(QStringLiteral("plus"), theme.text));
     removeWorker_->setIcon(icon(QStringLiteral("minus"), theme.text));
     relayout();
@@ -160,6 +168,7 @@ TopologyView::LayoutInputs TopologyView::layoutInputs() const {
 }
 
 void TopologyView::relayout() {
+    feed_.scene().theme = zoomedToFill(theme_, size());
     laidOutFor_ = layoutInputs();
     feed_.scene().editable = laidOutFor_.editable;
     if (!drawable()) newEdge_.reset();
@@ -174,7 +183,7 @@ void TopologyView::relayout() {
 }
 
 void TopologyView::refresh() {
-    if (layoutInputs() != laidOutFor_) relayout();
+    if (layoutInputs() != laidOutFor_ || diagram_->isOutdated()) relayout();
     describeForScreenReaders();
     if (!frameTimer_.isActive() && (diagram_->animates() || !dots_.idle())) {
         lastFrameMs_ = clock_.elapsed();
@@ -221,7 +230,7 @@ void TopologyView::onChanged(const RunStore::Changes& changes) {
         feed_.scene().animationMs = 0;
     }
     if (!scene().hasRun()) return;
-    if (diagram_->follow(changes)) relayout();
+    if (diagram_->follow(changes) || diagram_->isOutdated()) relayout();
     if (changes.has<Message>()) launchDots();
     const bool startsMoving = !frameTimer_.isActive() && changes.has<Message>();
     if (changes.state || startsMoving || changes.has<FaultHappened, WorldChanged, LiarsDescribed>())

@@ -104,7 +104,7 @@ class TopologyView final : public QWidget {
 
     const DiagramScene& scene() const { return feed_.scene(); }
     const DiagramLayout& shapes() const { return diagram_->layout(); }
-    DiagramBanner banner() const { return DiagramBanner::of(scene(), feed_.isPredicting()); }
+    DiagramBanner banner() const { return DiagramBanner::of(scene(), *diagram_, feed_.isPredicting()); }
 
     // topology_view.cpp
     void rebuild();
@@ -142,6 +142,7 @@ class TopologyView final : public QWidget {
 
     const RunStore& store_;
     Focus& focus_;
+    Theme theme_ = Theme::light();  ///< the scene has a copy that is zoomed to the size of the view
     SceneFeed feed_;
     std::unique_ptr<Diagram> diagram_;
     DiagramFrame frame_;

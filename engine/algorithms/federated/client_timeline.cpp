@@ -14,8 +14,6 @@ namespace {
 
 using Outcome = ClientReturned::Outcome;
 
-/// Mean seconds of a device between becoming available and becoming available again.
-constexpr double kMeanCycle = 600;
 /// A round ends after this many tasks, even if too few clients answer to fill the buffer.
 constexpr std::size_t kMostReturns = 10'000;
 
@@ -44,13 +42,9 @@ ClientTimeline::ClientTimeline(const RunSpec& spec, std::vector<ClientLoad> load
       loads_(std::move(loads)) {
     const auto devices = dealDevices(spec.cluster, clients_.clients, seed_);
     for (std::size_t i = 0; i < static_cast<std::size_t>(clients_.clients); ++i) {
-        Client client;
-        client.device =
+        const DeviceProfile device =
             devices.empty() ? profileOf(spec.cluster) : profileOf(spec.cluster.devices[devices[i]]);
-        client.left = client.device.batteryJoules;
-        client.changes = Random(seedFor(seed_, "client comes and goes", i));
-        client.available = client.changes.uniform() < client.device.available;
-        all_.push_back(client);
+        all_.push_back({device, ClientAvailability(seed_, i, device.available), device.batteryJoules});
     }
 }
 
@@ -58,22 +52,10 @@ const ClientLoad& ClientTimeline::loadOf(std::int64_t client) const {
     return loads_.size() == 1 ? loads_.front() : loads_[static_cast<std::size_t>(client)];
 }
 
-bool ClientTimeline::isAvailable(Client& client) {
-    const double share = client.device.available;
-    if (share >= 1) return true;
-    while (client.until <= now_) {
-        if (client.until.count() > 0) client.available = !client.available;
-        const double mean = kMeanCycle * (client.available ? share : 1 - share);
-        const double lasts = -mean * std::log(1 - client.changes.uniform());
-        client.until += std::max(Picoseconds{1}, picosecondsOf(lasts));
-    }
-    return client.available;
-}
-
 std::vector<std::int64_t> ClientTimeline::ready() {
     std::vector<std::int64_t> ready;
     for (std::size_t i = 0; i < all_.size(); ++i)
-        if (Client& client = all_[i]; client.left > 0 && !client.busy && isAvailable(client))
+        if (Client& client = all_[i]; client.left > 0 && !client.busy && client.availability.isOnlineAt(now_))
             ready.push_back(static_cast<std::int64_t>(i));
     return ready;
 }
@@ -83,7 +65,7 @@ std::vector<std::int64_t> ClientTimeline::awaitReady() {
         if (auto found = ready(); !found.empty()) return found;
         Picoseconds next = Picoseconds::max();
         for (const Client& client : all_)
-            if (client.left > 0 && !client.busy) next = std::min(next, client.until);
+            if (client.left > 0 && !client.busy) next = std::min(next, client.availability.until());
         for (const ClientTask& task : away_)
             if (task.returned > now_) next = std::min(next, task.returned);
         if (next == Picoseconds::max())

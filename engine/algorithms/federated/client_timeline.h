@@ -4,6 +4,7 @@
 #include <stdexcept>
 #include <vector>
 
+#include "engine/algorithms/federated/client_availability.h"
 #include "engine/algorithms/federated/client_devices.h"
 #include "engine/algorithms/federated/mask_talk.h"
 #include "engine/core/clock.h"
@@ -70,15 +71,11 @@ class ClientTimeline {
   private:
     struct Client {
         DeviceProfile device;
+        ClientAvailability availability;
         double left = 0;  ///< joules in its battery
         bool busy = false;
-        // A device is available and unavailable in turn, for exponentially distributed times.
-        Random changes{0};
-        bool available = true;
-        Picoseconds until{0};
     };
     const ClientLoad& loadOf(std::int64_t client) const;
-    bool isAvailable(Client& client);
     std::vector<std::int64_t> ready();
     /// Lets time pass until at least one client is ready.
     std::vector<std::int64_t> awaitReady();

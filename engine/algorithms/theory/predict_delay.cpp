@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/theory/dry_run.h"
 #include "engine/algorithms/theory/predict_rounds.h"
 #include "engine/core/plain_number.h"
@@ -38,10 +39,6 @@ class WorkerProperty {
     std::vector<double> values_;
     double typical_ = 0;
 };
-
-std::string workerName(std::int32_t rank) {
-    return "Worker " + std::to_string(rank);
-}
 
 std::string bandwidthText(double gbitPerS) {
     if (gbitPerS >= 1) return roundedNumber(gbitPerS, 3) + " Gbit/s";
@@ -119,6 +116,16 @@ class WhatIf {
     double perStep(double seconds) const { return seconds / static_cast<double>(dryRun_.steps()); }
     /// With the second NIC, if there is one.
     double nicRate(double gbitPerS) const { return gbitPerS + spec_.cluster.link.secondGbitPerS.value_or(0); }
+    bool workersAreStages() const {
+        return traits_.mesh.pipeline > 1 && traits_.mesh.pipeline == spec_.workers;
+    }
+    std::string workerName(std::int32_t rank) const {
+        return (workersAreStages() ? "Stage " : "Worker ") + std::to_string(rank);
+    }
+    std::string stageName(std::int32_t rank) const {
+        const std::string stage = "Stage " + std::to_string(placeOf(traits_.mesh, Rank{rank}).stage);
+        return workersAreStages() ? stage : stage + " (worker " + std::to_string(rank) + ")";
+    }
     std::int32_t firstServer() const { return static_cast<std::int32_t>(spec_.workers); }
 
     ClusterSpec repairedExcept(const WorkerProperty* kept) const {
@@ -158,7 +165,7 @@ class WhatIf {
         const std::string reason = slowdown > 1 ? "computes " + roundedNumber(slowdown, 2) + "× slower than"
                                                 : "has more samples than";
         return {DelayKind::Worker, rank, perStep(estimate->seconds - repairedSeconds_),
-                workerName(rank) + " is a straggler: it " + reason + " the others"};
+                workerName(rank) + " is a straggler that " + reason + " the others"};
     }
     Delay slowNic() {
         const std::int32_t rank = bandwidth_.worst();
@@ -219,7 +226,7 @@ class WhatIf {
         // An outlier that matters has become the slowest stage, whichever stage has the most work.
         if (!longest.found())
             longest.consider({DelayKind::Worker, busiest, perStep(most - mean),
-                              workerName(busiest) + "'s stage is the bottleneck, with " +
+                              stageName(busiest) + " is the bottleneck, with " +
                                   roundedNumber(most / mean, 2) + "× the average work"});
         longest.consider({DelayKind::Bubble, std::nullopt, perStep(ideal->seconds - most),
                           "The pipeline bubble is the bottleneck"});
