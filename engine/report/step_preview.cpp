@@ -125,11 +125,11 @@ void previewServing(RunPreview& preview, const ResolvedRun& run) {
     if (load < kSaturatedLoad)
         preview.bottleneck.text = run.spec().requests.arrivals == Arrivals::Burst
                                       ? "On average " + arrivals + ", but a burst may build a queue."
-                                      : "There is no bottleneck: " + arrivals + ".";
+                                      : "There is no bottleneck, because " + arrivals + ".";
     else
         preview.bottleneck = {BottleneckKind::Worker, std::nullopt, std::min(1.0, load),
-                              "The replicas are saturated: " + arrivals +
-                                  (theory.overload.empty() ? "." : ", so the queue keeps growing.")};
+                              "The replicas are saturated, because " + arrivals +
+                                  (theory.overload.empty() ? "." : ". The queue keeps growing.")};
 }
 
 RunPreview makePreview(const ResolvedRun& run) {

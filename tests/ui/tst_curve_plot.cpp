@@ -221,6 +221,13 @@ class tst_curve_plot : public QObject {
         QVERIFY(plot.says("diverged at step 42"));
     }
 
+    void divergence_isFlaggedWhereTheEngineWarned() {
+        Drawn plot;
+        plot.store.apply(RingRun{.ended = false, .nanAtStep = 41}.all());
+        plot.store.apply(std::vector<Event>{Notice{{}, Notice::Kind::Divergence, 42, "Diverged at step 43"}});
+        QVERIFY(plot.says("diverged at step 43"));
+    }
+
     void shortRun_isNotSmoothed() {
         Drawn plot;
         const ComparedRun run{.steps = 20};
@@ -239,7 +246,9 @@ class tst_curve_plot : public QObject {
         for (std::size_t i = 0; i < 400; ++i) QVERIFY(std::abs(straight[i].y - line[i].y) < 1e-12);
         for (std::size_t i = 40; i < 390; ++i) QVERIFY(std::abs(calm[i].y - line[i].y) < 0.011);
         QCOMPARE(calm.front().y, noisy.front().y);
-        QCOMPARE(calm.back().y, noisy.back().y);
+        QVERIFY(std::abs(calm.back().y - line.back().y) < 0.011);
+        line.back().y += 4;
+        QVERIFY(smoothed(line, 10).back().y < straight.back().y + 0.3);
     }
 
     void longRun_isThinned_andKeepsItsEnds() {
@@ -252,7 +261,7 @@ class tst_curve_plot : public QObject {
         const auto& loss = plot.canvas().scene().current[Loss];
         QVERIFY(loss.raw.size() < 1100 && loss.line.size() < 600);
         QCOMPARE(loss.line.front().y, run.lossAt(0));  // which the store has forgotten
-        QCOMPARE(loss.line.back().y, run.lossAt(run.steps - 1));
+        QCOMPARE(loss.raw.back().y, run.lossAt(run.steps - 1));
     }
 
     void controls_switchSmoothingAndKeepTheRun() {

@@ -63,7 +63,7 @@ class tst_metrics_card : public QObject {
         RunStore store;
         MetricsCard card(store);
         store.apply(RingRun{.ended = false}.all());
-        QCOMPARE(said(card), QString("Step time: 12 ms (theory 11.5 ms)\nTraffic: 1.92 MB (per "
+        QCOMPARE(said(card), QString("Step time: 12 ms (theory 11.5 ms)\nTotal traffic: 1.92 MB (per "
                                      "step)\nEfficiency: 77% (compute / step)"));
     }
 
@@ -73,9 +73,29 @@ class tst_metrics_card : public QObject {
         const test::ComparedRun run{.report = R"({"status": "finished", "steps": 100, "seconds": 4})"};
         card.setPreview(resolveRun(run.spec()));
         store.apply(run.events());
-        QVERIFY2(said(card).startsWith("Step time: 40 ms"), qPrintable(said(card)));
+        QVERIFY2(said(card).startsWith("Mean step time: 40 ms"), qPrintable(said(card)));
         card.setPreview(resolveRun(RingRun{}.spec()));
         QCOMPARE(said(card).count("(predicted)"), 3);
+    }
+
+    void stepTime_explainsItsPredictionWithTheCostFormula() {
+        RunStore store;
+        MetricsCard card(store);
+        card.setPreview(resolveRun(RingRun{}.spec()));
+        QVERIFY2(card.metrics()[0].tip.contains(u"2(N−1)(α + S/(Nβ))"), qPrintable(card.metrics()[0].tip));
+    }
+
+    void stepTimeOfUnequalAsynchronousWorkers_isNotComparedWithTheSlowest() {
+        const RingRun run{.ended = false};
+        RunSpec spec = run.spec();
+        spec.algorithm = ParameterServerAlgorithm{.mode = ServerMode::Async};
+        spec.cluster.overrides.push_back({.worker = 3, .speed = 0.25});
+        std::vector<Event> events = run.all();
+        std::get<RunStarted>(events.front()).spec = toText(spec);
+        RunStore store;
+        MetricsCard card(store);
+        store.apply(events);
+        QVERIFY2(said(card).startsWith("Step time: 12 ms (fastest worker)"), qPrintable(said(card)));
     }
 
     void numbers_suitTheStrategy_andFitTheCard_data() {

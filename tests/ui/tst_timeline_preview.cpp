@@ -100,6 +100,15 @@ class tst_timeline_preview : public QObject {
         QVERIFY2(view.tipAt({20, y}).contains("link"), qPrintable(view.tipAt({20, y})));
     }
 
+    void firstStepOfAServer_isToldFromLaterOnes() {
+        RunStore store;
+        Focus focus;
+        TimelineView view(store, focus);
+        view.resize(1062, 182);
+        view.setPreview(slowLink(1000));
+        QCOMPARE(textsOf(view).filter("First step: ").filter("later steps: ").size(), 1);
+    }
+
     void prediction_followsTheSettingsOnlyWhenPainted() {
         RunStore store;
         Focus focus;

@@ -64,7 +64,7 @@ class tst_timeline_stages : public QObject {
         const QString tip = view_->tipAt({20, rowMiddle(3)});
         QVERIFY2(tip.startsWith(QStringLiteral("Stage 3 of 4\n")), qPrintable(tip));
         QVERIFY2(tip.contains(QStringLiteral("Peak stored activations: 4 micro-batches")), qPrintable(tip));
-        QVERIFY2(tip.contains(QStringLiteral("Bubble")) && tip.contains(QStringLiteral("ideal")),
+        QVERIFY2(tip.contains(QStringLiteral("Idle")) && tip.contains(QStringLiteral("ideal")),
                  qPrintable(tip));
     }
 
@@ -259,6 +259,13 @@ class tst_timeline_stages : public QObject {
         for (const test::PaintedText& painted : test::TextRecorder::record(*view_))
             if (lastStage.contains(painted.ink.center())) numbers += painted.text;
         QCOMPARE(numbers, QString("0011223344556677"));
+    }
+
+    void singleMicroBatch_isNamedInsteadOfNumbered() {
+        open(std::make_unique<PipelineRun>(ScheduleChoice::GPipe, 4, 1));
+        QStringList texts;
+        for (const test::PaintedText& painted : test::TextRecorder::record(*view_)) texts << painted.text;
+        QVERIFY(texts.contains("Forward") && texts.filter("Forward 0").isEmpty() && !texts.contains("0"));
     }
 
     void keysByPlace_lieAlikeOnEveryKeyboard() {

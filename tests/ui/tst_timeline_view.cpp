@@ -256,6 +256,39 @@ class tst_timeline_view : public QObject {
         view_->grab();  // an empty view paints too
     }
 
+    void runLimitedByAFault_endsOnTheStepsWhereItBegan() {
+        const RingRun run{.ended = false};
+        store_->apply(run.all());
+        const Stamp struck{1, Rank{2}, 0, Nanoseconds{40 * RingRun::kStepNs}};
+        store_->apply(
+            std::vector<Event>{FaultHappened{.stamp = struck, .seconds = 0.1, .factor = 4},
+                               RunEnded{{}, RunState::Finished, R"({"status": "finished", "bottleneck":
+                {"kind": "worker", "rank": 2, "fraction": 0.3, "text": "Worker 2 is a straggler."}})"}});
+        QVERIFY(texts().join(' ').contains("Step 41") && !view_->following());
+        view_->follow();
+        QCOMPARE(view_->window().end, store_->steps().back().seconds);
+    }
+
+    void laneOfARankThatEndedEarlier_saysSo() {
+        const RingRun run{.steps = 20};
+        store_->apply(run.start());
+        for (int step = 0; step < 20; ++step) store_->apply(RingRun{.workers = step < 5 ? 4 : 3}.step(step));
+        store_->apply(run.end());
+        QCOMPARE(texts().filter("No activity after").size(), 1);
+    }
+
+    void blockingTransfer_isDrawnOnce() {
+        store_->apply(run_.start());
+        std::vector<Event> events;
+        for (const Lane lane : {Lane::Compute, Lane::Communication}) {
+            Span span{{1, Rank{0}, 0, Nanoseconds{1000}}, Phase::Synchronise, lane};
+            span.transferOnly = true;
+            events.emplace_back(span);
+        }
+        store_->apply(events);
+        QCOMPARE(texts().filter("all-reduce").size(), 1);
+    }
+
     void smallSize_paints() {
         view_->resize(view_->minimumSizeHint());
         QVERIFY(!view_->grab().toImage().isNull());

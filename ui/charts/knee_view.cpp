@@ -80,7 +80,7 @@ RunLegend KneeView::legend(double width) const {
         entries.push_back({names, loadCurveStyle(curve, theme_)});
     }
     if (theory && !theme_.sparse)
-        entries.push_back({{tr("mean in theory"), tr("theory")}, RunStyle::previous(theme_)});
+        entries.push_back({{tr("theoretical mean"), tr("theory")}, RunStyle::previous(theme_)});
     return {entries, width, 3, theme_};
 }
 

@@ -82,7 +82,7 @@ RunLegend LoadView::legend() const {
     std::vector<RunLegend::Entry> entries;
     for (const Percentile& one : percentilesIn(theme_)) entries.push_back({{one.name}, one.style});
     if (theoryOf(Band::Latency) || theoryOf(Band::Waiting))
-        entries.push_back({{tr("mean in theory")}, queueTheoryStyle(theme_)});
+        entries.push_back({{tr("theoretical mean"), tr("theory")}, queueTheoryStyle(theme_)});
     return {entries, width() - 2.0 * theme_.space(3), 2, theme_};
 }
 
@@ -91,6 +91,8 @@ ChartHeader LoadView::headerOf(Band band) const {
     ChartHeader header{{titles[static_cast<std::size_t>(band)]}};
     const ServingHistory& serving = store_.serving();
     if (serving.empty()) return header;
+    // A percentile of a few requests can lie far from that of the whole run.
+    if (band == Band::Latency) header.titles.prepend(tr("Latency per interval"));
     const ServingPoint* chosen = focus_.cursor() ? serving.at(*focus_.cursor()) : nullptr;
     // The last moments of a run, in which the queue drains, say little about it.
     if (const auto whole = servingFigures(store_);

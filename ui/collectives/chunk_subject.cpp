@@ -7,6 +7,7 @@
 #include "engine/comm/collectives/collective_cost.h"
 #include "engine/core/result.h"
 #include "engine/model/bucket_plan.h"
+#include "ui/draw/number_text.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -46,7 +47,8 @@ void limitRanks(ChunkSubject& subject, std::int64_t workers) {
         subject.note = tr("Shown for %1 workers.").arg(kAsIf);
     } else if (workers > kMostChunkRanks) {
         subject.ranks = kShownOfMany;
-        subject.note = tr("Showing %2 of the %1 workers.").arg(workers).arg(kShownOfMany);
+        subject.note =
+            tr("Showing %2 of the %1 workers, with times for %2.").arg(countText(workers)).arg(kShownOfMany);
         std::erase_if(subject.cluster.overrides,
                       [](const WorkerOverride& one) { return one.worker >= kShownOfMany; });
         // Groups that contain all ranks, or don't divide them, would not show what groups do.

@@ -276,9 +276,10 @@ void ChunkView::showRound() {
                                              .arg(durationText(history_->rounds[done_ - 1].seconds),
                                                   durationText(history_->seconds()));
         const std::string_view formula = formulaOf(collective);
-        time_->setText(tr("%1\nTheory: %4 = %2 (%3)")
+        time_->setText(tr("%1\nTheory for N = %5: %4 = %2 (%3)")
                            .arg(now, durationText(theory), difference,
-                                QString::fromUtf8(formula.data(), static_cast<qsizetype>(formula.size()))));
+                                QString::fromUtf8(formula.data(), static_cast<qsizetype>(formula.size())))
+                           .arg(subject_.ranks));
     }
     fitText();
     grid_->setAccessibleDescription(words());

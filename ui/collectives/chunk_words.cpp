@@ -122,9 +122,10 @@ RoundWords wordsOf(const ChunkRound& round, const RoundPhase& phase, Collective 
 RoundWords roundWords(const ChunkHistory& history, Collective collective, int groupSize, std::size_t done) {
     if (done == 0)
         return {tr("Before the first round"),
-                history.chunks() > 1
-                    ? tr("Each worker holds its own gradient, split into %1 chunks.").arg(history.chunks())
-                    : tr("Each worker holds its own gradient, in one piece.")};
+                history.chunks() > 1 ? tr("Each worker holds its own gradient, split into %1 chunks. A cell "
+                                          "counts the workers whose values it has summed.")
+                                           .arg(history.chunks())
+                                     : tr("Each worker holds its own gradient, in one piece.")};
     const int group = collective == Collective::Hierarchical ? groupSize : 0;
     const RoundPhase phase = phaseOf(history, done - 1, group);
     const auto [place, count] = placeIn(history, done - 1, group);

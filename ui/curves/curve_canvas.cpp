@@ -84,7 +84,7 @@ void CurveCanvas::setKept(const KeptRuns& kept) {
 void CurveCanvas::onChanged(const RunStore::Changes& changes) {
     if (changes.reset) curves_ = std::make_unique<RunCurves>();
     if (!changes.reset && !changes.state &&
-        !changes.has<StepCompleted, Evaluated, TrustMeasured, FaultHappened>())
+        !changes.has<StepCompleted, Evaluated, TrustMeasured, FaultHappened, Notice>())
         return;
     curves_->follow(store_);
     invalidate(changes.reset);

@@ -113,7 +113,8 @@ QString CurveChart::xTickText(double value, double step, Along along) {
 }
 
 void CurveChart::paintEnd(QPainter& painter, const PlottedRun& run) const {
-    const auto& line = run[quantity].line;
+    // The dot marks the true last value, which the header shows.
+    const auto& line = run[quantity].raw.empty() ? run[quantity].line : run[quantity].raw;
     if (line.empty()) return;
     const QPointF end(frame.xOf(line.back().x),
                       frame.yOf(frame.yIsPower ? std::log10(line.back().y) : line.back().y));

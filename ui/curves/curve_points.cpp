@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <span>
 
 namespace rondo::ui {
 
@@ -72,6 +73,22 @@ std::vector<CurveXY> ThinnedCurve::means(const std::function<double(const CurveP
     return all;
 }
 
+namespace {
+
+/// Replaces the last `radius` averages, whose windows were cut short, by the trend of those before them.
+void continueTrend(std::span<CurveXY> averages, std::span<const CurveXY> values, std::size_t radius) {
+    if (radius == 0) return;
+    const std::size_t anchor = averages.size() - 1 - radius;
+    const double slope =
+        (averages[anchor].y - averages[anchor - 2 * radius].y) / static_cast<double>(2 * radius);
+    const auto [low, high] = std::ranges::minmax(values.last(2 * radius + 1), {}, &CurveXY::y);
+    for (std::size_t i = 1; i <= radius; ++i)
+        averages[anchor + i].y =
+            std::clamp(averages[anchor].y + slope * static_cast<double>(i), low.y, high.y);
+}
+
+}  // namespace
+
 std::vector<CurveXY> smoothed(const std::vector<CurveXY>& curve, double ceiling) {
     const auto isUsable = [ceiling](const CurveXY& point) {
         return std::isfinite(point.y) && point.y <= ceiling;
@@ -88,6 +105,9 @@ std::vector<CurveXY> smoothed(const std::vector<CurveXY>& curve, double ceiling)
             result[static_cast<std::size_t>(at - curve.begin())].y =
                 sum / static_cast<double>(2 * radius + 1);
         }
+        if (end == curve.end())
+            continueTrend(result, curve,
+                          static_cast<std::size_t>(std::min(maxRadius, (end - 1 - begin) / 5)));
         begin = std::find_if(end, curve.end(), isUsable);
     }
     return result;

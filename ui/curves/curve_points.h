@@ -50,8 +50,9 @@ class ThinnedCurve {
 };
 
 /// A centred moving average over at most 5% of the points, so it has no lag and leaves short runs as they
-/// are. The window shrinks towards both ends, where the values stay exact. A value that is not finite or
-/// exceeds `ceiling` stays as it is, and does not affect its neighbours.
+/// are. The window shrinks towards the start, which stays exact. At the end, where it no longer fits, the
+/// curve continues its trend. A value that is not finite or exceeds `ceiling` stays as it is, and does not
+/// affect its neighbours.
 std::vector<CurveXY> smoothed(const std::vector<CurveXY>& curve, double ceiling);
 
 /// Several curves combined: at every x their mean, smallest and largest value.

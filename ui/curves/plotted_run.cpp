@@ -42,11 +42,13 @@ void measureLoss(PlottedRun& run, const RunCurves& curves) {
     // A run that leaves the plot needs only enough room to show it take off.
     const double limit = run.flag ? 1.5 * run.startLoss : curves.ceiling();
     run.maxLoss = run.flag ? limit : 0;
-    for (const CurveXY& point : run[CurveQuantity::Loss].line) {
-        if (!(point.y > 0 && point.y <= limit)) continue;
-        run.maxLoss = std::max(run.maxLoss, point.y);
-        run.minLoss = run.minLoss > 0 ? std::min(run.minLoss, point.y) : point.y;
-    }
+    const auto cover = [&](double loss) {
+        if (!(loss > 0 && loss <= limit)) return;
+        run.maxLoss = std::max(run.maxLoss, loss);
+        run.minLoss = run.minLoss > 0 ? std::min(run.minLoss, loss) : loss;
+    };
+    for (const CurveXY& point : run[CurveQuantity::Loss].line) cover(point.y);
+    cover(curves[CurveQuantity::Loss].last().value);
 }
 
 PlottedRun meanOfSeeds(const std::vector<PlottedRun>& seeds) {

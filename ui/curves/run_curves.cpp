@@ -19,6 +19,10 @@ std::span<const Item> addedSince(const std::vector<Item>& items, quint64 ever, q
     return std::span(items).last(static_cast<std::size_t>(added));
 }
 
+CurvePoint curvePointAt(const StepPoint& step, double value) {
+    return {step.step, step.seconds, value, static_cast<double>(step.payloadBytes), step.step + 1};
+}
+
 }  // namespace
 
 RunCurves::RunCurves(const KeptRun& run) : stepsPerEpoch_(run.stepsPerEpoch) {
@@ -41,8 +45,7 @@ void RunCurves::follow(const RunStore& store) {
     stepsPerEpoch_ = ui::stepsPerEpoch(store);
     const bool learns = !store.spec().weights.modelled;
     for (const StepPoint& step : addedSince(store.steps(), store.stepHistory().ever(), stepsTaken_)) {
-        const CurvePoint point{step.step, step.seconds, learns ? step.loss : step.step + 1,
-                               static_cast<double>(step.payloadBytes), step.step + 1};
+        const CurvePoint point = curvePointAt(step, learns ? step.loss : step.step + 1);
         learns ? addLoss(point) : curve(CurveQuantity::Progress).add(point);
     }
     if (!learns) return;
@@ -50,7 +53,17 @@ void RunCurves::follow(const RunStore& store) {
         curve(CurveQuantity::Accuracy)
             .add({one.step, secondsOf(one.stamp.at), one.testAccuracy, static_cast<double>(one.payloadBytes),
                   one.step});
+    takeDivergenceWarning(store);
     followTrust(store);
+}
+
+void RunCurves::takeDivergenceWarning(const RunStore& store) {
+    for (; noticesTaken_ < store.notices().size(); ++noticesTaken_) {
+        const Notice& notice = store.notices()[noticesTaken_];
+        if (notice.kind != Notice::Kind::Divergence) continue;
+        if (const auto index = indexOfStep(store.steps(), notice.step))
+            divergence_ = curvePointAt(store.steps()[*index], store.steps()[*index].loss);
+    }
 }
 
 void RunCurves::followTrust(const RunStore& store) {

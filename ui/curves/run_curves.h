@@ -38,7 +38,8 @@ class RunCurves {
     double startLoss() const { return startLoss_; }
     /// Losses above this would flatten all others, so the axis doesn't follow them.
     double ceiling() const;
-    /// The first loss that is not finite or has grown a thousandfold, as in the engine's warning.
+    /// Where the engine warned of divergence. Without a warning, the first loss that is not finite or has
+    /// grown a thousandfold.
     const std::optional<CurvePoint>& divergence() const { return divergence_; }
     /// The highest loss above ceiling().
     const std::optional<CurvePoint>& spike() const { return spike_; }
@@ -48,6 +49,7 @@ class RunCurves {
     ThinnedCurve& curve(CurveQuantity quantity) { return curves_[static_cast<std::size_t>(quantity)]; }
     void start(const RunSpec& spec);
     void addLoss(const CurvePoint& point);
+    void takeDivergenceWarning(const RunStore& store);
     void followTrust(const RunStore& store);
 
     std::array<ThinnedCurve, kQuantities> curves_{ThinnedCurve(kBuckets), ThinnedCurve(kBuckets),
@@ -57,6 +59,7 @@ class RunCurves {
     double stepsPerEpoch_ = 1, startLoss_ = 1;
     bool countsRounds_ = false, trainsLocally_ = false;
     quint64 stepsTaken_ = 0, evaluationsTaken_ = 0;
+    std::size_t noticesTaken_ = 0;
     int trustStep_ = -1;
 };
 

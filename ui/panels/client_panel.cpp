@@ -276,11 +276,17 @@ void ClientPanel::sayAll() {
     if (withOwnData > 0)
         labels << countedText(withOwnData, tr("1 client keeps its labels private."),
                               tr("%1 clients keep their labels private."));
-    if (withOwnData < clients.count())
-        labels << (theme_.sparse ? tr("Label skew: %1") : tr("Label skew: %1\n(0 = IID, 1 = disjoint)"))
-                      .arg(numberText(clients.divergence(), 0.01));
+    if (withOwnData < clients.count()) {
+        labels << tr("Label skew: %1").arg(numberText(clients.divergence(), 0.01));
+        if (!theme_.sparse)
+            labels << (std::holds_alternative<WritersSplit>(store_.spec().split)
+                           ? tr("Feature skew: by writer")
+                           : tr("(0 = IID, 1 = disjoint)"));
+    }
     say(labels_, theme_.sparse && !trust_->isHidden() ? QString() : labels.join(QLatin1Char('\n')));
-    const auto traffic = static_cast<double>(store_.prediction().payloadPerStep());
+    const auto& rounds = store_.steps();
+    const double traffic =
+        rounds.empty() ? 0 : static_cast<double>(rounds.back().payloadBytes) / (rounds.back().step + 1);
     say(traffic_,
         traffic > 0 && !theme_.sparse ? tr("Traffic per round: %1").arg(bytesText(traffic)) : QString());
     map_->setAccessibleDescription(words());

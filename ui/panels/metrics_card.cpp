@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "ui/draw/chart_text.h"
+#include "ui/draw/controls.h"
 #include "ui/store/run_store.h"
 
 namespace rondo::ui {
@@ -117,7 +118,7 @@ bool MetricsCard::event(QEvent* event) {
     const auto* help = static_cast<QHelpEvent*>(event);
     for (std::size_t i = 0; i < metrics().size(); ++i)
         if (columnOf(i).contains(help->pos()))
-            QToolTip::showText(help->globalPos(), metrics()[i].tip, this, columnOf(i).toRect());
+            QToolTip::showText(help->globalPos(), plainTip(metrics()[i].tip), this, columnOf(i).toRect());
     return true;
 }
 

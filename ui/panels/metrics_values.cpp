@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/algorithms/federated/federated.h"
+#include "engine/algorithms/theory/step_cost.h"
 #include "engine/report/step_preview.h"
 #include "ui/draw/number_text.h"
 #include "ui/draw/outcome_words.h"
@@ -23,6 +24,8 @@ namespace {
 struct MetricNumbers {
     std::optional<double> stepSeconds, stepBytes, efficiency, bubble, compression, epsilon, updates;
     ServingFigures serving;
+    bool ofWholeRun = false;       ///< else of the latest steps
+    bool ofFastestWorker = false;  ///< `stepSeconds`; theory has that of the slowest
 };
 
 constexpr std::size_t kRecentSteps = 9;  ///< that a live value is taken from
@@ -93,6 +96,7 @@ void takeRecentSteps(MetricNumbers& numbers, const RunStore& store) {
 void takeReportedNumbers(MetricNumbers& numbers, const Report& report, int workers) {
     if (report.steps <= 0 || !(report.seconds > 0)) return;
     const auto steps = static_cast<double>(report.steps);
+    numbers.ofWholeRun = true;
     numbers.stepSeconds = report.seconds / steps;
     numbers.stepBytes = static_cast<double>(report.traffic.payloadBytes) / steps;
     if (const auto efficiency = reportedEfficiency(report, workers)) numbers.efficiency = efficiency;
@@ -113,6 +117,7 @@ MetricNumbers measuredNumbers(const RunStore& store) {
     if (const ClientHistory::Round& round = store.clients().round(); round.all() > 0)
         numbers.updates = round.counted + round.masked;
     if (store.result()) takeReportedNumbers(numbers, *store.result(), store.workers());
+    numbers.ofFastestWorker = countsFastestWorker(store);
     return numbers;
 }
 
@@ -209,13 +214,14 @@ MetricChoice characteristicMetric(const RunSpec& spec, const MetricNumbers& meas
                 {},
                 tr("The size of a dense gradient divided by its compressed size.")};
     if (meshOf(spec).pipeline > 1 && (measured.bubble || theory.bubble))
-        return {{tr("Bubble")},
-                measured.bubble,
-                theory.bubble,
-                headlinePercent,
-                {},
-                tr("The fraction of a step in which the stage with the longest span from first to last pass "
-                   "is idle.")};
+        return {
+            {tr("Bubble")},
+            measured.bubble,
+            theory.bubble,
+            headlinePercent,
+            {},
+            tr("The bubble fraction: the part of a step in which the stage with the longest span from first "
+               "to last pass does not compute. The timeline shows the idle time of all stages.")};
     if (traitsOf(spec).hasClients())
         return {{tr("Updates")},  measured.updates,
                 theory.updates,   wholeText,
@@ -228,29 +234,68 @@ MetricChoice characteristicMetric(const RunSpec& spec, const MetricNumbers& meas
             tr("The fraction of a step in which a worker computes, averaged over the workers.")};
 }
 
+HeadlineMetric stepTimeMetric(const RunSpec& spec, const MetricNumbers& measured,
+                              const MetricNumbers& theory) {
+    const bool rounds = traitsOf(spec).hasClients();
+    MetricChoice choice{{rounds ? tr("Round time") : tr("Step time")},
+                        measured.stepSeconds,
+                        theory.stepSeconds,
+                        durationText,
+                        {},
+                        rounds ? tr("The duration of one round.") : tr("The duration of one step.")};
+    if (measured.ofWholeRun) {
+        choice.names.prepend(rounds ? tr("Mean round time") : tr("Mean step time"));
+        choice.names.insert(1, rounds ? tr("Mean round") : tr("Mean step"));
+        choice.tip = rounds ? tr("The mean duration of the run's rounds.")
+                            : tr("The mean duration of the run's steps.");
+    }
+    if (measured.ofFastestWorker) {
+        choice.unit = tr("fastest worker");
+        choice.tip +=
+            u' ' + tr("Asynchronous workers keep their own pace, and the fastest one counts the steps.");
+    }
+    HeadlineMetric metric = choice.made();
+    if (metric.measured && theory.stepSeconds && choice.unit.isEmpty() && !spec.faults.empty()) {
+        const QString predicted = durationText(*theory.stepSeconds);
+        metric.notes = {tr("%1 without faults").arg(predicted), tr("no faults: %1").arg(predicted),
+                        tr("measured")};
+    }
+    if (const QString formula = communicationFormulaText(spec); !formula.isEmpty())
+        metric.tip += QStringLiteral("\n\n") + formula;
+    return metric;
+}
+
 HeadlineMetrics chosenMetrics(const RunSpec& spec, const MetricNumbers& measured,
                               const MetricNumbers& theory) {
     if (serves(spec)) return servingMetrics(measured.serving, theory.serving);
     const bool rounds = traitsOf(spec).hasClients();
-    return {MetricChoice{{rounds ? tr("Round time") : tr("Step time")},
-                         measured.stepSeconds,
-                         theory.stepSeconds,
-                         durationText,
-                         {},
-                         rounds ? tr("The duration of one round.") : tr("The duration of one step.")}
-                .made(),
-            MetricChoice{{tr("Traffic")},
-                         measured.stepBytes,
-                         theory.stepBytes,
-                         bytesText,
-                         rounds ? tr("per round") : tr("per step"),
-                         rounds ? tr("The bytes that the server and the clients send in one round.")
-                                : tr("The bytes that all ranks together send in one step.")}
-                .made(),
-            characteristicMetric(spec, measured, theory).made()};
+    return {
+        stepTimeMetric(spec, measured, theory),
+        MetricChoice{
+            {tr("Total traffic"), tr("Traffic")},
+            measured.stepBytes,
+            theory.stepBytes,
+            bytesText,
+            rounds ? tr("per round") : tr("per step"),
+            rounds ? tr("The bytes that the server and the clients send in one round.")
+                   : tr("The bytes that all ranks together send in one step, including what they forward.")}
+            .made(),
+        characteristicMetric(spec, measured, theory).made()};
 }
 
 }  // namespace
+
+bool countsFastestWorker(const RunStore& store) {
+    const AlgorithmTraits traits = traitsOf(store.spec());
+    const bool allStepsDone = store.result() && store.result()->steps == store.prediction().steps;
+    return traits.synchrony == Synchrony::Asynchronous && traits.layout == RankLayout::Servers &&
+           !store.spec().cluster.overrides.empty() && !allStepsDone;
+}
+
+QString communicationFormulaText(const RunSpec& spec) {
+    const QString formula = QString::fromStdString(communicationFormula(spec));
+    return formula.isEmpty() ? formula : tr("Communication time in theory: %1").arg(formula);
+}
 
 HeadlineMetrics measuredMetrics(const RunStore& store) {
     MetricNumbers theory = predictedNumbers(store.prediction());

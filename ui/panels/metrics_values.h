@@ -27,4 +27,10 @@ HeadlineMetrics predictedMetrics(const ResolvedRun& run);
 /// Only their names.
 HeadlineMetrics blankMetrics(const ResolvedRun& run);
 
+/// True while unequal asynchronous workers have not all done their steps. The run's step count is then that
+/// of the fastest worker, so its times can't be compared with theory, which describes the slowest.
+bool countsFastestWorker(const RunStore& store);
+/// The α-β formula of a step's communication time with its legend; empty if nothing is exchanged.
+QString communicationFormulaText(const RunSpec& spec);
+
 }  // namespace rondo::ui

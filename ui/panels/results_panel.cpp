@@ -8,6 +8,7 @@
 #include "ui/draw/number_text.h"
 #include "ui/draw/outcome_words.h"
 #include "ui/draw/widgets.h"
+#include "ui/panels/metrics_values.h"
 
 namespace rondo::ui {
 
@@ -67,8 +68,9 @@ void ResultsPanel::addRows(const Report& report) {
         tr("The privacy loss under differential privacy. A lower ε reveals less about any one client."));
     add("test_loss", tr("Test loss"), lossText, report.testLoss);
     add("train_loss", tr("Training loss"), lossText, report.trainLoss);
+    const bool comparable = !countsFastestWorker(store_);
     add("seconds", store_.virtualTime() ? tr("Simulated time") : tr("Time"), durationText, report.seconds,
-        predictedSeconds(theory, report));
+        comparable ? predictedSeconds(theory, report) : std::nullopt);
     if (report.serving) {
         addServingRows(*report.serving);
         return add("parameters", tr("Parameters"), wholeText, report.parameters);
@@ -77,18 +79,18 @@ void ResultsPanel::addRows(const Report& report) {
     if (report.stages) addStageRows(*report.stages);
     if (report.samplesPerSecond > 0)
         add("samples_per_second", tr("Samples/s"), rateOfSamples, report.samplesPerSecond,
-            theory.samplesPerSecond);
+            comparable ? theory.samplesPerSecond : std::nullopt);
     add("steps", tr("Steps"), wholeText, report.steps);
     add("parameters", tr("Parameters"), wholeText, report.parameters);
     add("payload_bytes", tr("Payload sent"), bytesText, report.traffic.payloadBytes,
-        predictedPayload(theory, report.steps));
+        comparable ? predictedPayload(theory, report.steps) : std::nullopt);
 }
 
 void ResultsPanel::addStageRows(const StagesReport& stages) {
     const Prediction::Parts theory = store_.prediction().parts.value_or(Prediction::Parts{});
     add("bubble_fraction", tr("Bubble fraction"), percentText, stages.bubbleFraction, theory.bubbleFraction,
         tr("The fraction of time that the longest stage is idle between its first and last pass of a step, "
-           "averaged over all steps. The timeline shows the bubble of every stage."));
+           "averaged over all steps. The timeline shows the idle time of every stage."));
     const auto addByStage = [&](const char* key, const QString& name, const QString& what,
                                 const std::vector<double>& measured, const std::vector<double>& predicted) {
         if (measured.empty()) return;
@@ -205,6 +207,9 @@ void ResultsPanel::makePage() {
             report && !report->bottleneck.text.empty() && !theme_.sparse)
             addSentence(QString::fromStdString(report->bottleneck.text), TextStyle::Body);
         if (!theory_.isEmpty() && !theme_.sparse) addSentence(theory_, TextStyle::Caption);
+        if (const QString formula = communicationFormulaText(store_.spec());
+            !formula.isEmpty() && !theme_.sparse)
+            addSentence(formula, TextStyle::Caption);
         column->addStretch(1);
     }
     setWidget(page);

@@ -195,7 +195,7 @@ void LanePainter::chooseType(QPainter& painter, double rowHeight) {
 
 void LanePainter::paintLabel(QPainter& painter, const LaneSpan& span, const QRectF& box,
                              const TransferLabel& transferLabel) {
-    const bool numbered = span.microBatch != kNone && isPass(span.phase);
+    const bool numbered = numbersPasses_ && span.microBatch != kNone && isPass(span.phase);
     const double digits = box.width() / type_->digit;
     if (!numbered && digits < 4) return;
     painter.setPen(inks_[static_cast<std::size_t>(span.phase)]);

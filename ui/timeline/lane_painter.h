@@ -28,6 +28,8 @@ class LanePainter {
     /// `pixelRatio` 0: for vector output, without cached pixels.
     LanePainter(const Theme& theme, double pixelRatio);
 
+    /// False if there is only one micro-batch, whose number would say nothing. Passes are named instead.
+    void setNumbersPasses(bool numbers) { numbersPasses_ = numbers; }
     /// A box for each span. `row` covers the time of `window`. Use paintColumns() if needsColumns(). Labels
     /// keep clear of the lowest `covered` pixels.
     void paintSpans(QPainter& painter, std::span<const LaneSpan> spans, const TimeWindow& window,
@@ -67,6 +69,7 @@ class LanePainter {
 
     const Theme& theme_;
     double pixelRatio_;
+    bool numbersPasses_ = true;
     std::array<QColor, kPhases> inks_, idealColours_;
     QPixmap hatch_;
     std::map<int, Caps> caps_;   ///< by height

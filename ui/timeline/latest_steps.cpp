@@ -60,4 +60,18 @@ TimeWindow LatestSteps::window(const RunStore& store) const {
     return {begin, std::max(end, begin + TimeWindow::kShortest)};
 }
 
+std::optional<TimeWindow> stepsAtFirstFault(const RunStore& store, int rank) {
+    const auto fault = std::ranges::find_if(store.faults(), [rank](const FaultHappened& one) {
+        return one.stamp.rank.value == rank || one.peer.value == rank;
+    });
+    const auto& steps = store.steps();
+    if (fault == store.faults().end() || steps.empty()) return {};
+    const double begin = secondsOf(fault->stamp.at);
+    if (begin < steps.front().begin) return {};
+    // One step before the fault, for comparison, and two with it.
+    const std::size_t struck = *stepIndexAt(steps, begin + TimeWindow::kShortest);
+    return TimeWindow{steps[struck > 0 ? struck - 1 : 0].begin,
+                      steps[std::min(struck + 1, steps.size() - 1)].seconds};
+}
+
 }  // namespace rondo::ui

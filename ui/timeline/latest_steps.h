@@ -1,5 +1,7 @@
 #pragma once
 
+#include <optional>
+
 #include "ui/store/run_store.h"
 #include "ui/timeline/time_window.h"
 
@@ -18,5 +20,9 @@ class LatestSteps {
   private:
     int batchesInStep_ = 0, batchesInLastStep_ = 0;
 };
+
+/// The steps around the start of the first fault of `rank` or its links; empty if there is none, or if these
+/// steps are forgotten.
+std::optional<TimeWindow> stepsAtFirstFault(const RunStore& store, int rank);
 
 }  // namespace rondo::ui

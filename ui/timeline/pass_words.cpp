@@ -52,14 +52,15 @@ QString waitWords(const SpanLane& lane, const LaneSpan& wait, const RankNames& n
     return words;
 }
 
-QString bubbleWords(double measured, std::optional<double> ideal) {
-    return ideal ? tr("Bubble %1, ideal %2").arg(bubbleText(measured), bubbleText(*ideal))
-                 : tr("Bubble %1").arg(bubbleText(measured));
+QString idleWords(double measured, std::optional<double> ideal) {
+    return ideal ? tr("Idle %1, ideal %2").arg(bubbleText(measured), bubbleText(*ideal))
+                 : tr("Idle %1").arg(bubbleText(measured));
 }
 
-QString bubbleMeaning(const StageHistory& stages) {
-    return tr("The bubble is the fraction of the visible steps in which a stage is idle, averaged over %1 "
-              "stages.")
+QString idleMeaning(const StageHistory& stages) {
+    return tr("The fraction of the visible steps in which a stage neither computes nor transfers, averaged "
+              "over %1 "
+              "stages. The bubble fraction in the results is that of one stage over the whole run.")
         .arg(stages.plan().mesh.pipeline);
 }
 
@@ -80,7 +81,7 @@ QString stageSummary(const StageHistory& stages, const BubbleShares& bubbles, in
     QString words = tr("Stage %1 of %2").arg(stages.stageOf(rank)).arg(stages.plan().mesh.pipeline);
     if (static_cast<std::size_t>(rank) < bubbles.ranks.size()) {
         const auto& own = bubbles.ranks[static_cast<std::size_t>(rank)];
-        words += QLatin1Char('\n') + bubbleWords(own.measured, own.ideal) +
+        words += QLatin1Char('\n') + idleWords(own.measured, own.ideal) +
                  (bubbles.steps == 1 ? tr(" in the visible step")
                                      : tr(" over %1 visible steps").arg(bubbles.steps));
     }

@@ -174,7 +174,8 @@ BubbleShares StageHistory::bubbles(std::int64_t from, std::int64_t to) const {
     }
     shares.measured = meanIdleShare(sums);
     for (const StageShare& sum : sums) shares.ranks.push_back({idleShare(sum), {}});
-    if (!ideal_) return shares;
+    // The ideal schedule lacks the all-reduce between replicas, so its shares would be of a shorter step.
+    if (!ideal_ || plan_->mesh.data > 1) return shares;
 
     std::vector<StageShare> ideals(static_cast<std::size_t>(plan_->mesh.pipeline));
     const std::int64_t stride = std::max<std::int64_t>(1, (last - first + 1) / kMostStepsLookedAt);

@@ -18,11 +18,19 @@ QString headLinkText(const TimelineScene& scene) {
     return scene.following ? tr("Show all") : tr("Show latest");
 }
 
-QString predictedExtent(const RunStore& store) {
-    if (serves(store.spec())) return tr("One batch");
-    if (traitsOf(store.spec()).hasClients()) return tr("One round");
+/// What the prediction covers and how long that takes.
+QStringList predictedWordings(const RunStore& store, double seconds) {
+    const QString time = durationText(seconds);
+    const auto timed = [&](const QString& what) { return QStringList{tr("%1: %2").arg(what, time), time}; };
+    if (serves(store.spec())) return timed(tr("One batch"));
+    if (traitsOf(store.spec()).hasClients()) return timed(tr("One round"));
     const auto hasLaterStep = [](const SpanLane& lane) { return lane.spans().back().step > 0; };
-    return std::ranges::any_of(store.lanes(), hasLaterStep) ? tr("First steps") : tr("One step");
+    if (std::ranges::any_of(store.lanes(), hasLaterStep)) return timed(tr("First steps"));
+    // A server staggers its workers, for example, so that later steps are shorter than the first.
+    const auto later = store.prediction().stepSeconds;
+    if (!later || std::abs(*later - seconds) <= 0.02 * seconds) return timed(tr("One step"));
+    const QString first = tr("First step: %1").arg(time);
+    return {tr("%1, later steps: %2").arg(first, durationText(*later)), first};
 }
 
 /// The most swatches from the front of `legend` that fit into `width`.
@@ -68,17 +76,20 @@ std::vector<TimelineHead::Note> TimelineHead::notes() const {
     const Theme& theme = scene_.theme;
     std::vector<Note> notes;
     if (scene_.predicted) {
-        const QString time = durationText(scene_.end());
         const auto& notices = scene_.store->notices();
-        notes.push_back({{tr("%1: %2").arg(predictedExtent(*scene_.store), time), time},
-                         theme.text,
+        notes.push_back({predictedWordings(*scene_.store, scene_.end()), theme.text,
                          notices.empty() ? QString() : QString::fromStdString(notices.front().text)});
     }
     if (const BubbleShares& bubbles = stages_.bubbles(); bubbles.steps > 0) {
-        const QString words = bubbleWords(bubbles.measured, bubbles.ideal);
-        QString tip = words + u'\n' + bubbleMeaning(stages_.history());
+        const QString words = idleWords(bubbles.measured, bubbles.ideal);
+        QString tip = words + u'\n' + idleMeaning(stages_.history());
         if (bubbles.ideal) tip += u'\n' + idealWords(stages_.history());
-        notes.push_back({{words, bubbleWords(bubbles.measured, {})}, theme.text, tip});
+        const QString measured = bubbleText(bubbles.measured);
+        QStringList wordings{tr("Mean idle time in view: %1").arg(measured), tr("Mean idle %1").arg(measured),
+                             idleWords(bubbles.measured, {})};
+        if (bubbles.ideal && bubbleText(*bubbles.ideal) != measured)
+            wordings.prepend(tr("%1, ideal %2").arg(wordings.front(), bubbleText(*bubbles.ideal)));
+        notes.push_back({wordings, theme.text, tip});
     }
     const auto all = static_cast<qint64>(std::max<std::size_t>(
         ranksWithSpans(*scene_.store).size(), static_cast<std::size_t>(scene_.store->clients().count())));

@@ -1,13 +1,32 @@
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 #include <utility>
 
 #include "ui/draw/chart_text.h"
+#include "ui/draw/number_text.h"
 #include "ui/draw/strokes.h"
 #include "ui/timeline/timeline_parts.h"
 #include "ui/timeline/transfer_labels.h"
+#include "ui/tr.h"
 
 namespace rondo::ui {
+
+namespace {
+
+bool hasSeveralMicroBatches(const RunSpec& spec, const StageHistory& stages) {
+    return stages.any() ? stages.plan().microBatches() > 1 || stages.plan().streams() : serves(spec);
+}
+
+bool communicatesAt(const RunStore& store, int rank, std::int64_t ns) {
+    if (const Span* open = store.underWay(rank, Lane::Communication); open && open->begin.count() <= ns)
+        return open->phase == Phase::Synchronise;
+    const SpanLane* lane = laneOf(store, rank, Lane::Communication);
+    return lane && std::ranges::any_of(lane->visible(ns, ns + 1),
+                                       [](const LaneSpan& span) { return span.phase == Phase::Synchronise; });
+}
+
+}  // namespace
 
 void TimelineLanes::paint(QPainter& painter) {
     const QRect lanes = scene_.lanes();
@@ -39,8 +58,10 @@ void TimelineLanes::paint(QPainter& painter) {
 }
 
 void TimelineLanes::draw(QPainter& painter) {
+    painter_->setNumbersPasses(hasSeveralMicroBatches(scene_.store->spec(), stages_.history()));
     stages_.paintBehindLanes(painter, *painter_);
     drawSpans(painter);
+    drawEndedLanes(painter);
     drawForgotten(painter);
     paintFaultsOnLanes(painter, scene_);
     paintRankNames(painter, scene_, stages_);
@@ -79,15 +100,51 @@ void TimelineLanes::drawSpans(QPainter& painter) {
             painter_->paintColumns(painter, edges, times, window, place);
             continue;
         }
-        const LaneRow* next = &row == &scene_.layout.rows.back() ? nullptr : &row + 1;
-        const int covered = next && next->overlay ? next->height : 0;
-        painter_->paintSpans(painter, spans, window, place, label, covered);
-        if (const Span* open = store.underWay(row.rank, row.lane)) {
-            LaneSpan soFar = LaneSpan::of(*open);
-            soFar.end = std::min(soFar.end, nsOf(store.duration()));
-            if (soFar.end > nsOf(window.begin))
-                painter_->paintSpans(painter, {&soFar, 1}, window, place, label, covered);
-        }
+        drawBoxes(painter, row, spans, label);
+    }
+}
+
+void TimelineLanes::drawBoxes(QPainter& painter, const LaneRow& row, std::span<const LaneSpan> spans,
+                              const LanePainter::TransferLabel& label) {
+    const RunStore& store = *scene_.store;
+    const QRectF place(scene_.lanes().left(), row.top, scene_.lanes().width(), row.height);
+    const LaneRow* next = &row == &scene_.layout.rows.back() ? nullptr : &row + 1;
+    const int covered = next && next->overlay ? next->height : 0;
+    std::vector<LaneSpan> boxes(spans.begin(), spans.end());
+    if (const Span* open = store.underWay(row.rank, row.lane)) {
+        LaneSpan soFar = LaneSpan::of(*open);
+        soFar.end = std::min(soFar.end, nsOf(store.duration()));
+        if (soFar.end > nsOf(scene_.window.begin)) boxes.push_back(soFar);
+    }
+    // A transfer that blocks the computation is in both lanes of a rank, and is drawn only in the lower one.
+    // A gap in a stage's lane would read as a bubble.
+    if (next && next->rank == row.rank && !next->overlay && !stages_.history().isStage(row.rank) &&
+        !store.transferIncludesWaiting())
+        std::erase_if(boxes, [&](const LaneSpan& span) {
+            return span.phase == Phase::Synchronise &&
+                   communicatesAt(store, row.rank, std::midpoint(span.begin, span.end));
+        });
+    painter_->paintSpans(painter, boxes, scene_.window, place, label, covered);
+}
+
+/// Explains the lanes that are empty because their rank had ended before the visible part.
+void TimelineLanes::drawEndedLanes(QPainter& painter) const {
+    const RunStore& store = *scene_.store;
+    if (!store.over() || store.steps().empty() || scene_.names().clients) return;
+    painter.setFont(captionFont(scene_.theme));
+    painter.setPen(scene_.theme.mutedText);
+    for (const LaneRow& row : scene_.layout.rows) {
+        const SpanLane* lane = row.lane == Lane::Compute ? scene_.laneOf(row) : nullptr;
+        if (!lane || lane->spans().empty() || row.height < painter.font().pixelSize()) continue;
+        const LaneSpan& last = lane->spans().back();
+        if (last.end > nsOf(scene_.window.begin)) continue;
+        const QString when = durationText(static_cast<double>(last.end) * 1e-9);
+        const QString words = last.step >= store.steps().back().step
+                                  ? tr("Ran ahead and finished all steps at %1").arg(when)
+                                  : tr("No activity after %1").arg(when);
+        const QRectF place(scene_.lanes().left(), row.top, scene_.lanes().width(), row.height);
+        painter.drawText(place, Qt::AlignCenter | Qt::TextDontClip,
+                         firstFitting({words}, painter.font(), place.width()));
     }
 }
 

@@ -64,6 +64,9 @@ class TimelineLanes {
   private:
     void draw(QPainter& painter);  ///< from the top of the first lane
     void drawSpans(QPainter& painter);
+    void drawBoxes(QPainter& painter, const LaneRow& row, std::span<const LaneSpan> spans,
+                   const LanePainter::TransferLabel& label);
+    void drawEndedLanes(QPainter& painter) const;
     void drawForgotten(QPainter& painter) const;
 
     TimelineScene& scene_;

@@ -17,6 +17,10 @@ namespace {
 // Pixels. Narrower steps show no ideal schedule, and no time of their own.
 constexpr double kMinIdealWidth = 48, kMinBubbleWidth = 24;
 
+QString storedPeakText(const QString& count) {
+    return count == u"1" ? tr("max 1 activation") : tr("max %1 activations").arg(count);
+}
+
 }  // namespace
 
 void TimelineStages::reset() {
@@ -34,12 +38,14 @@ bool TimelineStages::follow() {
 QString TimelineStages::detailsOf(int rank) const {
     if (!history_->isStage(rank) || scene_.theme.sparse) return {};
     const StageMemory& memory = history_->memoryOf(rank);
-    return tr("stores up to %1").arg(numberText(memory.share(memory.peak()), memory.chunks() > 1 ? 0.1 : 1));
+    return storedPeakText(numberText(memory.share(memory.peak()), memory.chunks() > 1 ? 0.1 : 1));
 }
 
 int TimelineStages::detailsWidth() const {
     if (!history_->any() || scene_.theme.sparse) return 0;
-    return QFontMetrics(captionFont(scene_.theme)).horizontalAdvance(tr("stores up to %1").arg(u"00.0")) +
+    return QFontMetrics(captionFont(scene_.theme))
+               .horizontalAdvance(storedPeakText(history_->plan().chunks() > 1 ? QStringLiteral("00.0")
+                                                                               : QStringLiteral("00"))) +
            scene_.theme.space(1);
 }
 
@@ -233,7 +239,7 @@ QString TimelineStages::idealTip(const LaneRow& row, double seconds) const {
             tr("Ideal, step %1, %2: ").arg(stepNumber(step.step)).arg(rankWord(row.rank, scene_.names()));
         words += span != spans.end() ? tr("%1, %2").arg(passName(*span), durationText(span->seconds()))
                                      : tr("idle");
-        words += tr("\nIdeal bubble of this stage: %1").arg(bubbleText(idleShare(whole.shares[stage])));
+        words += tr("\nIdeal idle time of this stage: %1").arg(bubbleText(idleShare(whole.shares[stage])));
         return words + QLatin1Char('\n') + idealWords(*history_);
     }
     return {};

@@ -104,6 +104,7 @@ void TimelineView::showStore(const RunStore& store) {
     stages_.reset();
     layoutLanes();
     follow();
+    showBottleneckFault();
 }
 
 std::vector<int> TimelineView::ranksToShow() const {
@@ -149,6 +150,7 @@ void TimelineView::onChanged(const RunStore::Changes& changes) {
     latest_.count(changes);
     if (stages_.follow()) scene_.lanesChanged = true;
     if (scene_.following) followNow();
+    if (changes.state) showBottleneckFault();
     // Spans arrive up to a step late, so the visible part may still change near the end of the run.
     const bool nearTheEnd = scene_.following || scene_.window.end >= run_.duration() * 0.98;
     if (nearTheEnd) scene_.lanesChanged = true;
@@ -171,6 +173,11 @@ void TimelineView::onCursor() {
 
 void TimelineView::followNow() {
     setWindow(scene_.predicted ? TimeWindow{0, scene_.end()} : latest_.window(run_));
+}
+
+void TimelineView::showBottleneckFault() {
+    if (!scene_.following || !scene_.store->result() || !scene_.bottleneck.rank) return;
+    if (const auto window = stepsAtFirstFault(*scene_.store, *scene_.bottleneck.rank)) moveTo(*window);
 }
 
 void TimelineView::follow() {

@@ -12,7 +12,8 @@ namespace rondo::ui {
 /// Shows when each rank computed, transferred data and waited. A rank has a lane of boxes, and a second one
 /// if its transfers overlap with its computation. Zoomed out, a lane shows the fraction of each phase
 /// instead. If not all ranks fit, a sample of them is shown, which includes the selected rank and the
-/// bottleneck. The view follows the latest steps until the user zooms or pans. Before a run it shows one
+/// bottleneck. The view follows the latest steps until the user zooms or pans. If a run ends with a fault
+/// as its bottleneck, the view moves to where the fault began. Before a run it shows one
 /// predicted step. Drawing costs in proportion to pixels, not to spans.
 ///
 /// Mouse: the wheel zooms at the pointer, dragging pans, Shift and dragging selects an interval and sums it
@@ -89,6 +90,7 @@ class TimelineView final : public QWidget {
 
     // What is visible.
     void followNow();
+    void showBottleneckFault();
     void moveTo(TimeWindow window);  ///< for the user: stops following
     void setWindow(TimeWindow window);
     void showStep(int step);
