@@ -72,8 +72,9 @@ bool TrainingMonitor::watch(MonitoredWorker& worker, Step step) {
         secondsOf(now - worker.firstStepBegan()) >= *spec_.stop.seconds)
         end();
     if (first) {
-        // In a pipeline the last stage may not have reported the loss of this step yet.
-        watchLoss(Step{static_cast<std::int32_t>(done - (cutsModel(spec_) ? 2 : 1))});
+        // Other ranks may not have reported the loss of this step yet, so the previous one is checked too.
+        watchLoss(Step{static_cast<std::int32_t>(done - 2)});
+        if (!cutsModel(spec_)) watchLoss(Step{static_cast<std::int32_t>(done - 1)});
         watchSpeed(now);
     }
     return times_->meetsAfter(done) || (first && times_->passesBy(done, evaluatedAt_));
