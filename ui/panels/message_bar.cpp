@@ -104,7 +104,6 @@ Severity MessageBar::severity() const {
 void MessageBar::onMessagesChanged() {
     if (count() < 2) more_->setChecked(false);
     refresh();
-    Q_EMIT countChanged(count());
 }
 
 void MessageBar::refresh() {

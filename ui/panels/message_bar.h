@@ -40,9 +40,6 @@ class MessageBar final : public QFrame {
     Severity severity() const;
     int count() const { return static_cast<int>(messages_.size()); }
 
-  Q_SIGNALS:
-    void countChanged(int count);
-
   protected:
     void resizeEvent(QResizeEvent* event) override;
 

@@ -29,30 +29,29 @@ enum class PanelPlace {
     Class     ///< the Class place
 };
 
-/// An entry of the window's table of panels. Tabs, the menu View with its keys, themes, the order of the Tab
-/// key and what presets show follow from it. Only the checker
-/// of lessons has a list of its own (engine/lessons/lesson.h), which a test compares.
+/// An entry of the window's table of panels. The tabs, the View menu, theming, the Tab order and the views
+/// that presets show all follow from it. The lesson checker has its own list (engine/lessons/lesson.h), and a
+/// test compares the two.
 struct Panel {
     const char* name;  ///< as "show" in resources/runs/presets.json has it
     QString tab;       ///< empty: it has none
     PanelPlace place;
     QWidget* widget;
-    // What it wants to be told, empty where the widget has no such function.
+    // Each of these is empty if the widget has no such function.
     std::function<void(const Theme&)> setTheme;
-    /// Whether it has something to show of runs with these settings; empty: of all.
+    /// Whether the panel applies to runs with these settings; if empty, it applies to all.
     std::function<bool(const RunSpec&)> concerns;
     std::function<void(const ResolvedRun&)> setPreview;  ///< the settings of the next run, as they are typed
     std::function<void(bool toRun)> setInvites;          ///< whether Run can be pressed here
     std::function<void(bool on)> setPaused;
     std::function<void(bool on)> setShowsPredictions;  ///< off while they would answer a question
-    /// Makes another widget in `stage`, as large as that, which shows the same for a picture.
+    /// Makes a copy of the widget that fills `stage`, for exporting an image.
     std::function<QWidget*(QWidget& stage, Focus& focus, const Theme& theme)> mirror;
-    std::function<QSize(const QWidget& mirrored)> pictureSize;  ///< that such a widget needs at least
-    std::function<Sheet()> sheet;                               ///< its figures, for a spreadsheet
+    std::function<QSize(const QWidget& mirrored)> pictureSize;  ///< the copy's minimum size
+    std::function<Sheet()> sheet;                               ///< its data, for a spreadsheet
 };
 
-/// The entry of the widget that `make` makes. What it shows of the run it takes from RunStore::changed
-/// itself.
+/// The entry for the widget that `make` creates. The widget connects to RunStore::changed itself.
 template <class Make>
 Panel panel(const char* name, const QString& tab, PanelPlace place, Focus& focus, Make make) {
     auto* widget = make(focus);

@@ -26,7 +26,7 @@ class PanelTabs final : public QObject {
     // The three containers, which the caller has to give a parent.
     QStackedWidget* centre() const { return centre_; }
     QStackedWidget* curves() const { return curves_; }
-    LowerTabs* tabs(PanelPlace = PanelPlace::Lower) const { return lower_; }
+    LowerTabs* tabs() const { return lower_; }
 
     const std::vector<Panel>& table() const { return table_; }
     /// The widget that is in front in this panel's card.

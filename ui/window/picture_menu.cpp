@@ -66,9 +66,9 @@ bool PictureMenu::eventFilter(QObject* watched, QEvent* event) {
 }
 
 void PictureMenu::onFocus(const QWidget* now) {
+    const QTabWidget* tabs = panels_.tabs();
     for (const Panel& panel : panels_.table()) {
-        const QTabWidget* tabs = panel.tab.isEmpty() ? nullptr : panels_.tabs(panel.place);
-        const bool byTab = tabs && now == tabs->tabBar() && tabs->currentWidget() == panel.widget;
+        const bool byTab = now == tabs->tabBar() && tabs->currentWidget() == panel.widget;
         if (now && (byTab || now == panel.widget || panel.widget->isAncestorOf(now))) current_ = &panel;
     }
 }
