@@ -70,13 +70,13 @@ class tst_compression_panel : public QObject {
     void ratio_standsBesideThePrediction() {
         store_->apply(compressedEvents({}, false));
         QVERIFY(says("50.0× compression"));
-        QVERIFY(says("Measured 50.00×, predicted 40.00× (+25%)"));
+        QVERIFY(says("Measured 50.0×, predicted 40.0× (+25%)"));
         QVERIFY(panel_->findChild<ErrorCurve*>()->isVisible());
     }
 
     void duringTheRun_figuresAreThoseOfWorker0() {
         store_->apply(compressedEvents({}, false));
-        QVERIFY(says("Worker 0 has sent 2 MB of gradients instead of 100 MB: 98.0% saved."));
+        QVERIFY(says("Worker 0 has compressed 100 MB of gradients to 2 MB: 98.0% saved."));
         QVERIFY(says("Latest compression error: 59.9%"));
     }
 
@@ -87,7 +87,7 @@ class tst_compression_panel : public QObject {
                 {"dense_bytes": 800000000, "encoded_bytes": 1200000, "ratio": 666.7, "error": 0.91}})";
         store_->apply(compressedEvents(run, true));
         QVERIFY(says("667× compression"));
-        QVERIFY(says("The workers sent 1.20 MB of gradients instead of 800 MB: 99.85% saved."));
+        QVERIFY(says("The workers compressed 800 MB of gradients to 1.20 MB: 99.85% saved."));
         QVERIFY(says("Mean compression error: 91.0%"));
     }
 

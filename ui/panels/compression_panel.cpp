@@ -16,11 +16,18 @@ QString timesText(double ratio) {
     return numberText(ratio, ratio >= 100 ? 1 : ratio >= 10 ? 0.1 : 0.01);
 }
 
+QString predictedRatioText(double measured, double predicted) {
+    if (timesText(measured) == timesText(predicted)) return tr("As theory predicts");
+    return tr("Measured %1×, predicted %2× (%3)")
+        .arg(timesText(measured), timesText(predicted), differenceText(measured, predicted));
+}
+
+/// The encoded gradients, each counted once. The traffic is higher where workers forward them.
 QString savedText(const CompressionFigures& figures) {
     const auto dense = static_cast<double>(figures.denseBytes);
     const auto encoded = static_cast<double>(figures.encodedBytes);
-    const QString subject = figures.everyone ? tr("The workers sent %1 of gradients instead of %2")
-                                             : tr("Worker 0 has sent %1 of gradients instead of %2");
+    const QString subject = figures.everyone ? tr("The workers compressed %2 of gradients to %1")
+                                             : tr("Worker 0 has compressed %2 of gradients to %1");
     const double share = (1 - encoded / dense) * 100;
     const QString verdict = share < 0 ? tr("%1% more").arg(QString::number(-share, 'f', 1))
                                       : tr("%1% saved").arg(QString::number(share, 'f', share > 99 ? 2 : 1));
@@ -28,11 +35,23 @@ QString savedText(const CompressionFigures& figures) {
            QLatin1Char('.');
 }
 
-QString errorText(const CompressionFigures& figures) {
+bool feedsErrorBack(const RunSpec& spec) {
+    return std::visit(
+        [](const auto& compression) {
+            if constexpr (requires { compression.errorFeedback; })
+                return compression.errorFeedback;
+            else
+                return false;
+        },
+        spec.compression);
+}
+
+QString errorText(const CompressionFigures& figures, const RunSpec& spec) {
     if (!figures.error) return {};
     return (figures.everyone ? tr("Mean compression error: %1 of the gradient's L2 norm.")
                              : tr("Latest compression error: %1 of the gradient's L2 norm."))
-        .arg(percentText(*figures.error));
+               .arg(percentText(*figures.error)) +
+           (feedsErrorBack(spec) ? u' ' + tr("Error feedback carries it over to later steps.") : QString());
 }
 
 QString effectText(const LossEffect& effect) {
@@ -83,15 +102,11 @@ void CompressionPanel::refresh() {
                : tr("The compression ratio, the error and the effect on the loss appear here during a run."));
     if (!figures) return;
     say(ratio_, tr("%1× compression").arg(timesText(*figures->ratio)));
-    const QString difference =
-        figures->predictedRatio ? differenceText(*figures->ratio, *figures->predictedRatio) : QString();
     say(predicted_, figures->predictedRatio && !isSparse()
-                        ? tr("Measured %1×, predicted %2× (%3)")
-                              .arg(numberText(*figures->ratio, 0.01),
-                                   numberText(*figures->predictedRatio, 0.01), difference)
+                        ? predictedRatioText(*figures->ratio, *figures->predictedRatio)
                         : QString());
     say(saved_, savedText(*figures));
-    say(error_, isSparse() ? QString() : errorText(*figures));
+    say(error_, isSparse() ? QString() : errorText(*figures, store_.spec()));
     const auto effect = lossEffect(store_, kept_);
     say(effect_, isSparse() ? QString()
                  : effect   ? effectText(*effect)
