@@ -100,10 +100,10 @@ int main(int argc, char** argv) {
     QObject::connect(&window, &rondo::ui::MainWindow::firstFramePainted, &window, [&] {
         if (request->startupTime)
             std::cerr << "first frame after " << rondo::platform::secondsSinceStart() << " s\n";
+        if (pictures) takePictures(window, *request);
         if (request->start && !recording) window.startRun();
         if (request->join) window.join(*request->join);
         if (request->watch) window.watch(*request->watch);
-        if (pictures) takePictures(window, *request);
     });
     window.show();
     return QApplication::exec();

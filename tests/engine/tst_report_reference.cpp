@@ -182,7 +182,7 @@ std::vector<Section> sections() {
               "null if no single rank is the cause"},
              {"bottleneck.fraction", "number", "0 to 1",
               "The fraction of the run's time that the cause costs. In a serving run, the utilisation of the "
-              "saturated resource."},
+              "saturated resource. A replica that could still enlarge its batches cheaply is not saturated."},
              {"bottleneck.text", "string", "",
               "The diagnosis in words. The wording may change between versions."},
              {"faults", "list of objects", "", "The injected faults that occurred.",

@@ -104,13 +104,6 @@ QString StageWords::title(int rank) const {
     return rankName(rank, RankNames::of(mesh));
 }
 
-QString StageWords::holds(int rank) const {
-    const int stage = placeOf(mesh, Rank{rank}).stage;
-    const QString& names = layers[stage];
-    return mesh.data * mesh.tensor == 1 || mesh.pipeline == 1 ? names
-                                                              : tr("stage %1 · %2").arg(stage).arg(names);
-}
-
 QString StageWords::tip(int rank) const {
     if (RankNames::of(mesh).stages)
         return tr("%1 of %2\n%3").arg(title(rank)).arg(mesh.pipeline).arg(layers[rank]);

@@ -3,7 +3,7 @@
 #include <QMenu>
 #include <algorithm>
 
-#include "engine/algorithms/theory/predict.h"
+#include "engine/report/step_preview.h"
 #include "ui/draw/faults.h"
 #include "ui/store/fault_times.h"
 #include "ui/store/step_history.h"
@@ -90,7 +90,7 @@ RankNames FaultActions::namesNow() const {
 
 double FaultActions::stepSeconds() const {
     constexpr std::size_t kStepsMeasured = 64;
-    if (!context_.isLive()) return predict(context_.document.resolved()).stepSeconds.value_or(0);
+    if (!context_.isLive()) return previewPrediction(context_.document.resolved()).stepSeconds.value_or(0);
     // The median, because a step with a fault or an evaluation takes much longer than the others.
     const auto& steps = context_.store.steps();
     std::vector<double> latest;

@@ -42,7 +42,7 @@ QString clusterRemark(const RunSpec& spec) {
     const ClusterSpec& cluster = spec.cluster;
     if (spec.runOn != RunOn::Virtual && !cluster.shaped) return tr("Real links run at their own speed.");
     if (!cluster.devices.empty()) return tr("The client devices set the bandwidth.");
-    if (cluster.times.messageMs) return tr("Fixed times replace the bandwidth.");
+    if (cluster.times.messageMs) return tr("Message times are fixed.");
     if (spec.workers + serversOf(spec) == 1) return tr("A single worker sends no messages.");
     if (cluster.groups.size > 0)
         return tr("Racks of %1, %2 between them")

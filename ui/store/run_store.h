@@ -153,8 +153,8 @@ class RunStore final : public QObject {
     /// step at a time, so the latest known moment is always the end of a step. Instead, successive calls of
     /// apply() choose moments spread evenly over what their batches cover.
     double liveMoment() const;
-    /// The phase of a rank at liveMoment(), as the timeline has it; Synchronise for a rank that waits while
-    /// messages travel.
+    /// The phase of a rank at liveMoment(), as the timeline has it. A rank that waits while its
+    /// communication lane transfers data is in Synchronise.
     std::optional<Phase> currentPhase(int rank) const;
     int currentStep(int rank) const;
 

@@ -142,24 +142,4 @@ std::optional<LaneSpan> spanUnder(const SpanLane& lane, std::int64_t moment, std
     return now;
 }
 
-PhaseShares sharesOfStep(const SpanLane& lane, int step, std::int64_t until) {
-    PhaseShares shares;
-    const auto spans = lane.spans();
-    const auto end = std::partition_point(spans.begin(), spans.end(),
-                                          [until](const LaneSpan& span) { return span.begin < until; });
-    auto left = PhaseShares::kMostSpans;
-    for (auto span = end; span != spans.begin() && left > 0; --left) {
-        --span;
-        if (span->step != kNone && span->step < step) break;
-        if (span->step != step) continue;
-        const double seconds = static_cast<double>(span->end - span->begin) * 1e-9;
-        shares.of[static_cast<std::size_t>(span->phase)] += seconds;
-        shares.total += seconds;
-    }
-    if (shares.total > 0) {
-        for (double& share : shares.of) share /= shares.total;
-    }
-    return shares;
-}
-
 }  // namespace rondo::ui

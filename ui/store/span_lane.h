@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <limits>
 #include <optional>
@@ -95,14 +94,5 @@ class LaneFollower {
 /// step, what usually follows, or synchronisation if the rank has `received` a message (ns, the latest)
 /// since. Cost: O(log spans), and the spans of a step, 4,096 at most.
 std::optional<LaneSpan> spanUnder(const SpanLane& lane, std::int64_t moment, std::int64_t received);
-
-/// The share of each phase in the spans of one step; they add up to 1, or are all 0 without such a span.
-/// Looks only at the latest `kMostSpans` before `until` (ns).
-struct PhaseShares {
-    static constexpr std::size_t kMostSpans = 256;
-    std::array<double, kPhases> of{};
-    double total = 0;  ///< seconds
-};
-PhaseShares sharesOfStep(const SpanLane& lane, int step, std::int64_t until);
 
 }  // namespace rondo::ui
