@@ -96,10 +96,14 @@ std::optional<StepTrace> traceBatch(const ResolvedRun& run, std::int64_t batchSi
     const FaultPlan noFaults({});
     const ServingInputs inputs{run.spec(), noData, run.model(), {}, control, sink, noFaults};
     const auto replicas = makeVirtualReplicas(inputs, {});
-    for (int replica = 0; replica < replicas->count(); ++replica)
-        replicas->submit(replica, {0, std::vector<std::int32_t>(static_cast<std::size_t>(batchSize))});
-    for (int pending = replicas->count(); pending > 0; --pending)
-        if (!replicas->next(kLongestRun)) return std::nullopt;
+    try {
+        for (int replica = 0; replica < replicas->count(); ++replica)
+            replicas->submit(replica, {0, std::vector<std::int32_t>(static_cast<std::size_t>(batchSize))});
+        for (int pending = replicas->count(); pending > 0; --pending)
+            if (!replicas->next(kLongestRun)) return std::nullopt;
+    } catch (const std::runtime_error&) {  // the batch would outlast simulated time
+        return std::nullopt;
+    }
     replicas->figures();  // publishes the remaining spans
     return StepTrace{.events = sink.take(), .seconds = secondsOf(replicas->now())};
 }

@@ -50,7 +50,8 @@ struct StageWords {
     /// Empty when every worker has the whole model, or the model can't be built.
     static std::optional<StageWords> of(const ResolvedRun& run);
     QString title(int rank) const;  ///< "Stage 2"; when several ranks share a stage, "Worker 5"
-    QString tip(int rank) const;    ///< "Worker 5: replica 1, stage 2, tensor rank 0 of 2\nfc3, fc4"
+    QString layersOf(int rank) const { return layers[placeOf(mesh, Rank{rank}).stage]; }
+    QString tip(int rank) const;  ///< "Worker 5: replica 1, stage 2, tensor rank 0 of 2\nfc3, fc4"
 };
 
 }  // namespace rondo::ui

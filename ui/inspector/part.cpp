@@ -91,6 +91,9 @@ Part Part::ofLink(const RunSpec& shown, LinkId link) {
     const RankNames names = RankNames::of(shown);
     const auto [low, high] = std::minmax(link.from, link.to);
     const auto titleOf = [&](int rank) { return tr("Link of %1").arg(rankWord(rank, names)); };
+    // Workers that joined during the run come after the servers.
+    if (const auto joined = shown.workers + serversOf(shown); low >= shown.workers && high >= joined)
+        return {Kind::WorkerLink, high, link, titleOf(high)};
     if (low >= shown.workers) return {Kind::ServerLink, 0, link, titleOf(low)};
     if (high >= shown.workers) return {Kind::WorkerLink, low, link, titleOf(low)};
     if (const std::int64_t rack = shown.cluster.groups.size; rack > 0 && low / rack != high / rack)

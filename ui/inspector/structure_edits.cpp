@@ -11,7 +11,8 @@ namespace {
 
 std::optional<GossipAlgorithm> gossipEdgesOf(const RunSpec& spec) {
     const auto* gossip = std::get_if<GossipAlgorithm>(&spec.algorithm);
-    if (!gossip || serves(spec)) return std::nullopt;
+    constexpr int kMaxEditableWorkers = 64;
+    if (!gossip || serves(spec) || spec.workers > kMaxEditableWorkers) return std::nullopt;
     return drawnGraph(*gossip, static_cast<int>(spec.workers));
 }
 

@@ -33,7 +33,7 @@ std::optional<double> positiveNumberIn(const QString& text) {
 ValueSlider::Scale clientFractionScale() {
     const auto parse = [](const QString& text) -> std::optional<double> {
         auto value = positiveNumberIn(text);
-        if (value && *value > 1 && !text.contains('%')) *value /= 100;
+        if (value && *value >= 1 && !text.contains('%')) *value /= 100;
         return value && *value <= 1 ? value : std::nullopt;
     };
     return {{0.01, 0.02, 0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.75, 1},

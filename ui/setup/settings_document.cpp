@@ -165,7 +165,12 @@ std::vector<FormRow> SettingsDocument::rows() const {
 
 void SettingsDocument::commit(const State& start, json::value requested, const std::string& path, bool typing,
                               bool withDefaults) {
-    const RunSpec before = ReadSettings(start.json, file_).spec;
+    ReadSettings earlier(start.json, file_);
+    // An unreadable count is read as the default, from which ranks and edges must not be renumbered.
+    if (std::ranges::any_of(earlier.problems,
+                            [](const Problem& problem) { return problem.where == "workers"; }))
+        earlier.spec.workers = validSpec().workers;
+    const RunSpec& before = earlier.spec;
     const ReadSettings read(requested, file_);
     // Nothing is adjusted to a value that can't be read.
     const bool isRead = std::ranges::none_of(read.problems, [&](const Problem& problem) {
@@ -272,8 +277,12 @@ bool SettingsDocument::restore(const QString& text, const QString& file, bool di
     json::value value = withStandardNames(readJson(text.toStdString()).value);
     if (!value.is_object()) return false;
     const bool typed = value.as_object().erase(kTypedNameMark) > 0;
-    reset({value, typed ? NameSource::User : sourceOfName(ReadSettings(value, file).spec, file)}, file,
-          dirty);
+    // Earlier versions wrote no mark, so a name without one may be the user's too.
+    const bool automatic = sourceOfName(ReadSettings(value, file).spec, file) == NameSource::Automatic;
+    reset({value, typed       ? NameSource::User
+                  : automatic ? NameSource::Automatic
+                              : NameSource::File},
+          file, dirty);
     return true;
 }
 

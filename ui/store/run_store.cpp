@@ -16,8 +16,8 @@ namespace rondo::ui {
 
 namespace {
 
-// A larger rank is taken for damage of the stream, and ignored.
-constexpr int kMostRanks = 8192;
+// A larger rank is taken for damage of the stream, and ignored. This is 20,000 clients and their server.
+constexpr int kMostRanks = 20'001;
 
 double secondsAt(const Stamp& stamp) {
     return secondsOf(stamp.at);
@@ -133,7 +133,7 @@ void RunStore::take(const RunStarted& event, Changes& changes) {
     auto parsed = parseRunSpec(event.spec);
     if (parsed) run_.resolved = resolveRun(std::move(*parsed));
     if (event.virtualTime) run_.capacities = LinkCapacities(spec());
-    run_.places = RankPlaces(event.workers, serversOf(spec()));
+    run_.places = RankPlaces(std::min(event.workers, kMostRanks), serversOf(spec()));
     // The run knows the size of its data, which the settings alone may not tell.
     const JsonText sent = readJson(event.prediction);
     const auto* predicted = sent.value.if_object();
@@ -182,6 +182,7 @@ void RunStore::take(const FaultHappened& event, Changes&) {
 }
 
 void RunStore::take(const WorldChanged& event, Changes&) {
+    if (event.workers > kMostRanks) return;
     if (worlds().size() >= most_.notices) return;
     listOf<WorldChanged>().push_back(event);
     run_.places.take(event);
@@ -315,8 +316,8 @@ SpanLane& RunStore::laneOf(int rank, Lane lane) {
     int& place = dataOf(rank).lanes[static_cast<int>(lane)];
     if (place != kNone) return run_.lanes[static_cast<std::size_t>(place)];
     // Happens once for every lane of a run.
-    const auto next = std::find_if(run_.lanes.begin(), run_.lanes.end(), [&](const SpanLane& other) {
-        return std::pair(other.rank(), other.lane()) > std::pair(rank, lane);
+    const auto next = std::partition_point(run_.lanes.begin(), run_.lanes.end(), [&](const SpanLane& other) {
+        return std::pair(other.rank(), other.lane()) < std::pair(rank, lane);
     });
     const auto at = next - run_.lanes.begin();
     run_.lanes.emplace(next, rank, lane);

@@ -276,7 +276,7 @@ class FederatedDiagram final : public Diagram {
         if (const int count = attackers(); count > 0) {
             const QString who = countedText(count, tr("1 Byzantine client"), tr("%1 Byzantine clients"));
             notes.push_back({{tr("%1 · %2").arg(attack, who), who}, LabelTone::Alert});
-        } else if (!scene_.hasRun() && !attack.isEmpty()) {
+        } else if (!scene_.hasRun() && !attack.isEmpty() && !scene_.focus.liarsHidden()) {
             notes.push_back({{tr("Attack: %1").arg(attack)}, LabelTone::Alert});
         }
         if (std::holds_alternative<DifferentialPrivacySpec>(scene_.spec().privacy))

@@ -85,6 +85,8 @@ std::vector<TimeSplit> timeSplitIn(const RunStore& store, const RunInterval& int
     for (const SpanLane& lane : store.lanes()) {
         if (lane.lane() != Lane::Compute) continue;
         splits.resize(static_cast<std::size_t>(lane.rank()) + 1);
+        if (begin < lane.forgottenBefore().value_or(begin))
+            return {};  // missing spans would count as waiting
         splits.back() = splitOfLanes(lane, laneOf(store, lane.rank(), Lane::Communication), begin, end);
     }
     return splits;

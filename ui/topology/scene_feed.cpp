@@ -129,7 +129,7 @@ void SceneFeed::measure() {
     scene_.timeSplit = timeSplitIn(store_, interval_);
     if (report && !report->bottleneck.text.empty()) {
         scene_.bottleneck = report->bottleneck;
-    } else if (interval_.steps > 0) {
+    } else if (interval_.steps > 0 && !scene_.timeSplit.empty()) {
         MeasuredInterval measuredSteps{
             interval_.begin, interval_.end - interval_.begin, interval_.steps, {}, store_.faults()};
         for (const TimeSplit& split : scene_.timeSplit) measuredSteps.computing.push_back(split.compute);

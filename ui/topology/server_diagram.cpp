@@ -22,6 +22,7 @@ void placeInRow(std::vector<DiagramNode>& nodes, QPointF centre, double pitch, Q
 }
 
 std::optional<double> meanStalenessOf(const RunStore& run) {
+    if (run.result() && run.result()->staleness) return meanStaleness(*run.result()->staleness);
     double gradients = 0, sum = 0;
     for (std::size_t age = 0; age < run.staleness().size(); ++age) {
         gradients += static_cast<double>(run.staleness()[age]);

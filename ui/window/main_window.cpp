@@ -193,6 +193,7 @@ void MainWindow::onReplaced() {
     leaveLiveRun();
     transport_->setNextSpeed(0);
     trainingPlace_->forgetSettings();
+    series_->cancel();
     kept_.startExperiment(document_.name());
     resetPanels();
 }

@@ -114,6 +114,7 @@ void MainWindow::connectLessons() {
         lab_->showFewerCards();
     });
     connect(lessons_, &LessonGuide::started, this, [this](const QString& title) {
+        series_->cancel();
         kept_.startExperiment(title);
         leaveLiveRun();
         transport_->setNextSpeed(0);

@@ -48,7 +48,8 @@ PanelTabs::PanelTabs(std::vector<Panel> table, const SettingsDocument& document,
                 [tabs = lower_, page = panel.widget](const QString& title) { tabs->setTitle(page, title); });
     }
     connect(&document_, &SettingsDocument::changed, this, &PanelTabs::forwardSettings);
-    connect(&controller_, &RunController::stateChanged, this, &PanelTabs::forwardState);
+    // Queued, because the controller may see a new run before the panels do.
+    connect(&controller_, &RunController::stateChanged, this, &PanelTabs::forwardState, Qt::QueuedConnection);
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (changes.reset || changes.state) chooseTabs();
     });

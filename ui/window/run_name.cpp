@@ -26,6 +26,7 @@ RunName::RunName(QWidget* parent)
 }
 
 void RunName::setName(const QString& name, bool editable) {
+    if (name != name_) finish(false);
     name_ = name;
     button_->setEnabled(editable);
     button_->setAccessibleName(tr("Run name: %1").arg(name));

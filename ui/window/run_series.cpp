@@ -61,6 +61,11 @@ bool RunSeries::run(std::vector<RunSpec> runs) {
     return true;
 }
 
+void RunSeries::cancel() {
+    keepsLatest_ = false;
+    if (!std::exchange(runs_, {}).empty()) Q_EMIT ended();
+}
+
 void RunSeries::runNext() {
     // The user may have started another run meanwhile.
     if (!starter_.mayBegin()) runs_.clear();

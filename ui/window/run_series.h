@@ -23,6 +23,8 @@ class RunSeries final : public QObject {
     /// Trains them in this order, until one does not finish. False, with a message, when there is no room for
     /// all.
     bool run(std::vector<RunSpec> runs);
+    /// Starts and keeps no further run. The current one continues.
+    void cancel();
     bool underWay() const { return !runs_.empty(); }
     QString text() const;  ///< "2 of 8: "; empty outside of a series
 

@@ -1,11 +1,13 @@
 #include "ui/window/settings_files.h"
 
+#include <QApplication>
 #include <QDir>
 #include <QDropEvent>
 #include <QFileDialog>
 #include <QFileInfo>
 #include <QJsonDocument>
 #include <QJsonObject>
+#include <QLineEdit>
 #include <QMessageBox>
 #include <QMimeData>
 #include <QRegularExpression>
@@ -21,6 +23,12 @@
 namespace rondo::ui {
 
 namespace {
+
+/// Some fields take over their text only when they lose the focus.
+void commitTypedText() {
+    auto* field = qobject_cast<QLineEdit*>(QApplication::focusWidget());
+    if (field && field->isModified()) Q_EMIT field->editingFinished();
+}
 
 constexpr int kKeepAfterMs = 400;
 constexpr int kRecentRuns = 10;
@@ -248,8 +256,10 @@ void SettingsFiles::openAside(const Session::Settings& settings) {
 
 void SettingsFiles::startNew() {
     if (!mayReplace()) return;
+    const Session::Settings before = present();
     Q_EMIT opening();
     document_.startNew();
+    if (before.file.isEmpty()) setAside(before, false);
     Q_EMIT replaced();
 }
 
@@ -263,6 +273,7 @@ void SettingsFiles::openByDialog() {
 }
 
 bool SettingsFiles::save() {
+    commitTypedText();
     return document_.file().isEmpty() ? saveAs() : saveTo(document_.file());
 }
 
@@ -279,6 +290,7 @@ bool SettingsFiles::saveTo(const QString& file) {
 }
 
 bool SettingsFiles::saveAs() {
+    commitTypedText();
     QString start = document_.file();
     if (start.isEmpty()) {
         QString name = document_.name();
