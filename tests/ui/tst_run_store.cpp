@@ -573,6 +573,19 @@ class tst_run_store : public QObject {
         QVERIFY(!store.hadPhase(Phase::BackwardWeight) && !store.splitBackward());
     }
 
+    void ranks_reachTheServerOfTheMostClients_andNoFurther() {
+        RunStore store;
+        RunStarted started;
+        started.workers = 2'000'000'000;
+        Message update;
+        update.stamp.rank = update.to = Rank{20'000};
+        WorldChanged damaged;
+        damaged.workers = started.workers;
+        store.apply(std::vector<Event>{started, update, damaged});
+        QCOMPARE(store.messages().size(), std::size_t{1});
+        QCOMPARE(store.places().workersAt(1), 20'001);
+    }
+
     void lookups_agreeWithTheSteps() {
         RunStore store;
         store.apply(RingRun{}.all());

@@ -29,6 +29,26 @@ class TestSetupHistory final : public QObject {
         QCOMPARE(document.validSpec().batch, 128);
     }
 
+    void nameInAnEarlierVersionsSession_survivesAnEdit() {
+        SettingsDocument document;
+        QVERIFY(
+            document.restore(R"({"name": "Thesis run A", "workers": 4, "stop": {"steps": 5}})", {}, true));
+        document.setWorkers(6);
+        QCOMPARE(document.name(), QString("Thesis run A"));
+    }
+
+    void retypedWorkerCount_keepsTheGraph() {
+        SettingsDocument document;
+        QVERIFY(document.restore(R"({"workers": 8, "stop": {"steps": 5},
+            "algorithm": {"kind": "gossip", "graph": "edges", "edges": [[0, 1], [6, 7]]}})",
+                                 {}, true));
+        const AlgorithmSpec graph = document.validSpec().algorithm;
+        QVERIFY(document.problems().empty());
+        document.change("workers", "", false);
+        document.change("workers", 8, false);
+        QVERIFY(document.problems().empty() && document.validSpec().algorithm == graph);
+    }
+
     void anotherFieldOrAnotherVisit_isAnotherUndo() {
         SettingsDocument document;
         document.change("batch", 8, true);

@@ -21,7 +21,7 @@ RunName::RunName(QWidget* parent)
     field_->setAlignment(Qt::AlignCenter);
     field_->hide();
     connect(button_, &QToolButton::clicked, this, &RunName::edit);
-    connect(field_, &QLineEdit::returnPressed, this, [this] { finish(true); });
+    connect(field_, &QLineEdit::editingFinished, this, [this] { finish(true); });
     field_->installEventFilter(this);
 }
 
