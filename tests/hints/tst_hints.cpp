@@ -354,7 +354,7 @@ class TestHints : public QObject {
         };
         about(most(preset_->spec()), said[0], 2);
         about(*servedBy(preset_->spec()).latencyMs.mean, said[1], 0.1);
-        preset_->topology({}, "Replicas of the model");
+        preset_->topology({}, "Replicas");
         about(most(preset_->spec()), said[0], 2);
         about(*servedBy(preset_->spec()).latencyMs.mean, said[2], 0.1);
     }

@@ -2,6 +2,7 @@
 // for bit.
 #include <QTest>
 #include <boost/json/serialize.hpp>
+#include <condition_variable>
 #include <set>
 
 #include "engine/algorithms/theory/predict.h"
@@ -177,14 +178,20 @@ class SaveAtStep final : public EventSink {
     using EventSink::publish;
     RunControl* control = nullptr;
     std::int32_t step = 16;
+    std::int32_t noticeByStep = -1;  ///< the run waits there for a notice about a checkpoint
     std::string file;
     void publish(std::span<Event> batch) override {
         for (const Event& event : batch) {
             const auto* completed = std::get_if<StepCompleted>(&event);
             if (completed && completed->step == step) control->saveCheckpoint(file);
+            if (completed && completed->step == noticeByStep) {
+                std::unique_lock lock(mutex);
+                noticed.wait_for(lock, std::chrono::seconds(30), [this] { return hasNotice("checkpoint"); });
+            }
             if (const auto* notice = std::get_if<Notice>(&event)) {
                 const std::lock_guard lock(mutex);
                 notices.push_back(*notice);
+                noticed.notify_all();
             }
         }
     }
@@ -194,6 +201,7 @@ class SaveAtStep final : public EventSink {
         });
     }
     std::mutex mutex;
+    std::condition_variable noticed;
     std::vector<Notice> notices;
 };
 
@@ -490,6 +498,7 @@ class TestResumedRuns : public QObject {
         const RunSpec spec = upTo(smallSpec(RunOn::Threads, 1, 16), 20);
         RunControl control(1, false);
         sink.step = -1;
+        sink.noticeByStep = 10;  // a writer that starts late would only see the last checkpoint
         const TrainingResult result =
             runTraining(spec, control, sink, {.checkpoints = {at("no/such/folder").toStdString(), 1}});
         QCOMPARE(result.report.status, RunState::Finished);

@@ -143,7 +143,12 @@ void ResultsPanel::mirror(const ResultsPanel&) {
 
 int ResultsPanel::tablesThatFit() const {
     if (exported_) return 1;
-    return std::clamp(width() / theme_.space(theme_.sparse ? 70 : 84), 1, 3);
+    const QFontMetrics metrics(titleFont(theme_));
+    int needed = theme_.space(theme_.sparse ? 70 : 84);
+    const int otherColumns = theme_.space(theme_.sparse ? 36 : 54);
+    for (const Row& row : shown_)
+        needed = std::max(needed, otherColumns + metrics.horizontalAdvance(row.measured + row.predicted));
+    return std::clamp(width() / needed, 1, 3);
 }
 
 QLayout* ResultsPanel::makeTable(std::span<const Row> rows) const {

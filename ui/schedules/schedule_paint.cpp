@@ -156,7 +156,7 @@ void ScheduleView::paintWords(QPainter& painter, int place, const QRectF& room) 
     } else {
         const double held = metrics.horizontalAdvance(tr("Stored")) + 5, half = width / 2;
         const double name = metrics.horizontalAdvance(tr("Bubble")) + 5;
-        gauge(tr("Bubble"), left, name, half, half - name - metrics.horizontalAdvance("88.8%") - 10,
+        gauge(tr("Bubble"), left, name, half, half - name - metrics.horizontalAdvance("100.0%") - 10,
               bubbleOf(total, racer));
         gauge(tr("Stored"), left + half + 4, held, half - 4,
               half - 4 - held - metrics.horizontalAdvance("88/88") - 6,

@@ -110,7 +110,7 @@ double ScheduleView::barWidth() const {
 
 double ScheduleView::bubbleWidth() const {
     return 10 + barWidth() + 4 +
-           QFontMetricsF(captionFont(theme_)).horizontalAdvance(QStringLiteral("88.8%"));
+           QFontMetricsF(captionFont(theme_)).horizontalAdvance(QStringLiteral("100.0%"));
 }
 
 double ScheduleView::heldWidth() const {
