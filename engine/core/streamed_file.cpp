@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <chrono>
 #include <filesystem>
+#include <mutex>
 #include <system_error>
 #include <thread>
 #include <utility>
@@ -47,6 +48,9 @@ Result<std::unique_ptr<StreamedFile>> StreamedFile::open(const std::string& file
 }
 
 bool StreamedFile::isBeingWritten(const std::string& file) {
+    // The check takes the lock for a moment, which another thread's check would mistake for a writer.
+    static std::mutex checking;
+    const std::lock_guard alone(checking);
     std::error_code error;
     if (!std::filesystem::is_regular_file(file, error)) return false;  // opening a FIFO would wake its writer
     const int descriptor = ::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);

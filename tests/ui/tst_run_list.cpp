@@ -10,7 +10,6 @@
 #include <QLineEdit>
 #include <QMessageBox>
 #include <QPushButton>
-#include <QScrollBar>
 #include <QSpinBox>
 #include <QTableView>
 #include <QTest>
@@ -146,14 +145,13 @@ class TestRunList final : public QObject {
         record("Ring", {.workers = 8, .begun = 1'000'000'000'000});
         show();
         window_->document().change("workers", 3, false);
-        QScrollBar* form = window_->setup().verticalScrollBar();
-        form->setValue(form->maximum());
-        QVERIFY(form->value() > 0);
+        window_->setup().reveal("optimizer.learning_rate");
+        QVERIFY(window_->setup().section());
         QTest::keyClick(&list()->table(), Qt::Key_Return);
         QVERIFY(!list()->isVisible());
         QTRY_VERIFY(window_->store().over());
         QCOMPARE(window_->document().validSpec().workers, 8);
-        QCOMPARE(form->value(), 0);
+        QVERIFY(!window_->setup().section());
         QVERIFY(window_->document().validSpec() == window_->store().spec());
         QCOMPARE(window_->session().aside().size(), std::size_t(1));  // also after the window has closed
         window_->document().undoStack().undo();
