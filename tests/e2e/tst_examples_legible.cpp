@@ -26,10 +26,6 @@ struct Part {
 
 class TestExamplesLegible final : public QObject {
     Q_OBJECT
-  public:
-    explicit TestExamplesLegible(Part part) : part_(part) {}
-
-  private:
     void open() {
         window_.reset();
         folder_ = std::make_unique<test::WindowFolder>(test::kEngine);
@@ -93,6 +89,9 @@ class TestExamplesLegible final : public QObject {
     std::unique_ptr<test::WindowFolder> folder_;
     std::unique_ptr<MainWindow> window_;
     QStringList problems_;
+
+  public:
+    explicit TestExamplesLegible(Part part) : part_(part) {}
 
   private Q_SLOTS:
     void cleanupTestCase() { window_.reset(); }

@@ -39,6 +39,17 @@ class ActionCounter final : public QObject {
 
 class TestFromHome final : public QObject {
     Q_OBJECT
+    TopologyView& topology() const { return *window_->findChild<TopologyView*>(); }
+    const RunSpec& spec() const { return window_->store().spec(); }
+    bool runs() const {
+        return QTest::qWaitFor([this] { return !window_->store().steps().empty(); }, 60'000) &&
+               topology().isVisible();
+    }
+
+    std::unique_ptr<test::WindowFolder> folder_;
+    std::unique_ptr<MainWindow> window_;
+    std::unique_ptr<ActionCounter> actions_;
+
   private Q_SLOTS:
     void init() {
         folder_ = std::make_unique<test::WindowFolder>(test::kEngine);
@@ -109,18 +120,6 @@ class TestFromHome final : public QObject {
         QTRY_VERIFY_WITH_TIMEOUT(!window_->controller().busy() && !window_->store().hasRun(), 60'000);
         QCOMPARE(window_->topBar().runName()->name(), window_->document().name());
     }
-
-  private:
-    TopologyView& topology() const { return *window_->findChild<TopologyView*>(); }
-    const RunSpec& spec() const { return window_->store().spec(); }
-    bool runs() const {
-        return QTest::qWaitFor([this] { return !window_->store().steps().empty(); }, 60'000) &&
-               topology().isVisible();
-    }
-
-    std::unique_ptr<test::WindowFolder> folder_;
-    std::unique_ptr<MainWindow> window_;
-    std::unique_ptr<ActionCounter> actions_;
 };
 
 RONDO_TEST(TestFromHome)

@@ -60,14 +60,14 @@ class TestTransferLog : public QObject {
         TransferLog log;
         log.open(ms(0), TransferLog::Unreported::Waiting);
         for (int i = 0; i < 2046; ++i) log.received(ms(3 * i + 2), ms(3 * i + 3), Rank{0});
-        const auto parts = log.close(ms(3 * 2046));
+        const auto parts = log.close(ms(std::int64_t{3} * 2046));
         QVERIFY(parts.size() <= 2 * TransferLog::kMaxTransfers + 1);
         Picoseconds transferred{0}, covered{0};
         for (const ExchangePart& part : parts) {
             QCOMPARE(part.begin, std::exchange(covered, part.end));
             if (part.transfer) transferred += part.end - part.begin;
         }
-        QCOMPARE(covered, ms(3 * 2046));
+        QCOMPARE(covered, ms(std::int64_t{3} * 2046));
         QCOMPARE(transferred, ms(2046));
     }
 };

@@ -76,6 +76,7 @@ class tst_lane_columns : public QObject {
 
     void columns_coverTheWindowWithWholeSteps() {
         std::vector<StepPoint> steps;
+        steps.reserve(500);
         for (int i = 0; i < 500; ++i)
             steps.push_back({.step = i, .begin = i * 1e-3, .seconds = (i + 1) * 1e-3});
         const auto edges = columnEdges({0.1, 0.4}, 1000, steps);

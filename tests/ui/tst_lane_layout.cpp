@@ -15,6 +15,7 @@ namespace {
 
 std::vector<RankLanes> ranksOf(int count, bool network, bool stage = false) {
     std::vector<RankLanes> ranks;
+    ranks.reserve(static_cast<std::size_t>(count));
     for (int rank = 0; rank < count; ++rank) ranks.push_back({rank, network, stage});
     return ranks;
 }

@@ -73,6 +73,22 @@ Message transfer(int from, int to, double sentMs, double arrivedMs, std::int64_t
 
 class tst_topology_diagrams : public QObject {
     Q_OBJECT
+    static QStringList layoutProblems(const TopologyView& view, int workers) {
+        QStringList problems;
+        const DiagramLayout& layout = view.diagram().layout();
+        for (const DiagramNode& node : layout.nodes) {
+            if (!QRectF(view.rect()).contains(node.box) || node.box.width() < 12)
+                problems << QString("node %1 is clipped or tiny").arg(node.rank);
+            for (const DiagramNode& other : layout.nodes)
+                if (&other != &node &&
+                    distanceBetween(node.box.center(), other.box.center()) < node.box.height())
+                    problems << QString("node %1 covers node %2").arg(node.rank).arg(other.rank);
+        }
+        for (int rank = 0; rank < workers; ++rank)
+            if (!layout.nodeOf(rank)) problems << QString("rank %1 is missing").arg(rank);
+        return problems;
+    }
+
   private Q_SLOTS:
     void labelsAndNodes_neverOverlap_andTheStragglerStaysVisible_data() {
         QTest::addColumn<QString>("strategy");
@@ -257,23 +273,6 @@ class tst_topology_diagrams : public QObject {
             for (const DiagramNode& node : nodes) QCOMPARE(node.rank, std::exchange(next, next + node.count));
             QCOMPARE(next, count);
         }
-    }
-
-  private:
-    static QStringList layoutProblems(const TopologyView& view, int workers) {
-        QStringList problems;
-        const DiagramLayout& layout = view.diagram().layout();
-        for (const DiagramNode& node : layout.nodes) {
-            if (!QRectF(view.rect()).contains(node.box) || node.box.width() < 12)
-                problems << QString("node %1 is clipped or tiny").arg(node.rank);
-            for (const DiagramNode& other : layout.nodes)
-                if (&other != &node &&
-                    distanceBetween(node.box.center(), other.box.center()) < node.box.height())
-                    problems << QString("node %1 covers node %2").arg(node.rank).arg(other.rank);
-        }
-        for (int rank = 0; rank < workers; ++rank)
-            if (!layout.nodeOf(rank)) problems << QString("rank %1 is missing").arg(rank);
-        return problems;
     }
 };
 

@@ -69,6 +69,49 @@ QStringList deadEntries(QMenu& menu) {
 
 class TestWindowFrame final : public QObject {
     Q_OBJECT
+    void open() {
+        window_.reset();
+        window_ = folder_->openAsInstalled();
+        window_->show();
+        QVERIFY(QTest::qWaitForWindowActive(window_.get()));
+        QTRY_VERIFY(window_->messages().text().contains("keeps crashing"));  // there is no training process
+        window_->messages().dismissAll();
+    }
+    template <class Widget>
+    Widget* child() const {
+        return window_->findChild<Widget*>();
+    }
+    /// The stops of the Tab key from the tabs of the places back to them; empty if it never returns.
+    QList<QWidget*> tabRound() const {
+        QCoreApplication::processEvents();
+        QWidget* const start = window_->topBar().placeTabs();
+        start->setFocus();
+        QList<QWidget*> stops;
+        while (!stops.contains(QApplication::focusWidget())) {
+            stops << QApplication::focusWidget();
+            QTest::keyClick(stops.last(), Qt::Key_Tab);
+        }
+        return start->hasFocus() ? stops : QList<QWidget*>();
+    }
+    QList<QRect> cards() const {
+        QList<QRect> all;
+        for (const char* name : {"formCard", "centreCard", "sideCard", "metricsCard", "bottomCard"}) {
+            const QWidget* card = window_->findChild<QWidget*>(name);
+            all << QRect(card->mapTo(window_.get(), QPoint()), card->size());
+        }
+        return all;
+    }
+    QStringList tabTitles() const {
+        const QTabWidget& tabs = *window_->panels().tabs();
+        QStringList titles;
+        for (int i = 0; i < tabs.count(); ++i)
+            if (tabs.isTabVisible(i)) titles << tabs.tabText(i);
+        return titles;
+    }
+
+    std::unique_ptr<test::WindowFolder> folder_;
+    std::unique_ptr<MainWindow> window_;
+
   private Q_SLOTS:
     void init() {
         folder_ = std::make_unique<test::WindowFolder>();
@@ -392,50 +435,6 @@ class TestWindowFrame final : public QObject {
         QCOMPARE(firstGeometry({0, 0, 2560, 1400}), QRect(128, 70, 2304, 1260));
         QCOMPARE(firstGeometry({0, 0, 1440, 840}).size(), QSize(1366, 768));
     }
-
-  private:
-    void open() {
-        window_.reset();
-        window_ = folder_->openAsInstalled();
-        window_->show();
-        QVERIFY(QTest::qWaitForWindowActive(window_.get()));
-        QTRY_VERIFY(window_->messages().text().contains("keeps crashing"));  // there is no training process
-        window_->messages().dismissAll();
-    }
-    template <class Widget>
-    Widget* child() const {
-        return window_->findChild<Widget*>();
-    }
-    /// The stops of the Tab key from the tabs of the places back to them; empty if it never returns.
-    QList<QWidget*> tabRound() const {
-        QCoreApplication::processEvents();
-        QWidget* const start = window_->topBar().placeTabs();
-        start->setFocus();
-        QList<QWidget*> stops;
-        while (!stops.contains(QApplication::focusWidget())) {
-            stops << QApplication::focusWidget();
-            QTest::keyClick(stops.last(), Qt::Key_Tab);
-        }
-        return start->hasFocus() ? stops : QList<QWidget*>();
-    }
-    QList<QRect> cards() const {
-        QList<QRect> all;
-        for (const char* name : {"formCard", "centreCard", "sideCard", "metricsCard", "bottomCard"}) {
-            const QWidget* card = window_->findChild<QWidget*>(name);
-            all << QRect(card->mapTo(window_.get(), QPoint()), card->size());
-        }
-        return all;
-    }
-    QStringList tabTitles() const {
-        const QTabWidget& tabs = *window_->panels().tabs();
-        QStringList titles;
-        for (int i = 0; i < tabs.count(); ++i)
-            if (tabs.isTabVisible(i)) titles << tabs.tabText(i);
-        return titles;
-    }
-
-    std::unique_ptr<test::WindowFolder> folder_;
-    std::unique_ptr<MainWindow> window_;
 };
 
 RONDO_TEST(TestWindowFrame)

@@ -118,7 +118,7 @@ namespace {
 constexpr double kNothing = std::numeric_limits<double>::quiet_NaN();
 
 /// The value at x. `from` is an index at or before it, and moves along.
-double valueAt(const std::vector<CurveXY>& curve, double x, std::size_t& from) {
+double curveValueAt(const std::vector<CurveXY>& curve, double x, std::size_t& from) {
     while (from + 1 < curve.size() && curve[from + 1].x <= x) ++from;
     const CurveXY& before = curve[from];
     if (before.x >= x || from + 1 == curve.size()) return before.y;
@@ -155,7 +155,7 @@ MeanAndRange MeanAndRange::of(const std::vector<std::vector<CurveXY>>& curves, s
         double sum = 0, least = std::numeric_limits<double>::infinity(), largest = -least;
         bool lost = false;
         for (std::size_t c = 0; c < curves.size(); ++c) {
-            const double value = valueAt(curves[c], grid[i], places[c]);
+            const double value = curveValueAt(curves[c], grid[i], places[c]);
             lost |= !std::isfinite(value);
             sum += value;
             least = std::min(least, value);

@@ -122,7 +122,7 @@ QString PartEditor::noteText() const {
         return tr("A lower speed applies to this run. Kill cannot be undone.");
     if (liveTarget(Quantity::Bandwidth))
         return tr("A lower bandwidth applies to this run, other changes to the next. A cut ends by itself.");
-    if (const QString why = part_->whyFixed(spec); !why.isEmpty()) return why;
+    if (QString why = part_->whyFixed(spec); !why.isEmpty()) return why;
     QStringList sentences;
     if (const QString why = faults_.whyNothing(); !why.isEmpty()) sentences << why + '.';
     if (context_.controller.busy()) sentences << tr("These values apply to the next run.");

@@ -82,7 +82,7 @@ QString timelineTipAt(const TimelineScene& scene, const TimelineStages& stages, 
     if (scene.ruler().contains(point)) return rulerTip(scene, scene.secondsAt(point.x()));
     const LaneRow* row = scene.rowAt(point.y());
     if (!row) return {};
-    const QString ofStage = stages.tipAt(point);
+    QString ofStage = stages.tipAt(point);
     if (point.x() < scene.gutter) return (ofStage + u'\n' + bottleneckTip(scene, row->rank)).trimmed();
     const SpanLane* lane = scene.laneOf(*row);
     if (!lane || !scene.lanes().contains(point) || scene.partAt(point.y()) != RowPart::Lane) return ofStage;

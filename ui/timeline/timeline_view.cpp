@@ -234,7 +234,7 @@ void TimelineView::paintEvent(QPaintEvent* event) {
 
 QString TimelineView::emptyNote() const {
     if (scene_.predicted || !run_.hasRun()) {
-        const QString what = tr("The timeline shows when each worker computes, transfers data and waits.");
+        QString what = tr("The timeline shows when each worker computes, transfers data and waits.");
         if (!invites_) return what;
         const bool real = scene_.predicted && shown_.preview()->spec().runOn != RunOn::Virtual;
         return what + u'\n' +

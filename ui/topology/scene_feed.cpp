@@ -133,8 +133,8 @@ void SceneFeed::measure() {
         MeasuredInterval measuredSteps{
             interval_.begin, interval_.end - interval_.begin, interval_.steps, {}, store_.faults()};
         for (const TimeSplit& split : scene_.timeSplit) measuredSteps.computing.push_back(split.compute);
-        measuredSteps.computing.resize(
-            static_cast<std::size_t>(store_.places().workersAt(interval_.end) + scene_.servers()));
+        const int ranks = store_.places().workersAt(interval_.end) + scene_.servers();
+        measuredSteps.computing.resize(static_cast<std::size_t>(ranks));
         scene_.bottleneck = diagnose(store_.spec(), store_.prediction(), measuredSteps);
     }
     if (store_.over() && !scene_.focus.cursor()) {
