@@ -111,6 +111,12 @@ class TestComparisonFile final : public QObject {
         QCOMPARE(opened.add(*runs), std::optional(std::size_t(2)));
     }
 
+    void fileOfVersion2_isRead() {
+        const auto runs = readComparison(QStringLiteral(RONDO_ROOT "/tests/ui/version-2.rondocmp"));
+        QVERIFY2(runs.ok(), runs.ok() ? "" : runs.error().c_str());
+        QCOMPARE(runs->size(), std::size_t{65});
+    }
+
     void fullExperiment_leavesRoomForTheNext_andAllAreStored() {
         KeptRuns kept, again;
         for (int i = 0; kept.room() > 0; ++i) ComparedRun{.steps = 1, .begun = i}.keepIn(kept);
