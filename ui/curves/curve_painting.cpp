@@ -29,8 +29,8 @@ std::vector<double> CurveCanvas::geometryOfCharts() const {
 
 bool CurveCanvas::updateGraphs() {
     std::vector<double> geometry = geometryOfCharts();
-    const bool anew = geometry != graphsGeometry_;
-    if (anew) {
+    const bool resized = geometry != graphsGeometry_;
+    if (resized) {
         graphsGeometry_ = std::move(geometry);
         graphs_.clear();
         for (const CurveChart& chart : scene_.charts) {
@@ -40,7 +40,7 @@ bool CurveCanvas::updateGraphs() {
         }
     }
     for (const auto& graphs : graphs_) graphs->setCurrent(scene_.current);
-    return anew;
+    return resized;
 }
 
 void CurveCanvas::updateLayout() {

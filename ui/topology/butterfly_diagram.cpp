@@ -14,8 +14,7 @@ namespace rondo::ui {
 DiagramLayout ButterflyDiagram::arrange(const QRectF& area) {
     const int workers = static_cast<int>(scene_.workerRanks().size());
     const double unit = scene_.unit();
-    const double margin =
-        scene_.thumbnail || area.width() < 24 * unit ? 0 : 6 * unit;  // for the rows' labels
+    const double margin = area.width() < 24 * unit ? 0 : 6 * unit;  // for the rows' labels
     const QRectF grid = area.adjusted(margin, 0, 0, 0);
     const Fold fold(plan().ranks);
     const bool grouped = workers > std::clamp(static_cast<int>(grid.width() / (2.1 * unit)), 4, 16);
@@ -33,7 +32,7 @@ DiagramLayout ButterflyDiagram::arrange(const QRectF& area) {
     pitch_ = std::min(grid.width() / std::max(count, 1.0), 8 * unit);
     const double size = nodeSizeFor(std::min(0.8 * pitch_, area.height() / 6));
     const bool hasOutliers = grouped && !scene_.outliers().empty();
-    const double top = area.top() + (scene_.thumbnail ? 4 : hasOutliers ? size + 0.8 * unit : 2.3 * unit);
+    const double top = area.top() + (hasOutliers ? size + 0.8 * unit : 2.3 * unit);
     double x = grid.center().x() - pitch_ * (count - 1) / 2;
     for (DiagramNode& node : layout.nodes) {
         node.box = boxAround({x, top + size / 2}, size, size);

@@ -79,7 +79,4 @@ class Diagram {
 /// The diagram for the scene's strategy, chosen by its traits. `scene` must outlive it.
 std::unique_ptr<Diagram> makeDiagram(const DiagramScene& scene);
 
-/// Paints the diagram of `run` without any text, scaled to fit `box`. It neither predicts nor reads files.
-void paintDiagramThumbnail(QPainter& painter, const QRectF& box, const ResolvedRun& run, const Theme& theme);
-
 }  // namespace rondo::ui

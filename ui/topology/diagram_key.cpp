@@ -10,7 +10,6 @@
 namespace rondo::ui {
 
 QRectF takeKeyRow(QRectF& area, const DiagramScene& scene) {
-    if (scene.thumbnail) return {};
     const QRectF row(area.left(), area.bottom() - 1.2 * scene.unit(), area.width(), 1.2 * scene.unit());
     area.setBottom(row.top() - 0.35 * scene.unit());
     return row;
@@ -53,7 +52,6 @@ KeyEntry arrowKey(const QString& text, const ArrowStyle& style) {
 void paintNodeText(QPainter& painter, const DiagramScene& scene, const QRectF& box,
                    const QStringList& wordings, TextStyle style, const QColor& colour,
                    Qt::Alignment alignment) {
-    if (scene.thumbnail) return;
     painter.setFont(fontOf(scene.theme, style));
     painter.setPen(colour);
     paintFittingText(painter, box, wordings, alignment);

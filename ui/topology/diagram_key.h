@@ -17,14 +17,14 @@ struct KeyEntry {
     double swatchUnits = 1;  ///< the swatch's width in DiagramScene::unit(); it is one unit high
 };
 
-/// Removes the room for a key from the bottom of `area` and returns it. A thumbnail has none.
+/// Removes the room for a key from the bottom of `area` and returns it.
 QRectF takeKeyRow(QRectF& area, const DiagramScene& scene);
 /// Centres as many of the first entries in `row` as fit.
 void paintKey(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene, const QRectF& row,
               std::vector<KeyEntry> entries);
 KeyEntry arrowKey(const QString& text, const ArrowStyle& style);
 
-/// Paints the first wording that fits inside a node; nothing in a thumbnail.
+/// Paints the first wording that fits inside a node.
 void paintNodeText(QPainter& painter, const DiagramScene& scene, const QRectF& box,
                    const QStringList& wordings, TextStyle style, const QColor& colour,
                    Qt::Alignment alignment = Qt::AlignCenter);

@@ -67,7 +67,6 @@ void paintTimeRing(QPainter& painter, const QRectF& box, const TimeSplit& shares
 
 void paintNodeNumber(QPainter& painter, const DiagramScene& scene, const DiagramNode& node,
                      const QColor& ink) {
-    if (scene.thumbnail) return;
     const QString text = node.count > 1 ? tr("×%1").arg(node.count) : rankNumber(node.rank, scene.names());
     const QRectF inside = node.box.adjusted(0.1 * node.box.width(), 0, -0.1 * node.box.width(), 0);
     painter.setPen(ink);
@@ -160,8 +159,7 @@ void paintWorker(QPainter& painter, const DiagramScene& scene, const DiagramNode
     if (hasRing || ground != theme.panel)
         painter.setPen(Qt::NoPen);
     else
-        painter.setPen(QPen(scene.thumbnail ? theme.accent : theme.line, scene.thumbnail ? 3 : 2,
-                            present ? Qt::SolidLine : Qt::DashLine));
+        painter.setPen(QPen(theme.line, 2, present ? Qt::SolidLine : Qt::DashLine));
     painter.drawEllipse(node.box);
     if (hasRing) paintTimeRing(painter, node.box, shares, theme);
     // A bold digit on a middle tone reads better in white, although black has slightly more contrast.

@@ -30,7 +30,6 @@ struct DiagramScene {
     bool paused = false;                      ///< the run, or its replay, stands still
     bool editable = false;                    ///< handles and hints for editing are shown
     bool showsPredictions = true;             ///< false: a preview shows only what the settings say
-    bool thumbnail = false;                   ///< no text at all, not even inside nodes
     std::int64_t animationMs = 0;             ///< a clock that only runs while the run does
 
     bool hasRun() const { return shownRun != nullptr; }

@@ -25,9 +25,7 @@ class FederatedDiagram final : public Diagram {
         : Diagram(scene),
           settings_(*clientsOf(scene.spec())),
           clients_(static_cast<int>(settings_.clients)),
-          offline_(scene.run().spec()) {
-        if (scene.thumbnail) thumbnailAttackers_ = selectAttackers(scene.spec());
-    }
+          offline_(scene.run().spec()) {}
 
     bool follow(const RunStore::Changes& changes) override {
         return changes.has<ClientsDescribed, LiarsDescribed>();
@@ -149,9 +147,6 @@ class FederatedDiagram final : public Diagram {
     std::span<const std::int32_t> samplesOf(int client) const {
         return client < history().count() ? history().samplesOf(client) : std::span<const std::int32_t>();
     }
-    bool isAttacker(int client) const {
-        return scene_.isByzantine(client) || std::ranges::binary_search(thumbnailAttackers_, client);
-    }
     int attackers() const { return scene_.focus.liarsHidden() ? 0 : scene_.run().trust().tally().liars(); }
     bool isLimitedByLinks() const {
         const BottleneckKind kind = scene_.bottleneck.kind;
@@ -181,7 +176,8 @@ class FederatedDiagram final : public Diagram {
             const UpdateFate fate = fateOf(result);
             const int slot = slotOf(result.client);
             if (fate == UpdateFate::Rejected && slot < grid_.shown) rejected.insert(slot);
-            if (fate == UpdateFate::Aggregated) (isAttacker(result.client) ? byzantine : honest).insert(slot);
+            if (fate == UpdateFate::Aggregated)
+                (scene_.isByzantine(result.client) ? byzantine : honest).insert(slot);
         }
         const double width = honest.size() > 30 ? 1 : theme.lineWidth;
         const auto stroke = [&](const std::set<int>& wires, const QPen& pen) {
@@ -231,7 +227,7 @@ class FederatedDiagram final : public Diagram {
         }
         for (const int client : shown_) {
             const std::optional<UpdateFate> fate = fates[static_cast<std::size_t>(slotOf(client))];
-            const bool attacker = isAttacker(client);
+            const bool attacker = scene_.isByzantine(client);
             attackersInGroup -= attacker ? 1 : 0;
             if (fate || attacker)
                 paintDevice(painter, scene_.theme, boxOf(client),
@@ -332,7 +328,6 @@ class FederatedDiagram final : public Diagram {
 
     const ClientsSpec settings_;
     const int clients_;
-    std::vector<std::int32_t> thumbnailAttackers_;
     const OfflineClients offline_;
     DeviceGrid grid_;
     RoundKey arrangedFor_;

@@ -28,7 +28,7 @@ class GossipDiagram final : public Diagram {
           graph_(algorithm_, presentWorkers()) {
         if (scene.hasRun())
             eigenvalue_ = scene.run().prediction().secondEigenvalue;
-        else if (!scene.thumbnail)
+        else
             eigenvalue_ = secondEigenvalueOf(scene.spec());
         widenScale();
     }

@@ -90,7 +90,7 @@ class MeshDiagram final : public Diagram {
         const double unit = scene_.unit();
         QRectF area = whole;
         keyRow_ = isTensorOnly() && scene_.theme.sparse ? QRectF() : takeKeyRow(area, scene_);
-        const bool labelled = !scene_.thumbnail && !isTensorOnly();
+        const bool labelled = !isTensorOnly();
         headers_ = {labelled && mesh_.data > 1 ? 5.2 * unit : 0,
                     labelled ? (hasLayerLine() ? 2.4 : 1.4) * unit : 0};
         area.adjust(headers_.width(), headers_.height(), -0.4 * unit, 0);
@@ -105,12 +105,9 @@ class MeshDiagram final : public Diagram {
         rankStep_ = perRank;
         grid_ = boxAround(area.center(), columns * cell_.width(), rows * cell_.height());
         if (isTensorOnly()) {
-            const double labels = scene_.thumbnail   ? 1
-                                  : mesh_.tensor > 2 ? 5
-                                                     : 3.9;  // in units, around the nodes
+            const double labels = mesh_.tensor > 2 ? 5 : 3.9;  // in units, around the nodes
             const double height = std::clamp(area.height() - 2 * radius_ - labels * unit, 0.0, 8 * unit);
-            const double top = area.center().y() - (height + 2 * radius_ + labels * unit) / 2 +
-                               (scene_.thumbnail ? 0 : 1.5 * unit);
+            const double top = area.center().y() - (height + 2 * radius_ + labels * unit) / 2 + 1.5 * unit;
             slices_ = QRectF(grid_.left(), top, grid_.width(), height);
             grid_.moveCenter({grid_.center().x(), slices_.bottom() + 0.8 * unit + radius_});
         }

@@ -22,7 +22,7 @@ StageCard::StageCard(const DiagramScene& scene, const PipelineStages& stages, co
         // A low card leaves out the rows that it has no room for.
         return row.bottom() <= node.box.bottom() ? row : QRectF(row.left(), node.box.center().y(), 0, 0);
     };
-    const double text = scene.thumbnail ? 0.2 : 1.25;
+    const double text = 1.25;
     name_ = take(text, 0.1);
     // The layers may use half of what the other rows leave; the stack gets the rest.
     rows_ = std::clamp(static_cast<int>((rest.height() / unit - 2.7 - text) / 2 / 1.3), 1,

@@ -86,7 +86,7 @@ class PipelineDiagram final : public Diagram {
         const double unit = scene_.unit();
         QRectF area = whole;
         keyRow_ = scene_.theme.sparse ? QRectF() : takeKeyRow(area, scene_);
-        const bool labelsAbove = wraps() || !(scene_.thumbnail || scene_.theme.sparse);
+        const bool labelsAbove = wraps() || !scene_.theme.sparse;
         area.adjust(0.6 * unit, (labelsAbove ? 1.7 : 0.35) * unit, -0.6 * unit, 0);
         DiagramLayout layout;
         layout.nodes =

@@ -40,7 +40,7 @@ DiagramLayout RackDiagram::arrange(const QRectF& area) {
     const auto boxes = static_cast<double>(racks_.size());
     const double pitch = std::min(area.width() / boxes, 24 * unit),
                  width = pitch - std::min(0.14 * pitch, 3 * unit);
-    const double bottom = area.bottom() - (scene_.thumbnail ? 2 : 1.4 * unit);
+    const double bottom = area.bottom() - 1.4 * unit;
     const double top = std::min(area.top() + std::max(0.27 * area.height(), 2.5 * unit), bottom - 1);
     switch_ = boxAround({area.center().x(), area.top() + 0.7 * unit}, (2 + boxes) * unit, 1.2 * unit);
     DiagramLayout layout;

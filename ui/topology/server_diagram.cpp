@@ -51,11 +51,10 @@ DiagramLayout ServerDiagram::arrange(const QRectF& area) {
     std::vector<DiagramNode> workers = groupRanks(ranks, maxWorkers, scene_.outliers());
     std::vector<DiagramNode> hubs = groupRanks(hubRanks, fitting(9 * unit, 8), {});
 
-    const double text = scene_.thumbnail ? 0.2 * unit : std::min(unit, area.height() / 10);
+    const double text = std::min(unit, area.height() / 10);
     pitch_ = std::min(area.width() / static_cast<double>(std::max<std::size_t>(1, workers.size())), 9 * unit);
-    const double size =
-        std::clamp(std::min(0.76 * pitch_, area.height() / (scene_.thumbnail ? 5 : 6.2)), 6.0, 3.2 * unit);
-    const double hubHeight = std::clamp(area.height() / (scene_.thumbnail ? 4.5 : 7.5), 6.0, 3.2 * unit);
+    const double size = std::clamp(std::min(0.76 * pitch_, area.height() / 6.2), 6.0, 3.2 * unit);
+    const double hubHeight = std::clamp(area.height() / 7.5, 6.0, 3.2 * unit);
     const double hubPitch = std::min(area.width() / static_cast<double>(hubs.size()), 6.5 * unit);
     const double x = area.center().x(), hubBottom = area.top() + 1.5 * text + hubHeight;
     const double rowTop = area.bottom() - (pitch_ < 5.2 * unit ? 2.4 : 1.7) * text - size;

@@ -84,7 +84,7 @@ class ServingDiagram final : public Diagram {
     DiagramLayout arrange(const QRectF& whole) override {
         const double unit = scene_.unit();
         area_ = whole;
-        const QRectF area = scene_.thumbnail ? whole : whole.adjusted(0, 1.8 * unit, 0, -1.5 * unit);
+        const QRectF area = whole.adjusted(0, 1.8 * unit, 0, -1.5 * unit);
         const auto xAt = [&](double fraction) { return area.left() + fraction * area.width(); };
         square_ = std::max(
             1.0, std::min(0.28 * area.width() / (kQueueColumns + 0.6), area.height() / (kQueueRows + 0.6)));

@@ -69,8 +69,7 @@ bool ServingLoad::saturates(const RunSpec& spec, std::optional<double> utilisati
 }
 
 std::optional<ServingFigures> predictedServing(const DiagramScene& scene) {
-    if (scene.hasRun() || scene.thumbnail || !scene.showsPredictions || !validate(scene.resolved()).empty())
-        return {};
+    if (scene.hasRun() || !scene.showsPredictions || !validate(scene.resolved()).empty()) return {};
     return previewPrediction(scene.resolved()).serving;
 }
 
