@@ -11,9 +11,16 @@ namespace rondo {
 
 class SpecVisitor;
 
+/// How concurrent transfers use a link: one after the other, or with a max-min fair share of its bandwidth.
+enum class LinkSharing { Fifo, Fair };
+constexpr auto namesOf(LinkSharing) {
+    return nameList("fifo", "fair");
+}
+
 struct LinkSpec {
     double latencyUs = 50.0, gbitPerS = 1.0, jitterUs = 0.0;
     std::optional<double> secondGbitPerS;  ///< of a second card beside the first, used together with it
+    LinkSharing sharing = LinkSharing::Fifo;
     void describe(SpecVisitor&);
     bool operator==(const LinkSpec&) const = default;
 };

@@ -28,6 +28,12 @@ constexpr auto namesOf(RunOn) {
     return nameList("simulated", "threads", "processes", "class", "gloo");
 }
 
+/// How the global batch is divided among data-parallel workers.
+enum class BatchSplit { Equal, Speed };
+constexpr auto namesOf(BatchSplit) {
+    return nameList("equal", "speed");
+}
+
 /// Any of these ends the run; the first that is reached counts.
 struct StopSpec {
     std::optional<std::int64_t> steps, epochs, rounds;
@@ -46,6 +52,7 @@ struct RunSpec {
     RunOn runOn = RunOn::Threads;
     std::int64_t workers = 4;
     std::int64_t batch = 32;
+    BatchSplit batchSplit = BatchSplit::Equal;
     DataSpec data;
     SplitSpec split;
     double quantitySkew = 0;  ///< of the amounts of samples: deviation of their logarithm

@@ -561,13 +561,34 @@ struct WeightsProjected {
     bool operator==(const WeightsProjected&) const = default;
 };
 
+/// From `step` on, each data-parallel replica takes this many samples of a full global batch. Only runs with
+/// `batch_split: speed` publish it.
+struct BatchDivided {
+    static constexpr EventFacts facts{.is = EventClass::Evaluation};
+    Stamp stamp;
+    std::int32_t step = 0;
+    std::vector<std::int32_t> samples;  ///< by replica
+    static void fields(auto& io, auto& e) { io(e.stamp, e.step, e.samples); }
+    bool operator==(const BatchDivided&) const = default;
+};
+
+/// This run shares its first `step` steps with another run, and continues with other settings at `stamp.at`.
+struct RunBranched {
+    static constexpr EventFacts facts{.is = EventClass::Transition};
+    Stamp stamp;
+    std::int32_t step = 0;
+    std::string parent;  ///< the other run's settings, as JSON text
+    static void fields(auto& io, auto& e) { io(e.stamp, e.step, e.parent); }
+    bool operator==(const RunBranched&) const = default;
+};
+
 using AnyEvent =
     std::variant<RunStarted, RunStateChanged, RunEnded, Notice, Evaluated, DecisionBoundary, DataPreview,
                  Span, Message, StepCompleted, EventsDropped, Throughput, ConsensusMeasured, GradientApplied,
                  CompressionMeasured, FaultHappened, MemberChanged, WorldChanged, RouteChosen, RoomChanged,
                  ClientsDescribed, ClientReturned, ServingMeasured, ModelAnswered, ModelExamined,
                  LiarsDescribed, UpdatesJudged, TrustMeasured, PictureGuessed, RespondentsChanged, VoteCast,
-                 WeightsProjected>;
+                 WeightsProjected, BatchDivided, RunBranched>;
 inline constexpr std::size_t kEventTypes = std::variant_size_v<AnyEvent>;
 
 /// One event of any type. Copies, moves and comparisons are compiled once, in event.cpp, not in every source

@@ -60,6 +60,13 @@ struct TimeSplit {
     bool operator==(const TimeSplit&) const = default;
 };
 
+/// Where a branch left the run that it continues.
+struct BranchReport {
+    std::int64_t step = 0;
+    double seconds = 0;
+    std::vector<std::string> changes;  ///< as for --set: "optimizer.learning_rate=0.01"
+};
+
 /// The result of a run. Scripts read it as JSON, so its keys and their meaning never change.
 /// resources/manual/reference-report.md describes each of them.
 struct Report {
@@ -82,6 +89,8 @@ struct Report {
     std::optional<std::vector<std::int64_t>> staleness;  ///< a histogram; parameter servers only
     std::int64_t clockSpreadMax = 0;
     std::optional<StagesReport> stages;
+    std::vector<std::int64_t> batchSizes;  ///< by replica, at the end; empty if the split is equal
+    std::optional<BranchReport> branch;
     std::vector<ClientFigures> clients;
     std::optional<CompressionReport> compression;
     std::optional<ServingFigures> serving;
