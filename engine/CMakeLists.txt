@@ -22,6 +22,7 @@ endif()
 
 find_library(ZIP_LIBRARY zip REQUIRED)  # libzip's own package for CMake needs programs of another Debian package
 find_library(UTF8PROC_LIBRARY utf8proc REQUIRED)
+find_library(GLPK_LIBRARY glpk REQUIRED)
 find_package(JPEG REQUIRED)
 find_package(PNG REQUIRED)
 find_library(WEBP_LIBRARY webp REQUIRED)
@@ -29,7 +30,7 @@ find_library(WEBP_DEMUX_LIBRARY webpdemux REQUIRED)
 add_library(rondo_engine STATIC ${RONDO_ENGINE_SOURCES})
 target_include_directories(rondo_engine PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(rondo_engine PUBLIC Boost::json Boost::context Threads::Threads PRIVATE ZLIB::ZLIB OpenSSL::Crypto
-    ${ZIP_LIBRARY} ${UTF8PROC_LIBRARY} JPEG::JPEG PNG::PNG ${WEBP_DEMUX_LIBRARY} ${WEBP_LIBRARY})
+    ${ZIP_LIBRARY} ${UTF8PROC_LIBRARY} ${GLPK_LIBRARY} JPEG::JPEG PNG::PNG ${WEBP_DEMUX_LIBRARY} ${WEBP_LIBRARY})
 target_compile_definitions(rondo_engine PUBLIC RONDO_VERSION="${PROJECT_VERSION}")
 # Generated data must be the same to the last bit on every machine, also where the compiler could fuse × and +.
 target_compile_options(rondo_engine PRIVATE -ffp-contract=off)

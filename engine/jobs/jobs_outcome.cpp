@@ -1,0 +1,14 @@
+#include "engine/jobs/jobs_outcome.h"
+
+#include <cmath>
+
+namespace rondo {
+
+std::optional<std::int64_t> Migration::breakEven() const {
+    constexpr double kRounding = 1e-9;
+    const double gain = secondsPerUnitBefore - secondsPerUnitAfter;
+    if (gain <= kRounding * secondsPerUnitBefore) return std::nullopt;
+    return static_cast<std::int64_t>(std::floor(costSeconds / gain + kRounding)) + 1;
+}
+
+}  // namespace rondo
