@@ -134,6 +134,13 @@ struct ReportFields {
                 item("waiting", rank.waiting);
             });
         if (hasPart(io, "bubble_fraction", r.stages)) stages(io, *r.stages);
+        io.optional("batch_sizes", r.batchSizes);
+        if (hasPart(io, "branch", r.branch))
+            io.object("branch", [&](Io& inner) {
+                inner("step", r.branch->step);
+                inner("seconds", r.branch->seconds);
+                inner("changes", r.branch->changes);
+            });
         if (io.has("clients", !r.clients.empty()))
             io.objects("clients", r.clients,
                        [&](Io& item, auto& one) { client(item, one, &one - r.clients.data()); });

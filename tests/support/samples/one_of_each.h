@@ -72,6 +72,8 @@ inline std::vector<Event> oneOfEach() {
         RespondentsChanged{stamp(-1, 0, 39), 1024},
         VoteCast{stamp(-1, 0, 40), R"({"poll":1,"voter":2,"answer":[0]})"},
         WeightsProjected{stamp(-1, 0, 41), 25, {-0.5f, 0.125f, 0.375f}},
+        BatchDivided{stamp(0, 21, 42), 8, {32, 32, 64, 128}},
+        RunBranched{stamp(-1, 22, 43), 100, "{\"name\": \"Ümlaut\"}"},
         RunEnded{stamp(-1, 10, 14), RunState::Stopped, std::string(70000, 'r')},
     };
 }
