@@ -13,7 +13,7 @@ bool tookRingShortcut(Communicator& comm, double bytes) {
     constexpr int kMaxSimulatedGroupMessages = 65'536;
     if (group && comm.worldSize() * group->parent().worldSize() <= kMaxSimulatedGroupMessages) return false;
     auto* shortcut = dynamic_cast<RingShortcut*>(group ? &group->parent() : &comm);
-    if (!shortcut) return false;
+    if (!shortcut || !shortcut->offersShortcut()) return false;
     shortcut->passAround(group ? group->members() : std::span<const Rank>(), bytes);
     return true;
 }

@@ -12,6 +12,8 @@ class RingShortcut {
     /// Returns when this rank would have finished N−1 ring steps, in each of which every member sends `bytes`
     /// to the next one. Every member calls it. `members` is in ring order; empty means all ranks.
     virtual void passAround(std::span<const Rank> members, double bytes) = 0;
+    /// False if other transfers can take a part of the ring's links.
+    virtual bool offersShortcut() const = 0;
 
   protected:
     ~RingShortcut() = default;

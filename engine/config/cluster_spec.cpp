@@ -30,6 +30,15 @@ void LinkSpec::describe(SpecVisitor& v) {
         secondGbitPerS, kGbitPerS);
     v.real({"jitter_us", "Jitter", "Upper bound of the random delay that is added to each message", "µs"},
            jitterUs, kMicroseconds);
+    choose(v,
+           {.key = "sharing",
+            .label = "Link sharing",
+            .help = "How concurrent transfers use a link. fifo sends one message at a time. fair divides the "
+                    "bandwidth "
+                    "max-min fairly, and gives each group one uplink for all of its workers",
+            .newer = true,
+            .unset = sharing == LinkSharing::Fifo},
+           sharing);
 }
 
 void GroupsSpec::describe(SpecVisitor& v) {
@@ -37,7 +46,9 @@ void GroupsSpec::describe(SpecVisitor& v) {
               {0, RunLimits::workers});
     v.real({"latency_us", "Inter-group latency", "Latency between workers in different groups (α)", "µs"},
            latencyUs, kMicroseconds);
-    v.real({"gbit_per_s", "Inter-group bandwidth", "Bandwidth of each worker to other groups (β)", "Gbit/s"},
+    v.real({"gbit_per_s", "Inter-group bandwidth",
+            "Bandwidth of each worker to other groups (β); with fair link sharing, of the whole group",
+            "Gbit/s"},
            gbitPerS, kGbitPerS);
 }
 

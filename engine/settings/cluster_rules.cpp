@@ -34,6 +34,14 @@ void checkCluster(const RunSpec& spec, RuleCheck& check) {
         "per-layer times cannot be combined with forward_ms, backward_input_ms or backward_weight_ms");
     check.require(!times.given() || spec.runOn == RunOn::Virtual, "cluster.times",
                   "compute times need run_on simulated");
+    if (spec.cluster.link.sharing != LinkSharing::Fair) return;
+    const char* const where = "cluster.link.sharing";
+    check.require(spec.runOn == RunOn::Virtual, where, "fair needs run_on simulated");
+    check.require(traitsOf(spec).trains && !traitsOf(spec).hasClients(), where,
+                  "fair does not apply to federated clients or to serving; use fifo");
+    check.require(
+        !times.messageMs, where,
+        "fair cannot be combined with cluster.times.message_ms, because such messages use no bandwidth");
 }
 
 namespace {

@@ -36,6 +36,7 @@ class DryNetwork::Endpoint final : public Communicator, public RingShortcut, pub
         return *log_;
     }
 
+    bool offersShortcut() const override { return !network_.sharesLinks_; }
     /// No member can finish before all have entered. So the last one to enter computes when each finishes,
     /// and tells them in control messages, which take no time.
     void passAround(std::span<const Rank> members, double bytes) override {
@@ -84,6 +85,7 @@ class DryNetwork::Endpoint final : public Communicator, public RingShortcut, pub
 DryNetwork::DryNetwork(Runtime& runtime, const ClusterSpec& cluster, std::int64_t maxCost)
     : runtime_(runtime),
       links_(cluster),
+      sharesLinks_(cluster.link.sharing == LinkSharing::Fair),
       jitter_(cluster.times.messageMs ? 0 : cluster.link.jitterUs * 1e-6),
       maxCost_(maxCost) {
     for (int rank = 0; rank < runtime.worldSize(); ++rank) {

@@ -38,6 +38,7 @@ class DryNetwork {
 
     Runtime& runtime_;
     const ClusterLinks links_;
+    const bool sharesLinks_;
     const double jitter_;  ///< seconds
     Random random_{0};
     const std::int64_t maxCost_;

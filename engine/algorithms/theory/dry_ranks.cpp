@@ -59,7 +59,7 @@ struct DryWorld {
     void compute(Rank rank, Picoseconds duration, Phase phase, bool fused = false) {
         network.addCost(1);
         times.computing[rank.index()] += secondsOf(duration);
-        runtime.charge(duration);
+        steps.host ? steps.host->compute(rank, duration) : runtime.charge(duration);
         if (LaneRecorder* traced = recorder(rank); traced && duration.count() > 0)
             traced->record(phase, runtime.now() - duration, runtime.now(), fused);
     }
@@ -74,11 +74,15 @@ class DryWorker : public virtual Worker {
     Step step() const override { return Step{static_cast<std::int32_t>(step_)}; }
     bool beginStep() override {
         if (step_ + 1 >= world_.steps.first + world_.steps.count) return false;
+        if (world_.steps.host && !world_.steps.host->enterStep(rank_, step_ + 1)) return false;
         ++step_;
         if (LaneRecorder* traced = world_.recorder(rank_)) traced->at(step().value);
         return true;
     }
-    void endStep() override { world_.times.seconds = secondsOf(world_.runtime.now()); }
+    void endStep() override {
+        if (world_.steps.host) world_.steps.host->leaveStep(rank_);
+        world_.times.seconds = secondsOf(world_.runtime.now());
+    }
     void synchronise(FunctionRef<void(Communicator&)> exchange) override {
         world_.exchange(rank_, Lane::Compute, exchange);
     }
@@ -269,55 +273,88 @@ class DryServer final : public Server {
 
 }  // namespace
 
-std::optional<DryTimes> runDryRanks(const RunSpec& spec, const ModelPlan& model, const Algorithm& algorithm,
-                                    const DrySteps& steps, std::int64_t maxCost) {
-    const int workers = static_cast<int>(spec.workers), ranks = workers + traitsOf(spec).servers;
-    RunControl control(workers, true);
-    const auto runtime =
-        makeVirtualRuntime(ranks, spec.cluster, static_cast<std::uint64_t>(spec.seed), control);
-    DryNetwork network(*runtime, spec.cluster, maxCost);
-    const auto* dataParallel = std::get_if<std::unique_ptr<DataParallelAlgorithm>>(&algorithm);
-    const auto* modelParallel = std::get_if<ModelParallel>(&algorithm);
+RunSpec withoutAttackAndDefence(RunSpec spec) {
+    spec.attack = {};
+    spec.liars = {};
+    spec.defence = {};
+    spec.assumedAttackers = {};
+    return spec;
+}
+
+struct DryRanks::Parts {
+    const Algorithm& algorithm;
+    DryNetwork network;
+    DryWorld world;
     std::optional<StageTraffic> traffic;
     std::optional<PartCosts> partCosts;
-    if (modelParallel) {
-        traffic.emplace(modelParallel->plan(), model);
-        partCosts.emplace(spec, model, modelParallel->plan());
-    }
-    DryWorld world{.spec = spec,
-                   .model = model,
-                   .steps = steps,
-                   .runtime = *runtime,
-                   .network = network,
-                   .costs = CostModel(spec, model),
-                   .buckets = planBuckets(model, spec.algorithm),
-                   .times = {.computing = std::vector<double>(static_cast<std::size_t>(ranks))}};
-    for (Rank rank{0}; steps.trace && rank.value < ranks; ++rank.value)
-        world.lanes.emplace_back(*runtime, rank, *steps.trace);
     // Workers live outside their fibers, because a communication lane may outlast a cancelled fiber.
-    std::vector<std::unique_ptr<DryWorker>> dryWorkers;
-    dryWorkers.reserve(static_cast<std::size_t>(workers));
-    for (Rank rank{0}; rank.value < workers; ++rank.value)
-        if (modelParallel)
-            dryWorkers.push_back(
-                std::make_unique<DryPipelineWorker>(world, rank, *modelParallel, *traffic, *partCosts));
-        else
-            dryWorkers.push_back(std::make_unique<DryDataParallelWorker>(world, rank, **dataParallel));
-    try {
-        runtime->run([&](Rank rank) {
-            if (rank.value < workers) return dryWorkers[rank.index()]->train();
-            DryServer server(world, rank);
-            (*dataParallel)->serve(server);
-        });
-    } catch (const std::runtime_error&) {
-        return std::nullopt;  // the run itself reports a deadlock, or too little memory for its fibers
+    std::vector<std::unique_ptr<DryWorker>> workers;
+
+    Parts(const RunSpec& spec, const ModelPlan& model, const Algorithm& code, const DrySteps& steps,
+          Runtime& runtime, std::int64_t maxCost)
+        : algorithm(code),
+          network(runtime, spec.cluster, maxCost),
+          world{.spec = spec,
+                .model = model,
+                .steps = steps,
+                .runtime = runtime,
+                .network = network,
+                .costs = CostModel(spec, model),
+                .buckets = planBuckets(model, spec.algorithm),
+                .times = {.computing = std::vector<double>(static_cast<std::size_t>(runtime.worldSize()))}} {}
+};
+
+DryRanks::DryRanks(const RunSpec& spec, const ModelPlan& model, const Algorithm& algorithm,
+                   const DrySteps& steps, Runtime& runtime, std::int64_t maxCost)
+    : parts_(std::make_unique<Parts>(spec, model, algorithm, steps, runtime, maxCost)) {
+    Parts& parts = *parts_;
+    const auto* modelParallel = std::get_if<ModelParallel>(&algorithm);
+    if (modelParallel) {
+        parts.traffic.emplace(modelParallel->plan(), model);
+        parts.partCosts.emplace(spec, model, modelParallel->plan());
     }
+    for (Rank rank{0}; steps.trace && rank.value < runtime.worldSize(); ++rank.value)
+        parts.world.lanes.emplace_back(runtime, rank, *steps.trace);
+    for (Rank rank{0}; rank.value < spec.workers; ++rank.value)
+        if (modelParallel)
+            parts.workers.push_back(std::make_unique<DryPipelineWorker>(parts.world, rank, *modelParallel,
+                                                                        *parts.traffic, *parts.partCosts));
+        else
+            parts.workers.push_back(std::make_unique<DryDataParallelWorker>(
+                parts.world, rank, *std::get<std::unique_ptr<DataParallelAlgorithm>>(algorithm)));
+}
+
+DryRanks::~DryRanks() = default;
+
+void DryRanks::run(Rank rank) {
+    if (rank.index() < parts_->workers.size()) return parts_->workers[rank.index()]->train();
+    DryServer server(parts_->world, rank);
+    std::get<std::unique_ptr<DataParallelAlgorithm>>(parts_->algorithm)->serve(server);
+}
+
+DryTimes DryRanks::finish() {
+    DryWorld& world = parts_->world;
     for (DryLanes& lanes : world.lanes) {
         lanes.compute.flush();
         lanes.communication.flush();
     }
-    world.times.cost = network.cost();
+    world.times.cost = parts_->network.cost();
     return std::move(world.times);
+}
+
+std::optional<DryTimes> runDryRanks(const RunSpec& spec, const ModelPlan& model, const Algorithm& algorithm,
+                                    const DrySteps& steps, std::int64_t maxCost) {
+    const int workers = static_cast<int>(spec.workers);
+    RunControl control(workers, true);
+    const auto runtime = makeVirtualRuntime(workers + traitsOf(spec).servers, spec.cluster,
+                                            static_cast<std::uint64_t>(spec.seed), control);
+    DryRanks ranks(spec, model, algorithm, steps, *runtime, maxCost);
+    try {
+        runtime->run([&](Rank rank) { ranks.run(rank); });
+    } catch (const std::runtime_error&) {
+        return std::nullopt;  // the run itself reports a deadlock, or too little memory for its fibers
+    }
+    return ranks.finish();
 }
 
 }  // namespace rondo

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -11,12 +12,28 @@
 
 namespace rondo {
 
+class Runtime;
+
+/// Owns the devices of dry ranks, and so decides when they may work. Each function may block its caller.
+class DryHost {
+  public:
+    /// False ends the worker's run before this step.
+    virtual bool enterStep(Rank worker, std::int64_t step) = 0;
+    virtual void leaveStep(Rank worker) = 0;
+    /// Lets the time of a pass go by.
+    virtual void compute(Rank rank, Picoseconds duration) = 0;
+
+  protected:
+    ~DryHost() = default;
+};
+
 /// Steps for ranks that have no data and no tensors.
 struct DrySteps {
     std::int64_t first = 0, count = 1;
     /// The number of samples of a data-parallel replica in a step.
     std::function<std::int64_t(int replica, std::int64_t step)> samples;
     EventSink* trace = nullptr;  ///< gets the ranks' spans and messages, if it is set
+    DryHost* host = nullptr;     ///< null if the ranks have their devices to themselves
 };
 
 struct DryTimes {
@@ -26,11 +43,29 @@ struct DryTimes {
     std::vector<GradientApplied> applied = {};  ///< by the servers, if the run is traced
 };
 
-/// Runs the algorithm's own code in simulated time on `spec.cluster`, without faults. Ranks charge the
-/// modelled time of each pass, and messages have only a size. Not for federated runs or serving, and the
-/// algorithm must have no attack or defence, since those need values.
-///
-/// Empty if the run deadlocks, exceeds the longest simulated time, or costs more than `maxCost`.
+/// Attacks and defences change values, but neither the size of messages nor any modelled time.
+RunSpec withoutAttackAndDefence(RunSpec spec);
+
+/// Ranks that execute the algorithm's own code in simulated time, without faults. They charge the modelled
+/// time of each pass, and messages have only a size. Not for federated runs or serving, and the algorithm
+/// must have no attack or defence, since those need values. All arguments must outlive them.
+class DryRanks {
+  public:
+    DryRanks(const RunSpec& spec, const ModelPlan& model, const Algorithm& algorithm, const DrySteps& steps,
+             Runtime& runtime, std::int64_t maxCost);
+    ~DryRanks();
+    /// The body of a rank's fiber. Throws std::runtime_error once the cost exceeds `maxCost`.
+    void run(Rank rank);
+    /// After all ranks have returned.
+    DryTimes finish();
+
+  private:
+    struct Parts;
+    const std::unique_ptr<Parts> parts_;
+};
+
+/// Runs such ranks on `spec.cluster`. Empty if the run deadlocks, exceeds the longest simulated time, or
+/// costs more than `maxCost`.
 std::optional<DryTimes> runDryRanks(const RunSpec& spec, const ModelPlan& model, const Algorithm& algorithm,
                                     const DrySteps& steps, std::int64_t maxCost);
 

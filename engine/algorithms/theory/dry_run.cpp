@@ -12,16 +12,16 @@ namespace {
 constexpr std::int64_t kUsualDryCost = 100'000, kSteadyDryCost = 600'000, kMaxDryCost = 1'200'000;
 constexpr std::int64_t kMaxSortedSamples = 200'000;
 
-/// Attacks and defences change values, but neither the size of messages nor any modelled time.
-RunSpec withoutAttackAndDefence(RunSpec spec) {
-    spec.attack = {};
-    spec.liars = {};
-    spec.defence = {};
-    spec.assumedAttackers = {};
-    return spec;
-}
-
 }  // namespace
+
+std::function<std::int64_t(int, std::int64_t)> sharedDataSlices(const RunSpec& spec,
+                                                                std::optional<std::int64_t> trainSamples) {
+    const std::int64_t global = meshOf(spec).data * spec.batch, all = trainSamples.value_or(global);
+    return [&spec, global, all](int replica, std::int64_t step) {
+        const std::int64_t index = step % ((all + global - 1) / global);
+        return evenSlice(spec, replica, std::min(global, all - index * global));
+    };
+}
 
 DryRun::DryRun(const RunSpec& spec, const ModelPlan& model, std::optional<std::int64_t> trainSamples,
                std::span<const std::int64_t> amounts, std::optional<std::int64_t> steps,

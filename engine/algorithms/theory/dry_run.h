@@ -9,6 +9,10 @@
 
 namespace rondo {
 
+/// DrySteps::samples for a run whose replicas share the data, from its first step on.
+std::function<std::int64_t(int, std::int64_t)> sharedDataSlices(const RunSpec& spec,
+                                                                std::optional<std::int64_t> trainSamples);
+
 /// Predicts the time of a run where no closed form is exact, as on a cluster with slow workers or links. It
 /// simulates a few steps of each kind without tensors (dry_ranks.h) and extrapolates, so its cost doesn't
 /// grow with the length of the run. Not for federated runs or serving.

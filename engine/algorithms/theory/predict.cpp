@@ -145,6 +145,11 @@ bool closedFormIsExact(const RunSpec& spec, std::span<const std::int64_t> amount
                                                   cluster.groups.size == 0 && cluster.link.jitterUs == 0);
 }
 
+/// The closed forms are not even an estimate if NICs differ, or if transfers divide a link's bandwidth.
+bool needsDryRun(const ClusterSpec& cluster) {
+    return hasUnequalNics(cluster) || cluster.link.sharing == LinkSharing::Fair;
+}
+
 /// Replaces the closed-form seconds, which assume that every NIC is as slow as the slowest one.
 void predictByDryRun(Prediction& p, const RunSpec& spec, const ModelPlan& model,
                      std::optional<std::int64_t> trainSamples, std::span<const std::int64_t> amounts) {
@@ -155,7 +160,7 @@ void predictByDryRun(Prediction& p, const RunSpec& spec, const ModelPlan& model,
         p.stepSeconds = estimate->stepSeconds;
         if (p.steps) p.seconds = *p.steps > 0 ? estimate->seconds : 0;
     }
-    if (!hasUnequalNics(spec.cluster)) return;
+    if (!needsDryRun(spec.cluster)) return;
     if (!estimate) {
         p.seconds = p.stepSeconds = p.collectiveSeconds = std::nullopt;
     } else if (p.collectiveSeconds) {
@@ -168,7 +173,7 @@ void predictByDryRun(Prediction& p, const RunSpec& spec, const ModelPlan& model,
 
 /// The same from steps that the caller has simulated.
 void extrapolate(Prediction& p, const RunSpec& spec, const std::optional<StepSeconds>& steps) {
-    if (hasUnequalNics(spec.cluster)) p.seconds = p.stepSeconds = p.collectiveSeconds = std::nullopt;
+    if (needsDryRun(spec.cluster)) p.seconds = p.stepSeconds = p.collectiveSeconds = std::nullopt;
     if (!steps) return;
     p.stepSeconds = steps->later;
     if (p.steps)

@@ -26,10 +26,11 @@ void Scheduler::push(Picoseconds time, std::int32_t tie, Target* target, std::ui
 FiberId Scheduler::spawn(std::function<void()> body, std::string name) {
     const auto id = static_cast<FiberId>(activities_.size());
     auto fiber = std::make_unique<Fiber>(
-        [this, body = std::move(body)] {
+        [this, id, body = std::move(body)] {
             try {
-                if (!cancelled_) body();
+                if (!cancelled_ && !activities_[id].cancelled) body();
             } catch (...) {
+                if (activities_[id].cancelled) return;
                 // Other fibers fail as a consequence of the first, so only its exception is kept.
                 if (!failure_ && !cancelled_) failure_ = std::current_exception();
                 cancelled_ = true;
@@ -39,7 +40,7 @@ FiberId Scheduler::spawn(std::function<void()> body, std::string name) {
     activities_.push_back({std::move(fiber), std::move(name)});
     stoppedAt_.push_back(nullptr);
     ++alive_;
-    push(now_, static_cast<std::int32_t>(id), nullptr, id);
+    push(now_, tieOf(id), nullptr, id);
     return id;
 }
 
@@ -49,16 +50,18 @@ void Scheduler::resume(FiberId id) {
     fiber.resume();
     current_ = outer;
     if (fiber.finished()) {
-        activities_[id].fiber.reset();
+        activities_[id] = {};
         --alive_;
     }
 }
 
 void Scheduler::stopCurrent() {
-    if (cancelled_) throw CommError(CommError::Kind::Cancelled, "the run was cancelled");
+    if (cancelled_ || activities_[current_].cancelled)
+        throw CommError(CommError::Kind::Cancelled, "the run was cancelled");
     stoppedAt_[current_] = static_cast<const char*>(__builtin_frame_address(0));
     activities_[current_].fiber->stop();
-    if (cancelled_) throw CommError(CommError::Kind::Cancelled, "the run was cancelled");
+    if (cancelled_ || activities_[current_].cancelled)
+        throw CommError(CommError::Kind::Cancelled, "the run was cancelled");
 }
 
 void Scheduler::sleepUntil(Picoseconds time, std::int32_t tie) {
@@ -92,13 +95,18 @@ void Scheduler::cancel() {
     if (control_) control_->wakeAll();
 }
 
+void Scheduler::cancel(FiberId fiber) {
+    activities_[fiber].cancelled = true;
+    while (activities_[fiber].fiber) resume(fiber);
+}
+
 void Scheduler::unpark() {
     for (FiberId id = 0; id < activities_.size(); ++id) {
         Activity& activity = activities_[id];
         if (!activity.parkedUntil || !(*activity.parkedUntil)()) continue;
         activity.parkedUntil = nullptr;
         --parked_;
-        wakeAt(now_, static_cast<std::int32_t>(id), id);
+        wakeAt(now_, tieOf(id), id);
     }
 }
 
@@ -188,7 +196,7 @@ void Scheduler::run() {
             now_ = Picoseconds(event.time);
             if (event.target)
                 event.target->happen(event.argument);
-            else
+            else if (activities_[event.argument].fiber)
                 resume(event.argument);
         }
     } catch (...) {

@@ -30,6 +30,10 @@ class Scheduler {
         : control_(control), now_(start) {}
     ~Scheduler();
 
+    /// The lowest tie that is higher than tieOf() any fiber. Ties are below 65,536.
+    static constexpr std::int32_t kAfterFibers = 0xFF00;
+    static std::int32_t tieOf(FiberId fiber) { return static_cast<std::int32_t>(fiber % kAfterFibers); }
+
     Picoseconds now() const { return now_; }
     bool slowed() const { return pace_.limits() && pace_.speed() < 1; }
 
@@ -65,6 +69,8 @@ class Scheduler {
 
     /// Every fiber that is suspended, now or later, throws Cancelled. Any thread.
     void cancel();
+    /// Unwinds one fiber at once, and lets the others continue. Call it from an event, not from a fiber.
+    void cancel(FiberId fiber);
 
   private:
     struct Event {
@@ -81,6 +87,7 @@ class Scheduler {
         std::string name;
         const std::function<std::string()>* waitingFor = nullptr;
         const std::function<bool()>* parkedUntil = nullptr;
+        bool cancelled = false;
     };
 
     void push(Picoseconds time, std::int32_t tie, Target* target, std::uint32_t argument);

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <cstring>
 #include <deque>
+#include <unordered_map>
 
 #include "engine/comm/communicator.h"
 #include "engine/comm/transfer_log.h"
+#include "engine/comm/virtual_time/flow_connections.h"
 #include "engine/comm/virtual_time/wire_time.h"
 
 namespace rondo {
@@ -48,6 +50,7 @@ class VirtualCommunicator final : public Communicator, public LogsTransfers, pri
         const Picoseconds now = scheduler.now();
         if (parcel.traffic == Traffic::Data) {
             meter.count(to, parcel.payloadBytes, parcel.payloadBytes);
+            if (network_.flows_) return beginFlow(to, parcel.payloadBytes, id);
             message.departure = network_.model_.depart(rank_, to, parcel.payloadBytes, now);
         } else {
             message.departure = {now, now, now, Picoseconds{0}};
@@ -63,10 +66,17 @@ class VirtualCommunicator final : public Communicator, public LogsTransfers, pri
         return {static_cast<std::uint64_t>(message.departure.freed.count())};
     }
 
+    /// Called when the last byte of a flow has left.
+    void flowSent(std::uint32_t id, Rank to, const NetworkModel::Departure& departure) {
+        transfers_.sent(departure.begin, departure.begin + wireTimeOf(departure), to);
+        const std::uint64_t ticket = flowTickets_.extract(id).mapped();
+        flowing_.erase(ticket);
+        if (ticket == awaitedFlow_) network_.scheduler_.wakeAt(departure.freed, rank_.value, fiber_);
+    }
+
     void finishSend(SendTicket ticket) override {
-        if (ticket.id >= kLost)
-            network_.scheduler_.suspend(
-                [&] { return "its link to rank " + std::to_string(ticket.id - kLost) + ", which is cut"; });
+        if (ticket.id >= kLost) awaitCutLink(ticket.id - kLost);
+        if (network_.flows_ && ticket.id >= kFlow) return finishFlow(ticket.id);
         const Picoseconds freed{static_cast<std::int64_t>(ticket.id)};
         if (freed > network_.scheduler_.now()) network_.scheduler_.sleepUntil(freed, rank_.value);
     }
@@ -97,6 +107,25 @@ class VirtualCommunicator final : public Communicator, public LogsTransfers, pri
     DeliveryObserver* observer = nullptr;
 
   private:
+    void awaitCutLink(std::uint64_t peer) {
+        network_.scheduler_.suspend(
+            [&] { return "its link to rank " + std::to_string(peer) + ", which is cut"; });
+    }
+    SendTicket beginFlow(Rank to, std::int64_t bytes, std::uint32_t id) {
+        const std::uint64_t ticket = flowTickets_[id] = kFlow + flowsBegun_++;
+        flowing_[ticket] = to;
+        network_.flows_->send(rank_, to, bytes, id);
+        return {ticket};
+    }
+    /// Only a cut link keeps a flow from ending, so that is what a deadlock reports.
+    void finishFlow(std::uint64_t ticket) {
+        const auto flow = flowing_.find(ticket);
+        if (flow == flowing_.end()) return;
+        awaitedFlow_ = ticket;
+        fiber_ = network_.scheduler_.current();
+        awaitCutLink(flow->second.index());
+    }
+
     static bool matches(const VirtualNetwork::InFlight& message, Rank from, Tag tag) {
         return message.tag == tag && (from.value == kNone || message.from == from);
     }
@@ -176,6 +205,9 @@ class VirtualCommunicator final : public Communicator, public LogsTransfers, pri
 
     /// Tickets from here on are for messages over links that are cut for good: kLost + the receiver's rank.
     static constexpr std::uint64_t kLost = std::uint64_t{1} << 63;
+    /// Tickets from here on are for flows. Lower ones are the time at which the message has left.
+    static constexpr std::uint64_t kFlow = std::uint64_t{1} << 62;
+    static_assert(kLongestRun.count() < kFlow);
     VirtualNetwork& network_;
     const Rank rank_;
     const int worldSize_;
@@ -188,13 +220,29 @@ class VirtualCommunicator final : public Communicator, public LogsTransfers, pri
     Tag tag_ = 0;
     FiberId fiber_ = 0;
     std::uint32_t wait_ = 0;
+    // Of the flows that have not ended.
+    std::unordered_map<std::uint32_t, std::uint64_t> flowTickets_;  ///< by message
+    std::unordered_map<std::uint64_t, Rank> flowing_;               ///< receivers by ticket
+    std::uint64_t flowsBegun_ = 0, awaitedFlow_ = 0;
 };
 
-VirtualNetwork::VirtualNetwork(Scheduler& scheduler, NetworkModel model, int worldSize)
+VirtualNetwork::VirtualNetwork(Scheduler& scheduler, NetworkModel model, int worldSize, FlowRoutes* routes)
     : scheduler_(scheduler), model_(std::move(model)), taken_(static_cast<std::size_t>(worldSize)) {
     for (int rank = 0; rank < worldSize; ++rank)
         for (const Lane lane : {Lane::Compute, Lane::Communication})
             ends_.push_back(std::make_unique<VirtualCommunicator>(*this, Rank{rank}, worldSize, lane));
+    if (!routes) return;
+    flows_ = std::make_unique<FlowConnections>(
+        scheduler, *routes, [this](std::uint32_t id, const NetworkModel::Departure& departure) {
+            InFlight& message = messages_[id];
+            message.departure = departure;
+            endOf(message.from, message.lane).flowSent(id, message.to, departure);
+            scheduler_.callAt(departure.arrival + departure.holds, message.from.value, *this, id);
+        });
+}
+
+void VirtualNetwork::cancelFlows() {
+    if (flows_) flows_->cancel();
 }
 
 VirtualNetwork::~VirtualNetwork() = default;
@@ -206,9 +254,10 @@ void VirtualNetwork::startAt(Rank rank, const CardTimes& times) {
 
 void VirtualNetwork::happen(std::uint32_t id) {
     InFlight& message = messages_[id];
-    message.arrived =
-        message.traffic == Traffic::Data ? model_.arrive(message.to, message.departure) : scheduler_.now();
-    ends_[message.to.index() * 2 + static_cast<std::size_t>(message.lane)]->accept(id);
+    message.arrived = message.traffic == Traffic::Data && !flows_
+                          ? model_.arrive(message.to, message.departure)
+                          : scheduler_.now();
+    endOf(message.to, message.lane).accept(id);
 }
 
 std::uint32_t VirtualNetwork::newMessage() {
@@ -222,13 +271,13 @@ std::uint32_t VirtualNetwork::newMessage() {
 }
 
 Communicator& VirtualNetwork::communicator(Rank rank, Lane lane) {
-    return *ends_[rank.index() * 2 + static_cast<std::size_t>(lane)];
+    return endOf(rank, lane);
 }
 const TrafficMeter& VirtualNetwork::meter(Rank rank, Lane lane) const {
-    return ends_[rank.index() * 2 + static_cast<std::size_t>(lane)]->meter;
+    return endOf(rank, lane).meter;
 }
 void VirtualNetwork::observe(Rank rank, Lane lane, DeliveryObserver* observer) {
-    ends_[rank.index() * 2 + static_cast<std::size_t>(lane)]->observer = observer;
+    endOf(rank, lane).observer = observer;
 }
 
 }  // namespace rondo

@@ -11,13 +11,17 @@
 
 namespace rondo {
 
+class FlowConnections;
+class FlowRoutes;
 class VirtualCommunicator;
 
 /// Messages between fibers in virtual time. Contents are copied, so a sender continues as soon as its card is
 /// free, whether or not the message has been received. `Control` traffic takes no time.
 class VirtualNetwork final : private Scheduler::Target {
   public:
-    VirtualNetwork(Scheduler& scheduler, NetworkModel model, int worldSize);
+    /// With `routes`, which must outlive the network, messages are flows over shared links instead of
+    /// following `model`.
+    VirtualNetwork(Scheduler& scheduler, NetworkModel model, int worldSize, FlowRoutes* routes = nullptr);
     ~VirtualNetwork();
 
     Communicator& communicator(Rank rank, Lane lane);
@@ -27,6 +31,8 @@ class VirtualNetwork final : private Scheduler::Target {
     CardTimes card(Rank rank) const { return {model_.sendFree(rank), taken_[rank.index()]}; }
     /// Sets when a rank's card is free. Call it before the first message.
     void startAt(Rank rank, const CardTimes& times);
+    /// Takes the messages that have not left yet off the shared links.
+    void cancelFlows();
 
   private:
     friend class VirtualCommunicator;
@@ -46,9 +52,13 @@ class VirtualNetwork final : private Scheduler::Target {
 
     void happen(std::uint32_t message) override;  // first byte is at the receiver's card
     std::uint32_t newMessage();
+    VirtualCommunicator& endOf(Rank rank, Lane lane) const {
+        return *ends_[rank.index() * 2 + static_cast<std::size_t>(lane)];
+    }
 
     Scheduler& scheduler_;
     NetworkModel model_;
+    std::unique_ptr<FlowConnections> flows_;
     std::vector<std::unique_ptr<VirtualCommunicator>> ends_;  // rank · 2 + lane
     std::vector<Picoseconds> taken_;  // by rank: when the last message it took had arrived
     std::vector<InFlight> messages_;

@@ -2,6 +2,7 @@
 
 #include <deque>
 
+#include "engine/comm/virtual_time/flow_routes.h"
 #include "engine/comm/virtual_time/virtual_network.h"
 
 namespace rondo {
@@ -30,6 +31,10 @@ class FiberLane final : public SideLane {
         finisher_ = scheduler_.current();
         finishing_ = true;
         scheduler_.suspend([] { return std::string(Scheduler::kOwnLane); });
+    }
+
+    void abort() {
+        if (spawned_) scheduler_.cancel(fiber_);
     }
 
     /// Lets the fiber return, without which the run can't end.
@@ -68,18 +73,25 @@ class FiberLane final : public SideLane {
     FiberId fiber_ = 0, finisher_ = 0;
 };
 
-class FiberRuntime final : public VirtualRuntime {
+class FiberRuntime final : public GuestRuntime {
   public:
     FiberRuntime(int worldSize, const ClusterSpec& cluster, std::uint64_t seed, RunControl& control,
                  const LinkState* links, const VirtualStart& start)
         : worldSize_(worldSize),
-          control_(control),
-          scheduler_(&control, start.now),
-          network_(scheduler_, NetworkModel(cluster, worldSize, seed, links), worldSize) {
+          control_(&control),
+          ownScheduler_(std::in_place, &control, start.now),
+          scheduler_(*ownScheduler_),
+          ownRoutes_(cluster.link.sharing == LinkSharing::Fair
+                         ? makeFairRoutes(scheduler_, cluster, worldSize, seed, links)
+                         : nullptr),
+          network_(scheduler_, NetworkModel(cluster, worldSize, seed, links), worldSize, ownRoutes_.get()) {
         for (std::size_t rank = 0; rank < start.cards.size(); ++rank)
             network_.startAt(Rank{static_cast<std::int32_t>(rank)}, start.cards[rank]);
-        for (int rank = 0; rank < worldSize; ++rank) sideLanes_.emplace_back(scheduler_, Rank{rank});
     }
+    FiberRuntime(Scheduler& scheduler, int worldSize, FlowRoutes& routes)
+        : worldSize_(worldSize),
+          scheduler_(scheduler),
+          network_(scheduler_, NetworkModel({}, worldSize, 0), worldSize, &routes) {}
 
     int worldSize() const override { return worldSize_; }
     bool virtualTime() const override { return true; }
@@ -94,30 +106,42 @@ class FiberRuntime final : public VirtualRuntime {
     Picoseconds now() const override { return scheduler_.now(); }
     bool slowed() const override { return scheduler_.slowed(); }
 
-    void run(std::function<void(Rank)> body) override {
-        for (int rank = 0; rank < worldSize_; ++rank)
-            scheduler_.spawn(
-                [this, rank, &body] {
-                    body(Rank{rank});
-                    sideLanes_[static_cast<std::size_t>(rank)].close();
+    void start(std::function<void(Rank)> body, std::function<void()> onEnd) override {
+        body_ = std::move(body);
+        onEnd_ = std::move(onEnd);
+        for (Rank rank{0}; rank.value < worldSize_; ++rank.value) {
+            fibers_.push_back(scheduler_.spawn(
+                [this, rank] {
+                    body_(rank);
+                    sideLanes_[rank.index()].close();
+                    if (++returned_ == worldSize_) onEnd_();
                 },
-                "rank " + std::to_string(rank));
+                "rank " + std::to_string(rank.value)));
+        }
+    }
+    void run(std::function<void(Rank)> body) override {
+        start(std::move(body), [] {});
         scheduler_.run();
+    }
+    void abort() override {
+        for (FiberLane& lane : sideLanes_) lane.abort();
+        for (const FiberId fiber : fibers_) scheduler_.cancel(fiber);
+        network_.cancelFlows();
     }
     void cancel() override { scheduler_.cancel(); }
 
     void charge(Picoseconds duration) override {
         if (duration.count() > 0)
-            scheduler_.sleepUntil(scheduler_.now() + duration,
-                                  static_cast<std::int32_t>(scheduler_.current()));
+            scheduler_.sleepUntil(scheduler_.now() + duration, Scheduler::tieOf(scheduler_.current()));
     }
 
     void idle(Picoseconds duration) override { charge(duration); }
 
     bool enterStep(Rank rank, Step step) override {
+        if (!control_) return true;
         RunControl::Gate gate = RunControl::Gate::Closed;
         scheduler_.parkUntil(
-            [&] { return (gate = control_.tryEnter(rank, step)) != RunControl::Gate::Closed; });
+            [&] { return (gate = control_->tryEnter(rank, step)) != RunControl::Gate::Closed; });
         return gate == RunControl::Gate::Open;
     }
 
@@ -128,11 +152,23 @@ class FiberRuntime final : public VirtualRuntime {
     }
 
   private:
+    std::deque<FiberLane> makeLanes() {
+        std::deque<FiberLane> lanes;
+        for (Rank rank{0}; rank.value < worldSize_; ++rank.value) lanes.emplace_back(scheduler_, rank);
+        return lanes;
+    }
+
     const int worldSize_;
-    RunControl& control_;
-    Scheduler scheduler_;
+    RunControl* const control_ = nullptr;
+    std::optional<Scheduler> ownScheduler_;
+    Scheduler& scheduler_;
+    const std::unique_ptr<FlowRoutes> ownRoutes_;
     VirtualNetwork network_;
-    std::deque<FiberLane> sideLanes_;
+    std::deque<FiberLane> sideLanes_ = makeLanes();
+    std::vector<FiberId> fibers_;
+    std::function<void(Rank)> body_;
+    std::function<void()> onEnd_;
+    int returned_ = 0;
 };
 
 }  // namespace
@@ -141,6 +177,10 @@ std::unique_ptr<VirtualRuntime> makeVirtualRuntime(int worldSize, const ClusterS
                                                    std::uint64_t seed, RunControl& control,
                                                    const LinkState* links, const VirtualStart& start) {
     return std::make_unique<FiberRuntime>(worldSize, cluster, seed, control, links, start);
+}
+
+std::unique_ptr<GuestRuntime> makeGuestRuntime(Scheduler& scheduler, int worldSize, FlowRoutes& routes) {
+    return std::make_unique<FiberRuntime>(scheduler, worldSize, routes);
 }
 
 }  // namespace rondo

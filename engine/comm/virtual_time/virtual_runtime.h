@@ -31,4 +31,18 @@ std::unique_ptr<VirtualRuntime> makeVirtualRuntime(int worldSize, const ClusterS
                                                    const LinkState* links = nullptr,
                                                    const VirtualStart& start = {});
 
+class FlowRoutes;
+class Scheduler;
+
+/// The ranks of one of several runs that share a scheduler and its links. It cannot be paused.
+class GuestRuntime : public VirtualRuntime {
+  public:
+    /// Used instead of run(), and returns at once. The last rank to return calls `onEnd`.
+    virtual void start(std::function<void(Rank)> body, std::function<void()> onEnd) = 0;
+    /// Unwinds the ranks and drops their messages. Not on a fiber. The runtime must be kept until the
+    /// messages that have already left would have arrived.
+    virtual void abort() = 0;
+};
+std::unique_ptr<GuestRuntime> makeGuestRuntime(Scheduler& scheduler, int worldSize, FlowRoutes& routes);
+
 }  // namespace rondo

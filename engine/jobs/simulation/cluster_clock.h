@@ -42,7 +42,14 @@ bool sendsMessages(const JobsPlan& plan);
 class ClusterTimer final : private Scheduler::Target {
   public:
     /// The order of timers that are due at the same time. All come after the ranks of runs.
-    enum class Order : std::int32_t { Work = 0xFFFA, Job, Failure, Arrival, Decision, Move };
+    enum class Order : std::int32_t {
+        Work = Scheduler::kAfterFibers + 1,
+        Job,
+        Failure,
+        Arrival,
+        Decision,
+        Move
+    };
 
     ClusterTimer(ClusterClock& clock, Order order, std::function<void()> call)
         : clock_(clock), order_(order), call_(std::move(call)) {}

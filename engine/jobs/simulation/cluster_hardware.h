@@ -22,6 +22,8 @@ class ClusterHardware {
     virtual void sendState(int job, int from, int to, double bytes, std::function<void()> arrived) = 0;
     /// Cancels the job's sendState() calls that are still in progress.
     virtual void cancelState(int job) = 0;
+    /// Call it after the last event.
+    virtual void completeHistory() = 0;
 };
 
 /// If `history` is not null, it gets the activities and uplink shares.

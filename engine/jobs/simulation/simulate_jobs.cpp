@@ -66,6 +66,7 @@ class ClusterSimulation {
         planRandomFailure();
         scheduler.run();
         moves_.flush();  // for the notes on moves that come too late
+        if (hardware_) hardware_->completeHistory();
         summarise();
         return std::move(outcome_);
     }

@@ -22,7 +22,7 @@ std::vector<double> estimateUnitSeconds(const JobsPlan& plan, const std::vector<
     for (std::size_t i = 0; i < jobs.size(); ++i) {
         if (!isRun(jobs[i])) continue;
         workloads[i] = hardware->makeRunWorkload(jobs[i].job, [&, i] {
-            seconds[i] = *workloads[i]->stepSeconds();
+            seconds[i] = workloads[i]->stepSeconds().value_or(0);
             if (--pending == 0) scheduler.wakeAt(scheduler.now(), 0, 0);
         });
         const std::int64_t steps = plan.jobs[jobs[i].job].work;

@@ -1,0 +1,51 @@
+#include "engine/comm/virtual_time/flow_connections.h"
+
+#include <algorithm>
+
+namespace rondo {
+
+void FlowConnections::send(Rank from, Rank to, std::int64_t bytes, std::uint32_t message) {
+    const auto [entry, added] = indices_.try_emplace(from.index() << 32 | to.index(),
+                                                     static_cast<std::uint32_t>(connections_.size()));
+    if (added) connections_.push_back({from, to});
+    Connection& connection = connections_[entry->second];
+    connection.waiting.emplace_back(message, bytes);
+    if (connection.waiting.size() == 1) happen(entry->second);
+}
+
+void FlowConnections::happen(std::uint32_t index) {
+    Connection& connection = connections_[index];
+    if (connection.waiting.empty()) return;
+    const FlowRoutes::Route route = routes_.between(connection.from, connection.to);
+    if (route.opens == LinkState::kNeverOpen) return;
+    if (route.opens > scheduler_.now())
+        return scheduler_.callAt(route.opens, connection.from.value, *this, index);
+    connection.latency = route.latency;
+    const double bytes = static_cast<double>(connection.waiting.front().second) * route.slowness;
+    connection.flow = routes_.links().start(route.path, bytes, *this, index);
+}
+
+void FlowConnections::flowEnded(std::uint32_t index, Picoseconds begin) {
+    Connection& connection = connections_[index];
+    const std::uint32_t message = connection.waiting.front().first;
+    connection.waiting.erase(connection.waiting.begin());
+    connection.flow.reset();
+    const Picoseconds now = scheduler_.now(), holds = now - begin;
+    connection.lastArrival = std::max(connection.lastArrival, now + connection.latency);
+    onSent_(message, {begin, now, connection.lastArrival - holds, holds});
+    happen(index);
+}
+
+void FlowConnections::flowCarried(std::uint32_t index, Picoseconds begin, double bytesPerSecond) {
+    routes_.carried(connections_[index].from, connections_[index].to, begin, bytesPerSecond);
+}
+
+void FlowConnections::cancel() {
+    for (Connection& connection : connections_) {
+        if (connection.flow) routes_.links().cancel(*connection.flow);
+        connection.flow.reset();
+        connection.waiting.clear();
+    }
+}
+
+}  // namespace rondo
