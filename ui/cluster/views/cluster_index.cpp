@@ -1,0 +1,250 @@
+#include "ui/cluster/views/cluster_index.h"
+
+#include <map>
+#include <numeric>
+
+namespace rondo::ui {
+
+namespace {
+
+constexpr std::size_t kMaxTenures = 8'000'000;  // 200 MB
+constexpr double kSaturatedLoad = 0.99;
+
+void addDuring(StepSeries::Changes& changes, Nanoseconds begin, Nanoseconds end, double amount) {
+    changes.emplace_back(begin, amount);
+    changes.emplace_back(end, -amount);
+}
+
+}  // namespace
+
+ClusterIndex::ClusterIndex(std::shared_ptr<const SimulatedJobs> jobs)
+    : jobs_(std::move(jobs)),
+      knownUntil_(outcome().history.segmentsEnd.value_or(outcome().makespan)),
+      stepsKnownUntil_(outcome().history.stepDetailsEnd.value_or(outcome().makespan)) {
+    indexSegments();
+    indexDevices();
+    indexActivities();
+    indexUplinks();
+    summariseJobs();
+}
+
+void ClusterIndex::indexSegments() {
+    const std::vector<JobSegment>& all = outcome().history.segments;
+    firstSegment_.assign(plan().jobs.size() + 1, 0);
+    for (const JobSegment& segment : all) ++firstSegment_[segment.job + 1];
+    std::partial_sum(firstSegment_.begin(), firstSegment_.end(), firstSegment_.begin());
+    std::vector<int> next = firstSegment_;
+    segments_.resize(all.size());
+    std::vector<IntervalSet::Interval> queue;
+    StepSeries::Changes jobs, devices, computing;
+    for (const JobSegment& segment : all) {
+        segments_[next[segment.job]++] = segment;
+        occurs_[static_cast<std::size_t>(segment.state)] = true;
+        if (segment.state == JobState::Queued) {
+            queue.push_back({segment.begin, segment.end, segment.job});
+            addDuring(jobs, segment.begin, segment.end, 1);
+            addDuring(devices, segment.begin, segment.end, plan().jobs[segment.job].devices);
+        } else if (segment.state == JobState::Running) {
+            const JobOutcome& job = outcome().jobs[segment.job];
+            const double running = secondsOf(job.spent[static_cast<std::size_t>(JobState::Running)]);
+            if (running > 0) addDuring(computing, segment.begin, segment.end, job.computeSeconds / running);
+        }
+    }
+    queue_ = IntervalSet(std::move(queue));
+    queuedJobs_ = StepSeries(std::move(jobs));
+    queuedDevices_ = StepSeries(std::move(devices));
+    computingDevices_ = StepSeries(std::move(computing));
+}
+
+void ClusterIndex::indexDevices() {
+    // Consecutive segments on the same devices are one stay.
+    std::vector<JobSegment> stays;
+    for (const JobSegment& segment : segments_) {
+        if (segment.placement == kNone) continue;
+        if (!stays.empty() && stays.back().job == segment.job &&
+            stays.back().placement == segment.placement && stays.back().end == segment.begin)
+            stays.back().end = segment.end;
+        else
+            stays.push_back(segment);
+    }
+    std::ranges::stable_sort(stays, {}, &JobSegment::begin);
+
+    lanes_.resize(plan().cluster.machineOf.size());
+    std::vector<Nanoseconds> heldUntil(lanes_.size());
+    StepSeries::Changes held;
+    std::size_t tenures = 0;
+    for (const JobSegment& stay : stays) {
+        const Placement& placement = outcome().history.placements[stay.placement];
+        tenures += placement.size();
+        if (tenures > kMaxTenures) {
+            knownUntil_ = std::min(knownUntil_, stay.begin);
+            break;
+        }
+        int wereFree = 0;
+        for (int worker = 0; worker < std::ssize(placement); ++worker) {
+            auto& lanes = lanes_[placement[worker]];
+            const auto free =
+                std::ranges::find_if(lanes, [&](const auto& lane) { return lane.back().end <= stay.begin; });
+            (free == lanes.end() ? lanes.emplace_back() : *free)
+                .push_back({stay.begin, stay.end, stay.job, worker});
+            maxLanes_ = std::max(maxLanes_, static_cast<int>(lanes.size()));
+            Nanoseconds& until = heldUntil[placement[worker]];
+            if (until <= stay.begin)
+                ++wereFree;
+            else if (until < stay.end)
+                addDuring(held, until, stay.end, 1);
+            until = std::max(until, stay.end);
+        }
+        addDuring(held, stay.begin, stay.end, wereFree);
+    }
+    heldDevices_ = StepSeries(std::move(held));
+}
+
+void ClusterIndex::indexActivities() {
+    activities_.resize(plan().jobs.size());
+    for (const StepActivity& activity : outcome().history.activities) {
+        auto& workers = activities_[activity.job];
+        if (activity.worker >= std::ssize(workers)) workers.resize(activity.worker + 1);
+        const auto kind = static_cast<std::size_t>(activity.kind);
+        workers[activity.worker][kind].push_back({activity.begin, activity.end});
+        activityOccurs_[kind] = true;
+    }
+    for (auto& workers : activities_)
+        for (auto& kinds : workers)
+            for (std::vector<TimeSpan>& spans : kinds) mergeSpans(spans);
+}
+
+void ClusterIndex::indexUplinks() {
+    const std::vector<UplinkShare>& all = outcome().history.uplinks;
+    const std::size_t machines = plan().cluster.machines.size();
+    std::vector<std::array<std::vector<IntervalSet::Interval>, 2>> shares(machines);
+    for (int i = 0; i < std::ssize(all); ++i)
+        shares[all[i].machine][all[i].outgoing].push_back({all[i].begin, all[i].end, i});
+    uplinks_.resize(machines);
+    machineContention_.resize(machines);
+    jobContention_.resize(plan().jobs.size());
+    for (int machine = 0; machine < std::ssize(shares); ++machine) {
+        for (const bool outgoing : {false, true}) {
+            findContention(machine, shares[machine][outgoing]);
+            uplinks_[machine][outgoing] = IntervalSet(std::move(shares[machine][outgoing]));
+        }
+        mergeSpans(machineContention_[machine]);
+    }
+    for (std::vector<TimeSpan>& spans : jobContention_) mergeSpans(spans);
+}
+
+void ClusterIndex::findContention(int machine, std::vector<IntervalSet::Interval> shares) {
+    const std::vector<UplinkShare>& all = outcome().history.uplinks;
+    std::ranges::sort(shares, {}, &IntervalSet::Interval::begin);
+    std::multimap<Nanoseconds, const UplinkShare*> active;  // by their ends
+    Nanoseconds now{0};
+    for (auto next = shares.begin(); next != shares.end() || !active.empty();) {
+        if (active.empty()) now = next->begin;
+        for (; next != shares.end() && next->begin <= now; ++next) active.emplace(next->end, &all[next->id]);
+        const Nanoseconds until =
+            std::min(active.begin()->first, next == shares.end() ? Nanoseconds::max() : next->begin);
+        double load = 0;
+        bool severalJobs = false;
+        for (const auto& [end, share] : active) {
+            load += share->gbitPerS;
+            severalJobs |= share->job != active.begin()->second->job;
+        }
+        if (severalJobs && load >= kSaturatedLoad * plan().cluster.machines[machine].gbitPerS) {
+            hasContention_ = true;
+            machineContention_[machine].push_back({now, until});
+            for (const auto& [end, share] : active) jobContention_[share->job].push_back({now, until});
+        }
+        now = until;
+        active.erase(active.begin(), active.upper_bound(now));
+    }
+}
+
+void ClusterIndex::summariseJobs() {
+    byCompletion_.resize(plan().jobs.size());
+    std::iota(byCompletion_.begin(), byCompletion_.end(), 0);
+    std::ranges::stable_sort(byCompletion_, {}, [this](int job) { return jobs_->completionSeconds(job); });
+    for (const JobOutcome& job : outcome().jobs) {
+        longestWaitSeconds_ =
+            std::max(longestWaitSeconds_, secondsOf(job.spent[static_cast<std::size_t>(JobState::Queued)]));
+        preemptions_ += job.preemptions;
+    }
+}
+
+TimeWindow ClusterIndex::whole() const {
+    return {0, std::max(seconds(), TimeWindow::kShortest)};
+}
+
+TimeWindow ClusterIndex::openingWindow() const {
+    constexpr double kSteps = 5;
+    if (!outcome().migrations.empty() || occurs(JobState::Restarting) || occurs(JobState::Lost))
+        return whole();
+    // The steps are the story if a few runs are active together and use the uplinks or share devices.
+    if (jobs() > 8 || jobs() < 2 || (maxLanes_ == 1 && outcome().history.uplinks.empty())) return whole();
+    Nanoseconds firstEnd = Nanoseconds::max(), lastStart{0};
+    double step = 0;
+    for (const JobOutcome& job : outcome().jobs) {
+        firstEnd = std::min(firstEnd, job.end);
+        lastStart = std::max(lastStart, job.start);
+        step = std::max(step, job.stepSeconds.value_or(0));
+    }
+    const double length = kSteps * step, start = secondsOf(lastStart);
+    if (step == 0 || lastStart >= std::min(firstEnd, stepsKnownUntil_) || 1.5 * length > seconds())
+        return whole();
+    const double begin = start < length / 2 ? 0 : std::min(start - step, seconds() - length);
+    return {begin, begin + length};
+}
+
+double ClusterIndex::openingCursor() const {
+    const auto middle = [](Nanoseconds begin, Nanoseconds end) { return secondsOf(begin + end) / 2; };
+    if (!outcome().migrations.empty()) {
+        const Migration& first = outcome().migrations.front();
+        return secondsOf(first.at) + first.costSeconds / 2;
+    }
+    for (const std::vector<TimeSpan>& spans : machineContention_)
+        if (!spans.empty()) return middle(spans.front().begin, spans.front().end);
+    const auto restart = std::ranges::find(segments_, JobState::Restarting, &JobSegment::state);
+    if (restart != segments_.end()) return middle(restart->begin, restart->end);
+    // Otherwise, the first moment with the most jobs waiting and devices in use.
+    constexpr int kSamples = 97;
+    const TimeWindow window = openingWindow();
+    double best = 0, bestDemand = -1;
+    for (int sample = 0; sample < kSamples; ++sample) {
+        const double time = window.secondsAt(sample + 0.5, kSamples);
+        const double demand = queuedDevices_.at(timeOf(time)) + heldDevices_.at(timeOf(time));
+        if (demand <= bestDemand) continue;
+        best = time;
+        bestDemand = demand;
+    }
+    return best;
+}
+
+std::span<const JobSegment> ClusterIndex::segmentsOf(int job) const {
+    return {segments_.begin() + firstSegment_[job], segments_.begin() + firstSegment_[job + 1]};
+}
+
+std::vector<Tenure> ClusterIndex::tenuresAt(int device, Nanoseconds time) const {
+    std::vector<Tenure> tenures;
+    for (const std::vector<Tenure>& lane : lanes_[device])
+        if (const Tenure* tenure = entryAt<Tenure>(lane, time)) tenures.push_back(*tenure);
+    return tenures;
+}
+
+std::span<const TimeSpan> ClusterIndex::activitiesOf(int job, int worker, StepActivity::Kind kind) const {
+    if (worker >= std::ssize(activities_[job])) return {};
+    return activities_[job][worker][static_cast<std::size_t>(kind)];
+}
+
+std::vector<UplinkShare> ClusterIndex::uplinkAt(int machine, bool outgoing, Nanoseconds time) const {
+    std::map<int, UplinkShare> byJob;
+    for (const IntervalSet::Interval& found : uplinks_[machine][outgoing].at(time, SIZE_MAX)) {
+        const UplinkShare& share = outcome().history.uplinks[found.id];
+        const auto [entry, isNew] = byJob.emplace(share.job, share);
+        if (!isNew) entry->second.gbitPerS += share.gbitPerS;
+    }
+    std::vector<UplinkShare> shares;
+    shares.reserve(byJob.size());
+    for (const auto& [job, share] : byJob) shares.push_back(share);
+    return shares;
+}
+
+}  // namespace rondo::ui

@@ -1,0 +1,33 @@
+#pragma once
+
+#include <vector>
+
+#include "engine/jobs/report/policy_comparison.h"
+#include "ui/cluster/views/cluster_view.h"
+
+namespace rondo::ui {
+
+struct IndexedPolicy {
+    PolicyKind kind = PolicyKind::Fifo;
+    std::shared_ptr<const ClusterIndex> index;  ///< null if the policy was refused
+    QString refusal;
+};
+/// `outcomes` come from comparePolicies() with `history` set. Thread: any.
+std::vector<IndexedPolicy> indexPolicies(const JobsPlan& plan, std::vector<PolicyOutcome> outcomes);
+
+/// The same jobs under each policy, on one time axis and with their metrics.
+class PoliciesView final : public ClusterView {
+    Q_OBJECT
+  public:
+    explicit PoliciesView(ClusterFocus& focus, QWidget* parent = nullptr);
+    /// Empty while they are being simulated.
+    void setPolicies(std::vector<IndexedPolicy> policies);
+
+    void paint(QPainter& painter, const QRectF& box, const Theme& theme) const override;
+    QString tipAt(QPointF position) const override;
+
+  Q_SIGNALS:
+    void policyChosen(rondo::PolicyKind kind);
+};
+
+}  // namespace rondo::ui
