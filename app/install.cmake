@@ -26,8 +26,8 @@ endfunction()
 rondo_install(rondo-cli worker rondo-worker)
 install(TARGETS rondo-trainer rondo-bench DESTINATION libexec/rondo COMPONENT worker)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/resources/runs ${PROJECT_SOURCE_DIR}/resources/bench ${PROJECT_SOURCE_DIR}/resources/manual
-        ${PROJECT_SOURCE_DIR}/resources/web DESTINATION share/rondo COMPONENT worker PATTERN __pycache__ EXCLUDE PATTERN update EXCLUDE
-        PATTERN tsconfig.json EXCLUDE PATTERN .eslintrc.json EXCLUDE)
+        ${PROJECT_SOURCE_DIR}/resources/jobs ${PROJECT_SOURCE_DIR}/resources/web DESTINATION share/rondo COMPONENT worker
+        PATTERN __pycache__ EXCLUDE PATTERN update EXCLUDE PATTERN tsconfig.json EXCLUDE PATTERN .eslintrc.json EXCLUDE)
 if(RONDO_UI)
     rondo_install(rondo desktop rondo)
     install(DIRECTORY ${PROJECT_SOURCE_DIR}/resources/recordings ${PROJECT_SOURCE_DIR}/resources/lessons

@@ -126,6 +126,7 @@ std::string writtenPlainly(const std::string& number) {
 char32_t nextLetter(std::string_view& name) {
     while (!name.empty()) {
         char32_t c = takeCharacter(name);
+        if (c >= 'a' && c <= 'z') return c;
         if (c > 0xFF00 && c < 0xFF5F) c -= 0xFEE0;  // full-width forms of ASCII characters
         if (c == '_' || isOneOf(kSpaces, c) || isOneOf(kHyphens, c)) continue;
         return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c;

@@ -2,9 +2,11 @@
 
 #include <boost/json/value.hpp>
 #include <string>
+#include <vector>
 
 #include "engine/core/result.h"
 #include "engine/jobs/jobs_spec.h"
+#include "engine/settings/form.h"
 
 namespace rondo {
 
@@ -18,5 +20,14 @@ Result<boost::json::value> loadJobsJson(const std::string& file);
 
 /// Every setting of the cluster, and those of each job that differ from the default.
 boost::json::value toJson(const JobsSpec& spec);
+
+// A row's path can be given to withValue() (settings/run_spec_json.h), with the JSON of the whole cluster.
+/// The rows of all settings except the jobs.
+std::vector<FormRow> formRows(const JobsSpec& spec);
+/// The rows of one job. The value of the row for `run` is a string, or an object with a run's settings.
+std::vector<FormRow> formRows(const JobSpec& job, std::size_t index);
+
+/// Keeps the first 20 problems, and says that there are more.
+Problems firstProblems(Problems problems);
 
 }  // namespace rondo

@@ -44,6 +44,15 @@ struct ClusterLayout {
 /// The device of each worker of a job.
 using Placement = std::vector<int>;
 
+/// Pollux's goodput (Qiao et al. 2021) at one global batch size.
+struct GoodputPoint {
+    std::int64_t batch = 0;
+    double samplesPerSecond = 0;
+    double efficiency = 0;  ///< the progress per sample, relative to the run's own batch size
+    double goodput() const { return samplesPerSecond * efficiency; }
+    bool operator==(const GoodputPoint&) const = default;
+};
+
 struct PlannedJob {
     std::string name;  ///< the job's own, or "Job 3"
     Nanoseconds arrival{0};
@@ -61,6 +70,8 @@ struct PlannedJob {
     /// It may share devices with other such jobs. Plain jobs never do, since they keep a device busy, and
     /// neither do runs without step boundaries.
     bool shares = false;
+    /// Only with a noise scale: the batch size that was chosen, then the run's own and its doublings.
+    std::vector<GoodputPoint> goodput;
 };
 
 /// The settings with everything that follows from them. Immutable, and safe to share between threads.

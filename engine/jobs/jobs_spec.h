@@ -13,6 +13,13 @@ namespace rondo {
 // The settings of a shared cluster and its jobs, as plain values. A key that is missing in a file has the
 // default given here. Machines, jobs and workers are counted from 0, and GB is 10⁹ bytes.
 
+struct JobsLimits {
+    static constexpr std::size_t jobs = 250'000;
+    static constexpr std::size_t runs = 1000;  ///< that differ from each other
+    static constexpr std::int64_t devices = 65'536, devicesPerMachine = 4096;
+    static constexpr std::size_t deviceTypes = 64;
+};
+
 /// What sets `count` machines, from `machine` on, apart from the others.
 struct MachineOverride {
     std::int64_t machine = 0, count = 1;

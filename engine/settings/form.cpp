@@ -4,20 +4,26 @@
 #include <boost/json/value_from.hpp>
 #include <utility>
 
-#include "engine/config/spec_visitor.h"
+#include "engine/settings/described.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
 
 namespace {
 
-class FormLister final : public SpecVisitor {
+class FormLister final : public JsonValueVisitor {
   public:
+    explicit FormLister(std::string prefix = {}) : prefix_(std::move(prefix)) {}
+
     bool listsAll = false;
     std::vector<FormRow> rows;
     std::vector<std::string> idle;  ///< paths of what is given and doesn't apply
     using Editor = FormRow::Editor;
 
+    void anyJson(const Field& field, boost::json::value& value) override {
+        if (!unwanted(field, !value.is_null()))
+            add(Editor::Text, field).value = value.is_null() ? boost::json::value("") : value;
+    }
     void text(const Field& field, std::string& value) override {
         if (!unwanted(field, !value.empty())) add(Editor::Text, field).value = value;
     }
@@ -147,11 +153,15 @@ class FormLister final : public SpecVisitor {
 
 }  // namespace
 
-std::vector<FormRow> formRows(const RunSpec& spec) {
-    FormLister lister;
-    RunSpec copy = spec;  // visitors may change what they visit; this one doesn't
-    copy.describe(lister);
+std::vector<FormRow> formRowsOf(const Description& describe, std::string prefix) {
+    FormLister lister(std::move(prefix));
+    describe(lister);
     return std::move(lister.rows);
+}
+
+std::vector<FormRow> formRows(const RunSpec& spec) {
+    RunSpec copy = spec;  // visitors may change what they visit; this one doesn't
+    return formRowsOf([&](SpecVisitor& v) { copy.describe(v); });
 }
 
 std::vector<FormRow> allFormRows(const RunSpec& spec) {

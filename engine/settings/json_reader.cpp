@@ -2,9 +2,9 @@
 #include <cmath>
 #include <set>
 
-#include "engine/config/spec_visitor.h"
 #include "engine/core/typed_input.h"
 #include "engine/json/read_json.h"
+#include "engine/settings/described.h"
 #include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 
@@ -49,11 +49,21 @@ json::value pairOf(const json::value& value) {
     return json::array{text.substr(0, hyphen), text.substr(hyphen + 1)};
 }
 
-class Reader final : public SpecVisitor {
+class Reader final : public JsonValueVisitor {
   public:
-    Reader(const json::object& root, Problems& problems) : problems_(problems) { open(&root, ""); }
-    void finish() { close(); }
+    using AliasOf = std::string_view (*)(std::string_view stem, std::string_view name);
 
+    static void read(const Description& describe, const json::object& root, Problems& problems,
+                     AliasOf alias) {
+        Reader reader(problems, alias);
+        reader.open(&root, "");
+        describe(reader);
+        reader.close();
+    }
+
+    void anyJson(const Field& field, json::value& value) override {
+        if (const json::value* found = find(field)) value = *found;
+    }
     void text(const Field& field, std::string& value) override {
         const json::value* found = find(field);
         if (!found) return;
@@ -183,7 +193,7 @@ class Reader final : public SpecVisitor {
                          most ? "a list of at most " + std::to_string(most) + " objects" : "an empty list");
         const json::array& items = found->as_array();
         resize(items.size());
-        for (std::size_t i = 0; i < items.size(); ++i) {
+        for (std::size_t i = 0; i < items.size() && problems_.size() < kMaxProblems; ++i) {
             const std::string name = std::string(field.key) + "." + std::to_string(i);
             const Field place{.key = name};
             if (!items[i].is_object()) {
@@ -195,24 +205,29 @@ class Reader final : public SpecVisitor {
     }
 
   private:
+    static constexpr std::size_t kMaxProblems = 1000;  ///< then the rest of a list or object is skipped
+
+    Reader(Problems& problems, AliasOf alias) : problems_(problems), aliasOf_(alias) {}
+
     struct Level {
         const json::object* object;  // null: the key was left out, all settings keep their defaults
         std::string path;
-        std::set<std::string, std::less<>> keys;   ///< that there are
-        std::set<std::string, std::less<>> found;  ///< of the object, as it writes them
+        std::vector<std::string> keys;  ///< of the settings
+        std::vector<bool> found;        ///< by member of the object
         bool anything = false;
     };
 
     void open(const json::object* object, std::string path) {
-        levels_.push_back({object, std::move(path), {}, {}});
+        levels_.push_back({object, std::move(path), {}, std::vector<bool>(object ? object->size() : 0)});
+        levels_.back().keys.reserve(16);
     }
     void close() {
         const Level& level = levels_.back();
-        if (level.object && !level.anything)
-            for (const auto& [key, value] : *level.object)
-                if (!level.found.contains(std::string_view(key)))
-                    problems_.push_back({level.path + std::string(key),
-                                         "unknown setting, expected one of " + joinedNames(level.keys)});
+        for (std::size_t i = 0; i < level.found.size() && !level.anything; ++i)
+            if (!level.found[i] && problems_.size() < kMaxProblems)
+                problems_.push_back({level.path + std::string(level.object->begin()[i].key()),
+                                     "unknown setting, expected one of " +
+                                         joinedNames(std::set(level.keys.begin(), level.keys.end()))});
         levels_.pop_back();
     }
     void within(const json::value* found, const Field& field, const std::function<void()>& inside) {
@@ -225,14 +240,15 @@ class Reader final : public SpecVisitor {
     std::string pathOf(const Field& field) const { return levels_.back().path + std::string(field.key); }
     const json::value* find(const Field& field) {
         Level& level = levels_.back();
-        level.keys.emplace(field.key);
+        level.keys.emplace_back(field.key);
         const json::value* value = nullptr;
         if (!level.object) return value;
-        const std::string_view alias = aliasOf(level.path, field.key);
+        const std::string_view alias = aliasOf_(level.path, field.key);
         std::string_view previous;
-        for (const auto& [key, one] : *level.object) {
-            if (!sameName(key, field.key) && !sameName(key, alias)) continue;
-            level.found.emplace(std::string_view(key));
+        for (std::size_t i = 0; i < level.found.size(); ++i) {
+            const auto& [key, one] = level.object->begin()[i];
+            if (!sameName(key, field.key) && (alias == field.key || !sameName(key, alias))) continue;
+            level.found[i] = true;
             if (value)
                 problems_.push_back(
                     {level.path + std::string(key),
@@ -250,7 +266,7 @@ class Reader final : public SpecVisitor {
         if (found.is_string())
             for (std::size_t i = 0; i < names.size(); ++i)
                 if (sameName(found.as_string(), names[i]) ||
-                    sameName(found.as_string(), aliasOf(path + '=', names[i]))) {
+                    sameName(found.as_string(), aliasOf_(path + '=', names[i]))) {
                     index = i;
                     return true;
                 }
@@ -320,22 +336,23 @@ class Reader final : public SpecVisitor {
     }
 
     Problems& problems_;
+    const AliasOf aliasOf_;
     std::vector<Level> levels_;
 };
 
 }  // namespace
 
 void readInto(RunSpec& spec, const json::object& object, Problems& problems) {
-    Reader reader(object, problems);
-    spec.describe(reader);
-    reader.finish();
+    Reader::read([&](SpecVisitor& v) { spec.describe(v); }, object, problems, aliasOf);
     spec.data = dataOf(spec);
 }
 
 void readInto(FaultSpec& fault, const json::object& object, Problems& problems) {
-    Reader reader(object, problems);
-    fault.describe(reader);
-    reader.finish();
+    Reader::read([&](SpecVisitor& v) { fault.describe(v); }, object, problems, aliasOf);
+}
+
+void readDescribed(const Description& describe, const json::object& object, Problems& problems) {
+    Reader::read(describe, object, problems, [](std::string_view, std::string_view name) { return name; });
 }
 
 }  // namespace rondo

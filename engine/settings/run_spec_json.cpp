@@ -7,13 +7,13 @@
 #include <filesystem>
 
 #include "engine/config/data_paths.h"
-#include "engine/config/spec_visitor.h"
 #include "engine/core/text_file.h"
 #include "engine/core/typed_input.h"
 #include "engine/core/user_path.h"
 #include "engine/data/data_files.h"
 #include "engine/json/json_fault.h"
 #include "engine/json/read_json.h"
+#include "engine/settings/described.h"
 #include "engine/settings/released_names.h"
 #include "engine/settings/validate.h"
 
@@ -121,13 +121,19 @@ Result<RunSpec> parseRunSpec(std::string_view text) {
     return runSpecFrom(*value);
 }
 
+Result<json::value> parseSettingsFile(const std::string& file, std::string bytes) {
+    if (const std::string kind = kindOfFile(bytes); !kind.empty())
+        return Problem{file, "this is " + kind + ", not a settings file"};
+    auto value = parsed(textFrom(std::move(bytes)));
+    if (!value) return inSettingsFile(file, value.problems());
+    return value;
+}
+
 Result<json::value> loadJson(const std::string& file) {
     auto bytes = readBytes(file, kMostText, "settings");
     if (!bytes) return bytes.problems();
-    if (const std::string kind = kindOfFile(*bytes); !kind.empty())
-        return Problem{file, "this is " + kind + ", not a settings file"};
-    auto value = parsed(textFrom(std::move(bytes).value()));
-    if (!value) return inSettingsFile(file, value.problems());
+    auto value = parseSettingsFile(file, std::move(bytes).value());
+    if (!value) return value;
     return withPathsFrom(std::move(value).value(), std::filesystem::path(file).parent_path().string());
 }
 
@@ -172,7 +178,8 @@ Result<json::value> withValue(json::value settings, std::string_view path, json:
             const std::string_view parent =
                 path.substr(0, path.size() - std::min(rest.size() + 1, path.size()));
             const bool last = dot == std::string_view::npos;
-            if (last && !parent.empty() && sameName(key, "kind") && newValue.is_string() && !isItem) {
+            if (last && !parent.empty() && sameName(key, "kind") && newValue.is_string() && !isItem &&
+                findSetting(settings, standardPath(parent))) {
                 setKind(settings, parent, newValue.as_string());
                 return settings;
             }
@@ -213,10 +220,13 @@ json::value settingNumber(double value) {
     return static_cast<std::int64_t>(value);
 }
 
-class SettingsWriter final : public SpecVisitor {
+class SettingsWriter final : public JsonValueVisitor {
   public:
     json::object root;
 
+    void anyJson(const Field& field, json::value& value) override {
+        if (!value.is_null()) put(field, value);
+    }
     void text(const Field& field, std::string& value) override {
         if (!field.newer || !value.empty()) put(field, json::value(value));
     }
@@ -224,7 +234,7 @@ class SettingsWriter final : public SpecVisitor {
         if (!field.newer || value != 0) put(field, value);
     }
     void real(const Field& field, double& value, const RealLimits&) override {
-        put(field, settingNumber(value));
+        if (!field.unset) put(field, settingNumber(value));
     }
     void boolean(const Field& field, bool& value) override {
         if (!field.unset) put(field, value);
@@ -272,6 +282,7 @@ class SettingsWriter final : public SpecVisitor {
     }
     void list(const Field& field, std::size_t size, const std::function<void(std::size_t)>&,
               const std::function<void(std::size_t)>& item, std::size_t) override {
+        if (field.unset) return;
         json::array items;
         for (std::size_t i = 0; i < size; ++i) items.push_back(made([&] { item(i); }));
         put(field, std::move(items));
@@ -332,11 +343,15 @@ void print(const json::value& value, int indent, std::string& out) {
 
 }  // namespace
 
-json::value toStandardJson(const RunSpec& spec) {
+json::object writeDescribed(const Description& describe) {
     SettingsWriter writer;
-    RunSpec copy = spec;  // visitors may change what they visit; this one doesn't
-    copy.describe(writer);
+    describe(writer);
     return std::move(writer.root);
+}
+
+json::value toStandardJson(const RunSpec& spec) {
+    RunSpec copy = spec;  // visitors may change what they visit; this one doesn't
+    return writeDescribed([&](SpecVisitor& v) { copy.describe(v); });
 }
 
 json::value toJson(const RunSpec& spec) {
@@ -344,10 +359,8 @@ json::value toJson(const RunSpec& spec) {
 }
 
 json::value toJson(const FaultSpec& fault) {
-    SettingsWriter writer;
     FaultSpec copy = fault;
-    copy.describe(writer);
-    return std::move(writer.root);
+    return writeDescribed([&](SpecVisitor& v) { copy.describe(v); });
 }
 
 std::string prettyPrint(const json::value& value) {

@@ -3,21 +3,10 @@
 #include <stop_token>
 #include <vector>
 
+#include "engine/jobs/failure_model.h"
 #include "engine/jobs/jobs_plan.h"
 
 namespace rondo {
-
-/// One job that fails at random. All times are seconds.
-struct FailureModel {
-    double mtbf = 0;     ///< M, of all its machines together
-    double save = 0;     ///< δ
-    double restart = 0;  ///< R
-
-    double youngInterval() const;  ///< Young (1974)
-    double dalyInterval() const;   ///< Daly (2006)
-    /// The expected fraction of the time that is spent on work that is kept.
-    double usefulFraction(double interval) const;
-};
 
 struct CheckpointSweep {
     struct Point {
