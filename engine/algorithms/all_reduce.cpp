@@ -21,6 +21,9 @@ void AllReduce::train(DataParallelWorker& worker) const {
             if (!spec_.average) worker.scaleForMean();
             worker.synchronise([&](Communicator& comm) { sum(worker, comm, worker.gradients(), Bucket{0}); });
         }
+        if (const Values statistics = worker.runningStatistics();
+            worker.compressor() && statistics.size() > 0)
+            worker.synchronise([&](Communicator& comm) { ringAllReduce(comm, statistics); });
         worker.update();
         worker.endStep();
     }

@@ -12,6 +12,9 @@ namespace rondo {
 /// With overlap, buckets are all-reduced while the backward pass still computes earlier layers, as in PyTorch
 /// DDP (Li et al. 2020). Without it, all gradients form one bucket. The settings choose the collective, or
 /// the α-β model does for each bucket. A straggler or a failed rank holds up all the others.
+///
+/// Batch normalisation works as in DDP: each rank normalises with the statistics of its own slice, and all
+/// ranks adopt rank 0's running statistics. The result then depends on the number of ranks.
 class AllReduce final : public DataParallelAlgorithm {
   public:
     AllReduce(const AllReduceAlgorithm& spec, const RunSpec& run)

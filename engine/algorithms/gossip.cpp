@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <cmath>
+#include <optional>
 
+#include "engine/algorithms/choco_gossip.h"
 #include "engine/algorithms/updates/aggregator.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/compress/tally.h"
@@ -13,6 +15,7 @@ Gossip::Gossip(const GossipAlgorithm& spec, const RunSpec& run)
     : graph_(makeGraph(spec, static_cast<int>(run.workers))),
       mixing_(metropolisWeights(graph_)),
       sendOrder_(sendOrder(graph_)),
+      compression_(run.compression),
       pipeline_(run),
       defence_(run.defence),
       suspicion_(run.assumedAttackers),
@@ -21,6 +24,11 @@ Gossip::Gossip(const GossipAlgorithm& spec, const RunSpec& run)
 void Gossip::train(DataParallelWorker& worker) const {
     const auto& neighbours = graph_.neighbours[worker.rank().index()];
     const MixingRow& mixing = mixing_[worker.rank().index()];
+    const std::vector<int>& order = sendOrder_[worker.rank().index()];
+    std::optional<ChocoGossip> choco;
+    if (Compressor* compressor = worker.compressor())
+        choco.emplace(compression_, *compressor,
+                      ChocoGossip::Neighbourhood{neighbours, order, mixing.neighbours}, worker.weights());
     while (worker.beginStep()) {
         worker.forward();
         worker.backward();
@@ -28,8 +36,8 @@ void Gossip::train(DataParallelWorker& worker) const {
         worker.update();
         worker.synchronise([&](Communicator& comm) {
             if (adversarial_) return aggregateRobustly(comm, worker);
-            neighbourAverage(comm, worker.weights(), neighbours, sendOrder_[worker.rank().index()],
-                             mixing.own, mixing.neighbours);
+            if (choco) return choco->average(comm, worker.weights());
+            neighbourAverage(comm, worker.weights(), neighbours, order, mixing.own, mixing.neighbours);
         });
         worker.endStep();
     }

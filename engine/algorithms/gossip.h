@@ -19,8 +19,8 @@ namespace rondo {
 /// 2b + 1, and if the honest workers stay connected whichever b neighbours each ignores. It needs a copy of
 /// the model for each neighbour.
 ///
-/// A worker with k neighbours sends k·S bytes per step. A straggler delays its neighbours, and one step later
-/// theirs.
+/// A worker with k neighbours sends k·S bytes per step, or fewer with compression (choco_gossip.h). A
+/// straggler delays its neighbours, and one step later theirs.
 class Gossip final : public DataParallelAlgorithm {
   public:
     Gossip(const GossipAlgorithm& spec, const RunSpec& run);
@@ -32,6 +32,7 @@ class Gossip final : public DataParallelAlgorithm {
     Graph graph_;
     std::vector<MixingRow> mixing_;
     std::vector<std::vector<int>> sendOrder_;
+    CompressionSpec compression_;
     UpdatePipeline pipeline_;
     DefenceSpec defence_;
     AssumedAttackersSpec suspicion_;

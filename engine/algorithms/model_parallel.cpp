@@ -3,8 +3,10 @@
 #include <deque>
 
 #include "engine/algorithms/pipeline/schedule_stream.h"
+#include "engine/algorithms/pipeline/stage_buckets.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/comm/sub_communicator.h"
+#include "engine/compress/compressor.h"
 
 namespace rondo {
 
@@ -103,6 +105,17 @@ class StagePasses {
 
 }  // namespace
 
+ModelParallel::ModelParallel(const RunSpec& spec, const ModelPlan& model)
+    : plan_(planStages(spec, model)), compressedBuckets_(static_cast<std::size_t>(plan_.mesh.pipeline)) {
+    if (std::holds_alternative<NoCompression>(spec.compression)) return;
+    for (std::size_t stage = 0; stage < compressedBuckets_.size(); ++stage)
+        compressedBuckets_[stage] = stageBuckets(model, plan_, static_cast<int>(stage));
+}
+
+const std::vector<BucketRange>& ModelParallel::compressedBuckets(Rank rank) const {
+    return compressedBuckets_[static_cast<std::size_t>(placeOf(plan_.mesh, rank).stage)];
+}
+
 void ModelParallel::train(PipelineWorker& worker) const {
     if (plan_.streams())
         trainWithoutFlush(worker);
@@ -154,8 +167,20 @@ void ModelParallel::sumOverReplicas(PipelineWorker& worker, Step step) const {
     worker.synchronise([&](Communicator& comm) {
         auto group = SubCommunicator::range(comm, rankOf(plan_.mesh, {0, place.stage, place.tensor}).value,
                                             plan_.mesh.data, plan_.mesh.pipeline * plan_.mesh.tensor);
-        for (const Values& values : worker.stage().learning(step))
-            ringAllReduce(group, values, {.tag = kReplicas});
+        Compressor* compressor = worker.compressor();
+        if (!compressor) {
+            for (const Values& values : worker.stage().learning(step))
+                ringAllReduce(group, values, {.tag = kReplicas});
+            return;
+        }
+        const std::vector<BucketRange>& buckets = compressedBuckets(worker.rank());
+        for (Bucket bucket{0}; bucket.index() < buckets.size(); ++bucket.value) {
+            const BucketRange& range = buckets[bucket.index()];
+            if (!isTrained(range, plan_, step)) continue;
+            const Values values = worker.gradients().sub(static_cast<std::size_t>(range.begin),
+                                                         static_cast<std::size_t>(range.elements()));
+            compressor->allReduce(group, values, bucket, {.tag = kReplicas});
+        }
     });
 }
 

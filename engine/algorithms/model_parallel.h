@@ -2,6 +2,7 @@
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/ports/stage.h"
+#include "engine/model/bucket_plan.h"
 
 namespace rondo {
 
@@ -11,20 +12,23 @@ namespace rondo {
 ///
 /// For each micro-batch, activations cross each stage boundary forward and their gradients backward. Tensor
 /// ranks need one all-reduce per pair of split layers and pass. Replicas all-reduce their gradients before
-/// each update. Every schedule with a flush gives the same weights as the unsplit model. There is no barrier
-/// between steps.
+/// each update, and only these may be compressed. Without compression, every schedule with a flush gives the
+/// same weights as the unsplit model. There is no barrier between steps.
 class ModelParallel {
   public:
     /// Throws BadInput as planStages does.
-    ModelParallel(const RunSpec& spec, const ModelPlan& model) : plan_(planStages(spec, model)) {}
+    ModelParallel(const RunSpec& spec, const ModelPlan& model);
     void train(PipelineWorker& worker) const;
     const StagePlan& plan() const { return plan_; }
+    /// The buckets of a rank's compressor; empty without compression.
+    const std::vector<BucketRange>& compressedBuckets(Rank rank) const;
 
   private:
     void trainBatchByBatch(PipelineWorker& worker) const;
     void trainWithoutFlush(PipelineWorker& worker) const;
     void sumOverReplicas(PipelineWorker& worker, Step step) const;
     StagePlan plan_;
+    std::vector<std::vector<BucketRange>> compressedBuckets_;  ///< by stage
 };
 
 }  // namespace rondo

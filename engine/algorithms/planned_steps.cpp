@@ -1,9 +1,11 @@
 #include "engine/algorithms/planned_steps.h"
 
 #include <algorithm>
+#include <memory>
 
 #include "engine/algorithms/federated/federated.h"
 #include "engine/algorithms/updates/private_round.h"
+#include "engine/data/batch_shares.h"
 
 namespace rondo {
 
@@ -44,10 +46,14 @@ std::vector<StepKind> stepKinds(const RunSpec& spec, std::optional<std::int64_t>
     return kinds;
 }
 
-std::int64_t evenSlice(const RunSpec& spec, int replica, std::int64_t globalSamples) {
-    const int replicas = meshOf(spec).data,
-              place = std::holds_alternative<SameSplit>(spec.split) ? 0 : replica;
-    return globalSamples / replicas + (place < globalSamples % replicas ? 1 : 0);
+SliceSizes plannedSlices(const RunSpec& spec) {
+    if (spec.batchSplit == BatchSplit::Speed && spec.runOn == RunOn::Virtual)
+        return [shares = std::make_shared<BatchShares>(replicaSpeeds(spec))](
+                   int replica, std::int64_t samples) { return shares->of(replica, samples).size; };
+    return [replicas = meshOf(spec).data, same = std::holds_alternative<SameSplit>(spec.split)](
+               int replica, std::int64_t samples) {
+        return samples / replicas + ((same ? 0 : replica) < samples % replicas ? 1 : 0);
+    };
 }
 
 std::int64_t epochOf(const RunSpec& spec, const BatchPlan& batches, Step step) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -28,8 +29,11 @@ struct StepKind {
 std::vector<StepKind> stepKinds(const RunSpec& spec, std::optional<std::int64_t> trainSamples,
                                 std::int64_t steps);
 
-/// A replica's samples of a global batch, if all replicas share the data (BatchPlan).
-std::int64_t evenSlice(const RunSpec& spec, int replica, std::int64_t globalSamples);
+/// A replica's number of samples in a global batch of the given size.
+using SliceSizes = std::function<std::int64_t(int replica, std::int64_t globalSamples)>;
+/// The slices if all replicas share the data. They are equal (BatchPlan), unless a simulated run divides the
+/// batch by speed (BatchShares). Measured speeds cannot be planned.
+SliceSizes plannedSlices(const RunSpec& spec);
 
 /// The epoch of a step: counted by batches, or in a federated run by the samples that clients have processed.
 std::int64_t epochOf(const RunSpec& spec, const BatchPlan& batches, Step step);

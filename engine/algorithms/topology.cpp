@@ -119,6 +119,9 @@ struct TopologyBuilder {
                                  : "Hybrid parallelism, " + counted(mesh.data, "replica") + " × " + stages +
                                        " × " + counted(mesh.tensor, "tensor rank")};
         const bool interleaved = chunksPerStage() > 1;  // the last stage then sends to the first
+        // Replicas form a ring, unless they send compressed chunks to all others.
+        const bool allToAll = methodOf(spec.compression).route == CompressedRoute::Chunks;
+        const int partners = allToAll ? mesh.data - 1 : std::min(1, mesh.data - 1);
         for (Rank rank{0}; rank.value < n; ++rank.value) {
             const auto [d, s, t] = placeOf(mesh, rank);
             const Rank nextStage = rankOf(mesh, {d, (s + 1) % mesh.pipeline, t});
@@ -126,7 +129,8 @@ struct TopologyBuilder {
                 topology.links.insert(topology.links.end(), {{rank, nextStage}, {nextStage, rank}});
             if (mesh.tensor > 1)
                 topology.links.emplace_back(rank, rankOf(mesh, {d, s, (t + 1) % mesh.tensor}));
-            if (mesh.data > 1) topology.links.emplace_back(rank, rankOf(mesh, {(d + 1) % mesh.data, s, t}));
+            for (int away = 1; away <= partners; ++away)
+                topology.links.emplace_back(rank, rankOf(mesh, {(d + away) % mesh.data, s, t}));
         }
         return topology;
     }

@@ -162,6 +162,8 @@ void addUnusedOfAlgorithm(const RunSpec& spec, UnusedList& unused) {
         unused.add(spec.stop.steps && stages->freezeAfter >= *spec.stop.steps, {"algorithm.freeze_layers"},
                    ", because the run ends before it reaches algorithm.freeze_after", Scope::ThisValue);
     }
+    unused.add(traits.layout == RankLayout::Neighbours, {"compression.error_feedback"},
+               " in gossip, where the next message always includes what the last one left out");
     const auto* quantize = std::get_if<QuantizeCompression>(&spec.compression);
     unused.add(quantize && quantize->levels, {"compression.bits"},
                ", because compression.levels overrides it");
@@ -179,8 +181,8 @@ void addUnusedOfAlgorithm(const RunSpec& spec, UnusedList& unused) {
 
 void addUnusedOfServing(const RunSpec& spec, UnusedList& unused) {
     unused.add(true,
-               {"batch", "split.*", "optimizer.*", "algorithm.*", "compression.*", "stop.*", "evaluate_every",
-                "model.frozen"},
+               {"batch", "batch_split", "split.*", "optimizer.*", "algorithm.*", "compression.*", "stop.*",
+                "evaluate_every", "model.frozen"},
                " in inference serving, which does not train the model");
     unused.add(spec.batching.maxBatch == 1, {"serving.max_wait_ms"},
                " while serving.max_batch is 1: requests are not batched");

@@ -58,6 +58,8 @@ class CodecCompressor final : public Compressor {
     void take(Values gradient, int part, std::vector<std::byte>& out);
 
     const CompressedRoute route_;
+    const bool gossips_;
+    const int tensorRanks_;
     const std::vector<std::int64_t> partSizes_;
     std::unique_ptr<GradientCodec> codec_;
     Random random_;
@@ -68,10 +70,14 @@ class CodecCompressor final : public Compressor {
 CodecCompressor::CodecCompressor(CompressionMethod method, const RunSpec& spec, Rank rank,
                                  const std::vector<BucketRange>& buckets)
     : route_(method.route),
+      gossips_(traitsOf(spec).layout == RankLayout::Neighbours),
+      tensorRanks_(meshOf(spec).tensor),
       partSizes_(partSizesOf(spec, buckets)),
       codec_(std::move(method.codec)),
-      random_(seedFor(static_cast<std::uint64_t>(spec.seed), "compression", rank.index())),
-      residual_(method.makeResidual     ? method.makeResidual(spec)
+      random_(seedFor(static_cast<std::uint64_t>(spec.seed), "compression",
+                      static_cast<std::uint64_t>(rank.value / tensorRanks_))),
+      residual_(gossips_                ? contractive(*codec_, random_)
+                : method.makeResidual   ? method.makeResidual(spec)
                 : method.copiesKept > 0 ? errorFeedback(*codec_, random_)
                                         : noErrorFeedback(*codec_, random_)) {}
 
@@ -88,10 +94,14 @@ void CodecCompressor::take(Values gradient, int part, std::vector<std::byte>& ou
 
 void CodecCompressor::allReduce(Communicator& comm, Values gradient, Bucket bucket, CollectiveTraits traits) {
     const auto encode = [&](Values values, std::vector<std::byte>& out) { take(values, bucket.value, out); };
+    // Tensor ranks must compress their copies of a tensor alike. They share a seed, and the next bucket's
+    // random numbers must not depend on how many this one draws.
+    const std::uint64_t nextSeed = tensorRanks_ > 1 ? random_.bits() : 0;
     if (route_ == CompressedRoute::Chunks)
         sumByChunks(comm, *codec_, encode, gradient, traits);
     else
         sumByGathering(comm, *codec_, encode, gradient, traits);
+    if (tensorRanks_ > 1) random_ = Random(nextSeed);
 }
 
 Parcel CodecCompressor::encode(Values gradient, int part, Tag tag) {
@@ -102,6 +112,7 @@ Parcel CodecCompressor::encode(Values gradient, int part, Tag tag) {
 
 void CodecCompressor::save(RankState& into) const {
     into.counts.emplace_back(kOwn + "random", static_cast<std::int64_t>(random_.state()));
+    if (!publicWeights_.empty()) into.floats.emplace_back(kOwn + "public_weights", publicWeights_);
     residual_->save(into, kOwn);
 }
 
@@ -109,7 +120,9 @@ void CodecCompressor::restore(const RankState& from) {
     StateReader shared(from, "compression."), reader(from, kOwn);
     shared.end("this compressor");
     const auto random = reader.count("random", std::numeric_limits<std::int64_t>::min());
+    const auto known = gossips_ ? reader.floats("public_weights", partSizes_.front()) : std::nullopt;
     residual_->restore(reader, partSizes_);
+    publicWeights_ = known ? std::vector<float>(known->begin(), known->end()) : std::vector<float>();
     if (random) random_ = Random(static_cast<std::uint64_t>(*random));
 }
 

@@ -28,6 +28,10 @@ class Compressor {
     /// Valid until the next exchange of that part. Not for methods with sums over all ranks (power_sgd).
     virtual Parcel encode(Values gradient, int part, Tag tag) = 0;
 
+    /// In gossip: the rank's weights as its neighbours know them. The compressor only keeps and saves them;
+    /// the vector is empty until the algorithm fills it.
+    std::vector<float>& publicWeights() { return publicWeights_; }
+
     const CompressionTally& tally() const { return tally_; }
     /// Continues counting from an earlier tally. Before the first exchange.
     void goOn(const CompressionTally& tally) { tally_ = tally; }
@@ -43,6 +47,8 @@ class Compressor {
     virtual void enterEpoch(std::int64_t) {}
     void count(std::int64_t elements, std::int64_t encodedBytes);
     void measure(const SquaredLengths& lengths);
+
+    std::vector<float> publicWeights_;
 
   private:
     CompressionTally tally_;

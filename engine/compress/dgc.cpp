@@ -130,7 +130,7 @@ CompressionMethod compressionMethod(const DgcCompression& settings) {
                 // An asynchronous server uses each gradient alone, not their sum.
                 const bool alone = !traitsOf(spec).lockStep();
                 return deepGradientCompression(settings, sgd ? sgd->momentum : 0.0,
-                                               alone ? 1 : static_cast<int>(spec.workers));
+                                               alone ? 1 : meshOf(spec).data);
             }};
 }
 

@@ -29,6 +29,8 @@ class GradientCodec {
     /// Adds the decoded values to `into`. The bytes come from a peer and are checked: those that can't be an
     /// encoding of so many values throw CommError, WrongSize, and leave `into` undefined.
     virtual void add(std::span<const std::byte> bytes, std::span<float> into) const = 0;
+    /// For a codec that is unbiased but random: E‖decoded − values‖² / ‖values‖². Otherwise 0.
+    virtual double relativeVariance(std::span<const float> /*values*/) const { return 0; }
 };
 
 /// How the compressed gradients of all ranks are summed.
@@ -50,6 +52,9 @@ struct CompressionMethod {
     int copiesKept = 0;
     /// Momentum is part of the compression, so the optimiser works without.
     bool keepsMomentum = false;
+    /// γ of compressed gossip (algorithms/choco_gossip.h). The less a message carries, the smaller it must
+    /// be.
+    double consensusStepSize = 1;
 
     /// For Reduce: the elements of the two sums that stand for a bucket.
     std::function<std::pair<std::int64_t, std::int64_t>(const BucketRange&)> sumsOf = {};

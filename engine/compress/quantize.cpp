@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "engine/compress/codec_bytes.h"
+#include "engine/compress/tally.h"
 
 namespace rondo {
 
@@ -119,8 +120,28 @@ void QuantizeCodec::add(std::span<const std::byte> bytes, std::span<float> into)
     }
 }
 
+double QuantizeCodec::relativeVariance(std::span<const float> values) const {
+    double variance = 0;
+    for (std::size_t first = 0; first < values.size(); first += kGroup) {
+        const auto group = values.subspan(first, std::min(kGroup, values.size() - first));
+        const double step = scaleOf(group) / static_cast<double>(levels_);
+        if (!(step > 0)) continue;
+        // Rounding up with probability p has the variance p(1 − p).
+        variance += step * step * sumOf(group.size(), [&](std::size_t i) {
+                        const double level = std::abs(group[i]) / step;
+                        const double p = level - static_cast<double>(static_cast<std::int64_t>(level));
+                        return p * (1 - p);
+                    });
+    }
+    return variance > 0 ? variance / squaredLength(values) : 0;
+}
+
 CompressionMethod compressionMethod(const QuantizeCompression& settings) {
-    return {.route = CompressedRoute::Chunks, .codec = std::make_unique<QuantizeCodec>(settings)};
+    auto codec = std::make_unique<QuantizeCodec>(settings);
+    const auto squaredLevels = static_cast<double>(codec->levels() * codec->levels());
+    return {.route = CompressedRoute::Chunks,
+            .codec = std::move(codec),
+            .consensusStepSize = squaredLevels / (squaredLevels + 9)};
 }
 
 }  // namespace rondo

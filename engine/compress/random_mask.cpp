@@ -33,6 +33,11 @@ class RandomMaskCodec final : public GradientCodec {
     }
     void encode(std::span<const float> values, Random& random, std::vector<std::byte>& out) const override;
     void add(std::span<const std::byte> bytes, std::span<float> into) const override;
+    double relativeVariance(std::span<const float> values) const override {
+        const std::int64_t elements = std::ssize(values);
+        if (!scaled_ || elements == 0) return 0;
+        return static_cast<double>(elements) / static_cast<double>(keptOf(elements, density_)) - 1;
+    }
 
   private:
     double density_;
@@ -73,7 +78,9 @@ void RandomMaskCodec::add(std::span<const std::byte> bytes, std::span<float> int
 CompressionMethod compressionMethod(const RandomMaskCompression& settings) {
     return {.route = CompressedRoute::Gather,
             .codec = std::make_unique<RandomMaskCodec>(settings.density, !settings.errorFeedback),
-            .copiesKept = settings.errorFeedback ? 1 : 0};
+            .copiesKept = settings.errorFeedback ? 1 : 0,
+            // A value is sent every 1/density steps, and must not overshoot in between.
+            .consensusStepSize = settings.density * (1 + settings.density) / 2};
 }
 
 }  // namespace rondo

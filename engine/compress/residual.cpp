@@ -62,8 +62,30 @@ class ErrorFeedback final : public Residual {
     KeptParts errors_;
 };
 
+class Contractive final : public Residual {
+  public:
+    Contractive(const GradientCodec& codec, Random& random) : codec_(codec), random_(random) {}
+    SquaredLengths encode(int, std::span<float> gradient, std::vector<std::byte>& out) override {
+        const auto factor = static_cast<float>(1 / (1 + codec_.relativeVariance(gradient)));
+        std::vector<float> sent(gradient.size());
+        std::ranges::transform(gradient, sent.begin(), [factor](float value) { return factor * value; });
+        codec_.encode(sent, random_, out);
+        std::ranges::fill(sent, 0.0f);
+        codec_.add(out, sent);
+        for (std::size_t i = 0; i < sent.size(); ++i) sent[i] -= gradient[i];
+        return {squaredLength(gradient), squaredLength(sent)};
+    }
+
+  private:
+    const GradientCodec& codec_;
+    Random& random_;
+};
+
 }  // namespace
 
+std::unique_ptr<Residual> contractive(const GradientCodec& codec, Random& random) {
+    return std::make_unique<Contractive>(codec, random);
+}
 std::unique_ptr<Residual> noErrorFeedback(const GradientCodec& codec, Random& random) {
     return std::make_unique<NoErrorFeedback>(Encoder(codec, random));
 }

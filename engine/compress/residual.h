@@ -46,6 +46,10 @@ std::unique_ptr<Residual> noErrorFeedback(const GradientCodec& codec, Random& ra
 /// gradient, so that everything is sent eventually. Memory: 4 bytes a parameter.
 std::unique_ptr<Residual> errorFeedback(const GradientCodec& codec, Random& random);
 
+/// For a caller that corrects errors itself, and so needs them to be smaller than the values. An unbiased
+/// codec with relative variance ω gets the values divided by 1 + ω (Koloskova et al. 2019).
+std::unique_ptr<Residual> contractive(const GradientCodec& codec, Random& random);
+
 /// Floats that a rank keeps for each part of the model, by the part's number.
 class KeptParts {
   public:

@@ -63,7 +63,8 @@ void SignCodec::add(std::span<const std::byte> bytes, std::span<float> into) con
 CompressionMethod compressionMethod(const SignCompression& settings) {
     return {.route = CompressedRoute::Gather,
             .codec = std::make_unique<SignCodec>(),
-            .copiesKept = settings.errorFeedback ? 1 : 0};
+            .copiesKept = settings.errorFeedback ? 1 : 0,
+            .consensusStepSize = 0.3};
 }
 
 }  // namespace rondo

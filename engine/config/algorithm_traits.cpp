@@ -11,6 +11,7 @@ AlgorithmTraits declaredTraits(const SingleAlgorithm&) {
             .exchange = "A single worker exchanges nothing.",
             .layout = RankLayout::Alone,
             .roundsPerStep = 0,
+            .unequalBatches = true,
             .batchNorm = true};
 }
 
@@ -20,7 +21,9 @@ AlgorithmTraits declaredTraits(const AllReduceAlgorithm& a) {
             .variant = nameOf(a.collective),
             .collective = a.collective,
             .overlapBucketMb = a.overlap ? std::optional(a.bucketMb) : std::nullopt,
-            .compression = CompressionSupport::Any};
+            .compression = CompressionSupport::Any,
+            .unequalBatches = true,
+            .batchNorm = true};
 }
 
 AlgorithmTraits declaredTraits(const ParameterServerAlgorithm& a) {
@@ -42,7 +45,8 @@ AlgorithmTraits declaredTraits(const ParameterServerAlgorithm& a) {
             .maxStaleness = stale ? a.staleness : 0,
             .backupWorkers = static_cast<int>(a.backup),
             .compression = CompressionSupport::PerSender,
-            .defences = sync ? defences : DefenceSupport::None};
+            .defences = sync ? defences : DefenceSupport::None,
+            .unequalBatches = sync && a.backup == 0};
 }
 
 AlgorithmTraits declaredTraits(const GossipAlgorithm& a) {
@@ -54,7 +58,9 @@ AlgorithmTraits declaredTraits(const GossipAlgorithm& a) {
             .layout = RankLayout::Neighbours,
             .star = a.graph == GraphKind::Star,
             .replicasAgree = false,
-            .defences = DefenceSupport::CoordinateWise};
+            .compression = CompressionSupport::PerSender,
+            .defences = DefenceSupport::CoordinateWise,
+            .batchNorm = true};
 }
 
 AlgorithmTraits declaredTraits(const MapReduceAlgorithm& a) {
@@ -64,7 +70,9 @@ AlgorithmTraits declaredTraits(const MapReduceAlgorithm& a) {
             .workerMessage = "MapReduce broadcast or reduce",
             .exchange = "MapReduce broadcasts the weights and reduces the gradients as whole vectors.",
             .star = a.reduce == ReduceShape::Star,
-            .taskFailure = a.taskFailure};
+            .taskFailure = a.taskFailure,
+            .unequalBatches = true,
+            .batchNorm = true};
 }
 
 AlgorithmTraits declaredTraits(const PipelineAlgorithm& a) {
@@ -95,7 +103,9 @@ AlgorithmTraits declaredTraits(const HybridAlgorithm& a) {
             .shardsLayers = true,
             .shardsTensors = true,
             .mesh = {static_cast<int>(a.data), static_cast<int>(a.pipeline), static_cast<int>(a.tensor)},
-            .flushes = a.stages.flushes()};
+            .flushes = a.stages.flushes(),
+            .compression = a.data > 1 ? CompressionSupport::Any : CompressionSupport::None,
+            .unequalBatches = a.stages.flushes()};
 }
 
 AlgorithmTraits declaredTraits(const LargeBatchAlgorithm&) {

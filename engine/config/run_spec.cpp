@@ -108,6 +108,16 @@ void RunSpec::describe(SpecVisitor& v) {
                {},
                trains},
               batch, {1, 1'000'000});
+    choose(v,
+           {.key = "batch_split",
+            .label = "Batch split",
+            .help =
+                "How the global batch is divided among data-parallel workers. speed gives each worker a part "
+                "in proportion to its speed, which is measured unless the run is simulated",
+            .applies = trains,
+            .newer = true,
+            .unset = batchSplit == BatchSplit::Equal},
+           batchSplit);
     chooseKind(v, {"data", "Data", "The dataset"}, data);
     chooseKind(
         v,
@@ -157,7 +167,7 @@ void RunSpec::describe(SpecVisitor& v) {
     chooseKind(v,
                {"compression",
                 "Compression",
-                "How gradients or client updates are compressed before they are sent",
+                "How gradients, client updates or gossip messages are compressed before they are sent",
                 {},
                 trains},
                compression);

@@ -76,6 +76,9 @@ void World::takeStep(Member& member, Rank rank, const StepEnded& step) {
     if (!grants_->expects(rank, step.step)) return lose(member, " reported a step out of order");
     if (const auto border = collector_->requested(rank); border && step.step >= *border)
         return lose(member, " continued without sending its state");
+    if (spec_.batchSplit == BatchSplit::Speed &&
+        (step.samples < 0 || step.samples > meshOf(spec_).data * spec_.batch))
+        return lose(member, " reported more samples than the global batch has");
     RemoteWorker& remote = *remote_[rank.index()];
     remote.setTimes(runBegan_.value_or(step.firstBegan), step.ended);
     grants_->report(rank, step.step, step.ended);
@@ -148,6 +151,8 @@ void World::takeFailed(Member& member, RankFailed failed) {
 }
 
 void World::publishCompleted(const StepTotals::Completed& completed) {
+    if (!completed.newBatchSizes.empty())
+        run_.sink.publish(divisionOf(completed, run_.sequence.stamp(nanosecondsOf(run_.clock.now()))));
     run_.sink.publish(eventOf(completed, epochOf(spec_, *batches_, completed.step),
                               run_.sequence.stamp(nanosecondsOf(run_.clock.now()))));
 }

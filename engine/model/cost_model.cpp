@@ -21,8 +21,8 @@ double updateFlopsPerParameter(const OptimizerSpec& optimizer) {
                       optimizer);
 }
 
-Picoseconds milliseconds(std::optional<double> value, double speed) {
-    return picosecondsOf(value.value_or(0) * 1e-3 / speed);
+Picoseconds milliseconds(std::optional<double> value, double speed, double factor = 1) {
+    return picosecondsOf(value.value_or(0) * factor * 1e-3 / speed);
 }
 
 /// Divides a time in proportion to shares. Rounds the running sum, not each part, so that the parts add up
@@ -64,6 +64,15 @@ CostModel::CostModel(const RunSpec& spec, const ModelPlan& model)
     }
     for (const WorkerOverride& exception : spec.cluster.overrides)
         speeds_[static_cast<std::size_t>(exception.worker)] = exception.speed;
+    if (spec.batchSplit == BatchSplit::Speed && !serves(spec)) {
+        const StagesSpec* stages = stagesOf(spec);
+        givenTimeSamples_ =
+            static_cast<double>(spec.batch) / static_cast<double>(stages ? stages->microBatches : 1);
+    }
+}
+
+double CostModel::givenTimeFactor(std::int64_t samples) const {
+    return givenTimeSamples_ > 0 ? static_cast<double>(samples) / givenTimeSamples_ : 1;
 }
 
 Picoseconds CostModel::time(Rank rank, double flops) const {
@@ -81,7 +90,7 @@ Picoseconds CostModel::upTo(Rank rank, std::int64_t samples, const Work& work, i
     for (std::size_t i = 0; i < static_cast<std::size_t>(endLayer); ++i)
         sum += times_.layers.empty() ? (model_.layers[i].*work.flops)() : times_.layers[i].*work.milliseconds;
     return times_.layers.empty() ? time(rank, sum * static_cast<double>(samples))
-                                 : milliseconds(sum, speedOf(rank));
+                                 : milliseconds(sum, speedOf(rank), givenTimeFactor(samples));
 }
 
 // Rounds the time up to each border, not that of each range, so that adjacent ranges add up exactly.
@@ -94,17 +103,17 @@ Picoseconds CostModel::forward(Rank rank, std::int64_t samples) const {
 }
 
 Picoseconds CostModel::forward(Rank rank, std::int64_t samples, int firstLayer, int endLayer) const {
-    if (typedIn_) return milliseconds(times_.forwardMs, speedOf(rank));
+    if (typedIn_) return milliseconds(times_.forwardMs, speedOf(rank), givenTimeFactor(samples));
     return range(rank, samples, kForward, firstLayer, endLayer);
 }
 
 Picoseconds CostModel::backwardInput(Rank rank, std::int64_t samples, int firstLayer, int endLayer) const {
-    if (typedIn_) return milliseconds(times_.backwardInputMs, speedOf(rank));
+    if (typedIn_) return milliseconds(times_.backwardInputMs, speedOf(rank), givenTimeFactor(samples));
     return range(rank, samples, kBackwardInput, firstLayer, endLayer);
 }
 
 Picoseconds CostModel::backwardWeight(Rank rank, std::int64_t samples, int firstLayer, int endLayer) const {
-    if (typedIn_) return milliseconds(times_.backwardWeightMs, speedOf(rank));
+    if (typedIn_) return milliseconds(times_.backwardWeightMs, speedOf(rank), givenTimeFactor(samples));
     return range(rank, samples, kBackwardWeight, firstLayer, endLayer);
 }
 
@@ -121,14 +130,15 @@ std::vector<LayerTimes> CostModel::backward(Rank rank, std::int64_t samples) con
         inputFlops += layer.backwardInputFlops();
         weightFlops += layer.backwardWeightFlops();
     }
-    const double n = static_cast<double>(samples), speed = speedOf(rank);
+    const double n = static_cast<double>(samples), speed = speedOf(rank), factor = givenTimeFactor(samples);
     // A model with one layer has no input gradient, so a given time can't be divided in proportion to it.
     const bool evenInput = typedIn_ && inputFlops == 0;
     ProportionalTimes input(
-        typedIn_ ? milliseconds(times_.backwardInputMs, speed) : time(rank, inputFlops * n),
+        typedIn_ ? milliseconds(times_.backwardInputMs, speed, factor) : time(rank, inputFlops * n),
         evenInput ? static_cast<double>(model_.layers.size()) : inputFlops);
     ProportionalTimes weight(
-        typedIn_ ? milliseconds(times_.backwardWeightMs, speed) : time(rank, weightFlops * n), weightFlops);
+        typedIn_ ? milliseconds(times_.backwardWeightMs, speed, factor) : time(rank, weightFlops * n),
+        weightFlops);
     std::vector<LayerTimes> times;
     for (const LayerPlan& layer : model_.layers)
         times.push_back({input.next(evenInput ? 1.0 : layer.backwardInputFlops()),

@@ -17,7 +17,8 @@ struct LayerTimes {
 /// Computation time in virtual time: arithmetic divided by device speed, or the times given in the settings.
 /// A given time (forward_ms …) is that of one full batch, whatever the model; its backward pass is divided
 /// among the layers in proportion to their arithmetic. Times given for each layer are those of one full batch
-/// or micro-batch. Loading, partitioning and evaluating take no time.
+/// or micro-batch. With `batch_split: speed`, given times scale with the samples. Loading, partitioning and
+/// evaluating take no time.
 class CostModel {
   public:
     /// Throws BadInput if the settings give times for some layers only.
@@ -38,6 +39,8 @@ class CostModel {
     /// Whether forward_ms and the like are given: the time of one batch on a worker, or of one micro-batch on
     /// a stage.
     bool typedIn() const { return typedIn_; }
+    /// The factor on a given time for a pass over `samples` samples.
+    double givenTimeFactor(std::int64_t samples) const;
     double speedOf(Rank rank) const { return speeds_[rank.index()]; }
 
   private:
@@ -54,6 +57,7 @@ class CostModel {
     double flopsPerSecond_, updateFlops_;  // of an update: for one parameter
     TimesSpec times_;
     bool typedIn_;
+    double givenTimeSamples_ = 0;  // for which times are given; 0 if they hold for any number
 };
 
 /// Floats of optimiser state for each weight.

@@ -6,6 +6,11 @@ namespace rondo {
 
 namespace {
 
+std::optional<BatchShares> simulatedShares(const RunSpec& spec) {
+    if (spec.batchSplit == BatchSplit::Equal || spec.runOn != RunOn::Virtual) return std::nullopt;
+    return BatchShares(replicaSpeeds(spec));
+}
+
 std::optional<SharedParts> sharedParts(const SharedRun& run) {
     const auto* parallel = std::get_if<ModelParallel>(&run.algorithm);
     if (!parallel) return std::nullopt;
@@ -20,6 +25,7 @@ SharedRun::SharedRun(const RankInputs& inputs)
       algorithm(makeAlgorithm(spec, model)),
       costs(inputs.spec, inputs.model),
       buckets(planBuckets(inputs.model, inputs.spec.algorithm)),
+      batchShares(simulatedShares(spec)),
       parts(sharedParts(*this)) {}
 
 std::vector<float> firstWeights(const RunSpec& spec, const ModelPlan& model) {

@@ -9,6 +9,7 @@
 #include "engine/comm/runtime.h"
 #include "engine/control/fault_plan.h"
 #include "engine/data/batch_plan.h"
+#include "engine/data/batch_shares.h"
 #include "engine/data/dataset.h"
 #include "engine/events/event_sink.h"
 #include "engine/model/bucket_plan.h"
@@ -47,7 +48,8 @@ struct SharedRun : RankInputs {
     const Algorithm algorithm;
     const CostModel costs;
     const std::vector<BucketRange> buckets;
-    const std::optional<SharedParts> parts;  ///< only where the model is in parts
+    const std::optional<BatchShares> batchShares;  ///< only if a simulated run divides the batch by speed
+    const std::optional<SharedParts> parts;        ///< only where the model is in parts
 };
 
 /// Whether run time is the modelled time of the clients' devices, not of the cores that train for them.

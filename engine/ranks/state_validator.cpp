@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/algorithms/pipeline/stage_buckets.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/compress/compressor.h"
@@ -57,7 +58,7 @@ RankState StateValidator::ofStage(Rank rank, const RankState& state) const {
     reader.end("this stage");
     if (spec_.weights.modelled) return again;
     StageWeights weights(partsOf(model_, *plan_, placeOf(plan_->mesh, rank)), initial_, plan_->frozenLayers,
-                         spec_.optimizer);
+                         updateRule(spec_));
     weights.restore(state);
     weights.save(again);
     return again;
@@ -75,7 +76,9 @@ RankState StateValidator::restored(Rank rank, const RankState& state) const {
     }
     RankState again =
         plan_ ? ofStage(rank, state) : ofWeights(state, model_.parameters(), model_.trainedParameters());
-    if (const auto compressor = makeCompressor(spec_, rank, buckets_)) {
+    const std::vector<BucketRange> buckets =
+        plan_ ? stageBuckets(model_, *plan_, placeOf(plan_->mesh, rank).stage) : buckets_;
+    if (const auto compressor = makeCompressor(spec_, rank, buckets)) {
         compressor->restore(state);
         compressor->save(again);
     }

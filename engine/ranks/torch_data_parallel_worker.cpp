@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "engine/comm/virtual_time/fiber.h"
+#include "engine/model/running_statistics.h"
 #include "engine/ranks/tensor_floats.h"
 #include "engine/ranks/torch_worker.h"
 #include "engine/robustness/attacks.h"
@@ -16,18 +17,25 @@ namespace {
 
 /// Counts the tensors of each bucket that still lack their gradient. LibTorch accumulates gradients tensor by
 /// tensor, in roughly reverse order, and a gradient is final when the hook after its accumulation runs.
+/// Buckets become ready in order, so that all ranks exchange them in the same order.
 struct BucketWatch {
     std::vector<int> tensors, missing;
     /// Keeps the hooks alive. The type of the pointer depends on the version of LibTorch.
     std::vector<decltype(torch::autograd::impl::grad_accumulator(torch::Tensor()))> accumulators;
     FunctionRef<void(Bucket)>* ready = nullptr;
+    std::size_t next = 0;  ///< the first bucket that is not ready
 
     void begin(FunctionRef<void(Bucket)>& listener) {
         missing = tensors;
         ready = &listener;
+        next = 0;
     }
     void tensorReady(std::size_t bucket) {
-        if (ready && --missing[bucket] == 0) (*ready)(Bucket{static_cast<std::int32_t>(bucket)});
+        if (!ready) return;
+        --missing[bucket];
+        // A bucket with nothing but running statistics waits for no gradient.
+        for (; next < missing.size() && missing[next] == 0; ++next)
+            (*ready)(Bucket{static_cast<std::int32_t>(next)});
     }
 };
 
@@ -36,15 +44,21 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
     TorchDataParallelWorker(SharedRun& shared, Rank rank, const DataParallelAlgorithm& algorithm)
         : TorchWorker(shared, rank),
           algorithm_(algorithm),
-          compressor_(makeCompressor(shared.spec, rank, shared.buckets)),
+          statistics_(shared.model),
+          ownsStatistics_(rank.value == 0 || !traitsOf(shared.spec).replicasAgree),
           poisons_(poisons(shared.spec.attack) &&
                    std::ranges::count(selectAttackers(shared.spec), rank.value) > 0) {
+        compressor_ = makeCompressor(shared.spec, rank, shared.buckets);
         if (replica_) watchBuckets();
     }
     void train() override { algorithm_.train(*this); }
     void endStep() override { reportStep(step_); }
     Values weights() override { return trainedWeights(); }
     Compressor* compressor() override { return compressor_.get(); }
+    Values runningStatistics() override {
+        return replica_ ? Values(nextStatistics_)
+                        : Values::counted(static_cast<std::size_t>(statistics_.size()));
+    }
 
     void forward() override {
         if (const auto seconds = std::exchange(restartSeconds_, {})) loseStep(*seconds);
@@ -53,7 +67,10 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
     }
 
     void backward(FunctionRef<void(Bucket)> ready) override {
-        if (replica_) replica_->trainedGradients().zero_();
+        if (replica_) {
+            replica_->trainedGradients().zero_();
+            putStatisticsInGradients();
+        }
         if (shared_.runtime.virtualTime()) {
             if (replica_) computeGradients(nullptr);
             chargeBackward(ready);
@@ -73,11 +90,12 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
     void scaleForMean() override {
         if (!replica_ || slice_.samples.empty()) return;
         const auto samples = static_cast<float>(slice_.samples.size());
-        // Slices of shared data differ by at most one sample, so all workers count equally. Shards can differ
-        // a lot, so all samples do.
-        replica_->trainedGradients().mul_(shared_.orders.turns()
-                                              ? static_cast<float>(shared_.spec.workers)
-                                              : static_cast<float>(slice_.globalBatch) / samples);
+        // Equal slices differ by at most one sample, so all workers count equally. Shards and slices by speed
+        // can differ a lot, so all samples do.
+        const bool unequal = shared_.orders.turns() || shared_.spec.batchSplit == BatchSplit::Speed;
+        replica_->trainedGradients().mul_(unequal ? static_cast<float>(shared_.spec.workers)
+                                                  : static_cast<float>(slice_.globalBatch) / samples);
+        putStatisticsInGradients();
     }
 
     void scaleToLocalMean() override {
@@ -89,7 +107,7 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
     void update() override {
         compute_.span(Phase::Update, [&] {
             const Picoseconds begin = shared_.runtime.now();
-            if (replica_) optimizer_->update(replica_->trainedWeights(), replica_->trainedGradients());
+            if (replica_) updateWeights();
             updatedAfter_ = std::int64_t{step_.value} + 1;
             charge(begin, shared_.costs.update(rank_));
         });
@@ -126,29 +144,33 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
         if (shared_.runtime.sideLaneOverlaps()) compute_.recordBlockedBy(communication_, begin, end);
     }
 
-    RankState state(bool floats) const override {
-        RankState state = TorchWorker::state(floats);
-        if (floats && compressor_) compressor_->save(state);
-        return state;
-    }
-    void restore(const RankState& state) override {
-        TorchWorker::restore(state);
-        if (compressor_) compressor_->restore(state);
-    }
-    void goOn(const RankFigures& before) override {
-        TorchWorker::goOn(before);
-        if (compressor_ && before.compression) compressor_->goOn(*before.compression);
-    }
-
   private:
-    const CompressionTally* compression() const override {
-        return compressor_ ? &compressor_->tally() : nullptr;
+    void loadBatch() override {
+        slice_ = takeSlice(rank_.value);
+        if (replica_) compute_.span(Phase::Load, [&] { batch_ = batchOfSlice(); });
     }
 
-    void loadBatch() override {
-        if (compressor_) compressor_->beginStep(batches_.epochOf(step_));
-        compute_.span(Phase::Partition, [&] { slice_ = batches_.slice(rank_, step_); });
-        if (replica_) compute_.span(Phase::Load, [&] { batch_ = batchOfSlice(); });
+    /// Returns the outputs of a forward pass. Batch normalisation updates its running statistics in place,
+    /// but the model takes the new ones only with the update, so an aborted or repeated step leaves no trace.
+    torch::Tensor outputs() {
+        const std::span<float> weights = trainedWeights().floats();
+        const std::vector<float> before = statistics_.gather(weights);
+        torch::Tensor result = replica_->forward(batch_.inputs, Differentiation::BackwardOnly);
+        if (ownsStatistics_) nextStatistics_ = statistics_.gather(weights);
+        statistics_.scatter(before, weights);
+        return result;
+    }
+
+    /// Running statistics have no gradient, so an uncompressed sum can carry them in their place.
+    void putStatisticsInGradients() {
+        if (!compressor_) statistics_.scatter(nextStatistics_, gradients().floats());
+    }
+
+    void updateWeights() {
+        if (!compressor_) nextStatistics_ = statistics_.gather(gradients().floats());
+        statistics_.scatter(std::vector<float>(nextStatistics_.size()), gradients().floats());
+        optimizer_->update(replica_->trainedWeights(), replica_->trainedGradients());
+        statistics_.scatter(nextStatistics_, trainedWeights().floats());
     }
 
     void watchBuckets() {
@@ -185,12 +207,14 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
         double lossSum = replica_ ? 0 : std::numeric_limits<double>::quiet_NaN();
         compute_.span(Phase::Forward, [&] {
             const Picoseconds begin = shared_.runtime.now();
+            if (replica_) {
+                nextStatistics_ = statistics_.gather(trainedWeights().floats());
+                if (!ownsStatistics_) std::ranges::fill(nextStatistics_, 0.0f);
+            }
             if (replica_ && samples > 0) {
                 const NoSwitchSection section;
-                const torch::Tensor sum =
-                    trainingLossSum(shared_.spec.distill, shared_.model.loss,
-                                    replica_->forward(batch_.inputs, Differentiation::BackwardOnly),
-                                    batch_.targets, batch_.answers);
+                const torch::Tensor sum = trainingLossSum(shared_.spec.distill, shared_.model.loss, outputs(),
+                                                          batch_.targets, batch_.answers);
                 lossSum = sum.item<float>();
                 // Divided by the global batch: the sum of all gradients is then the mean over the batch.
                 loss_ = sum / static_cast<double>(slice_.globalBatch);
@@ -239,14 +263,17 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
     }
 
     const DataParallelAlgorithm& algorithm_;
-    const std::unique_ptr<Compressor> compressor_;
-    const bool poisons_;  ///< a Byzantine worker that poisons its data
+    const RunningStatistics statistics_;
+    const bool ownsStatistics_;  ///< otherwise it gets rank 0's, as in DDP
+    const bool poisons_;         ///< a Byzantine worker that poisons its data
     BucketWatch watch_;
 
     // The current step.
     BatchPlan::Slice slice_;
     Batch batch_;
     torch::Tensor loss_;
+    std::vector<float>
+        nextStatistics_;  ///< zeros unless it owns them, so that a sum over ranks gives rank 0's
 };
 
 }  // namespace

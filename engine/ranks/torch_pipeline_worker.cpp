@@ -13,10 +13,14 @@ class TorchPipelineWorker final : public TorchWorker, public PipelineWorker {
         : TorchWorker(shared, rank),
           algorithm_(algorithm),
           stage_(shared.spec, shared.model, *shared.parts, rank, shared.runtime, compute_,
-                 [this](Picoseconds begin, Picoseconds modelled) { charge(begin, modelled); }) {}
+                 [this](Picoseconds begin, Picoseconds modelled) { charge(begin, modelled); }) {
+        compressor_ = makeCompressor(shared.spec, rank, algorithm.compressedBuckets(rank));
+    }
     void train() override { algorithm_.train(*this); }
 
     Stage& stage() override { return stage_; }
+    Values gradients() override { return stage_.gradients(); }
+    Compressor* compressor() override { return compressor_.get(); }
     Communicator& network() override { return shared_.runtime.communicator(rank_, Lane::Compute); }
     void await(Rank peer, const StageOp& op, FunctionRef<void(Communicator&)> receive) override {
         compute_.at(op.step.value);
@@ -42,7 +46,10 @@ class TorchPipelineWorker final : public TorchWorker, public PipelineWorker {
         if (floats) stage_.save(state);
         return state;
     }
-    void restore(const RankState& state) override { stage_.restore(state); }
+    void restore(const RankState& state) override {
+        TorchWorker::restore(state);
+        stage_.restore(state);
+    }
     RankFigures figures() override {
         RankFigures figures = TorchWorker::figures();
         figures.peakActivations = std::max(before_.peakActivations, stage_.peakActivations());
@@ -54,8 +61,7 @@ class TorchPipelineWorker final : public TorchWorker, public PipelineWorker {
   private:
     /// Only the first stage needs the inputs, and only the last needs the targets.
     void loadBatch() override {
-        BatchPlan::Slice slice;
-        compute_.span(Phase::Partition, [&] { slice = batches_.slice(Rank{stage_.place().data}, step_); });
+        const BatchPlan::Slice slice = takeSlice(stage_.place().data);
         Batch batch;
         if ((stage_.takesSamples() || stage_.takesTargets()) && !shared_.spec.weights.modelled)
             compute_.span(Phase::Load, [&] { batch = batchOf(shared_.data.train, slice.samples); });

@@ -24,6 +24,14 @@ std::unique_ptr<Replica> replicaFor(const SharedRun& shared) {
     return std::make_unique<Replica>(shared.model, static_cast<std::uint64_t>(shared.spec.seed));
 }
 
+BatchPlan batchPlanFor(const SharedRun& shared) {
+    const RunSpec& spec = shared.spec;
+    const int replicas = meshOf(spec).data;
+    if (spec.batchSplit == BatchSplit::Speed)
+        return {shared.orders, spec.batch * replicas, 1, spec.split, shared.start};
+    return {shared.orders, spec.batch, replicas, spec.split, shared.start};
+}
+
 }  // namespace
 
 std::unique_ptr<TorchWorker> makeWorker(SharedRun& shared, Rank rank) {
@@ -39,10 +47,10 @@ TorchWorker::TorchWorker(SharedRun& shared, Rank rank)
       communication_(shared.runtime, sequence_, Lane::Communication, sink()),
       replica_(replicaFor(shared)),
       optimizer_(makeOptimizer(updateRule(shared.spec))),
-      batches_(shared.orders, shared.spec.batch, traitsOf(shared.spec).mesh.data, shared.spec.split,
-               shared.start),
+      batches_(batchPlanFor(shared)),
       step_{shared.start.step.value - 1},
       stepsDone_(shared.start.step.value) {
+    if (shared.spec.batchSplit == BatchSplit::Speed && !shared.batchShares) balancer_.emplace(shared.spec);
     // Bytes from a server are counted here, on arrival: its own meter can't be read while it runs.
     for (LaneRecorder* lane : {&compute_, &communication_})
         lane->countReceivedFrom(Rank{static_cast<std::int32_t>(shared.spec.workers)});
@@ -73,8 +81,29 @@ bool TorchWorker::beginStep() {
     began_ = true;
 
     if (!applyFaults()) return false;
+    if (compressor_) compressor_->beginStep(batches_.epochOf(step_));
     loadBatch();
     return true;
+}
+
+BatchPlan::Slice TorchWorker::takeSlice(int replica) {
+    if (balancer_ && sliceSize_) {
+        balancer_->record(secondsOf(std::exchange(computed_, Picoseconds{0})), *sliceSize_);
+        if (balancer_->isDue()) synchronise([&](Communicator& comm) { balancer_->rebalance(comm); });
+    }
+    const BatchShares* shares = balancer_             ? &balancer_->shares()
+                                : shared_.batchShares ? &*shared_.batchShares
+                                                      : nullptr;
+    BatchPlan::Slice slice;
+    compute_.span(Phase::Partition, [&] {
+        slice = batches_.slice(Rank{shares ? 0 : replica}, step_);
+        if (!shares) return;
+        const auto [begin, size] = shares->of(replica, slice.globalBatch);
+        slice.samples =
+            slice.samples.subspan(static_cast<std::size_t>(begin), static_cast<std::size_t>(size));
+    });
+    sliceSize_ = std::ssize(slice.samples);
+    return slice;
 }
 
 void TorchWorker::recordWait(Picoseconds begin, Picoseconds end) {
@@ -112,6 +141,7 @@ void TorchWorker::charge(Picoseconds begin, Picoseconds modelled) {
         shared_.runtime.charge(stretched(modelled, slowness));
     else if (slowness > 1)
         shared_.runtime.idle(stretched(shared_.runtime.now() - begin, slowness - 1));
+    if (balancer_) computed_ += shared_.runtime.now() - begin;
 }
 
 bool TorchWorker::applyFaults() {
@@ -148,6 +178,7 @@ RankState TorchWorker::state(bool floats) const {
         state.floats.emplace_back("weights", std::vector<float>(weights.begin(), weights.end()));
         optimizer_->save(state);
     }
+    if (floats && compressor_) compressor_->save(state);
     state.stepsDone = stepsDone_;
     return state;
 }
@@ -157,6 +188,7 @@ void TorchWorker::restore(const RankState& state) {
         takeWeights(state, replica_->weights());
         optimizer_->restore(state, shared_.model.trainedParameters());
     }
+    if (compressor_) compressor_->restore(state);
 }
 
 void TorchWorker::goOn(const RankFigures& before) {
@@ -168,6 +200,7 @@ void TorchWorker::goOn(const RankFigures& before) {
     faults_ = before.faults;
     errorSum_ = before.compressionErrorSum;
     errors_ = before.compressionSteps;
+    if (compressor_ && before.compression) compressor_->goOn(*before.compression);
 }
 
 RankFigures TorchWorker::figures() {
@@ -206,6 +239,8 @@ void TorchWorker::publishCompression(const CompressionTally& tally) {
 }
 
 void TorchWorker::publish(const StepTotals::Completed& completed) {
+    if (!completed.newBatchSizes.empty())
+        shared_.sink.publish(divisionOf(completed, sequence_.stamp(nanosecondsOf(shared_.runtime.now()))));
     shared_.sink.publish(eventOf(completed, epochOf(shared_.spec, batches_, completed.step),
                                  sequence_.stamp(nanosecondsOf(shared_.runtime.now()))));
 }

@@ -4,6 +4,7 @@
 #include <memory>
 #include <vector>
 
+#include "engine/algorithms/batch_balancer.h"
 #include "engine/algorithms/ports/worker.h"
 #include "engine/comm/lane_recorder.h"
 #include "engine/compress/compressor.h"
@@ -70,8 +71,13 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
     TorchWorker(SharedRun& shared, Rank rank);
     /// Called at the end of beginStep().
     virtual void loadBatch() {}
+    /// A replica's samples in the current step. Call it once per step: it may exchange measured speeds with
+    /// the other workers.
+    BatchPlan::Slice takeSlice(int replica);
     /// Null without compression.
-    virtual const CompressionTally* compression() const { return nullptr; }
+    virtual const CompressionTally* compression() const {
+        return compressor_ ? &compressor_->tally() : nullptr;
+    }
     /// The part of endStep() that follows the report of the loss.
     void reportStep(Step step);
     /// Charges the `modelled` time of a computation that began at `begin`, stretched if a fault slows this
@@ -89,7 +95,8 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
     LaneRecorder compute_, communication_;
     const std::unique_ptr<Replica> replica_;  ///< null for a shape-only model and with model parallelism
     const std::unique_ptr<Optimizer> optimizer_;
-    BatchPlan batches_;
+    std::unique_ptr<Compressor> compressor_;  ///< set by a role that compresses its own messages
+    BatchPlan batches_;                       ///< of whole global batches if they are divided by speed
     Step step_;
     std::int64_t stepsDone_, updatedAfter_ = 0;
     RankFigures before_;                    ///< passed to goOn
@@ -101,6 +108,9 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
     bool applyFaults();
     void publishCompression(const CompressionTally& tally);
 
+    std::optional<BatchBalancer> balancer_;  ///< only if the batch is divided by measured speed
+    Picoseconds computed_{0};                ///< in real time, since the last slice was taken
+    std::optional<std::int64_t> sliceSize_;  ///< of the last slice
     std::vector<FaultHappened> faults_;
     double errorSum_ = 0;  ///< of the compression, over `errors_` steps
     std::int64_t errors_ = 0;

@@ -149,8 +149,13 @@ class TrainingDiagnosis {
             (std::min(end, began + fault.seconds) - std::max(measured_.begin, began)) / steps_;
         const double own = computingOf(fault.stamp.rank.index());
         switch (fault.kind) {
-            case FaultKind::Slow:
-                return std::min(active, own) * (1 - 1 / std::max(1.0, fault.factor));
+            case FaultKind::Slow: {
+                const double slowed = std::min(active, own) * (1 - 1 / std::max(1.0, fault.factor));
+                // Measured speeds move the slow worker's samples to the others.
+                const bool rebalances =
+                    spec_.batchSplit == BatchSplit::Speed && spec_.runOn != RunOn::Virtual;
+                return rebalances ? std::clamp(own - std::ranges::min(computing_), 0.0, slowed) : slowed;
+            }
             case FaultKind::DegradeLink:
                 return std::min(active, step_ - busiest_) * (1 - 1 / std::max(1.0, fault.factor));
             case FaultKind::CutLink:
@@ -198,9 +203,12 @@ class TrainingDiagnosis {
         if (median <= 0 || slowest < 1.3 * median) return;
         const auto rank =
             static_cast<std::int32_t>(std::ranges::find(computing_, slowest) - computing_.begin());
+        const std::string factor = roundedNumber(slowest / median, 2);
         longest_.consider({BottleneckKind::Worker, rank, slowest - median,
-                           "Worker " + std::to_string(rank) + " is a straggler that computes " +
-                               roundedNumber(slowest / median, 2) + "× slower than the others"});
+                           "Worker " + std::to_string(rank) + " is a straggler that " +
+                               (spec_.batchSplit == BatchSplit::Speed
+                                    ? "needs " + factor + "× as long as the others for its part of the batch"
+                                    : "computes " + factor + "× slower than the others")});
     }
 
     /// `seconds`: in which even the busiest worker doesn't compute, for no reason found so far.

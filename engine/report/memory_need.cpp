@@ -77,7 +77,8 @@ std::vector<MemoryNeed> memoryForUpdates(const RunSpec& spec, const ModelPlan& m
                agreed = std::holds_alternative<AlieAttack>(spec.attack);
     const AlgorithmTraits traits = traitsOf(spec);
     if (traits.layout == RankLayout::Neighbours && spec.runOn != RunOn::Lab &&
-        (judged || !std::holds_alternative<NoAttack>(spec.attack))) {
+        (judged || !std::holds_alternative<NoAttack>(spec.attack) ||
+         (!std::holds_alternative<NoCompression>(spec.compression) && !spec.weights.modelled))) {
         double copies = 0;
         const Graph graph =
             makeGraph(std::get<GossipAlgorithm>(spec.algorithm), static_cast<int>(spec.workers));

@@ -57,7 +57,8 @@ void StepTotals::addLoss(Rank rank, Step step, double lossSum, std::int64_t samp
 std::optional<StepTotals::Completed> StepTotals::countEnd(Step step) {
     Open& open = at(step);
     if (++open.ended < workers_) return std::nullopt;
-    const Completed whole = sumOf(step, open);
+    Completed whole = sumOf(step, open);
+    if (replicas_ > 0) noteBatchSizes(open, whole);
     samplesTrained_ += whole.samples;
     keep(whole);
     while (!open_.empty() && open_.front().ended == workers_) {
@@ -86,6 +87,20 @@ std::optional<StepTotals::Completed> StepTotals::countFurthest(Rank rank, Step s
                           std::accumulate(payloadBytes_.begin(), payloadBytes_.end(), bytesBefore_)};
     keep(whole);
     return whole;
+}
+
+void StepTotals::noteBatchSizes(const Open& open, Completed& whole) {
+    // The smaller last batch of an epoch is not a new split.
+    if (whole.samples < std::accumulate(batchSizes_.begin(), batchSizes_.end(), std::int64_t{0})) return;
+    std::vector<std::int64_t> sizes(static_cast<std::size_t>(replicas_));
+    for (std::size_t rank = 0; rank < open.samples.size(); ++rank)
+        sizes[rank / static_cast<std::size_t>(workers_ / replicas_)] += open.samples[rank];
+    if (sizes != batchSizes_) whole.newBatchSizes = batchSizes_ = std::move(sizes);
+}
+
+std::vector<std::int64_t> StepTotals::batchSizes() const {
+    const std::lock_guard lock(mutex_);
+    return batchSizes_;
 }
 
 void StepTotals::keep(const Completed& whole) {

@@ -32,6 +32,12 @@ class StepTotals {
     explicit StepTotals(int workers, std::int64_t keepEvery = 0, Grouping grouping = Grouping::ByStep)
         : StepTotals(workers, keepEvery, grouping, Before{}) {}
 
+    /// Makes the totals note how many samples each of the data-parallel replicas trains on. Call it before
+    /// the first step.
+    void watchBatchSizes(int replicas) { replicas_ = replicas; }
+    /// By replica, in the latest step with a full batch; empty unless they are watched.
+    std::vector<std::int64_t> batchSizes() const;
+
     /// The sum of losses over this rank's slice, reported after its forward pass.
     void addLoss(Rank rank, Step step, double lossSum, std::int64_t samples);
 
@@ -39,6 +45,7 @@ class StepTotals {
         Step step;
         double loss = 0;
         std::int64_t samples = 0, payloadBytes = 0;
+        std::vector<std::int64_t> newBatchSizes = {};  ///< batchSizes(), if they changed in this step
     };
     /// This rank has completed the step and has sent `payloadBytes` so far. The last rank to do so gets the
     /// totals.
@@ -70,6 +77,7 @@ class StepTotals {
     Completed sumOf(Step step, const Open& open) const;
     std::optional<Completed> countEnd(Step step);
     std::optional<Completed> countFurthest(Rank rank, Step step);
+    void noteBatchSizes(const Open& open, Completed& whole);
     void keep(const Completed& whole);
     const Completed* find(Step step) const;  // mutex held
 
@@ -93,6 +101,8 @@ class StepTotals {
     std::map<Step, Completed> kept_;
     std::int64_t stepsCompleted_ = 0;
     std::int64_t samplesTrained_ = 0;
+    int replicas_ = 0;
+    std::vector<std::int64_t> batchSizes_;
 };
 
 /// The event for a step that all ranks have completed.
@@ -105,6 +115,11 @@ inline StepCompleted eventOf(const StepTotals::Completed& completed, std::int64_
     event.samples = completed.samples;
     event.payloadBytes = completed.payloadBytes;
     return event;
+}
+
+/// The event for a step with new batch sizes.
+inline BatchDivided divisionOf(const StepTotals::Completed& completed, Stamp stamp) {
+    return {stamp, completed.step.value, {completed.newBatchSizes.begin(), completed.newBatchSizes.end()}};
 }
 
 }  // namespace rondo

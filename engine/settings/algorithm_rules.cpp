@@ -79,6 +79,36 @@ void checkGossip(const GossipAlgorithm& algorithm, const RunSpec& spec, RuleChec
                   kMaxInFullGraph, " workers or another algorithm.graph");
 }
 
+/// Why the batch cannot be divided by speed without changing the result; null if it can.
+const char* whyEqualSplit(const RunSpec& spec) {
+    const AlgorithmTraits traits = traitsOf(spec);
+    if (traits.hasClients()) return "clients train on their own data and share no batch";
+    if (!traits.replicasAgree) return "gossip workers update their own weights, so the result would change";
+    if (!traits.unequalBatches)
+        return traits.shardsModel() && traits.mesh.data == 1
+                   ? "with model parallelism all workers process the same samples"
+                   : "it needs every update to use the gradients of one whole global batch";
+    if (workersOwnSamples(spec))
+        return "with a non-IID split or quantity skew, workers keep their own samples";
+    if (std::holds_alternative<SameSplit>(spec.split))
+        return "split.kind same gives every worker the same samples";
+    if (spec.attack != AttackSpec{} || spec.defence != DefenceSpec{})
+        return "attacks and robust aggregation assume that all workers have the same weight";
+    const auto* lenet = std::get_if<LenetModel>(&spec.model);
+    if (lenet && lenet->norm == Norm::Batch && spec.workers > 1)
+        return "batch normalisation uses each worker's own samples, so the result would change";
+    return nullptr;
+}
+
+void checkGossipCompression(const RunSpec& spec, const CompressionMethod& method, RuleCheck& check) {
+    check.require(!method.keepsMomentum, "compression.kind", spec.compression,
+                  " accumulates the momentum of gradients, but gossip sends weights; use top_k");
+    check.require(
+        spec.attack == AttackSpec{} && spec.defence == DefenceSpec{}, "compression",
+        "attacks and robust aggregation need the neighbours' exact weights, which compressed gossip "
+        "never sends; use none");
+}
+
 }  // namespace
 
 void checkAlgorithm(const RunSpec& spec, RuleCheck& check) {
@@ -90,6 +120,8 @@ void checkAlgorithm(const RunSpec& spec, RuleCheck& check) {
     const std::int64_t meshSize = std::int64_t{traits.mesh.data} * traits.mesh.pipeline * traits.mesh.tensor;
     check.require(meshSize == spec.workers, "workers", spec.workers,
                   ", expected data × pipeline × tensor = ", meshSize);
+    if (const char* why = spec.batchSplit == BatchSplit::Speed ? whyEqualSplit(spec) : nullptr)
+        check.require(false, "batch_split", "speed cannot be used here: ", why, "; use equal");
     std::visit(
         Overloaded{[&](const AllReduceAlgorithm& own) { checkAllReduce(own, spec, check); },
                    [&](const ParameterServerAlgorithm& own) { checkServers(own, spec, check); },
@@ -133,6 +165,12 @@ void checkCompression(const RunSpec& spec, RuleCheck& check) {
     if (std::holds_alternative<NoCompression>(spec.compression)) return;
     const AlgorithmTraits traits = traitsOf(spec);
     const CompressionMethod method = methodOf(spec.compression);
+    if (traits.shardsModel() && traits.mesh.data == 1)
+        return check.require(
+            false, "compression",
+            "only the gradients between replicas are compressed, and this model-parallel run "
+            "has a single replica; use none, or algorithm.kind hybrid with at least 2 replicas");
+    if (traits.layout == RankLayout::Neighbours) checkGossipCompression(spec, method, check);
     check.requireSupport(
         spec, [](const auto& t) { return t.compression != CompressionSupport::None; }, "compression",
         "compression");

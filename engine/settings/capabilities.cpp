@@ -27,6 +27,11 @@ bool overridesSchema(const ImagesData& data) {
     return data.pixelMax.has_value();
 }
 
+bool usesBatchNorm(const RunSpec& run) {
+    const auto* lenet = std::get_if<LenetModel>(&run.model);
+    return lenet && lenet->norm == Norm::Batch;
+}
+
 /// Ordered by prominence: a message names the first one that a run uses.
 constexpr std::array kCapabilities{
     Capability{"serving", "inference serving", "task", [](const RunSpec& run) { return serves(run); }},
@@ -70,6 +75,19 @@ constexpr std::array kCapabilities{
                [](const RunSpec& run) { return workersOwnSamples(run); }},
     Capability{"staleness_scaling", "learning-rate scaling for asynchronous updates", "algorithm.divide_by",
                [](const RunSpec& run) { return traitsOf(run).synchrony == Synchrony::Asynchronous; }},
+    Capability{"batch_split", "the batch split by speed", "batch_split",
+               [](const RunSpec& run) { return run.batchSplit != BatchSplit::Equal; }},
+    Capability{"local_batch_norm", "batch normalisation in data parallelism", "model.norm",
+               [](const RunSpec& run) {
+                   const AlgorithmTraits traits = traitsOf(run);
+                   return usesBatchNorm(run) && traits.trains && !traits.hasClients() &&
+                          traits.layout != RankLayout::Alone;
+               }},
+    Capability{"peer_compression", "compression in gossip and hybrid parallelism", "compression",
+               [](const RunSpec& run) {
+                   return !serves(run) && !isKind<NoCompression>(run.compression) &&
+                          isKind<GossipAlgorithm, HybridAlgorithm>(run.algorithm);
+               }},
 };
 
 constexpr std::string_view kProduct = "rondo/";

@@ -58,14 +58,16 @@ void checkAmounts(const SplitSpec& split, const DataFacts& data, const Owners& o
                       counted(owners.count, owners.word), "; use fewer shards");
 }
 
-/// Running statistics are stored with the weights, so nothing but plain averaging may change them.
+/// Running statistics are stored with the weights. Data-parallel workers keep them away from the optimiser
+/// and from gradient compression, but clients and gossip send them as part of the weights.
 bool supportsBatchNorm(const RunSpec& spec) {
     const AlgorithmTraits traits = traitsOf(spec);
+    if (!traits.trains || !traits.batchNorm) return traits.batchNorm;
+    const bool compressed = !std::holds_alternative<NoCompression>(spec.compression);
+    if (!traits.hasClients()) return traits.replicasAgree || (!compressed && spec.attack == AttackSpec{});
     const auto* sgd = std::get_if<SgdOptimizer>(&spec.optimizer);
-    const bool altered = std::holds_alternative<NesterovOptimizer>(spec.optimizer) ||
-                         (sgd && sgd->weightDecay > 0) ||
-                         !std::holds_alternative<NoCompression>(spec.compression);
-    return traits.batchNorm && !(traits.trains && altered);
+    return !compressed && !std::holds_alternative<NesterovOptimizer>(spec.optimizer) &&
+           !(sgd && sgd->weightDecay > 0);
 }
 
 }  // namespace
@@ -103,8 +105,10 @@ void checkModel(const ResolvedRun& run, RuleCheck& check) {
     check.require(
         !lenet || lenet->norm != Norm::Batch || supportsBatchNorm(spec), "model.norm",
         "these settings would corrupt the running statistics of batch normalisation; use group or none. "
-        "batch needs algorithm.kind single or plain FedAvg (server.kind average; no correction, proximal_mu, "
-        "buffer, late updates or compression), without weight decay or optimizer.kind nesterov");
+        "batch needs algorithm.kind single, all_reduce or map_reduce, gossip without compression or attacks, "
+        "or "
+        "plain FedAvg (server.kind average; no correction, proximal_mu, buffer, late updates, compression, "
+        "weight decay or optimizer.kind nesterov)");
     check.require(
         !std::holds_alternative<TextData>(spec.data) ||
             !std::holds_alternative<DifferentialPrivacySpec>(spec.privacy),

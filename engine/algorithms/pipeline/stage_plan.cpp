@@ -156,7 +156,8 @@ PartCosts::Passes PartCosts::of(int part, Rank rank, std::int64_t samples, bool 
     const double speed = costs_.speedOf(rank);
     if (costs_.typedIn()) {
         const auto typed = [&](std::optional<double> ms) {
-            return picosecondsOf(ms.value_or(0) * 1e-3 / speed / plan_.chunks());
+            return picosecondsOf(ms.value_or(0) * costs_.givenTimeFactor(samples) * 1e-3 / speed /
+                                 plan_.chunks());
         };
         return {typed(times.forwardMs), typed(times.backwardInputMs), typed(times.backwardWeightMs)};
     }

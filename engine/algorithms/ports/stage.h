@@ -48,6 +48,10 @@ class PipelineWorker : public virtual Worker {
   public:
     virtual Stage& stage() = 0;
     virtual Communicator& network() = 0;
+    /// All gradients of its stage, including those of frozen layers.
+    virtual Values gradients() = 0;
+    /// Null if the replicas exchange uncompressed gradients.
+    virtual Compressor* compressor() = 0;
     /// Receives what `op` needs from `peer`, and records the transfer and the wait for that peer.
     virtual void await(Rank peer, const StageOp& op, FunctionRef<void(Communicator&)> receive) = 0;
     /// Blocks until earlier sends have finished, and records the time.

@@ -55,6 +55,10 @@ class DataParallelWorker : public virtual Worker {
     virtual Values gradients(Bucket bucket) = 0;
     /// Null if gradients are sent uncompressed.
     virtual Compressor* compressor() = 0;
+    /// The running statistics of batch normalisation that update() will adopt: rank 0's from this step's
+    /// forward pass, and zeros at other ranks. Uncompressed gradients carry them along. With compression the
+    /// algorithm must sum them over the ranks itself.
+    virtual Values runningStatistics() = 0;
 
     /// Queues a bucket's exchange, which runs while the computation continues.
     virtual void communicate(Bucket bucket, std::function<void(Communicator&)> exchange) = 0;

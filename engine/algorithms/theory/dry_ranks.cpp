@@ -10,6 +10,7 @@
 #include "engine/comm/lane_recorder.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
 #include "engine/compress/compressor.h"
+#include "engine/model/running_statistics.h"
 
 namespace rondo {
 
@@ -101,6 +102,8 @@ class DryPipelineWorker final : public DryWorker, public PipelineWorker, public 
     void train() override { algorithm_.train(*this); }
 
     Stage& stage() override { return *this; }
+    Values gradients() override { return sizeOnly(elementsOf(algorithm_.compressedBuckets(rank_))); }
+    Compressor* compressor() override { return compressor_.get(); }
     Communicator& network() override { return world_.network.communicator(rank_, Lane::Compute); }
     void await(Rank peer, const StageOp& op, FunctionRef<void(Communicator&)> receive) override {
         label(op, peer);
@@ -179,6 +182,8 @@ class DryPipelineWorker final : public DryWorker, public PipelineWorker, public 
     const PartCosts& costs_;
     const StagePlan& plan_ = algorithm_.plan();
     const MeshPlace place_ = placeOf(plan_.mesh, rank_);
+    const std::unique_ptr<Compressor> compressor_ =
+        makeCompressor(world_.spec, rank_, algorithm_.compressedBuckets(rank_));
 };
 
 class DryDataParallelWorker final : public DryWorker, public DataParallelWorker {
@@ -211,6 +216,7 @@ class DryDataParallelWorker final : public DryWorker, public DataParallelWorker 
     Compressor* compressor() override { return compressor_.get(); }
     Values weights() override { return sizeOnly(world_.model.trainedParameters()); }
     Values gradients() override { return weights(); }
+    Values runningStatistics() override { return sizeOnly(statistics_); }
     Values gradients(Bucket bucket) override { return sizeOnly(world_.buckets[bucket.index()].elements()); }
 
     void communicate(Bucket bucket, std::function<void(Communicator&)> exchange) override {
@@ -233,6 +239,7 @@ class DryDataParallelWorker final : public DryWorker, public DataParallelWorker 
 
     const DataParallelAlgorithm& algorithm_;
     const std::unique_ptr<Compressor> compressor_ = makeCompressor(world_.spec, rank_, world_.buckets);
+    const std::int64_t statistics_ = RunningStatistics(world_.model).size();
 };
 
 class DryServer final : public Server {

@@ -17,9 +17,9 @@ constexpr std::int64_t kMaxSortedSamples = 200'000;
 std::function<std::int64_t(int, std::int64_t)> sharedDataSlices(const RunSpec& spec,
                                                                 std::optional<std::int64_t> trainSamples) {
     const std::int64_t global = meshOf(spec).data * spec.batch, all = trainSamples.value_or(global);
-    return [&spec, global, all](int replica, std::int64_t step) {
+    return [slices = plannedSlices(spec), global, all](int replica, std::int64_t step) {
         const std::int64_t index = step % ((all + global - 1) / global);
-        return evenSlice(spec, replica, std::min(global, all - index * global));
+        return slices(replica, std::min(global, all - index * global));
     };
 }
 
@@ -35,12 +35,13 @@ DryRun::DryRun(const RunSpec& spec, const ModelPlan& model, std::optional<std::i
       maxSteps_(maxSteps),
       replicas_(meshOf(spec).data),
       globalBatch_(replicas_ * spec.batch),
-      kinds_(stepKinds(spec, trainSamples, steps_)) {
+      kinds_(stepKinds(spec, trainSamples, steps_)),
+      slices_(plannedSlices(spec)) {
     if (!amounts.empty() && trainSamples.value_or(0) <= kMaxSortedSamples) turns_.emplace(amounts);
 }
 
 std::int64_t DryRun::slice(int replica, std::int64_t index, std::int64_t samples, bool evenShards) const {
-    if (amounts_.empty() || evenShards) return evenSlice(spec_, replica, samples);
+    if (amounts_.empty() || evenShards) return slices_(replica, samples);
     const auto usedBefore = [&](std::int64_t position) -> std::int64_t {
         if (turns_) return turns_->usedBy(Rank{replica}, position);
         const auto own = static_cast<double>(amounts_[static_cast<std::size_t>(replica)]);
@@ -79,6 +80,7 @@ std::optional<DryTimes> DryRun::trace(std::int64_t count, EventSink& sink, std::
 
 std::optional<DryRun::Estimate> DryRun::on(const ClusterSpec& cluster, bool evenShards) {
     spec_.cluster = cluster;
+    slices_ = plannedSlices(spec_);
     std::optional<DryTimes> firstStep;
     if (!affordableSteps_) {
         firstStep = simulate(kinds_.front(), 1, evenShards);

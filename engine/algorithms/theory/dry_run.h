@@ -28,7 +28,7 @@ class DryRun {
         double stepSeconds = 0;         ///< of the first kind of step, in the steady state
         std::vector<double> computing;  ///< seconds of the whole run, by rank
     };
-    /// The run on that cluster. `evenShards` gives every worker the same number of samples. Empty if the run
+    /// The run on that cluster. `evenShards` ignores the sizes of the workers' own shards. Empty if the run
     /// deadlocks, or if one step has more than about a million messages outside of rings.
     std::optional<Estimate> on(const ClusterSpec& cluster, bool evenShards = false);
     /// Simulates the first `count` steps on the run's cluster, and publishes their spans and messages. Empty
@@ -53,6 +53,7 @@ class DryRun {
     std::optional<Turns> turns_;  ///< of `amounts_`, unless there are too many samples to sort
     const std::int64_t steps_, maxSteps_, replicas_, globalBatch_;
     const std::vector<StepKind> kinds_;
+    SliceSizes slices_;                            ///< on the cluster of the latest estimate
     std::optional<std::int64_t> affordableSteps_;  ///< known after the first estimate
 };
 

@@ -23,6 +23,7 @@
 #include "engine/data/data_files.h"
 #include "engine/json/json_fields.h"
 #include "engine/model/cost_model.h"
+#include "engine/model/running_statistics.h"
 #include "engine/serving/queue_theory.h"
 
 namespace rondo {
@@ -47,7 +48,7 @@ class StepModel {
           all_(std::accumulate(amounts.begin(), amounts.end(), 0.0)),
           costs_(spec, model),
           buckets_(planBuckets(model, spec.algorithm)),
-          cost_(stepCostOf(spec, buckets_)) {}
+          cost_(stepCostOf(spec, buckets_, RunningStatistics(model).size())) {}
 
     std::span<const BucketRange> buckets() const { return buckets_; }
     const StepCost& cost() const { return cost_; }
@@ -116,14 +117,14 @@ class StepModel {
                 body(Rank{r}, std::llround(static_cast<double>(globalSamples) * own / all_));
                 continue;
             }
-            const std::int64_t each = globalSamples / spec_.workers, extra = globalSamples % spec_.workers;
-            body(Rank{r}, each + (r < extra ? 1 : 0));
+            body(Rank{r}, slices_(r, globalSamples));
         }
     }
     const RunSpec& spec_;
     const std::span<const std::int64_t> amounts_;  ///< samples of each worker; empty: all share the data
     const double all_;                             ///< the sum of amounts_
     const AlgorithmTraits traits_ = traitsOf(spec_);
+    const SliceSizes slices_ = plannedSlices(spec_);
     CostModel costs_;
     std::vector<BucketRange> buckets_;
     StepCost cost_;
@@ -201,7 +202,7 @@ Prediction predictFrom(const RunSpec& spec, std::optional<std::int64_t> trainSam
     p.serverSees = describeVisibleUpdate(spec, {shape, trainSamples});
     p.sentPerStep = step.cost().bytesSent;
     p.messagesPerStep = step.cost().messages;
-    if (!std::holds_alternative<NoCompression>(spec.compression)) {
+    if (!std::holds_alternative<NoCompression>(spec.compression) && !traits.shardsModel()) {
         double encoded = 0;
         for (const BucketRange& bucket : step.buckets())
             encoded += static_cast<double>(encodedBytes(spec.compression, bucket));

@@ -90,7 +90,7 @@ class WhatIf {
     std::optional<Delay> longestDelay() {
         const auto actual = dryRun_.on(spec_.cluster);
         if (!actual) return std::nullopt;
-        const bool stragglers = speed_.hasOutliers() || unevenShards_;
+        const bool stragglers = (speed_.hasOutliers() && !splitsBySpeed_) || unevenShards_;
         const bool outliers = stragglers || bandwidth_.hasOutliers() || latency_.hasOutliers();
         const auto repaired = outliers ? dryRun_.on(repairedExcept(nullptr), true) : actual;
         if (!repaired) return std::nullopt;
@@ -98,6 +98,7 @@ class WhatIf {
         LongestDelay longest(perStep(actual->seconds));
         actualSeconds_ = actual->seconds;
         if (stragglers) longest.consider(straggler());
+        if (splitsBySpeed_) longest.consider(remainingImbalance(*actual));
         if (longest.found()) stragglerSeconds_ = longest.delay().stepSeconds;
         if (bandwidth_.hasOutliers()) longest.consider(slowNic());
         if (latency_.hasOutliers()) longest.consider(distantNic());
@@ -133,7 +134,9 @@ class WhatIf {
         cluster.overrides.clear();
         for (std::int64_t worker = 0; worker < spec_.workers; ++worker) {
             const auto value = [&](const WorkerProperty& property) {
-                return &property == kept ? property.of(worker) : property.repaired(worker);
+                // A slow worker with a smaller part of the batch holds up nobody.
+                const bool keeps = &property == kept || (&property == &speed_ && splitsBySpeed_);
+                return keeps ? property.of(worker) : property.repaired(worker);
             };
             cluster.overrides.push_back({worker, value(speed_), -value(latency_), value(bandwidth_)});
         }
@@ -166,6 +169,18 @@ class WhatIf {
                                                 : "has more samples than";
         return {DelayKind::Worker, rank, perStep(estimate->seconds - repairedSeconds_),
                 workerName(rank) + " is a straggler that " + reason + " the others"};
+    }
+    /// What a split by speed leaves of a straggler: samples are whole, and an update takes the same work for
+    /// any part of the batch. A pipeline's stages are compared separately.
+    Delay remainingImbalance(const DryRun::Estimate& actual) const {
+        if (spec_.workers == 1 || traits_.mesh.pipeline > 1) return {};
+        const std::int32_t rank = busiestWorker(spec_, actual);
+        const double most = actual.computing[static_cast<std::size_t>(rank)];
+        const double all =
+            std::accumulate(actual.computing.begin(), actual.computing.begin() + spec_.workers, 0.0);
+        return {DelayKind::Worker, rank,
+                perStep(most - (all - most) / static_cast<double>(spec_.workers - 1)),
+                workerName(rank) + " computes longer than the others, although the batch is split by speed"};
     }
     Delay slowNic() {
         const std::int32_t rank = bandwidth_.worst();
@@ -234,6 +249,7 @@ class WhatIf {
 
     const RunSpec& spec_;
     const AlgorithmTraits traits_ = traitsOf(spec_);
+    const bool splitsBySpeed_ = spec_.batchSplit == BatchSplit::Speed;
     const double modelBytes_;
     DryRun& dryRun_;
     const bool unevenShards_;

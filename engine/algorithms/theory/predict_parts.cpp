@@ -7,6 +7,7 @@
 #include "engine/algorithms/theory/stage_traffic.h"
 #include "engine/comm/collectives/collective_cost.h"
 #include "engine/comm/network_terms.h"
+#include "engine/compress/compression_cost.h"
 
 namespace rondo {
 
@@ -39,10 +40,32 @@ StageTimes timesWithSums(const RunSpec& spec, const ModelPlan& model, const Stag
         for (const std::int64_t elements : sums.backward)
             times.parts[i].backwardInput += ring(elements * samples, plan.mesh.tensor);
     }
-    for (std::size_t stage = 0; stage < times.updates.size(); ++stage)
+    NetworkTerms replicas = network;
+    replicas.ranks = plan.mesh.data;
+    for (std::size_t stage = 0; stage < times.updates.size(); ++stage) {
+        for (const BucketRange& bucket : traffic.compressed(static_cast<int>(stage)))
+            times.updates[stage] += compressedSeconds(spec.compression, bucket, replicas);
+        if (traffic.compresses()) continue;
         for (const FloatRange& range : traffic.trainable(static_cast<int>(stage)))
             times.updates[stage] += ring(range.size(), plan.mesh.data);
+    }
     return times;
+}
+
+/// Of the gradients that the replicas exchange in the whole run, or in its first step if its length is
+/// unknown.
+double compressionRatioOf(const RunSpec& spec, const StageTraffic& traffic, std::vector<StepKind> kinds) {
+    if (kinds.empty()) kinds.push_back({.steps = 1});
+    double dense = 0, encoded = 0;
+    for (const StepKind& kind : kinds)
+        for (int stage = 0; stage < traffic.plan().mesh.pipeline; ++stage)
+            for (const BucketRange& bucket :
+                 traffic.compressed(stage, Step{static_cast<std::int32_t>(kind.first)})) {
+                const auto steps = static_cast<double>(kind.steps);
+                dense += steps * 4 * static_cast<double>(bucket.elements());
+                encoded += steps * static_cast<double>(encodedBytes(spec.compression, bucket));
+            }
+    return dense / encoded;
 }
 
 /// Whether frozen stages fill a network card. They never wait for gradients, so what they send ahead delays
@@ -60,6 +83,7 @@ bool frozenStagesFillACard(const RunSpec& spec, const StageTraffic& traffic, dou
 std::optional<Prediction::Totals> totalsOf(const RunSpec& spec, const StageTraffic& traffic,
                                            std::span<const StepKind> kinds) {
     Prediction::Totals totals{std::vector<std::int64_t>(static_cast<std::size_t>(spec.workers))};
+    const SliceSizes slices = plannedSlices(spec);
     double all = 0;
     const auto add = [&](std::int64_t& sum, std::int64_t each, std::int64_t steps) {
         all += static_cast<double>(each) * static_cast<double>(steps);
@@ -69,7 +93,7 @@ std::optional<Prediction::Totals> totalsOf(const RunSpec& spec, const StageTraff
         const Step step{static_cast<std::int32_t>(kind.first)};
         add(totals.messages, traffic.messages(step), kind.steps);
         for (Rank rank{0}; rank.value < spec.workers; ++rank.value) {
-            const std::int64_t samples = evenSlice(spec, placeOf(meshOf(spec), rank).data, kind.samples);
+            const std::int64_t samples = slices(placeOf(meshOf(spec), rank).data, kind.samples);
             add(totals.sent[rank.index()], traffic.bytesSent(step, rank, samples), kind.steps);
         }
     }
@@ -129,19 +153,30 @@ void playParts(Prediction& p, const RunSpec& spec, const ModelPlan& model, const
 void predictParts(Prediction& p, const RunSpec& spec, const ModelPlan& model,
                   std::optional<std::int64_t> trainSamples) {
     const StagePlan plan = planStages(spec, model);
-    const StageTraffic traffic(plan, model);
-    for (Rank rank{0}; rank.value < spec.workers; ++rank.value)
-        p.sentPerStep.push_back(traffic.bytesSent(Step{0}, rank, spec.batch));
+    const StageTraffic traffic(plan, model, spec.compression);
+    const SliceSizes slices = plannedSlices(spec);
+    bool equalSlices = true;
+    for (Rank rank{0}; rank.value < spec.workers; ++rank.value) {
+        const std::int64_t samples = slices(placeOf(plan.mesh, rank).data, plan.mesh.data * spec.batch);
+        equalSlices = equalSlices && samples == spec.batch;
+        p.sentPerStep.push_back(traffic.bytesSent(Step{0}, rank, samples));
+    }
     p.messagesPerStep = traffic.messages(Step{0});
     playParts(p, spec, model, traffic);
     const std::vector<StepKind> kinds = stepKinds(spec, trainSamples, p.steps.value_or(0));
+    if (traffic.compresses()) p.compressionRatio = compressionRatioOf(spec, traffic, kinds);
+    if (!equalSlices) {  // the schedule was played with equal ones
+        p.computeSeconds.reset();
+        p.parts->bubbleFraction.reset();
+    }
     const bool smallerBatches = std::ranges::any_of(
         kinds, [&](const StepKind& kind) { return kind.samples < spec.batch * meshOf(spec).data; });
     if (smallerBatches || kinds.size() > 1) p.totals = totalsOf(spec, traffic, kinds);
     if (!smallerBatches) return;
     p.seconds.reset();
     const TimesSpec& times = spec.cluster.times;
-    const bool independentOfSize = (times.ofStages() || !times.layers.empty()) && times.messageMs;
+    const bool independentOfSize = (times.ofStages() || !times.layers.empty()) && times.messageMs &&
+                                   spec.batchSplit == BatchSplit::Equal;
     if (!independentOfSize) p.parts->bubbleFraction.reset();
 }
 

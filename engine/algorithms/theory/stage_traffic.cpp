@@ -1,11 +1,14 @@
 #include "engine/algorithms/theory/stage_traffic.h"
 
+#include "engine/algorithms/pipeline/stage_buckets.h"
 #include "engine/comm/collectives/collective_cost.h"
 #include "engine/comm/collectives/collectives.h"
+#include "engine/compress/compression_cost.h"
 
 namespace rondo {
 
-StageTraffic::StageTraffic(const StagePlan& plan, const ModelPlan& model) : plan_(plan) {
+StageTraffic::StageTraffic(const StagePlan& plan, const ModelPlan& model, const CompressionSpec& compression)
+    : plan_(plan), compression_(compression) {
     if (!plan_.frozenAt(Step{0})) unfrozen_ = exchangesOf(model, 0);
     if (plan_.frozenLayers > 0) frozen_ = exchangesOf(model, plan_.frozenLayers);
 }
@@ -18,8 +21,12 @@ StageTraffic::Exchanges StageTraffic::exchangesOf(const ModelPlan& model, int fr
         traffic.sums = partSums(model, part, frozenLayers);
         traffic.cutElements = model.layers[static_cast<std::size_t>(range.end - 1)].outputElements();
     }
-    for (int stage = 0; stage < plan_.mesh.pipeline; ++stage)
+    for (int stage = 0; stage < plan_.mesh.pipeline; ++stage) {
         exchanges.trainable.push_back(learningRanges(partsOf(model, plan_, {0, stage, 0}), frozenLayers));
+        std::vector<BucketRange>& buckets = exchanges.compressed.emplace_back();
+        if (compresses()) buckets = stageBuckets(model, plan_, stage);
+        std::erase_if(buckets, [&](const BucketRange& bucket) { return bucket.completedBy < frozenLayers; });
+    }
     return exchanges;
 }
 
@@ -53,6 +60,9 @@ std::int64_t StageTraffic::bytesSent(Step step, Rank rank, std::int64_t samples)
         bytes += rondo::bytesSent(Collective::Ring, elements, Rank{place.tensor}, mesh.tensor, 0);
     });
     const int updates = plan_.updatesEachMicroBatch() ? plan_.microBatches() : 1;
+    for (const BucketRange& bucket : compressed(place.stage, step))
+        bytes += updates * compressedBytesSent(compression_, bucket, Rank{place.data}, mesh.data);
+    if (compresses()) return bytes;
     for (const FloatRange& range : trainable(place.stage, step))
         bytes += updates * rondo::bytesSent(Collective::Ring, range.size(), Rank{place.data}, mesh.data, 0);
     return bytes;
@@ -64,12 +74,14 @@ std::int64_t StageTraffic::messages(Step step) const {
     std::int64_t sums = 0, exchanged = 0;
     for (int stage = 0; stage < mesh.pipeline; ++stage) {
         eachSum(step, stage, 0, [&](std::int64_t) { ++sums; });
-        exchanged += std::ssize(trainable(stage, step));
+        exchanged += compresses() ? std::ssize(compressed(stage, step)) : std::ssize(trainable(stage, step));
     }
     const std::int64_t updates = plan_.updatesEachMicroBatch() ? m : 1;
+    const std::int64_t perExchange = compresses() ? compressedMessages(compression_, mesh.data)
+                                                  : messagesOf(Collective::Ring, mesh.data, 0);
     return mesh.data * ((2 * cuts - plan_.scheduleAt(step).frozenParts) * m * mesh.tensor +
                         sums * messagesOf(Collective::Ring, mesh.tensor, 0)) +
-           updates * exchanged * mesh.tensor * messagesOf(Collective::Ring, mesh.data, 0);
+           updates * exchanged * mesh.tensor * perExchange;
 }
 
 }  // namespace rondo

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/model/bucket_plan.h"
 #include "engine/model/model_part.h"
 
 namespace rondo {
@@ -11,7 +12,7 @@ namespace rondo {
 class StageTraffic {
   public:
     /// `plan` must outlive it. Throws BadInput if the layers cannot be split across the tensor ranks.
-    StageTraffic(const StagePlan& plan, const ModelPlan& model);
+    StageTraffic(const StagePlan& plan, const ModelPlan& model, const CompressionSpec& compression = {});
     const StagePlan& plan() const { return plan_; }
 
     struct Part {
@@ -25,6 +26,11 @@ class StageTraffic {
     const std::vector<FloatRange>& trainable(int stage, Step step = Step{0}) const {
         return exchangesAt(step).trainable[static_cast<std::size_t>(stage)];
     }
+    /// The buckets of those gradients; empty without compression.
+    const std::vector<BucketRange>& compressed(int stage, Step step = Step{0}) const {
+        return exchangesAt(step).compressed[static_cast<std::size_t>(stage)];
+    }
+    bool compresses() const { return !std::holds_alternative<NoCompression>(compression_); }
     /// Payload bytes that a rank sends if its replica has `samples` samples.
     std::int64_t bytesSent(Step step, Rank rank, std::int64_t samples) const;
     /// Messages of all ranks. A micro-batch without samples still sends empty messages.
@@ -33,7 +39,8 @@ class StageTraffic {
   private:
     struct Exchanges {
         std::vector<Part> parts;
-        std::vector<std::vector<FloatRange>> trainable;  ///< by stage
+        std::vector<std::vector<FloatRange>> trainable;    ///< by stage
+        std::vector<std::vector<BucketRange>> compressed;  ///< by stage
     };
     Exchanges exchangesOf(const ModelPlan& model, int frozenLayers) const;
     const Exchanges& exchangesAt(Step step) const { return plan_.frozenAt(step) ? frozen_ : unfrozen_; }
@@ -41,6 +48,7 @@ class StageTraffic {
     void eachSum(Step step, int stage, std::int64_t samples, Each&& each) const;
 
     const StagePlan& plan_;
+    const CompressionSpec compression_;
     Exchanges unfrozen_, frozen_;
 };
 

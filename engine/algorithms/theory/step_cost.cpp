@@ -21,6 +21,7 @@ namespace {
 struct StepCostBuilder {
     const RunSpec& spec;
     const std::span<const BucketRange> buckets;
+    const std::int64_t statistics;
     const int n = static_cast<int>(spec.workers);
     const NetworkTerms network = networkTermsOf(spec.cluster, n);
     const std::int64_t elements = elementsOf(buckets);
@@ -47,6 +48,12 @@ struct StepCostBuilder {
             cost.seconds.push_back(compressed ? compressedSeconds(spec.compression, bucket, network)
                                               : secondsOf(collective, size, network));
         }
+        if (!compressed || statistics == 0) return cost;
+        // Running statistics are never compressed, so they need an all-reduce of their own.
+        for (Rank rank{0}; rank.value < n; ++rank.value)
+            cost.bytesSent[rank.index()] += bytesSent(Collective::Ring, statistics, rank, n, 0);
+        cost.messages += messagesOf(Collective::Ring, n, 0);
+        cost.seconds.back() += secondsOf(Collective::Ring, static_cast<double>(statistics) * 4, network);
         return cost;
     }
 
@@ -78,20 +85,23 @@ struct StepCostBuilder {
 
     StepCost operator()(const GossipAlgorithm& algorithm) const {
         const Graph graph = makeGraph(algorithm, n);
+        const auto codec = makeCodec(spec.compression);
+        const std::int64_t message = codec ? codec->bytesFor(elements) : elements * 4;
+        const auto size = static_cast<double>(message);
         StepCost cost{.seconds = {0.0}};
         for (int node = 0; node < n; ++node) {
-            cost.bytesSent.push_back(elements * 4 * graph.degree(node));
+            cost.bytesSent.push_back(message * graph.degree(node));
             cost.messages += graph.degree(node);
             double busy = 0, latency = 0;
             for (const int other : graph.neighbours[static_cast<std::size_t>(node)]) {
                 const LinkTerms link = network.linkOf(node, other);
-                busy += bytes / link.bytesPerSecond;
+                busy += size / link.bytesPerSecond;
                 latency = std::max(latency, link.latency);
             }
             cost.seconds[0] = std::max(cost.seconds[0], busy + latency);
         }
         if (const int degree = graph.largestDegree(); degree > 0 && !network.grouped())
-            cost.seconds[0] = network.link.latency + degree * bytes / network.link.bytesPerSecond;
+            cost.seconds[0] = network.link.latency + degree * size / network.link.bytesPerSecond;
         return cost;
     }
 
@@ -161,6 +171,10 @@ struct FormulaBuilder {
 
     std::string operator()(const GossipAlgorithm& algorithm) const {
         if (makeGraph(algorithm, static_cast<int>(spec.workers)).largestDegree() == 0) return {};
+        if (compressed)
+            return "α + k·c/β\nk neighbours of the best-connected worker, c compressed message size in "
+                   "bytes, " +
+                   link;
         return "α + k·S/β\nk neighbours of the best-connected worker, S model size in bytes, " + link;
     }
 
@@ -201,7 +215,11 @@ struct FormulaBuilder {
                 "one in the backward pass\n";
             letters += "t tensor ranks, a activation bytes per all-reduce, ";
         }
-        if (mesh.data > 1) {
+        if (mesh.data > 1 && compressed) {
+            const std::string formula = compressedFormula(spec.compression);
+            formulas += formula.substr(0, formula.find('\n')) + " for the compressed gradients\n";
+            letters += "N replicas, c compressed gradient bytes per rank, ";
+        } else if (mesh.data > 1) {
             formulas += "2(d−1)(α + S/(dβ)) for the gradient all-reduce\n";
             letters += "d replicas, S weight bytes per rank, ";
         }
@@ -211,8 +229,8 @@ struct FormulaBuilder {
 
 }  // namespace
 
-StepCost stepCostOf(const RunSpec& spec, std::span<const BucketRange> buckets) {
-    return std::visit(StepCostBuilder{spec, buckets}, spec.algorithm);
+StepCost stepCostOf(const RunSpec& spec, std::span<const BucketRange> buckets, std::int64_t statistics) {
+    return std::visit(StepCostBuilder{spec, buckets, statistics}, spec.algorithm);
 }
 
 std::string communicationFormula(const RunSpec& spec) {

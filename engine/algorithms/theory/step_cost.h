@@ -23,8 +23,9 @@ struct StepCost {
     std::optional<double> replySeconds = {};
 };
 
-/// For data-parallel and federated training. StageTraffic does the same for model parallelism.
-StepCost stepCostOf(const RunSpec& spec, std::span<const BucketRange> buckets);
+/// For data-parallel and federated training. StageTraffic does the same for model parallelism. `statistics`
+/// is the number of running statistics of batch normalisation.
+StepCost stepCostOf(const RunSpec& spec, std::span<const BucketRange> buckets, std::int64_t statistics);
 
 /// The communication time of a step as a formula, followed by its legend on a new line. Empty for a single
 /// worker, a graph without edges and serving. Reads no files.

@@ -44,7 +44,7 @@ Prediction withWarmUp(Prediction prediction, const RunSpec& spec, std::int64_t t
 
     std::vector<double> sent(prediction.sentPerStep.begin(), prediction.sentPerStep.end());
     double encoded = 1 / *prediction.compressionRatio, longer = 0;
-    const std::int64_t global = spec.workers * spec.batch;
+    const std::int64_t global = meshOf(spec).data * spec.batch;
     const std::int64_t perEpoch = traitsOf(spec).hasClients()
                                       ? std::max<std::int64_t>(1, roundsUntil(spec, trainSamples, 1))
                                       : (trainSamples + global - 1) / global;
@@ -57,8 +57,11 @@ Prediction withWarmUp(Prediction prediction, const RunSpec& spec, std::int64_t t
         encoded += share * (1 / *warm.compressionRatio - 1 / *cold.compressionRatio);
         if (warm.seconds && cold.seconds) longer += *warm.seconds - *cold.seconds;
     }
-    for (std::size_t rank = 0; rank < sent.size(); ++rank)
+    for (std::size_t rank = 0; rank < sent.size(); ++rank) {
+        const double more = sent[rank] - static_cast<double>(prediction.sentPerStep[rank]);
+        if (prediction.totals) prediction.totals->sent[rank] += std::llround(more * steps);
         prediction.sentPerStep[rank] = std::llround(sent[rank]);
+    }
     prediction.compressionRatio = 1 / encoded;
     if (!prediction.seconds) return prediction;
     if (prediction.samplesPerSecond)
