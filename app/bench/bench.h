@@ -37,6 +37,9 @@ extern const Measurement measurement;
 namespace federated_bench {
 extern const Measurement measurement;
 }
+namespace jobs_bench {
+extern const Measurement measurement;
+}
 namespace join_bench {
 extern const Measurement measurement;
 }

@@ -28,6 +28,7 @@ constexpr std::array kMeasurements{
     NamedMeasurement{"blas", "", &blas_bench::measurement},
     NamedMeasurement{"robust-aggregation", "", &defences_bench::measurement},
     NamedMeasurement{"federated", "", &federated_bench::measurement},
+    NamedMeasurement{"jobs", "", &jobs_bench::measurement},
     NamedMeasurement{"join", "", &join_bench::measurement},
     NamedMeasurement{"secure-aggregation", "", &masks_bench::measurement},
     NamedMeasurement{"serving", "", &serving_bench::measurement},

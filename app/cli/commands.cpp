@@ -11,6 +11,7 @@
 
 #include "app/cli/other_program.h"
 #include "app/command_line/command_files.h"
+#include "app/command_line/jobs_command.h"
 #include "app/command_line/program.h"
 #include "engine/core/functions.h"
 #include "engine/core/resources.h"
@@ -79,6 +80,11 @@ int carryOut(const Command& command) {
                 if (options.to == "c") return checkAndRun(options, exportCCommand);
                 if (options.to == "safetensors") return checkAndRun(options, exportWeightsCommand);
                 handOverTo("rondo-trainer");
+            },
+            [](const JobsOptions& options) {
+                if (needsTrainer(options)) handOverTo("rondo-trainer");
+                checkFilesOf(options);
+                return jobsCommand(options);
             },
             [](const QuantizeOptions& options) { return checkAndRun(options, quantizeCommand); },
             [](const LessonOptions& options) { return checkAndRun(options, lessonCommand); },

@@ -8,10 +8,13 @@
 #include "app/cli/commands.h"
 #include "app/command_line/program.h"
 #include "engine/core/atomic_file.h"
+#include "engine/core/plain_number.h"
 #include "engine/core/text.h"
 #include "engine/core/typed_input.h"
 #include "engine/events/recording.h"
+#include "engine/exports/jobs_export.h"
 #include "engine/exports/run_export.h"
+#include "engine/jobs/report/jobs_recording.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo::cli {
@@ -139,27 +142,83 @@ class ExportFile {
     std::uint64_t bytes_ = 0;
 };
 
-/// A new file in the current folder. TensorBoard compares the folders that lie in one.
-std::string freeName(const std::string& recording, const ExportMaker& maker) {
-    if (maker.format == ExportFormat::Tensorboard) return "tensorboard/" + recording;
-    std::string begin = recording;
-    if (maker.table != CsvTable::Curve) begin += "-" + std::string(nameOf(maker.table));
-    const std::string ending(kEndings[static_cast<std::size_t>(maker.format)]);
-    return newFileName(begin, ending);
+/// The file of --out, or a new one in the current folder. `table` is empty for the default table.
+ExportFile exportFileFor(const ExportOptions& options, ExportFormat format, std::string_view table) {
+    const std::string recording = fs::path(options.file).stem().string();
+    // TensorBoard compares the folders that lie in one.
+    if (format == ExportFormat::Tensorboard)
+        return {options.out.empty() ? "tensorboard/" + recording : options.out, recording, true};
+    const std::string begin = table.empty() ? recording : recording + "-" + std::string(table);
+    const std::string ending(kEndings[static_cast<std::size_t>(format)]);
+    return {options.out.empty() ? newFileName(begin, ending) : options.out, recording, false};
+}
+
+int printExported(const ExportOptions& options, ExportFormat format, const ExportFile& file,
+                  std::uint64_t events, const std::optional<Problem>& cut) {
+    if (options.json) {
+        const boost::json::object outcome{
+            {"to", std::string(nameOf(format))},
+            {"file", file.name()},
+            {"bytes", file.bytes()},
+            {"events", events},
+            {"cut", cut ? boost::json::value(cut->text()) : boost::json::value()}};
+        return print(prettyPrint(outcome) + "\n") ? kDone : kRunFailed;
+    }
+    if (options.out == "-") return kDone;
+    std::string hint(kOpenedBy[static_cast<std::size_t>(format)]);
+    if (format == ExportFormat::Tensorboard)
+        hint += " " + (options.out.empty() ? "tensorboard" : options.out);
+    return print(file.name() + ": " + counted(events, "event") + "; " + hint + "\n") ? kDone : kRunFailed;
+}
+
+enum class JobsTable { Jobs, Spans };
+constexpr auto namesOf(JobsTable) {
+    return nameList("jobs", "spans");
+}
+
+int exportJobs(const ExportOptions& options) {
+    if (!sameName(options.to, "perfetto") && !sameName(options.to, "csv") && !sameName(options.to, "svg"))
+        throw BadInput(Problem{"--to", options.to + ", expected perfetto, csv or svg for a shared cluster"});
+    if (!options.steps.empty())
+        throw BadInput(Problem{"--steps", "this option needs the recording of a single run"});
+    const auto format = choiceOf<ExportFormat>("--to", options.to);
+    const bool spans =
+        !options.table.empty() &&
+        choiceOf<JobsTable>("--table", options.table, " for a shared cluster") == JobsTable::Spans;
+    const auto jobs = readJobsRecording(options.file);
+    if (!jobs) throw BadInput(jobs.problems());
+    const auto write = format == ExportFormat::Perfetto ? jobsPerfetto
+                       : format == ExportFormat::Svg    ? jobsSvg
+                       : spans                          ? jobSpansCsv
+                                                        : jobsCsv;
+    ExportFile file = exportFileFor(options, format, spans ? "spans" : "");
+    file.write(write(*jobs));
+    file.finish();
+
+    const JobsHistory& history = jobs->outcome.history;
+    std::optional<Nanoseconds> end = write == jobsCsv ? std::nullopt : history.segmentsEnd;
+    if (write == jobsPerfetto && history.stepDetailsEnd)
+        end = std::min(end.value_or(Nanoseconds::max()), *history.stepDetailsEnd);
+    std::optional<Problem> cut;
+    if (end)
+        cut = Problem{options.file, "the recording reached its size limit, and is complete only up to " +
+                                        roundedNumber(secondsOf(*end)) + " s"};
+    if (cut) std::fprintf(stderr, "note: %s\n", cut->text().c_str());
+    return printExported(options, format, file, history.segments.size() + history.activities.size(), cut);
 }
 
 }  // namespace
 
 int exportCommand(const ExportOptions& options) {
+    if (isJobsRecording(options.file)) return exportJobs(options);
     const ExportMaker maker(options);
     if (fs::path(options.file).extension() == ".safetensors")
         throw BadInput(Problem{options.file, "this file contains weights, but --to " +
                                                  std::string(nameOf(maker.format)) +
                                                  " needs a .rondo recording from run --record; export a "
                                                  "model to onnx, torch, c or safetensors"});
-    const std::string recording = fs::path(options.file).stem().string();
-    ExportFile file(options.out.empty() ? freeName(recording, maker) : options.out, recording,
-                    maker.format == ExportFormat::Tensorboard);
+    ExportFile file =
+        exportFileFor(options, maker.format, maker.table == CsvTable::Curve ? "" : nameOf(maker.table));
 
     std::unique_ptr<RunExport> run = maker.make();
     std::uint64_t events = 0, runs = 0;
@@ -187,21 +246,7 @@ int exportCommand(const ExportOptions& options) {
         std::fprintf(stderr, "note: %s; the events up to there were exported\n", end->cut->text().c_str());
     if (runs > 1)
         std::fprintf(stderr, "note: only the last of %s was exported\n", counted(runs, "run").c_str());
-    if (options.json) {
-        boost::json::value cut;
-        if (end->cut) cut = boost::json::string(end->cut->text());
-        const boost::json::object outcome{{"to", std::string(nameOf(maker.format))},
-                                          {"file", file.name()},
-                                          {"bytes", file.bytes()},
-                                          {"events", events},
-                                          {"cut", cut}};
-        return print(prettyPrint(outcome) + "\n") ? kDone : kRunFailed;
-    }
-    if (options.out == "-") return kDone;
-    std::string hint(kOpenedBy[static_cast<std::size_t>(maker.format)]);
-    if (maker.format == ExportFormat::Tensorboard)
-        hint += " " + (options.out.empty() ? "tensorboard" : options.out);
-    return print(file.name() + ": " + counted(events, "event") + "; " + hint + "\n") ? kDone : kRunFailed;
+    return printExported(options, maker.format, file, events, end->cut);
 }
 
 }  // namespace rondo::cli

@@ -2,10 +2,13 @@
 #include <optional>
 
 #include "app/cli/commands.h"
+#include "app/command_line/jobs_text.h"
 #include "app/command_line/program.h"
 #include "app/command_line/terminal_progress.h"
 #include "engine/core/text.h"
 #include "engine/events/recording.h"
+#include "engine/jobs/report/jobs_recording.h"
+#include "engine/jobs/report/jobs_report.h"
 #include "engine/json/read_json.h"
 #include "engine/settings/run_spec_json.h"
 
@@ -65,9 +68,16 @@ struct Summary {
     }
 };
 
+int replayJobs(const ReplayOptions& options) {
+    const auto jobs = readJobsRecording(options.file);
+    if (!jobs) throw BadInput(jobs.problems());
+    return print(options.json ? prettyPrint(jobsReport(*jobs)) + "\n" : jobsText(*jobs)) ? kDone : kRunFailed;
+}
+
 }  // namespace
 
 int replayCommand(const ReplayOptions& options) {
+    if (isJobsRecording(options.file)) return replayJobs(options);
     Summary summary;
     std::optional<TerminalProgress> progress;
     if (!options.json) progress.emplace();

@@ -27,6 +27,7 @@ inline constexpr std::array kBenchmarks{
               "masks"},
     Benchmark{"federated",
               "FedAvg rounds against plain LibTorch and PyTorch loops, and the memory for 10,000 clients"},
+    Benchmark{"jobs", "Simulating 100,000 plain jobs on 1,024 devices with each policy, against 10,000 jobs"},
     Benchmark{"join", "Start-up time of 40 local workers, against 40 processes that only load LibTorch"},
     Benchmark{"serving", "Inference throughput at full load, against plain LibTorch loops"},
     Benchmark{"viewers", "Step time with 200 viewers, against step time with none"},

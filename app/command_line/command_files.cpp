@@ -4,11 +4,14 @@
 #include <algorithm>
 #include <filesystem>
 #include <functional>
+#include <set>
 
+#include "app/command_line/jobs_command.h"
 #include "app/command_line/program.h"
 #include "engine/checkpoint/weights_file.h"
 #include "engine/core/atomic_file.h"
 #include "engine/core/typed_input.h"
+#include "engine/jobs/planned_run.h"
 #include "engine/report/sweep.h"
 #include "engine/settings/run_inputs.h"
 
@@ -60,6 +63,36 @@ CommandFiles filesOf(const RunOptions& options) {
     CommandFiles files = filesOfTraining(options);
     files.outputs.push_back({"--csv", options.csv});
     if (!options.sweep.empty()) files.indirectInputs = [&options] { return inputsOfSweep(options); };
+    return files;
+}
+
+CommandFiles filesOf(const BranchOptions& options) {
+    return {{{"--record", options.output.record},
+             {"--report", options.output.report},
+             {"--weights", options.output.weights}},
+            {{"the run to branch from", options.settings.file}}};
+}
+
+std::vector<InputFile> inputsOfJobs(const JobsPlan& plan) {
+    std::vector<InputFile> inputs;
+    std::set<const ResolvedRun*> seen;
+    for (std::size_t job = 0; job < plan.jobs.size(); ++job) {
+        const ResolvedRun* run = plan.jobs[job].run.get();
+        if (!run || !seen.insert(run).second) continue;
+        inputs.push_back({"a job's run", runFileOf(plan.spec.jobs[job])});
+        std::ranges::move(inputsOf(run->spec()), std::back_inserter(inputs));
+    }
+    return inputs;
+}
+
+CommandFiles filesOf(const JobsOptions& options) {
+    const OutputOptions& output = options.output;
+    CommandFiles files{{{"--record", output.record}, {"--report", output.report}},
+                       {{"the cluster's settings", jobsFile(options.settings.file)}},
+                       [&options] { return inputsOfJobs(loadJobs(options.settings)); }};
+    if (std::error_code error; std::filesystem::is_directory(output.weights, error))
+        for (const int job : trainedJobs(loadJobs(options.settings)))
+            files.outputs.insert(files.outputs.end(), {"--weights", jobWeightsFile(output.weights, job)});
     return files;
 }
 

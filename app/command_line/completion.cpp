@@ -4,6 +4,7 @@
 
 #include "app/command_line/self_description.h"
 #include "engine/core/resources.h"
+#include "engine/jobs/jobs_examples.h"
 
 namespace rondo {
 
@@ -18,6 +19,9 @@ std::vector<std::string> valuesOf(const CLI::Option& option) {
         return CLI::detail::split(type.substr(begin + 1, end - begin - 1), ',');
     std::vector<std::string> values;
     if (type == kPresetOrFile) values = presetNames();
+    if (type == kExampleOrFile)
+        for (JobsExample& example : jobsExamples(resourcesFolder()))
+            values.insert(values.end(), std::move(example.name));
     if (type.ends_with("FILE") || type == "FOLDER" || type == "PATH") values.emplace_back(kAnyFile);
     return values;
 }

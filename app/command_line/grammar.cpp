@@ -32,6 +32,7 @@ Examples:
   rondo-cli quantize model.safetensors
   rondo-cli export model.safetensors --to onnx
   rondo-cli reconstruct gradient-inversion
+  rondo-cli jobs busy-cluster --compare
 
 Use rondo-cli COMMAND --help to list the options of a command.
 )";
@@ -88,6 +89,17 @@ void addSettings(Grammar& cli, SettingsOptions& settings) {
                "Override a setting, as in --set optimizer.learning_rate=0.05. Can be repeated");
 }
 
+void addOutputs(Grammar& cli, OutputOptions& output) {
+    cli.option("--record FILE", output.record,
+               "Record all events in a .rondo file, to replay or export later");
+    cli.option("--report FILE", output.report, "Write the report to a JSON file");
+    cli.option(
+        "--weights FILE", output.weights,
+        "Save the trained model as weights (.safetensors), ONNX (.onnx), TorchScript (.pt) or C source (.c)");
+    cli.flag("--json", output.json, "Print the report as JSON");
+    cli.flag("--quiet", output.quiet, "Do not show progress");
+}
+
 /// The options that `run` and `host` share.
 void addOutputs(Grammar& cli, CheckpointOptions& checkpoints, OutputOptions& output) {
     cli.option("--checkpoint FILE", checkpoints.file,
@@ -97,14 +109,7 @@ void addOutputs(Grammar& cli, CheckpointOptions& checkpoints, OutputOptions& out
         ->check(CLI::Range(std::int64_t{1}, std::int64_t{2'000'000'000}));
     cli.option("--resume FILE", checkpoints.resume,
                "Resume from a checkpoint. The model, data, seed and algorithm must be the same");
-    cli.option("--record FILE", output.record,
-               "Record all events in a .rondo file, to replay or export later");
-    cli.option("--report FILE", output.report, "Write the report to a JSON file");
-    cli.option(
-        "--weights FILE", output.weights,
-        "Save the trained model as weights (.safetensors), ONNX (.onnx), TorchScript (.pt) or C source (.c)");
-    cli.flag("--json", output.json, "Print the report as JSON");
-    cli.flag("--quiet", output.quiet, "Do not show progress");
+    addOutputs(cli, output);
 }
 
 void addRun(Grammar& cli) {
@@ -133,6 +138,48 @@ Examples:
   rondo-cli run welcome --set run_on=simulated --set workers=8
   rondo-cli run federated --sweep algorithm.local_epochs=1,5 --csv results.csv
   torchrun --nproc_per_node 4 --no_python rondo-cli run welcome --set run_on=gloo)");
+}
+
+void addBranch(Grammar& cli) {
+    auto& branch = cli.command<BranchOptions>(
+        "branch", "Continue a run from one of its steps with other settings, or without a worker");
+    cli.option(std::string("run ") + kPresetOrFile, branch.settings.file,
+               "The run to branch from: a .rondo recording, a JSON file or a preset");
+    cli.option("--at STEP", branch.step,
+               "The number of steps (rounds in federated learning) that the branch shares with the run")
+        ->required()
+        ->check(CLI::Range(std::int64_t{1}, std::int64_t{2'000'000'000}));
+    cli.option(
+        "--set PATH=VALUE", branch.settings.assignments,
+        "Change a setting from that step on, as in --set optimizer.learning_rate=0.01. Can be repeated");
+    cli.option("--kill WORKER", branch.killed,
+               "Continue without this worker, or client in federated learning. Can be repeated");
+    addOutputs(cli, branch.output);
+    cli.current().footer(
+        "Example:\n  rondo-cli branch simulated-ring-8 --at 100 --kill 2 --record branch.rondo");
+}
+
+void addJobs(Grammar& cli) {
+    auto& jobs = cli.command<JobsOptions>(
+        "jobs", "Simulate many jobs on a shared cluster: scheduling, contention, migration and failures");
+    cli.option(std::string("settings ") + kExampleOrFile, jobs.settings.file,
+               "The cluster and its jobs: a JSON file, or an example such as busy-cluster");
+    cli.option("--set PATH=VALUE", jobs.settings.assignments,
+               "Override a setting, as in --set scheduler.kind=srtf. Can be repeated");
+    cli.flag("--compare", jobs.compare, "Also simulate the other scheduling policies");
+    cli.flag("--sweep-checkpoints", jobs.sweepCheckpoints,
+             "Also simulate a range of checkpoint intervals, beside Young's and Daly's optimum");
+    cli.option("--record FILE", jobs.output.record,
+               "Record the simulation in a .rondo file, to replay or export later");
+    cli.option("--report FILE", jobs.output.report, "Write the report to a JSON file");
+    cli.option("--weights FOLDER", jobs.output.weights,
+               "Save the weights of the jobs that train, as job-0.safetensors and so on");
+    cli.flag("--json", jobs.output.json, "Print the report as JSON");
+    cli.flag("--quiet", jobs.output.quiet, "Do not show progress");
+    cli.current().footer(R"(Examples:
+  rondo-cli jobs busy-cluster --compare
+  rondo-cli jobs shared-link --set jobs.1.arrival_seconds=0.08
+  rondo-cli jobs checkpoint-interval --sweep-checkpoints)");
 }
 
 void addSchedule(Grammar& cli) {
@@ -177,6 +224,8 @@ void addSchedule(Grammar& cli) {
 void addExperiments(Grammar& cli) {
     cli.section("Experiments");
     addRun(cli);
+    addBranch(cli);
+    addJobs(cli);
 
     auto& predict = cli.command<PredictOptions>(
         "predict", "Estimate a run's time and traffic from theory, without running it");
@@ -264,7 +313,7 @@ void addExport(Grammar& cli) {
     cli.current().option_defaults()->group("Options for recordings");
     cli.option("--table NAME", options.table,
                "For csv: curve (metrics by step; the default), spans (each rank's timeline) or links "
-               "(traffic between ranks)");
+               "(traffic between ranks). For a shared cluster: jobs (the default) or spans");
     cli.option("--steps RANGE", options.steps,
                "For svg: the steps to draw in the timeline, such as 3..5. Default: three early steps");
     cli.current().callback([&] { cli.chosen = exportCommandOf(options, model); });
@@ -298,7 +347,7 @@ void addModelsAndRecordings(Grammar& cli) {
 
     auto& replay = cli.command<ReplayOptions>(
         "replay", "Summarise a recording. Exits with 2 if it is truncated or damaged");
-    cli.option("recording FILE", replay.file, "A .rondo file, as written by run --record");
+    cli.option("recording FILE", replay.file, "A .rondo file, as written by run --record or jobs --record");
     cli.flag("--json", replay.json, "Print the run's final report as JSON");
 
     auto& compare = cli.command<CompareOptions>(

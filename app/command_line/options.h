@@ -45,6 +45,19 @@ struct RunOptions {
     std::vector<std::string> sweep;  ///< key=v1,v2,… each; empty: one run
     std::string csv;                 ///< file for the table of a sweep
 };
+/// Continues a run from one of its steps with other settings.
+struct BranchOptions {
+    SettingsOptions settings;  ///< `file` may also be a recording
+    std::int64_t step = 0;
+    std::vector<std::int64_t> killed;  ///< workers
+    OutputOptions output;
+};
+/// Simulates a shared cluster.
+struct JobsOptions {
+    SettingsOptions settings;
+    OutputOptions output;  ///< `weights` is a folder
+    bool compare = false, sweepCheckpoints = false;
+};
 struct HostOptions {
     SettingsOptions settings;
     CheckpointOptions checkpoints;
@@ -165,9 +178,10 @@ struct BenchOptions {
 /// Trains for a window.
 struct EngineOptions {};
 
-using Command = std::variant<RunOptions, HostOptions, WorkerOptions, ForkServerOptions, WatchOptions,
-                             AnswerOptions, ReplayOptions, CompareOptions, ExportOptions, ExportModelOptions,
-                             QuantizeOptions, InferOptions, ReconstructOptions, LessonOptions, PredictOptions,
-                             ScheduleOptions, ProfileOptions, BenchOptions, EngineOptions>;
+using Command =
+    std::variant<RunOptions, BranchOptions, JobsOptions, HostOptions, WorkerOptions, ForkServerOptions,
+                 WatchOptions, AnswerOptions, ReplayOptions, CompareOptions, ExportOptions,
+                 ExportModelOptions, QuantizeOptions, InferOptions, ReconstructOptions, LessonOptions,
+                 PredictOptions, ScheduleOptions, ProfileOptions, BenchOptions, EngineOptions>;
 
 }  // namespace rondo::cli

@@ -10,6 +10,7 @@
 #include <map>
 #include <utility>
 
+#include "app/command_line/jobs_command.h"
 #include "app/command_line/preset_lookup.h"
 #include "engine/checkpoint/weights_file.h"
 #include "engine/config/data_paths.h"
@@ -18,6 +19,7 @@
 #include "engine/core/terminal.h"
 #include "engine/core/text.h"
 #include "engine/core/user_path.h"
+#include "engine/jobs/jobs_json.h"
 #include "engine/report/memory_need.h"
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
@@ -49,6 +51,7 @@ std::string settingsFile(const std::string& written) {
     if (written.find('/') != std::string::npos || written.ends_with(".json") ||
         std::filesystem::exists(written, error))
         return written;
+    if (std::string example = jobsExampleFile(written); !example.empty()) return example;
     throw BadInput(Problem{
         written, "no such file or preset; give a settings file, a dataset, or a preset such as welcome"});
 }
@@ -62,6 +65,9 @@ boost::json::value loadUnchecked(const SettingsOptions& options) {
     }
     auto json = read.at(options.file);
     if (!json) throw BadInput(json.problems());
+    if (isJobsDocument(*json))
+        throw BadInput(
+            Problem{options.file, "this describes a shared cluster, not a single run; use rondo-cli jobs"});
     for (const std::string& assignment : options.assignments) {
         json = withAssignment(*json, assignment);
         if (!json) throw BadInput(json.problems());

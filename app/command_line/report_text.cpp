@@ -212,6 +212,10 @@ std::string reportText(const Report& report) {
                        schemaText(report.data);
     text += report.serving ? servingRows(report, predicted.serving.value_or(ServingFigures{}))
                            : row("steps", withUnit(static_cast<double>(report.steps)));
+    if (const auto& branch = report.branch) {
+        text += row("branched", "after " + counted(branch->step, "step"));
+        for (const std::string& change : branch->changes) text += row("changed", withoutCommands(change));
+    }
     if (!report.spec.weights.modelled && !report.serving)  // a shape-only model learns nothing
         text += row("test accuracy", asPercent(report.testAccuracy)) +
                 row("test loss", printed("%.4f", report.testLoss)) +

@@ -15,6 +15,7 @@ namespace rondo {
 
 /// The type of an argument that is the name of a preset or a file, as --help shows it.
 inline constexpr const char* kPresetOrFile = "PRESET|FILE";
+inline constexpr const char* kExampleOrFile = "EXAMPLE|FILE";  ///< the same for a shared cluster
 /// Among the results of `completions`: a file or folder.
 inline constexpr const char* kAnyFile = "<file>";
 

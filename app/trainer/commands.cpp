@@ -28,6 +28,7 @@ int rondo::cli::carryOut(const Command& command) {
     return std::visit(
         Overloaded{
             [](const RunOptions& options) { return runCommand(options); },
+            [](const JobsOptions& options) { return trainJobsCommand(options); },
             [](const HostOptions& options) { return hostCommand(options); },
             [](const WorkerOptions& options) { return workerCommand(options); },
             [](const ForkServerOptions&) { return runForkServer(), kDone; },

@@ -6,7 +6,9 @@ namespace rondo::cli {
 
 // The commands that train. Each returns an exit code.
 int runCommand(const RunOptions& options);
-int sweepCommand(const RunOptions& options);  ///< run with --sweep
+int sweepCommand(const RunOptions& options);       ///< run with --sweep
+int trainJobsCommand(const JobsOptions& options);  ///< jobs, if some of them train
+int branchCommand(const BranchOptions& options);
 int hostCommand(const HostOptions& options);
 int workerCommand(const WorkerOptions& options);
 int profileCommand(const ProfileOptions& options);

@@ -181,6 +181,8 @@ std::optional<Problem> BlockReader::takeHeader(std::span<const char>& bytes) {
     const auto differs =
         std::mismatch(header.begin(), header.begin() + static_cast<std::ptrdiff_t>(seen), bytes.begin());
     if (static_cast<std::size_t>(differs.first - header.begin()) < seen) {
+        if (std::string_view(bytes.data(), seen) == "RONDOJ")
+            return at(0, "this is the recording of a shared cluster, not of a single run");
         return at(0, "this is not a recording, because it does not start with \"RONDO\"");
     }
     if (bytes.size() < header.size()) return {};

@@ -67,9 +67,7 @@ class SvgExport final : public RunExport {
     }
 
     void finish() override {
-        page_.y = 4;
-        for (const std::string& line : svgTitleLines(name_))
-            page_.body += svg::words(12, page_.y += 22, line, "font-size=\"18\" font-weight=\"bold\"");
+        drawTitle(page_, name_);
         page_.body += svg::words(12, page_.y += 20, facts());
         page_.y += 12;
         if (std::none_of(curve_.rows().begin(), curve_.rows().end(), isMeasured))
@@ -124,6 +122,12 @@ class SvgExport final : public RunExport {
 };
 
 }  // namespace
+
+void drawTitle(SvgPage& page, std::string_view title) {
+    page.y = 4;
+    for (const std::string& line : svgTitleLines(title))
+        page.body += svg::words(12, page.y += 22, line, "font-size=\"18\" font-weight=\"bold\"");
+}
 
 std::unique_ptr<RunExport> svgExport(std::optional<StepRange> steps) {
     return std::make_unique<SvgExport>(steps);

@@ -24,6 +24,9 @@ std::vector<double> ticksIn(double low, double high, int about);
 /// As short as it can be told from its neighbours.
 std::string tickText(double value);
 
+/// At the top of the page, on as many lines as it needs.
+void drawTitle(SvgPage& page, std::string_view title);
+
 /// Loss and accuracy by step, with a mark for each fault.
 void drawCurve(SvgPage& page, const Curve& curve, const std::vector<FaultHappened>& faults);
 

@@ -1,6 +1,9 @@
 #pragma once
 
+#include <cstddef>
+#include <span>
 #include <string>
+#include <vector>
 
 #include "engine/jobs/jobs_outcome.h"
 
@@ -16,5 +19,9 @@ Problems writeJobsRecording(const std::string& file, const SimulatedJobs& jobs);
 /// in it is checked. PlannedJob::run is not null for a run, but has only the settings; call planJobs() to
 /// simulate again.
 Result<SimulatedJobs> readJobsRecording(const std::string& file);
+
+// The contents of a recording, without its header and compression. RECORDING.md specifies both.
+std::vector<std::byte> encodeJobs(const SimulatedJobs& jobs);
+Result<SimulatedJobs> decodeJobs(std::span<const std::byte> bytes);
 
 }  // namespace rondo

@@ -1,0 +1,156 @@
+#include "app/command_line/jobs_command.h"
+
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+
+#include "app/command_line/interrupt.h"
+#include "app/command_line/jobs_text.h"
+#include "app/command_line/preset_lookup.h"
+#include "app/command_line/program.h"
+#include "engine/core/typed_input.h"
+#include "engine/jobs/jobs_examples.h"
+#include "engine/jobs/jobs_json.h"
+#include "engine/jobs/report/jobs_recording.h"
+#include "engine/jobs/report/jobs_report.h"
+#include "engine/settings/run_spec_json.h"
+
+namespace rondo::cli {
+
+namespace {
+
+template <class T>
+T valueOrBadInput(Result<T> result) {
+    if (!result) throw BadInput(result.problems());
+    return std::move(result).value();
+}
+
+bool describesSingleRun(boost::json::value& json) {
+    return !isJobsDocument(json) &&
+           std::ranges::any_of(std::array{"workers", "model", "algorithm", "stop", "task"},
+                               [&](const char* key) { return findSetting(json, key) != nullptr; });
+}
+
+JobsPlan readJobsPlan(const SettingsOptions& options) {
+    boost::json::value json = valueOrBadInput(loadJobsJson(jobsFile(options.file)));
+    if (describesSingleRun(json))
+        throw BadInput(Problem{
+            options.file, "this describes a single run; use rondo-cli run, or name it as a job's \"run\""});
+    for (const std::string& assignment : options.assignments)
+        json = valueOrBadInput(withAssignment(std::move(json), assignment));
+    return valueOrBadInput(planJobs(valueOrBadInput(jobsSpecFrom(json))));
+}
+
+void makeWeightsFolder(const std::string& folder, const JobsPlan& plan) {
+    if (folder.empty()) return;
+    if (trainedJobs(plan).empty())
+        throw BadInput(Problem{"--weights",
+                               "no job trains, so there are no weights to save; give a job \"train\": true"});
+    std::error_code error;
+    std::filesystem::create_directories(folder, error);
+    if (error)
+        throw BadInput(Problem{"--weights", "cannot create the folder " + folder + ": " + error.message()});
+}
+
+struct JobsResults {
+    SimulatedJobs jobs;
+    std::vector<PolicyOutcome> policies = {};
+    std::optional<CheckpointSweep> sweep = {};
+
+    std::string json() const {
+        boost::json::object report = jobsReport(jobs);
+        if (!policies.empty()) report["policies"] = toJson(policies);
+        if (sweep) report["checkpoint_sweep"] = toJson(*sweep);
+        return prettyPrint(std::move(report)) + "\n";
+    }
+    std::string text() const {
+        return jobsText(jobs) + (policies.empty() ? "" : policiesText(policies)) +
+               (sweep ? sweepText(*sweep, jobs.plan) : "");
+    }
+};
+
+/// Empty if Ctrl-C has stopped it.
+std::optional<JobsResults> computeJobsResults(const JobsOptions& options, const JobsPlan& plan,
+                                              const JobTrainer& train) {
+    std::stop_source stopping;
+    const std::stop_token stop = stopping.get_token();
+    const Interrupt interrupt([&] { stopping.request_stop(); });
+    JobsResults results{{plan, {}}};
+    try {
+        if (options.sweepCheckpoints) results.sweep = valueOrBadInput(sweepCheckpointInterval(plan, stop));
+        results.jobs.outcome =
+            valueOrBadInput(simulateJobs(plan, {.history = !options.output.record.empty(), .stop = stop}));
+        if (options.compare) results.policies = comparePolicies(plan, {.stop = stop});
+        for (const int job : trainedJobs(plan))
+            results.jobs.outcome.jobs[job].trained = train(results.jobs, job, stop);
+    } catch (const std::exception&) {
+        if (!stop.stop_requested()) throw;
+    }
+    if (stop.stop_requested()) return std::nullopt;
+    return results;
+}
+
+}  // namespace
+
+std::string jobsExampleFile(const std::string& name) {
+    for (const JobsExample& example : jobsExamples(resourcesFolder()))
+        if (sameName(example.name, name)) return example.file;
+    return {};
+}
+
+std::string jobsFile(const std::string& written) {
+    std::error_code error;
+    const bool exists = std::filesystem::exists(written, error);
+    if (exists && !std::filesystem::is_directory(written, error)) return written;
+    if (std::string example = jobsExampleFile(written); !example.empty()) return example;
+    if (std::string preset = presetFileFor(written); !preset.empty()) return preset;
+    if (exists || written.find('/') != std::string::npos || written.ends_with(".json")) return written;
+    std::string names;
+    for (const JobsExample& example : jobsExamples(resourcesFolder()))
+        names.append(names.empty() ? "; the examples are " : ", ").append(example.name);
+    throw BadInput(Problem{written, "no such file or example" + names});
+}
+
+const JobsPlan& loadJobs(const SettingsOptions& options) {
+    static const JobsPlan plan = readJobsPlan(options);
+    return plan;
+}
+
+std::vector<int> trainedJobs(const JobsPlan& plan) {
+    std::vector<int> jobs;
+    for (int job = 0; job < std::ssize(plan.jobs); ++job)
+        if (plan.spec.jobs[job].train) jobs.push_back(job);
+    return jobs;
+}
+
+std::string jobWeightsFile(const std::string& folder, int job) {
+    return (std::filesystem::path(folder) / ("job-" + std::to_string(job) + ".safetensors")).string();
+}
+
+bool needsTrainer(const JobsOptions& options) {
+    std::error_code error;
+    return std::filesystem::is_other(options.settings.file, error) ||
+           !trainedJobs(loadJobs(options.settings)).empty();
+}
+
+int jobsCommand(const JobsOptions& options, const JobTrainer& train) {
+    const OutputOptions& output = options.output;
+    const JobsPlan& plan = loadJobs(options.settings);
+    makeWeightsFolder(output.weights, plan);
+    const std::optional<JobsResults> results = computeJobsResults(options, plan, train);
+    if (!results) {
+        std::fputs("\nrondo-cli: stopped before all jobs had finished, so there is no report or recording\n",
+                   stderr);
+        return kRunFailed;
+    }
+    // Files come before standard output, whose reader may be gone.
+    const Problems unwritten =
+        output.record.empty() ? Problems() : writeJobsRecording(output.record, results->jobs);
+    if (!unwritten.empty()) std::fprintf(stderr, "rondo-cli: %s\n", textOf(unwritten).c_str());
+    const std::string report = output.json || !output.report.empty() ? results->json() : std::string();
+    const bool reported = output.report.empty() || writeFile(output.report, report);
+    const bool printed = output.json ? print(report) : print(results->text());
+    return unwritten.empty() && reported && printed ? kDone : kRunFailed;
+}
+
+}  // namespace rondo::cli

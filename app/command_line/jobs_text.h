@@ -1,0 +1,16 @@
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "engine/jobs/report/checkpoint_sweep.h"
+#include "engine/jobs/report/policy_comparison.h"
+
+namespace rondo::cli {
+
+// The results of a shared cluster as tables for a terminal. Long tables are cut, and say so.
+std::string jobsText(const SimulatedJobs& jobs);
+std::string policiesText(std::span<const PolicyOutcome> policies);
+std::string sweepText(const CheckpointSweep& sweep, const JobsPlan& plan);
+
+}  // namespace rondo::cli
