@@ -22,6 +22,7 @@ struct ClusterFinding {
         Migration,
         Multiplexing,
         OffDevice,
+        DeviceMemory,
         SlowDevices
     } kind = Kind::Nothing;
     QString text;          ///< plain text of about 150 characters at most

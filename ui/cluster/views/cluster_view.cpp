@@ -16,9 +16,25 @@ ClusterView::ClusterView(ClusterFocus& focus, const QString& name, QWidget* pare
     connect(&focus, &ClusterFocus::changed, this, qOverload<>(&QWidget::update));
 }
 
+void ClusterView::followIndexOnly() {
+    disconnect(&focus_, &ClusterFocus::changed, this, nullptr);
+    connect(&focus_, &ClusterFocus::indexChanged, this, qOverload<>(&QWidget::update));
+}
+
 void ClusterView::setTheme(const Theme& theme) {
     theme_ = theme;
     update();
+}
+
+bool ClusterView::moveCursorByKey(const QKeyEvent& event, TimeWindow window) {
+    const double step = window.length() / (event.modifiers() & Qt::ShiftModifier ? 10 : 100);
+    if (event.key() == Qt::Key_Left || event.key() == Qt::Key_Right)
+        focus_.scrub(focus_.cursor() + (event.key() == Qt::Key_Left ? -step : step));
+    else if (event.key() == Qt::Key_Home || event.key() == Qt::Key_End)
+        focus_.scrub(event.key() == Qt::Key_Home ? 0 : index().seconds());
+    else
+        return false;
+    return true;
 }
 
 bool ClusterView::event(QEvent* event) {

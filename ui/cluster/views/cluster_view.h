@@ -29,6 +29,11 @@ class ClusterView : public QWidget {
     /// Draws the picture on the screen.
     virtual void paintLive(QPainter& painter) { paint(painter, rect(), theme_); }
 
+    /// For a picture that shows neither the cursor nor the selection: playback then does not repaint it.
+    void followIndexOnly();
+    /// Handles Left, Right, Home and End, which move the cursor by parts of `window`. False for other keys.
+    bool moveCursorByKey(const QKeyEvent& event, TimeWindow window);
+
     /// Mouse and key events are delivered only while there is an index.
     bool event(QEvent* event) override;
     void paintEvent(QPaintEvent* event) final;

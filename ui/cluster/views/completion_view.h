@@ -13,6 +13,10 @@ class CompletionView final : public ClusterView {
 
     void paint(QPainter& painter, const QRectF& box, const Theme& theme) const override;
     QString tipAt(QPointF position) const override;
+
+  protected:
+    void mousePressEvent(QMouseEvent* event) override;
+    void keyPressEvent(QKeyEvent* event) override;
 };
 
 }  // namespace rondo::ui

@@ -15,7 +15,8 @@ struct IndexedPolicy {
 /// `outcomes` come from comparePolicies() with `history` set. Thread: any.
 std::vector<IndexedPolicy> indexPolicies(const JobsPlan& plan, std::vector<PolicyOutcome> outcomes);
 
-/// The same jobs under each policy, on one time axis and with their metrics.
+/// The same jobs under each policy, on one time axis and with their metrics. A click, or Up and Down,
+/// chooses a policy.
 class PoliciesView final : public ClusterView {
     Q_OBJECT
   public:
@@ -28,6 +29,15 @@ class PoliciesView final : public ClusterView {
 
   Q_SIGNALS:
     void policyChosen(rondo::PolicyKind kind);
+
+  protected:
+    void mousePressEvent(QMouseEvent* event) override;
+    void keyPressEvent(QKeyEvent* event) override;
+
+  private:
+    const IndexedPolicy* policyAt(QPointF position) const;
+
+    std::vector<IndexedPolicy> policies_;
 };
 
 }  // namespace rondo::ui

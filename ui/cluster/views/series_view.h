@@ -17,6 +17,16 @@ class SeriesView final : public ClusterView {
 
     void paint(QPainter& painter, const QRectF& box, const Theme& theme) const override;
     QString tipAt(QPointF position) const override;
+
+  protected:
+    void mousePressEvent(QMouseEvent* event) override;
+    void mouseMoveEvent(QMouseEvent* event) override;
+    void keyPressEvent(QKeyEvent* event) override;
+
+  private:
+    double secondsAt(QPointF position) const;
+
+    ClusterSeries series_;
 };
 
 }  // namespace rondo::ui

@@ -8,7 +8,7 @@
 namespace rondo::ui {
 
 /// The useful fraction of the time over the checkpoint interval. Without a failure rate, it explains what the
-/// sweep would show.
+/// sweep would show. A click, or Left and Right, chooses one of the simulated intervals.
 class SweepView final : public ClusterView {
     Q_OBJECT
   public:
@@ -21,6 +21,15 @@ class SweepView final : public ClusterView {
 
   Q_SIGNALS:
     void intervalChosen(double seconds);
+
+  protected:
+    void mousePressEvent(QMouseEvent* event) override;
+    void keyPressEvent(QKeyEvent* event) override;
+
+  private:
+    bool hasSweep() const;
+
+    std::optional<Result<CheckpointSweep>> sweep_;
 };
 
 }  // namespace rondo::ui
