@@ -1,6 +1,5 @@
 #include "engine/jobs/jobs_json.h"
 
-#include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <filesystem>
 #include <unordered_map>
@@ -18,7 +17,8 @@ namespace json = boost::json;
 
 namespace {
 
-json::value* memberNamed(json::value& object, std::string_view key) {
+template <class Value>
+Value* memberNamed(Value& object, std::string_view key) {
     if (object.is_object())
         for (auto& member : object.get_object())
             if (sameName(member.key(), key)) return &member.value();
@@ -47,9 +47,8 @@ void resolveRunPaths(json::array& jobs, const std::string& folder) {
 }  // namespace
 
 bool isJobsDocument(const json::value& json) {
-    return json.is_object() && std::ranges::any_of(json.get_object(), [](const json::key_value_pair& member) {
-               return sameName(member.key(), "jobs") || sameName(member.key(), "scheduler");
-           });
+    const json::value* cluster = memberNamed(json, "cluster");
+    return memberNamed(json, "jobs") || (cluster && memberNamed(*cluster, "machines"));
 }
 
 Problems firstProblems(Problems problems) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/core/plain_number.h"
+#include "engine/jobs/jobs_spec.h"
 #include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/places.h"
@@ -26,6 +27,14 @@ earlier names, so that existing scripts and older versions can read them.
 This page is generated from the code. To update it, run `tst_settings_reference` with `RONDO_UPDATE_REFERENCES=1`.
 )";
 
+constexpr const char* kJobsIntroduction = R"(# Shared cluster reference
+
+These are the settings of a file for `rondo-cli jobs`; [A shared cluster](shared-cluster.md) explains them. A dotted path such as
+`scheduler.kind` names a nested key, and is also what `--set` takes. In a list, the path includes the item's index: `jobs.0.devices`.
+
+This page is generated from the code. To update it, run `tst_settings_reference` with `RONDO_UPDATE_REFERENCES=1`.
+)";
+
 std::string code(std::string_view text) {
     return '`' + std::string(text) + '`';
 }
@@ -42,7 +51,7 @@ std::string defaultText(const boost::json::value& value) {
     return code(value.is_double() ? plainNumber(value.get_double()) : prettyPrint(value));
 }
 
-std::string tableRow(const SettingWords& setting) {
+std::string tableRow(const SettingWords& setting, bool hasAliases) {
     const std::string path = setting.path + (setting.type == "kind" ? ".kind" : "");
     std::string allowed = setting.limits;
     for (const std::string& choice : setting.choices) {
@@ -52,15 +61,16 @@ std::string tableRow(const SettingWords& setting) {
     }
     const std::size_t key = setting.path.rfind('.') + 1;
     std::string row = "|";
-    for (const std::string& cell : {code(path), setting.type == "kind" ? "choice" : setting.type,
-                                    setting.type == "object" ? "" : defaultText(setting.defaultValue),
-                                    allowed, setting.unit, "**" + setting.label + ".** " + setting.help + ".",
-                                    aliasText(setting.path.substr(0, key), setting.path.substr(key))})
+    for (const std::string& cell :
+         {code(path), setting.type == "kind" ? "choice" : setting.type,
+          setting.type == "object" ? "" : defaultText(setting.defaultValue), allowed, setting.unit,
+          "**" + setting.label + ".** " + setting.help + "."})
         row += ' ' + QString::fromStdString(cell).replace('|', "\\|").toStdString() + " |";
+    if (hasAliases) row += ' ' + aliasText(setting.path.substr(0, key), setting.path.substr(key)) + " |";
     return row + '\n';
 }
 
-std::string referencePage() {
+std::string referencePage(std::string page, const std::vector<SettingWords>& settings, bool hasAliases) {
     struct Table {
         std::vector<std::string> under;
         std::string rows;
@@ -70,7 +80,7 @@ std::string referencePage() {
         std::vector<Table> tables;
     };
     std::vector<Section> sections{{"", "General", {}}};
-    for (const SettingWords& setting : everySetting()) {
+    for (const SettingWords& setting : settings) {
         const bool top = setting.path.find('.') == std::string::npos;
         const bool opens =
             top && (setting.type == "kind" || setting.type.find("object") != std::string::npos);
@@ -78,17 +88,15 @@ std::string referencePage() {
         auto& tables = (top && !opens ? sections.front() : sections.back()).tables;
         auto table = std::ranges::find(tables, setting.under, &Table::under);
         if (table == tables.end()) table = tables.insert(table, {setting.under, ""});
-        table->rows += tableRow(setting);
+        table->rows += tableRow(setting, hasAliases);
     }
-    std::string page = kIntroduction;
     for (const Section& section : sections) {
         page += "\n## " + section.title + '\n';
         for (const auto& [under, rows] : section.tables) {
             if (!under.empty()) page += '\n' + std::string(under.size() + 2, '#') + ' ' + under.back() + '\n';
-            page +=
-                "\n| Setting | Type | Default | Allowed | Unit | Description | Alias "
-                "|\n|---|---|---|---|---|---|---|\n" +
-                rows;
+            page += "\n| Setting | Type | Default | Allowed | Unit | Description |";
+            page += hasAliases ? " Alias |\n|---" : "\n";
+            page += "|---|---|---|---|---|---|\n" + rows;
         }
     }
     return page;
@@ -103,9 +111,16 @@ class TestSettingsReference : public QObject {
                      setting.path.c_str());
     }
 
+    void page_isCurrent_data() {
+        QTest::addColumn<QByteArray>("page");
+        QTest::newRow("reference-settings.md")
+            << QByteArray::fromStdString(referencePage(kIntroduction, everySetting(), true));
+        QTest::newRow("reference-jobs.md")
+            << QByteArray::fromStdString(referencePage(kJobsIntroduction, everySetting<JobsSpec>(), false));
+    }
     void page_isCurrent() {
-        const QByteArray page = QByteArray::fromStdString(referencePage());
-        QFile file(RONDO_ROOT "/resources/manual/reference-settings.md");
+        QFETCH(QByteArray, page);
+        QFile file(QString(RONDO_ROOT "/resources/manual/") + QTest::currentDataTag());
         if (qgetenv("RONDO_UPDATE_REFERENCES") == "1") {
             QVERIFY(file.open(QIODevice::WriteOnly));
             QCOMPARE(file.write(page), page.size());
@@ -113,7 +128,7 @@ class TestSettingsReference : public QObject {
         }
         QVERIFY(file.open(QIODevice::ReadOnly));
         QVERIFY2(file.readAll() == page,
-                 "reference-settings.md is out of date; run this test with RONDO_UPDATE_REFERENCES=1");
+                 "the page is out of date; run this test with RONDO_UPDATE_REFERENCES=1");
     }
 };
 

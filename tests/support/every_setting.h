@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "engine/config/run_spec.h"
-#include "engine/config/spec_visitor.h"
+#include "engine/settings/described.h"
 
 namespace rondo {
 
@@ -22,10 +22,13 @@ struct SettingWords {
     bool operator==(const SettingWords&) const = default;
 };
 
-class SettingLister final : public SpecVisitor {
+class SettingLister final : public JsonValueVisitor {
   public:
     std::vector<SettingWords> all;
 
+    void anyJson(const Field& field, boost::json::value& value) override {
+        add(field, "string or object", value);
+    }
     void text(const Field& field, std::string& value) override { add(field, "string", value); }
     void folder(const Field& field, std::string& value) override { add(field, "folder", value); }
     void file(const Field& field, std::string& value) override { add(field, "file", value); }
@@ -118,9 +121,10 @@ class SettingLister final : public SpecVisitor {
 
 /// Every setting of every kind, in the order of the file. A setting that only some kinds have is listed once
 /// for each of them.
-inline std::vector<SettingWords> everySetting() {
+template <class Spec = RunSpec>
+std::vector<SettingWords> everySetting() {
     SettingLister lister;
-    RunSpec().describe(lister);
+    Spec().describe(lister);
     return std::move(lister.all);
 }
 

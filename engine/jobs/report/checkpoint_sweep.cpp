@@ -40,7 +40,7 @@ std::vector<double> sweptIntervals(const JobsPlan& plan, const FailureModel& mod
 Result<CheckpointSweep::Point> simulateInterval(const FailureModel& model, double interval, std::int64_t seed,
                                                 const std::stop_token& stop) {
     constexpr int kReplicas = 16;
-    constexpr double kMtbf = 1000, kFailuresEach = 3000, kMaxCheckpointsEach = 8000;
+    constexpr double kMtbf = 1000, kFailuresEach = 3000, kMaxCheckpointsEach = 4000;
     const double scale = kMtbf / model.mtbf, scaled = interval * scale;
     const double checkpoints =
         std::clamp(std::round(kFailuresEach * kMtbf * model.usefulFraction(interval) / scaled), 1.0,
