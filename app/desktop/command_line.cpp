@@ -13,6 +13,9 @@
 #include "engine/core/join_code.h"
 #include "engine/core/typed_input.h"
 #include "engine/data/data_files.h"
+#include "engine/jobs/jobs_examples.h"
+#include "engine/jobs/jobs_json.h"
+#include "engine/jobs/report/jobs_recording.h"
 #include "engine/lessons/lesson.h"
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
@@ -20,6 +23,7 @@
 #include "ui/course/lesson_list.h"
 #include "ui/curves/comparison_file.h"
 #include "ui/setup/presets.h"
+#include "ui/window/cluster_files.h"
 
 namespace rondo::desktop {
 
@@ -27,11 +31,33 @@ namespace {
 
 constexpr int kBadInput = 2;
 
+std::string problemOfCluster(const std::string& file) {
+    if (isJobsRecording(file)) {
+        const auto jobs = readJobsRecording(file);
+        return jobs ? std::string() : jobs.error();
+    }
+    const auto json = loadJobsJson(file);
+    if (!json) return json.error();
+    auto spec = jobsSpecFrom(*json);
+    const auto plan = spec ? planJobs(std::move(*spec)) : spec.problems();
+    return plan ? std::string() : file + ": " + plan.error();
+}
+
+/// The file of the preset or the cluster example with this name, or else the argument itself.
+std::string fileNamed(const std::string& argument, const QString& resources) {
+    if (argument.empty() || QFileInfo::exists(QString::fromStdString(argument))) return argument;
+    if (std::string preset = presetFileFor(argument); !preset.empty()) return preset;
+    for (const JobsExample& example : jobsExamples(resources.toStdString()))
+        if (sameName(example.name, argument)) return example.file;
+    return argument;
+}
+
 /// Empty if the window can open the file.
 std::string problemOf(const QString& file) {
     const QFileInfo info(file);
     if (!info.exists()) return file.toStdString() + ": no such file";
     if (!info.isReadable()) return file.toStdString() + ": the file cannot be read";
+    if (ui::isClusterFile(file)) return problemOfCluster(file.toStdString());
     if (const auto forData = settingsForData(file.toStdString())) {
         const auto spec = runSpecFrom(*forData);
         if (spec && (!info.isDir() || factsOfFiles(spec->data))) return {};
@@ -124,7 +150,8 @@ void addOptions(CLI::App& app, Arguments& arguments, Request& request) {
         return app.add_option(name, value, help)->type_name(type);
     };
     add("file", kPresetOrFile, arguments.file,
-        "What to open: a preset such as welcome, settings (.json), a recording (.rondo), a comparison "
+        "What to open: an example such as welcome or busy-cluster, settings or jobs (.json), a recording "
+        "(.rondo), a comparison "
         "(.rondocmp) or a dataset");
     add("--lesson", "NAME|FILE", arguments.lesson, "Open a built-in lesson such as ring, or your own file");
     app.add_flag("--start", request.start, "Start the run immediately");
@@ -171,8 +198,7 @@ std::string take(const Arguments& arguments, const QString& resources, Request& 
             return "--size: " + arguments.size + ", expected a width and height in pixels, such as 1366x768";
         request.size = {match.captured(1).toInt(), match.captured(2).toInt()};
     }
-    const std::string preset = arguments.file.empty() ? std::string() : presetFileFor(arguments.file);
-    request.file = QString::fromStdString(preset.empty() ? arguments.file : preset);
+    request.file = QString::fromStdString(fileNamed(arguments.file, resources));
     request.screenshots = QString::fromStdString(arguments.screenshots);
     request.theme = QString::fromStdString(arguments.theme);
     request.start = request.start || (!arguments.screenshots.empty() && !request.watch);

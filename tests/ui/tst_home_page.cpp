@@ -25,7 +25,8 @@ class TestHomePage final : public QObject {
     Q_OBJECT
     QMap<QString, LessonProgress> progress_;
     std::unique_ptr<HomePage> home_;
-    const std::vector<Preset> presets_ = findPresets(kResources + "/runs");
+    const std::vector<Preset> presets_ = findPresets(kResources + "/runs"),
+                              clusters_ = findClusterExamples(kResources);
 
     ProgressOf progressOf() {
         return [this](const LessonEntry& lesson) { return progress_.value(lesson.name); };
@@ -79,7 +80,9 @@ class TestHomePage final : public QObject {
             for (const Card* card : cardsOf(*home_))
                 if (!card->content().lesson) seen << card->text();
         }
-        QCOMPARE(seen.size(), std::ssize(presets_));
+        QCOMPARE(seen.size(), std::ssize(presets_) + std::ssize(clusters_));
+        for (const Preset& cluster : clusters_)
+            QVERIFY(seen.contains(cluster.title) && !cluster.subtitle.isEmpty());
         for (const Preset& preset : presets_) {
             QVERIFY2(seen.contains(preset.title) && !preset.subtitle.isEmpty(), qPrintable(preset.file));
             QVERIFY(std::ranges::count(kGroups, preset.group.toStdString()) == 1);
@@ -103,6 +106,7 @@ class TestHomePage final : public QObject {
             earlier.push_back(image);
         };
         for (const Preset& preset : presets_) check(exampleContent(preset));
+        for (const Preset& cluster : clusters_) check(exampleContent(cluster));
         earlier.clear();
         const Course course(kResources, progressOf());
         for (std::size_t i = 0; i < course.lessons().size(); ++i)

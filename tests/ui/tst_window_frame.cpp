@@ -1,4 +1,4 @@
-// The window's frame: its five places, the top bar, the Lab's cards and the menus.
+// The window's frame: its six places, the top bar, the Lab's cards and the menus.
 #include <QApplication>
 #include <QLineEdit>
 #include <QMenu>
@@ -39,7 +39,8 @@ using namespace rondo::ui;
 
 namespace {
 
-constexpr std::array kPlaces{Place::Home, Place::Course, Place::Lab, Place::Class, Place::Runs};
+constexpr std::array kPlaces{Place::Home,  Place::Course, Place::Lab,
+                             Place::Class, Place::Runs,   Place::Cluster};  // by shortcut
 
 struct Listeners : QObject {
     static int of(const QAction& action) {
@@ -134,8 +135,8 @@ class TestWindowFrame final : public QObject {
             QCOMPARE(child<TopologyView>()->isVisible(), place == Place::Lab);
             QCOMPARE(window_->topBar().search()->isVisible(), place == Place::Home || place == Place::Course);
         }
-        for (const Place place : kPlaces) {
-            QTest::keyClick(window_.get(), Qt::Key(Qt::Key_1 + static_cast<int>(place)), Qt::AltModifier);
+        for (int key = Qt::Key_1; const Place place : kPlaces) {
+            QTest::keyClick(window_.get(), Qt::Key(key++), Qt::AltModifier);
             QCOMPARE(window_->place(), place);
             QCOMPARE(tabs->currentIndex(), static_cast<int>(place));
         }

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <tuple>
 
+#include "engine/jobs/jobs_json.h"
 #include "engine/lessons/lesson_settings.h"
 #include "engine/settings/run_spec_json.h"
 #include "ui/tr.h"
@@ -22,6 +23,13 @@ std::optional<ThumbnailSubject> subjectOfPreset(const Preset& preset) {
     readInto(subject.spec, json->as_object(), problems);
     if (!problems.empty()) return std::nullopt;
     return subject;
+}
+
+std::optional<ThumbnailSubject> subjectOfCluster(const Preset& example) {
+    const auto json = loadJobsJson(example.file.toStdString());
+    const auto spec = json ? jobsSpecFrom(*json) : json.problems();
+    if (!spec) return std::nullopt;
+    return ThumbnailSubject{.spec = {}, .cluster = *spec};
 }
 
 /// Higher for settings that make a more telling thumbnail.
@@ -85,7 +93,9 @@ Card::LessonRow lessonRowOf(const Course& course, std::size_t index) {
 }  // namespace
 
 Card::Content exampleContent(const Preset& preset) {
-    return {preset.title, preset.subtitle, [preset] { return subjectOfPreset(preset); }};
+    return {preset.title, preset.subtitle, [preset] {
+                return preset.topic == kClusterTopic ? subjectOfCluster(preset) : subjectOfPreset(preset);
+            }};
 }
 
 Card::Content briefLessonContent(const Course& course, std::size_t index) {

@@ -15,10 +15,20 @@
 
 namespace rondo::ui {
 
+namespace {
+
+std::vector<Preset> examplesOnHome(const QString& resources) {
+    std::vector<Preset> all = findPresets(resources + QStringLiteral("/runs"));
+    std::ranges::move(findClusterExamples(resources), std::back_inserter(all));
+    return all;
+}
+
+}  // namespace
+
 HomePage::HomePage(const QString& resources, ProgressOf progressOf, QWidget* parent)
     : QScrollArea(parent),
       resources_(resources),
-      presets_(findPresets(resources + QStringLiteral("/runs"))),
+      presets_(examplesOnHome(resources)),
       course_(resources, std::move(progressOf)) {
     QVBoxLayout* body = makePageBody(*this, tr("Home"));
     overview_ = new QWidget(widget());

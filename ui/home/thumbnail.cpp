@@ -17,6 +17,7 @@ void paintThumbnail(QPainter& painter, const QRectF& area, const ThumbnailSubjec
     constexpr double kHalfApart = 53;
     Sketch sketch(painter, area, {228, 102}, theme);
     painter.translate(114, 51);
+    if (subject.cluster) return sketchCluster(sketch, *subject.cluster);
     if (sketchWidePicture(sketch, subject.spec)) return;
     const Motif motif = motifOf(subject);
     if (motif) painter.translate(-kHalfApart, 0);

@@ -1,8 +1,10 @@
 #pragma once
 
 #include <QStringList>
+#include <optional>
 
 #include "engine/config/run_spec.h"
+#include "engine/jobs/jobs_spec.h"
 #include "ui/draw/theme.h"
 
 class QPainter;
@@ -15,6 +17,7 @@ struct ThumbnailSubject {
     QStringList sweep = {};
     /// The feature of a lesson is its characteristic view, or else "lesson".
     QString field = {}, feature = {};
+    std::optional<JobsSpec> cluster = {};  ///< drawn instead of `spec`
 
     /// True if the example compares values of this setting, or asks the user to change it.
     bool varies(const char* path) const;

@@ -22,4 +22,7 @@ Motif motifOf(const ThumbnailSubject& subject);
 /// A client device that stands on `foot`, about 20 × `scale` units high. Returns its screen.
 QRectF sketchDevice(Sketch& sketch, QPointF foot, DeviceKind kind, double scale = 1);
 
+/// Fills the whole thumbnail: the machines, and a symbol for what happens to their jobs.
+void sketchCluster(Sketch& sketch, const JobsSpec& spec);
+
 }  // namespace rondo::ui

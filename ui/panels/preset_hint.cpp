@@ -11,7 +11,11 @@
 
 namespace rondo::ui {
 
-PresetHint::PresetHint(QAction& compare, QWidget* parent)
+PresetHint::PresetHint(QAction& compare, QWidget* parent) : PresetHint(parent) {
+    compare_->setDefaultAction(&compare);
+}
+
+PresetHint::PresetHint(QWidget* parent)
     : QWidget(parent),
       textArea_(new QWidget(this)),
       words_(new QWidget(this)),
@@ -27,7 +31,6 @@ PresetHint::PresetHint(QAction& compare, QWidget* parent)
     reserved.setRetainSizeWhenHidden(true);
     more_->setSizePolicy(reserved);
     compare_->setObjectName(QStringLiteral("compareAll"));
-    compare_->setDefaultAction(&compare);
     compare_->setToolButtonStyle(Qt::ToolButtonTextOnly);
     compare_->setFocusPolicy(Qt::StrongFocus);
     const auto rowIn = [](QWidget* parent, QWidget* stretched) {

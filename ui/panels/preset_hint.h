@@ -18,6 +18,7 @@ class FittingLabel;
 class PresetHint final : public QWidget {
     Q_OBJECT
   public:
+    explicit PresetHint(QWidget* parent = nullptr);
     /// `compare` runs all the variants that an example compares. It must outlive the hint.
     explicit PresetHint(QAction& compare, QWidget* parent = nullptr);
     /// `name` is the example's name for its run.

@@ -43,4 +43,9 @@ void PageHeader::present(Section section) {
     search_->setVisible(section == Section::All);
 }
 
+void PageHeader::present(const QString& title) {
+    back_->setText(title);
+    search_->hide();
+}
+
 }  // namespace rondo::ui

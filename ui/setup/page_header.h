@@ -17,6 +17,7 @@ class PageHeader final : public QWidget {
     explicit PageHeader(QWidget* parent);
     void setTheme(const Theme& theme);
     void present(Section section);
+    void present(const QString& title);
     QToolButton& backButton() const { return *back_; }
     QLineEdit& searchField() const { return *search_; }
 

@@ -8,6 +8,8 @@
 #include <QMap>
 #include <QSet>
 
+#include "engine/jobs/jobs_examples.h"
+
 namespace rondo::ui {
 
 namespace {
@@ -39,6 +41,7 @@ std::vector<Topic> presetTopics() {
             {"compression", QObject::tr("Compression")},
             {"privacy", QObject::tr("Privacy and robustness")},
             {"inference", QObject::tr("Inference")},
+            {kClusterTopic, QObject::tr("Shared cluster")},
             {"mistakes", QObject::tr("Common mistakes")}};
 }
 
@@ -72,6 +75,21 @@ std::vector<Preset> findPresets(const QString& folder) {
     for (const QString& name : dir.entryList({QStringLiteral("*.json")}, QDir::Files, QDir::Name))
         if (!seen.contains(name))
             presets.push_back({dir.filePath(name), name.chopped(5).replace('-', ' '), QString()});
+    return presets;
+}
+
+std::vector<Preset> findClusterExamples(const QString& resources) {
+    std::vector<Preset> presets;
+    for (const JobsExample& example : jobsExamples(resources.toStdString())) {
+        Preset& preset = presets.emplace_back(Preset{.file = QString::fromStdString(example.file),
+                                                     .title = QString::fromStdString(example.title),
+                                                     .hint = QString::fromStdString(example.hint),
+                                                     .show = {QString::fromStdString(example.show)},
+                                                     .subtitle = QString::fromStdString(example.subtitle),
+                                                     .topic = kClusterTopic});
+        for (const std::string& keyword : example.keywords)
+            preset.keywords << QString::fromStdString(keyword);
+    }
     return presets;
 }
 

@@ -21,6 +21,9 @@ struct Preset {
     double speed = 0;           ///< simulated seconds per second to watch it at; 0 is as fast as possible
 };
 
+/// The topic of the examples that are shared clusters. Their files are jobs files.
+inline const QString kClusterTopic = QStringLiteral("cluster");
+
 /// A filter for the examples on Home.
 struct Topic {
     QString name, title;
@@ -33,5 +36,7 @@ QString groupTitle(const QString& group);
 /// What `folder`/presets.json lists, in its order, without files that are not there; then any other settings
 /// file of the folder, under its own name. Reads one small file and lists one folder.
 std::vector<Preset> findPresets(const QString& folder);
+/// The shared clusters in `resources`. Their `show` is a tab of the Cluster place.
+std::vector<Preset> findClusterExamples(const QString& resources);
 
 }  // namespace rondo::ui

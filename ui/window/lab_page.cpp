@@ -6,7 +6,7 @@
 #include <QTabBar>
 #include <algorithm>
 
-#include "ui/draw/widgets.h"
+#include "ui/draw/cards.h"
 #include "ui/panels/metrics_card.h"
 #include "ui/setup/setup_form.h"
 #include "ui/window/tab_stops.h"
@@ -16,41 +16,8 @@ namespace rondo::ui {
 
 namespace {
 
-constexpr int kCardGap = 8;
 constexpr double kTallBottomFraction = 0.68;
 constexpr const char *kRightFractionKey = "lab/right", *kBottomFractionKey = "lab/bottom";
-
-QWidget* labCard(const char* name, QWidget* content) {
-    QFrame* card = surfaceFrame(Surface::Card);
-    card->setObjectName(QLatin1String(name));
-    auto* layout = new QVBoxLayout(card);
-    constexpr int kInset = 3;  // keeps the content's square corners inside the round ones
-    layout->setContentsMargins(kInset, kInset, kInset, kInset);
-    layout->addWidget(content);
-    return card;
-}
-
-QBoxLayout* gaplessBox(QBoxLayout::Direction direction, QWidget* parent, int spacing) {
-    auto* box = new QBoxLayout(direction, parent);
-    box->setContentsMargins(0, 0, 0, 0);
-    box->setSpacing(spacing);
-    return box;
-}
-
-QSplitter* splitterOf(Qt::Orientation orientation, QWidget* first, QWidget* second) {
-    auto* splitter = new QSplitter(orientation);
-    splitter->addWidget(first);
-    splitter->addWidget(second);
-    splitter->setChildrenCollapsible(false);
-    return splitter;
-}
-
-/// QSplitter scales these sizes to its length, also when it is resized.
-void setSecondFraction(QSplitter& splitter, double fraction) {
-    constexpr int kTotal = 10'000;
-    const int second = static_cast<int>(fraction * kTotal);
-    splitter.setSizes({kTotal - second, second});
-}
 
 std::optional<double> secondFraction(const QSplitter& splitter) {
     const QList<int> sizes = splitter.sizes();
@@ -87,11 +54,11 @@ LabPage::LabPage(const Parts& parts, Session& session)
 }
 
 void LabPage::makeCards() {
-    formCard_ = labCard("formCard", parts_.form);
-    centreCard_ = labCard("centreCard", parts_.panels->centre());
-    sideCard_ = labCard("sideCard", parts_.panels->curves());
-    metricsCard_ = labCard("metricsCard", parts_.metrics);
-    bottomCard_ = labCard("bottomCard", parts_.panels->tabs());
+    formCard_ = cardAround("formCard", parts_.form);
+    centreCard_ = cardAround("centreCard", parts_.panels->centre());
+    sideCard_ = cardAround("sideCard", parts_.panels->curves());
+    metricsCard_ = cardAround("metricsCard", parts_.metrics);
+    bottomCard_ = cardAround("bottomCard", parts_.panels->tabs());
     rightColumn_ = new QWidget;
     QBoxLayout* right = gaplessBox(QBoxLayout::TopToBottom, rightColumn_, kCardGap);
     right->addWidget(sideCard_, 1);
@@ -141,9 +108,7 @@ void LabPage::setTheme(const Theme& theme) {
     theme_ = theme;
     switch_->setTheme(theme);
     rightColumn_->setMinimumSize(theme.space(theme.sparse ? 64 : 80), 200);
-    // Two lines of the hint, or one on a projector.
-    const int twoLines = 2 * QFontMetrics(captionFont(theme)).lineSpacing() + 2;
-    strip_->setFixedHeight(theme.sparse ? theme.space(7) : twoLines);
+    strip_->setFixedHeight(hintRowHeight(theme));
     showCards();
 }
 
@@ -185,17 +150,13 @@ void LabPage::onDragged() {
     session_.keep(kBottomFractionKey, usual_.bottom);
 }
 
-int LabPage::formWidth() const {
-    const bool roomy = window()->width() >= theme_.space(450);
-    return theme_.space(roomy ? 78 : 68);
-}
-
 bool LabPage::hasRoomForRightColumn() const {
-    return width() - (showsForm() ? formWidth() : 0) >= 2 * rightColumn_->minimumWidth() + theme_.space(24);
+    return width() - (showsForm() ? formCardWidth(*this, theme_) : 0) >=
+           2 * rightColumn_->minimumWidth() + theme_.space(24);
 }
 
 void LabPage::sizeCards() {
-    formCard_->setFixedWidth(formWidth());
+    formCard_->setFixedWidth(formCardWidth(*this, theme_));
     setSecondFraction(*columns_, proportions().right);
     setSecondFraction(*rows_, tallBottom_ ? kTallBottomFraction : proportions().bottom);
 }

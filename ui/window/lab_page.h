@@ -37,6 +37,9 @@ class LabPage final : public QWidget {
     /// Reads the cards' proportions from the session, where every drag stores them.
     void restore();
 
+    /// The entries of fillMenu(), which the Cluster place follows too.
+    const QAction& formAction() const { return formShown_; }
+    const QAction& metricsAction() const { return metricsShown_; }
     bool showsForm() const { return formShown_.isChecked(); }
     void showForm(bool on) { formShown_.setChecked(on); }
     /// Shows the predictions, and the form and the metrics unless the theme leaves them out.
@@ -71,7 +74,6 @@ class LabPage final : public QWidget {
     void fillCards(bool curvesInCentre);
     void showCards();
     void sizeCards();
-    int formWidth() const;
     bool hasRoomForRightColumn() const;
     void onDragged();
     Proportions& proportions() { return theme_.sparse ? projected_ : usual_; }

@@ -23,6 +23,7 @@
 #include "ui/timeline/timeline_view.h"
 #include "ui/window/class_page.h"
 #include "ui/window/class_questions.h"
+#include "ui/window/cluster_place.h"
 #include "ui/window/comparison.h"
 #include "ui/window/comparison_files.h"
 #include "ui/window/frame.h"
@@ -68,6 +69,7 @@ MainWindow::MainWindow(Places places, QWidget* parent)
     connectFiles();
     connectLessons();
     connectClass();
+    connectCluster();
     connectWindow();
     connectPanels();
     setTheme(Theme::byName(session_.theme()));
@@ -76,6 +78,7 @@ MainWindow::MainWindow(Places places, QWidget* parent)
 
 MainWindow::~MainWindow() {
     keys_.reset();
+    cluster_.reset();
     // The members are destroyed before the parts, which must not receive signals from their destructors.
     for (QObject* member : std::initializer_list<QObject*>{
              &store_, &kept_, &classes_, &controller_, &controller_.watcher(), &worker_, &room_,
@@ -232,10 +235,12 @@ bool MainWindow::inLesson() const {
 
 void MainWindow::startRun() {
     if (place() == Place::Course && inLesson()) return lessons_->screen()->startRun();
+    if (place() == Place::Cluster) return cluster().playback().play();
     starter_->run();
 }
 
 void MainWindow::openFirst(const QString& file, bool play) {
+    if (isClusterFile(file)) return cluster().openFirst(file, play);
     for (const Preset& preset : findPresets(places_.resources + QStringLiteral("/runs")))
         if (QFileInfo(preset.file) == QFileInfo(file)) return presets_->openFirst(preset, play);
     files_->openFirst(file, play);
@@ -245,6 +250,7 @@ void MainWindow::closeEvent(QCloseEvent* event) {
     // Nothing is asked: unsaved settings are kept in the session and come back next time.
     session_.keep("geometry", saveGeometry());
     files_->keep();
+    if (cluster_) cluster_->files().keep();
     QMainWindow::closeEvent(event);
 }
 
@@ -290,6 +296,7 @@ void MainWindow::setTheme(const Theme& chosen) {
     edit_->setTheme(theme);
     view_->setTheme(theme);
     inspector_->setTheme(theme);
+    if (cluster_) cluster_->setTheme(theme);
 }
 
 void MainWindow::showStatus(const QString& text) {

@@ -15,9 +15,14 @@
 #include "ui/window/settings_files.h"
 #include "ui/window/transport.h"
 
+namespace rondo {
+struct JobsSpec;
+}
+
 namespace rondo::ui {
 
 class ClassQuestions;
+class ClusterPlace;
 class Comparison;
 class ComparisonFiles;
 class EditMenu;
@@ -46,7 +51,8 @@ class ViewMenu;
 struct Preset;
 
 /// The window. It creates its parts, each of which has its own file in this folder. main_window_menus.cpp
-/// fills the menu bar, and main_window_wiring.cpp connects the parts.
+/// fills the menu bar, main_window_wiring.cpp connects the parts, and main_window_cluster.cpp adds the
+/// Cluster place.
 class MainWindow final : public QMainWindow {
     Q_OBJECT
   public:
@@ -70,10 +76,13 @@ class MainWindow final : public QMainWindow {
     /// Sizes the window for its screen. Call it after restoreSession() and before the window is shown.
     void fitScreen();
     void openLesson(const QString& lesson);
+    /// Shows these settings in the Cluster place.
+    void openCluster(JobsSpec spec);
     void showPlace(Place place);
     Place place() const;
     bool inLesson() const;
-    /// Runs the page of the lesson that is shown, or else the Lab's settings.
+    /// Runs the page of the lesson that is shown, plays the cluster that is shown, or else runs the Lab's
+    /// settings.
     void startRun();
     void join(const JoinPlace& place) { joined_->join(place); }
     void watch(const JoinPlace& place) { joined_->watch(place); }
@@ -88,6 +97,8 @@ class MainWindow final : public QMainWindow {
     PanelTabs& panels() { return *panels_; }
     SetupForm& setup() { return *form_; }
     LessonGuide& lessons() { return *lessons_; }
+    /// Created when it is first needed.
+    ClusterPlace& cluster();
     KeptRuns& kept() { return kept_; }
     const Session& session() const { return session_; }
     TopBar& topBar() { return transport_->bar(); }
@@ -111,6 +122,7 @@ class MainWindow final : public QMainWindow {
     void connectFiles();
     void connectLessons();
     void connectClass();
+    void connectCluster();
     void connectWindow();
     void connectPanels();
     void onExampleOpened(const Preset& preset);
@@ -169,6 +181,7 @@ class MainWindow final : public QMainWindow {
     EditMenu* edit_ = nullptr;
     ViewMenu* view_ = nullptr;
     std::unique_ptr<TransportKeys> keys_;
+    std::unique_ptr<ClusterPlace> cluster_;
 };
 
 }  // namespace rondo::ui

@@ -32,7 +32,7 @@ void MainWindow::makeMenus() {
     pictures_->fillMenu(*file);
     file->addSeparator();
     file->addAction(tr("&Quit"), this, &MainWindow::close)->setShortcut(QKeySequence::Quit);
-    edit_ = new EditMenu(document_, this);
+    edit_ = new EditMenu(document_.undoStack(), this);
     menuBar()->addMenu(edit_);
     QMenu* run = menuBar()->addMenu(tr("&Run"));
     run->setToolTipsVisible(true);

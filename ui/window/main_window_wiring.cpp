@@ -18,6 +18,7 @@
 #include "ui/timeline/timeline_view.h"
 #include "ui/topology/topology_view.h"
 #include "ui/window/class_questions.h"
+#include "ui/window/cluster_place.h"
 #include "ui/window/comparison.h"
 #include "ui/window/comparison_files.h"
 #include "ui/window/frame.h"
@@ -103,7 +104,10 @@ void MainWindow::connectFiles() {
     connect(presets_, &PresetGuide::opened, this, &MainWindow::onExampleOpened);
     connect(home_, &HomePlaces::fileChosen, this, open);
     connect(home_, &HomePlaces::newExperimentWanted, files_, &SettingsFiles::startNew);
-    connect(home_, &HomePlaces::presetChosen, presets_, &PresetGuide::open);
+    connect(home_, &HomePlaces::presetChosen, this, [this](const Preset& preset) {
+        if (preset.topic == kClusterTopic) return cluster().files().openExample(preset);
+        presets_->open(preset);
+    });
     connect(home_, &HomePlaces::firstRunWanted, this, [this](const Preset& preset) {
         if (presets_->open(preset) && starter_->mayBegin()) startRun();
     });

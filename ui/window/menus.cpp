@@ -17,10 +17,10 @@
 
 namespace rondo::ui {
 
-EditMenu::EditMenu(SettingsDocument& document, QWidget* parent)
+EditMenu::EditMenu(QUndoStack& edits, QWidget* parent)
     : QMenu(tr("&Edit"), parent),
-      undo_(document.undoStack().createUndoAction(this, tr("Undo"))),
-      redo_(document.undoStack().createRedoAction(this, tr("Redo"))) {
+      undo_(edits.createUndoAction(this, tr("Undo"))),
+      redo_(edits.createRedoAction(this, tr("Redo"))) {
     undo_->setShortcut(QKeySequence::Undo);
     redo_->setShortcuts({QKeySequence(Qt::CTRL | Qt::SHIFT | Qt::Key_Z), QKeySequence(Qt::CTRL | Qt::Key_Y)});
     addActions({undo_, redo_});
@@ -234,6 +234,7 @@ namespace {
 void showShortcuts(QWidget& window) {
     const std::pair<QString, QString> keys[] = {
         {tr("Alt+1 to Alt+5"), tr("Go to Home, Course, Lab, Class or Runs")},
+        {tr("Alt+6"), tr("Go to Cluster")},
         {tr("Ctrl+K"), tr("Search examples, lessons and the glossary")},
         {tr("Space"), tr("Run, pause or resume")},
         {tr("N"), tr("Run one step, then pause")},
@@ -242,6 +243,7 @@ void showShortcuts(QWidget& window) {
         {tr("P"), tr("Replay the run")},
         {tr("K"), tr("Keep this run for comparison")},
         {tr("Compare: Space, F2, Del"), tr("Show or hide, rename or remove the selected runs")},
+        {tr("Cluster: Space, N, R"), tr("Play or pause, go to the next event, or restart")},
         {tr("Class: F2, Del"), tr("Rename or remove the selected machines")},
         {tr("Ctrl+1 to Ctrl+0"), tr("Show the timeline or another panel; View → Panels lists them all")},
         {tr("Chunks: arrow keys, Home, End"), tr("Go to the previous, next, first or last round")},

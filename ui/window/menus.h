@@ -23,7 +23,7 @@ class RunStarter;
 class EditMenu final : public QMenu {
     Q_OBJECT
   public:
-    EditMenu(SettingsDocument& document, QWidget* parent);
+    EditMenu(QUndoStack& edits, QWidget* parent);
     void setTheme(const Theme& theme);
 
   private:

@@ -28,8 +28,10 @@ void NoticeOverlay::setTheme(const Theme& theme) {
 }
 
 void NoticeOverlay::setRow(QWidget& row) {
+    if (row_) row_->removeEventFilter(this);
     row_ = &row;
     row.installEventFilter(this);
+    place();
 }
 
 void NoticeOverlay::showToast(const QString& text) {

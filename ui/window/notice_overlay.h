@@ -1,6 +1,7 @@
 #pragma once
 
 #include <QObject>
+#include <QPointer>
 #include <QRect>
 
 #include "ui/draw/theme.h"
@@ -38,7 +39,7 @@ class NoticeOverlay final : public QObject {
 
     QWidget& stage_;
     MessageBar& messages_;
-    QWidget* row_ = nullptr;
+    QPointer<QWidget> row_;
     QLabel* toast_;
     Theme theme_ = Theme::light();
 };

@@ -9,7 +9,6 @@
 #include <QMenu>
 #include <QStatusBar>
 #include <QTabBar>
-#include <algorithm>
 #include <array>
 
 #include "ui/draw/controls.h"
@@ -123,11 +122,7 @@ void PictureMenu::savePicture(const Panel& panel) {
     const QString file = askWhereToSave(&window_, tr("Save %1").arg(titleOf(dialog.panel())),
                                         proposed(dialog.panel(), suffixOf(dialog.format())), kinds);
     if (file.isEmpty()) return;
-    // Another suffix may have been typed than was chosen before.
-    const auto typed = std::find_if(kFormats.begin(), kFormats.end(), [&](PictureFormat format) {
-        return QFileInfo(file).suffix().compare(suffixOf(format), Qt::CaseInsensitive) == 0;
-    });
-    save(file, dialog.file(typed == kFormats.end() ? dialog.format() : *typed));
+    save(file, dialog.file(formatOfFile(file, dialog.format())));
 }
 
 void PictureMenu::copyPicture(const Panel& panel) {

@@ -27,6 +27,7 @@ class RecordedRuns final : public QObject {
                  Session& session, MessageBar& messages);
     ~RecordedRuns() override { completeCopies(); }  // the run ends with the window
     void fillMenu(QMenu& menu);
+    QAction& showAction() const { return *show_; }
     /// Created when it is first needed. The caller gives it a place in the window.
     RunList& list();
     void setTheme(const Theme& theme);

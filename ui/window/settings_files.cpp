@@ -19,16 +19,11 @@
 #include "ui/draw/controls.h"
 #include "ui/draw/save_file.h"
 #include "ui/panels/message_bar.h"
+#include "ui/window/cluster_files.h"
 
 namespace rondo::ui {
 
 namespace {
-
-/// Some fields take over their text only when they lose the focus.
-void commitTypedText() {
-    auto* field = qobject_cast<QLineEdit*>(QApplication::focusWidget());
-    if (field && field->isModified()) Q_EMIT field->editingFinished();
-}
 
 constexpr int kKeepAfterMs = 400;
 constexpr int kRecentRuns = 10;
@@ -55,6 +50,25 @@ QString nameOfSettings(const Session::Settings& settings) {
 }
 
 }  // namespace
+
+void commitTypedText() {
+    auto* field = qobject_cast<QLineEdit*>(QApplication::focusWidget());
+    if (field && field->isModified()) Q_EMIT field->editingFinished();
+}
+
+bool askToSaveFirst(QWidget& window, const QString& name, const std::function<bool()>& save) {
+    QMessageBox box(QMessageBox::Question, SettingsFiles::tr("Unsaved settings"),
+                    SettingsFiles::tr("%1 has unsaved changes. Save them first?").arg(name),
+                    QMessageBox::Save | QMessageBox::Discard | QMessageBox::Cancel, &window);
+    box.setTextFormat(Qt::PlainText);
+    box.setDefaultButton(QMessageBox::Save);
+    const int answer = box.exec();
+    return answer == QMessageBox::Save ? save() : answer == QMessageBox::Discard;
+}
+
+QString setAsideText(const QString& name) {
+    return SettingsFiles::tr("%1 had unsaved changes. You can find them under File → Open recent.").arg(name);
+}
 
 SettingsFiles::SettingsFiles(QWidget& window, SettingsDocument& document, RunController& controller,
                              Session& session, MessageBar& messages)
@@ -89,7 +103,13 @@ bool SettingsFiles::eventFilter(QObject* watched, QEvent* event) {
     return true;
 }
 
+void SettingsFiles::setShowsTitle(bool on) {
+    showsTitle_ = on;
+    showTitle();
+}
+
 void SettingsFiles::showTitle() {
+    if (!showsTitle_) return;
     const QString file = document_.file();
     const QString name = file.isEmpty() ? document_.name() : QFileInfo(file).fileName();
     window_.setWindowTitle(QStringLiteral("%1[*] – Rondo").arg(name));
@@ -128,6 +148,7 @@ void SettingsFiles::restore() {
 
 void SettingsFiles::open(const QString& file, bool play) {
     if (isComparison(file)) return Q_EMIT comparisonChosen(file);
+    if (isClusterFile(file)) return Q_EMIT clusterChosen(file);
     Q_EMIT opening();
     if (isRecording(file)) {
         // Files aren't looked for or saved in the window's own folder.
@@ -188,8 +209,7 @@ void SettingsFiles::setAside(const Session::Settings& before, bool play) {
     if (!before.dirty || document_.text() == before.text) return;
     session_.setAside(before);
     session_.flush();
-    const QString words =
-        tr("%1 had unsaved changes. You can find them under File → Open recent.").arg(nameOfSettings(before));
+    const QString words = setAsideText(nameOfSettings(before));
     // Undo brings back a changed preset as well, and a message would hide the hint of the next one.
     if (before.file.isEmpty()) return Q_EMIT statusMessage(words);
     aside_ = words;
@@ -254,6 +274,8 @@ bool SettingsFiles::loadTemplate(const QString& file) {
 }
 
 void SettingsFiles::openAside(const Session::Settings& settings) {
+    if (QJsonDocument::fromJson(settings.text.toUtf8()).object().contains(u"scheduler"))
+        return Q_EMIT clusterAsideChosen(settings);
     if (!mayReplace()) return;
     const Session::Settings before = present();
     if (!document_.restore(settings.text, settings.file, true)) return;
@@ -318,27 +340,23 @@ bool SettingsFiles::saveAs() {
 /// Doesn't ask about settings without a file, which are a preset or changes of one: undo restores them.
 bool SettingsFiles::mayReplace() {
     if (!document_.dirty() || document_.file().isEmpty()) return true;
-    QMessageBox box(
-        QMessageBox::Question, tr("Unsaved settings"),
-        tr("%1 has unsaved changes. Save them first?").arg(QFileInfo(document_.file()).fileName()),
-        QMessageBox::Save | QMessageBox::Discard | QMessageBox::Cancel, &window_);
-    box.setTextFormat(Qt::PlainText);
-    box.setDefaultButton(QMessageBox::Save);
-    const int answer = box.exec();
-    if (answer == QMessageBox::Save) return save();
-    return answer == QMessageBox::Discard;
+    return askToSaveFirst(window_, QFileInfo(document_.file()).fileName(), [this] { return save(); });
 }
 
 void SettingsFiles::fillMenu(QMenu& menu, QMenu& presets) {
     menu.addAction(tr("&New"), this, &SettingsFiles::startNew)->setShortcut(QKeySequence::New);
-    menu.addAction(tr("&Open…"), this, &SettingsFiles::openByDialog)->setShortcut(QKeySequence::Open);
-    QMenu* recent = menu.addMenu(tr("Open &recent"));
-    connect(recent, &QMenu::aboutToShow, this, [this, recent] { fillRecent(*recent); });
+    addOpenEntries(menu);
     menu.addMenu(&presets);
     menu.addSeparator();
     menu.addAction(tr("&Save settings"), this, &SettingsFiles::save)->setShortcut(QKeySequence::Save);
     menu.addAction(tr("Save settings &as…"), this, &SettingsFiles::saveAs)
         ->setShortcut(QKeySequence(Qt::CTRL | Qt::SHIFT | Qt::Key_S));
+}
+
+void SettingsFiles::addOpenEntries(QMenu& menu) {
+    menu.addAction(tr("&Open…"), this, &SettingsFiles::openByDialog)->setShortcut(QKeySequence::Open);
+    QMenu* recent = menu.addMenu(tr("Open &recent"));
+    connect(recent, &QMenu::aboutToShow, this, [this, recent] { fillRecent(*recent); });
 }
 
 void SettingsFiles::fillRecent(QMenu& menu) {

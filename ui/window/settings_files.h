@@ -4,6 +4,7 @@
 #include <QMenu>
 #include <QObject>
 #include <QTimer>
+#include <functional>
 
 #include "ui/bridge/run_controller.h"
 #include "ui/setup/settings_document.h"
@@ -12,6 +13,13 @@
 namespace rondo::ui {
 
 class MessageBar;
+
+/// Call it before saving, because some fields take over their text only when they lose the focus.
+void commitTypedText();
+/// Asks about unsaved changes that are about to be replaced. True if they were saved or may be discarded.
+bool askToSaveFirst(QWidget& window, const QString& name, const std::function<bool()>& save);
+/// Says where to find unsaved changes that were replaced without a question.
+QString setAsideText(const QString& name);
 
 /// Opens and saves settings, and opens recordings and comparisons, also files that are dropped onto the
 /// window. A recording that the user opens brings its settings, so that Run repeats it; undo brings the
@@ -49,6 +57,10 @@ class SettingsFiles final : public QObject {
     void keep();
     /// New, Open, Open recent, `presets`, Save and Save as.
     void fillMenu(QMenu& menu, QMenu& presets);
+    /// Open and Open recent.
+    void addOpenEntries(QMenu& menu);
+    /// Off while another document has the window's title.
+    void setShowsTitle(bool on);
 
   Q_SIGNALS:
     /// A file that the user chose is opened: settings, or a recording.
@@ -56,6 +68,9 @@ class SettingsFiles final : public QObject {
     /// The recording that the user chose is being read.
     void recordingChosen();
     void comparisonChosen(const QString& file);
+    /// A jobs file or the recording of a shared cluster.
+    void clusterChosen(const QString& file);
+    void clusterAsideChosen(const rondo::ui::Session::Settings& settings);
     /// Those of the recording on the screen are in the form.
     void takenFromRun();
     /// All settings have been replaced.
@@ -92,6 +107,7 @@ class SettingsFiles final : public QObject {
     QString aside_;                    ///< the message of setAside(), until it is shown
     QString wanted_;                   ///< the recording that is being opened for the user
     QTimer keepSoon_;
+    bool showsTitle_ = true;
 };
 
 }  // namespace rondo::ui

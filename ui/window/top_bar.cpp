@@ -14,8 +14,6 @@
 
 namespace rondo::ui {
 
-namespace {
-
 QToolButton* transportButton(QAction* action) {
     auto* button = new QToolButton;
     button->setDefaultAction(action);
@@ -38,7 +36,16 @@ QPushButton* primaryButtonFor(QAction* action) {
     return button;
 }
 
-}  // namespace
+QHBoxLayout* transportRow(QWidget& parent, QWidget* name, QWidget* status, QWidget* mainButton) {
+    auto* row = new QHBoxLayout(&parent);
+    row->setContentsMargins(0, 0, 0, 0);
+    row->setSpacing(6);
+    row->addWidget(name, 3, Qt::AlignVCenter);
+    row->addWidget(status, 2);
+    row->addSpacing(4);
+    row->addWidget(mainButton);
+    return row;
+}
 
 TopBar::TopBar(const Actions& actions, QWidget* parent)
     : QFrame(parent),
@@ -53,7 +60,7 @@ TopBar::TopBar(const Actions& actions, QWidget* parent)
     places_->setAccessibleName(tr("Places"));
     places_->setExpanding(false);
     places_->setUsesScrollButtons(false);
-    for (const QString& name : {tr("Home"), tr("Course"), tr("Lab"), tr("Class"), tr("Runs")})
+    for (const QString& name : {tr("Home"), tr("Course"), tr("Lab"), tr("Cluster"), tr("Class"), tr("Runs")})
         places_->addTab(name);
     connect(places_, &QTabBar::currentChanged, this,
             [this](int index) { Q_EMIT placeChosen(static_cast<Place>(index)); });
@@ -89,13 +96,7 @@ QWidget* TopBar::makeRunControls() {
     speed_ = new SpeedButton;
 
     auto* controls = new QWidget(this);
-    auto* row = new QHBoxLayout(controls);
-    row->setContentsMargins(0, 0, 0, 0);
-    row->setSpacing(6);
-    row->addWidget(name_, 3, Qt::AlignVCenter);
-    row->addWidget(status_, 2);
-    row->addSpacing(4);
-    row->addWidget(run_);
+    QHBoxLayout* row = transportRow(*controls, name_, status_, run_);
     for (QToolButton* button : std::initializer_list<QToolButton*>{step_, stop_, replay_, speed_}) {
         button->setProperty("framed", true);
         row->addWidget(button);
@@ -143,11 +144,17 @@ void TopBar::setLessonHeader(QWidget* header) {
     header->hide();
 }
 
+void TopBar::setClusterControls(QWidget* controls) {
+    static_cast<QHBoxLayout*>(layout())->addWidget(cluster_ = controls, 1);
+    controls->hide();
+}
+
 void TopBar::setPlace(Place place, bool lesson) {
     const QSignalBlocker quiet(places_);
     places_->setCurrentIndex(static_cast<int>(place));
     search_->setVisible(place == Place::Home || (place == Place::Course && !lesson));
     if (lesson_) lesson_->setVisible(lesson);
+    if (cluster_) cluster_->setVisible(place == Place::Cluster);
     controls_->setVisible(showsRun(place));
 }
 

@@ -6,6 +6,7 @@
 #include "ui/window/place.h"
 
 class QAction;
+class QHBoxLayout;
 class QLabel;
 class QLineEdit;
 class QPushButton;
@@ -32,6 +33,8 @@ class TopBar final : public QFrame {
     void setTheme(const Theme& theme);
     /// Takes the widget that replaces the search field while a lesson is shown.
     void setLessonHeader(QWidget* header);
+    /// Takes the widget that replaces the run's controls in the Cluster place.
+    void setClusterControls(QWidget* controls);
     void setPlace(Place place, bool lesson = false);
     /// The full status first, then shorter wordings for a narrow bar.
     void setStatus(const QStringList& wordings);
@@ -59,12 +62,17 @@ class TopBar final : public QFrame {
     QTabBar* places_;
     QLineEdit* search_;
     QAction* searchIcon_;
-    QWidget *controls_ = nullptr, *lesson_ = nullptr;
+    QWidget *controls_ = nullptr, *lesson_ = nullptr, *cluster_ = nullptr;
     RunName* name_ = nullptr;
     FittingLabel* status_ = nullptr;
     QPushButton* run_ = nullptr;
     QToolButton *step_ = nullptr, *stop_ = nullptr, *replay_ = nullptr;
     SpeedButton* speed_ = nullptr;
 };
+
+// The parts of the controls in the top bar. The buttons follow their actions.
+QToolButton* transportButton(QAction* action);
+QPushButton* primaryButtonFor(QAction* action);
+QHBoxLayout* transportRow(QWidget& parent, QWidget* name, QWidget* status, QWidget* mainButton);
 
 }  // namespace rondo::ui

@@ -27,7 +27,7 @@ bool isInLesson(const QWidget* widget) {
 }  // namespace
 
 TransportKeys::TransportKeys(QMainWindow& window, QWidget& runButton, const QAction& run)
-    : window_(window), runButton_(runButton), run_(run) {
+    : window_(window), runButton_(&runButton), run_(&run) {
     connect(qApp, &QApplication::focusChanged, this, &TransportKeys::onFocus);
     qApp->installEventFilter(this);
 }
@@ -60,7 +60,7 @@ bool TransportKeys::eventFilter(QObject* watched, QEvent* event) {
         event->ignore();  // a key press gets here only while Run is disabled; it has no effect then
         return true;
     }
-    if (!asks || widget == &runButton_) return false;
+    if (!asks || widget == runButton_) return false;
     const bool presses = qobject_cast<QAbstractButton*>(widget) && key->key() == Qt::Key_Space;
     const bool picks = qobject_cast<QComboBox*>(widget) || qobject_cast<QAbstractItemView*>(widget);
     const bool chooses = qobject_cast<QMenuBar*>(widget) != nullptr;
@@ -71,7 +71,7 @@ bool TransportKeys::eventFilter(QObject* watched, QEvent* event) {
 
 bool TransportKeys::needsSpace(const QWidget* widget) const {
     if (qobject_cast<const QAbstractButton*>(widget))
-        return (reachedByKeys_ || !runButton_.isVisible()) && widget != &runButton_;
+        return (reachedByKeys_ || !runButton_->isVisible()) && widget != runButton_;
     return qobject_cast<const QLineEdit*>(widget) || qobject_cast<const QPlainTextEdit*>(widget) ||
            qobject_cast<const QMenuBar*>(widget) || qobject_cast<const QAbstractItemView*>(widget);
 }
@@ -80,9 +80,9 @@ void TransportKeys::onFocus(QWidget* old) {
     if (!old || !window_.isAncestorOf(old) || (old->isEnabled() && old->isVisible())) return;
     // A control that is disabled or hidden passes the keyboard to its neighbour, and the next Space would
     // press that one. Run gets it instead; while Run is disabled, no control does.
-    if (!runButton_.isVisible()) return;
-    if (run_.isEnabled())
-        runButton_.setFocus();
+    if (!runButton_->isVisible()) return;
+    if (run_->isEnabled())
+        runButton_->setFocus();
     else if (QWidget* neighbour = window_.focusWidget())
         neighbour->clearFocus();
 }

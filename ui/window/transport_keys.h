@@ -17,6 +17,8 @@ class TransportKeys final : public QObject {
     /// All three must outlive it.
     TransportKeys(QMainWindow& window, QWidget& runButton, const QAction& run);
     ~TransportKeys() override;
+    /// For a place with a transport of its own.
+    void setRunButton(QWidget& runButton, const QAction& run) { runButton_ = &runButton, run_ = &run; }
 
   protected:
     bool eventFilter(QObject* watched, QEvent* event) override;
@@ -26,8 +28,8 @@ class TransportKeys final : public QObject {
     bool needsSpace(const QWidget* widget) const;
 
     QMainWindow& window_;
-    QWidget& runButton_;
-    const QAction& run_;
+    QWidget* runButton_;
+    const QAction* run_;
     bool reachedByKeys_ = false;  ///< the control that has the keyboard got it by Tab or a mnemonic
 };
 

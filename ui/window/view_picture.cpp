@@ -194,4 +194,10 @@ QString suffixOf(PictureFormat format) {
                                           : QStringLiteral("pdf");
 }
 
+PictureFormat formatOfFile(const QString& file, PictureFormat chosen) {
+    for (const PictureFormat format : {PictureFormat::Png, PictureFormat::Svg, PictureFormat::Pdf})
+        if (file.endsWith('.' + suffixOf(format), Qt::CaseInsensitive)) return format;
+    return chosen;
+}
+
 }  // namespace rondo::ui

@@ -56,5 +56,7 @@ class ViewPicture {
 QByteArray pngOf(QImage image, const QString& title);
 /// "png"
 QString suffixOf(PictureFormat format);
+/// The format of the file's suffix, which the user may have typed; otherwise `chosen`.
+PictureFormat formatOfFile(const QString& file, PictureFormat chosen);
 
 }  // namespace rondo::ui

@@ -1,0 +1,234 @@
+#include "ui/window/cluster_files.h"
+
+#include <QDir>
+#include <QFileInfo>
+#include <algorithm>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
+#include "engine/jobs/jobs_json.h"
+#include "engine/jobs/report/jobs_recording.h"
+#include "engine/settings/run_spec_json.h"
+#include "ui/cluster/cluster_words.h"
+#include "ui/draw/save_file.h"
+#include "ui/panels/message_bar.h"
+#include "ui/window/settings_files.h"
+
+namespace rondo::ui {
+
+namespace {
+
+constexpr int kDraftAfterMs = 400;
+constexpr int kMaxJobsSetAside = 200;  ///< more would slow the session down
+constexpr const char *kClusterFileKey = "cluster/file", *kClusterDirtyKey = "cluster/dirty",
+                     *kClusterExampleKey = "cluster/example";
+
+JobsSpec newClusterSettings() {
+    JobsSpec spec;
+    spec.jobs.resize(3);
+    for (int i = 0; i < 3; ++i) {
+        spec.jobs[i].arrivalSeconds = i;
+        spec.jobs[i].devices = 4;
+        spec.jobs[i].seconds = 10 - 3 * i;
+    }
+    return spec;
+}
+
+QByteArray compactJobsText(const ClusterSettings& settings) {
+    return QByteArray::fromStdString(boost::json::serialize(toJson(settings.assembled())));
+}
+
+}  // namespace
+
+bool isClusterFile(const QString& file) {
+    constexpr qint64 kSniffedBytes = 4096;
+    QFile in(file);
+    if (!QFileInfo(file).isFile() || !in.open(QIODevice::ReadOnly)) return false;
+    if (isJobsRecording(file.toStdString())) return true;
+    if (!file.endsWith(u".json") && !in.read(kSniffedBytes).trimmed().startsWith('{')) return false;
+    const auto json = loadJobsJson(file.toStdString());
+    return json && isJobsDocument(*json);
+}
+
+ClusterFiles::ClusterFiles(QWidget& window, ClusterDocument& document, Session& session, MessageBar& messages,
+                           QString draftFile)
+    : window_(window),
+      document_(document),
+      session_(session),
+      messages_(messages),
+      draftFile_(std::move(draftFile)) {
+    keepSoon_.setSingleShot(true);
+    keepSoon_.setInterval(kDraftAfterMs);
+    connect(&keepSoon_, &QTimer::timeout, this, &ClusterFiles::writeDraft);
+    connect(&document, &ClusterDocument::changed, &keepSoon_, qOverload<>(&QTimer::start));
+    connect(&document, &ClusterDocument::saved, &keepSoon_, qOverload<>(&QTimer::start));
+}
+
+Result<ClusterFiles::Loaded> ClusterFiles::read(const QString& file) {
+    const std::string path = file.toStdString();
+    const QString absolute = QFileInfo(file).absoluteFilePath();
+    if (isJobsRecording(path)) {
+        auto jobs = readJobsRecording(path);
+        if (!jobs) return jobs.problems();
+        const auto recording = std::make_shared<const SimulatedJobs>(std::move(*jobs));
+        return Loaded{ClusterSettings(recording->plan.spec), {.recording = recording}};
+    }
+    const auto json = loadJobsJson(path);
+    if (!json) return json.problems();
+    auto spec = jobsSpecFrom(*json);
+    if (!spec) return Problem{path, spec.error()};
+    if (spec->jobs.empty()) return Problem{path, "jobs: empty, expected at least one job"};
+    return Loaded{ClusterSettings(std::move(*spec)), {.file = absolute}};
+}
+
+void ClusterFiles::restore(const std::vector<Preset>& examples) {
+    const QString file = session_.text(kClusterFileKey);
+    const bool dirty = session_.text(kClusterDirtyKey) == u"true",
+               fromFile = !dirty && QFileInfo(file).isFile();
+    const Result<Loaded> last = read(fromFile ? file : draftFile_);
+    if (last && session_.has(kClusterDirtyKey)) {
+        const auto example = std::ranges::find(examples, session_.text(kClusterExampleKey), &Preset::title);
+        document_.load(last->settings, {.file = file,
+                                        .example = example == examples.end() ? Preset() : *example,
+                                        .unsaved = dirty || (!file.isEmpty() && !fromFile)});
+    } else if (const auto first = read(examples.empty() ? QString() : examples.front().file)) {
+        document_.load(first->settings, {.example = examples.front()});
+    } else {
+        document_.load(ClusterSettings(newClusterSettings()), {});
+    }
+    document_.undoStack().clear();
+    if (!last && (dirty || fromFile))
+        messages_.show(Severity::Warning, tr("The cluster of the last session cannot be restored. %1")
+                                              .arg(QString::fromStdString(last.error())));
+}
+
+void ClusterFiles::open(const QString& file) {
+    reader_.start([file](const std::stop_token&) { return read(file); },
+                  [this, file](Result<Loaded> loaded) {
+                      if (!replaceWith(std::move(loaded))) return;
+                      session_.addRecent(QFileInfo(file).absoluteFilePath());
+                      session_.keepFolderOf(file);
+                  });
+}
+
+void ClusterFiles::openFirst(const QString& file, const std::vector<Preset>& examples) {
+    const auto example = std::ranges::find_if(
+        examples, [&file](const Preset& one) { return QFileInfo(one.file) == QFileInfo(file); });
+    asks_ = false;
+    example == examples.end() ? open(file) : openExample(*example);
+    reader_.finish();
+    asks_ = true;
+}
+
+void ClusterFiles::openExample(const Preset& example) {
+    Result<Loaded> loaded = read(example.file);
+    if (loaded) (*loaded).origin = {.example = example};
+    replaceWith(std::move(loaded));
+}
+
+void ClusterFiles::openSettings(JobsSpec spec) {
+    replaceWith(Loaded{ClusterSettings(std::move(spec)), {}});
+}
+
+void ClusterFiles::startNew() {
+    openSettings(newClusterSettings());
+}
+
+void ClusterFiles::openAside(const Session::Settings& settings) {
+    boost::system::error_code error;
+    auto spec = jobsSpecFrom(boost::json::parse(settings.text.toStdString(), error));
+    if (!spec) return messages_.show(Severity::Error, QString::fromStdString(spec.error()));
+    if (replaceWith(Loaded{ClusterSettings(std::move(*spec)), {.file = settings.file, .unsaved = true}}))
+        session_.takeFromAside(settings);
+}
+
+bool ClusterFiles::replaceWith(Result<Loaded> loaded) {
+    reader_.cancel();
+    if (!loaded) messages_.show(Severity::Error, QString::fromStdString(loaded.error()));
+    if (!loaded || !mayReplace()) return false;
+    document_.load(loaded->settings, loaded->origin);
+    Q_EMIT opened();
+    return true;
+}
+
+bool ClusterFiles::mayReplace() {
+    if (!document_.dirty()) return true;
+    const QString name =
+        document_.file().isEmpty() ? document_.name() : QFileInfo(document_.file()).fileName();
+    if (asks_ && (!document_.file().isEmpty() || document_.jobCount() > kMaxJobsSetAside))
+        return askToSaveFirst(window_, name, [this] { return save(); });
+    session_.setAside({QString::fromUtf8(compactJobsText(document_.settings())), document_.file(), true, {}});
+    session_.flush();
+    Q_EMIT statusMessage(setAsideText(name));
+    return true;
+}
+
+bool ClusterFiles::readyToSave() {
+    commitTypedText();
+    const Problems rejected = document_.rejected();
+    if (rejected.empty()) return true;
+    messages_.show(
+        Severity::Error,
+        tr("Correct this value before saving. %1").arg(clusterProblemText(rejected.front(), document_)));
+    return false;
+}
+
+bool ClusterFiles::save() {
+    return document_.file().isEmpty() ? saveAs() : readyToSave() && saveTo(document_.file());
+}
+
+bool ClusterFiles::saveAs() {
+    if (!readyToSave()) return false;
+    const QString proposed = document_.file().isEmpty()
+                                 ? QDir(session_.folder()).filePath(fileNameFor(document_.name()) + ".json")
+                                 : document_.file();
+    const QString file =
+        askWhereToSave(&window_, tr("Save cluster"), proposed, {{tr("Jobs files"), QStringLiteral("json")}});
+    if (file.isEmpty() || !saveTo(file)) return false;
+    session_.addRecent(document_.file());
+    session_.keepFolderOf(file);
+    return true;
+}
+
+bool ClusterFiles::saveTo(const QString& file) {
+    const QFileInfo info(file);
+    JobsSpec spec = document_.settings().assembled();
+    for (JobSpec& job : spec.jobs)
+        if (job.run.is_object())
+            job.run = withPathsFor(std::move(job.run), info.absolutePath().toStdString());
+    if (const QString problem = saveFile(file, QByteArray::fromStdString(prettyPrint(toJson(spec))));
+        !problem.isEmpty()) {
+        messages_.show(Severity::Error, problem);
+        return false;
+    }
+    document_.markSaved(info.absoluteFilePath());
+    Q_EMIT statusMessage(tr("Saved %1.").arg(info.fileName()));
+    return true;
+}
+
+void ClusterFiles::writeDraft() {
+    keepSoon_.stop();
+    if (!session_.keeps()) return;
+    session_.keep(kClusterFileKey, document_.file());
+    session_.keep(kClusterDirtyKey, document_.dirty());
+    session_.keep(kClusterExampleKey, document_.example().title);
+    session_.flush();
+    draftWriter_.start(
+        [file = draftFile_, settings = document_.settings()](const std::stop_token&) {
+            QDir().mkpath(QFileInfo(file).absolutePath());
+            return saveFile(file, compactJobsText(settings));
+        },
+        [this](const QString& problem) {
+            if (!problem.isEmpty() && document_.dirty())
+                messages_.show(
+                    Severity::Warning,
+                    tr("Save the cluster, because it cannot be kept for the next start. %1").arg(problem));
+        });
+}
+
+void ClusterFiles::keep() {
+    if (keepSoon_.isActive()) writeDraft();
+    draftWriter_.finish();
+}
+
+}  // namespace rondo::ui

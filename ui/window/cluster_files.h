@@ -1,0 +1,69 @@
+#pragma once
+
+#include <QObject>
+#include <QTimer>
+
+#include "ui/cluster/cluster_document.h"
+#include "ui/cluster/latest_job.h"
+#include "ui/window/session.h"
+
+namespace rondo::ui {
+
+class MessageBar;
+
+/// True for a jobs file and for the recording of a shared cluster.
+bool isClusterFile(const QString& file);
+
+/// Opens and saves the settings of the Cluster place; files are read on another thread. Before
+/// unsaved changes are replaced, the user is asked, or they are set aside in the session like the Lab's. The
+/// settings are also kept in a draft file for the next start. Thread: GUI only.
+class ClusterFiles final : public QObject {
+    Q_OBJECT
+  public:
+    ClusterFiles(QWidget& window, ClusterDocument& document, Session& session, MessageBar& messages,
+                 QString draftFile);
+
+    /// Loads the cluster of the last session, or else the first example, and forgets undo.
+    void restore(const std::vector<Preset>& examples);
+    void open(const QString& file);
+    /// For the command line: it waits for the file, and sets unsaved changes aside without a question.
+    void openFirst(const QString& file, const std::vector<Preset>& examples);
+    void openExample(const Preset& example);
+    void openSettings(JobsSpec spec);
+    void openAside(const Session::Settings& settings);
+    void startNew();
+
+    /// False if nothing was saved.
+    bool save();
+    bool saveAs();
+    /// Writes the draft now, if it is out of date.
+    void keep();
+
+  Q_SIGNALS:
+    void opened();
+    void statusMessage(const QString& text);
+
+  private:
+    struct Loaded {
+        ClusterSettings settings;
+        ClusterDocument::Origin origin;
+    };
+    static Result<Loaded> read(const QString& file);
+    /// False if the user cancels.
+    bool replaceWith(Result<Loaded> loaded);
+    bool mayReplace();
+    bool readyToSave();
+    bool saveTo(const QString& file);
+    void writeDraft();
+
+    QWidget& window_;
+    ClusterDocument& document_;
+    Session& session_;
+    MessageBar& messages_;
+    const QString draftFile_;
+    bool asks_ = true;
+    QTimer keepSoon_;
+    LatestJob reader_, draftWriter_;
+};
+
+}  // namespace rondo::ui
