@@ -143,7 +143,8 @@ class TestClusterPage final : public QObject {
         QTest::mousePress(machines, Qt::LeftButton, {}, from);
         QTest::mouseMove(machines, to);
         QTest::mouseRelease(machines, Qt::LeftButton, {}, to);
-        QTRY_VERIFY(test::labelsOf(page()).simplified().contains("Cost 1.24 s; pays off after 9 steps; 100 remain."));
+        QTRY_VERIFY(
+            test::labelsOf(page()).simplified().contains("Cost 1.24 s; pays off after 9 steps; 100 remain."));
         test::keepPicture(*window_, "cluster-dragged");
         Q_EMIT machines->moveRequested(0, 0, 0);
         QVERIFY(test::comesToShow(page(), "Move 2 was not made"));
