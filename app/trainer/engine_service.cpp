@@ -12,6 +12,7 @@
 #include "app/command_line/program.h"
 #include "app/trainer/commands.h"
 #include "app/trainer/run_files.h"
+#include "engine/coordinator/branch_run.h"
 #include "engine/core/atomic_file.h"
 #include "engine/data/data_files.h"
 #include "engine/settings/run_inputs.h"
@@ -25,6 +26,15 @@ namespace {
 
 Problems checkOutputsOf(const RunSpec& spec, const std::vector<OutputFile>& outputs) {
     return checkOutputs(outputs, replacesFiles(outputs) ? inputsOf(spec) : std::vector<InputFile>());
+}
+
+Result<BranchPlan> planOfCommand(const StartRun& start, const RunSpec& changed) {
+    const std::vector<OutputFile> outputs{{"", start.recordFile}, {"checkpoint", start.checkpointFile}};
+    const std::vector<InputFile> inputs{{"the run to branch from", start.branchFrom}};
+    if (Problems problems = checkOutputs(outputs, inputs); !problems.empty()) return problems;
+    auto past = readPast(start.branchFrom, start.branchAt);
+    if (!past) return past.problems();
+    return planBranch(std::move(past).value(), {start.branchAt, changed, start.killed});
 }
 
 }  // namespace
@@ -153,11 +163,33 @@ void EngineService::endRunInRoom() {
     inRoom_ = false;
 }
 
+TrainingResult EngineService::train(const RunSpec& spec, const std::optional<BranchPlan>& branch,
+                                    RunControl& control, EventSink& events, TrainingOptions options) {
+    if (branch) {
+        try {
+            auto resuming = recomputePast(*branch, control, events, options);
+            if (!resuming) return endBeforeItBegan(spec, events, options.run, RunState::Stopped, {});
+            options = *std::move(resuming);
+        } catch (const std::exception& error) {
+            return endBeforeItBegan(spec, events, options.run, RunState::Failed, error.what());
+        }
+    }
+    return spec.runOn == RunOn::Lab ? room_.train(spec, control, events, options)
+                                    : trainAsSet(spec, control, events, options);
+}
+
 void EngineService::begin(const StartRun& start) {
     endRun();
     ++run_;
-    const auto spec = parseRunSpec(start.spec);
+    auto spec = parseRunSpec(start.spec);
     if (!spec) return refuse(spec.error());
+    std::optional<BranchPlan> branch;
+    if (!start.branchFrom.empty()) {
+        auto plan = planOfCommand(start, *spec);
+        if (!plan) return refuse(plan.error());
+        branch = std::move(plan).value();
+        *spec = branch->spec;
+    }
     live_.prepare(run_, *spec);
     inRoom_ = spec->runOn == RunOn::Lab;
     TrainingOptions options;
@@ -192,13 +224,11 @@ void EngineService::begin(const StartRun& start) {
     };
     std::promise<Outcome> ended;
     outcome_ = ended.get_future().share();
-    thread_ = std::thread([this, spec = *spec, events = std::move(events), control = control_,
+    thread_ = std::thread([this, spec = *spec, branch = std::move(branch), events = std::move(events), control = control_,
                            options = std::move(options), ended = std::move(ended)]() mutable {
         Outcome outcome;
         try {
-            outcome = std::make_shared<const TrainingResult>(
-                spec.runOn == RunOn::Lab ? room_.train(spec, *control, *events, options)
-                                         : trainAsSet(spec, *control, *events, options));
+            outcome = std::make_shared<const TrainingResult>(train(spec, branch, *control, *events, std::move(options)));
         } catch (const std::exception&) {
             // The window has got the reason with RunEnded.
         }

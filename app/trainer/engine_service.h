@@ -3,12 +3,14 @@
 #include <cstdint>
 #include <future>
 #include <memory>
+#include <optional>
 #include <string>
 #include <thread>
 
 #include "app/command_line/event_stream.h"
 #include "app/trainer/engine_events.h"
 #include "app/trainer/engine_room.h"
+#include "engine/branch/branch_plan.h"
 #include "engine/comm/rank_threads.h"
 #include "engine/coordinator/training_run.h"
 #include "engine/data/dataset.h"
@@ -43,6 +45,9 @@ class EngineService {
     };
 
     void begin(const StartRun& start);
+    /// On the run's thread. `branch` is empty for a run that is no branch.
+    TrainingResult train(const RunSpec& spec, const std::optional<BranchPlan>& branch, RunControl& control,
+                         EventSink& events, TrainingOptions options);
     void inject(const FaultSpec& fault);
     void showPoll(const Poll& poll);
     void save(const std::string& file);

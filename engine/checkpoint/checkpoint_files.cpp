@@ -85,6 +85,7 @@ void CheckpointFiles::end(const std::vector<Save>& open, bool failed,
     std::optional<Checkpoint> last;
     if (!files.empty() && !failed) last = atEnd();
     if (last) complete(*last);
+    if (last && rule_.take) return rule_.take(*std::move(last));
     for (const std::string& file : files)
         if (last)
             writer_->write(file, true, *last);

@@ -65,6 +65,8 @@ struct CheckpointRule {
     std::int64_t every = 0;  ///< steps, counted from the beginning of the run; 0: only at the end
     /// Gets the reason if the run ends well but its last checkpoint is not written. On the run's thread.
     std::function<void(const std::string&)> onFailure = {};
+    /// If set, gets each checkpoint instead of the file, on any thread.
+    std::function<void(Checkpoint)> take = {};
 };
 
 /// Writes the checkpoints of a run and publishes a notice for each that the user should know of.
@@ -83,6 +85,7 @@ class CheckpointFiles {
     }
     void write(const Save& save, Checkpoint checkpoint) {
         complete(checkpoint);
+        if (rule_.take) return rule_.take(std::move(checkpoint));
         writer_->write(save.file, save.asked, std::move(checkpoint));
     }
     /// Waits for the queue, then returns the file written last; empty: none. Any thread.

@@ -26,6 +26,18 @@ std::string shortText(const json::value& value) {
     return text;
 }
 
+/// JSON on one line, with numbers as short as people write them.
+std::string assignedText(const json::value& value) {
+    if (value.is_string()) return std::string(value.get_string());
+    std::string text;
+    bool indent = false;
+    for (const char c : prettyPrint(value)) {
+        indent = c == '\n' || (indent && c == ' ');
+        if (!indent) text += c;
+    }
+    return text;
+}
+
 json::value kindOf(const json::value& value) {
     const json::value* kind = value.is_object() ? value.get_object().if_contains("kind") : nullptr;
     return kind ? *kind : value;
@@ -47,6 +59,23 @@ bool sameSetting(const json::value& a, const json::value& b) {
                const json::value* other = b.get_object().if_contains(member.key());
                return other && sameSetting(member.value(), *other);
            });
+}
+
+/// Adds an assignment for each setting at or below `path` that differs. A list, or an object of another kind,
+/// is assigned as a whole.
+void addAssignments(const std::string& path, const json::value& before, const json::value& now,
+                    std::vector<std::string>& changes) {
+    if (sameSetting(before, now)) return;
+    if (!before.is_object() || !now.is_object() ||
+        (now.get_object().contains("kind") && kindOf(before) != kindOf(now)))
+        return changes.push_back(path + '=' + assignedText(now));
+    const std::string prefix = path.empty() ? path : path + '.';
+    for (const auto& [key, value] : now.get_object()) {
+        const json::value* earlier = before.get_object().if_contains(key);
+        addAssignments(prefix + std::string(key), earlier ? *earlier : json::value(), value, changes);
+    }
+    for (const auto& [key, value] : before.get_object())
+        if (!now.get_object().contains(key)) addAssignments(prefix + std::string(key), value, {}, changes);
 }
 
 /// `now` with the path of `before`, if both may mean the same place: paths are relative to the folder of the
@@ -137,19 +166,48 @@ Problems resumeProblems(const Checkpoint& checkpoint, const RunSpec& spec) {
     comparison.same("split");
     comparison.same("seed");
     comparison.sameKind("optimizer");
-    comparison.sameKind("compression");
     comparison.sameKind("algorithm");
     // Each server has its own shard.
     comparison.compare("algorithm.servers", serversOf(checkpoint.spec), serversOf(spec));
     if (!workersMayChange(spec) || !workersMayChange(checkpoint.spec))
         comparison.compare("workers", checkpoint.spec.workers, spec.workers);
-    // The algorithm decides which rank has which weights, and the buckets that compression remembers.
-    const bool compressed = !std::holds_alternative<NoCompression>(spec.compression);
-    if (comparison.problems.empty() && (cutsModel(spec) || compressed)) comparison.same("algorithm");
-    // What is remembered of sums has a shape that these settings decide.
-    if (comparison.problems.empty() && methodOf(spec.compression).route == CompressedRoute::Reduce)
-        comparison.same("compression");
+    // The algorithm decides which rank has which weights.
+    if (comparison.problems.empty() && cutsModel(spec)) comparison.same("algorithm");
     return comparison.problems;
+}
+
+std::vector<std::string> changedSettings(const Checkpoint& checkpoint, const RunSpec& spec) {
+    RunSpec now = withItsPath(spec, checkpoint);
+    now.name = checkpoint.spec.name;
+    std::vector<std::string> changes;
+    addAssignments({}, toStandardJson(checkpoint.spec), toStandardJson(now), changes);
+    return changes;
+}
+
+bool keepsCompressionState(const RunSpec& before, const RunSpec& now) {
+    if (before.compression.index() != now.compression.index()) return false;
+    if (std::holds_alternative<NoCompression>(now.compression)) return true;
+    // The state is kept for each bucket, or in gossip for each neighbour.
+    const AlgorithmTraits traits = traitsOf(now);
+    if (traits.replicasAgree ? traitsOf(before).overlapBucketMb != traits.overlapBucketMb
+                             : before.algorithm != now.algorithm)
+        return false;
+    // A method that all-reduces, such as PowerSGD, keeps factors whose shape its settings decide.
+    const CompressionMethod method = methodOf(now.compression);
+    return method.route == CompressedRoute::Reduce ? before.compression == now.compression
+                                                   : method.copiesKept == methodOf(before.compression).copiesKept;
+}
+
+void dropCompressionState(RankStates& states) {
+    const auto drop = [](RankState& state) {
+        const auto ofCompression = [](const auto& entry) {
+            return entry.first.find("compression.") != std::string::npos;
+        };
+        std::erase_if(state.floats, ofCompression);
+        std::erase_if(state.counts, ofCompression);
+    };
+    drop(states.common);
+    std::ranges::for_each(states.own, drop);
 }
 
 Problems resumeProblems(const Checkpoint& checkpoint, const RunSpec& spec, const ModelPlan& model) {

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "engine/checkpoint/checkpoint.h"
@@ -12,12 +13,20 @@ namespace rondo {
 
 /// Why a run with these settings and this model can't continue from a checkpoint: each problem names a
 /// setting and both values; empty: it can. Settings that may change: name, where it runs, cluster, faults,
-/// stop conditions, evaluations, the learning rate and the like. The number of workers may change where all
+/// stop conditions, evaluations, the learning rate, the compression and the like. The number of workers may change where all
 /// have the same whole model and share the data: not in gossip, and not for a model in parts.
 Problems resumeProblems(const Checkpoint& checkpoint, const RunSpec& spec, const ModelPlan& model);
 /// The same by the settings alone, before the data is read. Paths may change if the checkpoint has the data's
 /// fingerprint, which changedDataProblems() compares instead.
 Problems resumeProblems(const Checkpoint& checkpoint, const RunSpec& spec);
+
+/// The settings that differ from the checkpoint's, apart from the name, as assignments for --set.
+std::vector<std::string> changedSettings(const Checkpoint& checkpoint, const RunSpec& spec);
+
+/// False if a run with the settings `now` must begin its compression afresh, without the error feedback and
+/// other state that a run with `before` has left.
+bool keepsCompressionState(const RunSpec& before, const RunSpec& now);
+void dropCompressionState(RankStates& states);
 
 /// Says how the data differs from the data that the checkpoint was trained on; empty if it is the same.
 Problems changedDataProblems(const Checkpoint& checkpoint, const DataSchema& now);

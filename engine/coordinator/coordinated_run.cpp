@@ -5,7 +5,7 @@
 #include "engine/checkpoint/weights_file.h"
 #include "engine/coordinator/training_frame.h"
 #include "engine/coordinator/world.h"
-#include "engine/coordinator/world_settings.h"
+#include "engine/control/world_settings.h"
 #include "engine/core/text.h"
 #include "engine/data/data_files.h"
 #include "engine/messages/control_commands.h"

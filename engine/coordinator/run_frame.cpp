@@ -9,6 +9,8 @@
 #include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/theory/predict_delay.h"
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/branch/branch.h"
+#include "engine/branch/branch_state.h"
 #include "engine/checkpoint/model_data.h"
 #include "engine/checkpoint/resume.h"
 #include "engine/checkpoint/same_data.h"
@@ -64,6 +66,23 @@ std::vector<float> weightsIn(const Checkpoint& checkpoint, const ModelPlan& mode
     }
 }
 
+/// `options` with a checkpoint whose compression state, if any, these settings can use.
+TrainingOptions withUsableState(TrainingOptions options, const RunSpec& spec) {
+    if (!options.resume || keepsCompressionState(options.resume->spec, spec)) return options;
+    auto adapted = std::make_shared<Checkpoint>(*options.resume);
+    dropCompressionState(adapted->states);
+    options.resume = std::move(adapted);
+    return options;
+}
+
+/// A run that resumes with other settings is a branch of the run that wrote the checkpoint.
+std::optional<Fork> forkOfResumed(const Checkpoint& checkpoint, RunSpec spec) {
+    spec.stop = checkpoint.spec.stop;
+    spec.evaluateEvery = checkpoint.spec.evaluateEvery;
+    if (changedSettings(checkpoint, spec).empty()) return {};
+    return Fork{checkpoint.stepsDone, secondsOf(stepTimes(checkpoint.progress).ended), checkpoint.spec};
+}
+
 }  // namespace
 
 void requireCheckpoints(const RunSpec& spec, const TrainingOptions& options) {
@@ -84,9 +103,9 @@ RunFrame::RunFrame(const RunSpec& spec, RunControl& control, EventSink& sink, co
       traits_(traitsOf(spec)),
       control_(control),
       sink_(sink),
-      options_(options),
+      options_(withUsableState(options, spec)),
       run_(options.run),
-      resumed_(options.resume.get()),
+      resumed_(options_.resume.get()),
       ranks_(static_cast<int>(spec.workers)),
       servers_(traits_.servers),
       first_{static_cast<std::int32_t>(resumed_ ? resumed_->stepsDone : 0)},
@@ -182,7 +201,12 @@ void RunFrame::prepare(const DataSource& source) {
     publishStart();
     if (!drawn.empty()) notice(Notice::Kind::Information, drawn);
     for (const std::string& warning : otherData) notice(Notice::Kind::Warning, warning);
-    if (resumed_) publishHistory();
+    if (!resumed_) return;
+    options_.branch ? publishPast() : publishHistory();
+    if (!keepsCompressionState(resumed_->spec, spec_) && !std::holds_alternative<NoCompression>(resumed_->spec.compression))
+        noticeFromOutside(Notice::Kind::Information,
+                          "The new settings cannot use the earlier compression's state, such as its error "
+                          "feedback, so it was discarded.");
 }
 
 /// Returns warnings about a checkpoint or a pretrained model whose data may have been different.
@@ -253,6 +277,18 @@ void RunFrame::checkResume() {
     plannedSteps_ = steps.value_or(0);
 }
 
+void RunFrame::publishPast() {
+    result_.report.branch = options_.branch->report;
+    result_.report.predicted.clear();  // theory describes a run that has the same settings throughout
+    for (Event event : options_.branch->past) {
+        Stamp& stamp = stampOf(event);
+        const Rank producer = stamp.rank;
+        stamp = sequence_.stamp(stamp.at);
+        stamp.rank = producer;
+        sink_.publish(std::move(event));
+    }
+}
+
 void RunFrame::publishHistory() {
     const double began = secondsOf(stepTimes(resumed_->progress).began);
     for (const HistoryEntry& entry : resumed_->progress.history) {
@@ -271,6 +307,12 @@ void RunFrame::publishHistory() {
         measured.step = event.step;
         measured.distance = *entry.consensusDistance;
         sink_.publish(measured);
+    }
+    if (const auto fork = forkOfResumed(*resumed_, spec_)) {
+        result_.report.branch = {fork->step, fork->seconds - began, changedSettings(*resumed_, spec_)};
+        RunBranched event = eventOf(*fork);
+        event.stamp = sequence_.stamp(event.stamp.at);
+        sink_.publish(event);
     }
     noticeFromOutside(Notice::Kind::Information,
                       "Resuming from the checkpoint at step " + std::to_string(resumed_->stepsDone) + ".");
@@ -308,7 +350,8 @@ TrainingResult RunFrame::end() {
     if (options_.live)
         options_.live->finish({static_cast<std::int32_t>(result_.report.steps), result_.weights});
     result_.report.eventsDropped = sink_.dropped() - droppedBefore_;
-    result_.report.bottleneck = diagnose(result_.report, prediction_);
+    result_.report.bottleneck = result_.report.branch ? diagnoseSince(*resumed_, result_.report, prediction_)
+                                                      : diagnose(result_.report, prediction_);
     RunEnded ended;
     ended.stamp = stamp();
     ended.state = result_.report.status;

@@ -88,6 +88,7 @@ class RunFrame {
     std::string takeInitialWeights();
     void checkResume();
     void publishStart();
+    void publishPast();
     void publishHistory();
     std::string withKilledWorkers(const std::string& why) const;
     void failed(std::string why);

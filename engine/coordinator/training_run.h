@@ -23,12 +23,19 @@ struct TrainingResult {
     Samples firstSamples = {};
 };
 
+/// What a branch takes over from its parent, besides the checkpoint (branch_run.h).
+struct BranchStart {
+    BranchReport report;
+    std::vector<Event> past;  ///< published after RunStarted
+};
+
 struct TrainingOptions {
     std::uint32_t run = 0;
     DataSource source = loadData;
     CheckpointRule checkpoints = {};
     std::shared_ptr<const Checkpoint> resume = nullptr;  ///< to continue from; null: from the beginning
     LiveModel* live = nullptr;  ///< receives weight snapshots for live inference; may be null
+    std::shared_ptr<const BranchStart> branch = nullptr;  ///< needs `resume`
 };
 
 /// Throws BadInput if a run with these settings can't make the wanted checkpoints, can't continue from the

@@ -2,7 +2,7 @@
 #include <numeric>
 
 #include "engine/coordinator/world.h"
-#include "engine/coordinator/world_settings.h"
+#include "engine/control/world_settings.h"
 #include "engine/report/step_meters.h"
 #include "engine/settings/validate.h"
 

@@ -19,7 +19,8 @@ namespace rondo {
 // other until Quit or end of file.
 //
 //     {"do":"start","spec":"<settings, JSON as text>","record":"<file>","resume":"<file>",
-//      "checkpoint":"<file>","every":100}                                   all but spec may be left out
+//      "checkpoint":"<file>","every":100,"branch_from":"<recording>",
+//      "branch_at":120,"kill":[2]}                                          all but spec may be left out
 //     {"do":"pause"}  {"do":"resume"}  {"do":"step"}  {"do":"stop"}  {"do":"quit"}
 //     {"do":"speed","factor":0.1}
 //     {"do":"fault","fault":{"kind":"slow","worker":2,"factor":4}}          as in the settings, but
@@ -40,17 +41,24 @@ inline constexpr std::size_t kMostControlBytes = 4u << 20;  ///< of one line; lo
 
 struct StartRun {
     static constexpr std::string_view kind = "start";
-    std::string spec;             ///< settings as JSON text; problems come back as a RunEnded of state Failed
-    std::string recordFile;       ///< empty: not recorded
+    std::string spec = {};  ///< settings as JSON text; problems come back as a RunEnded of state Failed
+    std::string recordFile = {};       ///< empty: not recorded
     std::string resumeFile = {};  ///< a checkpoint to continue from; empty: from the beginning
     std::string checkpointFile = {};   ///< replaced by each new checkpoint; empty: only on request
     std::int64_t checkpointEvery = 0;  ///< steps between two checkpoints; 0: only one, at the end
+    /// The recording of a run to branch from; `spec` and the next two are then a BranchChoice.
+    std::string branchFrom = {};
+    std::int64_t branchAt = 0;
+    std::vector<std::int64_t> killed = {};
     static void fields(auto& io, auto& c) {
         io("spec", c.spec);
         io.optional("record", c.recordFile);
         io.optional("resume", c.resumeFile);
         io.optional("checkpoint", c.checkpointFile);
         io.optional("every", c.checkpointEvery, 0);
+        io.optional("branch_from", c.branchFrom);
+        io.optional("branch_at", c.branchAt, 0);
+        io.optional("kill", c.killed);
     }
     bool operator==(const StartRun&) const = default;
 };

@@ -111,7 +111,6 @@ class TestResume : public QObject {
         QTest::newRow("seed") << "seed: 2, expected 1 as in the checkpoint";
         QTest::newRow("split") << "split: ";
         QTest::newRow("optimizer") << "optimizer.kind: \"adam\", expected \"sgd\" as in the checkpoint";
-        QTest::newRow("compression") << "compression.kind: \"fp16\", expected \"none\" as in the checkpoint";
         QTest::newRow("algorithm")
             << "algorithm.kind: \"parameter_server\", expected \"all_reduce\" as in the checkpoint";
     }
@@ -124,7 +123,6 @@ class TestResume : public QObject {
             if (what == "seed") spec.seed = 2;
             if (what == "split") spec.split = SameSplit{};
             if (what == "optimizer") spec.optimizer = AdamOptimizer{};
-            if (what == "compression") spec.compression = Fp16Compression{};
             if (what == "algorithm") spec.algorithm = ParameterServerAlgorithm{};
         });
         QVERIFY2(problems.find(problem.toStdString()) != std::string::npos,
@@ -166,18 +164,21 @@ class TestResume : public QObject {
         QVERIFY(problems.starts_with("algorithm: "));
     }
 
-    void bucketsOfResiduals_mustBeTheSame() {
-        const auto problems = problemsAfter(
-            madeCheckpoint(), [](RunSpec& spec) { spec.algorithm = AllReduceAlgorithm{.bucketMb = 3}; });
-        QVERIFY(problems.starts_with("algorithm: "));
-        QCOMPARE(problemsAfter(madeCheckpoint(),
-                               [](RunSpec& spec) { spec.compression = TopKCompression{.density = 0.5}; }),
-                 "");
-        Checkpoint low = madeCheckpoint();
-        low.spec.compression = PowerSgdCompression{.rank = 2};
-        QVERIFY(problemsAfter(low, [](RunSpec& spec) {
-                    spec.compression = PowerSgdCompression{.rank = 4};
-                }).starts_with("compression: "));
+    void compression_mayChange_andKeepsItsStateOnlyWhereThatFits() {
+        const auto keeps = [](CompressionSpec before, auto change) {
+            Checkpoint made = madeCheckpoint();
+            made.spec.compression = before;
+            RunSpec now = made.spec;
+            change(now);
+            return problemsAfter(made, change).empty() ? int{keepsCompressionState(made.spec, now)} : -1;
+        };
+        const auto to = [](CompressionSpec next) { return [next](RunSpec& spec) { spec.compression = next; }; };
+        QCOMPARE(keeps(TopKCompression{}, to(TopKCompression{.density = 0.5})), 1);
+        QCOMPARE(keeps(TopKCompression{}, to(TopKCompression{.errorFeedback = false})), 0);
+        QCOMPARE(keeps(TopKCompression{}, to(NoCompression{})), 0);
+        QCOMPARE(keeps(NoCompression{}, to(Fp16Compression{})), 0);
+        QCOMPARE(keeps(PowerSgdCompression{.rank = 2}, to(PowerSgdCompression{.rank = 4})), 0);
+        QCOMPARE(keeps(TopKCompression{}, [](RunSpec& spec) { spec.algorithm = AllReduceAlgorithm{.bucketMb = 3}; }), 0);
     }
 
     void weightsOfAnotherNumber_areRefused() {

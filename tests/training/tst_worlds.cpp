@@ -2,7 +2,7 @@
 // them.
 #include <QTest>
 
-#include "engine/coordinator/world_settings.h"
+#include "engine/control/world_settings.h"
 #include "engine/report/measured.h"
 #include "tests/support/test_main.h"
 

@@ -3,6 +3,7 @@
 #include <QFile>
 #include <QFileInfo>
 
+#include "engine/branch/branch.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo::ui {
@@ -71,6 +72,14 @@ void RunController::cancelLoading() {
 }
 
 void RunController::run(const RunSpec& spec, const QString& checkpoint) {
+    start(spec, {.resumeFile = checkpoint.toStdString()});
+}
+
+void RunController::branch(const QString& recording, const BranchChoice& choice) {
+    start(choice.spec, {.branchFrom = recording.toStdString(), .branchAt = choice.step, .killed = choice.killed});
+}
+
+void RunController::start(const RunSpec& spec, StartRun command) {
     if (live() || watching()) return;
     cancelLoading();
     player_.load({});
@@ -84,7 +93,9 @@ void RunController::run(const RunSpec& spec, const QString& checkpoint) {
                        tr("The recordings folder cannot be created, so this run is not recorded."));
     store_.clear();
     setState(State::Preparing);
-    engine_.send(StartRun{toText(spec), file_.toStdString(), checkpoint.toStdString()});
+    command.spec = toText(spec);
+    command.recordFile = file_.toStdString();
+    engine_.send(command);
     engine_.send(SetSpeed{speed_});
 }
 

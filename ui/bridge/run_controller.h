@@ -9,6 +9,10 @@
 #include "ui/bridge/player.h"
 #include "ui/bridge/recordings.h"
 
+namespace rondo {
+struct BranchChoice;
+}  // namespace rondo
+
 namespace rondo::ui {
 
 enum class Severity { Information, Warning, Error };
@@ -32,6 +36,8 @@ class RunController final : public QObject {
     /// `checkpoint`: a file to resume from; empty: from the beginning. If it can't be used, a message says
     /// why.
     void run(const RunSpec& spec, const QString& checkpoint = {});
+    /// Runs a branch of the run in that recording. If it cannot begin, a message says why.
+    void branch(const QString& recording, const BranchChoice& choice);
     /// Saves the live run's state to that file as soon as all workers have finished the same step; a message
     /// reports the result.
     void saveCheckpoint(const QString& file);
@@ -114,6 +120,7 @@ class RunController final : public QObject {
     void runEnded();
 
   private:
+    void start(const RunSpec& spec, StartRun command);
     void setState(State state);
     void onStore(const RunStore::Changes& changes);
     void onEngineEnded(const QString& why);

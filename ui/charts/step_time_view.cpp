@@ -18,6 +18,7 @@
 #include "ui/store/min_max_pyramid.h"
 #include "ui/store/step_history.h"
 #include "ui/timeline/shown_ranks.h"
+#include "ui/store/run_forks.h"
 
 namespace rondo::ui {
 
@@ -112,7 +113,8 @@ void StepTimeView::paintEvent(QPaintEvent*) {
     if (predicted && *predicted <= frame.yHigh) {
         const double y = std::round(frame.yOf(*predicted)) + 0.5;
         painter.setPen(QPen(theme_.text, theme_.lineWidth, Qt::DashLine));
-        painter.drawLine(QPointF(frame.area.left(), y), QPointF(frame.area.right(), y));
+        const double left = isBranch(store_) ? xOf(forkSeconds(store_)) : frame.area.left();
+        painter.drawLine(QPointF(left, y), QPointF(frame.area.right(), y));
     }
     if (focus_.cursor())
         painter.fillRect(QRectF(std::round(xOf(*focus_.cursor())), frame.area.top(), 1, frame.area.height()),
@@ -142,7 +144,8 @@ QStringList StepTimeView::headlines() {
     }
     const QString time = durationText(median());
     QStringList wordings{tr("Median step time %1").arg(time), tr("Median %1").arg(time)};
-    if (const auto predicted = store_.prediction().stepSeconds)
+    // The median of a branch includes steps with its parent's settings.
+    if (const auto predicted = store_.prediction().stepSeconds; predicted && !isBranch(store_))
         wordings.prepend(tr("Median step time %1, predicted %2 (%3)")
                              .arg(time, durationText(*predicted), differenceText(median(), *predicted)));
     return wordings;

@@ -12,6 +12,7 @@
 #include "ui/draw/phases.h"
 #include "ui/draw/rank_words.h"
 #include "ui/timeline/shown_ranks.h"
+#include "ui/store/run_forks.h"
 
 namespace rondo::ui {
 
@@ -68,7 +69,7 @@ void WhyView::setTheme(const Theme& theme) {
 }
 
 const StepPoint* WhyView::shownStep() const {
-    const auto& steps = store_.steps();
+    const std::span<const StepPoint> steps = ownSteps(store_);
     if (steps.empty() || serves(store_.spec())) return nullptr;
     return focus_.cursor() ? &steps[*stepIndexAt(steps, *focus_.cursor())] : &steps.back();
 }
@@ -92,14 +93,14 @@ void WhyView::trace() {
 void WhyView::measureSplits() {
     const StepPoint* step = focus_.cursor() ? shownStep() : nullptr;
     const TimeWindow interval =
-        step ? TimeWindow{step->begin, step->seconds} : TimeWindow{0, store_.duration()};
+        step ? TimeWindow{step->begin, step->seconds} : TimeWindow{forkSeconds(store_), store_.duration()};
     const std::vector<int> ranks = step ? ranksActiveIn(store_, interval) : ranksWithSpans(store_);
     ranks_ = step ? ranks.size() : std::max(ranks.size(), static_cast<std::size_t>(store_.clients().count()));
     const auto rows =
         static_cast<std::size_t>(std::max(1.0, splitsArea().height() / (theme_.fontPixels + 2)));
     // The report also covers events that were dropped or forgotten. But it counts the rounds in which a
     // client was not sampled as waiting, which would hide how the clients differ.
-    const bool reported = !step && store_.result() && !RankNames::of(store_).clients;
+    const bool reported = !step && store_.result() && !RankNames::of(store_).clients && !isBranch(store_);
     splits_.clear();
     for (const int rank :
          sampleOfRanks(ranks, notableRanks(store_, focus_.rank(), bottleneckSoFar(store_).rank), rows)) {

@@ -3,6 +3,7 @@
 #include <zlib.h>
 
 #include <QFile>
+#include <algorithm>
 #include <array>
 #include <boost/json/serialize.hpp>
 #include <cmath>
@@ -88,6 +89,9 @@ struct RunFields {
         for (auto* curve : {&run.backdoor, &run.privacy, &run.progress}) points(io, *curve);
         whole(io, entry.archive);
         text(io, entry.experiment);
+        if constexpr (std::remove_cvref_t<decltype(io)>::reads)
+            if (io.rest().empty()) return;  // written before there were branches
+        forks(io, run.forks);
     }
 
   private:
@@ -124,6 +128,24 @@ struct RunFields {
         if constexpr (Io::reads)
             if (const JsonText json = readJson(text); json.value.is_object())
                 figures = readServing(json.value.get_object());
+    }
+    template <class Io>
+    static void forks(Io& io, std::vector<Fork>& forks) {
+        constexpr std::size_t kMinForkBytes = 3;
+        std::vector<RunBranched> events(forks.size());
+        std::ranges::transform(forks, events.begin(), [](const Fork& fork) { return eventOf(fork); });
+        if constexpr (Io::reads)
+            events.resize(io.length(kMinForkBytes));
+        else
+            io.varint(events.size());
+        for (RunBranched& event : events) {
+            std::int64_t nanoseconds = event.stamp.at.count();
+            whole(io, event.step);
+            io.value(nanoseconds);
+            io.value(event.parent);
+            event.stamp.at = Nanoseconds{nanoseconds};
+        }
+        if constexpr (Io::reads) forks = forksOf(events);
     }
     template <class Io>
     static void points(Io& io, std::vector<CurvePoint>& points) {

@@ -55,10 +55,7 @@ CurveCanvas::CurveCanvas(const RunStore& store, Focus& focus, QWidget* parent)
     setMouseTracking(true);
     curves_->follow(store_);
     connect(&store_, &RunStore::changed, this, &CurveCanvas::onChanged);
-    connect(&focus_, &Focus::cursorChanged, this, [this] {
-        if (isVisible() && !pixelsAreStale_) return layer(QStringLiteral("overlay"))->replot();
-        pixelsAreStale_ = true;
-    });
+    connect(&focus_, &Focus::cursorChanged, this, &CurveCanvas::redrawOverlay);
     connect(&focus_, &Focus::liarsHiddenChanged, this, [this] { invalidate(true); });
 }
 
@@ -85,10 +82,10 @@ void CurveCanvas::setKept(const KeptRuns& kept) {
 void CurveCanvas::onChanged(const RunStore::Changes& changes) {
     if (changes.reset) curves_ = std::make_unique<RunCurves>();
     if (!changes.reset && !changes.state &&
-        !changes.has<StepCompleted, Evaluated, TrustMeasured, FaultHappened, Notice>())
+        !changes.has<StepCompleted, Evaluated, TrustMeasured, FaultHappened, Notice, RunBranched>())
         return;
     curves_->follow(store_);
-    invalidate(changes.reset);
+    invalidate(changes.reset || changes.has<RunBranched>());
 }
 
 void CurveCanvas::invalidate(bool compared) {

@@ -12,6 +12,9 @@
 #include "ui/draw/chart_text.h"
 #include "ui/store/focus.h"
 
+class QAction;
+class QPushButton;
+
 namespace rondo::ui {
 
 /// The plots of CurvePlot and their legend, without its controls. A frame costs in proportion to its pixels:
@@ -41,6 +44,8 @@ class CurveCanvas final : public QCustomPlot {
     void setSettings(const Settings& settings);
     /// `kept` must outlive the canvas.
     void setKept(const KeptRuns& kept);
+    /// Offers the action at the time cursor, and lets a click select a step. It must outlive the canvas.
+    void setBranchAction(QAction& branch);
 
     const Scene& scene() const;
     /// The title and the current run's value, at the time cursor if there is one.
@@ -51,6 +56,7 @@ class CurveCanvas final : public QCustomPlot {
   protected:
     void updateLayout() override;
     void paintEvent(QPaintEvent* event) override;
+    void mousePressEvent(QMouseEvent* event) override;
     void mouseMoveEvent(QMouseEvent* event) override;
     void leaveEvent(QEvent* event) override;
     bool event(QEvent* event) override;
@@ -69,11 +75,17 @@ class CurveCanvas final : public QCustomPlot {
     std::vector<double> geometryOfCharts() const;
     bool updateGraphs();  ///< true if more than the current run has changed
     void redraw();
+    void redrawOverlay();
     void paintOverlay(QPainter& painter) const;
     void paintForeground(QPainter& painter, const CurveChart& chart) const;
     void paintFooter(QPainter& painter) const;
     QStringList shapeOnlyNote() const;
     QString summary() const;
+
+    std::optional<std::size_t> selectedIndex() const;
+    void placeBranchButton();
+    void paintForks(QPainter& painter, const CurveChart& chart) const;
+    void paintPastLabel(QPainter& painter, const QRectF& past, int steps) const;
 
     double xOfStep(std::size_t index) const;
     double xOfMoment(double seconds) const;
@@ -82,6 +94,7 @@ class CurveCanvas final : public QCustomPlot {
     const RunStore& store_;
     Focus& focus_;
     const KeptRuns* kept_ = nullptr;
+    QPushButton* branchButton_ = nullptr;
     Theme theme_ = Theme::light();
     Settings settings_;
     std::unique_ptr<RunCurves> curves_;

@@ -45,6 +45,7 @@ bool CurveCanvas::updateGraphs() {
 
 void CurveCanvas::updateLayout() {
     layersAreStale_ |= updateGraphs();
+    placeBranchButton();
     QCustomPlot::updateLayout();
 }
 
@@ -58,6 +59,12 @@ void CurveCanvas::redraw() {
         layer(QStringLiteral("overlay"))->replot();
     }
     if (store_.over() || !store_.hasRun()) setAccessibleDescription(summary());
+}
+
+void CurveCanvas::redrawOverlay() {
+    placeBranchButton();
+    if (isVisible() && !pixelsAreStale_) return layer(QStringLiteral("overlay"))->replot();
+    pixelsAreStale_ = true;
 }
 
 void CurveCanvas::paintEvent(QPaintEvent* event) {
@@ -93,6 +100,7 @@ void CurveCanvas::paintForeground(QPainter& painter, const CurveChart& chart) co
                                             area.left(), area.right());
         paintFaults(painter, faults, store_.faults(), RankNames::of(store_), area, theme_);
     }
+    paintForks(painter, chart);
     painter.save();
     painter.setRenderHint(QPainter::Antialiasing);
     chart.paintEnd(painter, scene_.current);

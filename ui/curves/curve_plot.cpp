@@ -82,16 +82,45 @@ void CurvePlot::setKept(const KeptRuns& kept) {
     apply();
 }
 
-void CurvePlot::setKeepAction(QAction& keep) {
-    QPushButton* button = styledButton(tr("Keep run"), ButtonStyle::Link, controls_);
+QPushButton* CurvePlot::addLink(const QString& text, QAction& action) {
+    QPushButton* button = styledButton(text, ButtonStyle::Link, controls_);
     controls_->layout()->addWidget(button);
-    connect(button, &QPushButton::clicked, &keep, &QAction::trigger);
-    const auto follow = [button, &keep] {
-        button->setEnabled(keep.isEnabled());
-        button->setToolTip(keep.toolTip());
+    connect(button, &QPushButton::clicked, &action, &QAction::trigger);
+    const auto follow = [button, &action] {
+        button->setEnabled(action.isEnabled());
+        button->setToolTip(action.toolTip());
     };
-    connect(&keep, &QAction::changed, button, follow);
+    connect(&action, &QAction::changed, button, follow);
     follow();
+    return button;
+}
+
+void CurvePlot::setKeepAction(QAction& keep) {
+    addLink(tr("Keep run"), keep);
+}
+
+void CurvePlot::setBranchAction(QAction& branch) {
+    branch_ = addLink({}, branch);
+    branch_->setObjectName(QStringLiteral("branchLink"));
+    branch_->setAccessibleName(tr("Branch from here"));
+    canvas_->setBranchAction(branch);
+    fitBranchLink();
+}
+
+/// The link is shortened, and then left out, if the other controls need its room.
+void CurvePlot::fitBranchLink() {
+    if (!branch_) return;
+    branch_->show();
+    for (const QString& text : {tr("Branch from here"), tr("Branch")}) {
+        branch_->setText(text);
+        controls_->layout()->invalidate();
+        if (controls_->layout()->sizeHint().width() <= width()) return;
+    }
+    branch_->hide();
+}
+
+void CurvePlot::resizeEvent(QResizeEvent*) {
+    fitBranchLink();
 }
 
 void CurvePlot::setPreview(const RunSpec& next) {
@@ -149,6 +178,7 @@ void CurvePlot::apply() {
     axis_->setVisible(!shapeOnly && !exported_);
     for (QToolButton* toggle : {log_, smooth_})
         toggle->setVisible(!shapeOnly && !exported_ && !theme_.sparse);
+    fitBranchLink();
     const QString title = along != Along::Seconds ? axis_->currentText()
                           : store_.virtualTime()  ? tr("Simulated time")
                                                   : tr("Time");

@@ -11,6 +11,7 @@
 
 class QAction;
 class QComboBox;
+class QPushButton;
 class QToolButton;
 
 namespace rondo::ui {
@@ -31,6 +32,8 @@ class CurvePlot final : public QWidget {
     void setKept(const KeptRuns& kept);
     /// Offers the action as a button; it must outlive the plot.
     void setKeepAction(QAction& keep);
+    /// The same, and also at the time cursor.
+    void setBranchAction(QAction& branch);
     void setPreview(const RunSpec& next);
 
     /// Until this is called or the user chooses, the axis shows steps, or time if the previous run took its
@@ -49,7 +52,12 @@ class CurvePlot final : public QWidget {
     /// Less than a slide has, so that its type is larger there.
     QSize pictureSize() const { return {30 * theme_.fontPixels, 30 * theme_.fontPixels}; }
 
+  protected:
+    void resizeEvent(QResizeEvent* event) override;
+
   private:
+    QPushButton* addLink(const QString& text, QAction& action);
+    void fitBranchLink();
     void makeControls();
     bool isShapeOnly() const;
     Along automaticAxis() const;
@@ -64,6 +72,7 @@ class CurvePlot final : public QWidget {
     QWidget* controls_;
     QComboBox* axis_;
     QToolButton *log_, *smooth_;
+    QPushButton* branch_ = nullptr;
 };
 
 }  // namespace rondo::ui

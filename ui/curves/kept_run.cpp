@@ -116,6 +116,7 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
     run.algorithm = algorithmWords(run.spec);
     run.status = statusWords(store);
     run.begun = store.started()->unixMilliseconds;
+    run.forks = forksOf(store.all<RunBranched>());
     run.stepsPerEpoch = ui::stepsPerEpoch(store);
     if (!run.spec.weights.modelled) {  // modelled weights learn nothing, so their loss is NaN
         run.stepsAPoint = std::max<std::size_t>(1, (steps.size() + kMostPoints - 1) / kMostPoints);

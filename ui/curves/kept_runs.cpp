@@ -32,6 +32,7 @@ std::vector<KeptRuns::Group> groupsOf(const std::vector<KeptRuns::Entry>& entrie
     std::map<std::string, Found> found;
     for (std::size_t i = 0; i < entries.size(); ++i) {
         const RunSpec& spec = entries[i].run->spec;
+        if (!entries[i].run->forks.empty()) continue;  // a branch had other settings before its fork
         auto [it, fresh] = found.try_emplace(keyOf(spec));
         if (fresh) it->second.first = i;
         it->second.latest[spec.seed] = i;

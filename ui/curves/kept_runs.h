@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/branch/branch.h"
 #include "engine/config/run_spec.h"
 #include "ui/curves/curve_points.h"
 #include "ui/store/run_store.h"
@@ -40,6 +41,7 @@ struct KeptRun {
     std::optional<ServingFigures> serving, predictedServing;  ///< of a run that answers requests
     std::optional<double> backdoorAccuracy, epsilon;          ///< as in the report
     std::optional<double> bubble, activations;  ///< of a pipeline; of the stage that keeps the most of them
+    std::vector<Fork> forks;  ///< of a branch
 
     /// Empty when there is no run, or it has no step and no answer yet.
     static std::optional<KeptRun> of(const RunStore& store);
@@ -51,6 +53,7 @@ struct KeptRun {
     bool isIn(const RunStore& store) const {
         return store.hasRun() && begun == store.started()->unixMilliseconds && spec == store.spec();
     }
+    Lineage lineage() const { return {forks, spec, begun}; }
     /// The first evaluation that reached an accuracy (0–1); empty when none did.
     std::optional<CurvePoint> reached(double target) const;
 };

@@ -3,8 +3,11 @@
 #include <QRegularExpression>
 #include <algorithm>
 #include <cmath>
+#include <functional>
+#include <iterator>
 #include <utility>
 
+#include "ui/curves/run_family.h"
 #include "ui/draw/number_text.h"
 #include "ui/tr.h"
 
@@ -129,11 +132,66 @@ std::vector<PlottedRun> seedGroups(const KeptRuns& kept, const PlotOptions& opti
     return groups;
 }
 
+/// Smooths the curve up to each fork on its own, so that no future leaks into a common past.
+std::vector<CurveXY> smoothedBetween(const std::vector<CurveXY>& curve, std::vector<double> forks, double ceiling) {
+    std::vector<CurveXY> line = smoothed(curve, ceiling);
+    std::ranges::sort(forks, std::greater());
+    for (const double x : forks) {
+        const std::vector<CurveXY> past(curve.begin(), std::ranges::upper_bound(curve, x, {}, &CurveXY::x));
+        if (!past.empty()) std::ranges::copy(smoothed(past, ceiling), line.begin());
+    }
+    return line;
+}
+
+/// Keeps the last point up to `x`, from which the curve continues.
+void dropPointsBefore(std::vector<CurveXY>& line, double x) {
+    const auto after = std::ranges::upper_bound(line, x, {}, &CurveXY::x);
+    if (after != line.begin()) line.erase(line.begin(), after == line.end() ? after : std::prev(after));
+}
+
+/// The runs that are drawn, as far as they are related. The first to have a step draws it.
+class DrawnFamilies {
+  public:
+    DrawnFamilies(const RunStore& store, const PlotOptions& options) : options_(options) {
+        if (store.hasRun()) drawn_.push_back(lineageOf(store));
+    }
+    PlottedRun plot(const KeptRun& run, QStringList names, RunStyle style) {
+        Lineage lineage = run.lineage();
+        std::int64_t common = 0;
+        for (const Lineage& other : drawn_) common = std::max(common, commonSteps(lineage, other));
+        drawn_.push_back(std::move(lineage));
+        return PlottedRun::of(RunCurves(run), options_, std::move(names), std::move(style),
+                              common > 0 ? std::optional(pointAfter(run, common)) : std::nullopt);
+    }
+    /// Call it after the last plot(). A name that the user has chosen stays.
+    void label(PlottedRun& plotted, const Lineage& run, const QString& keptName, bool hideAttack) const {
+        if (!keptName.isEmpty() && !keptName.startsWith(QString::fromStdString(run.spec.name).simplified())) return;
+        if (QStringList labels = familyLabels(run, drawn_, hideAttack); !labels.isEmpty())
+            plotted.names = std::move(labels);
+    }
+
+  private:
+    const PlotOptions& options_;
+    std::vector<Lineage> drawn_;
+};
+
+/// The previous run, unless it is kept or has other data than the run in the store.
+std::shared_ptr<const KeptRun> ghostRun(const KeptRuns& kept, const RunStore& store) {
+    const auto previous = kept.previous(store);
+    const bool fits = previous && !kept.has(*previous) &&
+                      (!store.hasRun() || previous->spec.data.index() == store.spec().data.index());
+    return fits ? previous : nullptr;
+}
+
 }  // namespace
 
 PlottedRun PlottedRun::of(const RunCurves& curves, const PlotOptions& options, QStringList names,
-                          RunStyle style) {
+                          RunStyle style, const std::optional<CurvePoint>& from) {
     PlottedRun run{std::move(names), std::move(style)};
+    const auto xOf = [&](const CurvePoint& point) { return curves.xOf(point, options.along); };
+    std::vector<double> forks;
+    if (from) forks.push_back(xOf(*from));
+    for (const CurvePoint& fork : curves.forks()) run.forks.push_back({forks.emplace_back(xOf(fork)), fork.done});
     for (std::size_t quantity = 0; quantity < kQuantities; ++quantity) {
         auto& line = run.series[quantity].line =
             extremesOf(curves, static_cast<CurveQuantity>(quantity), options.along);
@@ -144,12 +202,12 @@ PlottedRun PlottedRun::of(const RunCurves& curves, const PlotOptions& options, Q
         progress.insert(progress.begin(), CurveXY{});
     if (options.smooth) {
         Series& loss = run.series[static_cast<std::size_t>(CurveQuantity::Loss)];
-        const auto xOf = [&](const CurvePoint& point) { return curves.xOf(point, options.along); };
-        loss.raw =
-            std::exchange(loss.line, smoothed(curves[CurveQuantity::Loss].means(xOf), curves.ceiling()));
+        loss.raw = std::exchange(loss.line, smoothedBetween(curves[CurveQuantity::Loss].means(xOf), forks, curves.ceiling()));
     }
     run.flag = flagOf(curves, options.along);
     measureLoss(run, curves);
+    if (from)
+        for (Series& series : run.series) dropPointsBefore(series.line, xOf(*from));
     return run;
 }
 
@@ -157,33 +215,43 @@ std::vector<PlottedRun> comparedRuns(const KeptRuns& kept, const RunStore& store
                                      const Theme& theme, bool hideAttack, PlottedRun& current) {
     std::vector<bool> drawn(kept.entries().size(), false);
     std::vector<PlottedRun> runs = seedGroups(kept, options, theme, drawn);
-    std::vector<PlottedRun*> named;
+    DrawnFamilies families(store, options);
+    std::vector<const KeptRuns::Entry*> entries(runs.size());  // by run; null for a group
+    const KeptRuns::Entry* ofCurrent = nullptr;
     for (std::size_t i = 0; i < kept.entries().size(); ++i) {
         const KeptRuns::Entry& entry = kept.entries()[i];
         if (drawn[i] || !entry.shown) continue;
+        const RunStyle style = RunStyle::of(entry.slot, theme);
         if (entry.run->isIn(store)) {
+            ofCurrent = &entry;
             current.names = {entry.name};
-            current.style = RunStyle::of(entry.slot, theme);
-            named.push_back(&current);
-        } else {
-            runs.push_back(PlottedRun::of(RunCurves(*entry.run), options, {entry.name},
-                                          RunStyle::of(entry.slot, theme)));
+            // A branch is kept when it ends, and should not change its colour at that moment.
+            if (entry.run->forks.empty()) current.style = style;
+        } else if (PlottedRun run = families.plot(*entry.run, {entry.name}, style); !run.empty()) {
+            runs.push_back(std::move(run));
+            entries.push_back(&entry);
         }
     }
-    std::erase_if(runs, [](const PlottedRun& run) { return run.empty(); });
-    const bool currentIsKept = !named.empty();
-    for (PlottedRun& run : runs) named.push_back(&run);
-    dropCommonPrefix(named);
-    if (currentIsKept) current.names.prepend(tr("%1 (this run)").arg(current.names.first()));
+    std::optional<PlottedRun> ghost;
+    if (const auto previous = ghostRun(kept, store))
+        ghost = families.plot(*previous, previousRunNames(previous->spec, store, hideAttack), RunStyle::previous(theme));
 
-    const auto previous = kept.previous(store);
-    if (!previous || kept.has(*previous)) return runs;
-    if (store.hasRun() && previous->spec.data.index() != store.spec().data.index()) return runs;
-    PlottedRun ghost =
-        PlottedRun::of(RunCurves(*previous), options, previousRunNames(previous->spec, store, hideAttack),
-                       RunStyle::previous(theme));
-    ghost.isPrevious = true;
-    if (!ghost.empty()) runs.insert(runs.begin(), std::move(ghost));
+    std::vector<PlottedRun*> named;
+    if (ofCurrent) named.push_back(&current);
+    for (PlottedRun& run : runs)
+        if (!run.empty()) named.push_back(&run);
+    dropCommonPrefix(named);
+    for (std::size_t i = 0; i < runs.size(); ++i)
+        if (entries[i]) families.label(runs[i], entries[i]->run->lineage(), entries[i]->name, hideAttack);
+    const QStringList unlabelled = current.names;
+    if (store.hasRun()) families.label(current, lineageOf(store), ofCurrent ? ofCurrent->name : QString(), hideAttack);
+    if (ofCurrent || current.names != unlabelled) current.names.prepend(tr("%1 (this run)").arg(current.names.first()));
+
+    if (ghost) {
+        ghost->isPrevious = true;
+        runs.insert(runs.begin(), *std::move(ghost));
+    }
+    std::erase_if(runs, [](const PlottedRun& run) { return run.empty(); });
     return runs;
 }
 

@@ -29,11 +29,17 @@ struct PlottedRun {
         QStringList words;  ///< "diverged at step 12", then shorter wordings
         bool diverged = false;
     };
+    /// Where a branch left its parent.
+    struct Fork {
+        double x = 0;
+        int step = 0;
+    };
 
     QStringList names;  ///< longest first
     RunStyle style;
     std::array<Series, kQuantities> series = {};
     std::optional<Flag> flag = {};
+    std::vector<Fork> forks = {};
     double right = 0;                 ///< the largest x
     double startLoss = 0;             ///< 0 without a loss
     double minLoss = 0, maxLoss = 0;  ///< of the positive values that the axis should cover
@@ -44,12 +50,14 @@ struct PlottedRun {
     }
     bool empty() const { return !(right > 0); }
 
+    /// `from`: the curves begin there, because a relative has drawn the steps before.
     static PlottedRun of(const RunCurves& curves, const PlotOptions& options, QStringList names,
-                         RunStyle style);
+                         RunStyle style, const std::optional<CurvePoint>& from = {});
 };
 
 /// The visible kept runs, after the previous run if that is not one of them. A kept run that is also the run
-/// in the store is left out, and `current` gets its name and style. Cost: in proportion to the kept points.
+/// in the store is left out, and `current` gets its name and style. Runs that branch from each other draw
+/// their common past once, and are named by what differs. Cost: in proportion to the kept points.
 std::vector<PlottedRun> comparedRuns(const KeptRuns& kept, const RunStore& store, const PlotOptions& options,
                                      const Theme& theme, bool hideAttack, PlottedRun& current);
 

@@ -25,6 +25,12 @@ CurvePoint curvePointAt(const StepPoint& step, double value) {
 
 }  // namespace
 
+CurvePoint pointAfter(const KeptRun& run, std::int64_t steps) {
+    const std::vector<CurvePoint>& points = run.loss.empty() ? run.progress : run.loss;
+    const auto next = std::ranges::lower_bound(points, steps, {}, &CurvePoint::done);
+    return next != points.end() ? *next : points.empty() ? CurvePoint{} : points.back();
+}
+
 RunCurves::RunCurves(const KeptRun& run) : stepsPerEpoch_(run.stepsPerEpoch) {
     start(run.spec);
     for (const CurvePoint& point : run.loss) addLoss(point);
@@ -32,6 +38,8 @@ RunCurves::RunCurves(const KeptRun& run) : stepsPerEpoch_(run.stepsPerEpoch) {
     for (const CurvePoint& point : run.backdoor) curve(CurveQuantity::Backdoor).add(point);
     for (const CurvePoint& point : run.privacy) curve(CurveQuantity::Epsilon).add(point);
     for (const CurvePoint& point : run.progress) curve(CurveQuantity::Progress).add(point);
+    forks_.reserve(run.forks.size());
+    for (const Fork& fork : run.forks) forks_.push_back(pointAfter(run, fork.step));
 }
 
 void RunCurves::start(const RunSpec& spec) {
@@ -47,6 +55,13 @@ void RunCurves::follow(const RunStore& store) {
     for (const StepPoint& step : addedSince(store.steps(), store.stepHistory().ever(), stepsTaken_)) {
         const CurvePoint point = curvePointAt(step, learns ? step.loss : step.step + 1);
         learns ? addLoss(point) : curve(CurveQuantity::Progress).add(point);
+    }
+    const auto& branches = store.all<RunBranched>();
+    while (forks_.size() < branches.size()) {
+        const RunBranched& fork = branches[forks_.size()];
+        const auto index = indexOfStep(store.steps(), fork.step - 1);
+        forks_.push_back(index ? curvePointAt(store.steps()[*index], 0)
+                               : CurvePoint{fork.step - 1, secondsOf(fork.stamp.at), 0, 0, fork.step});
     }
     if (!learns) return;
     for (const Evaluated& one : addedSince(store.evaluations(), store.evaluationsEver(), evaluationsTaken_))

@@ -3,6 +3,7 @@
 #include <QtGlobal>
 #include <array>
 #include <optional>
+#include <vector>
 
 #include "engine/config/run_spec.h"
 #include "ui/curves/curve_points.h"
@@ -34,6 +35,9 @@ class RunCurves {
     double stepsPerEpoch() const { return stepsPerEpoch_; }
     bool countsRounds() const { return countsRounds_; }
 
+    /// Where the run and its ancestors left their parents.
+    const std::vector<CurvePoint>& forks() const { return forks_; }
+
     /// The loss at the start, or that of an untrained model if the first round already blew up.
     double startLoss() const { return startLoss_; }
     /// Losses above this would flatten all others, so the axis doesn't follow them.
@@ -56,11 +60,15 @@ class RunCurves {
                                                   ThinnedCurve(kBuckets), ThinnedCurve(kBuckets),
                                                   ThinnedCurve(kBuckets)};
     std::optional<CurvePoint> divergence_, spike_;
+    std::vector<CurvePoint> forks_;
     double stepsPerEpoch_ = 1, startLoss_ = 1;
     bool countsRounds_ = false, trainsLocally_ = false;
     quint64 stepsTaken_ = 0, evaluationsTaken_ = 0;
     std::size_t noticesTaken_ = 0;
     int trustStep_ = -1;
 };
+
+/// The point of a kept run after `steps` steps, or the next one that it has.
+CurvePoint pointAfter(const KeptRun& run, std::int64_t steps);
 
 }  // namespace rondo::ui

@@ -15,6 +15,7 @@
 #include "ui/draw/outcome_words.h"
 #include "ui/store/run_store.h"
 #include "ui/tr.h"
+#include "ui/store/run_forks.h"
 
 namespace rondo::ui {
 
@@ -80,7 +81,7 @@ std::optional<double> predictedEfficiency(const ResolvedRun& run, double stepSec
 }
 
 void takeRecentSteps(MetricNumbers& numbers, const RunStore& store) {
-    const std::span<const StepPoint> all = store.steps();
+    const std::span<const StepPoint> all = ownSteps(store);
     if (all.empty()) return;
     const auto recent = all.last(std::min(all.size(), kRecentSteps));
     // The median, because a step that is followed by an evaluation takes longer.
@@ -88,7 +89,8 @@ void takeRecentSteps(MetricNumbers& numbers, const RunStore& store) {
     for (const StepPoint& step : recent) seconds.push_back(step.seconds - step.begin);
     std::ranges::sort(seconds);
     numbers.stepSeconds = seconds[(seconds.size() - 1) / 2];
-    numbers.stepBytes = static_cast<double>(all.back().payloadBytes) / (all.back().step + 1);
+    const StepPoint before = all.size() < store.steps().size() ? *(all.data() - 1) : StepPoint{.step = -1};
+    numbers.stepBytes = static_cast<double>(all.back().payloadBytes - before.payloadBytes) / (all.back().step - before.step);
     if (store.eventsDropped() == 0)
         numbers.efficiency = recentEfficiency(store, recent.front(), recent.back());
 }
@@ -116,7 +118,8 @@ MetricNumbers measuredNumbers(const RunStore& store) {
         numbers.epsilon = trust.back().epsilon;
     if (const ClientHistory::Round& round = store.clients().round(); round.all() > 0)
         numbers.updates = round.counted + round.masked;
-    if (store.result()) takeReportedNumbers(numbers, *store.result(), store.workers());
+    // A branch's report includes the steps of its parent, which had other settings.
+    if (store.result() && !isBranch(store)) takeReportedNumbers(numbers, *store.result(), store.workers());
     numbers.ofFastestWorker = countsFastestWorker(store);
     return numbers;
 }
@@ -300,7 +303,7 @@ QString communicationFormulaText(const RunSpec& spec) {
 HeadlineMetrics measuredMetrics(const RunStore& store) {
     MetricNumbers theory = predictedNumbers(store.prediction());
     // The report's mean includes shorter steps at the end of an epoch, so theory has to as well.
-    if (const auto& report = store.result(); report && report->steps > 0)
+    if (const auto& report = store.result(); report && report->steps > 0 && !isBranch(store))
         if (const auto seconds = predictedSeconds(store.prediction(), *report))
             theory.stepSeconds = *seconds / static_cast<double>(report->steps);
     return chosenMetrics(store.spec(), measuredNumbers(store), theory);

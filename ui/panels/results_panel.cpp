@@ -9,6 +9,7 @@
 #include "ui/draw/outcome_words.h"
 #include "ui/draw/widgets.h"
 #include "ui/panels/metrics_values.h"
+#include "ui/store/run_forks.h"
 
 namespace rondo::ui {
 
@@ -59,7 +60,8 @@ void ResultsPanel::addServingRows(const ServingFigures& measured) {
 }
 
 void ResultsPanel::addRows(const Report& report) {
-    const Prediction& theory = store_.prediction();
+    // Theory describes a run that has the same settings throughout.
+    const Prediction theory = isBranch(store_) ? Prediction{} : store_.prediction();
     add("test_accuracy", tr("Test accuracy"), percentText, report.testAccuracy);
     add("backdoor_accuracy", tr("Backdoor success rate"), percentText, report.backdoorAccuracy, {},
         tr("The fraction of test images of other classes that are classified as the target label once the "
@@ -68,7 +70,7 @@ void ResultsPanel::addRows(const Report& report) {
         tr("The privacy loss under differential privacy. A lower ε reveals less about any one client."));
     add("test_loss", tr("Test loss"), lossText, report.testLoss);
     add("train_loss", tr("Training loss"), lossText, report.trainLoss);
-    const bool comparable = !countsFastestWorker(store_);
+    const bool comparable = !countsFastestWorker(store_) && !isBranch(store_);
     add("seconds", store_.virtualTime() ? tr("Simulated time") : tr("Time"), durationText, report.seconds,
         comparable ? predictedSeconds(theory, report) : std::nullopt);
     if (report.serving) {
@@ -81,6 +83,10 @@ void ResultsPanel::addRows(const Report& report) {
         add("samples_per_second", tr("Samples/s"), rateOfSamples, report.samplesPerSecond,
             comparable ? theory.samplesPerSecond : std::nullopt);
     add("steps", tr("Steps"), wholeText, report.steps);
+    if (report.branch)
+        add("branch_step", tr("Branched at step"), wholeText, report.branch->step, {},
+            tr("The totals include the steps that this branch shares with its parent, so they are not compared "
+               "with theory."));
     add("parameters", tr("Parameters"), wholeText, report.parameters);
     add("payload_bytes", tr("Payload sent"), bytesText, report.traffic.payloadBytes,
         comparable ? predictedPayload(theory, report.steps) : std::nullopt);

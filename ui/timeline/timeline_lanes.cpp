@@ -6,6 +6,7 @@
 #include "ui/draw/chart_text.h"
 #include "ui/draw/number_text.h"
 #include "ui/draw/strokes.h"
+#include "ui/store/run_forks.h"
 #include "ui/timeline/timeline_parts.h"
 #include "ui/timeline/transfer_labels.h"
 #include "ui/tr.h"
@@ -64,6 +65,7 @@ void TimelineLanes::draw(QPainter& painter) {
     drawEndedLanes(painter);
     drawForgotten(painter);
     paintFaultsOnLanes(painter, scene_);
+    drawCommonPast(painter);
     paintRankNames(painter, scene_, stages_);
     // A phase stays in the legend once it was drawn, so that the legend of a live run doesn't flicker. The
     // phases before the first step never come back.
@@ -146,6 +148,20 @@ void TimelineLanes::drawEndedLanes(QPainter& painter) const {
         painter.drawText(place, Qt::AlignCenter | Qt::TextDontClip,
                          firstFitting({words}, painter.font(), place.width()));
     }
+}
+
+/// A branch has no spans before its fork.
+void TimelineLanes::drawCommonPast(QPainter& painter) const {
+    const QRect lanes = scene_.lanes();
+    const double right = std::min(std::round(scene_.xOf(forkSeconds(*scene_.store))), lanes.right() + 1.0);
+    const QRectF place(lanes.left(), 0, right - lanes.left(), scene_.layout.contentHeight);
+    if (!isBranch(*scene_.store) || place.isEmpty()) return;
+    painter.fillRect(place, scene_.theme.raised);
+    painter.setFont(captionFont(scene_.theme));
+    painter.setPen(scene_.theme.mutedText);
+    const QStringList wordings{tr("These steps are shared with the parent run, whose recording has their timeline."),
+                               tr("Shared with the parent run"), tr("Parent run")};
+    painter.drawText(place, Qt::AlignCenter, firstFitting(wordings, painter.font(), place.width()));
 }
 
 /// Without this note it would look as if no rank had worked then.

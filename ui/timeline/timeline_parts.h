@@ -67,6 +67,7 @@ class TimelineLanes {
     void drawBoxes(QPainter& painter, const LaneRow& row, std::span<const LaneSpan> spans,
                    const LanePainter::TransferLabel& label);
     void drawEndedLanes(QPainter& painter) const;
+    void drawCommonPast(QPainter& painter) const;
     void drawForgotten(QPainter& painter) const;
 
     TimelineScene& scene_;

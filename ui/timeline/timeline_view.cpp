@@ -10,6 +10,7 @@
 #include "engine/report/step_preview.h"
 #include "ui/draw/chart_text.h"
 #include "ui/draw/strokes.h"
+#include "ui/store/run_forks.h"
 #include "ui/timeline/shown_ranks.h"
 
 namespace rondo::ui {
@@ -209,7 +210,8 @@ void TimelineView::moveTo(TimeWindow window) {
 }
 
 void TimelineView::zoomToAll() {
-    moveTo({0, scene_.end()});
+    const double fork = forkSeconds(*scene_.store);
+    moveTo({fork < scene_.end() ? fork : 0, scene_.end()});
 }
 
 void TimelineView::paintEvent(QPaintEvent* event) {

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "ui/store/fault_times.h"
+#include "ui/store/run_forks.h"
 
 namespace rondo::ui {
 
@@ -60,7 +61,7 @@ const StepPoint* latestStepWithAllMessages(const RunStore& store, double end) {
 }
 
 RunInterval intervalToMeasure(const RunStore& store, std::optional<double> cursor) {
-    const auto& steps = store.steps();
+    const std::span<const StepPoint> steps = ownSteps(store);
     if (steps.empty()) {
         constexpr std::ptrdiff_t kMessages = 2048;
         const auto& messages = store.messages();

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "ui/store/run_forks.h"
+
 namespace rondo::ui {
 
 namespace {
@@ -40,9 +42,9 @@ RunInterval measureScene(DiagramScene& scene) {
         scene.bottleneck = diagnose(store.spec(), store.prediction(), measuredSteps);
     }
     if (store.over() && !scene.focus.cursor()) {
-        interval.begin = 0;
+        interval.begin = forkSeconds(store);
         // A report numbers the ranks of the last generation, which are only the places if there was no other.
-        if (report && !report->timeSplit.empty() && store.worlds().size() <= 1)
+        if (report && !report->timeSplit.empty() && store.worlds().size() <= 1 && !isBranch(store))
             scene.timeSplit = report->timeSplit;
     }
     scene.load = linkLoadIn(store, interval);

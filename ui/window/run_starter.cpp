@@ -1,5 +1,6 @@
 #include "ui/window/run_starter.h"
 
+#include "engine/branch/branch.h"
 #include "ui/panels/message_bar.h"
 #include "ui/setup/setup_form.h"
 #include "ui/window/training_place.h"
@@ -75,6 +76,11 @@ void RunStarter::step() {
 void RunStarter::runForComparison(const RunSpec& spec) {
     start(spec, true);
     controller_.run(latest_);
+}
+
+void RunStarter::runBranch(const QString& recording, const BranchChoice& choice) {
+    start(choice.spec, true);
+    controller_.branch(recording, choice);
 }
 
 void RunStarter::markFailure() {

@@ -29,6 +29,8 @@ class RunStarter final : public QObject {
     void step();
     /// Trains with other settings than those of the form, for a comparison.
     void runForComparison(const RunSpec& spec);
+    /// Continues the run in that recording with other settings.
+    void runBranch(const QString& recording, const BranchChoice& choice);
     /// Calls `begin` once the settings can run and the user has chosen where; else a message gives the
     /// reason.
     void prepare(const std::function<void()>& begin);

@@ -1,4 +1,4 @@
-#include "engine/coordinator/world_settings.h"
+#include "engine/control/world_settings.h"
 
 namespace rondo {
 
