@@ -29,6 +29,7 @@ int rondo::cli::carryOut(const Command& command) {
         Overloaded{
             [](const RunOptions& options) { return runCommand(options); },
             [](const JobsOptions& options) { return trainJobsCommand(options); },
+            [](const BranchOptions& options) { return branchCommand(options); },
             [](const HostOptions& options) { return hostCommand(options); },
             [](const WorkerOptions& options) { return workerCommand(options); },
             [](const ForkServerOptions&) { return runForkServer(), kDone; },

@@ -224,16 +224,18 @@ void EngineService::begin(const StartRun& start) {
     };
     std::promise<Outcome> ended;
     outcome_ = ended.get_future().share();
-    thread_ = std::thread([this, spec = *spec, branch = std::move(branch), events = std::move(events), control = control_,
-                           options = std::move(options), ended = std::move(ended)]() mutable {
-        Outcome outcome;
-        try {
-            outcome = std::make_shared<const TrainingResult>(train(spec, branch, *control, *events, std::move(options)));
-        } catch (const std::exception&) {
-            // The window has got the reason with RunEnded.
-        }
-        ended.set_value(std::move(outcome));
-    });
+    thread_ =
+        std::thread([this, spec = *spec, branch = std::move(branch), events = std::move(events),
+                     control = control_, options = std::move(options), ended = std::move(ended)]() mutable {
+            Outcome outcome;
+            try {
+                outcome = std::make_shared<const TrainingResult>(
+                    train(spec, branch, *control, *events, std::move(options)));
+            } catch (const std::exception&) {
+                // The window has got the reason with RunEnded.
+            }
+            ended.set_value(std::move(outcome));
+        });
 }
 
 int engineCommand() {

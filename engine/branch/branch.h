@@ -16,10 +16,10 @@ namespace rondo {
 
 /// Where a run left its parent.
 struct Fork {
-    std::int64_t step = 0;  ///< the number of steps that both share
-    double seconds = 0;     ///< run time at the end of these steps
-    RunSpec parent;         ///< its settings, including the faults that were injected while it ran
-    std::int64_t parentBegun = 0;           ///< RunStarted::unixMilliseconds of the parent; 0 if unknown
+    std::int64_t step = 0;         ///< the number of steps that both share
+    double seconds = 0;            ///< run time at the end of these steps
+    RunSpec parent;                ///< its settings, including the faults that were injected while it ran
+    std::int64_t parentBegun = 0;  ///< RunStarted::unixMilliseconds of the parent; 0 if unknown
     std::vector<std::int64_t> killed = {};  ///< the parent's workers that the branch continues without
     bool operator==(const Fork&) const = default;
 };

@@ -28,7 +28,9 @@ struct PastReader {
 
     void take(const Event& event) {
         std::visit(Overloaded{
-                       [this](const RunStarted& e) { *this = {step, e}; },
+                       [this](const RunStarted& e) {
+                           *this = {step, e};
+                       },
                        [this](const RunBranched& e) { branches.push_back(e); },
                        [this](const FaultHappened& e) { faults.push_back(e); },
                        [this](const StepCompleted& e) {
@@ -39,7 +41,8 @@ struct PastReader {
                            if (e.generation > 0 && !workersChangedAt) workersChangedAt = e.firstStep;
                        },
                        [this](const Span& e) {
-                           if (e.step == 0) firstStepBegan = std::min(e.begin, firstStepBegan.value_or(e.begin));
+                           if (e.step == 0)
+                               firstStepBegan = std::min(e.begin, firstStepBegan.value_or(e.begin));
                        },
                        [](const auto&) {},
                    },
@@ -64,7 +67,8 @@ std::vector<FaultSpec> injectedFaults(const RunSpec& spec, const std::vector<Fau
                                       std::int64_t first) {
     std::vector<FaultSpec> planned = spec.faults, injected;
     for (const FaultHappened& event : happened) {
-        const auto plan = std::ranges::find_if(planned, [&](const auto& one) { return isPlanOf(one, event); });
+        const auto plan =
+            std::ranges::find_if(planned, [&](const auto& one) { return isPlanOf(one, event); });
         if (plan != planned.end()) {
             planned.erase(plan);
             continue;
@@ -110,7 +114,8 @@ Result<RunPast> readPast(const std::string& file, std::int64_t step) {
     for (const std::string& why : {whyNoBranch(past.lineage.spec), reader.whyStepIsUnusable()})
         if (!why.empty()) return Problem{file, why};
     if (past.lineage.forks.size() == whole.forks.size())
-        past.injected = injectedFaults(*spec, reader.faults, whole.forks.empty() ? 0 : whole.forks.back().step);
+        past.injected =
+            injectedFaults(*spec, reader.faults, whole.forks.empty() ? 0 : whole.forks.back().step);
     return past;
 }
 

@@ -22,7 +22,8 @@ void forEachRank(Checkpoint& checkpoint, FunctionRef<void(RankFigures&)> change)
 
 /// Faults are numbered like the ranks that continue, so those of the worker are dropped.
 void renumberFaults(std::vector<FaultHappened>& faults, Rank worker) {
-    std::erase_if(faults, [worker](const auto& one) { return one.stamp.rank == worker || one.peer == worker; });
+    std::erase_if(faults,
+                  [worker](const auto& one) { return one.stamp.rank == worker || one.peer == worker; });
     for (FaultHappened& fault : faults)
         for (Rank* end : {&fault.stamp.rank, &fault.peer})
             if (*end > worker) --end->value;
@@ -111,15 +112,17 @@ Bottleneck diagnoseSince(const Checkpoint& start, const Report& report, const Pr
     const auto addRank = [&](std::ptrdiff_t now, std::ptrdiff_t then) {
         double& computing = since.computing.emplace_back();
         if (now < 0 || now >= std::ssize(report.phases)) return;
-        const RankFigures* earlier =
-            then >= 0 && before[static_cast<std::size_t>(then)] ? &*before[static_cast<std::size_t>(then)] : nullptr;
+        const RankFigures* earlier = then >= 0 && before[static_cast<std::size_t>(then)]
+                                         ? &*before[static_cast<std::size_t>(then)]
+                                         : nullptr;
         for (const auto& [phase, seconds] : report.phases[static_cast<std::size_t>(now)])
             if (computesIn(phase))
                 computing += seconds - (earlier ? earlier->phaseSeconds[static_cast<std::size_t>(phase)] : 0);
     };
     for (int worker = 0; worker < report.spec.workers; ++worker)
         addRank(worker, worker < worlds.workers() ? worker : -1);
-    for (int left = servers; left > 0; --left) addRank(std::ssize(report.phases) - left, std::ssize(before) - left);
+    for (int left = servers; left > 0; --left)
+        addRank(std::ssize(report.phases) - left, std::ssize(before) - left);
     return diagnose(report.spec, prediction, since);
 }
 

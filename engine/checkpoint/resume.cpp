@@ -194,8 +194,9 @@ bool keepsCompressionState(const RunSpec& before, const RunSpec& now) {
         return false;
     // A method that all-reduces, such as PowerSGD, keeps factors whose shape its settings decide.
     const CompressionMethod method = methodOf(now.compression);
-    return method.route == CompressedRoute::Reduce ? before.compression == now.compression
-                                                   : method.copiesKept == methodOf(before.compression).copiesKept;
+    return method.route == CompressedRoute::Reduce
+               ? before.compression == now.compression
+               : method.copiesKept == methodOf(before.compression).copiesKept;
 }
 
 void dropCompressionState(RankStates& states) {

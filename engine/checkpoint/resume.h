@@ -13,8 +13,9 @@ namespace rondo {
 
 /// Why a run with these settings and this model can't continue from a checkpoint: each problem names a
 /// setting and both values; empty: it can. Settings that may change: name, where it runs, cluster, faults,
-/// stop conditions, evaluations, the learning rate, the compression and the like. The number of workers may change where all
-/// have the same whole model and share the data: not in gossip, and not for a model in parts.
+/// stop conditions, evaluations, the learning rate, the compression and the like. The number of workers may
+/// change where all have the same whole model and share the data: not in gossip, and not for a model in
+/// parts.
 Problems resumeProblems(const Checkpoint& checkpoint, const RunSpec& spec, const ModelPlan& model);
 /// The same by the settings alone, before the data is read. Paths may change if the checkpoint has the data's
 /// fingerprint, which changedDataProblems() compares instead.

@@ -84,11 +84,12 @@ class PastRun final : public EventSink {
             if (!state) state = std::move(checkpoint);
             control.endAtNextBorder();
         };
-        const Report report = runTraining(spec, control, *this,
-                                          {.source = options_.source,
-                                           .checkpoints = {.file = "branch", .every = fork.step, .take = take},
-                                           .resume = std::move(start)})
-                                  .report;
+        const Report report =
+            runTraining(spec, control, *this,
+                        {.source = options_.source,
+                         .checkpoints = {.file = "branch", .every = fork.step, .take = take},
+                         .resume = std::move(start)})
+                .report;
         if (stop.stop_requested()) return {};
         if (!mismatch_.empty()) throw BadInput(Problem{{}, mismatch_});
         if (!state || state->stepsDone != fork.step)
@@ -126,9 +127,11 @@ class PastRun final : public EventSink {
         if (recorded == recorded_.end() || isSameLoss(recorded->second, loss->second)) return true;
         if (mismatch_.empty())
             mismatch_ = formatText(
-                "the recorded steps could not be reproduced, so a branch would not share them. At step %d the "
+                "the recorded steps could not be reproduced, so a branch would not share them. At step %d "
+                "the "
                 "%s loss is %.9g, but the recording has %.9g. This happens if the run was made on another "
-                "processor or by another version, if its data has changed, or if it depended on real timing or "
+                "processor or by another version, if its data has changed, or if it depended on real timing "
+                "or "
                 "on secure random numbers. Run its settings again here, and branch from that run",
                 loss->first.step, loss->first.of == LossKey::Of::Test ? "test" : "training", loss->second,
                 recorded->second);
@@ -160,7 +163,8 @@ class PastRun final : public EventSink {
             for (auto& rank : world.ranks)
                 if (rank) rank->firstStepBegan = std::min(began, rank->lastStepEnded);
         for (HistoryEntry& entry : state.progress.history)
-            if (const auto end = recordedEnd(entry.step)) entry.seconds = secondsOf(Picoseconds(*end) - began);
+            if (const auto end = recordedEnd(entry.step))
+                entry.seconds = secondsOf(Picoseconds(*end) - began);
     }
 
     const BranchPlan& plan_;
@@ -213,8 +217,8 @@ std::vector<Event> eventsBeforeBranch(std::vector<Event> events, const std::vect
 
 }  // namespace
 
-std::optional<TrainingOptions> recomputePast(const BranchPlan& plan, const RunControl& control, EventSink& sink,
-                                             TrainingOptions options) {
+std::optional<TrainingOptions> recomputePast(const BranchPlan& plan, const RunControl& control,
+                                             EventSink& sink, TrainingOptions options) {
     options.source = readingOnce(std::move(options.source));
     PastRun past(plan, sink, options);
     std::vector<Fork> forks = plan.forks;

@@ -14,7 +14,7 @@ namespace rondo {
 ///
 /// Throws BadInput if the parent ends or fails before the fork, and if a recomputed loss is not the recorded
 /// one. Time: that of the shared steps.
-std::optional<TrainingOptions> recomputePast(const BranchPlan& plan, const RunControl& control, EventSink& sink,
-                                             TrainingOptions options);
+std::optional<TrainingOptions> recomputePast(const BranchPlan& plan, const RunControl& control,
+                                             EventSink& sink, TrainingOptions options);
 
 }  // namespace rondo

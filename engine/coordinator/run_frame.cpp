@@ -203,7 +203,8 @@ void RunFrame::prepare(const DataSource& source) {
     for (const std::string& warning : otherData) notice(Notice::Kind::Warning, warning);
     if (!resumed_) return;
     options_.branch ? publishPast() : publishHistory();
-    if (!keepsCompressionState(resumed_->spec, spec_) && !std::holds_alternative<NoCompression>(resumed_->spec.compression))
+    if (!keepsCompressionState(resumed_->spec, spec_) &&
+        !std::holds_alternative<NoCompression>(resumed_->spec.compression))
         noticeFromOutside(Notice::Kind::Information,
                           "The new settings cannot use the earlier compression's state, such as its error "
                           "feedback, so it was discarded.");

@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <numeric>
 
-#include "engine/coordinator/world.h"
 #include "engine/control/world_settings.h"
+#include "engine/coordinator/world.h"
 #include "engine/report/step_meters.h"
 #include "engine/settings/validate.h"
 

@@ -41,8 +41,8 @@ inline constexpr std::size_t kMostControlBytes = 4u << 20;  ///< of one line; lo
 
 struct StartRun {
     static constexpr std::string_view kind = "start";
-    std::string spec = {};  ///< settings as JSON text; problems come back as a RunEnded of state Failed
-    std::string recordFile = {};       ///< empty: not recorded
+    std::string spec = {};        ///< settings as JSON text; problems come back as a RunEnded of state Failed
+    std::string recordFile = {};  ///< empty: not recorded
     std::string resumeFile = {};  ///< a checkpoint to continue from; empty: from the beginning
     std::string checkpointFile = {};   ///< replaced by each new checkpoint; empty: only on request
     std::int64_t checkpointEvery = 0;  ///< steps between two checkpoints; 0: only one, at the end

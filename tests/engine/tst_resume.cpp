@@ -172,13 +172,17 @@ class TestResume : public QObject {
             change(now);
             return problemsAfter(made, change).empty() ? int{keepsCompressionState(made.spec, now)} : -1;
         };
-        const auto to = [](CompressionSpec next) { return [next](RunSpec& spec) { spec.compression = next; }; };
+        const auto to = [](CompressionSpec next) {
+            return [next](RunSpec& spec) { spec.compression = next; };
+        };
         QCOMPARE(keeps(TopKCompression{}, to(TopKCompression{.density = 0.5})), 1);
         QCOMPARE(keeps(TopKCompression{}, to(TopKCompression{.errorFeedback = false})), 0);
         QCOMPARE(keeps(TopKCompression{}, to(NoCompression{})), 0);
         QCOMPARE(keeps(NoCompression{}, to(Fp16Compression{})), 0);
         QCOMPARE(keeps(PowerSgdCompression{.rank = 2}, to(PowerSgdCompression{.rank = 4})), 0);
-        QCOMPARE(keeps(TopKCompression{}, [](RunSpec& spec) { spec.algorithm = AllReduceAlgorithm{.bucketMb = 3}; }), 0);
+        QCOMPARE(keeps(TopKCompression{},
+                       [](RunSpec& spec) { spec.algorithm = AllReduceAlgorithm{.bucketMb = 3}; }),
+                 0);
     }
 
     void weightsOfAnotherNumber_areRefused() {

@@ -26,7 +26,8 @@ struct Injector final : EventSink {
     RunControl& control;
     std::int32_t afterStep;
     FaultSpec fault;
-    Injector(RunControl& run, std::int32_t step, FaultSpec what) : control(run), afterStep(step), fault(what) {}
+    Injector(RunControl& run, std::int32_t step, FaultSpec what)
+        : control(run), afterStep(step), fault(what) {}
     using EventSink::publish;
     void publish(std::span<Event> batch) override {
         for (const Event& event : batch)
@@ -78,7 +79,8 @@ class TestBranches : public QObject {
         const auto plan = planBranch(*past, {step, specWith(changes, past->lineage.spec), std::move(killed)});
         if (!plan) throw BadInput(plan.problems());
         NullSink progress;
-        return record(plan->spec, *recomputePast(*plan, RunControl(1, false), progress, {.source = dataOnce}));
+        return record(plan->spec,
+                      *recomputePast(*plan, RunControl(1, false), progress, {.source = dataOnce}));
     }
 
     QString refusal(const Made& parent, std::int64_t step, const QStringList& changes = {},
@@ -94,7 +96,8 @@ class TestBranches : public QObject {
     static void compareEnds(const Made& a, const Made& b) {
         QCOMPARE(a.result.report.error, std::string());
         QCOMPARE(a.result.report.weightsSha256, b.result.report.weightsSha256);
-        if (a.result.report.spec.runOn == RunOn::Virtual) QCOMPARE(a.result.report.seconds, b.result.report.seconds);
+        if (a.result.report.spec.runOn == RunOn::Virtual)
+            QCOMPARE(a.result.report.seconds, b.result.report.seconds);
     }
 
   private Q_SLOTS:
@@ -105,7 +108,8 @@ class TestBranches : public QObject {
         QTest::newRow("stale") << QStringList{kServer, "algorithm.mode=stale"};
         QTest::newRow("gossip") << QStringList{"algorithm.kind=gossip"};
         QTest::newRow("pipeline") << QStringList{"algorithm.kind=pipeline"};
-        QTest::newRow("failing tasks") << QStringList{"algorithm.kind=map_reduce", "algorithm.task_failure=0.3"};
+        QTest::newRow("failing tasks")
+            << QStringList{"algorithm.kind=map_reduce", "algorithm.task_failure=0.3"};
     }
     void withoutChanges_endsWithTheParentsWeights() {
         QFETCH(QStringList, settings);
@@ -120,9 +124,8 @@ class TestBranches : public QObject {
         QTest::addColumn<QStringList>("settings");
         QTest::addColumn<QStringList>("changes");
         QTest::addColumn<int>("killed");
-        const auto row = [](const char* name, const QStringList& settings, const QStringList& changes, int killed = -1) {
-            QTest::newRow(name) << settings << changes << killed;
-        };
+        const auto row = [](const char* name, const QStringList& settings, const QStringList& changes,
+                            int killed = -1) { QTest::newRow(name) << settings << changes << killed; };
         row("rate", {}, {"optimizer.learning_rate=0.01"});
         row("momentum", {}, {"optimizer.momentum=0"});
         row("batch", {}, {"batch=3"});
@@ -142,7 +145,9 @@ class TestBranches : public QObject {
         QFETCH(QStringList, changes);
         QFETCH(int, killed);
         const Made parent = record(parentWith(settings));
-        const Made child = branch(parent, kFork, changes, killed < 0 ? std::vector<std::int64_t>() : std::vector<std::int64_t>{killed});
+        const Made child =
+            branch(parent, kFork, changes,
+                   killed < 0 ? std::vector<std::int64_t>() : std::vector<std::int64_t>{killed});
         const Report& report = child.result.report;
         QCOMPARE(report.error, std::string());
         QCOMPARE(report.steps, kSteps);
@@ -172,12 +177,15 @@ class TestBranches : public QObject {
         const Report withoutIt = branch(parent, kFork, {}, {2}).result.report;
         QCOMPARE(withIt.bottleneck.rank, 1);
         QVERIFY(withoutIt.faults.empty() && !withoutIt.bottleneck.rank);
-        QVERIFY(withIt.seconds - withIt.branch->seconds > 5 * (withoutIt.seconds - withoutIt.branch->seconds));
+        QVERIFY(withIt.seconds - withIt.branch->seconds >
+                5 * (withoutIt.seconds - withoutIt.branch->seconds));
     }
 
     void removedFault_endsAtTheFork() {
-        const Made parent = record(parentWith({"cluster.device_gflops=0.01", R"(faults=[{"kind":"slow","worker":1,"at_step":0}])"}));
-        QVERIFY(branch(parent, kFork, {"faults=[]"}).result.report.seconds < 0.7 * parent.result.report.seconds);
+        const Made parent = record(
+            parentWith({"cluster.device_gflops=0.01", R"(faults=[{"kind":"slow","worker":1,"at_step":0}])"}));
+        QVERIFY(branch(parent, kFork, {"faults=[]"}).result.report.seconds <
+                0.7 * parent.result.report.seconds);
     }
 
     void runThatAKillHasEnded_continuesWithTheSurvivors() {
@@ -198,7 +206,8 @@ class TestBranches : public QObject {
     }
 
     void lastStep_canBeContinued() {
-        compareEnds(branch(record(parentWith({"stop.steps=5"})), kFork, {"stop.steps=12"}), record(parentWith()));
+        compareEnds(branch(record(parentWith({"stop.steps=5"})), kFork, {"stop.steps=12"}),
+                    record(parentWith()));
     }
 
     void resumedRun_canBeBranched_evenIfItChangedItsSettings() {
@@ -206,14 +215,17 @@ class TestBranches : public QObject {
         record(parentWith({"stop.steps=3", kTopK}), {.source = dataOnce, .checkpoints = {file}});
         const auto checkpoint = std::make_shared<const Checkpoint>(readCheckpoint(file).value());
         for (const QString& compression : {kTopK, QString("compression.kind=sign")}) {
-            const Made resumed = record(parentWith({compression}), {.source = dataOnce, .resume = checkpoint});
+            const Made resumed =
+                record(parentWith({compression}), {.source = dataOnce, .resume = checkpoint});
             QCOMPARE(resumed.result.report.branch.has_value(), compression != kTopK);
             compareEnds(branch(resumed, kFork), resumed);
         }
     }
 
     void pastThatCannotBeReproduced_isRefused() {
-        const auto otherData = [](RunSpec spec, const LoadWatch& watch) { return ++spec.seed, loadData(spec, watch); };
+        const auto otherData = [](RunSpec spec, const LoadWatch& watch) {
+            return ++spec.seed, loadData(spec, watch);
+        };
         const QString why = refusal(record(parentWith(), {.source = otherData}), kFork);
         QVERIFY2(why.contains("could not be reproduced") && why.contains("At step 1 "), qPrintable(why));
         QVERIFY(refusal(record(parentWith({"run_on=threads", kServer, "algorithm.mode=stale"})), kFork)

@@ -76,7 +76,8 @@ void RunController::run(const RunSpec& spec, const QString& checkpoint) {
 }
 
 void RunController::branch(const QString& recording, const BranchChoice& choice) {
-    start(choice.spec, {.branchFrom = recording.toStdString(), .branchAt = choice.step, .killed = choice.killed});
+    start(choice.spec,
+          {.branchFrom = recording.toStdString(), .branchAt = choice.step, .killed = choice.killed});
 }
 
 void RunController::start(const RunSpec& spec, StartRun command) {

@@ -16,9 +16,9 @@
 #include "ui/draw/faults.h"
 #include "ui/draw/number_text.h"
 #include "ui/store/min_max_pyramid.h"
+#include "ui/store/run_forks.h"
 #include "ui/store/step_history.h"
 #include "ui/timeline/shown_ranks.h"
-#include "ui/store/run_forks.h"
 
 namespace rondo::ui {
 

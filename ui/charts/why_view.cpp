@@ -11,8 +11,8 @@
 #include "ui/draw/number_text.h"
 #include "ui/draw/phases.h"
 #include "ui/draw/rank_words.h"
-#include "ui/timeline/shown_ranks.h"
 #include "ui/store/run_forks.h"
+#include "ui/timeline/shown_ranks.h"
 
 namespace rondo::ui {
 

@@ -75,12 +75,14 @@ void CurveCanvas::paintForks(QPainter& painter, const CurveChart& chart) const {
 }
 
 void CurveCanvas::paintPastLabel(QPainter& painter, const QRectF& past, int steps) const {
-    const QString count = (curves_->countsRounds() ? tr("%1 common rounds") : tr("%1 common steps")).arg(countText(steps));
+    const QString count =
+        (curves_->countsRounds() ? tr("%1 common rounds") : tr("%1 common steps")).arg(countText(steps));
     const QRectF place = past.adjusted(theme_.space(1), 0, -theme_.space(1), -2);
     painter.setFont(captionFont(theme_));
     painter.setPen(theme_.mutedText);
     const QStringList wordings = steps > 1 ? QStringList{count, tr("common")} : QStringList();
-    painter.drawText(place, Qt::AlignRight | Qt::AlignBottom, firstFitting(wordings, painter.font(), place.width()));
+    painter.drawText(place, Qt::AlignRight | Qt::AlignBottom,
+                     firstFitting(wordings, painter.font(), place.width()));
 }
 
 }  // namespace rondo::ui

@@ -41,7 +41,7 @@ struct KeptRun {
     std::optional<ServingFigures> serving, predictedServing;  ///< of a run that answers requests
     std::optional<double> backdoorAccuracy, epsilon;          ///< as in the report
     std::optional<double> bubble, activations;  ///< of a pipeline; of the stage that keeps the most of them
-    std::vector<Fork> forks;  ///< of a branch
+    std::vector<Fork> forks;                    ///< of a branch
 
     /// Empty when there is no run, or it has no step and no answer yet.
     static std::optional<KeptRun> of(const RunStore& store);

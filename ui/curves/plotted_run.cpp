@@ -133,7 +133,8 @@ std::vector<PlottedRun> seedGroups(const KeptRuns& kept, const PlotOptions& opti
 }
 
 /// Smooths the curve up to each fork on its own, so that no future leaks into a common past.
-std::vector<CurveXY> smoothedBetween(const std::vector<CurveXY>& curve, std::vector<double> forks, double ceiling) {
+std::vector<CurveXY> smoothedBetween(const std::vector<CurveXY>& curve, std::vector<double> forks,
+                                     double ceiling) {
     std::vector<CurveXY> line = smoothed(curve, ceiling);
     std::ranges::sort(forks, std::greater());
     for (const double x : forks) {
@@ -165,7 +166,8 @@ class DrawnFamilies {
     }
     /// Call it after the last plot(). A name that the user has chosen stays.
     void label(PlottedRun& plotted, const Lineage& run, const QString& keptName, bool hideAttack) const {
-        if (!keptName.isEmpty() && !keptName.startsWith(QString::fromStdString(run.spec.name).simplified())) return;
+        if (!keptName.isEmpty() && !keptName.startsWith(QString::fromStdString(run.spec.name).simplified()))
+            return;
         if (QStringList labels = familyLabels(run, drawn_, hideAttack); !labels.isEmpty())
             plotted.names = std::move(labels);
     }
@@ -191,7 +193,8 @@ PlottedRun PlottedRun::of(const RunCurves& curves, const PlotOptions& options, Q
     const auto xOf = [&](const CurvePoint& point) { return curves.xOf(point, options.along); };
     std::vector<double> forks;
     if (from) forks.push_back(xOf(*from));
-    for (const CurvePoint& fork : curves.forks()) run.forks.push_back({forks.emplace_back(xOf(fork)), fork.done});
+    for (const CurvePoint& fork : curves.forks())
+        run.forks.push_back({forks.emplace_back(xOf(fork)), fork.done});
     for (std::size_t quantity = 0; quantity < kQuantities; ++quantity) {
         auto& line = run.series[quantity].line =
             extremesOf(curves, static_cast<CurveQuantity>(quantity), options.along);
@@ -202,7 +205,8 @@ PlottedRun PlottedRun::of(const RunCurves& curves, const PlotOptions& options, Q
         progress.insert(progress.begin(), CurveXY{});
     if (options.smooth) {
         Series& loss = run.series[static_cast<std::size_t>(CurveQuantity::Loss)];
-        loss.raw = std::exchange(loss.line, smoothedBetween(curves[CurveQuantity::Loss].means(xOf), forks, curves.ceiling()));
+        loss.raw = std::exchange(
+            loss.line, smoothedBetween(curves[CurveQuantity::Loss].means(xOf), forks, curves.ceiling()));
     }
     run.flag = flagOf(curves, options.along);
     measureLoss(run, curves);
@@ -234,7 +238,8 @@ std::vector<PlottedRun> comparedRuns(const KeptRuns& kept, const RunStore& store
     }
     std::optional<PlottedRun> ghost;
     if (const auto previous = ghostRun(kept, store))
-        ghost = families.plot(*previous, previousRunNames(previous->spec, store, hideAttack), RunStyle::previous(theme));
+        ghost = families.plot(*previous, previousRunNames(previous->spec, store, hideAttack),
+                              RunStyle::previous(theme));
 
     std::vector<PlottedRun*> named;
     if (ofCurrent) named.push_back(&current);
@@ -244,8 +249,10 @@ std::vector<PlottedRun> comparedRuns(const KeptRuns& kept, const RunStore& store
     for (std::size_t i = 0; i < runs.size(); ++i)
         if (entries[i]) families.label(runs[i], entries[i]->run->lineage(), entries[i]->name, hideAttack);
     const QStringList unlabelled = current.names;
-    if (store.hasRun()) families.label(current, lineageOf(store), ofCurrent ? ofCurrent->name : QString(), hideAttack);
-    if (ofCurrent || current.names != unlabelled) current.names.prepend(tr("%1 (this run)").arg(current.names.first()));
+    if (store.hasRun())
+        families.label(current, lineageOf(store), ofCurrent ? ofCurrent->name : QString(), hideAttack);
+    if (ofCurrent || current.names != unlabelled)
+        current.names.prepend(tr("%1 (this run)").arg(current.names.first()));
 
     if (ghost) {
         ghost->isPrevious = true;

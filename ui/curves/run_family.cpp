@@ -77,7 +77,8 @@ QStringList familyLabels(const Lineage& run, std::span<const Lineage> shown, boo
             const RunSpec& next = i + 1 < run.forks.size() ? run.forks[i + 1].parent : run.spec;
             words = branchWords(run.forks[i], described(run.forks[i], next)) + words;
         }
-        return shorterAndShorter({}, words) << (words.isEmpty() && !hideAttack ? tr("no changes") : tr("branch"));
+        return shorterAndShorter({}, words)
+               << (words.isEmpty() && !hideAttack ? tr("no changes") : tr("branch"));
     }
     QStringList words;
     for (const Lineage& other : shown) {

@@ -13,9 +13,9 @@
 #include "engine/report/step_preview.h"
 #include "ui/draw/number_text.h"
 #include "ui/draw/outcome_words.h"
+#include "ui/store/run_forks.h"
 #include "ui/store/run_store.h"
 #include "ui/tr.h"
-#include "ui/store/run_forks.h"
 
 namespace rondo::ui {
 
@@ -90,7 +90,8 @@ void takeRecentSteps(MetricNumbers& numbers, const RunStore& store) {
     std::ranges::sort(seconds);
     numbers.stepSeconds = seconds[(seconds.size() - 1) / 2];
     const StepPoint before = all.size() < store.steps().size() ? *(all.data() - 1) : StepPoint{.step = -1};
-    numbers.stepBytes = static_cast<double>(all.back().payloadBytes - before.payloadBytes) / (all.back().step - before.step);
+    numbers.stepBytes =
+        static_cast<double>(all.back().payloadBytes - before.payloadBytes) / (all.back().step - before.step);
     if (store.eventsDropped() == 0)
         numbers.efficiency = recentEfficiency(store, recent.front(), recent.back());
 }

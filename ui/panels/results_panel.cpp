@@ -85,7 +85,8 @@ void ResultsPanel::addRows(const Report& report) {
     add("steps", tr("Steps"), wholeText, report.steps);
     if (report.branch)
         add("branch_step", tr("Branched at step"), wholeText, report.branch->step, {},
-            tr("The totals include the steps that this branch shares with its parent, so they are not compared "
+            tr("The totals include the steps that this branch shares with its parent, so they are not "
+               "compared "
                "with theory."));
     add("parameters", tr("Parameters"), wholeText, report.parameters);
     add("payload_bytes", tr("Payload sent"), bytesText, report.traffic.payloadBytes,

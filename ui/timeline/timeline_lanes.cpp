@@ -159,8 +159,9 @@ void TimelineLanes::drawCommonPast(QPainter& painter) const {
     painter.fillRect(place, scene_.theme.raised);
     painter.setFont(captionFont(scene_.theme));
     painter.setPen(scene_.theme.mutedText);
-    const QStringList wordings{tr("These steps are shared with the parent run, whose recording has their timeline."),
-                               tr("Shared with the parent run"), tr("Parent run")};
+    const QStringList wordings{
+        tr("These steps are shared with the parent run, whose recording has their timeline."),
+        tr("Shared with the parent run"), tr("Parent run")};
     painter.drawText(place, Qt::AlignCenter, firstFitting(wordings, painter.font(), place.width()));
 }
 

@@ -129,7 +129,8 @@ QLayout* BranchSheet::makeChoices() {
 }
 
 void BranchSheet::connectControls() {
-    connect(stepSlider_, &ValueSlider::edited, this, [this](double step) { setStep(static_cast<int>(step)); });
+    connect(stepSlider_, &ValueSlider::edited, this,
+            [this](double step) { setStep(static_cast<int>(step)); });
     for (const auto& [slider, rate] : {std::pair{rateSlider_, &rate_}, {serverRateSlider_, &serverRate_}})
         connect(slider, &ValueSlider::edited, this, [this, chosen = rate](double value) {
             *chosen = value;
@@ -139,7 +140,8 @@ void BranchSheet::connectControls() {
         compression_ = alternativeAt<CompressionSpec>(static_cast<std::size_t>(index));
         refresh();
     });
-    for (QComboBox* box : {killBox_, slowBox_}) connect(box, &QComboBox::activated, this, &BranchSheet::refresh);
+    for (QComboBox* box : {killBox_, slowBox_})
+        connect(box, &QComboBox::activated, this, &BranchSheet::refresh);
     connect(useForm_, &QCheckBox::clicked, this, &BranchSheet::refresh);
     connect(run_, &QPushButton::clicked, this, &BranchSheet::runWanted);
     connect(close_, &QToolButton::clicked, this, &BranchSheet::closeWanted);
@@ -235,7 +237,8 @@ BranchChoice BranchSheet::choice() const {
     const auto branch = branchSettings(parent, chosen);
     const QString words = branch ? changesInWords(parent, chosen, *branch) : QString();
     constexpr qsizetype kMaxWords = 60;
-    const QString suffix = words.isEmpty() || words.size() > kMaxWords ? tr("branch at %1").arg(step()) : words;
+    const QString suffix =
+        words.isEmpty() || words.size() > kMaxWords ? tr("branch at %1").arg(step()) : words;
     chosen.spec.name = subject_.lineage.upTo(0).spec.name + " · " + suffix.toStdString();
     if (!branchSettings(parent, chosen)) chosen.spec.name = parent.name;  // the name has become too long
     return chosen;
@@ -295,7 +298,8 @@ void BranchSheet::showOutcome(const RunSpec& parent, const BranchChoice& chosen)
         text = problem.where == "kill" ? problemSentence(problem) : labelledProblem(problem, chosen.spec);
     } else {
         const QString words = changesInWords(parent, chosen, *branch);
-        text = words.isEmpty() ? tr("Without changes, the branch repeats its parent.") : tr("Branch: %1.").arg(words);
+        text = words.isEmpty() ? tr("Without changes, the branch repeats its parent.")
+                               : tr("Branch: %1.").arg(words);
         if (branch->workers < parent.workers) text += u' ' + tr("The survivors are renumbered from 0.");
         if (parent != subject_.lineage.spec)
             text += u' ' + tr("It starts from the run that this one branched from.");
@@ -323,7 +327,8 @@ void BranchSheet::refresh() {
 void BranchSheet::keyPressEvent(QKeyEvent* event) {
     if (event->key() == Qt::Key_Escape) Q_EMIT closeWanted();
     // In a field, Return only confirms the value.
-    if ((event->key() == Qt::Key_Return || event->key() == Qt::Key_Enter) && !qobject_cast<QLineEdit*>(focusWidget()))
+    if ((event->key() == Qt::Key_Return || event->key() == Qt::Key_Enter) &&
+        !qobject_cast<QLineEdit*>(focusWidget()))
         run_->click();
 }
 
@@ -332,8 +337,10 @@ bool BranchSheet::focusNextPrevChild(bool next) {
     for (const ValueSlider* one : {stepSlider_, rateSlider_, serverRateSlider_})
         stops.insert(stops.end(), {&one->slider(), &one->field()});
     stops.insert(stops.end(), {compressionBox_, killBox_, slowBox_, useForm_, run_, close_});
-    std::erase_if(stops, [this](const QWidget* stop) { return !stop->isVisibleTo(this) || !stop->isEnabled(); });
-    const auto current = static_cast<std::size_t>(std::ranges::find(stops, window()->focusWidget()) - stops.begin());
+    std::erase_if(stops,
+                  [this](const QWidget* stop) { return !stop->isVisibleTo(this) || !stop->isEnabled(); });
+    const auto current =
+        static_cast<std::size_t>(std::ranges::find(stops, window()->focusWidget()) - stops.begin());
     stops[(current + (next ? 1 : stops.size() - 1)) % stops.size()]->setFocus(Qt::TabFocusReason);
     return true;
 }

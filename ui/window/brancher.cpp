@@ -21,7 +21,8 @@ Brancher::Brancher(const Parts& parts)
       action_(windowAction(parts.window, tr("Branch from here…"), {Qt::CTRL | Qt::Key_B})),
       contextAction_(new QAction(action_->text(), this)) {
     connect(action_, &QAction::triggered, this, [this] { open(stepHere()); });
-    connect(contextAction_, &QAction::triggered, this, [this] { open(contextStep_ > 0 ? contextStep_ : stepHere()); });
+    connect(contextAction_, &QAction::triggered, this,
+            [this] { open(contextStep_ > 0 ? contextStep_ : stepHere()); });
     auto& curves = parts_.panels.get<CurvePlot>();
     curves.setBranchAction(*action_);
     for (QWidget* view : std::initializer_list<QWidget*>{&curves, &parts_.panels.get<TimelineView>()}) {
@@ -80,8 +81,9 @@ void Brancher::refresh() {
     for (QAction* action : {action_, contextAction_}) {
         action->setEnabled(why.isEmpty());
         action->setToolTip(
-            why.isEmpty() ? tr("Continue from the time cursor with other settings, and compare both futures (Ctrl+B)")
-                          : plainTip(why));
+            why.isEmpty()
+                ? tr("Continue from the time cursor with other settings, and compare both futures (Ctrl+B)")
+                : plainTip(why));
     }
     if (!why.isEmpty()) close();
     // Queued, so that all views have seen the parent's end before the store is cleared.
@@ -97,7 +99,8 @@ int Brancher::stepHere() const {
                                       : std::nullopt;
     if (index) return steps[*index].step + 1;
     if (!store.over()) return steps.back().step + 1;
-    const int step = isBranch(store) ? store.all<RunBranched>().back().step : steps[(steps.size() - 1) / 2].step + 1;
+    const int step =
+        isBranch(store) ? store.all<RunBranched>().back().step : steps[(steps.size() - 1) / 2].step + 1;
     return std::clamp(step, steps.front().step + 1, std::max(steps.front().step, steps.back().step) + 1);
 }
 
@@ -113,7 +116,8 @@ void Brancher::open(int step) {
     if (!sheet_->isHidden()) return sheet_->setStep(step);
     const RunStore& store = parts_.controller.store();
     const int first = store.steps().front().step + 1, last = std::max(first, store.steps().back().step + 1);
-    sheet_->open({lineageOf(store), first, last, store.started()->plannedSteps}, step, parts_.document.validSpec());
+    sheet_->open({lineageOf(store), first, last, store.started()->plannedSteps}, step,
+                 parts_.document.validSpec());
     sheet_->raise();
 }
 
