@@ -18,10 +18,10 @@ std::vector<std::pair<double, QString>> clusterTicks(const ClusterAxis& axis, co
         tickStep(length / unit, std::max(2, static_cast<int>(axis.width() / theme.space(14))));
     std::vector<std::pair<double, QString>> ticks;
     for (const double tick : ticksBetween(axis.window.begin / unit, axis.window.end / unit, step)) {
-        const QString large = numberText(tick, step) + QChar(0x00a0) + (unit == kDay ? tr("days") : tr("h"));
-        ticks.emplace_back(tick * unit, tick == 0  ? QStringLiteral("0")
-                                        : unit > 1 ? large
-                                                   : timeText(tick, step));
+        const QString name = unit == kDay ? tr("days") : unit == kHour ? tr("h") : tr("s");
+        const QString number = step >= 1 ? wholeText(tick) : numberText(tick, step);
+        const QString text = unit == 1 && step < 1 ? timeText(tick, step) : number + QChar(0x00a0) + name;
+        ticks.emplace_back(tick * unit, tick == 0 ? QStringLiteral("0") : text);
     }
     return ticks;
 }

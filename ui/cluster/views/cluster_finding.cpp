@@ -1,10 +1,11 @@
 #include "ui/cluster/views/cluster_finding.h"
 
 #include <map>
-#include <optional>
+#include <tuple>
 
 #include "ui/cluster/views/cluster_style.h"
 #include "ui/cluster/views/queue_causes.h"
+#include "ui/cluster/views/uplink_causes.h"
 #include "ui/draw/number_text.h"
 #include "ui/tr.h"
 
@@ -38,6 +39,7 @@ class FindingSearch {
         weighUplinks();
         weighDeviceUse();
         weighSlowDevices();
+        weighDeviceTypes();
         weighQueue();
         return best_;
     }
@@ -106,36 +108,6 @@ class FindingSearch {
             tr("Switching costs %1 of the time on devices.").arg(wholePercentText(switching)));
     }
 
-    /// Another job that used one of this job's uplinks while both were running, and the machine.
-    std::optional<std::pair<int, int>> uplinkNeighbour(int job) const {
-        std::map<int, TimeSpan> used;
-        for (const UplinkShare& share : outcome_.history.uplinks)
-            if (share.job == job)
-                used.try_emplace(share.machine, TimeSpan{share.begin}).first->second.end = share.end;
-        for (const UplinkShare& share : outcome_.history.uplinks) {
-            const auto own = used.find(share.machine);
-            if (share.job != job && own != used.end() && share.begin < own->second.end &&
-                share.end > own->second.begin)
-                return std::pair(share.job, share.machine);
-        }
-        return {};
-    }
-
-    /// The job that this one competes with in the middle of its contention, and the machine.
-    std::optional<std::pair<int, int>> uplinkRival(int job) const {
-        const auto spans = index_.contentionOf(job);
-        const Nanoseconds time = spans[spans.size() / 2].begin;
-        for (int machine = 0; machine < std::ssize(plan_.cluster.machines); ++machine) {
-            if (!entryAt(index_.contentionAt(machine), time)) continue;
-            for (const bool outgoing : {true, false}) {
-                const auto shares = index_.uplinkAt(machine, outgoing, time);
-                if (shares.size() > 1 && std::ranges::count(shares, job, &UplinkShare::job) > 0)
-                    return std::pair(shares[shares[0].job == job ? 1 : 0].job, machine);
-            }
-        }
-        return {};
-    }
-
     void weighUplinks() {
         int contended = kNone, spread = kNone;
         double allContention = 0, mostContention = 0, allDelay = 0, mostDelay = 0;
@@ -159,27 +131,30 @@ class FindingSearch {
     }
 
     void offerContention(int job, double weight) {
-        const auto rival = uplinkRival(job);
+        const auto rival = uplinkRivalOf(index_, job);
         if (!rival) return;
-        const QString step = elapsedText(meanStep(job)), machine = QString::number(rival->second);
-        const QString against = hasUnitSpeed(job) ? tr(", against %1 if it were alone and packed")
-                                                        .arg(elapsedText(secondsOf(plan_.jobs[job].unit)))
-                                                  : QString();
+        const QString step = elapsedText(meanStep(job)), machine = QString::number(rival->machine);
+        QString against;
+        if (const auto alone = stepSecondsAlone(index_, job, rival->machine))
+            against = tr(", against %1 alone").arg(elapsedText(*alone));
+        else if (hasUnitSpeed(job))
+            against = tr(", against %1 if it were alone and packed")
+                          .arg(elapsedText(secondsOf(plan_.jobs[job].unit)));
         offer(weight, Kind::SharedUplink,
               tr("Bottleneck: %1 and %2 compete for machine %3's uplink. A step of %1 takes %4%5.")
-                  .arg(name(job), name(rival->first), machine, step, against),
+                  .arg(name(job), name(rival->job), machine, step, against),
               tr("Jobs compete for machine %1's uplink: %2 per step.").arg(machine, step));
     }
 
     void offerSpread(int job, double weight) {
         const QString step = elapsedText(meanStep(job)),
                       packed = elapsedText(secondsOf(plan_.jobs[job].unit));
-        if (const auto neighbour = uplinkNeighbour(job))
+        if (const auto neighbour = uplinkNeighbourOf(index_, job))
             return offer(
                 weight, Kind::Interleaving,
                 tr("%1 and %2 share machine %3's uplink, but their transfers take turns. A step of %1 takes "
                    "%4, against %5 if it were packed.")
-                    .arg(name(job), name(neighbour->first), QString::number(neighbour->second), step, packed),
+                    .arg(name(job), name(neighbour->job), QString::number(neighbour->machine), step, packed),
                 tr("The jobs' transfers take turns: %1 per step.").arg(step), false);
         offer(weight, Kind::SlowUplink,
               tr("%1 is spread over machines, so its transfers cross the uplinks. A step takes %2, against "
@@ -263,6 +238,27 @@ class FindingSearch {
             tr("%1 waits for its slowest device.").arg(name(worst)));
     }
 
+    /// Under Gavel, which job takes the slow devices.
+    void weighDeviceTypes() {
+        if (plan_.spec.scheduler.kind != PolicyKind::Gavel) return;
+        for (int job = 0; job < index_.jobs(); ++job) {
+            const std::vector<Nanoseconds>& runningOn = outcome_.jobs[job].runningOn;
+            if (runningOn.empty() || plan_.jobs[job].devices > 1 || outcome_.jobs[job].failures > 0) continue;
+            const int type = static_cast<int>(std::ranges::max_element(runningOn) - runningOn.begin());
+            double fastest = 0;
+            for (int other = 0; other < std::ssize(runningOn); ++other)
+                fastest = std::max(fastest, plan_.speedOn(job, other));
+            if (plan_.speedOn(job, type) >= fastest) continue;
+            const QString device = QString::fromStdString(plan_.cluster.types[type].name).simplified();
+            offer(secondsOf(runningOn[type]) / held_, Kind::DeviceTypes,
+                  tr("Gavel divides the devices by throughput: %1 runs on a %2 for %3 of its running time, "
+                     "at %4 of its best speed.")
+                      .arg(name(job), device, wholePercentText(secondsOf(runningOn[type]) / running(job)),
+                           wholePercentText(plan_.speedOn(job, type) / fastest)),
+                  tr("Gavel runs %1 mostly on a slower %2.").arg(name(job), device), false);
+        }
+    }
+
     /// Under FIFO, the job whose wait is longest for its length, if one much longer job causes most of it.
     bool offerConvoy(double weight) {
         if (plan_.spec.scheduler.kind != PolicyKind::Fifo) return false;
@@ -303,15 +299,15 @@ class FindingSearch {
                 weight, Kind::HeadOfLineBlocking,
                 stallText(tr("Head-of-line blocking: %1 needs %2, and FIFO lets no smaller job overtake it. "
                              "That leaves %3 idle for %4."),
-                          causes.blocked.longest),
-                tr("%1 blocks the queue while devices are idle.").arg(name(causes.blocked.longest.job)));
+                          causes.blocked.worst),
+                tr("%1 blocks the queue while devices are idle.").arg(name(causes.blocked.worst.job)));
         if (idle >= 0.1 && causes.fragmented.seconds >= causes.waiting / 4)
             return offer(
                 weight, Kind::Fragmentation,
                 stallText(tr("Gang scheduling: %1 needs %2 at once, and no waiting job fits the gap. That "
                              "leaves %3 idle for %4."),
-                          causes.fragmented.longest),
-                tr("Too few devices are free at once for %1.").arg(name(causes.fragmented.longest.job)));
+                          causes.fragmented.worst),
+                tr("Too few devices are free at once for %1.").arg(name(causes.fragmented.worst.job)));
         if (idle < 0.1 && offerConvoy(weight)) return;
         const QString waiting = wholePercentText(fraction);
         const QString text = idle < 0.1 ? tr("Jobs need more devices than the cluster has, so they spend %1 "

@@ -23,6 +23,7 @@ struct ClusterFinding {
         Multiplexing,
         OffDevice,
         DeviceMemory,
+        DeviceTypes,
         SlowDevices
     } kind = Kind::Nothing;
     QString text;          ///< plain text of about 150 characters at most

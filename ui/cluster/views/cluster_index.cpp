@@ -198,19 +198,23 @@ double ClusterIndex::openingCursor() const {
     const auto middle = [](Nanoseconds begin, Nanoseconds end) { return secondsOf(begin + end) / 2; };
     if (!outcome().migrations.empty()) {
         const Migration& first = outcome().migrations.front();
-        return secondsOf(first.at) + first.costSeconds / 2;
+        return secondsOf(first.at) + first.costSeconds / 10;  // early, while the state is in transit
     }
     for (const std::vector<TimeSpan>& spans : machineContention_)
         if (!spans.empty()) return middle(spans.front().begin, spans.front().end);
     const auto restart = std::ranges::find(segments_, JobState::Restarting, &JobSegment::state);
     if (restart != segments_.end()) return middle(restart->begin, restart->end);
-    // Otherwise, the first moment with the most jobs waiting and devices in use.
+    if (!outcome().history.uplinks.empty() && !occurs(JobState::Queued))
+        return middle(outcome().history.uplinks.front().begin, outcome().history.uplinks.front().end);
+    // Otherwise, the first moment with the most devices idle while jobs wait, or else with the most demand.
     constexpr int kSamples = 97;
     const TimeWindow window = openingWindow();
-    double best = 0, bestDemand = -1;
+    double best = 0;
+    std::pair<double, double> bestDemand{-1, -1};
     for (int sample = 0; sample < kSamples; ++sample) {
         const double time = window.secondsAt(sample + 0.5, kSamples);
-        const double demand = queuedDevices_.at(timeOf(time)) + heldDevices_.at(timeOf(time));
+        const double queued = queuedDevices_.at(timeOf(time)), held = heldDevices_.at(timeOf(time));
+        const std::pair demand(std::min(queued, plan().cluster.devices() - held), queued + held);
         if (demand <= bestDemand) continue;
         best = time;
         bestDemand = demand;

@@ -23,7 +23,9 @@ QString roundedWithUnit(double value, const QString& unit) {
 
 QColor jobColour(int job) {
     constexpr std::array kLabels{0, 2, 1, 3, 4, 8, 6, 9};
-    return classColour(kLabels[static_cast<std::size_t>(job) % kLabels.size()]);
+    const int label = kLabels[static_cast<std::size_t>(job) % kLabels.size()];
+    // The green is darkened, so that white text can be read on it.
+    return label == 2 ? classColour(label).darker(122) : classColour(label);
 }
 
 QColor paleJobColour(int job, const Theme& theme) {
@@ -37,7 +39,9 @@ QString jobName(const JobsPlan& plan, int job) {
 }
 
 QStringList jobLabels(const JobsPlan& plan, int job) {
-    return {jobName(plan, job), QString::number(job)};
+    const QString name = jobName(plan, job), first = name.section(u' ', 0, 0);
+    if (first == tr("Job") && name != first) return {name, name.section(u' ', 1)};
+    return {name, first, u'#' + QString::number(job)};
 }
 
 QString policyName(PolicyKind kind) {
@@ -127,10 +131,12 @@ QStringList migrationWordings(const JobsPlan& plan, const Migration& migration) 
 QString jobTip(const ClusterIndex& index, int job) {
     const PlannedJob& planned = index.plan().jobs[job];
     const JobOutcome& outcome = index.outcome().jobs[job];
-    QStringList lines{tr("%1 · %2").arg(jobName(index.plan(), job), deviceCountText(planned.devices)),
-                      tr("Arrives at %1 and completes %2 later")
-                          .arg(elapsedText(secondsOf(planned.arrival)),
-                               elapsedText(index.simulated().completionSeconds(job)))};
+    QStringList lines{
+        tr("%1 (#%2) · %3")
+            .arg(jobName(index.plan(), job), QString::number(job), deviceCountText(planned.devices)),
+        tr("Arrives at %1 and completes %2 later")
+            .arg(elapsedText(secondsOf(planned.arrival)),
+                 elapsedText(index.simulated().completionSeconds(job)))};
     for (std::size_t state = 0; state < kJobStates; ++state)
         if (outcome.spent[state].count() > 0)
             lines << tr("%1: %2").arg(jobStateName(static_cast<JobState>(state)),

@@ -19,8 +19,13 @@ class CompletionChart {
         : index_(index), theme_(theme), frame_(box, theme), plot_(frame_.body()) {
         longest_ = index.jobs() == 0 ? 1 : std::max(1e-9, completionOf(index.byCompletion().back()));
         inRows_ = index.jobs() * (theme.fontPixels + 1) <= plot_.height();
-        double left = captionWidth(elapsedText(longest_), theme), right = 0;
-        if (inRows_) left = 0;
+        // A long tail would flatten all other columns, so it is cut off.
+        const double typical = inRows_ || index.jobs() == 0
+                                   ? longest_
+                                   : std::max(completionOf(index.byCompletion()[index.jobs() * 9 / 10]),
+                                              index.outcome().meanCompletionSeconds);
+        scale_ = longest_ > 4 * typical ? 2 * typical : longest_;
+        double left = inRows_ ? 0 : captionWidth(elapsedText(scale_), theme), right = 0;
         for (int job = 0; inRows_ && job < index.jobs(); ++job) {
             left = std::max(left, captionWidth(jobName(index.plan(), job), theme));
             right = std::max(right, captionWidth(elapsedText(completionOf(job)), theme) + theme.space(2));
@@ -52,14 +57,15 @@ class CompletionChart {
         if (plot_.height() < 4 || plot_.width() < 4 || index_.jobs() == 0) return;
         if (!inRows_) {
             frame_.paintLevels(painter, plot_,
-                               {{plot_.bottom(), tr("0")}, {plot_.top(), elapsedText(longest_)}});
+                               {{plot_.bottom(), tr("0")}, {plot_.top(), elapsedText(scale_)}});
             writeFitting(painter, {plot_.left(), plot_.bottom() + 2, plot_.width(), captionHeight(theme_)},
-                         {tr("Jobs, from fastest to slowest"), tr("Jobs, sorted")}, theme_.mutedText,
-                         Qt::AlignHCenter);
+                         {tr("Jobs, sorted; the slowest took %1").arg(elapsedText(longest_)),
+                          tr("Slowest job: %1").arg(elapsedText(longest_))},
+                         theme_.mutedText, Qt::AlignHCenter);
         }
         for (int bar = 0; bar < bars_; ++bar) paintBar(painter, bar, jobOf(bar) == selectedJob);
-        const double x = std::round(plot_.left() + mean / longest_ * plot_.width()),
-                     y = std::round(plot_.bottom() - mean / longest_ * plot_.height());
+        const double x = std::round(plot_.left() + mean / scale_ * plot_.width()),
+                     y = std::round(plot_.bottom() - mean / scale_ * plot_.height());
         painter.setPen(QPen(theme_.text, theme_.lineWidth, Qt::DashLine, Qt::FlatCap));
         painter.drawLine(inRows_ ? QLineF(x, plot_.top(), x, plot_.bottom())
                                  : QLineF(plot_.left(), y, plot_.right(), y));
@@ -82,7 +88,8 @@ class CompletionChart {
                      length = inRows_ ? plot_.width() : plot_.height();
         const double edge = std::round(bar * pitch + gap / 2),
                      otherEdge = std::round((bar + 1) * pitch + gap / 2) - gap;
-        const double begin = std::round(from / longest_ * length), end = std::round(to / longest_ * length);
+        const double begin = std::round(std::min(from / scale_, 1.0) * length),
+                     end = std::round(std::min(to / scale_, 1.0) * length);
         return inRows_ ? QRectF(plot_.left() + begin, plot_.top() + edge, end - begin, otherEdge - edge)
                        : QRectF(plot_.left() + edge, plot_.bottom() - end, otherEdge - edge, end - begin);
     }
@@ -113,7 +120,7 @@ class CompletionChart {
     const Theme& theme_;
     SmallChart frame_;
     QRectF plot_;
-    double longest_ = 1;
+    double longest_ = 1, scale_ = 1;  ///< the longest completion time, and the time of a full bar
     bool inRows_ = true;
     int bars_ = 1;
 };

@@ -8,6 +8,32 @@
 
 namespace rondo::ui {
 
+namespace {
+
+/// True if `holds(time)` for one of a few hundred moments in the window.
+template <class Predicate>
+bool holdsSomewhereIn(const TimeWindow& window, const Predicate& holds) {
+    constexpr int kSamples = 499;
+    for (int sample = 0; sample < kSamples; ++sample)
+        if (holds(timeOf(window.secondsAt(sample + 0.5, kSamples)))) return true;
+    return false;
+}
+
+/// Whether workers are seen waiting within their steps. In a large cluster, that is assumed.
+bool workersWaitIn(const ClusterIndex& index, const TimeWindow& window) {
+    constexpr int kMaxSearched = 8;
+    const int devices = index.plan().cluster.devices();
+    return devices > kMaxSearched || holdsSomewhereIn(window, [&](Nanoseconds time) {
+               for (int device = 0; device < devices; ++device)
+                   for (const Tenure& tenure : index.tenuresAt(device, time))
+                       if (workerActivityText(index, tenure.job, tenure.worker, time) == tr("waiting"))
+                           return true;
+               return false;
+           });
+}
+
+}  // namespace
+
 GanttChart::GanttChart(const ClusterIndex& index, const QRectF& box, const Theme& theme,
                        const GanttOptions& options)
     : index_(index), theme_(theme), options_(options), box_(box.toRect()), plot_(box_) {
@@ -24,7 +50,7 @@ GanttChart::GanttChart(const ClusterIndex& index, const QRectF& box, const Theme
 }
 
 void GanttChart::chooseRows(double height) {
-    constexpr double kMinPitch = 2;
+    const double minPitch = options_.labels ? 2 : 1;
     const int total = byJob() ? index_.jobs() : index_.plan().cluster.devices();
     const bool filtered = byJob() && options_.labels && total * theme_.fontPixels > height;
     std::vector<int> active;
@@ -37,7 +63,7 @@ void GanttChart::chooseRows(double height) {
     const int count =
         std::min(availableRows_, std::max(1, qRound(options_.rowRange.length() * availableRows_)));
     const int first = std::clamp(qRound(options_.rowRange.begin * availableRows_), 0, availableRows_ - count);
-    const int shown = std::min(count, std::max(1, static_cast<int>(height / kMinPitch)));
+    const int shown = std::min(count, std::max(1, static_cast<int>(height / minPitch)));
     sampled_ = shown < count;
     rows_.resize(shown);
     for (int i = 0; i < shown; ++i) {
@@ -55,7 +81,7 @@ void GanttChart::placeColumns() {
         // The margins come from the first and last rows of all, so that they stay the same while zooming.
         constexpr int kMeasured = 24;
         const int total = byJob() ? index_.jobs() : index_.plan().cluster.devices();
-        if (!byJob()) left = captionWidth(tr("Next in queue"), theme_);
+        if (!byJob()) left = captionWidth(tr("Waited longest"), theme_);
         for (int row = 0; row < total; row = row == kMeasured ? std::max(row + 1, total - 1) : row + 1) {
             left = std::max(left, captionWidth(rowLabels(row).front(), theme_));
             if (byJob()) right = std::max(right, captionWidth(completionText(row), theme_));
@@ -108,7 +134,7 @@ QStringList GanttChart::rowLabels(int jobOrDevice) const {
     const QString type = QString::fromStdString(cluster.types[machine.type].name).simplified();
     const QString name = tr("Machine %1").arg(number), brief = tr("M%1").arg(number);
     if (pitch_ < theme_.fontPixels + 1) return {name, brief};
-    return {tr("%1 · %2 %3").arg(name, type, device), tr("%1 · %2 %3").arg(brief, type, device),
+    return {tr("%1 · %2 #%3").arg(name, type, device), tr("%1 · %2 #%3").arg(brief, type, device),
             tr("%1 · %2").arg(brief, device)};
 }
 
@@ -135,10 +161,15 @@ std::vector<Swatch> GanttChart::legend() const {
     for (const Kind kind : {Kind::Transfer, Kind::Host})
         if (steps && index_.occurs(kind)) swatches.push_back(JobBars::activitySwatch(kind, 0, theme_));
     if (index_.hasContention()) swatches.push_back({tr("Uplink contended"), theme_.fault});
-    if (steps || index_.occurs(JobState::Queued))
+    if (steps && workersWaitIn(index_, options_.window))
+        swatches.push_back(phaseSwatch(Phase::Wait, tr("Waiting"), theme_));
+    else if (byJob() && index_.occurs(JobState::Queued))
         swatches.push_back(jobStateSwatch(JobState::Queued, 0, theme_));
-    if (steps) swatches.back().name = tr("Waiting");
-    if (!byJob() && index_.occurs(JobState::Queued))
+    const auto idleWhileJobsWait = [&](Nanoseconds time) {
+        return index_.queuedJobs().at(time) > 0 &&
+               index_.heldDevices().at(time) < index_.plan().cluster.devices();
+    };
+    if (!byJob() && holdsSomewhereIn(options_.window, idleWhileJobsWait))
         swatches.push_back({tr("Idle while jobs wait"), mixed(theme_.faultSoft, theme_.fault, 0.1)});
     for (const JobState state :
          {JobState::Switching, JobState::Migrating, JobState::Saving, JobState::Lost, JobState::Restarting})

@@ -71,8 +71,8 @@ std::vector<QRectF> GanttChart::paintQueueRow(QPainter& painter) const {
             columns.emplace_back(left, plot_.top(), right - left, plot_.height());
         if (!hasQueueRow_) continue;
         const QRectF bar(left, plot_.top() + 1, std::max(1.0, right - left - 1), captionHeight(theme_) + 3);
-        painter.fillRect(bar, theme_.wait);
-        paintHatch(painter, bar, theme_.waitHatch);
+        painter.fillRect(bar, paleJobColour(job, theme_));
+        paintHatch(painter, bar, theme_.panel);
         if (bar.width() < theme_.space(6)) continue;
         const QString needs =
             tr("%1 needs %2")
@@ -81,7 +81,7 @@ std::vector<QRectF> GanttChart::paintQueueRow(QPainter& painter) const {
             firstFitting({needs, jobName(index_.plan(), job)}, painter.font(), bar.width() - 8);
         if (text.isEmpty()) continue;
         const double margin = (bar.width() - captionWidth(text, theme_)) / 2 - 4;
-        painter.fillRect(bar.adjusted(margin, 0, -margin, 0), theme_.wait);
+        painter.fillRect(bar.adjusted(margin, 0, -margin, 0), paleJobColour(job, theme_));
         writeFitting(painter, bar, {text}, theme_.text, Qt::AlignHCenter);
     }
     return columns;
@@ -122,18 +122,18 @@ void GanttChart::paintLabels(QPainter& painter) const {
     const bool roomy = pitch_ >= line + (byJob() ? 0 : 1);
     if (hasQueueRow_)
         writeFitting(painter, {box_.left(), plot_.top(), width + 1, captionHeight(theme_) + 5},
-                     {tr("Next in queue"), tr("Queue")}, theme_.mutedText);
+                     {tr("Waited longest"), tr("Queue")}, theme_.mutedText);
     const std::vector<int>& machineOf = index_.plan().cluster.machineOf;
-    double free = 0;
+    double free = box_.top();
     for (int position = 0; position < std::ssize(rows_); ++position) {
         const int row = rows_[position];
         const QRectF bar = rowAt(position);
         const bool newMachine =
             !byJob() && (position == 0 || machineOf[row] != machineOf[rows_[position - 1]]);
-        QRectF place(box_.left(), roomy ? bar.center().y() - line / 2 : bar.top(), width, line);
+        QRectF place(box_.left(), roomy || byJob() ? bar.center().y() - line / 2 : bar.top(), width, line);
         if (!roomy && (place.top() < free || place.bottom() > plot_.bottom() || (!byJob() && !newMachine)))
             continue;
-        free = place.bottom() + theme_.space(byJob() ? 2 : 1);
+        free = place.bottom() + (byJob() ? theme_.space(1) : 0);
         if (newMachine && position > 0)
             painter.fillRect(QRectF(box_.left(), std::round(rowsTop_ + position * pitch_) - 1, width, 1),
                              theme_.border);
@@ -146,7 +146,14 @@ void GanttChart::paintLabels(QPainter& painter) const {
                          {completionText(row), elapsedText(index_.simulated().completionSeconds(row))},
                          theme_.mutedText, Qt::AlignRight);
         }
-        writeFitting(painter, place, rowLabels(row), roomy ? theme_.text : theme_.mutedText);
+        const double written =
+            writeFitting(painter, place, rowLabels(row), roomy ? theme_.text : theme_.mutedText);
+        if (!byJob() || roomy) continue;
+        // Only some of the thin rows have a label, so a line leads to the bar.
+        const double from = place.left() + written + 4,
+                     to = axis_.pixelOf(index_.plan().jobs[row].arrival) - 2;
+        if (to > from)
+            painter.fillRect(QRectF(from, std::floor(bar.center().y()), to - from, 1), theme_.grid);
     }
 }
 

@@ -81,7 +81,7 @@ void JobBars::paintSteps(QPainter& painter, const QRectF& box, int job, int work
 }
 
 void JobBars::paintContention(QPainter& painter, const QRectF& box, int job) const {
-    const double height = std::clamp(std::round(box.height() / 6), 1.0, 1.0 * theme_.space(1) + 1);
+    const double height = std::clamp(std::round(box.height() / 8), 1.0, 1.0 * theme_.space(1) + 1);
     axis_.forEachVisible(index_.contentionOf(job), box.left(), box.right(),
                          [&](const TimeSpan& /*span*/, double left, double right) {
                              const double width = right - left - (right - left >= kMinRoundedBar ? 1 : 0);
@@ -95,13 +95,13 @@ void JobBars::paintBar(QPainter& painter, QRectF box, const Swatch& look) const 
     if (box.width() < kMinRoundedBar || box.height() < kMinRoundedBar)
         return painter.fillRect(box, hatched ? mixed(theme_.wait, theme_.waitHatch, 0.6) : look.colour);
     box.adjust(0, 0, -1, 0);
-    fillRounded(painter, box, 3, look.colour);
+    fillRounded(painter, box, std::min(3.0, box.height() / 6), look.colour);
     if (hatched) paintHatch(painter, box, theme_.waitHatch);
 }
 
 void JobBars::label(QPainter& painter, const QRectF& box, const Swatch& look, Nanoseconds length,
                     int job) const {
-    if (box.width() < theme_.space(3) || box.height() <= theme_.fontPixels) return;
+    if (box.width() < theme_.space(3) || box.height() < theme_.fontPixels - 1) return;
     const QString duration = elapsedText(secondsOf(length));
     const QStringList wordings = named_ && job != kNone
                                      ? jobLabels(index_.plan(), job)

@@ -78,7 +78,9 @@ void MachinesPicture::paintUplink(QPainter& painter, int machine) const {
     if (load.contended && !hasSwitch())
         fillRounded(painter, machineRect(machine), 4, Qt::transparent, QPen(theme_.fault, 1.5));
     if (load.contended && hasSwitch()) painter.fillRect(pipe.adjusted(-1, 0, 1, 0), theme_.panel);
-    painter.fillRect(pipe, pipe.width() <= theme_.space(1) ? theme_.line : theme_.border);
+    painter.fillRect(pipe, pipe.width() <= theme_.space(1)
+                               ? theme_.line
+                               : mixed(theme_.border, theme_.grid, theme_.sparse ? 1 : 0));
     double x = pipe.left();
     for (const UplinkShare& share : load.shares) {
         const double width = share.gbitPerS / cluster_.machines[machine].gbitPerS * pipe.width();
@@ -106,12 +108,12 @@ void MachinesPicture::paintUplinkLabels(QPainter& painter, int machine, const Up
     for (int line = 0; line < std::ssize(lines); ++line)
         writeFitting(painter,
                      lineOf(line, static_cast<int>(lines.size()), pipe.right() + theme_.space(2),
-                            card.right() + theme_.space(2)),
+                            std::min(card.right() + theme_.space(2), area_.right())),
                      lines[line],
                      load.contended && line + 1 == std::ssize(lines) ? theme_.faultText : theme_.mutedText);
 
     const int jobs = static_cast<int>(load.shares.size());
-    if (jobs > room || card.width() < theme_.space(56)) return;
+    if (jobs > room || card.width() < theme_.space(48)) return;
     for (int line = 0; line < jobs; ++line) {
         const UplinkShare& share = load.shares[line];
         const QString rate = gbitText(share.gbitPerS);
@@ -193,7 +195,7 @@ void MachinesPicture::paintDevice(QPainter& painter, const QRectF& tile, int dev
     const QString number =
         QString::number(device - cluster_.machines[cluster_.machineOf[device]].firstDevice);
     QRectF row(area.left() + 2, tile.top() + pad - 1, area.width() - 4, line_);
-    const QString name = QString::fromStdString(type.name).simplified() + u' ' + number;
+    const QString name = QString::fromStdString(type.name).simplified() + QStringLiteral(" #") + number;
     row.setLeft(row.left() + 2 * pad + writeFitting(painter, row, {name, number}, theme_.mutedText));
     if (!showsMemory(tile, device)) return;
     const auto [kept, step] = memoryOf(tenures);
@@ -225,7 +227,12 @@ void MachinesPicture::paintWorker(QPainter& painter, const QRectF& box, const Te
 
     const QColor ink = solid ? Theme::inkOn(fill) : theme_.text;
     const QString name = jobName(index_.plan(), tenure.job);
-    const QString activity = workerActivityText(index_, tenure.job, tenure.worker, time_);
+    QStringList activity{workerActivityText(index_, tenure.job, tenure.worker, time_)};
+    if (running && segment && cluster_.types.size() > 1) {
+        const int device = index_.outcome().history.placements[segment->placement][tenure.worker];
+        const double speed = index_.plan().speedOn(tenure.job, cluster_.typeOf(device));
+        activity.prepend(tr("%1 · %2× speed").arg(activity.front(), significantText(speed)));
+    }
     const bool numbered = index_.plan().jobs[tenure.job].devices > 1;
     const int lines = std::clamp(static_cast<int>((box.height() - 4) / line_), 1, numbered ? 3 : 2);
     const auto write = [&](int line, const QStringList& wordings) {
@@ -235,17 +242,16 @@ void MachinesPicture::paintWorker(QPainter& painter, const QRectF& box, const Te
             wordings, ink, Qt::AlignHCenter);
     };
     if (lines == 1)
-        return write(0,
-                     QStringList{tr("%1 · %2").arg(name, activity)} + jobLabels(index_.plan(), tenure.job));
-    painter.setFont(titleFont(theme_));
+        return write(
+            0, QStringList{tr("%1 · %2").arg(name, activity.back())} + jobLabels(index_.plan(), tenure.job));
+    if (!firstFitting({name}, titleFont(theme_), box.width() - 4).isEmpty())
+        painter.setFont(titleFont(theme_));
     write(0, jobLabels(index_.plan(), tenure.job));
     painter.setFont(captionFont(theme_));
     const QStringList worker{tr("worker %1").arg(tenure.worker), tr("w%1").arg(tenure.worker)};
     if (lines == 3) write(1, worker);
     const bool telling = !running || index_.plan().jobs[tenure.job].run;
-    write(lines - 1, lines == 3 || !numbered ? QStringList{activity}
-                     : telling               ? QStringList{activity} + worker
-                                             : worker);
+    write(lines - 1, lines == 3 || !numbered ? activity : telling ? activity + worker : worker);
 }
 
 void MachinesPicture::paintMemory(QPainter& painter, const QRectF& bar, int device,
@@ -267,8 +273,7 @@ void MachinesPicture::paintEvents(QPainter& painter) const {
     for (const MachineFailure& failure : failures.last(std::min(failures.size(), kMaxMarks))) {
         const QRectF card = machineRect(failure.machine);
         const double mark = theme_.space(hasHeader(card) ? 5 : 3);
-        fillRounded(painter, card, hasHeader(card) ? kCardRadius : 2, faded(theme_.fault, 30),
-                    QPen(theme_.fault, 2));
+        fillRounded(painter, card, hasHeader(card) ? kCardRadius : 2, Qt::transparent, QPen(theme_.fault, 2));
         paintFaultMark(painter, {card.center().x() - mark / 2, card.bottom() - mark * 0.8, mark, mark},
                        theme_);
     }

@@ -39,7 +39,7 @@ void MachinesPicture::placeMachines(const QRectF& area) {
         std::round(std::clamp(area.height() / (rows == 1 ? 4.5 : 9), line_ + 4, 3 * line_ + gap));
     const double height = std::min((area.height() - bar) / rows - link, 1.0 * theme_.space(48));
     if (machines == 1 || width < theme_.space(22) || height < 2 * line_ + gap) {
-        const double tallest = machines == 1 && cluster_.devices() > 16 ? area.height() : theme_.space(64);
+        const double tallest = machines == 1 && cluster_.devices() > 16 ? area.height() : theme_.space(52);
         grid_ = TileGrid(area, machines, 1.4, theme_.space(2), QSizeF(tallest * 2, tallest));
         return;
     }
@@ -73,7 +73,7 @@ QRectF MachinesPicture::uplinkRect(int machine) const {
     const double width = theme_.space(index_.outcome().history.uplinks.empty() ? 1 : 4);
     // In a narrow column, the label needs all the room on one side.
     const double x =
-        std::round(card.left() + card.width() * (card.width() < theme_.space(56) ? 0.3 : 0.5) - width / 2);
+        std::round(card.left() + card.width() * (card.width() < theme_.space(48) ? 0.3 : 0.5) - width / 2);
     return card.top() > switch_.top() ? QRectF(x, switch_.bottom(), width, card.top() - switch_.bottom())
                                       : QRectF(x, card.bottom(), width, switch_.top() - card.bottom());
 }
@@ -105,7 +105,7 @@ bool MachinesPicture::showsMemory(const QRectF& tile, int device) const {
 QRectF MachinesPicture::jobArea(const QRectF& tile, int device) const {
     if (tile.height() < 2 * line_) return tile;
     const double pad = theme_.space(1);
-    const bool named = tile.height() >= 4 * line_ + 3 * pad;
+    const bool named = tile.height() >= 4 * line_ + 3 * pad && tile.width() >= theme_.space(20);
     if (!named && !showsMemory(tile, device)) return tile;
     return tile.adjusted(pad, named ? line_ + pad + 1 : pad, -pad,
                          showsMemory(tile, device) ? -4 * pad : -pad);

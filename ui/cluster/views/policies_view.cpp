@@ -68,7 +68,8 @@ class PolicyTable {
     void paint(QPainter& painter, PolicyKind current) const {
         painter.setFont(captionFont(theme_));
         writeFitting(painter, {axis_.left, box_.top(), axis_.width(), line_},
-                     {tr("One bar per job; hatched parts wait in the queue. Click a policy to use it."),
+                     {byJob() ? tr("One row per job, grey while it is queued. Click a policy to use it.")
+                              : tr("Rows are devices, and colours are jobs. Click a policy to use it."),
                       tr("Click a policy to use it")},
                      theme_.mutedText);
         for (std::size_t column = 0; column < columns_.size(); ++column)
@@ -81,6 +82,13 @@ class PolicyTable {
     }
 
   private:
+    /// False if the jobs are too many for a pixel each. A sample of them could hide the last one to finish.
+    bool byJob() const {
+        return std::ranges::none_of(policies_, [&](const IndexedPolicy& policy) {
+            return policy.index && policy.index->jobs() > rowRect(0).height() - 7;
+        });
+    }
+
     QRectF cell(std::size_t column, const QRectF& row) const {
         double left = axis_.right;
         for (std::size_t before = 0; before < column; ++before) left += columns_[before];
@@ -115,7 +123,11 @@ class PolicyTable {
             return paintPlaceholder(painter, chart.adjusted(0, 0, row.right() - chart.right(), 0),
                                     {policy.refusal, tr("This policy cannot schedule these jobs.")}, theme_);
         GanttChart(*policy.index, chart, theme_,
-                   {.window = axis_.window, .head = false, .labels = false, .axis = false})
+                   {.rows = byJob() ? GanttRows::Jobs : GanttRows::Devices,
+                    .window = axis_.window,
+                    .head = false,
+                    .labels = false,
+                    .axis = false})
             .paint(painter);
         for (std::size_t column = 0; column < columns_.size(); ++column) {
             const PolicyMetric& metric = kPolicyMetrics[column];

@@ -68,7 +68,7 @@ QueueCauses queueCausesOf(const ClusterIndex& index) {
         if (!cause) continue;
         stall.seconds += seconds;
         cause->seconds += seconds;
-        if (stall.seconds > cause->longest.seconds) cause->longest = stall;
+        if (stall.seconds * idle > cause->worst.seconds * cause->worst.idle) cause->worst = stall;
     }
     return causes;
 }

@@ -13,7 +13,7 @@ struct QueueCauses {
     };
     struct Cause {
         double seconds = 0;
-        Stall longest;
+        Stall worst;  ///< by idle device-seconds
     };
 
     double waiting = 0;            ///< any job was in the queue

@@ -6,7 +6,6 @@
 #include "ui/cluster/views/cluster_style.h"
 #include "ui/cluster/views/small_chart.h"
 #include "ui/draw/number_text.h"
-#include "ui/draw/plot_frame.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -19,7 +18,7 @@ class SeriesChart {
     SeriesChart(const ClusterIndex& index, ClusterSeries series, const QRectF& box, const Theme& theme)
         : index_(index), theme_(theme), isQueue_(series == ClusterSeries::Queue), frame_(box, theme) {
         top_ = isQueue_ ? std::max(1.0, index.queuedDevices().peak()) : index.plan().cluster.devices();
-        const double gutter = captionWidth(isQueue_ ? wholeText(top_) : tr("100%"), theme) + theme.space(2);
+        const double gutter = captionWidth(topText(), theme) + theme.space(2);
         plot_ = frame_.body()
                     .adjusted(gutter, captionHeight(theme) / 2, 0, -ClusterAxis::heightIn(theme))
                     .toRect();
@@ -36,7 +35,7 @@ class SeriesChart {
         if (isQueue_ && index_.longestWaitSeconds() == 0)
             return paintEmptyPlot(painter, frame_.body(), tr("Every job starts as soon as it arrives."),
                                   theme_);
-        frame_.paintLevels(painter, plot_, levels());
+        frame_.paintLevels(painter, plot_, {{yOf(0), tr("0")}, {yOf(top_), topText()}});
         paintArea(painter, isQueue_ ? index_.queuedDevices() : index_.heldDevices(), outer);
         paintArea(painter, isQueue_ ? index_.queuedJobs() : index_.computingDevices(), inner);
         const QRectF unknown(QPointF(axis_.pixelOf(index_.knownUntil()), plot_.top()), plot_.bottomRight());
@@ -48,6 +47,7 @@ class SeriesChart {
     }
 
   private:
+    QString topText() const { return isQueue_ ? wholeText(top_) : tr("100%"); }
     double yOf(double value) const { return plot_.bottom() - std::min(value / top_, 1.0) * plot_.height(); }
 
     ChartHeader header(double cursor) const {
@@ -59,15 +59,6 @@ class SeriesChart {
         return {{tr("Queue")},
                 known ? countedText(waiting, tr("1 job"), tr("%1 jobs")) : QStringLiteral("–"),
                 {tr("at %1").arg(elapsedText(cursor))}};
-    }
-
-    std::vector<std::pair<double, QString>> levels() const {
-        if (!isQueue_) return {{yOf(0), tr("0")}, {yOf(top_), tr("100%")}};
-        std::vector<std::pair<double, QString>> levels;
-        const int most = std::max(1, static_cast<int>(plot_.height() / captionHeight(theme_) / 1.3));
-        for (const double tick : ticksBetween(0, top_, std::max(1.0, tickStep(top_, most))))
-            levels.emplace_back(yOf(tick), wholeText(tick));
-        return levels;
     }
 
     /// Each pixel column shows the mean of its time.
