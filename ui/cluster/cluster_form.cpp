@@ -88,6 +88,10 @@ std::vector<FormRow> ClusterForm::rowsOfSection() const {
         const bool isTitle = row.editor == FormRow::Editor::Heading && section_ != ClusterSection::Failures;
         return clusterSectionOf(row.path) != section_ || isTitle || front_->offersChoice(row.path);
     });
+    // The seed comes first in a file, but belongs after the rate of the failures that it draws.
+    if (const auto rate = std::ranges::find(rows, "failures.mtbf_seconds", &FormRow::path);
+        rate != rows.end())
+        std::rotate(rows.begin(), rows.begin() + 1, rate + 1);
     return rows;
 }
 

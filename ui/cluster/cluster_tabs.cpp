@@ -91,6 +91,7 @@ void ClusterTabs::onSimulatorChanged() {
 }
 
 void ClusterTabs::dropOutdated() {
+    if (!simulator_.problems().empty()) return;  // an empty view would say that it is being simulated
     if (!policiesCurrent_) policies_->setPolicies({});
     if (!sweepCurrent_) sweep_->setSweep({});
 }

@@ -49,6 +49,19 @@ ValueSlider::Scale arrivalScale(bool ofRun) {
     return {ofRun ? fine : coarse, format, typedArrivalSeconds, tr("Enter a time, such as 40 ms or 5 s.")};
 }
 
+/// Leaves out the settings that have a control of their own, or no use in this job. The list of speeds comes
+/// last, because its heading would seem to cover whatever follows it.
+void arrangeJobRows(std::vector<FormRow>& rows, const std::string& path, const JobSpec& job) {
+    const std::string arrival = path + ".arrival_seconds", run = path + ".run", speeds = path + ".speeds";
+    const std::string unused = path + (job.run.is_null() ? ".train" : ".seconds");
+    std::erase_if(rows, [&](const FormRow& row) {
+        return row.path == arrival || row.path == run ||
+               (row.path == unused && (row.value.is_null() || row.value == false));
+    });
+    std::stable_partition(rows.begin(), rows.end(),
+                          [&](const FormRow& row) { return !isWithin(row.path, speeds); });
+}
+
 }  // namespace
 
 JobsPage::JobsPage(ClusterDocument& document, ClusterFocus& focus, JobWorkloads workloads, QWidget* parent)
@@ -135,15 +148,10 @@ void JobsPage::present(const Problems& problems) {
     const JobSpec& job = document_.job(selected_);
     const std::string path = pathOfJob(selected_);
     std::vector<FormRow> rows = document_.jobRows(selected_);
-    for (const FormRow& row : rows)
-        if (row.path == path + ".arrival_seconds") {
-            arrival_->setScale(arrivalScale(!job.run.is_null()));
-            arrival_->setValue(row.value.to_number<double>());
-        }
-    std::erase_if(rows, [&](const FormRow& row) {
-        const bool unused = row.path == path + ".seconds" && !job.run.is_null() && row.value.is_null();
-        return row.path == path + ".arrival_seconds" || row.path == path + ".run" || unused;
-    });
+    arrival_->setScale(arrivalScale(!job.run.is_null()));
+    arrival_->setValue(
+        std::ranges::find(rows, path + ".arrival_seconds", &FormRow::path)->value.to_number<double>());
+    arrangeJobRows(rows, path, job);
     const auto withoutRow = std::ranges::find_if(problems, [&](const Problem& problem) {
         return isWithin(problem.where, path) && std::ranges::none_of(rows, [&](const FormRow& row) {
                    return isWithin(problem.where, row.path);
