@@ -293,6 +293,21 @@ class TestHints : public QObject {
         about(*fault.forSeconds / (*fault.forSeconds - lost), 3, 0.2);
     }
 
+    void unequal_workers() {
+        const Report bySpeed = reportOf(brief(preset_->spec()));
+        QCOMPARE(bySpeed.batchSizes, (std::vector<std::int64_t>{32, 32, 64, 128}));
+        QCOMPARE(bySpeed.bottleneck.kind, BottleneckKind::None);
+        const auto buttons = preset_->window().findChildren<QPushButton*>();
+        const auto button = std::ranges::find(buttons, QStringLiteral("Split equally"), &QPushButton::text);
+        QVERIFY(button != buttons.end() && (*button)->isVisibleTo(&preset_->window()));
+        QTest::mouseClick(*button, Qt::LeftButton);
+        QCOMPARE((*button)->text(), QStringLiteral("Split by speed"));
+        const Report equal = reportOf(brief(preset_->spec()));
+        about(equal.seconds / bySpeed.seconds, 2, 0.2);
+        QCOMPARE(equal.bottleneck.kind, BottleneckKind::Worker);
+        about(*equal.testAccuracy, *bySpeed.testAccuracy, 0.01);
+    }
+
     void serve_queue() {
         // "An answer takes 10 ms. At 50 requests a second each waits 5 ms, at 90 …"
         const auto said = stated();

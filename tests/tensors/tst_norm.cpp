@@ -3,9 +3,15 @@
 
 #include <QTest>
 
+#include "engine/data/batch_plan.h"
+#include "engine/model/running_statistics.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/tensors/batch.h"
 #include "engine/tensors/layers.h"
+#include "engine/tensors/optimizer.h"
+#include "engine/tensors/replica.h"
 #include "tests/support/message_facts.h"
+#include "tests/support/runs/coordinated.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -34,6 +40,44 @@ std::vector<float> part(const RunSpec& spec, const std::vector<float>& weights, 
                 at += size;
             }
     return {};
+}
+
+/// Three workers with 4 samples each. The last batch of the first epoch leaves them 1, 1 and 0.
+RunSpec dataParallel(AlgorithmSpec algorithm, RunOn runOn = RunOn::Virtual) {
+    RunSpec spec = smallSpec(runOn, 3, 4);
+    spec.data = DigitsData{14, 20};
+    spec.model = LenetModel{Norm::Batch};
+    spec.optimizer = SgdOptimizer{0.001, 0.9, 0.1};
+    spec.algorithm = std::move(algorithm);
+    spec.stop = {.steps = 3};
+    return spec;
+}
+
+/// DDP, one rank after another.
+std::vector<float> serialDdp(const RunSpec& spec) {
+    const auto data = dataOnce(spec, {});
+    const ModelPlan plan = planModel(spec, data->train.shape);
+    const RunningStatistics statistics(plan);
+    EpochOrders orders(data->train.size(), static_cast<std::uint64_t>(spec.seed));
+    BatchPlan batches(orders, spec.batch, static_cast<int>(spec.workers));
+    Replica model(plan, static_cast<std::uint64_t>(spec.seed));
+    const auto optimizer = makeOptimizer(spec.optimizer);
+    for (Step step{0}; step.value < *spec.stop.steps; ++step.value) {
+        torch::Tensor sum = torch::zeros({plan.parameters()});
+        std::vector<float> ofRankZero;
+        for (Rank rank{0}; rank.value < spec.workers; ++rank.value) {
+            const auto slice = batches.slice(rank, step);
+            if (slice.samples.empty()) continue;
+            Replica own(plan, std::span<const float>(model.weights()));
+            const Batch batch = batchOf(data->train, slice.samples);
+            (own.lossSum(own.forward(batch.inputs), batch.targets) / slice.globalBatch).backward();
+            sum += own.flatGradients();
+            if (rank.value == 0) ofRankZero = statistics.gather(own.weights());
+        }
+        optimizer->update(model.flatWeights(), sum);
+        statistics.scatter(ofRankZero, model.weights());
+    }
+    return {model.weights().begin(), model.weights().end()};
 }
 
 }  // namespace
@@ -99,6 +143,39 @@ class TestNorm : public QObject {
         QVERIFY(std::isfinite(*report.testLoss));
     }
 
+    void dataParallelWorkers_normaliseAsInDdp() {
+        const std::vector<float> expected = serialDdp(dataParallel(AllReduceAlgorithm{}));
+        // With the tiny buckets, some hold nothing but running statistics.
+        for (const AlgorithmSpec& algorithm : std::vector<AlgorithmSpec>{
+                 AllReduceAlgorithm{}, AllReduceAlgorithm{.bucketMb = 1e-4}, MapReduceAlgorithm{}})
+            for (const RunOn runOn : {RunOn::Virtual, RunOn::Threads, RunOn::Processes}) {
+                const RunSpec spec = dataParallel(algorithm, runOn);
+                const TrainingResult result =
+                    runOn == RunOn::Processes ? Coordinated(spec).train() : train(spec);
+                QVERIFY2(apart(result.weights, expected) < 1e-3,
+                         qPrintable(QString::number(apart(result.weights, expected))));
+            }
+    }
+
+    void runningStatistics_areRankZerosToTheBit_whateverHappensToGradients() {
+        RunSpec plain = dataParallel(AllReduceAlgorithm{});
+        plain.stop = {.steps = 1};
+        const RunningStatistics statistics(planModel(plain, SampleShape{{1, 28, 28}, 10}));
+        const std::vector<float> expected = statistics.gather(train(plain).weights);
+        QVERIFY(expected.front() != 0);
+        std::vector<RunSpec> variants(4, plain);
+        variants[0].compression = SignCompression{};
+        variants[1].optimizer = NesterovOptimizer{};
+        variants[2].algorithm = AllReduceAlgorithm{.overlap = false, .average = false};
+        variants[3].faults = {{.kind = FaultKind::Restart, .worker = 0, .atStep = 0, .forSeconds = 0.1}};
+        for (const RunSpec& spec : variants) {
+            const TrainingResult result = train(spec);
+            QCOMPARE(statistics.gather(result.weights), expected);
+            QCOMPARE(result.report.predicted.at("traffic").at("payload_bytes").as_int64(),
+                     result.report.traffic.payloadBytes);
+        }
+    }
+
     void groupNorm_worksWithAnyAlgorithm() {
         RunSpec many = normed(Norm::Group, AllReduceAlgorithm{}, 4), one = many;
         // A smooth model, because the two runs round differently (see smooth()).
@@ -113,7 +190,7 @@ class TestNorm : public QObject {
     void batchNormAcrossRanks_isRefusedWithTheReason_data() {
         QTest::addColumn<QString>("change");
         for (const char* change :
-             {R"(algorithm={"kind":"all_reduce"})", R"(algorithm={"kind":"large_batch"})",
+             {R"(algorithm={"kind":"parameter_server"})", R"(algorithm={"kind":"large_batch"})",
               "algorithm.proximal_mu=0.1", "algorithm.late_updates=accept", "algorithm.correction=scaffold",
               R"(algorithm.server={"kind":"adam"})", R"(compression={"kind":"quantize"})",
               "optimizer.weight_decay=0.001"})

@@ -66,6 +66,9 @@ std::vector<Case> cases() {
     };
     RunSpec slow = with(four, reduce(Collective::Ring, true));
     slow.cluster.overrides = {{2, 0.25, {}, {}}};
+    RunSpec bySpeed = slow;
+    bySpeed.batchSplit = BatchSplit::Speed;
+    const HybridAlgorithm replicas = hybridOf(2, 2, 1, ScheduleChoice::OneFOneB);
     RunSpec faulty = with(four, reduce(Collective::Ring, true));
     faulty.faults = {{.kind = FaultKind::Pause, .worker = 1, .atStep = 5, .forSeconds = 0.001},
                      {.kind = FaultKind::Slow, .worker = 2, .atStep = 9, .factor = 3},
@@ -107,6 +110,10 @@ std::vector<Case> cases() {
         {"zb_h2", pipelineSpec(RunOn::Virtual, ScheduleChoice::ZbH2), true},
         {"tensor", tensor, true},
         {"hybrid", hybrid(), true},
+        {"hybrid, quantize", with(four, replicas, QuantizeCompression{})},
+        {"hybrid, power_sgd", with(four, replicas, PowerSgdCompression{})},
+        {"gossip, top-k", with(four, GossipAlgorithm{}, TopKCompression{0.05, true}), true},
+        {"batch split by speed", bySpeed},
     };
 }
 

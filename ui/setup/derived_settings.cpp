@@ -37,6 +37,7 @@ RunSpec baselineOf(const ResolvedRun& run) {
     alone.algorithm = SingleAlgorithm{};
     alone.compression = NoCompression{};
     alone.workers = 1;
+    alone.batchSplit = BatchSplit::Equal;
     alone.split = IidSplit{};
     alone.quantitySkew = 0;
     alone.missingParts.clear();

@@ -13,18 +13,29 @@ namespace rondo::ui {
 
 namespace {
 
-constexpr std::pair<std::string_view, Section> kFormGroups[]{
-    {"name", Section::All},           {"seed", Section::All},
-    {"task", Section::Strategy},      {"workers", Section::Strategy},
-    {"algorithm", Section::Strategy}, {"serving", Section::Strategy},
-    {"requests", Section::Strategy},  {"run_on", Section::Cluster},
-    {"cluster", Section::Cluster},    {"data", Section::Data},
-    {"split", Section::Data},         {"model", Section::Model},
-    {"distill", Section::Model},      {"optimizer", Section::Optimiser},
-    {"batch", Section::Optimiser},    {"evaluate_every", Section::Optimiser},
-    {"stop", Section::Optimiser},     {"compression", Section::Compression},
-    {"faults", Section::Faults},      {"attack", Section::Faults},
-    {"defence", Section::Faults},     {"privacy", Section::Faults}};
+constexpr std::pair<std::string_view, Section> kFormGroups[]{{"name", Section::All},
+                                                             {"seed", Section::All},
+                                                             {"task", Section::Strategy},
+                                                             {"workers", Section::Strategy},
+                                                             {"algorithm", Section::Strategy},
+                                                             {"serving", Section::Strategy},
+                                                             {"requests", Section::Strategy},
+                                                             {"run_on", Section::Cluster},
+                                                             {"batch_split", Section::Cluster},
+                                                             {"cluster", Section::Cluster},
+                                                             {"data", Section::Data},
+                                                             {"split", Section::Data},
+                                                             {"model", Section::Model},
+                                                             {"distill", Section::Model},
+                                                             {"optimizer", Section::Optimiser},
+                                                             {"batch", Section::Optimiser},
+                                                             {"evaluate_every", Section::Optimiser},
+                                                             {"stop", Section::Optimiser},
+                                                             {"compression", Section::Compression},
+                                                             {"faults", Section::Faults},
+                                                             {"attack", Section::Faults},
+                                                             {"defence", Section::Faults},
+                                                             {"privacy", Section::Faults}};
 
 /// All parts joined, then without the last, and so on.
 QStringList shorterAndShorter(QStringList parts) {

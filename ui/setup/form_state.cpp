@@ -41,7 +41,11 @@ const char* reasonNotToApply(const std::string& path, const RunSpec& spec) {
 const char* reasonToRefuse(const std::string& path, const RunSpec& spec, const AlgorithmTraits& traits) {
     const bool clients = traits.hasClients(), fixedTimes = path.starts_with("cluster.times.");
     if (path == "compression.kind" && traits.compression == CompressionSupport::None)
-        return "Compression needs all-reduce, a parameter server or federated learning.";
+        return "Compression needs all-reduce, a parameter server, gossip, a hybrid with several replicas or "
+               "federated learning.";
+    if (path == "batch_split" && !traits.unequalBatches)
+        return "A split by speed needs all-reduce, MapReduce, a synchronous parameter server without backup "
+               "workers, or a hybrid with a pipeline flush.";
     if (path == "split.kind" && traits.shardsModel())
         return "With model parallelism, the workers share each batch.";
     if (path == "algorithm.backup" && traits.synchrony != Synchrony::Synchronous)

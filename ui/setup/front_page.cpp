@@ -39,6 +39,10 @@ FrontPage::FrontPage(SettingsDocument& document, QWidget* parent)
     connect(tiles_, &StrategyTiles::chosen, &document, &SettingsDocument::chooseStrategy);
     connect(&overrides_->resetButton(), &QPushButton::clicked, &document,
             [&document] { document.change("cluster.overrides", boost::json::array(), false); });
+    connect(&overrides_->splitButton(), &QPushButton::clicked, &document, [&document] {
+        const bool bySpeed = document.readable().spec().batchSplit == BatchSplit::Speed;
+        document.change("batch_split", boost::json::value(bySpeed ? "equal" : "speed"), false);
+    });
 }
 
 void FrontPage::addHeading(Section section) {
@@ -167,6 +171,7 @@ std::vector<QWidget*> FrontPage::tabOrder() const {
     addControlsOf(strategyArea_);
     order.push_back(links_.at(Section::Cluster));
     addControlsOf(clusterArea_);
+    order.push_back(&overrides_->splitButton());
     order.push_back(&overrides_->resetButton());
     for (const auto& [section, row] : rows_) order.push_back(row);
     return order;

@@ -24,6 +24,7 @@ constexpr OptionName kOptionNames[]{
     {"run_on", "threads", "This PC (threads)"},
     {"run_on", "processes", "This PC (processes)"},
     {"run_on", "gloo", "This PC (Gloo)"},
+    {"batch_split", "speed", "By speed"},
     {"requests.arrivals", "burst", "Bursts"},
     {"requests.arrivals", "file", "From a file"},
     {"serving.kind", "tensor", "Tensor parallel"},

@@ -1,7 +1,9 @@
 #include "ui/setup/overrides_line.h"
 
 #include <QHBoxLayout>
+#include <algorithm>
 
+#include "engine/data/batch_shares.h"
 #include "ui/draw/controls.h"
 #include "ui/draw/value_slider.h"
 #include "ui/draw/widgets.h"
@@ -26,16 +28,18 @@ QString overrideText(const WorkerOverride& one) {
 QStringList overridesWordings(const std::vector<WorkerOverride>& overrides) {
     constexpr std::size_t kMaxListed = 8;
     if (overrides.size() == 1)
-        return {overrideText(overrides.front()), tr("Worker %1 differs").arg(overrides.front().worker)};
+        return {overrideText(overrides.front()), tr("Worker %1 differs").arg(overrides.front().worker),
+                tr("1 differs")};
     const QString counted = tr("%1 workers differ").arg(overrides.size());
-    if (overrides.size() > kMaxListed) return {counted};
+    const QString shortest = tr("%1 differ").arg(overrides.size());
+    if (overrides.size() > kMaxListed) return {counted, shortest};
     QStringList details, workers;
     for (const WorkerOverride& one : overrides) {
         details << overrideText(one);
         workers << QString::number(one.worker);
     }
     return {details.join(QStringLiteral("; ")),
-            tr("Workers %1 differ").arg(workers.join(QStringLiteral(", "))), counted};
+            tr("Workers %1 differ").arg(workers.join(QStringLiteral(", "))), counted, shortest};
 }
 
 QString clusterRemark(const RunSpec& spec) {
@@ -52,11 +56,22 @@ QString clusterRemark(const RunSpec& spec) {
         .arg(ValueSlider::Scale::latency().format(cluster.link.latencyUs));
 }
 
+/// True if the workers' speeds are known to differ, or are likely to, as in a class.
+bool offersBatchSplit(const RunSpec& spec) {
+    if (spec.batchSplit == BatchSplit::Speed) return !serves(spec);
+    const AlgorithmTraits traits = traitsOf(spec);
+    if (!traits.unequalBatches || traits.mesh.data < 2 || workersOwnSamples(spec)) return false;
+    if (spec.runOn != RunOn::Virtual) return spec.runOn == RunOn::Lab;
+    const std::vector<double> speeds = replicaSpeeds(spec);
+    return std::ranges::min(speeds) < std::ranges::max(speeds);
+}
+
 }  // namespace
 
 OverridesLine::OverridesLine(QWidget* parent)
     : QWidget(parent),
       label_(styledLabel({}, TextStyle::Caption, this)),
+      split_(styledButton({}, ButtonStyle::Link, this)),
       reset_(styledButton(tr("Reset"), ButtonStyle::Link, this)) {
     reset_->setAccessibleName(tr("Reset the worker overrides"));
     reset_->setToolTip(tr("Give all workers the same speed and link again"));
@@ -66,6 +81,7 @@ OverridesLine::OverridesLine(QWidget* parent)
     line->setContentsMargins(0, 0, 0, 0);
     line->setSpacing(0);
     line->addWidget(label_, 1);
+    line->addWidget(split_);
     line->addWidget(reset_);
 }
 
@@ -78,6 +94,13 @@ void OverridesLine::setTheme(const Theme& theme) {
 void OverridesLine::present(const RunSpec& spec) {
     const bool any = !spec.cluster.overrides.empty();
     wordings_ = any ? overridesWordings(spec.cluster.overrides) : QStringList{clusterRemark(spec)};
+    const bool bySpeed = spec.batchSplit == BatchSplit::Speed, offered = offersBatchSplit(spec);
+    if (offered && !any)
+        wordings_ = QStringList{bySpeed ? tr("Batch split by speed") : tr("Equal batch split")};
+    split_->setVisible(offered);
+    split_->setText(bySpeed ? tr("Split equally") : tr("Split by speed"));
+    split_->setToolTip(bySpeed ? tr("Give all workers the same part of the global batch")
+                               : tr("Give faster workers a larger part of the global batch"));
     font_.setWeight(any ? QFont::DemiBold : QFont::Normal);
     restyle(*label_, "problem", any);
     reset_->setVisible(any);
@@ -94,8 +117,10 @@ void OverridesLine::resizeEvent(QResizeEvent* /*event*/) {
 }
 
 void OverridesLine::fitText() {
-    label_->setText(
-        firstThatFits(wordings_, font_, width() - (reset_->isHidden() ? 0 : reset_->sizeHint().width())));
+    int room = width();
+    for (const QPushButton* button : {split_, reset_})
+        if (!button->isHidden()) room -= button->sizeHint().width();
+    label_->setText(firstThatFits(wordings_, font_, room));
 }
 
 }  // namespace rondo::ui

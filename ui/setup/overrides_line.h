@@ -12,7 +12,8 @@ class QPushButton;
 namespace rondo::ui {
 
 /// The line below the bandwidth: which workers differ from the rest, with a button that resets them.
-/// Without overrides it says what else decides the links. Its height is constant.
+/// Without overrides it says what else decides the links. Where workers differ in speed, another button
+/// switches the batch split. Its height is constant.
 class OverridesLine final : public QWidget {
     Q_OBJECT
   public:
@@ -21,6 +22,7 @@ class OverridesLine final : public QWidget {
     void present(const RunSpec& spec);
     QString text() const;
     QPushButton& resetButton() const { return *reset_; }
+    QPushButton& splitButton() const { return *split_; }
 
   protected:
     void resizeEvent(QResizeEvent* event) override;
@@ -29,7 +31,7 @@ class OverridesLine final : public QWidget {
     void fitText();
 
     QLabel* label_;
-    QPushButton* reset_;
+    QPushButton *split_, *reset_;
     QStringList wordings_;
     QFont font_;
 };

@@ -282,6 +282,7 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"algorithm.correction",
          {choose<&FederatedAlgorithm::correction, ClientCorrection::None>, sgd, noDefence, noPrivacy}},
         {"algorithm.buffer", {noBuffer, simulate, noPrivacy}},
+        {"batch_split", {reset<&RunSpec::batchSplit>, iid, noAttack, noDefence, groupNorm, dataParallel}},
         {"split.kind", {iid, digits, dataParallel}},
         {"split.missing", {reset<&RunSpec::missingParts>}},
         {"split.quantity_skew", {reset<&RunSpec::quantitySkew>}},

@@ -67,7 +67,10 @@ void addClusterFeatures(const RunSpec& spec, QStringList& features) {
     const auto stragglers =
         std::ranges::count_if(cluster.overrides, [](const WorkerOverride& one) { return one.speed < 1; });
     if (links > 0) features << countedText(links, tr("one slow link"), tr("%1 slow links"));
-    if (stragglers > 0) features << countedText(stragglers, tr("one straggler"), tr("%1 stragglers"));
+    if (spec.batchSplit == BatchSplit::Speed)
+        features << tr("batch split by speed");
+    else if (stragglers > 0)
+        features << countedText(stragglers, tr("one straggler"), tr("%1 stragglers"));
     if (!spec.faults.empty())
         features << countedText(std::ssize(spec.faults), tr("one fault"), tr("%1 faults"));
     if (serversOf(spec) > 1) features << tr("%1 servers").arg(serversOf(spec));

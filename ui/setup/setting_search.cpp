@@ -29,6 +29,7 @@ constexpr std::pair<std::string_view, const char*> kSettingSynonyms[]{
     {"cluster.link.gbit_per_s", "network speed beta"},
     {"cluster.link.latency_us", "network delay alpha"},
     {"cluster.overrides", "straggler slow link heterogeneous"},
+    {"batch_split", "straggler heterogeneous unequal load balancing"},
     {"faults", "failure"},
     {"stop.steps", "iterations"}};
 

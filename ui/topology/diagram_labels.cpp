@@ -8,6 +8,7 @@
 #include "ui/draw/faults.h"
 #include "ui/draw/number_text.h"
 #include "ui/store/fault_times.h"
+#include "ui/topology/batch_parts.h"
 #include "ui/topology/diagram_painting.h"
 #include "ui/tr.h"
 
@@ -70,12 +71,18 @@ QStringList pastFaultWordings(const DiagramScene& scene, int rank) {
     return {tr("%1 for %2").arg(badge, duration), tr("%1\nfor %2").arg(badge, duration), badge};
 }
 
-QStringList workerAlertWordings(const DiagramScene& scene, int rank) {
+/// `samples` is the worker's part of an unequally divided batch, or empty.
+QStringList workerAlertWordings(const DiagramScene& scene, int rank, const QString& samples) {
     QStringList parts;
     if (const FaultHappened* fault = scene.faultOf(rank)) parts << faultBadge(fault->kind, fault->factor);
     if (scene.isByzantine(rank)) parts << tr("Byzantine");
     if (const double speed = scene.speedOf(rank); speed != 1)
         parts << tr("%1× speed").arg(compactNumber(speed));
+    if (!samples.isEmpty()) {
+        parts << samples;
+        return {parts.join(QLatin1Char('\n')), parts.join(QStringLiteral(" · ")), samples,
+                QString(samples).replace(QLatin1Char(' '), QLatin1Char('\n'))};
+    }
     if (parts.isEmpty()) return pastFaultWordings(scene, rank);
     return {parts.join(QStringLiteral(" · ")), parts.front(),
             QString(parts.front()).replace(QLatin1Char(' '), QLatin1Char('\n'))};
@@ -190,12 +197,19 @@ QStringList linkWordings(const QString& name, double bytesPerSecond, std::option
 
 void paintAlerts(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
                  const DiagramLayout& layout) {
+    const BatchParts batch(scene);
+    const MeshShape mesh = meshOf(scene.spec());
     int attempts = 0;
     for (const DiagramNode& node : layout.nodes) {
-        const QStringList wordings = node.count == 1 ? workerAlertWordings(scene, node.rank) : QStringList();
+        if (node.count > 1) continue;
+        const QString samples = batch.textOf(node.rank);
+        const bool leadsReplica = node.rank % std::max(1, mesh.pipeline * mesh.tensor) == 0;
+        const QStringList wordings =
+            workerAlertWordings(scene, node.rank, leadsReplica ? samples : QString());
         if (wordings.isEmpty() || ++attempts > kMaxAlerts) continue;
-        const bool harmless =
-            scene.speedOf(node.rank) > 1 && !scene.faultOf(node.rank) && !scene.isByzantine(node.rank);
+        const bool balanced = !samples.isEmpty() && !scene.isBottleneck(node.rank);
+        const bool harmless = (scene.speedOf(node.rank) > 1 || balanced) && !scene.faultOf(node.rank) &&
+                              !scene.isByzantine(node.rank);
         DiagramLabel label{.wordings = wordings, .tone = harmless ? LabelTone::Pill : LabelTone::Alert};
         for (const double distance : {2.0, scene.unit(), 2 * scene.unit(), 3 * scene.unit()}) {
             label.anchor = node.box.adjusted(-distance, -distance, distance, distance);

@@ -5,6 +5,7 @@
 #include "ui/draw/faults.h"
 #include "ui/draw/number_text.h"
 #include "ui/draw/phases.h"
+#include "ui/topology/batch_parts.h"
 #include "ui/topology/diagram_painting.h"
 #include "ui/tr.h"
 
@@ -37,6 +38,8 @@ QString describeNode(const DiagramScene& scene, const DiagramNode& node, const Q
         if (!scene.isPresent(node.rank)) lines << tr("Not in the run at this time");
         if (scene.isByzantine(node.rank)) lines << tr("Byzantine");
         if (const double speed = scene.speedOf(node.rank); speed != 1) lines << tr("%1× speed").arg(speed);
+        if (const QString samples = BatchParts(scene).textOf(node.rank); !samples.isEmpty())
+            lines << tr("%1 of each global batch").arg(samples);
         lines << faultTipLines(scene, scene.faultOf(node.rank));
         if (const auto span = scene.showsMoment() ? scene.spanOf(node.rank) : std::nullopt)
             lines << phaseSentence(span->phase, span->fused);
