@@ -41,7 +41,7 @@ QString jobName(const JobsPlan& plan, int job) {
 QStringList jobLabels(const JobsPlan& plan, int job) {
     const QString name = jobName(plan, job), first = name.section(u' ', 0, 0);
     if (first == tr("Job") && name != first) return {name, name.section(u' ', 1)};
-    return {name, first, u'#' + QString::number(job)};
+    return {name, first, tr("Job %1").arg(job), u'#' + QString::number(job)};
 }
 
 QString policyName(PolicyKind kind) {

@@ -1,4 +1,6 @@
 // The painting of a Gantt chart.
+#include <map>
+
 #include "ui/cluster/views/cluster_style.h"
 #include "ui/cluster/views/gantt_chart.h"
 #include "ui/cluster/views/job_bars.h"
@@ -8,6 +10,44 @@
 #include "ui/tr.h"
 
 namespace rondo::ui {
+
+namespace {
+
+/// Under FIFO, the job that keeps the most devices idle from the head of the queue; otherwise kNone.
+int blockingJobIn(const ClusterIndex& index, const TimeWindow& window) {
+    constexpr int kSamples = 200;
+    if (index.plan().spec.scheduler.kind != PolicyKind::Fifo) return kNone;
+    std::map<int, double> idle;
+    for (int sample = 0; sample < kSamples; ++sample) {
+        const Nanoseconds time = timeOf(window.secondsAt(sample + 0.5, kSamples));
+        const auto queue = index.queueAt(time, 2);
+        const double free = index.plan().cluster.devices() - index.heldDevices().at(time);
+        if (queue.size() > 1 && free > 0 && index.plan().jobs[queue.front().id].devices > free)
+            idle[queue.front().id] += free;
+    }
+    const auto worst = std::ranges::max_element(idle, {}, &std::pair<const int, double>::second);
+    return worst == idle.end() ? kNone : worst->first;
+}
+
+/// Marks the wait of a job whose row is too thin for a label, and names the job below it.
+void paintBlockingJob(QPainter& painter, const GanttChart& chart, const ClusterIndex& index,
+                      const Theme& theme) {
+    const int job = blockingJobIn(index, chart.options().window);
+    if (job == kNone) return;
+    const PlannedJob& planned = index.plan().jobs[job];
+    const QRectF wait = chart.rectOf(job, planned.arrival, index.outcome().jobs[job].start);
+    const QString text = tr("%1 waits for %2 and blocks the queue")
+                             .arg(jobName(index.plan(), job), deviceCountText(planned.devices));
+    QRectF plate(0, wait.bottom() + 1, captionWidth(text, theme) + theme.space(3), captionHeight(theme) + 2);
+    plate.moveLeft(std::max(chart.plot().left(), wait.center().x() - plate.width() / 2));
+    if (wait.isEmpty() || !chart.plot().contains(plate) || index.knownUntil() < index.outcome().makespan)
+        return;
+    painter.fillRect(wait, mixed(theme.fault, theme.panel, 0.3));
+    fillRounded(painter, plate, 4, theme.faultSoft);
+    writeFitting(painter, plate, {text}, theme.faultText, Qt::AlignHCenter);
+}
+
+}  // namespace
 
 void GanttChart::paint(QPainter& painter, std::optional<double> cursor) const {
     paintRows(painter);
@@ -20,6 +60,8 @@ void GanttChart::paintRows(QPainter& painter) const {
     painter.setFont(captionFont(theme_));
     axis_.paintGrid(painter, plot_.top(), plot_.bottom(), theme_);
     byJob() ? paintJobRows(painter) : paintDeviceRows(painter);
+    if (byJob() && options_.labels && pitch_ < theme_.fontPixels)
+        paintBlockingJob(painter, *this, index_, theme_);
     paintTruncation(painter);
     if (options_.labels) paintLabels(painter);
     if (options_.labels) paintFailures(painter);

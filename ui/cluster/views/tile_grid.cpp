@@ -23,6 +23,8 @@ TileGrid::TileGrid(const QRectF& box, int count, double aspect, double gap, QSiz
     gap_ = side < 4 ? 0 : std::clamp(std::round(side / 10), 1.0, gap);
     pitch_ =
         QSizeF((width + gap_) / columns_, (height + gap_) / rows()).boundedTo(largest + QSizeF(gap_, gap_));
+    // Tiles that are large enough for text must be exactly alike, so that the same text fits into each.
+    if (side >= 20) pitch_ = {std::floor(pitch_.width()), std::floor(pitch_.height())};
     origin_ = box.center() - QPointF(columns_ * pitch_.width() - gap_, rows() * pitch_.height() - gap_) / 2;
 }
 
