@@ -10,7 +10,7 @@ namespace {
 
 constexpr double kMinStepPixels = 14, kMinRoundedBar = 7;
 
-QRectF barBetween(const QRectF& lane, double left, double right) {
+QRectF laneSlice(const QRectF& lane, double left, double right) {
     return {left, lane.top(), right - left, lane.height()};
 }
 
@@ -38,7 +38,7 @@ bool JobBars::showsSteps(int job) const {
 void JobBars::paint(QPainter& painter, const QRectF& lane, int job, int worker) const {
     axis_.forEachVisible(index_.segmentsOf(job), lane.left(), lane.right(),
                          [&](const JobSegment& segment, double left, double right) {
-                             paintSegment(painter, barBetween(lane, left, right), segment, worker);
+                             paintSegment(painter, laneSlice(lane, left, right), segment, worker);
                          });
 }
 
@@ -48,8 +48,8 @@ void JobBars::paintSegment(QPainter& painter, QRectF box, const JobSegment& segm
     if (running) look.colour = jobColour(segment.job);
     if (running && box.height() >= kMinRoundedBar && showsSteps(segment.job)) {
         const double known = std::clamp(axis_.pixelOf(index_.stepsKnownUntil()), box.left(), box.right());
-        paintSteps(painter, barBetween(box, box.left(), known), segment.job, worker);
-        if (known < box.right()) paintBar(painter, barBetween(box, known, box.right()), look);
+        paintSteps(painter, laneSlice(box, box.left(), known), segment.job, worker);
+        if (known < box.right()) paintBar(painter, laneSlice(box, known, box.right()), look);
         return;
     }
     paintBar(painter, box, look);
@@ -65,7 +65,7 @@ void JobBars::paintSteps(QPainter& painter, const QRectF& box, int job, int work
     for (const Kind kind : {Kind::Host, Kind::Transfer, Kind::Compute}) {
         const Swatch look = activitySwatch(kind, job, theme_);
         const auto paintSpan = [&](const TimeSpan& span, double left, double right) {
-            const QRectF bar = barBetween(box, left, right);
+            const QRectF bar = laneSlice(box, left, right);
             painter.fillRect(bar, theme_.panel);
             paintBar(painter, bar, look);
             const auto later = entriesFrom(computing, span.begin);
