@@ -46,8 +46,8 @@ void CurveCanvas::placeBranchButton() {
     const PlotFrame& frame = scene().charts.back().frame;
     QRect place(QPoint(), branchButton_->sizeHint());
     place.moveBottom(qRound(frame.area.bottom()) - theme_.space(1));
-    place.moveLeft(std::clamp(qRound(frame.xOf(xOfStep(*index))) - place.width() / 2, 0,
-                              std::max(0, width() - place.width())));
+    const int centred = qRound(frame.xOf(xOfStep(*index))) - place.width() / 2;
+    place.moveLeft(std::min(std::max(centred, qRound(frame.area.left())), width() - place.width()));
     branchButton_->setGeometry(place);
     branchButton_->show();
 }
@@ -80,9 +80,15 @@ void CurveCanvas::paintPastLabel(QPainter& painter, const QRectF& past, int step
     const QRectF place = past.adjusted(theme_.space(1), 0, -theme_.space(1), -2);
     painter.setFont(captionFont(theme_));
     painter.setPen(theme_.mutedText);
-    const QStringList wordings = steps > 1 ? QStringList{count, tr("common")} : QStringList();
-    painter.drawText(place, Qt::AlignRight | Qt::AlignBottom,
-                     firstFitting(wordings, painter.font(), place.width()));
+    // The last plot's curve rises, so the top is free while it is low.
+    const CurveChart& chart = scene_.charts.back();
+    const bool staysLow =
+        std::ranges::none_of(scene_.current[chart.quantity].line, [&](const CurveXY& point) {
+            return chart.frame.xOf(point.x) <= past.right() && chart.frame.yOf(point.y) < past.center().y();
+        });
+    if (steps > 1)
+        painter.drawText(place, Qt::AlignRight | (staysLow ? Qt::AlignTop : Qt::AlignBottom),
+                         firstFitting({count, tr("common")}, painter.font(), place.width()));
 }
 
 }  // namespace rondo::ui

@@ -14,7 +14,7 @@ namespace {
 QString addedFaultWords(const FaultSpec& fault, const QString& who) {
     if (fault.kind == FaultKind::Kill) return tr("without %1").arg(who);
     if (fault.kind != FaultKind::Slow || fault.forSeconds) return {};
-    return tr("%1 %2× slower").arg(who, significantText(fault.factor));
+    return tr("%1 slowed %2×").arg(who, significantText(fault.factor));
 }
 
 /// The number that a survivor had before the fork, which is the one that the user chose.

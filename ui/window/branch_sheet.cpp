@@ -239,7 +239,7 @@ BranchChoice BranchSheet::choice() const {
     constexpr qsizetype kMaxWords = 60;
     const QString suffix =
         words.isEmpty() || words.size() > kMaxWords ? tr("branch at %1").arg(step()) : words;
-    chosen.spec.name = subject_.lineage.upTo(0).spec.name + " · " + suffix.toStdString();
+    chosen.spec.name = parent.name + " · " + suffix.toStdString();
     if (!branchSettings(parent, chosen)) chosen.spec.name = parent.name;  // the name has become too long
     return chosen;
 }

@@ -157,6 +157,7 @@ void Brancher::startWhenParentIsOver() {
     if (controller.busy() || !controller.store().over()) return;
     keepShownRun();
     const BranchChoice choice = *std::exchange(requested_, {});
+    parts_.panels.feature(QStringLiteral("curves"));
     parts_.starter.runBranch(parentFile_, choice);
 }
 
@@ -170,10 +171,8 @@ void Brancher::onBranchStarted() {
 void Brancher::onRunEnded() {
     if (parentFile_.isEmpty() || requested_) return;
     const QString parent = std::exchange(parentFile_, {});
-    if (parts_.controller.store().hasRun())
-        keepShownRun();
-    else
-        parts_.controller.openRecording(parent);
+    // RunSeries keeps a branch that has run, like any run for a comparison.
+    if (!parts_.controller.store().hasRun()) parts_.controller.openRecording(parent);
 }
 
 void Brancher::keepShownRun() {

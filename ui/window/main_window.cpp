@@ -21,6 +21,7 @@
 #include "ui/runs/run_list.h"
 #include "ui/setup/setup_form.h"
 #include "ui/timeline/timeline_view.h"
+#include "ui/window/brancher.h"
 #include "ui/window/class_page.h"
 #include "ui/window/class_questions.h"
 #include "ui/window/cluster_place.h"
@@ -132,6 +133,8 @@ void MainWindow::makeFrame() {
     // The status bar only holds and times the message that the toast shows.
     statusBar()->hide();
     connect(statusBar(), &QStatusBar::messageChanged, &frame_->notices(), &NoticeOverlay::showToast);
+    brancher_ =
+        new Brancher({*this, *lab_, *panels_, *starter_, controller_, focus_, kept_, document_, *messages_});
     keys_ = std::make_unique<TransportKeys>(*this, *topBar().runButton(), *transport_->actions().run);
 }
 
@@ -296,6 +299,7 @@ void MainWindow::setTheme(const Theme& chosen) {
     edit_->setTheme(theme);
     view_->setTheme(theme);
     inspector_->setTheme(theme);
+    brancher_->setTheme(theme);
     if (cluster_) cluster_->setTheme(theme);
 }
 

@@ -21,6 +21,7 @@ struct JobsSpec;
 
 namespace rondo::ui {
 
+class Brancher;
 class ClassQuestions;
 class ClusterPlace;
 class Comparison;
@@ -175,6 +176,7 @@ class MainWindow final : public QMainWindow {
     MetricsCard* metrics_ = nullptr;
     LabPage* lab_ = nullptr;
     Frame* frame_ = nullptr;
+    Brancher* brancher_ = nullptr;
     HomePlaces* home_ = nullptr;
     StatusFigures* figures_ = nullptr;
     Inspector* inspector_ = nullptr;

@@ -2,6 +2,7 @@
 #include <QMenuBar>
 #include <QPushButton>
 
+#include "ui/window/brancher.h"
 #include "ui/window/comparison.h"
 #include "ui/window/comparison_files.h"
 #include "ui/window/frame.h"
@@ -42,6 +43,7 @@ void MainWindow::makeMenus() {
     run->addSeparator();
     run->addMenu(topologies_);
     run->addSeparator();
+    run->addAction(&brancher_->action());
     (new CheckpointActions(*this, controller_, *starter_, session_))->fillMenu(*run);
     run->addSeparator();
     const auto& [keep, baseline, all, knee] = comparison_->actions();

@@ -249,6 +249,7 @@ void showShortcuts(QWidget& window) {
         {tr("Chunks: arrow keys, Home, End"), tr("Go to the previous, next, first or last round")},
         {tr("Schedules: Left, Right, Return"), tr("Move the time cursor, or play")},
         {tr("Ctrl+N, Ctrl+O, Ctrl+S, Ctrl+Shift+S"), tr("New, open, save, save as")},
+        {tr("Ctrl+B"), tr("Branch from the time cursor")},
         {tr("Ctrl+R"), tr("Go to Runs, where Return opens, F2 renames and Del deletes")},
         {tr("Ctrl+P, Ctrl+Shift+P"), tr("Save or copy an image of the panel that you used last")},
         {tr("Ctrl+Z, Ctrl+Shift+Z"), tr("Undo or redo a change to the settings")},
