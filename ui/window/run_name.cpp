@@ -58,14 +58,14 @@ void RunName::finish(bool accept) {
 void RunName::fit() {
     button_->ensurePolished();
     const QFontMetrics metrics = button_->fontMetrics();
-    const int padding = metrics.height() * 3 / 2, room = width() - padding;
+    const int padding = metrics.height() / 2, room = width() - padding;
     QString shown = name_;
     for (const QString& wording : leadingParts(name_)) {
         shown = wording;
         if (metrics.horizontalAdvance(shown) <= room) break;
     }
     if (metrics.horizontalAdvance(shown) > room) shown = metrics.elidedText(shown, Qt::ElideRight, room);
-    const int needed = std::min(width(), metrics.horizontalAdvance(shown) + padding);
+    const int needed = std::min(width(), metrics.horizontalAdvance(shown) + 3 * padding);
     button_->setText(shown.replace('&', QStringLiteral("&&")));
     button_->setGeometry((width() - needed) / 2, 0, needed, height());
     field_->setGeometry(rect());

@@ -127,6 +127,8 @@ void TopBar::setTheme(const Theme& theme) {
 void TopBar::fitToWidth() {
     const bool wide = width() >= theme_.space(320);
     wordmark_->setVisible(wide);
+    restyle(*places_, "narrow", !wide);
+    places_->setIconSize(places_->iconSize());  // makes QTabBar lay out its tabs again
     replay_->setVisible(wide);
     for (QToolButton* button : {step_, stop_}) {
         button->setToolButtonStyle(wide ? Qt::ToolButtonTextOnly : Qt::ToolButtonIconOnly);
