@@ -178,17 +178,17 @@ class TestComparisonFile final : public QObject {
         const auto little = [](std::uint32_t v) {
             return std::string{char(v), char(v >> 8), char(v >> 16), char(v >> 24)};
         };
-        // Older files end before the fields of experiments (five bytes if they are empty), or before those of
-        // pipelines, privacy or serving (two bytes each).
+        // Older files end before the forks (one byte if there are none), before the fields of experiments
+        // (five bytes if they are empty), or before those of pipelines, privacy or serving (two bytes each).
         const std::size_t whole = good.size() - 24;
         for (std::size_t size = 0; size < whole; ++size) {
             const std::string fields = good.substr(24, size);
             const auto sum = crc32(0, reinterpret_cast<const Bytef*>(fields.data()), static_cast<uInt>(size));
             folder_->write("runs.rondocmp", good.substr(0, 16) + little(static_cast<std::uint32_t>(size)) +
                                                 little(static_cast<std::uint32_t>(sum)) + fields);
-            QVERIFY2(readComparison(path()).ok() ==
-                         (size == whole - 5 || size == whole - 7 || size == whole - 9 || size == whole - 11),
-                     qPrintable(QString::number(size)));
+            QVERIFY2(
+                readComparison(path()).ok() == QList<std::size_t>({1, 6, 8, 10, 12}).contains(whole - size),
+                qPrintable(QString::number(size)));
         }
     }
 
