@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/checkpoint/federated_resume.h"
 #include "engine/checkpoint/same_data.h"
 #include "engine/compress/gradient_codec.h"
 #include "engine/core/text.h"
@@ -289,6 +290,7 @@ std::vector<float> weightsOfServers(const RankStates& states) {
 }
 
 RankState stateFor(const Checkpoint& checkpoint, int workers, int servers, Rank rank) {
+    if (traitsOf(checkpoint.spec).hasClients()) return federatedStateFor(checkpoint, workers, rank);
     const RankStates& states = checkpoint.states;
     if (continuesWorld(checkpoint, workers, servers)) return states.of(rank);
     const int was = states.workers, server = rank.value - workers;

@@ -117,8 +117,7 @@ AlgorithmTraits declaredTraits(const LargeBatchAlgorithm&) {
             .servers = 1,
             .compression = CompressionSupport::PerSender,
             .defences = DefenceSupport::Any,
-            .privacy = true,
-            .faults = false};
+            .privacy = true};
 }
 
 /// FedSGD with local training.

@@ -151,16 +151,19 @@ void FaultSpec::describe(SpecVisitor& v) {
             "and degrade_link affect its link to a peer; kill removes it. Runs on processes or in a class "
             "continue without a killed worker; simulated and threaded runs end if others wait for it"},
            kind);
-    v.integer({"worker", "Worker", "Rank of the affected worker, counted from 0"}, worker, {0, 1'000'000});
+    v.integer(
+        {"worker", "Worker", "Rank of the affected worker, or the client in a federated run, counted from 0"},
+        worker, {0, 1'000'000});
     v.optionalInteger({"peer",
                        "Peer",
-                       "Rank at the other end of the link",
+                       "Rank at the other end of the link. A client's link needs none",
                        {},
                        among({FaultKind::CutLink, FaultKind::DegradeLink})},
                       peer, {0, 1'000'000});
-    v.optionalInteger(
-        {"at_step", "After step", "The fault starts when the worker has completed this many steps"}, atStep,
-        {0, RunLimits::steps});
+    v.optionalInteger({"at_step", "After step",
+                       "The fault starts when the worker has completed this many steps, or a federated run "
+                       "this many rounds"},
+                      atStep, {0, RunLimits::steps});
     v.optionalReal(
         {"at_second", "At time", "The fault starts at this run time, instead of after a step", "s"}, atSecond,
         {.low = 0, .high = RunLimits::seconds});

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "engine/core/random.h"
 
@@ -25,12 +26,14 @@ FaultPlan::Entry FaultPlan::entryOf(const FaultSpec& fault) {
 FaultPlan::FaultPlan(std::vector<FaultSpec> faults, const TaskFailures& failures)
     : failures_(failures),
       any_(!faults.empty()),
-      ofLinks_(std::any_of(faults.begin(), faults.end(), isOfLink)) {
+      ofLinks_(std::any_of(faults.begin(), faults.end(), isOfLink)),
+      planned_(faults.size()) {
     for (const FaultSpec& fault : faults) entries_.push_back(entryOf(fault));
 }
 
 void FaultPlan::add(const FaultSpec& fault) {
     const std::lock_guard lock(mutex_);
+    if (added_) return added_->push_back(fault);
     const Entry added = entryOf(fault);
     if (Entry* known = knownAs(added)) {
         known->begin = added.begin;
@@ -39,6 +42,21 @@ void FaultPlan::add(const FaultSpec& fault) {
     entries_.push_back(added);
     any_.store(true, std::memory_order_release);
     if (isOfLink(fault)) ofLinks_.store(true, std::memory_order_release);
+}
+
+void FaultPlan::leaveToClients() {
+    const std::lock_guard lock(mutex_);
+    if (added_) return;
+    added_.emplace();
+    for (std::size_t i = planned_; i < entries_.size(); ++i)
+        if (!entries_[i].told) added_->push_back(entries_[i].fault);
+    entries_.clear();
+    any_ = ofLinks_ = false;
+}
+
+std::vector<FaultSpec> FaultPlan::takeAdded() {
+    const std::lock_guard lock(mutex_);
+    return added_ ? std::exchange(*added_, {}) : std::vector<FaultSpec>();
 }
 
 FaultPlan::Entry* FaultPlan::knownAs(const Entry& begun) {

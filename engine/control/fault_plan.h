@@ -40,6 +40,11 @@ class FaultPlan final : public LinkState {
     /// they were to, also those that were not planned.
     void goOn(const std::vector<FaultHappened>& happened, Picoseconds now);
 
+    /// For a federated run, whose faults name clients (algorithms/federated/client_faults.h): from now on no
+    /// fault strikes a worker or a link, and the faults that are added wait for takeAdded().
+    void leaveToClients();
+    std::vector<FaultSpec> takeAdded();
+
     struct Struck {
         FaultSpec fault;
         Picoseconds begin{0};
@@ -78,6 +83,8 @@ class FaultPlan final : public LinkState {
     std::atomic<bool> ofLinks_;
     mutable std::mutex mutex_;
     std::vector<Entry> entries_;
+    std::size_t planned_;                          ///< the first entries are those of the settings
+    std::optional<std::vector<FaultSpec>> added_;  ///< set by leaveToClients()
 };
 
 }  // namespace rondo

@@ -52,7 +52,8 @@ RunSpec settingsOfNextWorld(const RunSpec& before, const NextPlaces& places, std
                             double now) {
     RunSpec after = before;
     after.workers = workers;
-    after.faults = faultsOfNextWorld(before.faults, places, first, now);
+    // The faults of clients do not depend on ranks, and their server remembers which have struck.
+    if (!clientsOf(before)) after.faults = faultsOfNextWorld(before.faults, places, first, now);
     after.cluster.overrides.clear();
     for (auto exception : before.cluster.overrides)
         if (const auto worker = placeIn(places, exception.worker)) {

@@ -1,6 +1,8 @@
 #include "engine/coordinator/coordinated_run.h"
 
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/algorithms/updates/client_choice.h"
+#include "engine/checkpoint/federated_state.h"
 #include "engine/checkpoint/resume.h"
 #include "engine/checkpoint/weights_file.h"
 #include "engine/control/world_settings.h"
@@ -45,6 +47,7 @@ class CoordinatedRun final : public TrainingFrame {
 
     WorkerPool& pool_;
     WorkerInbox& inbox_;
+    std::vector<MemberId> serverMembers_;
     std::optional<CoordinatorClock> clock_;
     std::unique_ptr<World> world_;               ///< the present one
     static constexpr MemberId kGone = 1u << 30;  ///< first id for members that left before the run began
@@ -67,7 +70,7 @@ WorldStart CoordinatedRun::firstWorld() {
         inbox_.post({gone, MemberLost{"left before the run started"}});
     }
     start.workers.resize(static_cast<std::size_t>(ranks_));
-    start.servers = pool_.servers(servers_);
+    start.servers = serverMembers_;
     start.spec = spec_;
     if (fromFile() && !resumed_) start.state = stateOfInitial(initialWeights_);
     if (resumed_) goOnFrom(*resumed_, start);
@@ -110,7 +113,8 @@ std::string CoordinatedRun::offerData() {
 }
 
 void CoordinatedRun::runToEnd(std::int64_t) {
-    inbox_.allow(mostBytesOfRank(result_.model.parameters()));
+    const bool gathersClients = traits_.hasClients() && clientsRemember(spec_);
+    inbox_.allow(mostBytesOfRank(result_.model.parameters()) + (gathersClients ? kMaxGatheredBytes : 0));
     clock_.emplace(pool_, resumed_ ? nanosecondsOf(stepTimes(resumed_->progress).ended) : Nanoseconds{0});
     beginTraining(*clock_);
     if (resumed_) requireStates(*resumed_);
@@ -121,7 +125,10 @@ void CoordinatedRun::runToEnd(std::int64_t) {
         control_.listenToFaults({});
     });
     control_.wakeOnCommand([this] { inbox_.wake(); });
+    serverMembers_ = pool_.servers(servers_);
     control_.listenToFaults([&](const FaultSpec& fault) {
+        if (traits_.hasClients())
+            return pool_.order(serverMembers_.front(), ApplyFault{toLine(InjectFault{fault})});
         injected.add(fault, secondsOf(clock_->now()));
         for (const MemberId member : pool_.workers())
             pool_.order(member, ApplyFault{toLine(InjectFault{fault})});

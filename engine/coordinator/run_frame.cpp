@@ -9,8 +9,10 @@
 #include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/theory/predict_delay.h"
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/algorithms/updates/private_round.h"
 #include "engine/branch/branch.h"
 #include "engine/branch/branch_state.h"
+#include "engine/checkpoint/federated_resume.h"
 #include "engine/checkpoint/model_data.h"
 #include "engine/checkpoint/resume.h"
 #include "engine/checkpoint/same_data.h"
@@ -89,6 +91,7 @@ void requireCheckpoints(const RunSpec& spec, const TrainingOptions& options) {
     Problems problems;
     if (!options.checkpoints.file.empty()) problems = savingProblems(spec);
     if (problems.empty() && options.resume) problems = resumeProblems(*options.resume, spec);
+    if (problems.empty() && options.resume) problems = federatedResumeProblems(*options.resume, spec);
     if (problems.empty() && !options.resume && !spec.weights.startFrom.empty())
         if (const auto file = TensorFile::open(spec.weights.startFrom); !file)
             problems.push_back({"model.start_from", file.error()});
@@ -224,6 +227,7 @@ std::vector<std::string> RunFrame::readData(const DataSource& source, const Load
         requireCheckpoints(spec_, options_);
         if (Problems changed = changedDataProblems(*resumed_, data_->schema); !changed.empty())
             throw BadInput(std::move(changed));
+        warnings = federatedResumeWarnings(*resumed_, spec_);
         if (!resumed_->schema && isFromFiles(spec_.data))
             warnings.emplace_back(
                 "The checkpoint is from an earlier release and has no data fingerprint, so Rondo cannot "
@@ -272,10 +276,14 @@ void RunFrame::checkResume() {
     if (!problems.empty()) throw BadInput(std::move(problems));
     const BatchPlan batches(*orders_, spec_.batch, meshOf(spec_).data, spec_.split,
                             BatchPlan::Start{first_, resumed_->place});
-    const auto steps = plannedSteps(spec_, data_->train.size(), [&](std::int64_t epochs) {
-        return std::optional(batches.stepsUntil(epochs));
-    });
+    const PrivacyHistory spent = privacyHistoryOf(*resumed_);
+    const auto steps =
+        plannedSteps(withBudgetAsRounds(spec_, spent), data_->train.size(),
+                     [&](std::int64_t epochs) { return std::optional(batches.stepsUntil(epochs)); });
     plannedSteps_ = steps.value_or(0);
+    if (!prediction_.epsilon) return;
+    prediction_.epsilon = accountantOf(spec_, spent)->after(std::max(plannedSteps_, resumed_->stepsDone));
+    result_.report.predicted = toJson(prediction_);
 }
 
 void RunFrame::publishPast() {
@@ -302,6 +310,14 @@ void RunFrame::publishHistory() {
         event.testLoss = entry.testLoss.value_or(kUnknown);
         event.payloadBytes = entry.payloadBytes;
         sink_.publish(event);
+        if (entry.backdoorAccuracy || entry.epsilon) {
+            TrustMeasured trust;
+            trust.stamp = sequence_.stamp(event.stamp.at);
+            trust.step = event.step;
+            trust.backdoorAccuracy = entry.backdoorAccuracy.value_or(kUnknown);
+            trust.epsilon = entry.epsilon.value_or(kUnknown);
+            sink_.publish(trust);
+        }
         if (!entry.consensusDistance) continue;
         ConsensusMeasured measured;
         measured.stamp = sequence_.stamp(event.stamp.at);
@@ -333,7 +349,7 @@ std::string RunFrame::withKilledWorkers(const std::string& why) const {
         lost += "worker " + std::to_string(fault.stamp.rank.value) + " was killed before step " +
                 std::to_string(fault.step) + ", ";
     }
-    if (workers == 0) return why;
+    if (workers == 0 || traits_.hasClients()) return why;
     // The number of workers never changes on threads and in virtual time.
     const bool fixedWorkers =
         !cutsModel(spec_) && (spec_.runOn == RunOn::Threads || spec_.runOn == RunOn::Virtual);

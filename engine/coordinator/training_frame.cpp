@@ -1,6 +1,7 @@
 #include "engine/coordinator/training_frame.h"
 
 #include "engine/algorithms/updates/private_round.h"
+#include "engine/checkpoint/federated_resume.h"
 #include "engine/core/plain_number.h"
 #include "engine/core/text.h"
 #include "engine/ranks/shared_run.h"
@@ -18,6 +19,7 @@ void TrainingFrame::beginTraining(Runtime& clock) {
     BubbleMeter::Sum before;
     if (resumed_) {
         monitor_->goOn(resumed_->progress.history);
+        monitor_->composePrivacy(privacyHistoryOf(*resumed_));
         before = {resumed_->progress.bubbleSum, resumed_->progress.bubbleSteps};
     }
     bubbles_.emplace(ranks_, before);
@@ -27,6 +29,7 @@ void TrainingFrame::measure(std::vector<WorldFigures> finished, FiguresOfRanks l
     Report& report = result_.report;
     report.rounds = report.steps * traits_.roundsPerStep;
     report.secondEigenvalue = prediction_.secondEigenvalue;
+    report.batchSizes = monitor_->batchSizes();
     WorldsMeasured worlds(servers_);
     for (WorldFigures& world : finished) worlds.add(std::move(world.ranks));
     worlds.add(std::move(last));
@@ -56,7 +59,7 @@ void TrainingFrame::conclude(std::int64_t plannedSteps, const std::exception_ptr
     }
     const bool reachedPlan = plannedSteps > 0 && report.steps >= plannedSteps;
     report.status = reachedPlan || monitor_->conditionMet() ? RunState::Finished : RunState::Stopped;
-    if (const auto most = roundsInBudget(spec_); most && report.steps >= *most)
+    if (const auto most = roundsInBudget(spec_, monitor_->earlierPrivacy()); most && report.steps >= *most)
         notice(Notice::Kind::Information,
                "The privacy budget is exhausted: ε = " + roundedNumber(*report.epsilon) + " after " +
                    counted(*most, "round") + ", and another round would exceed the limit of " +

@@ -23,9 +23,11 @@ std::optional<std::vector<float>> WeightsAssembler::add(std::int64_t step,
 }
 
 std::unique_ptr<StepTotals> makeTotals(const RunSpec& spec, const StepTotals::Before& before) {
-    return std::make_unique<StepTotals>(
+    auto totals = std::make_unique<StepTotals>(
         static_cast<int>(spec.workers), spec.evaluateEvery,
         traitsOf(spec).lockStep() ? StepTotals::Grouping::ByStep : StepTotals::Grouping::ByFurthest, before);
+    if (spec.batchSplit == BatchSplit::Speed) totals->watchBatchSizes(meshOf(spec).data);
+    return totals;
 }
 
 StepTotals::Before totalsBefore(const Checkpoint& checkpoint) {
@@ -162,6 +164,11 @@ void TrainingMonitor::goOn(std::vector<HistoryEntry> history) {
     history_ = std::move(history);
     evaluatedAt_ = history_.empty() ? 0 : history_.back().step;
     speedPublished_ = {};
+}
+
+void TrainingMonitor::composePrivacy(PrivacyHistory earlier) {
+    earlierPrivacy_ = std::move(earlier);
+    privacy_ = accountantOf(spec_, earlierPrivacy_);
 }
 
 std::vector<HistoryEntry> TrainingMonitor::takeHistory() {

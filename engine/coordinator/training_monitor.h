@@ -10,6 +10,7 @@
 #include <span>
 #include <vector>
 
+#include "engine/algorithms/updates/privacy_history.h"
 #include "engine/checkpoint/checkpoint.h"
 #include "engine/comm/lane_recorder.h"
 #include "engine/comm/runtime.h"
@@ -71,6 +72,10 @@ class TrainingMonitor {
     /// Replaces the history, for a run that continues from a checkpoint. Before the first step of a world.
     void goOn(std::vector<HistoryEntry> history);
 
+    /// Composes the ε of the history with the rounds before a checkpoint. Before the first step.
+    void composePrivacy(PrivacyHistory earlier);
+    const PrivacyHistory& earlierPrivacy() const { return earlierPrivacy_; }
+
     /// For each rank after each step. Blocks ranks in lock-step while rank 0 evaluates. Others continue; on
     /// threads rank 0's evaluation then takes training time.
     void afterStep(MonitoredWorker& worker, Step step);
@@ -90,6 +95,10 @@ class TrainingMonitor {
     void project(Rank worker, std::span<const float> weights, std::int64_t stepsDone);
     /// The same for the start of a new run, where all workers have the same weights.
     void projectEqualWeights();
+    /// The latest world's parts of the global batch; empty if the split is equal.
+    std::vector<std::int64_t> batchSizes() const {
+        return totals_ ? totals_->batchSizes() : std::vector<std::int64_t>();
+    }
     /// Steps done at the last evaluation.
     std::int64_t evaluatedAt() const { return evaluatedAt_; }
 
@@ -154,7 +163,8 @@ class TrainingMonitor {
     std::atomic<bool> conditionMet_ = false;  ///< set by any rank's lane
     DivergenceWatch divergence_;
     std::optional<Samples> marked_;  ///< test pictures with the back door's mark, once it is tried
-    const std::optional<RdpAccountant> privacy_;  ///< of clients, if noise protects it
+    PrivacyHistory earlierPrivacy_;
+    std::optional<RdpAccountant> privacy_;  ///< of clients, if noise protects it
 
     // For the speed since it was published last.
     std::chrono::steady_clock::time_point speedPublished_{};

@@ -4,6 +4,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "engine/algorithms/planned_steps.h"
+#include "engine/algorithms/updates/private_round.h"
 #include "engine/checkpoint/resume.h"
 #include "engine/core/text.h"
 #include "engine/ranks/shared_run.h"
@@ -55,9 +56,9 @@ void World::plan(const WorldStart& start) {
                            splitAmongWorkers(spec_, run_.train));
     EpochOrders& orders = ownOrders_ ? *ownOrders_ : run_.orders;
     batches_.emplace(orders, spec_.batch, meshOf(spec_).data, spec_.split, BatchPlan::Start{first_, place_});
-    planned_ = rondo::plannedSteps(spec_, orders.samples(), [&](std::int64_t epochs) {
-                   return batches_->stepsUntil(epochs);
-               }).value_or(0);
+    planned_ = rondo::plannedSteps(withBudgetAsRounds(spec_, run_.monitor.earlierPrivacy()), orders.samples(),
+                                   [&](std::int64_t epochs) { return batches_->stepsUntil(epochs); })
+                   .value_or(0);
     const int workers = static_cast<int>(spec_.workers);
     totals_ = makeTotals(spec_, start.before);
     run_.control.beginWorld(workers, first_);

@@ -87,11 +87,19 @@ RdpAccountant::RdpAccountant(double sampleRate, double noiseMultiplier, double d
     for (int order = 11; order <= kMaxOrder; order += order < 64 ? 1 : order / 16) addOrder(order);
 }
 
+void RdpAccountant::addEarlier(const RdpAccountant& earlier, std::int64_t rounds) {
+    earlierRounds_ += rounds;
+    if (earlier.orders_.empty()) orders_.clear();
+    for (std::size_t i = 0; i < orders_.size(); ++i)
+        orders_[i].offset += static_cast<double>(rounds) * earlier.orders_[i].perRound;
+}
+
 double RdpAccountant::after(std::int64_t rounds) const {
     if (rounds <= 0) return 0;
     double epsilon = std::numeric_limits<double>::infinity();
     for (const Order& order : orders_)
-        epsilon = std::min(epsilon, static_cast<double>(rounds) * order.perRound + order.offset);
+        epsilon =
+            std::min(epsilon, static_cast<double>(rounds - earlierRounds_) * order.perRound + order.offset);
     return std::max(epsilon, 0.0);
 }
 
@@ -99,8 +107,9 @@ std::int64_t RdpAccountant::maxRounds(double epsilon) const {
     double limit = 0;
     for (const Order& order : orders_)
         if (order.offset <= epsilon) limit = std::max(limit, (epsilon - order.offset) / order.perRound);
+    limit += static_cast<double>(earlierRounds_);
     auto rounds = static_cast<std::int64_t>(std::min(limit, static_cast<double>(kMostSteps)));
-    while (rounds > 0 && after(rounds) > epsilon) --rounds;  // rounding
+    while (rounds > earlierRounds_ && after(rounds) > epsilon) --rounds;  // rounding
     return rounds;
 }
 

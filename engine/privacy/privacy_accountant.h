@@ -20,16 +20,20 @@ class RdpAccountant {
     /// sampling, and a client only gains from the rounds that it sits out.
     enum class Cohort { Secret, Known };
     RdpAccountant(double sampleRate, double noiseMultiplier, double delta, Cohort cohort = Cohort::Secret);
-    /// The ε spent after `rounds` rounds; infinite without noise.
+    /// Composes with `rounds` earlier rounds of another accountant for the same δ. The functions below count
+    /// them as the first rounds of the run.
+    void addEarlier(const RdpAccountant& earlier, std::int64_t rounds);
+    /// The ε spent after `rounds` rounds; infinite if any had no noise.
     double after(std::int64_t rounds) const;
     /// The largest number of rounds that stays within this ε.
     std::int64_t maxRounds(double epsilon) const;
 
   private:
     struct Order {
-        double perRound, offset;  ///< ε = rounds · perRound + once
+        double perRound, offset;  ///< ε = (rounds − earlier rounds) · perRound + offset
     };
-    std::vector<Order> orders_;
+    std::vector<Order> orders_;  ///< empty if ε is infinite
+    std::int64_t earlierRounds_ = 0;
 };
 
 }  // namespace rondo

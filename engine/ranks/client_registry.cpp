@@ -6,6 +6,9 @@
 
 #include "engine/algorithms/federated/client_devices.h"
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/algorithms/updates/private_round.h"
+#include "engine/core/text.h"
+#include "engine/ranks/client_memory.h"
 #include "engine/ranks/torch_worker.h"
 #include "engine/robustness/robust_aggregation.h"
 
@@ -48,10 +51,11 @@ ClientRegistry::ClientRegistry(const SharedRun& shared, EventSequence& sequence,
       sequence_(sequence),
       parameters_(static_cast<std::size_t>(shared.model.trainedParameters())),
       change_(std::move(change)),
-      figures_(static_cast<std::size_t>(data_.split.clients())),
-      judged_(rejectsUpdates(shared.spec.defence) ? figures_.size() : 0),
+      accountant_(accountantOf(shared.spec)),
       activity_(shared.spec, shared.model),
-      eventCounts_(figures_.size()) {}
+      eventCounts_(static_cast<std::size_t>(data_.split.clients())) {
+    shared.faults.leaveToClients();
+}
 
 std::vector<float>& ClientRegistry::remembered(const std::string& name, float first) {
     std::vector<float>& floats = remembered_[name];
@@ -74,18 +78,20 @@ void ClientRegistry::othersDataAt(std::span<const Rank> workers) {
     shared_.sink.publish(described);
 }
 
-void ClientRegistry::timeIs(Picoseconds now) {
-    data_.clock->tell(now);
+void ClientRegistry::awaitTime(Picoseconds time) {
+    if (data_.clock)
+        data_.clock->tell(time);
+    else if (const Picoseconds wait = time - now(); wait.count() > 0)
+        shared_.runtime.idle(wait);
 }
 
 void ClientRegistry::tell(ClientReturned returned, ClientMessages messages) {
-    ClientFigures& client = figures_[static_cast<std::size_t>(returned.client)];
+    auto& [client, judged] = state_.clients[returned.client];
     ++client.rounds;
     const bool counted = returned.outcome == ClientReturned::Outcome::Counted,
                leftOut = returned.outcome == ClientReturned::Outcome::LeftOut;
     client.counted += counted ? 1 : 0;
-    if (!judged_.empty()) {
-        JudgedUpdates& judged = judged_[static_cast<std::size_t>(returned.client)];
+    if (rejectsUpdates(shared_.spec.defence)) {
         judged.all += counted || leftOut ? 1 : 0;
         judged.leftOut += leftOut ? 1 : 0;
     }
@@ -120,14 +126,89 @@ void ClientRegistry::publishActivity(const ClientReturned& returned) {
     shared_.sink.publish(events);
 }
 
+std::vector<FaultSpec> ClientRegistry::takeInjectedFaults() {
+    return shared_.faults.takeAdded();
+}
+
+FaultHappened ClientRegistry::eventOf(const ClientFault& fault) const {
+    FaultHappened event;
+    event.stamp.run = sequence_.run;
+    event.stamp.rank = Rank{static_cast<std::int32_t>(fault.spec.worker)};
+    event.stamp.at = nanosecondsOf(fault.begin);
+    event.kind = fault.spec.kind;
+    if (event.kind == FaultKind::CutLink || event.kind == FaultKind::DegradeLink)
+        event.peer = Rank{static_cast<std::int32_t>(data_.split.clients())};
+    event.step = static_cast<std::int32_t>(fault.round);
+    event.seconds = fault.spec.forSeconds.value_or(event.seconds);
+    event.factor = fault.spec.factor;
+    return event;
+}
+
+void ClientRegistry::tellFaults(const std::vector<ClientFault>& begun) {
+    for (const ClientFault& fault : begun) {
+        state_.faults.push_back(fault);
+        if (data_.clock) {
+            FaultHappened event = eventOf(fault);
+            event.stamp.sequence = eventCounts_[event.stamp.rank.index()]++;
+            shared_.sink.publish(event);
+            continue;
+        }
+        // In real time the ranks of events are workers, so a FaultHappened would blame one of them.
+        notice(Notice::Kind::Warning, "A " + std::string(nameOf(fault.spec.kind)) + " fault hit client " +
+                                          std::to_string(fault.spec.worker) + " in round " +
+                                          std::to_string(fault.round + 1) + ".");
+    }
+}
+
+void ClientRegistry::completeRound(RoundsState state, bool secure) {
+    state_.rounds = std::move(state);
+    addRound(state_.privacy, shared_.spec);
+    state_.secureRounds += secure ? 1 : 0;
+}
+
+void ClientRegistry::describe(RankFigures& figures) const {
+    figures.clients.assign(eventCounts_.size(), {});
+    figures.judged.assign(rejectsUpdates(shared_.spec.defence) ? eventCounts_.size() : 0, {});
+    for (const auto& [client, totals] : state_.clients) {
+        figures.clients[static_cast<std::size_t>(client)] = totals.figures;
+        if (!figures.judged.empty()) figures.judged[static_cast<std::size_t>(client)] = totals.judged;
+    }
+    figures.faults.clear();
+    for (const ClientFault& fault : state_.faults) figures.faults.push_back(eventOf(fault));
+    figures.secureRounds = state_.secureRounds;
+    figures.epsilon =
+        accountant_ ? std::optional(accountant_->after(state_.rounds.timeline.round)) : std::nullopt;
+}
+
 void ClientRegistry::save(RankState& into) const {
     for (const auto& [name, floats] : remembered_) into.floats.emplace_back(kRemembered + name, floats);
+    saveFederatedState(state_, into);
+    if (!ranksAreProcesses(shared_.spec)) saveMemories(memoriesIn(data_, shared_.spec), kSavedMemories, into);
 }
 
 void ClientRegistry::restore(const RankState& from) {
-    for (const auto& [name, floats] : from.floats)
-        if (name.starts_with(kRemembered) && floats.size() == parameters_)
-            remembered_[name.substr(kRemembered.size())] = floats;
+    const auto requireSize = [&](const std::string& name, const std::vector<float>& floats) {
+        if (floats.size() == parameters_) return;
+        throw BadInput(Problem{
+            "state." + name, counted(floats.size(), "value") + ", expected " + std::to_string(parameters_)});
+    };
+    for (const auto& [name, floats] : from.floats) {
+        clientsResumed_ = clientsResumed_ || name == kResumedMemories;
+        if (!name.starts_with(kRemembered)) continue;
+        requireSize(name, floats);
+        remembered_[name.substr(kRemembered.size())] = floats;
+    }
+    // The clients drop their control variates too.
+    if (traitsOf(shared_.spec).correction != ClientCorrection::Scaffold) remembered_.erase("control");
+    auto state = readFederatedState(from, data_.split.clients());
+    if (!state) return;
+    for (const auto& [task, answer] : state->rounds.inFlight) {
+        requireSize("federated.update", answer.update.values);
+        if (!answer.control.empty()) requireSize("federated.control", answer.control);
+    }
+    state_ = *std::move(state);
+    accountant_ = accountantOf(shared_.spec, state_.privacy);
+    if (data_.clock) data_.clock->startAt(state_.rounds.timeline.now);
 }
 
 }  // namespace rondo

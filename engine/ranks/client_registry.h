@@ -2,17 +2,20 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "engine/algorithms/federated/client_activity.h"
 #include "engine/algorithms/ports/clients.h"
+#include "engine/checkpoint/federated_state.h"
 #include "engine/comm/lane_recorder.h"
 #include "engine/core/rank_state.h"
 #include "engine/data/client_split.h"
 #include "engine/events/event.h"
 #include "engine/model/model_plan.h"
+#include "engine/privacy/privacy_accountant.h"
 #include "engine/ranks/torch_clients.h"
 #include "engine/report/rank_figures.h"
 
@@ -39,31 +42,37 @@ class ClientRegistry final : public ClientRoster {
     std::vector<float>& remembered(const std::string& name, float first) override;
     void change(FunctionRef<void(std::span<float>)> rule) override { change_(rule); }
     Picoseconds now() const override;
-    void timeIs(Picoseconds now) override;
+    void awaitTime(Picoseconds time) override;
     void tell(ClientReturned returned, ClientMessages messages) override;
     void notice(Notice::Kind kind, std::string text) override;
-    void countSecureRound() override { ++secureRounds_; }
+    std::vector<FaultSpec> takeInjectedFaults() override;
+    void tellFaults(const std::vector<ClientFault>& begun) override;
+    std::span<const ClientFault> faults() const override { return state_.faults; }
+    RoundsState& rounds() override { return state_.rounds; }
+    void completeRound(RoundsState state, bool secure) override;
+    bool clientsResumed() const override { return clientsResumed_; }
 
-    const std::vector<ClientFigures>& figures() const { return figures_; }
-    /// Empty unless the defence leaves out whole updates.
-    const std::vector<JudgedUpdates>& judged() const { return judged_; }
-    std::int64_t secureRounds() const { return secureRounds_; }
+    /// Sets the clients' metrics, the faults and ε. They cover the whole run, even before a restored state.
+    void describe(RankFigures& figures) const;
+    /// Only between rounds. If all ranks share this process, it includes the clients' memories.
     void save(RankState& into) const;
+    /// Throws BadInput if the state does not fit.
     void restore(const RankState& from);
 
   private:
     void publishActivity(const ClientReturned& returned);
+    FaultHappened eventOf(const ClientFault& fault) const;
     const SharedRun& shared_;
     ClientData& data_;
     EventSequence& sequence_;
     const std::size_t parameters_;
     const Change change_;
     std::map<std::string, std::vector<float>> remembered_;
-    std::vector<ClientFigures> figures_;
-    std::vector<JudgedUpdates> judged_;
+    FederatedState state_;
+    std::optional<RdpAccountant> accountant_;  ///< empty without differential privacy
+    bool clientsResumed_ = false;
     const ClientActivity activity_;
     std::vector<std::uint64_t> eventCounts_;  ///< by client
-    std::int64_t secureRounds_ = 0;
 };
 
 }  // namespace rondo

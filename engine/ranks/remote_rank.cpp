@@ -5,6 +5,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/checkpoint/federated_state.h"
 #include "engine/control/fault_plan.h"
 #include "engine/core/functions.h"
 #include "engine/core/shape_words.h"
@@ -318,7 +319,11 @@ StateAtEnd RemoteRank::World::state(const EndWorld& order) const {
 std::optional<RankState> RemoteRank::World::ownState() const {
     if (worker_) return worker_->state(true);
     if (server_) return server_->state(true);
-    return start_;
+    // Clients may move to other workers, so they all start without memory.
+    std::optional<RankState> state = start_;
+    if (state)
+        std::erase_if(state->floats, [](const auto& entry) { return entry.first == kResumedMemories; });
+    return state;
 }
 
 RemoteRank::RemoteRank(Environment environment) : environment_(std::move(environment)) {}

@@ -7,6 +7,7 @@
 #include "engine/comm/collectives/collectives.h"
 #include "engine/compress/compressor.h"
 #include "engine/core/result.h"
+#include "engine/ranks/client_memory.h"
 #include "engine/ranks/torch_server.h"
 #include "engine/tensors/stage_weights.h"
 
@@ -66,6 +67,19 @@ RankState StateValidator::ofStage(Rank rank, const RankState& state) const {
 
 RankState StateValidator::restored(Rank rank, const RankState& state) const {
     const int workers = static_cast<int>(spec_.workers), server = rank.value - workers;
+    if (const ClientsSpec* clients = clientsOf(spec_)) {
+        const std::int64_t trained = model_.trainedParameters();
+        RankState again = ofWeights(state, server >= 0 ? trained : model_.parameters(), trained);
+        // The server runs on the host, and checks the rest of its state when it restores it.
+        if (server >= 0) return state;
+        for (const std::string_view entry : {kSavedMemories, kResumedMemories})
+            if (auto memories = readMemories(state, entry, clients->clients)) {
+                ClientData trial;
+                restoreMemories(*std::move(memories), spec_, buckets_, trial);
+                if (entry == kSavedMemories) again.floats.emplace_back(entry, std::vector<float>());
+            }
+        return again;
+    }
     if (server >= 0) {
         const auto [begin, end] = chunkOf(model_.trainedParameters(), traitsOf(spec_).servers, server);
         RankState again = ofWeights(state, end - begin, end - begin);

@@ -1,3 +1,6 @@
+#include <algorithm>
+
+#include "engine/ranks/client_memory.h"
 #include "engine/ranks/torch_clients.h"
 #include "engine/ranks/torch_worker.h"
 
@@ -10,7 +13,9 @@ class TorchClientHost final : public TorchWorker, public ClientHost {
     TorchClientHost(SharedRun& shared, Rank rank, const Federated& algorithm)
         : TorchWorker(shared, rank),
           algorithm_(algorithm),
-          clients_(shared.spec, shared.data.train, *shared.clients, shared.buckets, *replica_, compute_) {}
+          clients_(shared.spec, shared.data.train, *shared.clients, shared.buckets, *replica_, compute_) {
+        shared.faults.leaveToClients();
+    }
     void train() override { algorithm_.train(*this); }
 
     ClientTrainer& trainer() override { return clients_; }
@@ -19,6 +24,32 @@ class TorchClientHost final : public TorchWorker, public ClientHost {
         shared_.reporter.addLoss(rank_, step_, lossSum, samples);
     }
     void endStep() override { reportStep(step_); }
+
+    RankState state(bool floats) const override {
+        RankState state = TorchWorker::state(floats);
+        if (!floats) return state;
+        // The server has the model. Without the trained weights all workers have the same, which are stored
+        // once.
+        for (auto& [name, values] : state.floats)
+            if (name == "weights")
+                std::fill(values.begin() + shared_.model.frozenParameters(), values.end(), 0.0f);
+        // The memories of clients with private data never leave their machine.
+        if (!ranksAreProcesses(shared_.spec) || shared_.clients->own) return state;
+        saveMemories(memoriesIn(*shared_.clients, shared_.spec), kSavedMemories, state);
+        if (std::ssize(state.floats.back().second) * 4 * shared_.spec.workers > kMaxGatheredBytes)
+            state.floats.pop_back();
+        return state;
+    }
+    void restore(const RankState& state) override {
+        TorchWorker::restore(state);
+        auto memories = readMemories(state, kResumedMemories, clientsOf(shared_.spec)->clients);
+        if (memories && !shared_.clients->own)
+            restoreMemories(*std::move(memories), shared_.spec, shared_.buckets, *shared_.clients);
+    }
+    void goOn(const RankFigures& before) override {
+        TorchWorker::goOn(before);
+        if (before.compression) clients_.goOn(*before.compression);
+    }
 
   private:
     const CompressionTally* compression() const override { return clients_.tally(); }

@@ -14,10 +14,7 @@
 
 namespace rondo {
 
-namespace {
-
-/// Settings for compressors, which expect gradients that workers have weighted for a sum.
-RunSpec forCompression(RunSpec spec) {
+RunSpec settingsOfClientCompressors(RunSpec spec) {
     spec.workers = chosenPerRound(*clientsOf(spec));
     // Answers are not weighted, since the server takes their mean; the limit of their length grows alike.
     if (auto* dgc = std::get_if<DgcCompression>(&spec.compression))
@@ -28,12 +25,10 @@ RunSpec forCompression(RunSpec spec) {
     return spec;
 }
 
-}  // namespace
-
 TorchClients::TorchClients(const RunSpec& spec, const Samples& train, ClientData& data,
                            const std::vector<BucketRange>& buckets, Replica& replica, LaneRecorder& lane)
     : spec_(spec),
-      compression_(forCompression(spec)),
+      compression_(settingsOfClientCompressors(spec)),
       averaging_(std::get_if<FederatedAlgorithm>(&spec_.algorithm)),
       scaffold_(traitsOf(spec).correction == ClientCorrection::Scaffold),
       compresses_(!std::holds_alternative<NoCompression>(spec.compression)),

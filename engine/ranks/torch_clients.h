@@ -39,6 +39,9 @@ struct ClientData {
     std::map<std::int64_t, ClientMemory> memories = {};
 };
 
+/// The settings for the clients' compressors, which expect gradients that workers have weighted for a sum.
+RunSpec settingsOfClientCompressors(RunSpec spec);
+
 /// Trains clients by LibTorch, on the replica of one worker. The result depends on settings, client, round
 /// and weights only, to the bit, not on the worker.
 class TorchClients final : public ClientTrainer {
@@ -60,6 +63,8 @@ class TorchClients final : public ClientTrainer {
     const std::vector<std::int64_t>& trainedWith() const { return chosen_; }
     /// Over all answers so far; null without compression.
     const CompressionTally* tally() const { return compresses_ ? &tally_ : nullptr; }
+    /// Continues counting from the tally before a checkpoint.
+    void goOn(const CompressionTally& tally) { tally_ = tally; }
 
   private:
     /// The samples of the present client, as places in trainedWith_: a liar may have changed them.

@@ -4,7 +4,6 @@
 #include <cmath>
 #include <limits>
 
-#include "engine/algorithms/updates/private_round.h"
 #include "engine/checkpoint/rank_states.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/compress/tally.h"
@@ -18,7 +17,6 @@ TorchServer::TorchServer(SharedRun& shared, Rank rank)
       sequence_{shared.run, rank},
       lane_(shared.runtime, sequence_, Lane::Compute, hasDeviceTimes(shared) ? nullSink_ : shared.sink),
       optimizer_(makeOptimizer(updateRule(shared.spec))),
-      privacy_(accountantOf(shared.spec)),
       startsWith_(static_cast<std::size_t>(shared.spec.workers), shared.start.step.value),
       answers_(startsWith_.size()),
       virtualTime_(dynamic_cast<const VirtualRuntime*>(&shared.runtime)) {
@@ -240,12 +238,7 @@ RankFigures TorchServer::figures() const {
         figures.judged[i].all += judged_[i].all;
         figures.judged[i].leftOut += judged_[i].leftOut;
     }
-    if (clients_) {
-        figures.clients = clients_->figures();
-        figures.judged = clients_->judged();
-        figures.secureRounds = clients_->secureRounds();
-    }
-    if (privacy_) figures.epsilon = privacy_->after(shared_.start.step.value + updates_);
+    if (clients_) clients_->describe(figures);
     return figures;
 }
 
@@ -264,6 +257,13 @@ std::pair<RankState, RankFigures> TorchServer::atBorder(Step border) {
 std::pair<RankState, RankFigures> TorchServer::stateAt(Step border) {
     RankState state = this->state(true);
     RankFigures figures = this->figures();
+    if (clients_) {
+        // A federated server waits at the border for all workers, and its state has these totals.
+        figures.clients.clear();
+        figures.judged.clear();
+        figures.faults.clear();
+        return {std::move(state), std::move(figures)};
+    }
     const std::int64_t steps = border.value - firstStep().value;
     if (const auto after = waitStarts_.upper_bound(steps); after != waitStarts_.begin()) {
         const WaitStart& start = std::prev(after)->second;

@@ -10,7 +10,6 @@
 
 #include "engine/algorithms/ports/server.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
-#include "engine/privacy/privacy_accountant.h"
 #include "engine/ranks/client_registry.h"
 #include "engine/ranks/held_out_loss.h"
 #include "engine/ranks/torch_worker.h"
@@ -79,8 +78,7 @@ class TorchServer final : public Server {
     NullSink nullSink_;
     LaneRecorder lane_;
     std::unique_ptr<Optimizer> optimizer_;
-    const std::optional<RdpAccountant> privacy_;  ///< of clients, if noise protects it
-    torch::Tensor weights_;                       ///< undefined with modelled weights
+    torch::Tensor weights_;  ///< undefined with modelled weights
     std::size_t elements_ = 0;
     std::unique_ptr<ClientRegistry> clients_;
     std::int64_t updates_ = 0;

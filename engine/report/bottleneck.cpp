@@ -36,20 +36,22 @@ std::string othersWait(std::int64_t count, const std::string& noun) {
            " " + noun + "s wait";
 }
 
-std::string describeFault(const FaultHappened& fault) {
-    const std::string worker = std::to_string(fault.stamp.rank.value);
+std::string describeFault(const FaultHappened& fault, bool ofClient) {
+    const std::string number = std::to_string(fault.stamp.rank.value);
+    const std::string who = (ofClient ? "Client " : "Worker ") + number;
     const std::string link =
-        "The link from worker " + worker + " to rank " + std::to_string(fault.peer.value);
+        ofClient ? "The link of client " + number
+                 : "The link from worker " + number + " to rank " + std::to_string(fault.peer.value);
     switch (fault.kind) {
         case FaultKind::CutLink:
             return link + " was cut";
         case FaultKind::DegradeLink:
             return link + " was " + roundedNumber(fault.factor) + "× slower because of a fault";
         case FaultKind::Slow:
-            return "Worker " + worker + " is a straggler because a fault made it " +
-                   roundedNumber(fault.factor) + "× slower";
+            return who + " is a straggler because a fault made it " + roundedNumber(fault.factor) +
+                   "× slower";
         default:
-            return "Worker " + worker + " is a straggler because it " +
+            return who + " is a straggler because it " +
                    (fault.kind == FaultKind::Pause ? "was paused" : "had to repeat its work");
     }
 }
@@ -147,7 +149,11 @@ class TrainingDiagnosis {
         if (began >= end || began + fault.seconds < measured_.begin) return 0;
         const double active =
             (std::min(end, began + fault.seconds) - std::max(measured_.begin, began)) / steps_;
-        const double own = computingOf(fault.stamp.rank.index());
+        // The phases of a federated run are those of its workers, but its time split is by client.
+        const std::size_t rank = fault.stamp.rank.index();
+        const double own =
+            traits_.hasClients() && rank < split_.size() ? split_[rank].compute / steps_ : computingOf(rank);
+        const double transferring = step_ - (traits_.hasClients() ? own : busiest_);
         switch (fault.kind) {
             case FaultKind::Slow: {
                 const double slowed = std::min(active, own) * (1 - 1 / std::max(1.0, fault.factor));
@@ -157,9 +163,9 @@ class TrainingDiagnosis {
                 return rebalances ? std::clamp(own - std::ranges::min(computing_), 0.0, slowed) : slowed;
             }
             case FaultKind::DegradeLink:
-                return std::min(active, step_ - busiest_) * (1 - 1 / std::max(1.0, fault.factor));
+                return std::min(active, transferring) * (1 - 1 / std::max(1.0, fault.factor));
             case FaultKind::CutLink:
-                return std::min(active, step_ - busiest_);
+                return std::min(active, transferring);
             case FaultKind::Pause:
                 return active;
             case FaultKind::Restart:
@@ -172,13 +178,16 @@ class TrainingDiagnosis {
 
     /// Returns the time that all faults cost together.
     double considerFaults() {
+        // In real time nothing says whether a round has waited for the client of a fault.
+        if (traits_.hasClients() && spec_.runOn != RunOn::Virtual) return 0;
         std::map<std::pair<Rank, FaultKind>, Delay> delays;
         double all = 0;
         for (const FaultHappened& fault : measured_.faults) {
             Delay& delay = delays[{fault.stamp.rank, fault.kind}];
             const double cost = costOf(fault);
             delay = {fault.peer.value == kNone ? BottleneckKind::Worker : BottleneckKind::Link,
-                     fault.stamp.rank.value, delay.stepSeconds + cost, describeFault(fault)};
+                     fault.stamp.rank.value, delay.stepSeconds + cost,
+                     describeFault(fault, traits_.hasClients())};
             all += cost;
         }
         // In simulated time the run without faults is known, so faults can't cost more than the difference.

@@ -200,20 +200,14 @@ void addFigures(RankFigures& sum, const RankFigures& more) {
     sum.staleness.resize(std::max(sum.staleness.size(), more.staleness.size()));
     for (std::size_t i = 0; i < more.staleness.size(); ++i) sum.staleness[i] += more.staleness[i];
     sum.clockSpread = std::max(sum.clockSpread, more.clockSpread);
-    if (more.epsilon) sum.epsilon = std::max(sum.epsilon.value_or(0), *more.epsilon);
-    sum.secureRounds += more.secureRounds;
-    sum.clients.resize(std::max(sum.clients.size(), more.clients.size()));
-    for (std::size_t i = 0; i < more.clients.size(); ++i) {
-        ClientFigures& client = sum.clients[i];
-        const ClientFigures& then = more.clients[i];
-        client.rounds += then.rounds;
-        client.counted += then.counted;
-        client.bytesDown += then.bytesDown;
-        client.bytesUp += then.bytesUp;
-        client.messages += then.messages;
-        client.messagesDown += then.messagesDown;
-        client.seconds += then.seconds;
-        client.joules += then.joules;
+    if (!more.clients.empty()) {
+        // The server of a federated run reports these for the whole run.
+        sum.clients = more.clients;
+        sum.judged = more.judged;
+        sum.faults = more.faults;
+        sum.epsilon = more.epsilon;
+        sum.secureRounds = more.secureRounds;
+        return;
     }
     sum.judged.resize(std::max(sum.judged.size(), more.judged.size()));
     for (std::size_t i = 0; i < more.judged.size(); ++i) {

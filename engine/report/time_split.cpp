@@ -79,6 +79,7 @@ std::vector<TimeSplit> splitClientTime(const Report& report, const ModelPlan& mo
     TaskTimes all;
     double serverTransfer = 0;
     ClientTimeline timeline(report.spec, clientLoads(report.spec, model, samples));
+    for (const FaultSpec& fault : report.spec.faults) timeline.faults().add(fault, {});
     std::vector<ClientTask> running;
     Picoseconds end{0};
     try {
@@ -93,7 +94,8 @@ std::vector<TimeSplit> splitClientTime(const Report& report, const ModelPlan& mo
     } catch (const NoClientsLeft&) {  // only if the run sampled other clients; see below
     }
 
-    // Secure sampling can't be replayed, so the replay gives only the proportions of the measured times.
+    // Secure sampling, injected faults and changed settings can't be replayed, so the replay gives only the
+    // proportions of the measured times.
     std::vector<TimeSplit> split;
     for (std::size_t client = 0; client < clients.size(); ++client) {
         const TaskTimes& replayed = clients[client].total > 0 ? clients[client] : all;

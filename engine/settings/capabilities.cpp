@@ -53,6 +53,8 @@ constexpr std::array kCapabilities{
                [](const RunSpec& run) { return !isKind<NoAttack>(run.attack); }},
     Capability{"robust_aggregation", "robust aggregation", "defence",
                [](const RunSpec& run) { return !isKind<NoDefence>(run.defence); }},
+    Capability{"client_faults", "faults of clients", "faults",
+               [](const RunSpec& run) { return traitsOf(run).hasClients() && !run.faults.empty(); }},
     Capability{"distillation", "knowledge distillation", "distill",
                [](const RunSpec& run) { return !run.distill.from.empty(); }},
     Capability{"pretrained_weights", "pretrained weights", "model.start_from",

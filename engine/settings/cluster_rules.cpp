@@ -60,20 +60,32 @@ void checkLinkFault(const RunSpec& spec, const FaultSpec& fault, const std::stri
         " needs run_on simulated or cluster.shaped, because the bandwidth of a real link is unknown");
 }
 
+void checkClientFault(const RunSpec& spec, const FaultSpec& fault, const std::string& where,
+                      RuleCheck& check) {
+    const std::int64_t clients = clientsOf(spec)->clients;
+    check.require(fault.worker < clients, where + ".worker", fault.worker, ", expected a client from 0 to ",
+                  clients - 1);
+    check.require(fault.peer.value_or(clients) == clients, where + ".peer",
+                  "a client's only link leads to the server; remove the peer, or use ", clients);
+    check.require(spec.runOn == RunOn::Virtual || fault.kind != FaultKind::DegradeLink, where + ".kind",
+                  fault.kind,
+                  " needs run_on simulated, because the bandwidth of a real client's link is unknown");
+}
+
 }  // namespace
 
 Problems validate(const RunSpec& spec, const FaultSpec& fault, const std::string& where) {
     const AlgorithmTraits traits = traitsOf(spec);
-    if (!traits.faults)
-        return {{where,
-                 "faults cannot be injected into clients; use cluster.devices for stragglers and dropouts"}};
     RuleCheck check;
-    check.require(fault.worker < spec.workers, where + ".worker", fault.worker, ", expected 0 to ",
-                  spec.workers - 1);
-    if (fault.kind == FaultKind::CutLink || fault.kind == FaultKind::DegradeLink)
-        checkLinkFault(spec, fault, where, check);
-    else
-        check.require(!fault.peer, where + ".peer", "a ", fault.kind, " fault has no peer; remove it");
+    const bool ofLink = fault.kind == FaultKind::CutLink || fault.kind == FaultKind::DegradeLink;
+    if (traits.hasClients()) {
+        checkClientFault(spec, fault, where, check);
+    } else {
+        check.require(fault.worker < spec.workers, where + ".worker", fault.worker, ", expected 0 to ",
+                      spec.workers - 1);
+        if (ofLink) checkLinkFault(spec, fault, where, check);
+    }
+    check.require(ofLink || !fault.peer, where + ".peer", "a ", fault.kind, " fault has no peer; remove it");
     check.require(!traits.shardsModel() || fault.kind != FaultKind::Restart, where + ".kind",
                   "restart is not supported with model parallelism, where no worker can repeat a step alone");
     if (fault.kind == FaultKind::Pause || fault.kind == FaultKind::Restart)
@@ -86,7 +98,7 @@ Problems validate(const RunSpec& spec, const FaultSpec& fault, const std::string
             traits.trains || (spec.workers > 1 && std::holds_alternative<ReplicaServing>(spec.serving)),
             where + ".kind",
             "kill would leave nothing to serve requests; use serving.kind replicas with at least 2 workers");
-        check.require(!traits.trains || fault.worker != 0, where + ".worker",
+        check.require(!traits.trains || traits.hasClients() || fault.worker != 0, where + ".worker",
                       "worker 0 evaluates the model and cannot be killed; choose another worker");
     }
     return std::move(check.problems);

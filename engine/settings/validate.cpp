@@ -67,8 +67,6 @@ Problems savingProblems(const RunSpec& spec) {
     const AlgorithmTraits traits = traitsOf(spec);
     RuleCheck check;
     check.require(traits.trains, "task", "a checkpoint needs task train, because serve learns nothing");
-    check.require(!traits.hasClients(), "algorithm.kind", spec.algorithm,
-                  " does not support checkpoints, which cannot hold the clients' state");
     const char* const need = "a checkpoint needs all ranks at the same step boundary, but ";
     check.require(traits.lockStep(), "algorithm.mode", need,
                   "async workers never wait for each other; use sync or stale");

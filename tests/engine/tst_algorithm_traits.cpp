@@ -97,8 +97,8 @@ class TestAlgorithmTraits : public QObject {
             QCOMPARE(accepts(&RunSpec::defence, KrumDefence{}), traits.defences == DefenceSupport::Any);
             QCOMPARE(accepts(&RunSpec::privacy, SecureAggregationSpec{}), traits.privacy);
             QCOMPARE(accepts(&RunSpec::privacy, DifferentialPrivacySpec{}), traits.privacy);
-            QCOMPARE(validate(base, FaultSpec{}, "fault").empty(), traits.faults);
-            QCOMPARE(savingProblems(base).empty(), traits.hasStepBoundary() && !traits.hasClients());
+            QVERIFY(validate(base, FaultSpec{}, "fault").empty());
+            QCOMPARE(savingProblems(base).empty(), traits.hasStepBoundary());
         }
     }
 };

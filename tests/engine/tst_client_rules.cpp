@@ -29,7 +29,8 @@ class TestClientRules : public QObject {
         row("algorithm.deadline_seconds=5", "algorithm.deadline_seconds: …run_on simulated");
         row("algorithm.late_updates=accept", "no update is late");
         row("cluster.devices=[{\"kind\":\"phone\"}]", "cluster.devices: …run_on simulated");
-        row("faults=[{\"kind\":\"slow\",\"at_step\":3}]", "faults.0: …cluster.devices");
+        row("faults=[{\"kind\":\"slow\",\"worker\":100,\"at_step\":3}]",
+            "faults.0.worker: 100, expected a client from 0 to …");
         row("compression={\"kind\":\"power_sgd\"}", "compression.kind: power_sgd…all-reduce");
         row("algorithm.buffer=3", "algorithm.buffer: …run_on simulated…3");
     }

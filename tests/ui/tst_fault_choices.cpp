@@ -36,6 +36,20 @@ const FaultChoice& ofKind(const std::vector<FaultChoice>& choices, FaultKind kin
 class TestFaultChoices : public QObject {
     Q_OBJECT
   private Q_SLOTS:
+    void clients_haveAllFaultsInRounds() {
+        RunSpec spec = specOf(RunOn::Virtual, FederatedAlgorithm{});
+        const FaultSituation situation{spec, false, {}, 1, 2};
+        for (const int client : {0, 99})
+            for (const FaultChoice& choice : faultChoices(client, situation))
+                QVERIFY2(choice.possible && !choice.text.contains("step"), qPrintable(choice.tip));
+        const auto choices = faultChoices(7, situation);
+        QCOMPARE(faultName(ofKind(choices, FaultKind::CutLink).fault, RankNames::of(spec)),
+                 "the link of client 7 is cut");
+        QVERIFY(faultChoices(100, situation).front().tip.startsWith("The server cannot fail"));
+        spec.runOn = RunOn::Threads;
+        QVERIFY(faultChoices(1, situation).front().tip.startsWith("Workers only host the clients"));
+    }
+
     void offeredFaults_areThoseTheRunAccepts_data() {
         QTest::addColumn<bool>("isVirtual");
         QTest::addColumn<bool>("underWay");

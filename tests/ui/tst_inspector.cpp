@@ -182,14 +182,17 @@ class TestInspector final : public QObject {
         QVERIFY(lab_->spec() == before);
     }
 
-    void clients_sayWhyTheyCannotBeEditedOneByOne() {
+    void client_canBeKilled_butHasTheSpeedOfItsDevice() {
         lab_->load(preset("federated"));
         lab_->picture.setFocus();
         for (const Qt::Key key : {Qt::Key_Plus, Qt::Key_Right, Qt::Key_Return}) Lab::key(key);
         QCOMPARE(lab_->undoStack().count(), 0);
         QVERIFY(lab_->popover.isVisible() && lab_->popover.note().contains("device type"));
-        QVERIFY(lab_->popover.button(Action::Devices).isVisible() &&
-                !lab_->popover.button(Action::Kill).isVisible());
+        QVERIFY(lab_->popover.button(Action::Devices).isVisible());
+        lab_->click(7);
+        lab_->press(Action::Kill);
+        QVERIFY(!lab_->popover.button(Action::Kill).isEnabled());
+        QCOMPARE(lab_->undoStack().count(), 1);
     }
 
     void gossipEdges_areDrawnOnAnyGraph_andRemoved() {

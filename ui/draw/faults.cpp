@@ -21,6 +21,8 @@ RankNames namesAtFault(const FaultHappened& fault, RankNames names) {
 
 QString nameOf(FaultKind kind, int worker, int peer, double factor, const RankNames& names) {
     const QString badge = faultBadge(kind, factor);
+    if (isOfLink(kind) && names.clients)
+        return tr("the link of %1 is %2").arg(rankWord(worker, names), badge);
     if (isOfLink(kind)) {
         const auto end = [&](int rank) {
             return rank < names.workers && names.machineOf(rank).isEmpty() ? QString::number(rank)
@@ -40,8 +42,20 @@ QString afterLoss(const RunSpec& spec) {
     return tr("the others cannot continue, so the run ends; as processes or in a class they would continue");
 }
 
+QString effectOnRounds(const RunSpec& spec, FaultKind kind, bool permanent) {
+    if (permanent) return tr("it drops out for good, and the other clients continue");
+    if (kind == FaultKind::Pause) return tr("it is offline, so rounds sample other clients");
+    if (traitsOf(spec).updateBuffer > 0) return tr("the others continue, and its update arrives stale");
+    const ClientsSpec& clients = *clientsOf(spec);
+    if (!clients.deadline) return tr("a round that samples it waits for it");
+    return clients.late == LateUpdates::Drop
+               ? tr("its update is dropped if it misses the deadline")
+               : tr("its update counts in a later round if it misses the deadline");
+}
+
 /// `permanent`: the worker is killed, or the link is cut and never restored.
 QString effectOf(const RunSpec& spec, const AlgorithmTraits& traits, FaultKind kind, bool permanent) {
+    if (traits.hasClients()) return effectOnRounds(spec, kind, permanent);
     const bool killed = kind == FaultKind::Kill;
     if (traits.layout == RankLayout::Alone) return tr("no other worker waits for it");
     if (!traits.lockStep())
@@ -111,8 +125,9 @@ QString faultName(const FaultSpec& fault, const RankNames& names) {
 
 QString faultTip(const FaultHappened& fault, const RankNames& names) {
     const double begin = secondsOf(fault.stamp.at);
-    const QString step = fault.step == kNone
-                             ? QString()
+    const QString step = fault.step == kNone ? QString()
+                         : names.clients
+                             ? tr(" (round %1)").arg(stepNumber(fault.step))
                              : tr(" (step %1 of %2)")
                                    .arg(stepNumber(fault.step))
                                    .arg(rankWord(fault.stamp.rank.value, namesAtFault(fault, names)));
@@ -125,7 +140,6 @@ QString faultTip(const FaultHappened& fault, const RankNames& names) {
 
 QString whatFollows(const RunSpec& spec, FaultKind kind, bool lasts) {
     const AlgorithmTraits traits = traitsOf(spec);
-    if (!traits.faults) return {};
     const bool permanent = kind == FaultKind::Kill || (kind == FaultKind::CutLink && !lasts);
     return tr("%1: %2").arg(
         QString::fromStdString(std::string(traits.title)),

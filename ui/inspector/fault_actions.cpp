@@ -3,12 +3,21 @@
 #include <QMenu>
 #include <algorithm>
 
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/report/step_preview.h"
 #include "ui/draw/faults.h"
 #include "ui/store/fault_times.h"
 #include "ui/store/step_history.h"
 
 namespace rondo::ui {
+
+namespace {
+
+QString faultStepNoun(const RunSpec& spec) {
+    return clientsOf(spec) ? FaultActions::tr("round") : FaultActions::tr("step");
+}
+
+}  // namespace
 
 FaultActions::FaultActions(const EditContext& context, QObject* parent) : QObject(parent), context_(context) {
     connect(&context_.store, &RunStore::changed, this, &FaultActions::onStore);
@@ -34,14 +43,16 @@ QString FaultActions::heading() const {
     const int highest = link ? std::max(link->from, link->to) : *context_.focus.rank();
     // A fault for the next run names its ranks, which may differ from those of the run on the screen.
     const RunSpec& next = context_.document.validSpec();
-    const bool ofRun = context_.isLive() || highest >= next.workers + serversOf(next);
+    const bool ofRun = context_.isLive() || highest >= watchedRanks(next) + serversOf(next);
     const RankNames names =
         context_.store.hasRun() && ofRun ? RankNames::of(context_.store) : RankNames::of(next);
     const QString target =
         link && link->from != link->to
             ? tr("Link between %1 and %2").arg(rankWord(link->from, names), rankWord(link->to, names))
             : rankName(highest, names);
-    return context_.isLive() ? target : tr("%1, in the next run after step %2").arg(target).arg(nextStep());
+    return context_.isLive()
+               ? target
+               : tr("%1, in the next run after %2 %3").arg(target, faultStepNoun(next)).arg(nextStep());
 }
 
 void FaultActions::fill(QMenu& menu) {
@@ -106,7 +117,8 @@ double FaultActions::stepSeconds() const {
 std::int64_t FaultActions::nextStep() const {
     constexpr std::int64_t kUsualStep = 20;
     if (const auto step = context_.focus.step()) return *step;
-    const auto steps = context_.document.validSpec().stop.steps;
+    const RunSpec& spec = context_.document.validSpec();
+    const auto steps = clientsOf(spec) && spec.stop.rounds ? spec.stop.rounds : spec.stop.steps;
     return steps ? std::min(kUsualStep, *steps / 4) : kUsualStep;
 }
 
@@ -115,12 +127,15 @@ void FaultActions::apply(const FaultChoice& choice) {
     if (!choice.possible || context_.isLive() == choice.fault.atStep.has_value()) return;
     if (context_.isLive()) {
         context_.controller.injectFault(choice.fault);
-        Q_EMIT statusMessage(tr("From the next step: %1").arg(faultName(choice.fault, namesNow())));
+        Q_EMIT statusMessage(
+            tr("From the next %1: %2")
+                .arg(faultStepNoun(context_.store.spec()), faultName(choice.fault, namesNow())));
         return;
     }
     context_.document.modify("faults", [&](RunSpec& spec) { spec.faults.push_back(choice.fault); });
-    Q_EMIT statusMessage(tr("Added to the settings: %1 after step %2")
+    Q_EMIT statusMessage(tr("Added to the settings: %1 after %2 %3")
                              .arg(faultName(choice.fault, RankNames::of(context_.document.validSpec())))
+                             .arg(faultStepNoun(context_.document.validSpec()))
                              .arg(*choice.fault.atStep));
 }
 

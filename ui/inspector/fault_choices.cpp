@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/settings/validate.h"
 #include "ui/draw/faults.h"
 #include "ui/draw/number_text.h"
@@ -28,15 +29,24 @@ FaultDuration faultDuration(const FaultSituation& situation, double wallSeconds,
     if (situation.spec.runOn != RunOn::Virtual || !(situation.stepSeconds > 0))
         return {wallSeconds, durationText(wallSeconds)};
     const double seconds = roundedDuration(situation.stepSeconds * steps);
-    return {seconds, tr("%1 (about %2 steps)").arg(durationText(seconds)).arg(steps)};
+    const QString words = clientsOf(situation.spec) ? tr("%1 (about %2 rounds)") : tr("%1 (about %2 steps)");
+    return {seconds, words.arg(durationText(seconds)).arg(steps)};
+}
+
+QString whyImpossibleForClient(const RunSpec& spec, const FaultSpec& fault) {
+    if (spec.runOn != RunOn::Virtual)
+        return tr(
+            "Workers only host the clients. Add a client's fault under Faults, or set Cluster to Simulated");
+    if (fault.worker >= clientsOf(spec)->clients)
+        return tr("The server cannot fail. Select a client instead");
+    return QString::fromStdString(textOf(validate(spec, fault, "fault")));
 }
 
 /// Empty if the fault is possible. Common reasons have their own wording; the rest come from the validation.
 QString whyImpossible(const FaultSituation& situation, const FaultSpec& fault) {
     if (!situation.whyNothing.isEmpty()) return situation.whyNothing;
     const RunSpec& spec = situation.spec;
-    if (!traitsOf(spec).faults)
-        return tr("Faults cannot be injected into clients. Set a dropout rate under Client devices instead");
+    if (clientsOf(spec)) return whyImpossibleForClient(spec, fault);
     const std::int64_t ranks = spec.workers + serversOf(spec);
     if (fault.worker >= ranks || fault.peer.value_or(0) >= ranks)
         return spec.workers == 1 ? tr("The next run has only one worker")
@@ -89,18 +99,22 @@ std::vector<FaultChoice> faultChoices(int worker, const FaultSituation& situatio
     all.add(tr("Pause for %1").arg(away.words), fault(FaultKind::Pause, away.seconds));
     all.add(tr("Crash and restart after %1").arg(away.words), fault(FaultKind::Restart, away.seconds));
     all.add(tr("Kill"), fault(FaultKind::Kill, {}));
+    if (!clientsOf(situation.spec)) return all.offers;
+    // A client has only one link, which the picture does not offer by itself.
+    all.add(tr("Cut its link for %1").arg(away.words), fault(FaultKind::CutLink, away.seconds));
+    all.add(tr("Slow down its link 4× for %1").arg(slow.words), fault(FaultKind::DegradeLink, slow.seconds));
     return all.offers;
 }
 
 std::vector<FaultChoice> faultChoices(LinkId link, const FaultSituation& situation) {
     FaultOffers all(situation);
     // A fault of a link belongs to the worker at one end; a server may be at the other.
-    const bool turned = link.from >= situation.spec.workers;
+    const bool turned = link.from >= watchedRanks(situation.spec);
     const auto fault = [&](FaultKind kind, std::optional<double> seconds) {
         FaultSpec made;
         made.kind = kind;
         made.worker = turned ? link.to : link.from;
-        made.peer = turned ? link.from : link.to;
+        if (!clientsOf(situation.spec)) made.peer = turned ? link.from : link.to;
         made.forSeconds = seconds;
         return made;
     };

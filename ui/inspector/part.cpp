@@ -80,14 +80,17 @@ QString linkAdjustmentIn(const RunSpec& spec) {
 }
 
 Part Part::ofRank(const RunSpec& shown, int rank) {
-    if (clientsOf(shown)) return {.kind = Kind::Clients, .title = tr("Links of all clients")};
     const RankNames names = RankNames::of(shown);
+    if (names.clients && !names.isServer(rank))
+        return {.kind = Kind::Clients, .worker = rank, .title = rankName(rank, names)};
+    if (clientsOf(shown))
+        return {.kind = Kind::Clients, .worker = kNone, .title = tr("Links of all clients")};
     if (rank >= shown.workers && rank < shown.workers + serversOf(shown)) return ofLink(shown, {rank, rank});
     return {.kind = Kind::Worker, .worker = rank, .title = rankName(rank, names)};
 }
 
 Part Part::ofLink(const RunSpec& shown, LinkId link) {
-    if (clientsOf(shown)) return ofRank(shown, link.from);
+    if (clientsOf(shown)) return ofRank(shown, std::min(link.from, link.to));
     const RankNames names = RankNames::of(shown);
     const auto [low, high] = std::minmax(link.from, link.to);
     const auto titleOf = [&](int rank) { return tr("Link of %1").arg(rankWord(rank, names)); };
@@ -149,6 +152,7 @@ std::string Part::pathIn(const RunSpec& spec, PartSetting quantity) const {
 
 bool Part::isStruckBy(const FaultSpec& fault) const {
     if (kind == Kind::Worker) return fault.worker == worker && !fault.peer;
+    if (kind == Kind::Clients) return fault.worker == worker;
     if (!link || !fault.peer) return false;
     return (fault.worker == link->from && fault.peer == link->to) ||
            (fault.worker == link->to && fault.peer == link->from);

@@ -46,7 +46,7 @@ ValueSlider::Scale inspectorScale(PartSetting quantity, bool simulated) {
 QString scopeOfPart(const Part& part, const RunSpec& spec) {
     if (part.kind == Part::Kind::ServerLink) return tr("Workers without their own values also use these.");
     if (part.kind == Part::Kind::Uplink) return tr("Applies to all links between racks.");
-    if (part.kind == Part::Kind::Clients) return tr("Clients cannot be changed one by one.");
+    if (part.kind == Part::Kind::Clients) return tr("The link settings apply to all clients.");
     const bool betweenWorkers = part.link && std::max(part.link->from, part.link->to) < spec.workers;
     return betweenWorkers
                ? tr("Applies to all traffic of %1.").arg(rankWord(part.worker, RankNames::of(spec)))
@@ -130,8 +130,9 @@ QString PartEditor::noteText() const {
     if (!popover_.slider(PartSetting::Bandwidth).isHidden()) sentences << linkAdjustmentIn(spec);
     for (const FaultSpec& fault : spec.faults)
         if (part_->isStruckBy(fault) && fault.atStep > 0 && sentences.size() < 4)
-            sentences
-                << tr("After step %1: %2.").arg(*fault.atStep).arg(faultBadge(fault.kind, fault.factor));
+            sentences << (clientsOf(spec) ? tr("After round %1: %2.") : tr("After step %1: %2."))
+                             .arg(*fault.atStep)
+                             .arg(faultBadge(fault.kind, fault.factor));
     sentences.removeAll(QString());
     return sentences.join(' ');
 }
@@ -175,7 +176,8 @@ void PartEditor::showFault(Action action, bool visible, const std::vector<FaultC
         return popover_.showAction(action, true, false,
                                    tr("This fault is already planned. Reset removes it"));
     popover_.showAction(action, true, true,
-                        tr("%1, after step %2 of the next run\n%3")
+                        (part_->kind == Part::Kind::Clients ? tr("%1, after round %2 of the next run\n%3")
+                                                            : tr("%1, after step %2 of the next run\n%3"))
                             .arg(choice->text)
                             .arg(*choice->fault.atStep)
                             .arg(choice->tip));
@@ -185,8 +187,9 @@ void PartEditor::showActions() {
     const RunSpec& spec = context_.document.validSpec();
     const bool ofWorker = part_->kind == Part::Kind::Worker;
     const std::vector<FaultChoice> choices = faults_.choices();
-    showFault(Action::Pause, ofWorker, choices);
-    showFault(Action::Kill, ofWorker, choices);
+    const bool canFail = ofWorker || (part_->kind == Part::Kind::Clients && part_->worker != kNone);
+    showFault(Action::Pause, canFail, choices);
+    showFault(Action::Kill, canFail, choices);
     showFault(Action::Cut, part_->link && part_->kind != Part::Kind::ServerLink, choices);
     popover_.showAction(Action::RemoveEdge, isGossipEdge(), true, tr("Remove this edge from the graph"));
     popover_.showAction(Action::Devices, part_->kind == Part::Kind::Clients, true,

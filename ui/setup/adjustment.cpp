@@ -56,7 +56,7 @@ std::optional<CheckedSpec> withProblemSolved(const CheckedSpec& now, const Probl
 
 /// Servers are numbered after the workers, so a fault on the link to a server has to move with it.
 void keepFaultsOnServers(const RunSpec& before, RunSpec& next) {
-    if (before.workers == next.workers || serversOf(before) == 0) return;
+    if (before.workers == next.workers || serversOf(before) == 0 || clientsOf(before)) return;
     std::erase_if(next.faults, [&](const FaultSpec& fault) {
         return fault.peer && *fault.peer >= next.workers && *fault.peer < before.workers;
     });

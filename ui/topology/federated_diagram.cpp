@@ -9,6 +9,8 @@
 #include "engine/robustness/attacks.h"
 #include "engine/robustness/robust_aggregation.h"
 #include "ui/draw/number_text.h"
+#include "ui/draw/strokes.h"
+#include "ui/store/fault_times.h"
 #include "ui/topology/federated_devices.h"
 #include "ui/topology/federated_roster.h"
 #include "ui/tr.h"
@@ -28,7 +30,7 @@ class FederatedDiagram final : public Diagram {
           offline_(scene.run().spec()) {}
 
     bool follow(const RunStore::Changes& changes) override {
-        return changes.has<ClientsDescribed, LiarsDescribed>();
+        return changes.has<ClientsDescribed, LiarsDescribed, FaultHappened>();
     }
     bool isOutdated() const override {
         return (grid_.shown < clients_ || offline_.possible()) && arrangedFor_ != keyOf(round());
@@ -52,6 +54,7 @@ class FederatedDiagram final : public Diagram {
         paintBottleneck(painter);
         paintWires(painter, round);
         paintClients(painter, round);
+        paintFaultsOfClients(painter);
         paintServer(painter, server_, scene_.theme, scene_.bottleneck.kind == BottleneckKind::Server);
         paintServerLabels(painter, labels, round);
         paintNotes(painter, labels);
@@ -248,6 +251,23 @@ class FederatedDiagram final : public Diagram {
             wordings.prepend(tr("%1 · %2 Byzantine").arg(wordings.first(), countText(attackersInGroup)));
         paintNodeCard(painter, scene_, grid_.group, true);
         paintNodeText(painter, scene_, grid_.group, wordings, TextStyle::Caption, scene_.theme.text);
+    }
+
+    /// A cross over a killed client, and the mark of a fault on any other whose device or link has one now.
+    void paintFaultsOfClients(QPainter& painter) const {
+        const double moment = scene_.focus.cursor().value_or(scene_.run().duration());
+        for (const FaultHappened& fault : scene_.run().faults()) {
+            const int slot = slotOf(fault.stamp.rank.value);
+            if (slot == grid_.shown || !activeAt(fault, moment)) continue;
+            const QRectF box = grid_.boxOf(slot);
+            if (fault.kind == FaultKind::Kill) {
+                paintNodeMarks(painter, scene_, {fault.stamp.rank.value, box, 1, false});
+                continue;
+            }
+            const double side = std::clamp(0.65 * box.width(), 9.0, 1.6 * scene_.unit());
+            paintRoundedBox(painter, box, 0.2 * box.width(), {}, scene_.theme.fault, 2);
+            paintFaultMark(painter, boxAround(box.topLeft() + QPointF(2, 2), side, side), scene_.theme);
+        }
     }
 
     /// One of the two lines of text beside the server.

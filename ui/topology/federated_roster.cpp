@@ -16,6 +16,8 @@ std::vector<int> clientsToShow(const DiagramScene& scene, const FederatedRound& 
         if (client >= 0 && client < clients && std::ssize(shown) < room) shown.insert(client);
     };
     if (scene.names().clients) add(scene.bottleneck.rank.value_or(kNone));
+    for (const FaultHappened& fault : scene.run().faults())
+        if (2 * std::ssize(shown) < room) add(fault.stamp.rank.value);
     for (const ClientReturned& result : round.results)
         if (scene.isByzantine(result.client)) add(result.client);
     for (const ClientReturned& result : round.results) add(result.client);

@@ -276,7 +276,7 @@ QString TopologyView::tipAt(QPointF point) {
         return tr("%1\nDrag it, or press B and the arrow keys, to move layers between stages")
             .arg(handle->name);
     QString own = diagram_->tipAt(point);
-    // A client's tooltip is complete: it has no faults, and is idle in most rounds.
+    // The tooltip of a group of clients is complete.
     const DiagramNode* node = shapes().nodeAt(point);
     if (node && (own.isEmpty() || !traitsOf(scene().spec()).hasClients()))
         return describeNode(scene(), *node, own) +

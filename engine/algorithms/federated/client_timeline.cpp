@@ -39,6 +39,8 @@ ClientTimeline::ClientTimeline(const RunSpec& spec, std::vector<ClientLoad> load
       seed_(static_cast<std::uint64_t>(spec.seed)),
       independently_(std::holds_alternative<DifferentialPrivacySpec>(spec.privacy)),
       secure_(secure),
+      masks_(usesSecureAggregation(spec.privacy)),
+      simulated_(spec.runOn == RunOn::Virtual),
       loads_(std::move(loads)) {
     const auto devices = dealDevices(spec.cluster, clients_.clients, seed_);
     for (std::size_t i = 0; i < static_cast<std::size_t>(clients_.clients); ++i) {
@@ -48,29 +50,71 @@ ClientTimeline::ClientTimeline(const RunSpec& spec, std::vector<ClientLoad> load
     }
 }
 
+TimelineState ClientTimeline::state() const {
+    TimelineState state{now_, round_, draws_, {}, away_, {}};
+    for (std::int64_t number = 0; const Client& client : all_) {
+        if (client.left < client.device.batteryJoules) state.batteries[number] = client.left;
+        if (client.busy) state.busy.push_back(number);
+        ++number;
+    }
+    return state;
+}
+
+void ClientTimeline::restore(const TimelineState& state) {
+    now_ = state.now;
+    round_ = state.round;
+    draws_ = state.draws;
+    away_ = state.away;
+    // The devices may have changed.
+    for (const auto& [number, joules] : state.batteries)
+        if (Client& client = all_[static_cast<std::size_t>(number)]; std::isfinite(client.left))
+            client.left = std::min(client.left, joules);
+    for (const std::int64_t number : state.busy) all_[static_cast<std::size_t>(number)].busy = true;
+}
+
 const ClientLoad& ClientTimeline::loadOf(std::int64_t client) const {
     return loads_.size() == 1 ? loads_.front() : loads_[static_cast<std::size_t>(client)];
 }
 
 std::vector<std::int64_t> ClientTimeline::ready() {
     std::vector<std::int64_t> ready;
-    for (std::size_t i = 0; i < all_.size(); ++i)
-        if (Client& client = all_[i]; client.left > 0 && !client.busy && client.availability.isOnlineAt(now_))
-            ready.push_back(static_cast<std::int64_t>(i));
+    for (std::int64_t number = 0; Client & client : all_) {
+        if (client.left > 0 && !client.busy && client.availability.isOnlineAt(now_) &&
+            faults_.lostAt(number) > now_ && faults_.backAt(number, now_) == now_)
+            ready.push_back(number);
+        ++number;
+    }
     return ready;
+}
+
+Picoseconds ClientTimeline::nextChance() {
+    Picoseconds next = Picoseconds::max();
+    for (std::int64_t number = 0; Client & client : all_) {
+        if (client.left > 0 && !client.busy && faults_.lostAt(number) > now_)
+            next = std::min(next, client.availability.isOnlineAt(now_) ? faults_.backAt(number, now_)
+                                                                       : client.availability.until());
+        ++number;
+    }
+    return next;
+}
+
+std::string ClientTimeline::whyNoneIsLeft() const {
+    const std::int64_t lost = faults_.lostBy(now_);
+    const char* const cause = lost == 0 ? "run out of battery"
+                              : lost == clients_.clients
+                                  ? "dropped out because of faults"
+                                  : "run out of battery or dropped out because of faults";
+    return "all " + counted(clients_.clients, "client") + " have " + cause + " after " +
+           counted(round_, "round");
 }
 
 std::vector<std::int64_t> ClientTimeline::awaitReady() {
     for (;;) {
         if (auto found = ready(); !found.empty()) return found;
-        Picoseconds next = Picoseconds::max();
-        for (const Client& client : all_)
-            if (client.left > 0 && !client.busy) next = std::min(next, client.availability.until());
+        Picoseconds next = nextChance();
         for (const ClientTask& task : away_)
             if (task.returned > now_) next = std::min(next, task.returned);
-        if (next == Picoseconds::max())
-            throw NoClientsLeft("all " + counted(clients_.clients, "client") +
-                                " have run out of battery after " + counted(round_, "round"));
+        if (next == Picoseconds::max()) throw NoClientsLeft(whyNoneIsLeft());
         if (next >= kLongestRun) throw NoClientsLeft("no client will become available again");
         now_ = std::max(next, now_);
         // Clients that finish in the meantime are free again.
@@ -114,11 +158,30 @@ ClientTask ClientTimeline::begin(std::int64_t number) {
     }
     client.left = std::max(0.0, client.left - task.joules);
     client.busy = true;
+    if (simulated_)
+        task.durations = {task.received - now_, task.trained - task.received, task.returned - task.trained};
+    task.plannedJoules = task.joules;
+    schedule(task);
     return task;
 }
 
+void ClientTimeline::schedule(ClientTask& task) const {
+    const TaskEnds ends = faults_.endsOf(task.client, task.begin, task.durations);
+    const DeviceProfile& device = all_[static_cast<std::size_t>(task.client)].device;
+    task.joules = task.plannedJoules + ends.restarts * loadOf(task.client).gflop * device.joulesPerGflop;
+    task.returned = std::clamp(faults_.lostAt(task.client), task.begin, ends.returned);
+    task.received = std::min(ends.received, task.returned);
+    task.trained = std::min(ends.trained, task.returned);
+    if (task.returned == ends.returned) return;
+    task.outcome = Outcome::Dropped;
+    task.joules *= secondsOf(task.returned - task.begin) / secondsOf(ends.returned - task.begin);
+}
+
 void ClientTimeline::finish(const ClientTask& task, RoundPlan& plan) {
-    all_[static_cast<std::size_t>(task.client)].busy = false;
+    Client& client = all_[static_cast<std::size_t>(task.client)];
+    client.busy = false;
+    // Its battery has already paid for one attempt.
+    client.left = std::max(0.0, client.left - std::max(0.0, task.joules - task.plannedJoules));
     plan.returns.push_back(task);
 }
 
@@ -136,7 +199,7 @@ RoundPlan ClientTimeline::nextRound() {
     RoundPlan plan;
     const std::vector<std::int64_t> chosen = choose(plan);
     for (const std::int64_t client : chosen) plan.begins.push_back(begin(client));
-    plan.ends = now_;
+    plan.starts = plan.ends = now_;
     for (const ClientTask& task : plan.begins) plan.ends = std::max(plan.ends, task.returned);
     if (clients_.deadline) plan.ends = std::min(plan.ends, now_ + picosecondsOf(*clients_.deadline));
 
@@ -168,6 +231,7 @@ void ClientTimeline::fill(RoundPlan& plan) {
 
 RoundPlan ClientTimeline::nextBuffer() {
     RoundPlan plan;
+    plan.starts = now_;
     std::vector<Client*> resting;  // clients that have answered already
     for (std::int64_t counted = 0; counted < buffer_ && plan.returns.size() < kMostReturns;) {
         if (away_.empty() && !resting.empty() && ready().empty()) break;
@@ -191,6 +255,13 @@ RoundPlan ClientTimeline::nextBuffer() {
 }
 
 RoundPlan ClientTimeline::next() {
+    faults_.startRound(round_, now_);
+    for (ClientTask& task : away_) schedule(task);
+    const std::int64_t lost = faults_.lostBy(now_);
+    if (masks_ && lost > 0 && clients_.clients - lost < 3)
+        throw NoClientsLeft("faults have left " + std::to_string(clients_.clients - lost) + " of " +
+                            counted(clients_.clients, "client") + " after " + counted(round_, "round") +
+                            ", but secure aggregation needs at least 3");
     RoundPlan plan = buffer_ > 0 ? nextBuffer() : nextRound();
     now_ = plan.ends;
     ++round_;

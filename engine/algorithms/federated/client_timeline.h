@@ -1,11 +1,15 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <map>
 #include <stdexcept>
+#include <string>
 #include <vector>
 
 #include "engine/algorithms/federated/client_availability.h"
 #include "engine/algorithms/federated/client_devices.h"
+#include "engine/algorithms/federated/client_faults.h"
 #include "engine/algorithms/federated/mask_talk.h"
 #include "engine/core/clock.h"
 #include "engine/core/random.h"
@@ -30,6 +34,8 @@ struct ClientTask {
     bool broken = false;  ///< it will send values that aren't numbers
     Picoseconds begin{0}, received{0}, trained{0}, returned{0};
     double joules = 0;
+    TaskDurations durations = {};  ///< without faults
+    double plannedJoules = 0;      ///< likewise
     /// Whether its answer reaches the server, so that it has to be trained at all.
     bool answers() const {
         return outcome == ClientReturned::Outcome::Counted || outcome == ClientReturned::Outcome::Refused;
@@ -39,9 +45,19 @@ struct ClientTask {
 struct RoundPlan {
     std::vector<ClientTask> begins;  ///< tasks that begin in this round, by client
     std::vector<ClientTask>
-        returns;  ///< tasks of any round that end in this one, answered or not; by round and client
+        returns;            ///< tasks of any round that end in this one, answered or not; by round and client
+    Picoseconds starts{0};  ///< later than the end of the last round if it had to wait for a client
     Picoseconds ends{0};
     std::int64_t sampled = 0;  ///< under differential privacy: the clients drawn, available or not
+};
+
+/// A ClientTimeline between two rounds, without its faults. Availability and sampling follow from the seed.
+struct TimelineState {
+    Picoseconds now{0};
+    std::int64_t round = 0, draws = 0;
+    std::map<std::int64_t, double> batteries;  ///< the joules left, for clients that have used any
+    std::vector<ClientTask> away;              ///< tasks in progress
+    std::vector<std::int64_t> busy;            ///< clients that cannot be sampled because of them
 };
 
 /// Thrown if no client can be chosen any more.
@@ -50,8 +66,8 @@ struct NoClientsLeft final : std::runtime_error {
 };
 
 /// Simulates the clients of a federated run: which of them take part in each round, and when they answer. It
-/// follows from devices, links, batteries and the seed alone, so it is known before any training. The network
-/// between server and clients is as fast as all their links together.
+/// follows from devices, links, batteries, faults and the seed alone, so it is known before any training. The
+/// network between server and clients is as fast as all their links together.
 ///
 /// A round begins for all chosen clients at the same time and ends with the last answer or at the deadline.
 /// Late answers are lost, or count in the round in which they arrive. With a buffer (Nguyen et al. 2022) the
@@ -65,6 +81,15 @@ class ClientTimeline {
     /// `loads`: one for each client, or one for all. `secure`: clients are sampled by OpenSSL, not by the
     /// seed.
     ClientTimeline(const RunSpec& spec, std::vector<ClientLoad> loads, bool secure = false);
+    /// Continues from a state of the same clients. Call it before the first round.
+    void restore(const TimelineState& state);
+    TimelineState state() const;
+    /// Empty at first: the caller adds those of the settings.
+    ClientFaults& faults() { return faults_; }
+    /// When the last round ended.
+    Picoseconds now() const { return now_; }
+    /// For runs in real time. Their tasks take no time here, and the caller sets the clock between rounds.
+    void setTime(Picoseconds now) { now_ = std::max(now_, now); }
     /// The next round. Throws NoClientsLeft.
     RoundPlan next();
 
@@ -79,7 +104,12 @@ class ClientTimeline {
     std::vector<std::int64_t> ready();
     /// Lets time pass until at least one client is ready.
     std::vector<std::int64_t> awaitReady();
+    /// The first time after now at which an idle client may become ready; Picoseconds::max() if none will.
+    Picoseconds nextChance();
+    std::string whyNoneIsLeft() const;
     ClientTask begin(std::int64_t client);
+    /// Sets the task's times and energy from its durations and its client's faults.
+    void schedule(ClientTask& task) const;
     void finish(const ClientTask& task, RoundPlan& plan);
     /// The clients of the next round.
     std::vector<std::int64_t> choose(RoundPlan& plan);
@@ -91,9 +121,10 @@ class ClientTimeline {
     const std::int64_t buffer_, chosen_;
     const std::uint64_t seed_;
     const bool independently_;  ///< each client is drawn for itself
-    const bool secure_;
+    const bool secure_, masks_, simulated_;
     const std::vector<ClientLoad> loads_;
     std::vector<Client> all_;
+    ClientFaults faults_;
     std::vector<ClientTask> away_;  ///< tasks in progress
     Picoseconds now_{0};
     std::int64_t round_ = 0, draws_ = 0;

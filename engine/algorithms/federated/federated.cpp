@@ -85,9 +85,10 @@ void Federated::serve(Server& server, ClientRoster& roster) const {
     RoundServer rounds(server, roster, spec_);
     if (ranksAreProcesses(spec_)) rounds.registerWorkers();
     ClientTimeline timeline(spec_, std::move(loads), rounds.chooseRandomness());
-    // A resumed run has to repeat the earlier rounds of the timeline.
-    for (std::int32_t round = 0; round < server.firstStep().value; ++round) timeline.next();
-    while (rounds.awaitWorkers()) rounds.carryOut(timeline.next());
+    timeline.restore(roster.rounds().timeline);
+    for (const FaultSpec& fault : spec_.faults) timeline.faults().add(fault, timeline.now());
+    for (const ClientFault& fault : roster.faults()) timeline.faults().resume(fault);
+    rounds.run(timeline);
 }
 
 std::vector<ClientLoad> clientLoads(const RunSpec& spec, const ModelPlan& model,

@@ -26,6 +26,15 @@ std::string trustUnderNoise(const DifferentialPrivacySpec& noise, std::optional<
     return models + "The server must be trusted, because it sees each update before it adds the noise.";
 }
 
+std::string trustAfterChange(double epsilon) {
+    if (!std::isfinite(epsilon))
+        return "There is no (ε, δ) guarantee, because some rounds before a checkpoint had no noise.";
+    return "The privacy settings changed when the run was resumed, and ε composes the rounds of all "
+           "settings. The "
+           "(ε, δ) guarantee holds against anyone who sees only the global models. The server must be "
+           "trusted.";
+}
+
 std::string notCoveredByEpsilon(bool secure) {
     const std::string always =
         "which clients took part, their sample counts, timings and traffic, compression errors, whether an "
@@ -45,7 +54,7 @@ std::string describeRandomness(bool secure) {
 }
 
 std::optional<PrivacySummary> summarisePrivacy(const RunSpec& spec, std::int64_t rounds,
-                                               std::int64_t secureRounds) {
+                                               std::int64_t secureRounds, std::optional<double> epsilon) {
     if (!traitsOf(spec).privacy || std::holds_alternative<NoPrivacy>(spec.privacy)) return std::nullopt;
     PrivacySummary summary;
     summary.secureAggregation = usesSecureAggregation(spec.privacy);
@@ -59,8 +68,11 @@ std::optional<PrivacySummary> summarisePrivacy(const RunSpec& spec, std::int64_t
     summary.differentialPrivacy = true;
     summary.secure = noise->secure.value_or(secureRounds > 0 && secureRounds >= rounds);
     summary.delta = noise->delta.value_or(kUsualDelta);
-    if (const auto loss = serverAccountantOf(spec)) summary.serverEpsilon = loss->after(rounds);
-    summary.trust = trustUnderNoise(*noise, summary.serverEpsilon);
+    const double implied = accountantOf(spec)->after(rounds);
+    const auto server = serverAccountantOf(spec);
+    const bool changed = epsilon && *epsilon != implied && !(std::abs(*epsilon - implied) < 1e-9 * *epsilon);
+    if (server && !changed) summary.serverEpsilon = server->after(rounds);
+    summary.trust = changed ? trustAfterChange(*epsilon) : trustUnderNoise(*noise, summary.serverEpsilon);
     summary.randomness = describeRandomness(summary.secure);
     if (!summary.secure && secureRounds > 0)
         summary.randomness =

@@ -26,8 +26,11 @@ struct PrivacySummary {
 };
 
 /// The summary after `rounds` rounds, of which `secureRounds` used secure randomness. Empty without privacy.
+/// `epsilon` is what the run has spent. If the settings imply another ε, they have changed since a
+/// checkpoint.
 std::optional<PrivacySummary> summarisePrivacy(const RunSpec& spec, std::int64_t rounds,
-                                               std::int64_t secureRounds = 0);
+                                               std::int64_t secureRounds = 0,
+                                               std::optional<double> epsilon = {});
 
 /// The sentence that says where the noise comes from.
 std::string describeRandomness(bool secure);

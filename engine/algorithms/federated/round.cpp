@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <stdexcept>
 #include <utility>
 
 #include "engine/algorithms/federated/privacy_summary.h"
@@ -17,7 +18,6 @@ namespace {
 
 /// Answers of a round are kept, to be compared with their mean, only if they take no more memory than this.
 constexpr std::size_t kMostKept = 256'000'000;
-constexpr std::int64_t kMostClients = 100'000;
 /// The most samples with which a client can train in a round, counted in each pass.
 constexpr std::int64_t kMostTrainedSamples = 1'000'000'000'000;
 
@@ -49,12 +49,8 @@ RoundServer::RoundServer(Server& server, ClientRoster& roster, const RunSpec& sp
       round_(server.firstStep().value) {
     if (!scaffold_) return;
     control_.emplace(roster_.samples());
-    // Clients start without memory, even if a run continues with other workers and the saved model.
-    std::ranges::fill(roster_.remembered("control"), 0.0f);
-}
-
-RoundServer::TaskId RoundServer::idOf(const ClientTask& task) {
-    return task.round * kMostClients + task.client;
+    // If the membership changes, clients move to other workers and start without memory.
+    if (!roster_.clientsResumed()) std::ranges::fill(roster_.remembered("control"), 0.0f);
 }
 
 void RoundServer::registerWorkers() {
@@ -64,6 +60,11 @@ void RoundServer::registerWorkers() {
         if (hasOwnData_[worker.index()]) owners.push_back(worker);
     roster_.othersDataAt(owners);
     if (!control_) return;
+    if (!owners.empty() && roster_.clientsResumed())
+        throw std::runtime_error(
+            "the checkpoint's control variates belong to the run's data, but a machine has joined with data "
+            "of "
+            "its own; let it join without local data, or start a new run with model.start_from");
     for (const Rank worker : owners)
         for (const std::int64_t client : clientsAt(worker, spec_)) control_->setUnknown(client);
 }
@@ -86,8 +87,31 @@ void RoundServer::awaitAll() {
 }
 
 bool RoundServer::awaitWorkers() {
-    while (present_ > 0 && idle_.empty()) receiveNext();
+    awaitAll();
     return present_ > 0;
+}
+
+void RoundServer::run(ClientTimeline& timeline) {
+    ClientFaults& faults = timeline.faults();
+    while (awaitWorkers()) {
+        answers_ = std::move(roster_.rounds().inFlight);
+        if (!inVirtualTime_) timeline.setTime(roster_.now());
+        for (const FaultSpec& fault : roster_.takeInjectedFaults()) faults.add(fault, timeline.now());
+        faults.startRound(round_, timeline.now());
+        roster_.tellFaults(faults.takeBegun(timeline.now() + Picoseconds{1}, round_));
+
+        const RoundPlan plan = timeline.next();
+        if (!carryOut(plan, faults)) return;
+        if (!inVirtualTime_) timeline.setTime(roster_.now());
+        roster_.tellFaults(faults.takeBegun(timeline.now(), round_));
+        RoundsState state{timeline.state(), {}};
+        // Any other update that is left belongs to a task that a fault has ended.
+        for (const ClientTask& task : state.timeline.away)
+            if (task.answers()) state.inFlight.insert(answers_.extract(idOf(task)));
+        roster_.completeRound(std::move(state), secure_);
+        ++round_;
+        endRound();
+    }
 }
 
 void RoundServer::receiveNext() {
@@ -125,7 +149,7 @@ void RoundServer::receiveNext() {
             receiveInto(comm, from, kControl, std::as_writable_bytes(std::span(answer.control)));
             answer.bytesUp += static_cast<std::int64_t>(elements * sizeof(float));
         }
-        const std::int64_t client = message.task % kMostClients;
+        const std::int64_t client = message.task % kTaskIdsPerRound;
         const bool broken = begun->second.broken;
         answer.norm = broken || masked_ ? std::numeric_limits<double>::quiet_NaN()
                                         : std::sqrt(squaredLength(answer.update.values));
@@ -141,7 +165,7 @@ void RoundServer::receiveNext() {
 
 void RoundServer::keep(Rank worker, Tasks::iterator task, Answer answer) {
     refused_[worker.index()] = answer.refused ? 1 : 0;
-    training_[worker.index()] = task->first % kMostClients;
+    training_[worker.index()] = task->first % kTaskIdsPerRound;
     answer.returned = roster_.now();
     answers_.emplace(task->first, std::move(answer));
     begun_.erase(task);
@@ -149,7 +173,7 @@ void RoundServer::keep(Rank worker, Tasks::iterator task, Answer answer) {
 
 bool RoundServer::isPossible(const WorkerMessage& message) const {
     // An answer's weight in the mean depends on the numbers that the worker sent.
-    const std::int64_t known = roster_.samples()[static_cast<std::size_t>(message.task % kMostClients)];
+    const std::int64_t known = roster_.samples()[static_cast<std::size_t>(message.task % kTaskIdsPerRound)];
     const auto counts = [](std::int64_t number) { return number >= 0 && number <= kMostTrainedSamples; };
     const ClientWork& done = message.done;
     const bool own = message.hasOwnData != 0 ? done.own > 0 && counts(done.own) : done.own == known;
@@ -188,7 +212,8 @@ void RoundServer::give(Rank worker, const ClientTask& task) {
     });
 }
 
-void RoundServer::carryOut(const RoundPlan& plan) {
+bool RoundServer::carryOut(const RoundPlan& plan, const ClientFaults& faults) {
+    if (!inVirtualTime_) roster_.awaitTime(plan.starts);
     aggregator_.reset();
     diverged_ = false;
     added_ = 0;
@@ -196,7 +221,7 @@ void RoundServer::carryOut(const RoundPlan& plan) {
     gradients_ = 0;
     all_ = {};
     counted_.clear();
-    if (masks_ && !formCohort(plan)) return;
+    if (masks_) formCohort(plan);
     terms_ = {.number = round_, .cohort = masks_ ? std::ssize(plan.begins) : plan.sampled, .secure = secure_};
     aggregator_ = makeAggregator(
         spec_, server_.weights().size(), terms_,
@@ -209,24 +234,35 @@ void RoundServer::carryOut(const RoundPlan& plan) {
         if (task.answers()) tasks.push_back(&task);
     while (!tasks.empty() || !begun_.empty()) {
         std::erase_if(idle_, [&](Rank worker) { return giveNext(worker, tasks); });
-        if (present_ == 0) return;  // the run has ended
+        if (present_ == 0) return false;
         receiveNext();
         if (!pipeline_.attackersCollude()) addReady(plan);
     }
     if (pipeline_.attackersCollude()) agreeOnLies(plan);
     addReady(plan);
+    if (!inVirtualTime_) awaitDelayed(plan, faults);
     changeModel();
-    if (secure_) roster_.countSecureRound();
-    if (inVirtualTime_) roster_.timeIs(plan.ends);
+    if (inVirtualTime_) roster_.awaitTime(plan.ends);
     tellReturns(plan);
-    endRound();
-    ++round_;
+    return true;
 }
 
-bool RoundServer::formCohort(const RoundPlan& plan) {
+void RoundServer::awaitDelayed(const RoundPlan& plan, const ClientFaults& faults) {
+    auto next = counted_.begin();
+    for (const ClientTask& task : plan.returns) {
+        if (!task.answers() || next == counted_.end()) continue;
+        ClientReturned& told = (next++)->told;
+        // The wait for a free worker counts as the download.
+        const Picoseconds download = std::max<Picoseconds>(told.begin - task.begin, Picoseconds{1});
+        const TaskEnds ends =
+            faults.endsOf(task.client, task.begin, {download, told.stamp.at - told.begin, {}});
+        told.stamp.at = nanosecondsOf(ends.returned);
+        roster_.awaitTime(ends.returned);
+    }
+}
+
+void RoundServer::formCohort(const RoundPlan& plan) {
     masked_.reset();
-    awaitAll();
-    if (present_ == 0) return false;
     std::vector<std::int64_t> clients;
     std::vector<Rank> keepers;
     std::map<Rank, int> toTrain;
@@ -242,7 +278,6 @@ bool RoundServer::formCohort(const RoundPlan& plan) {
     }
     idle_.clear();
     masked_.emplace(server_, std::move(clients), std::move(keepers));
-    return true;
 }
 
 Aggregator::Result RoundServer::aggregate() {
@@ -275,7 +310,7 @@ void RoundServer::agreeOnLies(const RoundPlan& plan) {
     std::int64_t all = 0;
     for (const ClientTask& task : plan.returns) {
         const auto answer = answers_.find(idOf(task));
-        if (answer == answers_.end() || answer->second.refused) continue;
+        if (!task.answers() || answer == answers_.end() || answer->second.refused) continue;
         ++all;
         if (!pipeline_.isAttacker(task.client)) continue;
         lies.push_back(&answer->second);
@@ -313,7 +348,8 @@ void RoundServer::add(const ClientTask& task, Answer answer) {
     gradients_ += weight * gradients;
     aggregator_->add({task.client, answer.update.values, answer.update.masked, answer.done.own, scale});
     weights_ += weight;
-    if (control_) control_->add(task.client, answer.done.own, answer.control);
+    // An update from before a checkpoint has no control variate if SCAFFOLD was off then.
+    if (control_ && !answer.control.empty()) control_->add(task.client, answer.done.own, answer.control);
     all_.samples += answer.done.samples;
     all_.steps += answer.done.steps;
     all_.lossSum += answer.done.lossSum;
@@ -325,6 +361,7 @@ void RoundServer::add(const ClientTask& task, Answer answer) {
 
 void RoundServer::changeModel() {
     Aggregator::Result combined = aggregate();
+    if (control_) control_->change(roster_.remembered("control"));
     std::vector<float>& mean = combined.mean;
     if (mean.empty()) return roster_.change([](std::span<float>) {});
     auto out = combined.rejected.begin();
@@ -343,7 +380,6 @@ void RoundServer::changeModel() {
                             return roster_.remembered(name, first);
                         });
     });
-    if (control_) control_->change(roster_.remembered("control"));
 }
 
 double RoundServer::lossAfter(std::span<const float> change) {
@@ -397,7 +433,6 @@ void RoundServer::tellReturns(const RoundPlan& plan) {
 }
 
 void RoundServer::endRound() {
-    // Every worker is told once, also one that first asks for work in this round.
     awaitAll();
     if (secure_) all_ = {};  // the clients' loss and sample count would bypass the noise
     // A diverged client's update is refused, but its loss counts, so that the run warns of the divergence.
@@ -414,6 +449,7 @@ void RoundServer::endRound() {
             over.lossSum = all_.lossSum;
         }
         over.refused = std::exchange(refused_[worker.index()], 0);
+        server_.noteAnswer(worker, round_);
         server_.answer([&](Communicator& comm) {
             sendNote(comm, worker, kOrder, over);
             if (!over.withModel) return;

@@ -9,6 +9,7 @@
 
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/algorithms/federated/masked_round.h"
+#include "engine/algorithms/federated/rounds_state.h"
 #include "engine/algorithms/ports/clients.h"
 #include "engine/algorithms/ports/server.h"
 #include "engine/algorithms/updates/aggregation.h"
@@ -83,24 +84,20 @@ class RoundServer {
     /// Under differential privacy, decides whether the noise is secure and tells the user. Call it once,
     /// after registerWorkers(). Returns true if it is secure.
     bool chooseRandomness();
-    /// Waits until a worker asks for work. False: all workers have left.
-    bool awaitWorkers();
-    void carryOut(const RoundPlan& plan);
+    /// Carries out rounds until all workers have left. It continues from the roster's state.
+    void run(ClientTimeline& timeline);
 
   private:
-    struct Answer {
-        ClientWork done;
-        bool refused = false;   ///< it doesn't count
-        bool diverged = false;  ///< an honest client's training ended in NaN or infinity
-        DecodedUpdate update;
-        std::vector<float> control;
-        double norm = 0;  ///< length of the change; NaN if the device is broken
-        std::int64_t bytesUp = 0;
-        Picoseconds begin{0}, returned{0};  ///< measured, for runs in real time
-    };
-    using TaskId = std::int64_t;
-    static TaskId idOf(const ClientTask& task);
+    using Answer = ClientAnswer;
+    using TaskId = ClientTaskId;
 
+    /// Waits until all workers ask for work. False: they have left. No state of a round changes while any
+    /// worker is between two rounds, so that a checkpoint can be taken there.
+    bool awaitWorkers();
+    /// False: all workers have left.
+    bool carryOut(const RoundPlan& plan, const ClientFaults& faults);
+    /// In real time: waits for as long as faults would have delayed the updates of the round.
+    void awaitDelayed(const RoundPlan& plan, const ClientFaults& faults);
     /// Whether this worker can train that client.
     bool mayTrain(Rank worker, std::int64_t client) const;
     /// Whether the numbers in the message are possible.
@@ -119,8 +116,8 @@ class RoundServer {
     void give(Rank worker, const ClientTask& task);
     /// Waits until all workers ask for work.
     void awaitAll();
-    /// Assigns the clients of a round with masks to workers. False: all workers have left.
-    bool formCohort(const RoundPlan& plan);
+    /// Assigns the clients of a round with masks to workers.
+    void formCohort(const RoundPlan& plan);
     /// Ends the aggregation, with a notice if it failed.
     Aggregator::Result aggregate();
     void addReady(const RoundPlan& plan);

@@ -62,6 +62,9 @@ class ClientHost : public virtual Worker {
     virtual void reportRoundLoss(double lossSum, std::int64_t samples) = 0;
 };
 
+struct ClientFault;
+struct RoundsState;
+
 /// What the server of a federated run needs in addition to Server. Thread: the server's lane.
 class ClientRoster {
   public:
@@ -76,15 +79,28 @@ class ClientRoster {
     /// Changes the weights by a rule of the algorithm and counts it as one update.
     virtual void change(FunctionRef<void(std::span<float> weights)> rule) = 0;
     virtual Picoseconds now() const = 0;
-    /// Sets the run time, where it is modelled.
-    virtual void timeIs(Picoseconds now) = 0;
+    /// Advances the simulated clock to this time, or waits for it in a run in real time.
+    virtual void awaitTime(Picoseconds time) = 0;
     /// Reports the outcome of a client's task: counts it for the report and sends the event. Fills in the
     /// stamp.
     virtual void tell(ClientReturned returned, ClientMessages messages) = 0;
     /// Something the user should know.
     virtual void notice(Notice::Kind kind, std::string text) = 0;
-    /// Counts a round whose noise and client sampling were secure.
-    virtual void countSecureRound() = 0;
+
+    /// The faults that the user has injected since the last call.
+    virtual std::vector<FaultSpec> takeInjectedFaults() = 0;
+    /// Records and publishes faults that have begun.
+    virtual void tellFaults(const std::vector<ClientFault>& begun) = 0;
+    /// All faults that have begun, including those before a checkpoint.
+    virtual std::span<const ClientFault> faults() const = 0;
+
+    /// The state after the last completed round, which may be that of a checkpoint.
+    virtual RoundsState& rounds() = 0;
+    /// Keeps the state after a round, and accounts for the round's privacy. `secure`: its noise and its
+    /// client sampling came from OpenSSL.
+    virtual void completeRound(RoundsState state, bool secure) = 0;
+    /// True if all clients continue with their memories from a checkpoint.
+    virtual bool clientsResumed() const = 0;
 };
 
 }  // namespace rondo

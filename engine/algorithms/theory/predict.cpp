@@ -5,6 +5,7 @@
 #include <limits>
 #include <numeric>
 
+#include "engine/algorithms/federated/client_faults.h"
 #include "engine/algorithms/graph.h"
 #include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/robustness_theory.h"
@@ -259,6 +260,7 @@ Prediction withBound(Prediction p, const RunSpec& spec) {
     if (!p.seconds || !traits.trains) return p;
     const bool mayBeDelayed = !spec.faults.empty() || traits.taskFailure.value_or(0) > 0;
     const bool mayEndEarly = spec.stop.accuracy || (spec.stop.seconds && *spec.stop.seconds < *p.seconds) ||
+                             (traits.hasClients() && !faultsOnlyDelay(spec)) ||
                              std::ranges::any_of(spec.faults, [](const FaultSpec& fault) {
                                  return fault.kind == FaultKind::Kill;
                              });

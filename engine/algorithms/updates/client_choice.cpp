@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/compress/residual.h"
 #include "engine/core/random.h"
 #include "engine/privacy/privacy_random.h"
 
@@ -21,6 +22,10 @@ std::int64_t watchedRanks(const RunSpec& spec) {
 
 std::int64_t messagesEachWay(const RunSpec& spec) {
     return traitsOf(spec).correction == ClientCorrection::Scaffold ? 2 : 1;
+}
+
+bool clientsRemember(const RunSpec& spec) {
+    return traitsOf(spec).correction == ClientCorrection::Scaffold || rememberedCopies(spec.compression) > 0;
 }
 
 std::vector<std::int64_t> clientsAt(Rank worker, const RunSpec& spec) {

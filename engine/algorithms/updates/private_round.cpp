@@ -68,13 +68,34 @@ class PrivateAggregator final : public Aggregator {
     double updates_ = 0;
 };
 
+PrivacyPeriod oneRoundOf(const RunSpec& spec) {
+    const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
+    return {1, samplingRate(*clientsOf(spec)), noise ? noise->multiplier : 0};
+}
+
 }  // namespace
 
-std::optional<RdpAccountant> accountantOf(const RunSpec& spec) {
+std::optional<RdpAccountant> accountantOf(const RunSpec& spec, PrivacyHistory earlier) {
     const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
-    const ClientsSpec* clients = clientsOf(spec);
-    if (!noise || !clients) return std::nullopt;
-    return RdpAccountant(samplingRate(*clients), noise->multiplier, noise->delta.value_or(kUsualDelta));
+    if (!noise || !clientsOf(spec)) return std::nullopt;
+    const auto of = [&](const PrivacyPeriod& period) {
+        return RdpAccountant(period.sampleRate, period.noiseMultiplier, noise->delta.value_or(kUsualDelta));
+    };
+    const PrivacyPeriod current = oneRoundOf(spec);
+    // If the settings stay, the last period continues, so that ε equals that of an uninterrupted run to the
+    // bit.
+    if (!earlier.empty() && earlier.back().spendsLike(current)) earlier.pop_back();
+    RdpAccountant accountant = of(current);
+    for (const PrivacyPeriod& period : earlier) accountant.addEarlier(of(period), period.rounds);
+    return accountant;
+}
+
+void addRound(PrivacyHistory& history, const RunSpec& spec) {
+    const PrivacyPeriod round = oneRoundOf(spec);
+    if (!history.empty() && history.back().spendsLike(round))
+        ++history.back().rounds;
+    else
+        history.push_back(round);
 }
 
 std::optional<RdpAccountant> serverAccountantOf(const RunSpec& spec) {
@@ -86,10 +107,18 @@ std::optional<RdpAccountant> serverAccountantOf(const RunSpec& spec) {
                          noise->delta.value_or(kUsualDelta), RdpAccountant::Cohort::Known);
 }
 
-std::optional<std::int64_t> roundsInBudget(const RunSpec& spec) {
+std::optional<std::int64_t> roundsInBudget(const RunSpec& spec, const PrivacyHistory& earlier) {
     const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
     if (!noise || !noise->budget || !traitsOf(spec).privacy) return std::nullopt;
-    return accountantOf(spec)->maxRounds(*noise->budget);
+    return accountantOf(spec, earlier)->maxRounds(*noise->budget);
+}
+
+RunSpec withBudgetAsRounds(RunSpec spec, const PrivacyHistory& earlier) {
+    const auto rounds = roundsInBudget(spec, earlier);
+    if (!rounds) return spec;
+    spec.stop.rounds = std::min(spec.stop.rounds.value_or(*rounds), *rounds);
+    std::get<DifferentialPrivacySpec>(spec.privacy).budget.reset();
+    return spec;
 }
 
 double clippingFactor(std::span<const float> update, double norm) {

@@ -6,6 +6,7 @@
 #include <span>
 
 #include "engine/algorithms/updates/aggregator.h"
+#include "engine/algorithms/updates/privacy_history.h"
 #include "engine/privacy/privacy_accountant.h"
 
 namespace rondo {
@@ -19,8 +20,11 @@ namespace rondo {
 
 inline constexpr double kUsualDelta = 1e-5;  ///< unless the settings name one
 
-/// The accountant for anyone who sees the models; empty without differential privacy.
-std::optional<RdpAccountant> accountantOf(const RunSpec& spec);
+/// The accountant for anyone who sees the models; empty without differential privacy. A resumed run passes
+/// the rounds before its checkpoint as `earlier`.
+std::optional<RdpAccountant> accountantOf(const RunSpec& spec, PrivacyHistory earlier = {});
+/// Appends a round with these settings.
+void addRound(PrivacyHistory& history, const RunSpec& spec);
 /// The accountant for an honest-but-curious server. Empty unless clients add the noise under secure
 /// aggregation, because the server must be trusted otherwise.
 ///
@@ -29,7 +33,9 @@ std::optional<RdpAccountant> accountantOf(const RunSpec& spec);
 /// keeps at least half of the variance. Neighbouring datasets differ in that one client's update is zero.
 std::optional<RdpAccountant> serverAccountantOf(const RunSpec& spec);
 /// The last round that stays within the privacy budget; empty without a budget.
-std::optional<std::int64_t> roundsInBudget(const RunSpec& spec);
+std::optional<std::int64_t> roundsInBudget(const RunSpec& spec, const PrivacyHistory& earlier = {});
+/// The settings with their privacy budget replaced by the limit on rounds that it implies after `earlier`.
+RunSpec withBudgetAsRounds(RunSpec spec, const PrivacyHistory& earlier);
 
 /// True if clients clip their own updates. Otherwise the server clips what it receives.
 inline bool clientsClip(const DifferentialPrivacySpec& noise) {

@@ -30,6 +30,8 @@ class ModelledClock {
         }
         now_.store(now.count(), std::memory_order_release);
     }
+    /// Sets the time at which a resumed run continues, without waiting.
+    void startAt(Picoseconds now) { now_.store(now.count(), std::memory_order_release); }
     Picoseconds now() const { return Picoseconds{now_.load(std::memory_order_acquire)}; }
 
   private:
