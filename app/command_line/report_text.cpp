@@ -148,7 +148,7 @@ std::string compressionRows(const CompressionReport& compression, Metric predict
            row("compression error", printed("%.3g of the gradient's L2 norm", compression.error));
 }
 
-std::string faultRows(const std::vector<FaultHappened>& faults) {
+std::string faultRows(const std::vector<FaultHappened>& faults, bool ofClients) {
     constexpr std::size_t kMaxListed = 5;
     std::string text;
     for (std::size_t i = 0; i < std::min(faults.size(), kMaxListed); ++i) {
@@ -156,11 +156,12 @@ std::string faultRows(const std::vector<FaultHappened>& faults) {
         const std::int32_t worker = fault.stamp.rank.value;
         text += row(i == 0 ? "faults" : "",
                     std::string(nameOf(fault.kind)) +
-                        (fault.peer.value == kNone
+                        (ofClients ? formatText(": client %d", worker)
+                         : fault.peer.value == kNone
                              ? formatText(": worker %d", worker)
                              : formatText(": link from worker %d to rank %d", worker, fault.peer.value)) +
                         " at " + withUnit(secondsOf(fault.stamp.at), " s") +
-                        formatText(" (step %d)", fault.step + 1) +
+                        formatText(" (%s %d)", ofClients ? "round" : "step", fault.step + 1) +
                         (std::isfinite(fault.seconds) ? ", for " + withUnit(fault.seconds, " s") : ""));
     }
     if (faults.size() > kMaxListed)
@@ -244,11 +245,13 @@ std::string reportText(const Report& report) {
     if (!report.liars.empty()) text += row("Byzantine", participantsText(report.liars, report.spec));
     if (report.leftOut) text += row("mostly rejected", participantsText(*report.leftOut, report.spec));
     text += row("backdoor accuracy", asPercent(report.backdoorAccuracy, " of test images with the trigger")) +
-            row("epsilon spent", printed("%.4g", report.epsilon)) + faultRows(report.faults);
+            row("epsilon spent", printed("%.4g", report.epsilon)) +
+            faultRows(report.faults, traitsOf(report.spec).hasClients());
     if (report.weightsL2 && report.updateL2 && !report.serving)
         text += row("weights", formatText("L2 norm %.6f, distance from the initial weights %.6f",
                                           *report.weightsL2, *report.updateL2));
-    if (const auto privacy = summarisePrivacy(report.spec, report.rounds, report.secureRounds))
+    if (const auto privacy =
+            summarisePrivacy(report.spec, report.rounds, report.secureRounds, report.epsilon))
         text += privacy->text();
     return text;
 }

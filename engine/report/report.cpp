@@ -165,7 +165,7 @@ struct ReportFields {
         ifSet(io, "backdoor_accuracy", r.backdoorAccuracy);
         ifSet(io, "epsilon", r.epsilon);
         if constexpr (!Io::reads)
-            if (const auto privacy = summarisePrivacy(r.spec, r.rounds, r.secureRounds))
+            if (const auto privacy = summarisePrivacy(r.spec, r.rounds, r.secureRounds, r.epsilon))
                 io("privacy", *privacy);
         io.optional("liars", r.liars);
         ifSet(io, "left_out", r.leftOut);

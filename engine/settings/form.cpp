@@ -151,6 +151,17 @@ class FormLister final : public JsonValueVisitor {
     bool groupApplies_ = true;
 };
 
+/// The faults of a federated run name clients and rounds.
+std::vector<FormRow> withClientLabels(std::vector<FormRow> rows, const RunSpec& spec) {
+    if (!clientsOf(spec)) return rows;
+    for (FormRow& row : rows) {
+        if (!row.path.starts_with("faults.")) continue;
+        if (row.path.ends_with(".worker")) row.label = "Client";
+        if (row.path.ends_with(".at_step")) row.label = "After round";
+    }
+    return rows;
+}
+
 }  // namespace
 
 std::vector<FormRow> formRowsOf(const Description& describe, std::string prefix) {
@@ -161,7 +172,7 @@ std::vector<FormRow> formRowsOf(const Description& describe, std::string prefix)
 
 std::vector<FormRow> formRows(const RunSpec& spec) {
     RunSpec copy = spec;  // visitors may change what they visit; this one doesn't
-    return formRowsOf([&](SpecVisitor& v) { copy.describe(v); });
+    return withClientLabels(formRowsOf([&](SpecVisitor& v) { copy.describe(v); }), spec);
 }
 
 std::vector<FormRow> allFormRows(const RunSpec& spec) {
@@ -169,7 +180,7 @@ std::vector<FormRow> allFormRows(const RunSpec& spec) {
     lister.listsAll = true;
     RunSpec copy = spec;
     copy.describe(lister);
-    return std::move(lister.rows);
+    return withClientLabels(std::move(lister.rows), spec);
 }
 
 boost::json::value freshItem(const RunSpec& spec, std::string_view path) {

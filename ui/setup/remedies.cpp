@@ -222,7 +222,9 @@ void completeFaults(RunSpec& spec, Facts) {
     for (FaultSpec& fault : spec.faults) {
         const bool ofLink = fault.kind == FaultKind::CutLink || fault.kind == FaultKind::DegradeLink;
         const bool ends = fault.kind == FaultKind::Pause || fault.kind == FaultKind::Restart;
-        if (ofLink && !fault.peer)
+        if (clientsOf(spec))
+            fault.peer.reset();
+        else if (ofLink && !fault.peer)
             fault.peer = serversOf(spec) > 0 ? spec.workers : (fault.worker + 1) % spec.workers;
         if (ends && !fault.forSeconds) fault.forSeconds = 1;
     }
