@@ -140,6 +140,7 @@ void ModelParallel::trainBatchByBatch(PipelineWorker& worker) const {
 void ModelParallel::trainWithoutFlush(PipelineWorker& worker) const {
     StagePasses passes(worker, plan_);
     StageStream stream(plan_.schedule, placeOf(plan_.mesh, worker.rank()).stage);
+    const std::int32_t first = worker.step().value + 1;
     std::int64_t begun = 0;  // number of batches begun
     while (const auto next = stream.next()) {
         if (next->batch == begun) {
@@ -149,7 +150,7 @@ void ModelParallel::trainWithoutFlush(PipelineWorker& worker) const {
             }
             ++begun;
         }
-        const StageOp op{next->op, Step{static_cast<std::int32_t>(next->batch)}};
+        const StageOp op{next->op, Step{first + static_cast<std::int32_t>(next->batch)}};
         passes.perform(op);
         if (!next->thenUpdate) continue;
         sumOverReplicas(worker, op.step);

@@ -16,6 +16,10 @@ constexpr Tag kPush = 1, kPull = 2, kClock = 3;
 /// Pushed by a worker that leaves. One byte long, which no gradient of floats can be.
 const std::byte kGoodbye[1]{};
 
+Parcel pullFrom(Server& server) {
+    return parcelFrom(server.replays() ? Values::counted(server.weights().size()) : server.weights(), kPull);
+}
+
 }  // namespace
 
 std::optional<Rank> ParameterServer::receivePush(Server& server,
@@ -26,6 +30,8 @@ std::optional<Rank> ParameterServer::receivePush(Server& server,
         comm.receiveAny(kPush, [&](Rank from, ReceivedBytes bytes) {
             if (bytes.size() == sizeof kGoodbye) {
                 leaver = from;
+            } else if (bytes.empty() && server.replays()) {
+                push(from, {});
             } else if (!codec_ || elements == 0) {
                 push(from, floatsOf(bytes, elements));
             } else {
@@ -51,8 +57,9 @@ void ParameterServer::train(DataParallelWorker& worker) const {
                                   .round = {worker.step().value},
                                   .values = worker.gradients(),
                                   .tag = kPush,
-                                  .compressor = worker.compressor()};
+                                  .compressor = worker.replays() ? nullptr : worker.compressor()};
             pipeline_.apply(update);
+            worker.beforePush(update.messages);
             std::vector<SendTicket> pushes;
             for (int server = 0; server < servers; ++server) {
                 Parcel& push = update.messages[static_cast<std::size_t>(server)];
@@ -65,6 +72,7 @@ void ParameterServer::train(DataParallelWorker& worker) const {
             // each of which waits for the other worker.
             for (int answers = 0; answers < servers; ++answers)
                 comm.receiveAny(kPull, [&](Rank from, ReceivedBytes bytes) {
+                    if (bytes.empty() && worker.replays()) return;
                     copyFloats(shardOf(worker.weights(), servers, from.value - workers_), bytes);
                 });
             for (const SendTicket push : pushes) comm.finishSend(push);
@@ -103,7 +111,7 @@ void ParameterServer::serveByClock(Server& server) const {
             // The gradients are weighted so that all N add up to the batch's mean: scale up if some were
             // dropped.
             const float missing = static_cast<float>(workers_) / static_cast<float>(update->gradients);
-            if (robust_.enabled())
+            if (robust_.enabled() && !server.replays())
                 update->gradient = robust_.aggregate(*update, pipeline_, server);
             else if (update->gradients < workers_)
                 for (float& value : update->gradient) value *= missing;
@@ -129,7 +137,7 @@ void ParameterServer::serveByClock(Server& server) const {
                          {.tag = kClock,
                           .bytes = std::as_bytes(std::span(&next, 1)),
                           .traffic = Traffic::Control});
-                send(comm, worker, parcelFrom(server.weights(), kPull));
+                send(comm, worker, pullFrom(server));
             }
         });
     }
@@ -138,7 +146,11 @@ void ParameterServer::serveByClock(Server& server) const {
 void ParameterServer::serveAsynchronously(Server& server) const {
     std::vector<std::int64_t> answered(static_cast<std::size_t>(workers_));
     std::vector<std::int64_t> pushes(answered.size());
-    ClockSpread spread(workers_);
+    for (Rank worker{0}; worker.value < workers_; ++worker.value)
+        pushes[worker.index()] = server.startsWith(worker);
+    ClockSpread spread(workers_, std::ranges::min(pushes));
+    for (Rank worker{0}; worker.value < workers_; ++worker.value)
+        spread.advance(worker, pushes[worker.index()]);
     std::int64_t version = 0;
     std::vector<float> gradient;
     for (int left = 0; left < workers_;) {
@@ -157,7 +169,7 @@ void ParameterServer::serveAsynchronously(Server& server) const {
         spread.advance(from, ++pushes[from.index()]);
         spread.measure();
         server.noteClockSpread(spread.most());
-        server.answer([&](Communicator& comm) { send(comm, from, parcelFrom(server.weights(), kPull)); });
+        server.answer([&](Communicator& comm) { send(comm, from, pullFrom(server)); });
     }
 }
 

@@ -62,6 +62,7 @@ bool isPlanOf(const FaultSpec& fault, const FaultHappened& event) {
 
 void removeWorkers(Checkpoint& checkpoint, std::vector<std::int64_t> killed) {
     if (killed.empty()) return;
+    checkpoint.replay.reset();  // the survivors restart with nothing in flight
     checkpoint.spec = withoutWorkers(std::move(checkpoint.spec), killed);
     std::ranges::sort(killed, std::greater());
     for (const std::int64_t number : killed) {

@@ -29,6 +29,8 @@ constexpr std::size_t kDigest = 32;  // bytes
 constexpr const char* kDigestName = "sha256";
 constexpr const char* kCommon = "all/";
 constexpr const char* kInitial = "initial";
+constexpr const char* kFinal = "final";
+constexpr const char* kInFlight = "replay/";
 constexpr const char* kFormat = "rondo checkpoint";
 
 std::string prefixOf(std::size_t rank) {
@@ -43,6 +45,10 @@ void eachTensor(const Checkpoint& checkpoint,
     for (std::size_t rank = 0; rank < states.own.size(); ++rank)
         for (const auto& [name, values] : states.own[rank].floats) visit(prefixOf(rank) + name, values);
     if (!checkpoint.initialWeights.empty()) visit(kInitial, checkpoint.initialWeights);
+    if (!checkpoint.finalWeights.empty()) visit(kFinal, checkpoint.finalWeights);
+    for (std::size_t rank = 0; checkpoint.replay && rank < checkpoint.replay->workers.size(); ++rank)
+        for (const auto& [name, values] : checkpoint.replay->workers[rank].tensors.floats)
+            visit(kInFlight + prefixOf(rank) + name, values);
 }
 
 json::object described(const char* type, std::size_t elements, std::size_t begin, std::size_t bytes) {
@@ -52,7 +58,7 @@ json::object described(const char* type, std::size_t elements, std::size_t begin
 std::string headerOf(const Checkpoint& checkpoint) {
     json::object header;
     header["__metadata__"] = {{"format", kFormat},
-                              {"version", std::to_string(kCheckpointVersion)},
+                              {"version", overlapsSteps(checkpoint.spec) ? "2" : "1"},
                               {"checkpoint", json::serialize(plainToJson(checkpoint))}};
     std::size_t offset = 0;
     eachTensor(checkpoint, [&](const std::string& name, const std::vector<float>& values) {
@@ -125,9 +131,8 @@ Header headerFrom(std::span<const std::byte> start, std::uint64_t fileSize) {
         return std::move(found->second);
     };
     if (entry("format") != kFormat) damaged("not a Rondo checkpoint");
-    if (const std::string version = entry("version"); version != std::to_string(kCheckpointVersion))
-        damaged("the checkpoint has format version " + version + ", but this Rondo reads version " +
-                std::to_string(kCheckpointVersion));
+    if (const std::string version = entry("version"); version != "1" && version != "2")
+        damaged("the checkpoint has format version " + version + ", but this Rondo reads versions 1 and 2");
     std::uint64_t end = 8 + length;
     for (const TensorFile::Tensor& tensor : all.tensors) {
         if (tensor.begin != end) damagedAt(end, "unexpected bytes before tensor " + tensor.name);
@@ -143,14 +148,19 @@ Header headerFrom(std::span<const std::byte> start, std::uint64_t fileSize) {
 }
 
 /// The state a tensor belongs to, and its name there.
-std::pair<RankState*, std::string> placeOf(RankStates& states, const std::string& name) {
+std::pair<RankState*, std::string> placeOf(Checkpoint& checkpoint, const std::string& name) {
+    RankStates& states = checkpoint.states;
     if (name.starts_with(kCommon)) return {&states.common, name.substr(std::strlen(kCommon))};
+    const bool inFlight = checkpoint.replay && name.starts_with(kInFlight);
     std::size_t rank = 0;
-    const char *const begin = name.data(), *const end = begin + name.size();
-    const auto [after, error] = std::from_chars(begin, end, rank);
-    if (error != std::errc() || after == end || *after != '/' || rank >= states.own.size())
+    const char* const end = name.data() + name.size();
+    const auto [after, error] =
+        std::from_chars(name.data() + (inFlight ? std::strlen(kInFlight) : 0), end, rank);
+    if (error != std::errc() || after == end || *after != '/' ||
+        rank >= (inFlight ? checkpoint.replay->workers.size() : states.own.size()))
         damaged("tensor \"" + name + "\" belongs to no rank");
-    return {&states.own[rank], std::string(after + 1, end)};
+    return {inFlight ? &checkpoint.replay->workers[rank].tensors : &states.own[rank],
+            std::string(after + 1, end)};
 }
 
 }  // namespace
@@ -181,11 +191,12 @@ Checkpoint decoded(std::span<const std::byte> bytes) {
         std::vector<float> values(static_cast<std::size_t>(tensor.elements()));
         if (!values.empty())
             std::memcpy(values.data(), bytes.data() + tensor.begin, values.size() * sizeof(float));
-        if (tensor.name == kInitial) {
-            checkpoint.initialWeights = std::move(values);
+        if (tensor.name == kInitial || tensor.name == kFinal) {
+            (tensor.name == kInitial ? checkpoint.initialWeights : checkpoint.finalWeights) =
+                std::move(values);
             continue;
         }
-        const auto [state, name] = placeOf(checkpoint.states, tensor.name);
+        const auto [state, name] = placeOf(checkpoint, tensor.name);
         state->floats.emplace_back(name, std::move(values));
     }
     return checkpoint;

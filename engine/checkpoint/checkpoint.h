@@ -2,11 +2,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "engine/checkpoint/rank_states.h"
+#include "engine/checkpoint/replay_point.h"
 #include "engine/config/run_spec.h"
 #include "engine/core/result.h"
 #include "engine/data/schema.h"
@@ -32,7 +34,9 @@ struct RunProgress {
     std::vector<WorldFigures> worlds;  ///< in order
 };
 
-/// The state of a run between two steps, complete enough to continue with the same results.
+/// The state of a run between two steps, complete enough to continue with the same results. If steps overlap
+/// (overlapsSteps), `states` is where the run restarts with nothing in flight, and only `replay` continues it
+/// exactly. `stepsDone` is then the step of the furthest worker.
 struct Checkpoint {
     RunSpec spec;
     std::int64_t stepsDone = 0;
@@ -46,6 +50,9 @@ struct Checkpoint {
     bool dataAsFirstEdition = false;
     std::optional<DataSchema> schema = {};  ///< of the data; empty in files of earlier releases
     std::optional<SampleShape> input = {};  ///< likewise; it lets the model be used without its data
+    std::optional<ReplayPoint> replay = {};
+    /// The model that the run ended with, if it trained on after `states`.
+    std::vector<float> finalWeights = {};
 };
 
 // A checkpoint is one file, since two can't be replaced at once: a .safetensors file that any reader of the
@@ -59,9 +66,10 @@ struct Checkpoint {
 //                      the weights that the run began with, unless they are drawn from the seed
 //   "sha256"           32 bytes, the last of the file: SHA-256 of every byte before them
 //
+// Version "2" is written if steps overlap, so that older releases refuse to resume. It adds the entry
+// "replay" to the JSON, and the tensors "replay/R/NAME" of worker R and "final".
+//
 // Memory to write: the header. To read: twice the file.
-
-inline constexpr int kCheckpointVersion = 1;
 
 /// Replaces the file whole or not at all (atomic_file.h); empty when it worked.
 Problems writeCheckpoint(const std::string& file, const Checkpoint& checkpoint);

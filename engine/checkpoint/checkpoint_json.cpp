@@ -193,6 +193,19 @@ struct CheckpointFormat : PlainJson {
         io("ranks", checkpoint.states.own);
         io("books", checkpoint.progress);
     }
+    static void fields(auto& io, MaybeConst<WorkerInFlight> auto& worker) {
+        io("next_push", worker.nextPush);
+        io("push_sizes", worker.pushSizes);
+    }
+    static void fields(auto& io, MaybeConst<ReplayPoint> auto& point) {
+        io("arrivals", point.arrivals);
+        io("at_ps", point.at);
+        io("fingerprint", point.fingerprint);
+        io("loss_steps", point.losses.steps);
+        io("losses", point.losses.ofSteps);
+        io("open_losses", point.losses.open);
+        io("workers", point.workers);
+    }
     static void fields(auto& io, MaybeConst<SampleShape> auto& input) {
         io("input_dims", input.dims);
         io("input_classes", input.classes);
@@ -202,6 +215,15 @@ struct CheckpointFormat : PlainJson {
 
 void require(bool valid, const std::string& where, const std::string& what) {
     if (!valid) throw BadInput(Problem{where, what});
+}
+
+RunSpec specIn(const json::object& all, const std::string& where) {
+    auto spec = runSpecFrom(all.at("spec"));
+    if (spec) return std::move(*spec);
+    Problems problems = spec.problems();
+    for (Problem& problem : problems)
+        problem.where = problem.where.empty() ? where : where + '.' + problem.where;
+    throw BadInput(std::move(problems));
 }
 
 /// The sum of all counts that a report may add up.
@@ -241,6 +263,50 @@ void checkProgress(const RunProgress& progress) {
     require(sum < static_cast<double>(kMostCount), "books", "the counters are too large for any run");
 }
 
+/// Reads the entries of CheckpointFormat::fields, and checks them. `prefix` is their path.
+void readState(const json::object& all, const std::string& prefix, Checkpoint& checkpoint) {
+    Problems problems;
+    JsonReaderFor<CheckpointFormat> in(all, "", problems, prefix);
+    CheckpointFormat::fields(in, checkpoint);
+    in.require("steps_done", checkpoint.stepsDone <= kMostSteps, "at most " + std::to_string(kMostSteps));
+    const RankStates& states = checkpoint.states;
+    in.require("workers", states.workers >= 0 && states.workers <= std::ssize(states.own),
+               "0 to " + std::to_string(states.own.size()) + ", the number of saved ranks");
+    if (!problems.empty()) throw BadInput(problems.front());
+    require(std::in_range<std::int32_t>(checkpoint.place.epoch), prefix + "place.epoch",
+            "too large for any run");
+    checkProgress(checkpoint.progress);
+}
+
+void checkReplay(const ReplayPoint& point, const Checkpoint& checkpoint) {
+    require(overlapsSteps(checkpoint.spec), "replay",
+            "unexpected, because the steps of this run do not overlap");
+    const std::int64_t workers = serversOf(checkpoint.spec) > 0 ? checkpoint.spec.workers : 0;
+    require(std::ssize(point.workers) == workers, "replay.workers",
+            "has " + std::to_string(point.workers.size()) + " entries, expected " + std::to_string(workers));
+    require(point.losses.steps.size() == point.losses.ofSteps.size(), "replay.losses",
+            "expected one loss for each entry of loss_steps");
+    for (const std::int64_t step : point.losses.steps)
+        require(step < checkpoint.stepsDone, "replay.loss_steps", "lists a step after the checkpoint");
+    constexpr std::int64_t kMaxPushBytes = std::int64_t{1} << 44;
+    for (const WorkerInFlight& worker : point.workers)
+        for (const auto& [step, server, bytes] : worker.pushSizes)
+            require(bytes <= kMaxPushBytes, "replay.workers", "a push is too large for any run");
+}
+
+/// The origin has the settings of an earlier run.
+std::shared_ptr<const Checkpoint> originFrom(const json::value& found, const Checkpoint& later) {
+    require(found.is_object() && found.get_object().contains("spec"), "replay_origin",
+            "expected a checkpoint");
+    auto origin = std::make_shared<Checkpoint>();
+    origin->spec = specIn(found.get_object(), "replay_origin.spec");
+    readState(found.get_object(), "replay_origin.", *origin);
+    require(origin->stepsDone <= later.stepsDone, "replay_origin.steps_done", "after the checkpoint");
+    require(std::ssize(origin->states.own) - origin->states.workers == serversOf(later.spec),
+            "replay_origin.ranks", "has another number of servers than the checkpoint");
+    return origin;
+}
+
 }  // namespace
 
 json::object plainToJson(const Checkpoint& checkpoint) {
@@ -250,37 +316,33 @@ json::object plainToJson(const Checkpoint& checkpoint) {
     if (!checkpoint.dataAsFirstEdition) out("data_edition", kDataEdition);
     if (checkpoint.schema) all["schema"] = toJson(*checkpoint.schema);
     if (checkpoint.input) CheckpointFormat::fields(out, *checkpoint.input);
+    if (checkpoint.replay) out("replay", *checkpoint.replay);
+    if (checkpoint.replay && checkpoint.replay->origin)
+        all["replay_origin"] = plainToJson(*checkpoint.replay->origin);
     return all;
 }
 
 Checkpoint plainFromJson(const json::object& all) {
     Checkpoint checkpoint;
     require(all.contains("spec"), "spec", "missing");
-    auto spec = runSpecFrom(all.at("spec"));
-    if (!spec) {
-        Problems problems = spec.problems();
-        for (Problem& problem : problems)
-            problem.where = problem.where.empty() ? "spec" : "spec." + problem.where;
-        throw BadInput(std::move(problems));
-    }
-    checkpoint.spec = std::move(*spec);
+    checkpoint.spec = specIn(all, "spec");
+    readState(all, "", checkpoint);
 
     Problems problems;
     JsonReaderFor<CheckpointFormat> in(all, "", problems);
-    CheckpointFormat::fields(in, checkpoint);
     if (all.contains("input_dims")) CheckpointFormat::fields(in, checkpoint.input.emplace());
+    if (all.contains("replay")) in("replay", checkpoint.replay.emplace());
     checkpoint.dataAsFirstEdition = !all.contains("data_edition");
     std::int64_t edition = kDataEdition;
     in.optional("data_edition", edition);
     in.require("data_edition", edition == kDataEdition, std::to_string(kDataEdition));
-    in.require("steps_done", checkpoint.stepsDone <= kMostSteps, "at most " + std::to_string(kMostSteps));
-    const RankStates& states = checkpoint.states;
-    in.require("workers", states.workers >= 0 && states.workers <= std::ssize(states.own),
-               "0 to " + std::to_string(states.own.size()) + ", the number of saved ranks");
     if (!problems.empty()) throw BadInput(problems.front());
 
-    require(std::in_range<std::int32_t>(checkpoint.place.epoch), "place.epoch", "too large for any run");
-    checkProgress(checkpoint.progress);
+    if (checkpoint.replay) {
+        checkReplay(*checkpoint.replay, checkpoint);
+        if (const json::value* origin = all.if_contains("replay_origin"))
+            checkpoint.replay->origin = originFrom(*origin, checkpoint);
+    }
     if (const json::value* written = all.if_contains("schema")) {
         auto schema = schemaFrom(*written, "schema");
         if (!schema) throw BadInput(schema.problems());

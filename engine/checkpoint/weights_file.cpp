@@ -272,7 +272,9 @@ SavedModel modelOf(const Checkpoint& checkpoint, const SampleShape& input) {
         throw BadInput(Problem{"", "the checkpoint has " + counted(states.workers, "worker") + ", expected " +
                                        std::to_string(needed) + " or more"});
     SavedModel saved{planModel(checkpoint.spec.model, input), {}, {}, checkpoint.spec.model};
-    if (cutsModel(checkpoint.spec))
+    if (!checkpoint.finalWeights.empty())
+        saved.weights = checkpoint.finalWeights;
+    else if (cutsModel(checkpoint.spec))
         saved.weights = fromParts(checkpoint, input);
     else if (!traitsOf(checkpoint.spec).replicasAgree)
         saved.weights = meanOfWorkers(states);

@@ -125,8 +125,9 @@ bool RunControl::saveCheckpoint(std::string file) {
 }
 
 void RunControl::request(std::string file) {
+    const std::int32_t furthest = *std::max_element(crossed_.begin(), crossed_.end());
     if (saves_)
-        saves_->add(Step{nextBorder(0)}, std::move(file));
+        saves_->add(Step{holds_ && independent_ ? 0 : furthest + 1}, std::move(file));
     else if (onRequest_)
         onRequest_(file);
     else
@@ -141,6 +142,16 @@ void RunControl::saveAtBorders(Step first, std::int64_t every, std::string file,
     for (std::string& waiting : std::exchange(early_, {})) request(std::move(waiting));
 }
 
+void RunControl::holdForSaves() {
+    const std::lock_guard lock(mutex_);
+    holds_ = true;
+}
+
+bool RunControl::owesSave() const {
+    const std::lock_guard lock(mutex_);
+    return saves_ && !saves_->open().empty();
+}
+
 void RunControl::listenToSaves(std::function<void(const std::string& file)> onRequest) {
     const std::lock_guard lock(mutex_);
     onRequest_ = std::move(onRequest);
@@ -150,6 +161,7 @@ void RunControl::listenToSaves(std::function<void(const std::string& file)> onRe
 void RunControl::saved(const Save& save) {
     const std::lock_guard lock(mutex_);
     if (saves_) saves_->done(save.number);
+    if (holds_) announce();
 }
 
 std::vector<Save> RunControl::stopSaving() {
@@ -166,7 +178,7 @@ std::vector<Save> RunControl::stopSaving() {
 RunControl::Gate RunControl::tryEnter(Rank rank, Step step) {
     if (BorderVisitor* const visitor = this->visitor()) visitor->atBorder(rank, step);
     std::unique_lock lock(mutex_);
-    while (const auto save = saves_ ? saves_->next(rank, step) : std::nullopt) {
+    while (const auto save = saves_ ? saves_->next(rank, step, holds_ && independent_) : std::nullopt) {
         const auto give = give_;
         lock.unlock();  // states may be large, and others come to the border too
         give(rank, *save);
@@ -174,6 +186,7 @@ RunControl::Gate RunControl::tryEnter(Rank rank, Step step) {
     }
     if (step.value >= stopAt_[rank.index()]) return Gate::End;
     if (step.value >= pauseAt_[rank.index()]) return Gate::Closed;
+    if (holds_ && saves_ && saves_->hasGiven(rank)) return Gate::Closed;
     crossed_[rank.index()] = step.value;
     return Gate::Open;
 }

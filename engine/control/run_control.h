@@ -48,8 +48,9 @@ class RunControl {
     /// The same without hurry: a condition of the run is met. Pauses and speed stay as they are.
     void endAtNextBorder();
     void setSpeed(double factor);  ///< virtual seconds per wall second; 0 = no limit
-    /// The run's state goes to that file, as it is at the next border that all ranks share. A request before
-    /// the run begins waits for it. False: the run is over.
+    /// The run's state goes to that file, as it is at the next border that all ranks share, or that the
+    /// furthest of independent ranks reaches. A request before the run begins waits for it. False: the run is
+    /// over.
     bool saveCheckpoint(std::string file);
 
     /// Tells `listener` the present state, Paused, Running or Stopping, and then what each command makes of
@@ -66,6 +67,11 @@ class RunControl {
     /// and worker, on its lane, before the worker crosses the border or ends there.
     void saveAtBorders(Step first, std::int64_t every, std::string file,
                        std::function<void(Rank, const Save&)> give);
+    /// A worker that has given its state waits at the border until saved(). For workers that share no border
+    /// in real time; independent ones wait at borders of their own.
+    void holdForSaves();
+    /// True if a checkpoint has been requested or begun, and is not complete.
+    bool owesSave() const;
     /// `onRequest` is called with each file at once, on the commanding thread.
     void listenToSaves(std::function<void(const std::string& file)> onRequest);
     /// All workers have given their states.
@@ -114,7 +120,7 @@ class RunControl {
     std::condition_variable changed_;
     std::vector<std::int32_t> crossed_;           // per rank: the latest border it has crossed, −1 = none
     std::vector<std::int32_t> pauseAt_, stopAt_;  // per rank: the border that is closed
-    bool independent_ = false;
+    bool independent_ = false, holds_ = false;
     const bool virtualTime_;
     std::atomic<bool> frozen_ = false;
     std::atomic<double> speed_ = 0;

@@ -16,6 +16,7 @@ struct Save {
     Step border;
     std::string file;
     bool asked = false;  ///< by the user, not by `every`
+    bool begun = false;  ///< a worker has given its state
 };
 
 /// Which checkpoints are to be made, and to which of them a worker still has to give its state. It doesn't
@@ -35,19 +36,27 @@ class SavePlan {
     /// At a border that no worker has crossed yet.
     void add(Step border, std::string file) { add(border, std::move(file), true); }
     /// A checkpoint that a worker at that border has to give its state for, each once. Ask until there is
-    /// none.
-    std::optional<Save> next(Rank worker, Step border) {
+    /// none. `anywhere`: once one worker has given its state, the others give theirs at whichever border they
+    /// reach next.
+    std::optional<Save> next(Rank worker, Step border, bool anywhere = false) {
         if (every_ > 0 && border.value > planned_ && border.value % every_ == 0) {
             planned_ = border.value;
             add(border, file_, false);
         }
         std::int64_t& last = last_[worker.index()];
-        for (const Save& save : saves_) {
-            if (save.number <= last || save.border > border) continue;
+        for (Save& save : saves_) {
+            if (save.number <= last || (save.border > border && !(anywhere && save.begun))) continue;
             last = save.number;
-            return save;
+            save.begun = true;
+            Save due = save;
+            if (anywhere) due.border = border;
+            return due;
         }
         return std::nullopt;
+    }
+    /// True if the worker has given its state for a checkpoint that is not complete yet.
+    bool hasGiven(Rank worker) const {
+        return !saves_.empty() && saves_.front().number <= last_[worker.index()];
     }
     /// So many other workers go on at `first`: they give their states there for checkpoints that not all
     /// before had come to.

@@ -133,6 +133,7 @@ void CoordinatedRun::runToEnd(std::int64_t) {
         for (const MemberId member : pool_.workers())
             pool_.order(member, ApplyFault{toLine(InjectFault{fault})});
     });
+    if (overlapsServerSteps(spec_)) control_.holdForSaves();
     beginSaving([this](Rank rank, const Save& save) { world_->requestState(rank, save); });
     RunContext shared{spec_,
                       data_->train,

@@ -13,12 +13,10 @@ int count(std::size_t n) {
 
 }  // namespace
 
-LocalCheckpoints::Gathering LocalCheckpoints::begin() const {
+LocalCheckpoints::Gathering LocalCheckpoints::begin(const Save& save) const {
     const LocalRanks& ranks = run_.ranks;
-    return {RankStatesBuilder(count(ranks.workers.size()), count(ranks.servers.size())),
-            FiguresOfRanks(ranks.workers.size() + ranks.servers.size()),
-            {},
-            {}};
+    return {save, RankStatesBuilder(count(ranks.workers.size()), count(ranks.servers.size())),
+            FiguresOfRanks(ranks.workers.size() + ranks.servers.size())};
 }
 
 void LocalCheckpoints::addWorker(Gathering& gathering, Rank rank, RankState state,
@@ -26,32 +24,42 @@ void LocalCheckpoints::addWorker(Gathering& gathering, Rank rank, RankState stat
     // In virtual time the evaluation at this border is made by the last worker that comes to it; rank 0 may
     // be further by then.
     if (rank.value == 0 || run_.virtualTime) gathering.history = run_.monitor.history();
-    if (rank.value == 0) gathering.place = run_.ranks.workers.front()->place();
-    if (run_.virtualTime) addCard(state, run_.virtualTime->card(rank));
+    if (run_.virtualTime && !run_.timing) addCard(state, run_.virtualTime->card(rank));
+    gathering.furthest = std::max(gathering.furthest, Step{static_cast<std::int32_t>(state.stepsDone)});
     gathering.states.add(rank, std::move(state));
     gathering.figures[rank.index()] = std::move(figures);
     ++gathering.workers;
 }
 
-bool LocalCheckpoints::add(Rank rank, const Save& save) {
+void LocalCheckpoints::add(Rank rank, const Save& save) {
+    if (run_.timing && !open_.contains(save.number))
+        open_.emplace(save.number, begin(save)).first->second.point = run_.timing->point();
+    run_.ranks.workers[rank.index()]->afterSteps(save.border, [this, rank, save] { addState(rank, save); });
+}
+
+void LocalCheckpoints::addState(Rank rank, const Save& save) {
     TorchWorker& worker = *run_.ranks.workers[rank.index()];
     RankState state = worker.state(true);
     RankFigures figures = worker.figures();
     std::optional<Gathering> whole;
     {
         const std::lock_guard lock(mutex_);
-        const auto place = open_.try_emplace(save.number, begin()).first;
+        const auto place = open_.try_emplace(save.number, begin(save)).first;
         addWorker(place->second, rank, std::move(state), std::move(figures));
-        if (place->second.workers < count(run_.ranks.workers.size())) return false;
+        if (place->second.workers < count(run_.ranks.workers.size())) return;
         whole = std::move(open_.extract(place).mapped());
     }
-    auto checkpoint = complete(*std::move(whole), save.border);
-    if (checkpoint) files_.write(save, *std::move(checkpoint));
-    return checkpoint.has_value();
+    if (auto checkpoint = complete(*std::move(whole), save.border)) write(save, *std::move(checkpoint));
+}
+
+void LocalCheckpoints::write(const Save& save, Checkpoint checkpoint) {
+    files_.write(save, std::move(checkpoint));
+    run_.control.saved(save);
 }
 
 std::optional<Checkpoint> LocalCheckpoints::atEnd(std::int64_t stepsDone) {
-    Gathering all = begin();
+    Gathering all = begin({});
+    all.point = lastPoint_;
     for (const auto& worker : run_.ranks.workers) {
         RankState state = worker->state(true);
         if (state.stepsDone != stepsDone) return std::nullopt;
@@ -64,26 +72,28 @@ std::optional<Checkpoint> LocalCheckpoints::complete(Gathering gathering, Step b
     for (const auto& server : run_.ranks.servers) {
         const Rank rank{count(run_.ranks.workers.size()) + server->index()};
         auto [state, figures] = server->atBorder(border);
-        if (state.stepsDone != border.value) return std::nullopt;
+        if (state.stepsDone != border.value && !overlapsSteps(run_.spec)) return std::nullopt;
         gathering.states.add(rank, std::move(state));
         gathering.figures[rank.index()] = std::move(figures);
     }
     Checkpoint checkpoint;
     checkpoint.spec = run_.spec;
     checkpoint.stepsDone = border.value;
-    checkpoint.place = gathering.place;
+    checkpoint.place = run_.ranks.workers.front()->placeBefore(border);
     checkpoint.states = gathering.states.take();
     checkpoint.progress = progressAt(gathering, border);
+    checkpoint.replay = std::move(gathering.point);
+    if (checkpoint.replay) checkpoint.replay->losses = run_.timing->losses(checkpoint.progress.history);
     return checkpoint;
 }
 
 RunProgress LocalCheckpoints::progressAt(Gathering& gathering, Step border) const {
     const int workers = count(run_.ranks.workers.size()), servers = count(run_.ranks.servers.size());
-    const std::int64_t bytesBefore = run_.resumed ? run_.resumed->progress.payloadBytes : 0;
+    const std::int64_t bytesBefore = run_.origin ? run_.origin->progress.payloadBytes : 0;
     std::erase_if(gathering.history, [&](const HistoryEntry& entry) { return entry.step > border.value; });
     RunProgress progress =
         run_.monitor.progressAt(border, std::move(gathering.history), bytesBefore, run_.bubbles);
-    if (run_.resumed) progress.worlds = worldsBefore(*run_.resumed, workers, servers);
+    if (run_.origin) progress.worlds = worldsBefore(*run_.origin, workers, servers);
     progress.worlds.push_back({workers, std::move(gathering.figures)});
     const StepTimes times = stepTimes(progress);
     progress.seconds = secondsOf(times.ended - times.began);

@@ -1,12 +1,14 @@
+#include <algorithm>
 #include <exception>
 #include <thread>
 
 #include "engine/checkpoint/rank_states.h"
 #include "engine/checkpoint/resume.h"
+#include "engine/checkpoint/server_restart.h"
 #include "engine/comm/local/local_runtime.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
 #include "engine/control/fault_plan.h"
-#include "engine/coordinator/local_checkpoints.h"
+#include "engine/coordinator/server_checkpoints.h"
 #include "engine/coordinator/training_frame.h"
 #include "engine/coordinator/training_monitor.h"
 #include "engine/coordinator/training_run.h"
@@ -43,18 +45,23 @@ class LocalRun final : public TrainingFrame {
     Nanoseconds now() const override { return runtime_ ? nanosecondsOf(runtime_->now()) : Nanoseconds{0}; }
     void runToEnd(std::int64_t plannedSteps) override;
 
-    void planFaults();
+    /// Returns false, having published nothing, if a replay does not reach its checkpoint.
+    bool train(std::int64_t plannedSteps, bool replays);
+    void planFaults(bool replays);
     void prepareClients();
-    void makeRuntime();
+    void makeRuntime(bool replays);
+    void watchTiming(bool replays, StepReporter& reporter);
     /// Tells users if gradients can't be sent during the backward pass.
     void noticeMissingCores();
     /// Null, or what ended the ranks early.
     std::exception_ptr runRanks(SharedRun& shared);
     /// Run time at which the rank starts; 0 in a new run.
     Picoseconds startOf(Rank rank) const;
-    void beginCheckpoints();
+    void makeCheckpoints();
+    RankFigures figuresToStartWith(Rank rank) const;
     /// Before any worker runs, since checkpoints read the servers' states.
     void makeServers(SharedRun& shared);
+    void prepareWorker(SharedRun& shared, Rank rank);
     void serve(Rank rank);
     void work(SharedRun& shared, Rank rank);
     /// In virtual time, waits until startOf(rank).
@@ -63,6 +70,9 @@ class LocalRun final : public TrainingFrame {
     void finish();
     void report();
 
+    /// The checkpoint whose steps, times and metrics the ranks continue. It differs from `resumed_`, which
+    /// has their tensors, only in a replay.
+    const Checkpoint* origin_ = resumed_;
     std::optional<FaultPlan> faults_;
     std::optional<ClientData> clients_;
     ModelledClock deviceClock_{control_};
@@ -70,80 +80,105 @@ class LocalRun final : public TrainingFrame {
     VirtualRuntime* virtualTime_ = nullptr;  ///< runtime_, if it has virtual time
     std::unique_ptr<StepTotals> totals_;
     LocalRanks localRanks_;
-    std::optional<LocalCheckpoints> checkpoints_;
+    std::optional<TimingReplay> timing_;  ///< if the run is simulated and its steps overlap
+    std::unique_ptr<LocalCheckpoints> checkpoints_;
 };
 
 Picoseconds LocalRun::startOf(Rank rank) const {
-    if (!resumed_) return Picoseconds{0};
+    if (!origin_) return Picoseconds{0};
+    if (overlapsSteps(origin_->spec)) return stepTimes(origin_->progress).ended;
     if (rank.value >= ranks_) {
-        if (!continuesWorld(*resumed_, ranks_, servers_)) return Picoseconds{0};
-        return timeIn(resumed_->states.own[rank.index()], kServerGoesOn).value_or(Picoseconds{0});
+        if (!continuesWorld(*origin_, ranks_, servers_)) return Picoseconds{0};
+        return timeIn(origin_->states.own[rank.index()], kServerGoesOn).value_or(Picoseconds{0});
     }
-    return figuresBefore(*resumed_, ranks_, servers_, rank).lastStepEnded;
+    return figuresBefore(*origin_, ranks_, servers_, rank).lastStepEnded;
 }
 
-void LocalRun::makeRuntime() {
+void LocalRun::makeRuntime(bool replays) {
     const auto seed = static_cast<std::uint64_t>(spec_.seed);
     const int all = ranks_ + servers_;
     if (!ranksAreFibers(spec_)) {
-        const auto from = resumed_ ? std::optional(stepTimes(resumed_->progress).ended) : std::nullopt;
+        const auto from = origin_ ? std::optional(stepTimes(origin_->progress).ended) : std::nullopt;
         runtime_ = makeLocalRuntime(all, control_, clients_ ? SideLanePolicy::Inline : SideLanePolicy::Auto,
                                     ranks_, from, clients_ ? clients_->clock : nullptr);
         return;
     }
     VirtualStart start;
-    if (resumed_) {
+    if (replays) start.hurryUntil = resumed_->replay->at;
+    if (origin_) {
         start.now = startOf(Rank{0});
         for (int rank = 1; rank < ranks_; ++rank) start.now = std::min(start.now, startOf(Rank{rank}));
     }
-    if (resumed_ && continuesWorld(*resumed_, ranks_, servers_))
-        for (const RankState& state : resumed_->states.own)
+    if (origin_ && continuesWorld(*origin_, ranks_, servers_))
+        for (const RankState& state : origin_->states.own)
             start.cards.push_back({timeIn(state, kSendFree).value_or(Picoseconds{0}),
                                    timeIn(state, kReceiveFree).value_or(Picoseconds{0})});
     // A new seed, or the jitter of the first steps would be repeated.
     const std::uint64_t ownSeed =
-        resumed_ ? seedFor(seed, "goes on", static_cast<std::uint64_t>(resumed_->stepsDone)) : seed;
+        origin_ ? seedFor(seed, "goes on", static_cast<std::uint64_t>(origin_->stepsDone)) : seed;
     auto made = makeVirtualRuntime(all, spec_.cluster, ownSeed, control_, &*faults_, start);
     virtualTime_ = made.get();
     runtime_ = std::move(made);
 }
 
 void LocalRun::runToEnd(std::int64_t plannedSteps) {
-    planFaults();
+    if (resumed_) control_.beginWorld(ranks_, first_);
+    if (overlapsServerSteps(spec_) && !ranksAreFibers(spec_)) control_.holdForSaves();
+    prepareClients();
+    beginSaving([this](Rank rank, const Save& save) { checkpoints_->add(rank, save); });
+    const ScopeExit stopSaving([this] { control_.stopSaving(); });
+    if (resumed_ && mayReplay(*resumed_, spec_, plannedSteps) && train(plannedSteps, true)) return;
+    if (resumed_ && resumed_->replay)
+        noticeFromOutside(Notice::Kind::Information,
+                          "The timing before the checkpoint cannot be reproduced with these settings, so the "
+                          "workers restart from the saved weights and repeat the work that was in flight.");
+    train(plannedSteps, false);
+}
+
+bool LocalRun::train(std::int64_t plannedSteps, bool replays) {
+    origin_ = replays ? resumed_->replay->origin.get() : resumed_;
+    planFaults(replays);
     const ScopeExit stopListening([this] { control_.listenToFaults({}); });
     control_.listenToFaults([&](const FaultSpec& fault) { faults_->add(fault); });
-    prepareClients();
-    makeRuntime();
+    makeRuntime(replays);
     beginTraining(*runtime_);
     noticeMissingCores();
-    totals_ = makeTotals(spec_, resumed_ ? totalsBefore(*resumed_) : StepTotals::Before{});
+    totals_ = makeTotals(spec_, origin_ ? totalsBefore(*origin_) : StepTotals::Before{});
     monitor_->beginWorld(ranks_, *totals_);
     LocalStepReporter reporter(*totals_, *monitor_);
+    watchTiming(replays, reporter);
+    const BatchPlan::Start start =
+        origin_ ? BatchPlan::Start{Step{static_cast<std::int32_t>(origin_->stepsDone)}, origin_->place}
+                : BatchPlan::Start{Step{0}, {}};
     SharedRun shared(RankInputs{.spec = spec_,
                                 .data = *data_,
                                 .model = result_.model,
                                 .initial = initialWeights_,
                                 .runtime = *runtime_,
-                                .sink = sink_,
+                                .sink = timing_ ? *timing_ : sink_,
                                 .orders = *orders_,
-                                .reporter = reporter,
+                                .reporter = timing_ ? static_cast<StepReporter&>(*timing_) : reporter,
                                 .bubbles = *bubbles_,
                                 .faults = *faults_,
                                 .run = run_,
                                 .plannedSteps = plannedSteps,
-                                .start = {first_, resumed_ ? resumed_->place : DataPlace{}},
-                                .clients = clients_ ? &*clients_ : nullptr});
+                                .start = start,
+                                .clients = clients_ ? &*clients_ : nullptr,
+                                .ownStarts = origin_ ? ownStarts(*origin_, spec_, orders_->samples())
+                                                     : std::vector<BatchPlan::Start>(),
+                                .gate = timing_ ? &*timing_ : nullptr});
     const ScopeExit destroyRanks([this] { localRanks_ = {}; });  // they use `shared`
     localRanks_.workers.resize(static_cast<std::size_t>(ranks_));
     localRanks_.servers.resize(static_cast<std::size_t>(servers_));
 
-    beginCheckpoints();
+    makeCheckpoints();
     const ScopeExit states = publishStates();
     std::optional<WeightCopier> copier;
     if (options_.live && !spec_.weights.modelled)
         copier.emplace(WeightCopier::Run{spec_, result_.model, localRanks_, control_}, *options_.live);
     const std::exception_ptr failure = runRanks(shared);
     copier.reset();
+    if (shared.replaying() && !failure) return false;
     endSaving(failure != nullptr, [&] { return checkpoints_->atEnd(totals_->stepsCompleted()); });
     checkpoints_.reset();
 
@@ -151,13 +186,25 @@ void LocalRun::runToEnd(std::int64_t plannedSteps) {
     if (!failure) finish();
     report();
     conclude(plannedSteps, failure);
+    return true;
 }
 
-void LocalRun::planFaults() {
-    faults_.emplace(spec_.faults, taskFailuresOf(spec_));
-    if (!resumed_) return;
-    faults_->goOn(faultsOf(resumed_->progress), stepTimes(resumed_->progress).ended);
-    control_.beginWorld(ranks_, first_);
+void LocalRun::planFaults(bool replays) {
+    faults_.emplace(replays ? faultsForReplay(*resumed_, spec_) : spec_.faults, taskFailuresOf(spec_));
+    if (origin_) faults_->goOn(faultsOf(origin_->progress), stepTimes(origin_->progress).ended);
+}
+
+void LocalRun::watchTiming(bool replays, StepReporter& reporter) {
+    if (!virtualTime_ || !overlapsSteps(spec_)) return;
+    if (replays)
+        bubbles_->goOn(origin_ ? BubbleMeter::Sum{origin_->progress.bubbleSum, origin_->progress.bubbleSteps}
+                               : BubbleMeter::Sum{});
+    const auto beforeEnd = [this] {
+        if (!options_.checkpoints.file.empty() || control_.owesSave()) checkpoints_->beforeEnd();
+    };
+    timing_.emplace(TimingReplay::Run{replays ? resumed_ : nullptr,
+                                      origin_ ? replayOriginOf(*origin_) : nullptr, *runtime_, localRanks_,
+                                      *totals_, *monitor_, reporter, sink_, beforeEnd});
 }
 
 void LocalRun::prepareClients() {
@@ -178,6 +225,8 @@ void LocalRun::noticeMissingCores() {
 std::exception_ptr LocalRun::runRanks(SharedRun& shared) {
     try {
         makeServers(shared);
+        // The first worker may take a checkpoint of all ranks before the others have run.
+        for (Rank rank{0}; timing_ && rank.value < ranks_; ++rank.value) prepareWorker(shared, rank);
         runtime_->run([&](Rank rank) {
             useOneTorchThread();
             if (rank.value >= ranks_)
@@ -185,6 +234,10 @@ std::exception_ptr LocalRun::runRanks(SharedRun& shared) {
             else
                 work(shared, rank);
         });
+    } catch (const ReplayDiverged&) {
+        return nullptr;
+    } catch (const CommError&) {
+        return shared.replaying() ? nullptr : std::current_exception();
     } catch (...) {
         return std::current_exception();
     }
@@ -201,31 +254,46 @@ void LocalRun::makeServers(SharedRun& shared) {
         const Rank rank{ranks_ + static_cast<std::int32_t>(i)};
         localRanks_.servers[i] = std::make_unique<TorchServer>(shared, rank);
         if (!resumed_) continue;
-        localRanks_.servers[i]->restore(stateFor(*resumed_, ranks_, servers_, rank));
-        localRanks_.servers[i]->goOn(figuresBefore(*resumed_, ranks_, servers_, rank));
+        RankState state = stateFor(*resumed_, ranks_, servers_, rank);
+        if (origin_ && origin_ != resumed_)  // adds the versions that the workers started with
+            std::ranges::copy(stateFor(*origin_, ranks_, servers_, rank).counts,
+                              std::back_inserter(state.counts));
+        localRanks_.servers[i]->restore(state);
+        localRanks_.servers[i]->goOn(figuresToStartWith(rank));
     }
+}
+
+RankFigures LocalRun::figuresToStartWith(Rank rank) const {
+    RankFigures figures = origin_ ? figuresBefore(*origin_, ranks_, servers_, rank) : RankFigures{};
+    return timing_ ? timing_->figuresToStartWith(rank, std::move(figures)) : figures;
+}
+
+void LocalRun::prepareWorker(SharedRun& shared, Rank rank) {
+    auto& worker = localRanks_.workers[rank.index()];
+    worker = makeWorker(shared, rank);
+    if (!resumed_) return;
+    worker->restore(stateFor(*resumed_, ranks_, servers_, rank));
+    worker->goOn(figuresToStartWith(rank));
+    if (timing_) timing_->prepare(*worker);
 }
 
 void LocalRun::serve(Rank rank) {
     TorchServer& server = *localRanks_.servers[rank.index() - localRanks_.workers.size()];
-    server.lane().record(Phase::Preprocess, resumed_ ? runtime_->now() : Picoseconds{0}, runtime_->now());
+    server.lane().record(Phase::Preprocess, origin_ ? runtime_->now() : Picoseconds{0}, runtime_->now());
     waitForStart(rank);
     server.serve();
 }
 
 void LocalRun::work(SharedRun& shared, Rank rank) {
-    const Picoseconds from = resumed_ ? runtime_->now() : Picoseconds{0};
-    auto& worker = localRanks_.workers[rank.index()];
-    worker = makeWorker(shared, rank);
-    if (resumed_) {
-        worker->restore(stateFor(*resumed_, ranks_, servers_, rank));
-        worker->goOn(figuresBefore(*resumed_, ranks_, servers_, rank));
-    }
+    const Picoseconds from = origin_ ? runtime_->now() : Picoseconds{0};
+    const auto& worker = localRanks_.workers[rank.index()];
+    if (!worker) prepareWorker(shared, rank);
     worker->computeLane().record(Phase::Preprocess, from, runtime_->now());
     runtime_->whileOthersWait(rank, [] {});  // all ranks start the first step together
     waitForStart(rank);
     worker->train();
     worker->computeLane().flush();
+    if (checkpoints_) checkpoints_->leave(rank);
 }
 
 void LocalRun::finish() {
@@ -251,18 +319,17 @@ void LocalRun::report() {
     for (const FaultPlan::Struck& struck : faults_->untold(runtime_->now()))
         if (const auto& worker = localRanks_.workers[static_cast<std::size_t>(struck.fault.worker)])
             worker->publish(struck);
-    measure(resumed_ ? worldsBefore(*resumed_, ranks_, servers_) : std::vector<WorldFigures>{},
+    measure(origin_ ? worldsBefore(*origin_, ranks_, servers_) : std::vector<WorldFigures>{},
             figuresOf(localRanks_), totals_->samplesTrained());
 }
 
-void LocalRun::beginCheckpoints() {
-    const bool saves = beginSaving([this](Rank rank, const Save& save) {
-        if (checkpoints_->add(rank, save)) control_.saved(save);
-    });
-    if (!saves) return;
-    checkpoints_.emplace(LocalCheckpoints::Run{spec_, resumed_, first_, *runtime_, virtualTime_, localRanks_,
-                                               *monitor_, *bubbles_, [this] { return wallSeconds(); }},
-                         *files_);
+void LocalRun::makeCheckpoints() {
+    if (!files_) return;
+    const LocalCheckpoints::Run run{
+        spec_,    origin_,     first_,   *runtime_, virtualTime_, timing_ ? &*timing_ : nullptr,
+        control_, localRanks_, *totals_, *monitor_, *bubbles_,    [this] { return wallSeconds(); }};
+    checkpoints_ = overlapsServerSteps(spec_) ? std::make_unique<ServerCheckpoints>(run, *files_)
+                                              : std::make_unique<LocalCheckpoints>(run, *files_);
 }
 
 }  // namespace

@@ -24,6 +24,11 @@ class StepGrants {
     StepGrants(RunControl& control, int ranks, Step first, std::int64_t planned, std::int64_t meetEvery,
                std::int32_t underWay = 0);
 
+    /// An asynchronous rank resumes at a step of its own. Call it before the first grant.
+    void startAt(Rank rank, Step first) {
+        ranks_[rank.index()] = {first.value - 1, first.value - 1, first.value - 1};
+    }
+
     /// Whether this is the next step for the rank to report, and one that it was allowed to begin.
     bool expects(Rank rank, Step step) const;
     /// The last step that any rank may begin.

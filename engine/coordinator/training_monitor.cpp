@@ -1,5 +1,6 @@
 #include "engine/coordinator/training_monitor.h"
 
+#include <algorithm>
 #include <cmath>
 #include <utility>
 
@@ -96,6 +97,14 @@ void TrainingMonitor::afterStep(MonitoredWorker& worker, Step step) {
         meetAndEvaluate(worker, done);
     else
         runtime_.whileOthersWait(worker.rank(), evaluateOwn);
+}
+
+void TrainingMonitor::retime(const MonitoredWorker& worker, Step step, bool last) {
+    if (!(putsTogether() ? last : worker.rank().value == 0)) return;
+    const std::int64_t done = stepsDone(step);
+    const auto entry = std::ranges::lower_bound(history_, done, {}, &HistoryEntry::step);
+    if (entry != history_.end() && entry->step == done)
+        entry->seconds = secondsOf(worker.lastStepEnded() - worker.firstStepBegan());
 }
 
 void TrainingMonitor::evaluate(std::span<MonitoredWorker* const> all, std::int64_t stepsDone) {

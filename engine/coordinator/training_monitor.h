@@ -79,6 +79,10 @@ class TrainingMonitor {
     /// For each rank after each step. Blocks ranks in lock-step while rank 0 evaluates. Others continue; on
     /// threads rank 0's evaluation then takes training time.
     void afterStep(MonitoredWorker& worker, Step step);
+    /// Replaces afterStep for a step that a resumed pipeline replays. An evaluation keeps its scores but gets
+    /// the new time, since the saved run may have drained the pipeline. `last`: all other ranks have ended
+    /// the step.
+    void retime(const MonitoredWorker& worker, Step step, bool last);
     /// The first half of afterStep: checks clock, loss and speed. Returns whether to evaluate the run now.
     bool watch(MonitoredWorker& worker, Step step);
     /// `all`: all workers, if their weights are averaged or are parts of the model; else only the first is

@@ -6,6 +6,7 @@
 #include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/checkpoint/resume.h"
+#include "engine/checkpoint/server_restart.h"
 #include "engine/core/text.h"
 #include "engine/ranks/shared_run.h"
 #include "engine/settings/run_spec_json.h"
@@ -64,9 +65,12 @@ void World::plan(const WorldStart& start) {
     run_.control.beginWorld(workers, first_);
     grants_.emplace(run_.control, workers, first_, planned_, times_->meetEvery(),
                     stages_ && stages_->streams() ? stages_->mesh.pipeline : 0);
+    if (start.resumed) ownStarts_ = ownStarts(*start.resumed, spec_, orders.samples());
+    for (Rank rank{0}; rank.index() < ownStarts_.size(); ++rank.value)
+        grants_->startAt(rank, ownStarts_[rank.index()].step);
     validator_.emplace(spec_, run_.model, stages_.get(), run_.initial);
     collector_.emplace(
-        workers, serversOf(spec_),
+        workers, serversOf(spec_), overlapsServerSteps(spec_),
         [this](Rank rank, Step border) { run_.pool.order(members_[rank.index()].id, SaveState{border}); },
         [this](Step border) { return progressAt(border); });
 }
@@ -88,9 +92,10 @@ void World::beginRanks(const WorldStart& start) {
         order.spec = spec;
         order.runBegan = run_.clock.began();
         order.stoodStill = serversStoodStill_ = run_.clock.stoodStill();
-        order.firstStep = first_;
+        const BatchPlan::Start own = i < ownStarts_.size() ? ownStarts_[i] : BatchPlan::Start{first_, place_};
+        order.firstStep = member.first = own.step;
         order.plannedSteps = planned_;
-        order.data = place_;
+        order.data = own.place;
         order.shape = run_.model.input;
         order.dataSha256 = run_.dataSha256;
         order.wantsSamples = run_.sink.wantsSamples();

@@ -162,6 +162,7 @@ class World {
         bool lost = false;      ///< its messages are ignored
         bool returned = false;  ///< after an outage, in which its last reports may have been lost
         bool readyForEvaluation = false;
+        Step first{0};  ///< the step it begins with
         std::optional<StateAtEnd> endState;
         std::optional<RankFailed> failed;  ///< it has lost the connection to another rank
         RankFigures figures;
@@ -188,6 +189,10 @@ class World {
     void takeSavedState(Member& member, Rank rank, const StateSaved& saved);
     /// A checkpoint of that border, without states and figures of this world.
     Checkpoint progressAt(Step border) const;
+    /// Checkpoints no longer wait for a worker of a parameter server that has ended or was killed.
+    void leaveCheckpoints(Rank worker);
+    /// Stands for such a worker in a checkpoint. It has only the frozen weights, which servers lack.
+    StateSaved stateOfLeaver(Rank worker) const;
     void publishCompleted(const StepTotals::Completed& completed);
     void allowSteps();
     /// Sends the length of all pauses to servers, which need it for their clocks. Before the workers
@@ -239,6 +244,7 @@ class World {
     std::optional<EvaluationSchedule> times_;
     std::optional<EpochOrders> ownOrders_;  ///< where workers have samples of their own
     std::optional<BatchPlan> batches_;
+    std::vector<BatchPlan::Start> ownStarts_;  ///< by worker, if asynchronous ones resume from a checkpoint
     std::int64_t planned_ = 0;
     std::unique_ptr<StepTotals> totals_;
     std::optional<StepGrants> grants_;

@@ -77,7 +77,7 @@ WorldStart World::end() {
         const std::int64_t done = member.endState->state.stepsDone;
         const Step last = member.returned ? grants_->granted(Rank{static_cast<std::int32_t>(r)})
                                           : grants_->lastReported(Rank{static_cast<std::int32_t>(r)});
-        if (done < first_.value || done > std::int64_t{last.value} + 1)
+        if (done < member.first.value || done > std::int64_t{last.value} + 1)
             lose(member, " sent a step count that does not match the steps it reported");
     }
     const auto gone = [](const Member& m) { return m.lost || !m.endState; };

@@ -101,7 +101,10 @@ void World::takeKilled(Member& member, Rank rank, const KilledByFault& killed) {
         return lose(member, " reported being killed at a step it has not reached");
     member.killed = true;
     grants_->leaves(rank);
-    collector_->drop();
+    if (overlapsServerSteps(spec_))
+        leaveCheckpoints(rank);
+    else
+        collector_->drop();
     grants_->letGo();
     for (const auto& whole : totals_->leave(rank, killed.first)) publishCompleted(whole);
     evaluateIfAllReady();
@@ -140,6 +143,7 @@ void World::takeEnded(Member& member, Rank rank, RankEnded ended) {
     member.weights = std::move(ended.weights);
     if (member.server) return;
     grants_->leaves(rank);
+    if (overlapsServerSteps(spec_)) leaveCheckpoints(rank);
     evaluateIfAllReady();
 }
 
@@ -174,7 +178,22 @@ void World::evaluateReady(std::int64_t stepsDone) {
 
 // States for checkpoints: during the world, and at its end.
 
+StateSaved World::stateOfLeaver(Rank worker) const {
+    StateSaved saved{{std::int64_t{grants_->lastReported(worker).value} + 1, {}, {}},
+                     *figures()[worker.index()]};
+    if (run_.model.frozenParameters() > 0 && !run_.initial.empty())
+        saved.state.floats.emplace_back("weights",
+                                        std::vector<float>(run_.initial.begin(), run_.initial.end()));
+    return saved;
+}
+
+void World::leaveCheckpoints(Rank worker) {
+    if (!over_) collector_->leave(worker, stateOfLeaver(worker));
+}
+
 void World::requestState(Rank worker, const Save& save) {
+    // A pipeline must run ahead to end a step, and RunControl holds the workers of a server.
+    if (overlapsSteps(spec_)) return collector_->request(worker, save);
     // A killed worker never reaches the border, so the checkpoint would be incomplete.
     if (std::any_of(members_.begin(), members_.end(), [](const Member& m) { return m.killed; })) return;
     collector_->request(worker, save);
@@ -203,30 +222,35 @@ Checkpoint World::progressAt(Step border) const {
     checkpoint.place = batches_->placeAfter(Step{border.value - 1});
     checkpoint.progress =
         run_.monitor.progressAt(border, run_.monitor.history(), totals_->payloadBytes(), run_.bubbles);
+    if (overlapsServerSteps(spec_)) checkpoint.progress.payloadBytes = totals_->payloadBytes();
     checkpoint.progress.worlds = run_.finishedWorlds;
     checkpoint.progress.wallSeconds = run_.wallSeconds();
     return checkpoint;
 }
 
 std::optional<Checkpoint> World::atEnd() {
-    const Step border{static_cast<std::int32_t>(totals_->stepsCompleted())};
-    const Save save{.number = 1, .border = border, .file = {}, .asked = true};
+    const bool ownBorders = overlapsServerSteps(spec_);
     StateCollector all(
-        static_cast<int>(remote_.size()), static_cast<int>(members_.size() - remote_.size()),
+        static_cast<int>(remote_.size()), static_cast<int>(members_.size() - remote_.size()), ownBorders,
         [](Rank, Step) {}, [this](Step at) { return progressAt(at); });
-    for (std::size_t r = 0; r < remote_.size(); ++r) all.request(remote_[r]->rank(), save);
+    Save save{.number = 1,
+              .border = Step{static_cast<std::int32_t>(totals_->stepsCompleted())},
+              .file = {},
+              .asked = true};
+    for (const auto& worker : remote_) {
+        if (ownBorders) save.border = Step{grants_->lastReported(worker->rank()).value + 1};
+        all.request(worker->rank(), save);
+    }
     over_ = true;
     std::optional<Checkpoint> whole;
     // One by one, so that equal weights of all ranks are in memory once.
     for (std::size_t r = 0; r < members_.size(); ++r) {
         Member& member = members_[r];
         const Rank rank{static_cast<std::int32_t>(r)};
-        if (member.lost || member.killed) return std::nullopt;
+        if (member.lost || (member.killed && !ownBorders)) return std::nullopt;
         run_.pool.order(member.id, EndWorld{generation_, true, "the run is over"});
         await({rank}, kAnswerWithin);
-        if (!member.endState || member.endState->state.stepsDone != border.value ||
-            validator_->wrongWith(rank, member.endState->state))
-            return std::nullopt;
+        if (!member.endState || validator_->wrongWith(rank, member.endState->state)) return std::nullopt;
         const auto state = std::exchange(member.endState, std::nullopt);
         for (StateCollector::Whole& each : all.add(rank, {state->state, state->figures}))
             whole = std::move(each.checkpoint);

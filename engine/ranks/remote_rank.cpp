@@ -206,8 +206,10 @@ void RemoteRank::World::train() {
         const std::optional<RankState> state = std::exchange(start_, std::nullopt);
         worker_ = makeWorker(*shared_, rank);
         if (state && initialWeightsIn(state).empty()) worker_->restore(*state);
-        gate_.sendsStateBy([this](Step) {
-            gate_.tell(StateSaved{worker_->state(true), worker_->figures()});
+        gate_.sendsStateBy([this](Step border) {
+            worker_->afterSteps(border, [this] {
+                gate_.tell(StateSaved{worker_->state(true), worker_->figures()});
+            });
         });
         worker_->train();
         worker_->computeLane().flush();

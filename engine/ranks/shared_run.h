@@ -14,6 +14,7 @@
 #include "engine/events/event_sink.h"
 #include "engine/model/bucket_plan.h"
 #include "engine/model/cost_model.h"
+#include "engine/ranks/step_gate.h"
 #include "engine/ranks/step_reporter.h"
 #include "engine/ranks/torch_clients.h"
 #include "engine/ranks/torch_stage.h"
@@ -35,9 +36,16 @@ struct RankInputs {
     StageObserver& bubbles;  ///< used only where the model is in parts
     FaultPlan& faults;
     std::uint32_t run = 0;
-    std::int64_t plannedSteps = 0;        ///< 0: until a condition stops the run
-    BatchPlan::Start start{Step{0}, {}};  ///< where these ranks start
-    ClientData* clients = nullptr;        ///< only in runs with clients
+    std::int64_t plannedSteps = 0;                 ///< 0: until a condition stops the run
+    BatchPlan::Start start{Step{0}, {}};           ///< where these ranks start
+    ClientData* clients = nullptr;                 ///< only in runs with clients
+    std::vector<BatchPlan::Start> ownStarts = {};  ///< by worker, if they don't all begin at `start`
+    StepGate* gate = nullptr;                      ///< only in simulated runs whose steps overlap
+
+    const BatchPlan::Start& startOf(Rank worker) const {
+        return ownStarts.empty() ? start : ownStarts[worker.index()];
+    }
+    bool replaying() const { return gate && gate->replaying(); }
 };
 
 /// Shared by all ranks of a run in this process, with what follows from the settings; outlives them.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/algorithms/pipeline/schedule_stream.h"
 #include "engine/algorithms/pipeline/stage_buckets.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/comm/collectives/collectives.h"
@@ -9,7 +10,7 @@
 #include "engine/core/result.h"
 #include "engine/ranks/client_memory.h"
 #include "engine/ranks/torch_server.h"
-#include "engine/tensors/stage_weights.h"
+#include "engine/tensors/weight_stash.h"
 
 namespace rondo {
 
@@ -56,12 +57,18 @@ RankState StateValidator::ofStage(Rank rank, const RankState& state) const {
     RankState again;
     StateReader reader(state, "stage.");
     again.counts.emplace_back("stage.updates", reader.count("updates", 0).value_or(0));
-    reader.end("this stage");
-    if (spec_.weights.modelled) return again;
-    StageWeights weights(partsOf(model_, *plan_, placeOf(plan_->mesh, rank)), initial_, plan_->frozenLayers,
-                         updateRule(spec_));
+    if (spec_.weights.modelled) {
+        reader.end("this stage");
+        return again;
+    }
+    const MeshPlace place = placeOf(plan_->mesh, rank);
+    StageWeights weights(partsOf(model_, *plan_, place), initial_, plan_->frozenLayers, updateRule(spec_));
+    WeightStash stash(weights, maxWeightDelay(plan_->schedule, place.stage));
     weights.restore(state);
+    stash.restore(reader);
+    reader.end("this stage");
     weights.save(again);
+    stash.save(again);
     return again;
 }
 

@@ -67,12 +67,12 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
     }
 
     void backward(FunctionRef<void(Bucket)> ready) override {
-        if (replica_) {
+        if (computes()) {
             replica_->trainedGradients().zero_();
             putStatisticsInGradients();
         }
         if (shared_.runtime.virtualTime()) {
-            if (replica_) computeGradients(nullptr);
+            if (computes()) computeGradients(nullptr);
             chargeBackward(ready);
         } else {
             compute_.span(
@@ -88,7 +88,7 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
     }
 
     void scaleForMean() override {
-        if (!replica_ || slice_.samples.empty()) return;
+        if (!computes() || slice_.samples.empty()) return;
         const auto samples = static_cast<float>(slice_.samples.size());
         // Equal slices differ by at most one sample, so all workers count equally. Shards and slices by speed
         // can differ a lot, so all samples do.
@@ -99,7 +99,7 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
     }
 
     void scaleToLocalMean() override {
-        if (!replica_ || slice_.samples.empty()) return;
+        if (!computes() || slice_.samples.empty()) return;
         replica_->trainedGradients().mul_(static_cast<float>(slice_.globalBatch) /
                                           static_cast<float>(slice_.samples.size()));
     }
@@ -116,9 +116,18 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
     void skipTo(Step next) override {
         shared_.reporter.skip(*this, Step{step_.value + 1}, next);
         step_ = Step{next.value - 1};
+        stepsDone_ = next.value;
     }
 
-    Values gradients() override { return replica_ ? floatsIn(replica_->trainedGradients()) : weights(); }
+    bool replays() const override { return step_.value < firstComputed_; }
+    void beforePush(std::span<Parcel> messages) override {
+        if (replays()) pushes_.repeat(step_, messages);
+        pushes_.record(step_, messages);
+    }
+
+    Values gradients() override {
+        return computes() ? floatsIn(replica_->trainedGradients()) : Values::counted(weights().size());
+    }
 
     Values gradients(Bucket bucket) override {
         const BucketRange& range = shared_.buckets[bucket.index()];
@@ -145,9 +154,11 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
     }
 
   private:
+    bool computes() const { return replica_ && !replays(); }
+
     void loadBatch() override {
         slice_ = takeSlice(rank_.value);
-        if (replica_) compute_.span(Phase::Load, [&] { batch_ = batchOfSlice(); });
+        if (computes()) compute_.span(Phase::Load, [&] { batch_ = batchOfSlice(); });
     }
 
     /// Returns the outputs of a forward pass. Batch normalisation updates its running statistics in place,
@@ -204,14 +215,14 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
     /// Returns the sum of the losses over the slice.
     double forwardPass() {
         const auto samples = static_cast<std::int64_t>(slice_.samples.size());
-        double lossSum = replica_ ? 0 : std::numeric_limits<double>::quiet_NaN();
+        double lossSum = computes() ? 0 : std::numeric_limits<double>::quiet_NaN();
         compute_.span(Phase::Forward, [&] {
             const Picoseconds begin = shared_.runtime.now();
-            if (replica_) {
+            if (computes()) {
                 nextStatistics_ = statistics_.gather(trainedWeights().floats());
                 if (!ownsStatistics_) std::ranges::fill(nextStatistics_, 0.0f);
             }
-            if (replica_ && samples > 0) {
+            if (computes() && samples > 0) {
                 const NoSwitchSection section;
                 const torch::Tensor sum = trainingLossSum(shared_.spec.distill, shared_.model.loss, outputs(),
                                                           batch_.targets, batch_.answers);

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <map>
 
 #include "engine/ranks/torch_stage.h"
 #include "engine/ranks/torch_worker.h"
@@ -37,6 +38,16 @@ class TorchPipelineWorker final : public TorchWorker, public PipelineWorker {
         const auto [lossSum, samples] = stage_.end(oldest);
         shared_.reporter.addLoss(rank_, oldest, lossSum, samples);
         reportStep(oldest);
+        while (!afterSteps_.empty() && afterSteps_.begin()->first.value <= stepsDone_)
+            afterSteps_.extract(afterSteps_.begin()).mapped()();
+    }
+    void afterSteps(Step border, std::function<void()> then) override {
+        if (stepsDone_ >= border.value) return then();
+        afterSteps_.emplace(border, std::move(then));
+    }
+    void replayUntil(std::int64_t saved) override {
+        TorchWorker::replayUntil(saved);
+        stage_.replay(shared_.start.step, Step{static_cast<std::int32_t>(saved)});
     }
 
     std::span<const float> ownWeights() override { return stage_.values().floats(); }
@@ -63,7 +74,7 @@ class TorchPipelineWorker final : public TorchWorker, public PipelineWorker {
     void loadBatch() override {
         const BatchPlan::Slice slice = takeSlice(stage_.place().data);
         Batch batch;
-        if ((stage_.takesSamples() || stage_.takesTargets()) && !shared_.spec.weights.modelled)
+        if ((stage_.takesSamples() || stage_.takesTargets()) && stage_.computes(step_))
             compute_.span(Phase::Load, [&] { batch = batchOf(shared_.data.train, slice.samples); });
         if (!stage_.takesSamples()) batch.inputs.reset();
         if (!stage_.takesTargets()) batch.targets.reset(), batch.answers.reset();
@@ -72,6 +83,7 @@ class TorchPipelineWorker final : public TorchWorker, public PipelineWorker {
 
     const ModelParallel& algorithm_;
     TorchStage stage_;
+    std::multimap<Step, std::function<void()>> afterSteps_;
 };
 
 }  // namespace

@@ -21,6 +21,8 @@ TorchServer::TorchServer(SharedRun& shared, Rank rank)
       answers_(startsWith_.size()),
       virtualTime_(dynamic_cast<const VirtualRuntime*>(&shared.runtime)) {
     shared.runtime.observe(rank, Lane::Compute, &lane_);
+    for (std::size_t worker = 0; worker < shared.ownStarts.size(); ++worker)
+        startsWith_[worker] = shared.ownStarts[worker].step.value;
     const auto [begin, end] = chunkOf(shared.model.trainedParameters(), servers(), index());
     elements_ = static_cast<std::size_t>(end - begin);
     if (shared.spec.weights.modelled) return;
@@ -111,6 +113,7 @@ void TorchServer::answer(FunctionRef<void(Communicator&)> send) {
 }
 
 bool TorchServer::hasAnsweredUpTo(Step border) const {
+    if (overlapsSteps(shared_.spec)) return true;  // the workers wait, so nothing is in flight
     const std::int64_t steps = border.value - firstStep().value;
     return updates_ >= steps && answered_ >= steps;
 }
@@ -145,7 +148,7 @@ void TorchServer::update(std::span<const float> gradient, double rate) {
     const auto guarded = guard();
     ++updates_;
     lane_.span(Phase::Update, [&] {
-        if (weights_.defined()) {
+        if (weights_.defined() && !replays()) {
             // from_blob takes no constant memory; the optimiser only reads it.
             const torch::Tensor view = torch::from_blob(const_cast<float*>(gradient.data()),
                                                         {static_cast<std::int64_t>(gradient.size())});
@@ -173,6 +176,7 @@ void TorchServer::noteStaleness(Rank worker, std::int64_t updates) {
     const auto place = static_cast<std::size_t>(updates);
     if (staleness_.size() <= place) staleness_.resize(place + 1);
     ++staleness_[place];
+    ++applied_[worker.index()];
 }
 
 void TorchServer::noteAnswer(Rank worker, std::int64_t updates) {
@@ -264,6 +268,7 @@ std::pair<RankState, RankFigures> TorchServer::stateAt(Step border) {
         figures.faults.clear();
         return {std::move(state), std::move(figures)};
     }
+    if (overlapsSteps(shared_.spec)) return {std::move(state), std::move(figures)};
     const std::int64_t steps = border.value - firstStep().value;
     if (const auto after = waitStarts_.upper_bound(steps); after != waitStarts_.begin()) {
         const WaitStart& start = std::prev(after)->second;

@@ -35,6 +35,7 @@ class TorchServer final : public Server {
     int servers() const override { return shared_.runtime.worldSize() - workers(); }
     int workers() const override { return static_cast<int>(shared_.spec.workers); }
     Values weights() override;
+    bool replays() const override { return shared_.replaying(); }
     Step firstStep() const override { return shared_.start.step; }
     std::int64_t startsWith(Rank worker) const override { return startsWith_[worker.index()]; }
     void await(FunctionRef<void(Communicator&)> receive) override;
@@ -50,11 +51,16 @@ class TorchServer final : public Server {
     RankState state(bool floats) const;
     void restore(const RankState& state);
 
+    /// The step after the last gradient of an asynchronous worker that it has applied.
+    std::int64_t stepsAppliedOf(Rank worker) const {
+        return shared_.startOf(worker).step.value + applied_[worker.index()];
+    }
+
     /// Continues the figures of its rank from before the run was resumed. Before it serves.
     void goOn(const RankFigures& before) { before_ = before; }
     /// State and figures at a border of workers in lock-step. What it has sent since to workers that are past
     /// the border doesn't count. Called for the last worker that reaches the border. Thread: any, while it
-    /// serves.
+    /// serves. If steps overlap, they are those of the present moment.
     std::pair<RankState, RankFigures> atBorder(Step border);
     /// Calls `send` with state and figures once it has answered all workers up to that border. A server that
     /// is past the border has more steps in its state. Thread: any; `send` may be called on the server's.
@@ -88,6 +94,8 @@ class TorchServer final : public Server {
     std::vector<JudgedUpdates> judged_;     ///< by worker; empty unless gradients are left out
     RankFigures before_;
     std::vector<std::int64_t> startsWith_;  ///< by worker
+    std::vector<std::int64_t> applied_ =
+        std::vector<std::int64_t>(startsWith_.size());  ///< gradients by worker
     struct Answers {
         std::int64_t count = 0;
         std::deque<std::int64_t> latest;  ///< updates in the parameters sent

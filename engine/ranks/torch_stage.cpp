@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/algorithms/pipeline/schedule_stream.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/comm/virtual_time/fiber.h"
 #include "engine/core/result.h"
 #include "engine/ranks/tensor_floats.h"
+#include "engine/ranks/torch_worker.h"
 
 namespace rondo {
 
@@ -72,9 +74,10 @@ TorchStage::TorchStage(const RunSpec& spec, const ModelPlan& model, const Shared
     };
     whole_ = learning(0);
     frozen_ = learning(shared.plan.frozenLayers);
-    if (!spec.weights.modelled)
-        weights_ = std::make_unique<StageWeights>(std::move(parts), shared.initial, shared.plan.frozenLayers,
-                                                  spec.optimizer);
+    if (spec.weights.modelled) return;
+    weights_ = std::make_unique<StageWeights>(std::move(parts), shared.initial, shared.plan.frozenLayers,
+                                              updateRule(spec));
+    stash_.emplace(*weights_, maxWeightDelay(shared.plan.schedule, place_.stage));
 }
 
 void TorchStage::begin(Step step, std::int64_t samples, std::int64_t globalBatch, Batch batch) {
@@ -126,8 +129,8 @@ TorchStage::Micro& TorchStage::microOf(const StageOp& op) {
 }
 
 /// A view of the tensor at the cut after part `cut`. Allocates it if needed.
-Values TorchStage::valuesOf(torch::Tensor& tensor, std::int64_t samples, int cut) {
-    if (!weights_) return Values::counted(static_cast<std::size_t>(samples * elementsBehind(cut)));
+Values TorchStage::valuesOf(Step step, torch::Tensor& tensor, std::int64_t samples, int cut) {
+    if (!computes(step)) return Values::counted(static_cast<std::size_t>(samples * elementsBehind(cut)));
     if (!tensor.defined()) {
         const int layer = shared_.plan.parts[static_cast<std::size_t>(cut)].end - 1;
         std::vector<std::int64_t> shape{samples};
@@ -140,19 +143,19 @@ Values TorchStage::valuesOf(torch::Tensor& tensor, std::int64_t samples, int cut
 
 Values TorchStage::input(const StageOp& op) {
     Micro& micro = microOf(op);
-    return valuesOf(micro.input, micro.samples, partOf(op) - 1);
+    return valuesOf(op.step, micro.input, micro.samples, partOf(op) - 1);
 }
 Values TorchStage::output(const StageOp& op) {
     Micro& micro = microOf(op);
-    return valuesOf(micro.output, micro.samples, partOf(op));
+    return valuesOf(op.step, micro.output, micro.samples, partOf(op));
 }
 Values TorchStage::outputGradient(const StageOp& op) {
     Micro& micro = microOf(op);
-    return valuesOf(micro.outputGradient, micro.samples, partOf(op));
+    return valuesOf(op.step, micro.outputGradient, micro.samples, partOf(op));
 }
 Values TorchStage::inputGradient(const StageOp& op) {
     Micro& micro = microOf(op);
-    return valuesOf(micro.inputGradient, micro.samples, partOf(op) - 1);
+    return valuesOf(op.step, micro.inputGradient, micro.samples, partOf(op) - 1);
 }
 
 bool TorchStage::wantsInputGradient(const StageOp& op) const {
@@ -164,14 +167,6 @@ bool TorchStage::learns(const StageOp& op) const {
 
 PartCosts::Passes TorchStage::costsOf(const StageOp& op, const Micro& micro) const {
     return shared_.costs.of(partOf(op), rank_, micro.samples, shared_.plan.frozenAt(op.step));
-}
-
-/// PipeDream computes with the newest weights (weight stashing). 2BW takes those before the update of the
-/// previous batch, which may still be under way in other stages (Narayanan et al. 2021).
-StageWeights::Held TorchStage::weightsFor(Step step) const {
-    const auto newest = weights_->newest();
-    if (!previous_) return newest;
-    return newest->updates > std::max(0, step.value - 1) ? previous_ : newest;
 }
 
 void TorchStage::countVersions() {
@@ -199,10 +194,11 @@ void TorchStage::compute(const StageOp& op, FunctionRef<void(Values)> sum) {
     switch (op.op.pass) {
         case Pass::Forward:
             micro.underWay = true;
-            micro.version = updates_;
-            if (shared_.plan.streams() && !shared_.plan.updatesEachMicroBatch())
-                micro.version = std::min<std::int64_t>(updates_, std::max(0, op.step.value - 1));
-            if (weights_) micro.weights = weightsFor(op.step);
+            micro.version = shared_.plan.streams() ? weightVersion(shared_.plan.schedule, place_.stage,
+                                                                   op.step.value, op.op.microBatch)
+                                                   : updates_;
+            if (computes(op.step))
+                micro.weights = stash_->before(std::max(updates_, restoredUpdates_) - micro.version);
             countVersions();
             if (learns(op) && !recompute) keepActivation(share);
             forward(op, micro, Phase::Forward, sum, learns(op) && !recompute);
@@ -241,7 +237,7 @@ void TorchStage::forward(const StageOp& op, Micro& micro, Phase phase, FunctionR
     const auto costs = costsOf(op, micro);
     const auto& sums = learningAt(op.step).sums[static_cast<std::size_t>(chunk)].forward;
     Pieces pieces(*this, phase, false, costs.forward, sums.size());
-    if (weights_) {
+    if (computes(op.step)) {
         OpenBatch& batch = batches_.at(op.step.value);
         const auto [begin, end] = chunkOf(batch.samples, shared_.plan.microBatches(), op.op.microBatch);
         if (part == 0) micro.input = batch.batch.inputs.narrow(0, begin, end - begin);
@@ -292,7 +288,7 @@ void TorchStage::backward(const StageOp& op, Micro& micro, FunctionRef<void(Valu
                                      : costs.backwardInput + costs.backwardWeight;
     const auto& sums = learningAt(op.step).sums[static_cast<std::size_t>(op.op.chunk)].backward;
     Pieces pieces(*this, phase, op.op.pass == Pass::Backward, modelled, sums.size());
-    if (weights_) {
+    if (computes(op.step)) {
         if (partOf(op) == lastPart()) {
             const NoSwitchSection section;
             micro.outputGradient = torch::autograd::grad({micro.loss}, {micro.output})[0];
@@ -314,7 +310,7 @@ void TorchStage::backward(const StageOp& op, Micro& micro, FunctionRef<void(Valu
 void TorchStage::weightGradients(const StageOp& op, Micro& micro) {
     const auto costs = costsOf(op, micro);
     Pieces pieces(*this, Phase::BackwardWeight, false, costs.backwardWeight, 0);
-    if (weights_) micro.graph->backwardWeight();
+    if (computes(op.step)) micro.graph->backwardWeight();
     pieces.end();
 }
 
@@ -342,11 +338,9 @@ void TorchStage::update(Step step) {
     if (parameters > 0)
         lane_.span(Phase::Update, [&] {
             const Picoseconds begin = runtime_.now();
-            if (weights_) {
+            if (computes(step)) {
                 const NoSwitchSection section;
-                if (shared_.plan.streams() && !shared_.plan.updatesEachMicroBatch())
-                    previous_ = weights_->newest();
-                weights_->update();
+                stash_->update();
             }
             charge_(begin, shared_.costs.update(rank_, parameters));
         });
@@ -361,17 +355,15 @@ Values TorchStage::values() {
 }
 
 Values TorchStage::gradients() {
-    if (weights_) return weights_->gradients();
-    return values();
+    if (weights_ && updates_ >= restoredUpdates_) return weights_->gradients();
+    return Values::counted(values().size());
 }
 
 void TorchStage::save(RankState& into) const {
     into.counts.emplace_back("stage.updates", updates_);
-    if (weights_) weights_->save(into);
-    if (!previous_) return;
-    const float* values = previous_->flat.data_ptr<float>();
-    into.floats.emplace_back("stage.previous", std::vector<float>(values, values + previous_->flat.numel()));
-    into.counts.emplace_back("stage.previous_version", previous_->updates);
+    if (!weights_) return;
+    weights_->save(into);
+    stash_->save(into);
 }
 
 void TorchStage::restore(const RankState& from) {
@@ -379,14 +371,16 @@ void TorchStage::restore(const RankState& from) {
     updates_ = reader.count("updates", 0).value_or(0);
     if (weights_) {
         weights_->restore(from);
-        const auto previous = reader.floats("previous", static_cast<std::int64_t>(weights_->values().size()));
-        const auto version = reader.count("previous_version", 0);
-        if (previous.has_value() != version.has_value())
-            throw BadInput(
-                Problem{"stage.previous", "the previous weights and their version must be saved together"});
-        previous_ = previous ? weights_->version(*previous, *version) : nullptr;
+        stash_->restore(reader);
     }
     reader.end("this stage");
+}
+
+void TorchStage::replay(Step first, Step saved) {
+    const std::int64_t perStep = shared_.plan.updatesEachMicroBatch() ? shared_.plan.microBatches() : 1;
+    updates_ = first.value * perStep;
+    restoredUpdates_ = saved.value * perStep;
+    firstComputed_ = saved;
 }
 
 void TorchStage::put(std::span<float> whole) const {

@@ -14,7 +14,7 @@
 #include "engine/report/step_meters.h"
 #include "engine/tensors/batch.h"
 #include "engine/tensors/split_backward.h"
-#include "engine/tensors/stage_weights.h"
+#include "engine/tensors/weight_stash.h"
 
 namespace rondo {
 
@@ -59,11 +59,16 @@ class TorchStage final : public Stage {
     /// Copies its weights into those of the whole model.
     void put(std::span<float> whole) const;
 
-    /// Adds the weights after its latest update and the state of the optimiser; no micro-batches under way.
+    /// Adds the weights after its latest update, the stashed versions and the state of the optimiser. Call it
+    /// at the end of a step. Forward passes of later steps are not saved; a restored stage repeats them.
     void save(RankState& into) const;
     /// Restores what the same stage has saved. Before its first step. After BadInput the stage must not be
     /// used.
     void restore(const RankState& from);
+    /// Makes a restored stage go through the steps from `first` to before `saved` again, without tensors.
+    void replay(Step first, Step saved);
+    /// False if the step has only times and sizes.
+    bool computes(Step step) const { return weights_ && step >= firstComputed_; }
 
     const MeshPlace& place() const { return place_; }
     double peakActivations() const { return peakActivations_; }
@@ -96,7 +101,7 @@ class TorchStage final : public Stage {
     Micro& microOf(const StageOp& op);
     std::int64_t samplesOf(const StageOp& op) const;
     std::int64_t elementsBehind(int part) const;
-    Values valuesOf(torch::Tensor& tensor, std::int64_t samples, int cut);
+    Values valuesOf(Step step, torch::Tensor& tensor, std::int64_t samples, int cut);
     void forward(const StageOp& op, Micro& micro, Phase phase, FunctionRef<void(Values)> sum, bool keep);
     void backward(const StageOp& op, Micro& micro, FunctionRef<void(Values)> sum);
     void weightGradients(const StageOp& op, Micro& micro);
@@ -106,7 +111,6 @@ class TorchStage final : public Stage {
     bool wantsInputGradient(const StageOp& op) const;
     bool learns(const StageOp& op) const;
     PartCosts::Passes costsOf(const StageOp& op, const Micro& micro) const;
-    StageWeights::Held weightsFor(Step step) const;
     void countVersions();
     void keepActivation(double share);
     StageShare shareOf(const OpenBatch& batch) const;
@@ -127,9 +131,11 @@ class TorchStage final : public Stage {
         std::vector<PartSums> sums;  ///< by chunk
     };
     const Learning& learningAt(Step step) const { return shared_.plan.frozenAt(step) ? frozen_ : whole_; }
-    Learning whole_, frozen_;      ///< before and after the first layers freeze
-    StageWeights::Held previous_;  ///< of 2BW
+    Learning whole_, frozen_;  ///< before and after the first layers freeze
+    std::optional<WeightStash> stash_;
     std::int64_t updates_ = 0;
+    std::int64_t restoredUpdates_ = 0;  ///< in the weights; `updates_` is lower during a replay
+    Step firstComputed_{0};
     std::map<std::int32_t, OpenBatch> batches_;  ///< by step
     std::map<Key, Micro> micros_;
 

@@ -24,12 +24,12 @@ std::unique_ptr<Replica> replicaFor(const SharedRun& shared) {
     return std::make_unique<Replica>(shared.model, static_cast<std::uint64_t>(shared.spec.seed));
 }
 
-BatchPlan batchPlanFor(const SharedRun& shared) {
+BatchPlan batchPlanFor(const SharedRun& shared, Rank rank) {
     const RunSpec& spec = shared.spec;
     const int replicas = meshOf(spec).data;
     if (spec.batchSplit == BatchSplit::Speed)
-        return {shared.orders, spec.batch * replicas, 1, spec.split, shared.start};
-    return {shared.orders, spec.batch, replicas, spec.split, shared.start};
+        return {shared.orders, spec.batch * replicas, 1, spec.split, shared.startOf(rank)};
+    return {shared.orders, spec.batch, replicas, spec.split, shared.startOf(rank)};
 }
 
 }  // namespace
@@ -47,9 +47,10 @@ TorchWorker::TorchWorker(SharedRun& shared, Rank rank)
       communication_(shared.runtime, sequence_, Lane::Communication, sink()),
       replica_(replicaFor(shared)),
       optimizer_(makeOptimizer(updateRule(shared.spec))),
-      batches_(batchPlanFor(shared)),
-      step_{shared.start.step.value - 1},
-      stepsDone_(shared.start.step.value) {
+      batches_(batchPlanFor(shared, rank)),
+      step_{shared.startOf(rank).step.value - 1},
+      stepsDone_(shared.startOf(rank).step.value),
+      pushes_(shared.startOf(rank).step) {
     if (shared.spec.batchSplit == BatchSplit::Speed && !shared.batchShares) balancer_.emplace(shared.spec);
     // Bytes from a server are counted here, on arrival: its own meter can't be read while it runs.
     for (LaneRecorder* lane : {&compute_, &communication_})
@@ -68,11 +69,22 @@ void TorchWorker::evaluating(FunctionRef<void()> work) {
     compute_.flush();
 }
 
+bool TorchWorker::mayBegin(Step step) {
+    if (killed_) {
+        shared_.reporter.leave(*this, step);
+        return false;
+    }
+    const auto ask = [&] {
+        return (shared_.plannedSteps == 0 || step.value < shared_.plannedSteps) &&
+               shared_.runtime.enterStep(rank_, step);
+    };
+    return shared_.gate ? shared_.gate->enter(rank_, step, ask) : ask();
+}
+
 bool TorchWorker::beginStep() {
     const Step next{step_.value + 1};
-    if (shared_.plannedSteps > 0 && next.value >= shared_.plannedSteps) return false;
     const Picoseconds asked = shared_.runtime.now();
-    if (!shared_.runtime.enterStep(rank_, next)) return false;
+    if (!mayBegin(next)) return false;
     step_ = next;
     compute_.at(step_.value);
     const Picoseconds let = shared_.runtime.now();
@@ -81,7 +93,7 @@ bool TorchWorker::beginStep() {
     began_ = true;
 
     if (!applyFaults()) return false;
-    if (compressor_) compressor_->beginStep(batches_.epochOf(step_));
+    if (compressor_ && stepsDone_ >= step_.value) compressor_->beginStep(batches_.epochOf(step_));
     loadBatch();
     return true;
 }
@@ -128,7 +140,10 @@ void TorchWorker::reportStep(Step step) {
                               shared_.runtime.meter(rank_, Lane::Communication).payloadBytes() +
                               compute_.receivedBytes() + communication_.receivedBytes();
     compute_.flush();
-    if (const CompressionTally* tally = compression()) publishCompression(*tally);
+    if (const CompressionTally* tally = compression(); tally && step.value >= firstComputed_)
+        publishCompression(*tally);
+    // If steps overlap, the next one has begun, but its gradients are compressed only from now on.
+    if (compressor_ && step < step_) compressor_->beginStep(batches_.epochOf(Step{step.value + 1}));
     shared_.reporter.endStep(*this, step, sent);
 }
 
@@ -198,9 +213,31 @@ void TorchWorker::goOn(const RankFigures& before) {
     firstStepBegan_ = before.firstStepBegan;
     lastStepEnded_ = before.lastStepEnded;
     faults_ = before.faults;
+    killed_ = overlapsSteps(shared_.spec) && std::ranges::any_of(faults_, [](const FaultHappened& fault) {
+                  return fault.kind == FaultKind::Kill;
+              });
     errorSum_ = before.compressionErrorSum;
     errors_ = before.compressionSteps;
     if (compressor_ && before.compression) compressor_->goOn(*before.compression);
+}
+
+void TorchWorker::replayUntil(const WorkerInFlight& saved) {
+    firstComputed_ = saved.nextPush;
+    pushes_.restore(saved);
+    if (!replica_) return;
+    const auto weights = StateReader(saved.tensors, "").floats("weights", std::ssize(replica_->weights()));
+    if (!weights)
+        throw BadInput(
+            Problem{"replay", "the weights of worker " + std::to_string(rank_.value) + " are missing"});
+    std::ranges::copy(*weights, replica_->weights().begin());
+}
+
+WorkerInFlight TorchWorker::inFlight() const {
+    WorkerInFlight saved = pushes_.inFlight(stepsDone_ < pushes_.nextPush());
+    if (!replica_) return saved;
+    const auto weights = replica_->weights();
+    saved.tensors.floats.emplace_back("weights", std::vector<float>(weights.begin(), weights.end()));
+    return saved;
 }
 
 RankFigures TorchWorker::figures() {
@@ -219,8 +256,10 @@ RankFigures TorchWorker::figures() {
             figures.sentTo[to] += traffic;
     if (const CompressionTally* tally = compression()) {
         figures.compression = *tally;
-        figures.compressionErrorSum = errorSum_;
-        figures.compressionSteps = errors_;
+        // A push that awaits its reply is compressed, although its step has not ended.
+        const bool pushed = stepsDone_ < pushes_.nextPush() && stepsDone_ >= firstComputed_;
+        figures.compressionErrorSum = errorSum_ + (pushed ? tally->error : 0);
+        figures.compressionSteps = errors_ + (pushed ? 1 : 0);
     }
     return figures;
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -9,6 +10,7 @@
 #include "engine/comm/lane_recorder.h"
 #include "engine/compress/compressor.h"
 #include "engine/core/rank_state.h"
+#include "engine/ranks/push_log.h"
 #include "engine/ranks/shared_run.h"
 #include "engine/report/rank_figures.h"
 #include "engine/report/step_totals.h"
@@ -48,8 +50,11 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
     std::int32_t weightsAfter() const {
         return static_cast<std::int32_t>(std::max(stepsDone_, updatedAfter_));
     }
-    /// The position of its next step in the data.
-    DataPlace place() const { return batches_.placeAfter(step_); }
+    /// The position of a step in the data.
+    DataPlace placeBefore(Step step) const { return batches_.placeAfter(Step{step.value - 1}); }
+    /// Calls `then` once the steps before `border` have ended: at once, unless steps overlap. Call it at that
+    /// border.
+    virtual void afterSteps(Step /*border*/, std::function<void()> then) { then(); }
 
     /// Its state after the last completed update. `floats` includes the weights and the state of the
     /// optimiser and the compressor.
@@ -60,6 +65,14 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
     virtual void goOn(const RankFigures& before);
     /// Also publishes the events that its lanes still hold, so both must be idle.
     virtual RankFigures figures();
+
+    /// Makes a restored worker repeat the steps before `saved` without tensors (coordinator/timing_replay.h).
+    virtual void replayUntil(std::int64_t saved) { firstComputed_ = saved; }
+    /// The same for the worker of a parameter server. `saved` must outlive it.
+    void replayUntil(const WorkerInFlight& saved);
+    /// What such a worker has in flight, with its weights as the last tensor. Simulation only.
+    WorkerInFlight inFlight() const;
+    const PushLog& pushes() const { return pushes_; }
 
     LaneRecorder& computeLane() { return compute_; }
     /// Records and publishes a fault of this worker or one of its links.
@@ -99,11 +112,15 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
     BatchPlan batches_;                       ///< of whole global batches if they are divided by speed
     Step step_;
     std::int64_t stepsDone_, updatedAfter_ = 0;
+    std::int64_t firstComputed_ = 0;  ///< earlier steps are replayed
+    PushLog pushes_;
     RankFigures before_;                    ///< passed to goOn
     std::optional<double> restartSeconds_;  ///< set if a restart loses the current step
 
   private:
     EventSink& sink() { return hasDeviceTimes(shared_) ? nullSink_ : shared_.sink; }
+    /// Waits while the run is paused. Returns false if it ends before that step.
+    bool mayBegin(Step step);
     /// Applies the faults planned for this step. Returns false if one kills the worker.
     bool applyFaults();
     void publishCompression(const CompressionTally& tally);
@@ -116,6 +133,7 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
     std::int64_t errors_ = 0;
     Picoseconds firstStepBegan_{0}, lastStepEnded_{0};
     bool began_ = false;
+    bool killed_ = false;  ///< before the checkpoint that the run resumes
 };
 
 /// The worker for the role that the run's algorithm needs.

@@ -1,5 +1,6 @@
 #include "engine/report/step_totals.h"
 
+#include <algorithm>
 #include <numeric>
 #include <stdexcept>
 #include <utility>
@@ -83,8 +84,8 @@ std::optional<StepTotals::Completed> StepTotals::countFurthest(Rank rank, Step s
     together_ += own_[rank.index()];
     if (step.value < stepsCompleted_) return std::nullopt;
     const Own all = std::exchange(together_, {});
-    const Completed whole{step, all.lossSum / static_cast<double>(all.samples), all.samples,
-                          std::accumulate(payloadBytes_.begin(), payloadBytes_.end(), bytesBefore_)};
+    Completed whole{step, all.lossSum / static_cast<double>(all.samples), all.samples,
+                    std::accumulate(payloadBytes_.begin(), payloadBytes_.end(), bytesBefore_)};
     keep(whole);
     return whole;
 }
@@ -103,7 +104,38 @@ std::vector<std::int64_t> StepTotals::batchSizes() const {
     return batchSizes_;
 }
 
-void StepTotals::keep(const Completed& whole) {
+void StepTotals::presetLoss(Step step, double loss) {
+    const std::lock_guard lock(mutex_);
+    presetLosses_[step] = loss;
+}
+
+std::vector<double*> StepTotals::openSums() {
+    std::vector<double*> sums{&together_.lossSum};
+    sums.reserve(1 + own_.size() * (1 + open_.size()));
+    for (Own& own : own_) sums.push_back(&own.lossSum);
+    for (Open& open : open_)
+        for (double& sum : open.losses) sums.push_back(&sum);
+    return sums;
+}
+
+std::vector<double> StepTotals::openLosses() {
+    const std::lock_guard lock(mutex_);
+    const std::vector<double*> sums = openSums();
+    std::vector<double> losses(sums.size());
+    std::ranges::transform(sums, losses.begin(), [](const double* sum) { return *sum; });
+    return losses;
+}
+
+bool StepTotals::setOpenLosses(std::span<const double> losses) {
+    const std::lock_guard lock(mutex_);
+    const std::vector<double*> sums = openSums();
+    if (sums.size() != losses.size()) return false;
+    for (std::size_t i = 0; i < sums.size(); ++i) *sums[i] = losses[i];
+    return true;
+}
+
+void StepTotals::keep(Completed& whole) {
+    if (const auto preset = presetLosses_.extract(whole.step)) whole.loss = preset.mapped();
     ++stepsCompleted_;
     latest_.push_back(whole);
     if (latest_.size() > kLatest) latest_.pop_front();
@@ -125,6 +157,7 @@ std::vector<StepTotals::Completed> StepTotals::skip(Rank rank, Step first, Step 
 }
 
 std::vector<StepTotals::Completed> StepTotals::leave(Rank rank, Step first) {
+    if (grouping_ == Grouping::ByFurthest) return {};  // no step waits for it
     const std::int32_t opened = [&] {
         const std::lock_guard lock(mutex_);
         // If steps overlap, the rank has yet to complete some before `first`: create them while it still

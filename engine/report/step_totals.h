@@ -5,6 +5,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "engine/core/ids.h"
@@ -66,6 +67,14 @@ class StepTotals {
     std::int64_t samplesTrained() const;  ///< in completed steps
     std::int64_t payloadBytes() const;    ///< as last reported by the ranks
 
+    // A resumed run that replays steps without tensors takes their losses from its checkpoint.
+    /// The step will be completed with this loss.
+    void presetLoss(Step step, double loss);
+    /// The sums that ranks have reported for steps that are not complete.
+    std::vector<double> openLosses();
+    /// Returns false if their number differs.
+    bool setOpenLosses(std::span<const double> losses);
+
   private:
     struct Open {
         std::vector<double> losses;
@@ -78,7 +87,8 @@ class StepTotals {
     std::optional<Completed> countEnd(Step step);
     std::optional<Completed> countFurthest(Rank rank, Step step);
     void noteBatchSizes(const Open& open, Completed& whole);
-    void keep(const Completed& whole);
+    std::vector<double*> openSums();
+    void keep(Completed& whole);
     const Completed* find(Step step) const;  // mutex held
 
     mutable std::mutex mutex_;
@@ -99,6 +109,7 @@ class StepTotals {
     const std::int64_t keepEvery_;
     std::deque<Completed> latest_;  // in order, without gaps
     std::map<Step, Completed> kept_;
+    std::map<Step, double> presetLosses_;
     std::int64_t stepsCompleted_ = 0;
     std::int64_t samplesTrained_ = 0;
     int replicas_ = 0;

@@ -67,14 +67,6 @@ Problems savingProblems(const RunSpec& spec) {
     const AlgorithmTraits traits = traitsOf(spec);
     RuleCheck check;
     check.require(traits.trains, "task", "a checkpoint needs task train, because serve learns nothing");
-    const char* const need = "a checkpoint needs all ranks at the same step boundary, but ";
-    check.require(traits.lockStep(), "algorithm.mode", need,
-                  "async workers never wait for each other; use sync or stale");
-    check.require(!traits.skipsSteps(), "algorithm.backup", need,
-                  "backup workers skip steps; use 0 instead of ", traits.backupWorkers);
-    if (!traits.flushes)
-        check.require(false, "algorithm.schedule", need, stagesOf(spec)->schedule,
-                      " always has micro-batches in flight; use a schedule that flushes, such as 1f1b");
     return std::move(check.problems);
 }
 

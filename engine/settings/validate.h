@@ -17,8 +17,7 @@ Problems validate(const RunSpec& spec);
 /// Checks that `fault` can be injected into this run at any time. Problems name it `where`.
 Problems validate(const RunSpec& spec, const FaultSpec& fault, const std::string& where);
 
-/// The settings that prevent a checkpoint, with the reasons. A checkpoint holds every rank's state at one
-/// step boundary (AlgorithmTraits::hasStepBoundary), and has no room for the state of clients.
+/// Why a run cannot have checkpoints; empty for every training run.
 Problems savingProblems(const RunSpec& spec);
 
 /// Settings changed so that they run on the machines of a room, whatever `run_on` was.

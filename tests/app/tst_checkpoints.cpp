@@ -248,11 +248,6 @@ class TestCheckpoints : public QObject {
         QTest::newRow("another seed") << QStringList{"--set", "seed=99", "--resume", "GOOD"} << "seed";
         QTest::newRow("another seed, processes")
             << QStringList{"--set", "run_on=processes", "--set", "seed=99", "--resume", "GOOD"} << "seed";
-        QTest::newRow("async, processes")
-            << QStringList{"--set",        "run_on=processes",
-                           "--set",        R"(algorithm={"kind":"parameter_server","mode":"async"})",
-                           "--checkpoint", "GOOD"}
-            << "algorithm.mode: a checkpoint needs";
     }
     void impossibleCheckpointOptions_areRefusedBeforeTheRun() {
         QFETCH(QStringList, more);

@@ -98,7 +98,7 @@ class TestAlgorithmTraits : public QObject {
             QCOMPARE(accepts(&RunSpec::privacy, SecureAggregationSpec{}), traits.privacy);
             QCOMPARE(accepts(&RunSpec::privacy, DifferentialPrivacySpec{}), traits.privacy);
             QVERIFY(validate(base, FaultSpec{}, "fault").empty());
-            QCOMPARE(savingProblems(base).empty(), traits.hasStepBoundary());
+            QVERIFY(savingProblems(base).empty());
         }
     }
 };

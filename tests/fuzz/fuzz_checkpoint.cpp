@@ -47,13 +47,28 @@ static void check(Input input) {
     auto again = decodeCheckpoint(bytes);
     require(again.ok());
     (*again).spec = read->spec;  // its real numbers may change by an ulp, as in any settings file
+    if (read->replay) (*again).replay->origin = read->replay->origin;
     require(encodeCheckpoint(*again) == bytes);
+}
+
+/// Format version 2, with everything that a replay can hold.
+static Checkpoint asynchronousCheckpoint() {
+    Checkpoint made = madeCheckpoint();
+    made.spec.algorithm = ParameterServerAlgorithm{.mode = ServerMode::Async};
+    made.states.own.push_back({40, {{"weights", gaussian(33)}}, {}});
+    const WorkerInFlight worker{
+        40, {{0, 0, 24}}, {0, {{"push.0", gaussian(6)}, {"weights", gaussian(33)}}, {}}};
+    auto origin = std::make_shared<const Checkpoint>(made);
+    made.replay = {
+        120, Picoseconds{9}, 77, {{39}, {0.5}, {1, 2, 3, 4}}, {worker, worker, worker}, std::move(origin)};
+    made.finalWeights = gaussian(33, 5);
+    return made;
 }
 
 static std::vector<std::string> seeds() {
     std::vector<std::string> all;
-    for (const int workers : {1, 3}) {
-        CheckpointParts parts(madeCheckpoint(workers));
+    for (const Checkpoint& made : {madeCheckpoint(1), madeCheckpoint(3), asynchronousCheckpoint()}) {
+        CheckpointParts parts(made);
         const std::string file = plainText(parts.together());
         all.push_back(kFile + file);
         all.push_back(kHeader + boost::json::serialize(parts.header));

@@ -143,10 +143,9 @@ std::vector<float> pipelineTrained(ScheduleChoice schedule, int at, Then then) {
                 stage->save(state);
                 stage = make();
                 const auto previous = [](const auto& entry) {
-                    return entry.first.starts_with("stage.previous");
+                    return entry.first.starts_with("stage.stash");
                 };
                 if (then == Then::WithoutPrevious) std::erase_if(state.floats, previous);
-                if (then == Then::WithoutPrevious) std::erase_if(state.counts, previous);
                 if (then != Then::Forgotten) stage->restore(state);
             }
             std::vector<std::int64_t> samples(8);
@@ -300,8 +299,10 @@ class TestState : public QObject {
         const auto whole = pipelineTrained(choice, 0, Then::Same);
         for (const int at : {0, 1, 2, 5}) QCOMPARE(pipelineTrained(choice, at, Then::Restored), whole);
         QVERIFY(pipelineTrained(choice, 5, Then::Forgotten) != whole);
-        QCOMPARE(pipelineTrained(choice, 5, Then::WithoutPrevious) != whole,
-                 choice == ScheduleChoice::PipeDream2bw);
+        if (choice == ScheduleChoice::PipeDream2bw)
+            QVERIFY_THROWS_EXCEPTION(BadInput, pipelineTrained(choice, 5, Then::WithoutPrevious));
+        else
+            QCOMPARE(pipelineTrained(choice, 5, Then::WithoutPrevious), whole);
     }
 
     void stageOfAnotherShape_isRefused() {

@@ -473,17 +473,6 @@ class TestCoordinatedCheckpoints : public QObject {
         QVERIFY2(refused(stages, lying).contains("parameters, but the checkpoint has"),
                  qPrintable(refused(stages, lying)));
     }
-
-    void runWithoutCommonSteps_hasNoCheckpoint() {
-        RunSpec async = runOf(ParameterServerAlgorithm{.mode = ServerMode::Async});
-        const std::string file = at("none.safetensors");
-        QVERIFY_EXCEPTION_THROWN(trainElsewhere(async, {.checkpoints = {file}}), BadInput);
-        Coordinated elsewhere(async);
-        elsewhere.control.saveCheckpoint(file);
-        QCOMPARE(elsewhere.train().report.status, RunState::Finished);
-        QVERIFY(elsewhere.sink.hasNotice("async workers never wait"));
-        QVERIFY(!QFile::exists(QString::fromStdString(file)));
-    }
 };
 
 RONDO_TEST(TestCoordinatedCheckpoints)

@@ -461,45 +461,6 @@ class TestResumedRuns : public QObject {
         QCOMPARE(second.samples.size(), std::size_t(24));  // each run publishes only its own steps
     }
 
-    void runWithoutCommonSteps_hasNoCheckpoint_data() {
-        QTest::addColumn<QString>("settings");
-        QTest::addColumn<QString>("reason");
-        QTest::addRow("async") << "async"
-                               << "async workers never wait";
-        QTest::addRow("backup") << "backup"
-                                << "backup workers skip steps";
-        QTest::addRow("pipedream") << "pipedream"
-                                   << "micro-batches in flight";
-    }
-    void runWithoutCommonSteps_hasNoCheckpoint() {
-        QFETCH(QString, settings);
-        QFETCH(QString, reason);
-        RunSpec spec = smallSpec(RunOn::Virtual, 3, 8);
-        ParameterServerAlgorithm server;
-        if (settings == "async") server.mode = ServerMode::Async;
-        if (settings == "backup") server.backup = 1;
-        spec.algorithm = server;
-        if (settings == "pipedream") spec = pipelineSpec(RunOn::Virtual, ScheduleChoice::PipeDream);
-        const QString file = at("none.safetensors");
-        bool refused = false;
-        try {
-            trainWith(upTo(spec, 10), {.checkpoints = {file.toStdString()}});
-        } catch (const BadInput& problem) {
-            refused = true;
-            QVERIFY2(QString(problem.what()).contains(reason), problem.what());
-        }
-        QVERIFY(refused);
-        // Asked for on the way, it is refused with a notice, and the run finishes.
-        SaveAtStep sink;
-        RunControl control(static_cast<int>(spec.workers), true);
-        sink.control = &control;
-        sink.step = 2;
-        sink.file = file.toStdString();
-        QCOMPARE(runTraining(upTo(spec, 10), control, sink).report.status, RunState::Finished);
-        QVERIFY(sink.hasNotice(reason.toStdString()));
-        QVERIFY(!QFile::exists(file));
-    }
-
     void unwritableCheckpoint_isAWarning_andTheRunFinishes() {
         SaveAtStep sink;
         const RunSpec spec = upTo(smallSpec(RunOn::Threads, 1, 16), 20);

@@ -71,6 +71,11 @@ std::int64_t weightVersion(const PipelineSchedule& schedule, int stage, std::int
 /// full, buffered 1 from the second batch on, else 0.
 std::int64_t weightDelay(const PipelineSchedule& schedule, int stage, std::int64_t batch, int microBatch);
 
+/// The largest delay, which every micro-batch has once the pipeline is full.
+inline std::int64_t maxWeightDelay(const PipelineSchedule& schedule, int stage) {
+    return weightDelay(schedule, stage, schedule.stageCount(), 0);
+}
+
 /// The most versions of its weights that a stage keeps in a run of `batches`: the latest, and those that
 /// micro-batches in progress still need. Stashed p−s, buffered 2, else 1.
 int weightVersions(const PipelineSchedule& schedule, int stage, std::int64_t batches);

@@ -31,8 +31,12 @@ class Server {
     virtual int servers() const = 0;
     virtual int workers() const = 0;
     virtual Values weights() = 0;  ///< of the shard
+    /// True while a resumed run repeats the timing before its checkpoint. Updates then change nothing, and
+    /// messages may have a size but no bytes.
+    virtual bool replays() const { return false; }
     /// The first step of the workers, and the number of updates in the parameters with which a worker begins
-    /// it: equal unless workers may be ahead of updates.
+    /// it: equal unless workers may be ahead of updates. An asynchronous worker starts with a step of its
+    /// own.
     virtual Step firstStep() const = 0;
     virtual std::int64_t startsWith(Rank worker) const = 0;
 

@@ -49,6 +49,11 @@ class DataParallelWorker : public virtual Worker {
     virtual void update() = 0;
     /// Jumps to step `next`, which the other workers have reached without this one.
     virtual void skipTo(Step next) = 0;
+    /// True if a resumed run repeats only the timing of this step. The gradients then have a size but no
+    /// values, and so may the replies.
+    virtual bool replays() const { return false; }
+    /// Sees the step's message for each server, and completes them if the step is replayed.
+    virtual void beforePush(std::span<Parcel> /*messages*/) {}
 
     virtual Values weights() = 0;
     virtual Values gradients() = 0;

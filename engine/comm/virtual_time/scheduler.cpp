@@ -131,6 +131,7 @@ void Scheduler::paceTo(Picoseconds time) {
     }
     if (frozen) pace_.restart(now_);
     if (cancelled_ || !pace_.limits()) return;
+    if (now_ < time && time <= hurryUntil_) return pace_.restart(time);
     const auto due = pace_.due(time);
     if (due <= Pace::Wall::now()) return;
     const bool commanded = control_->waitForCommandUntil(commandsSeen_, due);

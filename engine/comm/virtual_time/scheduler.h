@@ -35,6 +35,8 @@ class Scheduler {
     static std::int32_t tieOf(FiberId fiber) { return static_cast<std::int32_t>(fiber % kAfterFibers); }
 
     Picoseconds now() const { return now_; }
+    /// Events up to `time` ignore the speed limit.
+    void hurryUntil(Picoseconds time) { hurryUntil_ = time; }
     bool slowed() const { return pace_.limits() && pace_.speed() < 1; }
 
     /// A new fiber, ready at the present time. `name` is used in deadlock messages.
@@ -112,6 +114,7 @@ class Scheduler {
     std::exception_ptr failure_;
 
     Pace pace_;
+    Picoseconds hurryUntil_{0};
     std::uint64_t commandsSeen_ = 0;
 };
 

@@ -59,9 +59,11 @@ class VirtualCommunicator final : public Communicator, public LogsTransfers, pri
             network_.free_.push_back(id);
             return {kLost + static_cast<std::uint64_t>(to.value)};
         }
-        if (parcel.traffic == Traffic::Data)
+        if (parcel.traffic == Traffic::Data) {
+            keepOrder(message, now);
             transfers_.sent(message.departure.begin, message.departure.begin + wireTimeOf(message.departure),
                             to);
+        }
         scheduler.callAt(message.departure.arrival, rank_.value, network_, id);
         return {static_cast<std::uint64_t>(message.departure.freed.count())};
     }
@@ -107,6 +109,19 @@ class VirtualCommunicator final : public Communicator, public LogsTransfers, pri
     DeliveryObserver* observer = nullptr;
 
   private:
+    /// Jitter must not let a message overtake an earlier one with the same receiver and tag.
+    void keepOrder(VirtualNetwork::InFlight& message, Picoseconds now) {
+        if (latestArrival_ <= now) underWay_.clear();
+        Picoseconds& arrival = message.departure.arrival;
+        if (arrival < latestArrival_ || underWay_.size() == underWay_.capacity()) {
+            std::erase_if(underWay_, [&](const UnderWay& earlier) { return earlier.arrival <= now; });
+            for (const UnderWay& earlier : underWay_)
+                if (earlier.to == message.to && earlier.tag == message.tag)
+                    arrival = std::max(arrival, earlier.arrival);
+        }
+        underWay_.push_back({message.to, message.tag, arrival});
+        latestArrival_ = std::max(latestArrival_, arrival);
+    }
     void awaitCutLink(std::uint64_t peer) {
         network_.scheduler_.suspend(
             [&] { return "its link to rank " + std::to_string(peer) + ", which is cut"; });
@@ -213,6 +228,13 @@ class VirtualCommunicator final : public Communicator, public LogsTransfers, pri
     const int worldSize_;
     const Lane lane_;
     std::optional<std::chrono::nanoseconds> deadline_;
+    struct UnderWay {
+        Rank to;
+        Tag tag;
+        Picoseconds arrival;
+    };
+    std::vector<UnderWay> underWay_;  ///< its sends; may include some that have arrived
+    Picoseconds latestArrival_{0};
     std::deque<std::uint32_t> inbox_;
     Picoseconds receivingUntil_{0};  ///< when the latest message in the inbox has arrived
     bool waiting_ = false, wakeSet_ = false, timedOut_ = false;
@@ -250,6 +272,15 @@ VirtualNetwork::~VirtualNetwork() = default;
 void VirtualNetwork::startAt(Rank rank, const CardTimes& times) {
     model_.startAt(rank, times);
     taken_[rank.index()] = times.receive;
+}
+
+void VirtualNetwork::forEachInFlight(FunctionRef<void(Rank, Rank, ReceivedBytes)> visit) const {
+    std::vector<bool> unused(messages_.size());
+    for (const std::uint32_t id : free_) unused[id] = true;
+    for (std::size_t id = 0; id < messages_.size(); ++id)
+        if (const InFlight& message = messages_[id]; !unused[id] && message.traffic == Traffic::Data)
+            visit(message.from, message.to,
+                  std::as_bytes(std::span(message.content)).first(message.contentBytes));
 }
 
 void VirtualNetwork::happen(std::uint32_t id) {

@@ -31,6 +31,8 @@ class VirtualNetwork final : private Scheduler::Target {
     CardTimes card(Rank rank) const { return {model_.sendFree(rank), taken_[rank.index()]}; }
     /// Sets when a rank's card is free. Call it before the first message.
     void startAt(Rank rank, const CardTimes& times);
+    /// Visits the `Data` messages that have been sent and not yet received.
+    void forEachInFlight(FunctionRef<void(Rank from, Rank to, ReceivedBytes)> visit) const;
     /// Takes the messages that have not left yet off the shared links.
     void cancelFlows();
 

@@ -85,6 +85,7 @@ class FiberRuntime final : public GuestRuntime {
                          ? makeFairRoutes(scheduler_, cluster, worldSize, seed, links)
                          : nullptr),
           network_(scheduler_, NetworkModel(cluster, worldSize, seed, links), worldSize, ownRoutes_.get()) {
+        scheduler_.hurryUntil(start.hurryUntil);
         for (std::size_t rank = 0; rank < start.cards.size(); ++rank)
             network_.startAt(Rank{static_cast<std::int32_t>(rank)}, start.cards[rank]);
     }
@@ -101,6 +102,9 @@ class FiberRuntime final : public GuestRuntime {
         network_.observe(rank, lane, observer);
     }
     CardTimes card(Rank rank) const override { return network_.card(rank); }
+    void forEachInFlight(FunctionRef<void(Rank, Rank, ReceivedBytes)> visit) const override {
+        network_.forEachInFlight(visit);
+    }
     SideLane& sideLane(Rank rank) override { return sideLanes_[rank.index()]; }
     bool sideLaneOverlaps() const override { return true; }
     Picoseconds now() const override { return scheduler_.now(); }

@@ -15,6 +15,7 @@ namespace rondo {
 struct VirtualStart {
     Picoseconds now{0};            ///< earliest time of any rank
     std::vector<CardTimes> cards;  ///< by rank; empty: all are free
+    Picoseconds hurryUntil{0};     ///< the speed limit applies from then on
 };
 
 class VirtualRuntime : public Runtime {
@@ -22,6 +23,8 @@ class VirtualRuntime : public Runtime {
     /// When the rank's network card is free after all that the rank has sent and received so far. Messages
     /// still on their way to it don't count.
     virtual CardTimes card(Rank rank) const = 0;
+    /// Visits the `Data` messages that have been sent and not yet received.
+    virtual void forEachInFlight(FunctionRef<void(Rank from, Rank to, ReceivedBytes)> visit) const = 0;
 };
 
 /// Runs all ranks as fibers of the calling thread, in exact virtual time on the cluster of the settings.
