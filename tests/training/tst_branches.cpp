@@ -51,6 +51,10 @@ RunSpec parentWith(const QStringList& assignments = {}) {
     return specWith(assignments, spec);
 }
 
+const QStringList kFederated{R"(algorithm={"kind":"federated","clients":6,"fraction":1})"};
+const QStringList kAsync{R"(algorithm={"kind":"parameter_server","mode":"async"})",
+                         R"(cluster.overrides=[{"worker":1,"gbit_per_s":0.3}])"};
+const QStringList kPipeDream{R"(algorithm={"kind":"pipeline","schedule":"pipedream_2bw"})"};
 const QString kServer = "algorithm.kind=parameter_server", kTopK = "compression.kind=top_k";
 
 class TestBranches : public QObject {
@@ -106,6 +110,10 @@ class TestBranches : public QObject {
         QTest::newRow("ring") << QStringList{kTopK};
         QTest::newRow("threads") << QStringList{"run_on=threads"};
         QTest::newRow("stale") << QStringList{kServer, "algorithm.mode=stale"};
+        QTest::newRow("federated") << kFederated;
+        QTest::newRow("async") << kAsync;
+        QTest::newRow("backup") << QStringList{kServer, "algorithm.backup=1"};
+        QTest::newRow("pipedream") << kPipeDream;
         QTest::newRow("gossip") << QStringList{"algorithm.kind=gossip"};
         QTest::newRow("pipeline") << QStringList{"algorithm.kind=pipeline"};
         QTest::newRow("failing tasks")
@@ -134,6 +142,13 @@ class TestBranches : public QObject {
         row("other compression", {"compression.kind=power_sgd"}, {"compression.rank=1"});
         row("server mode", {kServer}, {"algorithm.mode=stale"});
         row("attack", {kServer}, {"attack.kind=sign_flip"});
+        row("federated server rate", kFederated, {"algorithm.server.learning_rate=0.5"});
+        row("federated compression", kFederated, {kTopK});
+        row("async rate", kAsync, {"optimizer.learning_rate=0.01"});
+        row("async compression", kAsync, {kTopK});
+        row("pipedream rate", kPipeDream, {"optimizer.learning_rate=0.01"});
+        row("kill a client", kFederated, {}, 2);
+        row("kill in async", kAsync, {}, 2);
         row("kill in a ring", {kTopK}, {}, 2);
         row("kill worker 0", {"run_on=threads"}, {}, 0);
         row("kill with a server", {kServer}, {}, 1);
@@ -151,7 +166,7 @@ class TestBranches : public QObject {
         const Report& report = child.result.report;
         QCOMPARE(report.error, std::string());
         QCOMPARE(report.steps, kSteps);
-        QCOMPARE(report.spec.workers, killed < 0 ? 4 : 3);
+        QCOMPARE(report.spec.workers, killed < 0 || clientsOf(report.spec) ? 4 : 3);
         QCOMPARE(report.branch->changes.size(), 1u);
         QVERIFY(report.predicted.empty());
         QVERIFY(report.weightsSha256 != parent.result.report.weightsSha256);
