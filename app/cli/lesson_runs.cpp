@@ -17,7 +17,6 @@
 #include "engine/json/read_json.h"
 #include "engine/lessons/lesson_settings.h"
 #include "engine/lessons/probe.h"
-#include "engine/lessons/run_metrics.h"
 #include "engine/lessons/stored_run.h"
 #include "engine/platform/process.h"
 #include "engine/settings/run_spec_json.h"
@@ -65,7 +64,6 @@ boost::json::value makeRun(const LessonRun& run, const RunSpec& spec, const std:
         if (!result) throw std::runtime_error(result.error());
         report.as_object()[run.probe] = *std::move(result);
     }
-    if (!folder.empty()) writeLessonFile(reportFileOf(folder, run.name), boost::json::serialize(report));
     return report;
 }
 
@@ -81,12 +79,17 @@ RunReports makeLessonRuns(const Lesson& lesson, const std::string& presets, cons
     RunReports reports;
     for (LessonRun run : lesson.runs) {
         if (options.seed) run.changes.push_back("seed=" + std::to_string(*options.seed));
-        const auto settings = settingsOf(run, presets);
+        const auto settings = experimentOf(run, presets);
         if (!settings) throw BadInput(settings.problems());
+        if (const auto simulated = settings->simulated(); !simulated) throw BadInput(simulated.problems());
         auto report = options.keep.empty() ? std::nullopt : storedReport(options.keep, run.name);
-        if (run.page != kNone && !(report && isReportOf(*report, settings->spec(), run.probe)))
-            report = makeRun(run, settings->spec(), options.keep, scratch);
-        reports.set(run.name, report ? metricsOf(*settings, *report) : metricsOf(*settings));
+        if (run.page != kNone && !(report && settings->made(*report, run.probe))) {
+            report = settings->cluster() ? settings->metrics()
+                                         : makeRun(run, settings->run().spec(), options.keep, scratch);
+            if (!options.keep.empty())
+                writeLessonFile(reportFileOf(options.keep, run.name), boost::json::serialize(*report));
+        }
+        reports.set(run.name, report ? settings->metrics(*report) : settings->metrics());
     }
     return reports;
 }

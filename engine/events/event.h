@@ -577,7 +577,7 @@ struct RunBranched {
     static constexpr EventFacts facts{.is = EventClass::Transition};
     Stamp stamp;
     std::int32_t step = 0;
-    std::string parent;  ///< the other run's settings, as JSON text
+    std::string parent;  ///< describes the other run, as JSON text (branch/)
     static void fields(auto& io, auto& e) { io(e.stamp, e.step, e.parent); }
     bool operator==(const RunBranched&) const = default;
 };

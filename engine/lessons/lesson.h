@@ -23,6 +23,7 @@ struct LessonRun {
     std::string name;   ///< letters, digits and underscores
     std::string label;  ///< its name on charts; it may quote the run's settings
     std::string preset;
+    bool isCluster = false;            ///< `preset` is an example of a shared cluster
     std::vector<std::string> changes;  ///< "workers=8"
     std::string probe;                 ///< what is measured on the trained model (probe.h); may be empty
     std::string previous;              ///< the run that "previous." refers to; may be empty

@@ -160,9 +160,10 @@ LessonRun runIn(const LessonBlock& block, const std::vector<LessonRun>& earlier,
     run.name = block.name;
     bool hasBase = false;
     for (const LessonBlock::Line& line : block.lines) {
-        hasBase = hasBase || line.key == "preset" || line.key == "from";
-        if (line.key == "preset") {
+        hasBase = hasBase || line.key == "preset" || line.key == "cluster" || line.key == "from";
+        if (line.key == "preset" || line.key == "cluster") {
             run.preset = line.value;
+            run.isCluster = line.key == "cluster";
         } else if (line.key == "from") {
             const auto base = std::ranges::find(earlier, line.value, &LessonRun::name);
             if (base == earlier.end()) {
@@ -170,6 +171,7 @@ LessonRun runIn(const LessonBlock& block, const std::vector<LessonRun>& earlier,
                 continue;
             }
             run.preset = base->preset;
+            run.isCluster = base->isCluster;
             run.changes.insert(run.changes.begin(), base->changes.begin(), base->changes.end());
         } else if (line.key == "set") {
             run.changes.push_back(line.value);
@@ -181,10 +183,12 @@ LessonRun runIn(const LessonBlock& block, const std::vector<LessonRun>& earlier,
                 problems.add(line.number,
                              "unknown probe \"" + line.value + "\", expected one of " + listed(kProbes));
         } else {
-            refuseKey(line, "preset:, from:, set:, label:, probe:", problems);
+            refuseKey(line, "preset:, cluster:, from:, set:, label:, probe:", problems);
         }
     }
     if (!hasBase) problems.add(block.line, "add a preset: line that names the preset to open");
+    if (run.isCluster && !run.probe.empty())
+        problems.add(block.line, "a shared cluster has no model to probe");
     return run;
 }
 

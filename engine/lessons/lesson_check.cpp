@@ -40,12 +40,16 @@ void checkTargets(const Lesson& lesson, const LessonView& view, const std::strin
                   LineProblems& problems) {
     const ViewKind& kind = *viewKindNamed(view.kind);
     for (const std::string& name : view.runs) {
-        const ResolvedRun run = *settingsOf(*lesson.run(name), presets);
+        const Experiment experiment = *experimentOf(*lesson.run(name), presets);
+        const ResolvedRun& run = experiment.run();
+        const auto whyNoTarget = [&](const LessonNote& note) {
+            return kind.whyNoClusterTarget ? kind.whyNoClusterTarget(note, *experiment.cluster())
+                                           : kind.whyNoTarget(view, note, run);
+        };
         if (const std::string why = kind.whyEmpty ? kind.whyEmpty(view, run) : ""; !why.empty())
             problems.add(view.line, ("the view would be empty for the run \"" + name + "\": ").append(why));
         for (const LessonNote& note : view.notes)
-            if (const std::string why = note.run == name ? kind.whyNoTarget(view, note, run) : "";
-                !why.empty())
+            if (const std::string why = note.run == name ? whyNoTarget(note) : ""; !why.empty())
                 problems.add(note.line, "the note has nothing to point at: " + why);
     }
 }
@@ -59,13 +63,13 @@ void checkPreviews(const Lesson& lesson, const LessonPage& page, std::size_t ind
     for (stops[index] = 0; stops[index] < control.stops.size(); ++stops[index]) {
         RunReports reports;
         for (const std::string& name : page.view->runs) {
-            RunPreview preview =
-                previewOf(*settingsOf(withControls(*lesson.run(name), page, stops), presets));
-            if (preview.events.empty() && std::ranges::count(control.runs, name) > 0)
+            const Experiment changed = *experimentOf(withControls(*lesson.run(name), page, stops), presets);
+            auto preview = changed.preview();
+            if (!preview && std::ranges::count(control.runs, name) > 0)
                 return problems.add(control.line, "the run \"" + name + "\" cannot be predicted at " +
                                                       control.stops[stops[index]].label +
                                                       "; add the line needs: run");
-            reports.set(name, std::move(preview.metrics));
+            reports.set(name, preview ? std::move(preview->metrics) : changed.metrics());
         }
         for (const std::string& name : control.runs)
             requireViewValues(*page.view, reports.at(name), problems);

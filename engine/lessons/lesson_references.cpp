@@ -90,6 +90,10 @@ class PageChecker {
         for (const std::string& name : view.runs) {
             const LessonRun* const run = requireRun(view.line, name);
             if (!run) continue;
+            if (kind.shows == (run->isCluster ? ViewKind::Shows::Runs : ViewKind::Shows::Clusters))
+                problems_.add(view.line, "this view cannot show \"" + name +
+                                             (run->isCluster ? "\", which is a shared cluster"
+                                                             : "\", which is a single run"));
             if (!kind.probe.empty() && run->probe != kind.probe)
                 problems_.add(view.line, "the view would be empty; add the line \"probe: " +
                                              std::string(kind.probe) + "\" to the run \"" + name + "\"");

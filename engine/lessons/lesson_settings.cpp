@@ -6,6 +6,8 @@
 
 #include "engine/core/text_file.h"
 #include "engine/core/typed_input.h"
+#include "engine/jobs/jobs_examples.h"
+#include "engine/jobs/jobs_json.h"
 #include "engine/lessons/lesson_blocks.h"
 #include "engine/lessons/quoted_text.h"
 #include "engine/lessons/run_metrics.h"
@@ -35,19 +37,57 @@ Result<boost::json::value> lessonPreset(const std::string& name, const std::stri
     return loadJson(file);
 }
 
+Result<boost::json::value> lessonCluster(const std::string& name, const std::string& presets) {
+    std::vector<std::string> names;
+    for (const JobsExample& example : jobsExamples(presets + "/..")) {
+        if (sameName(example.name, name)) return loadJobsJson(example.file);
+        names.push_back(example.name);
+    }
+    return Problem{"cluster", "\"" + name + "\", expected one of " + listed(names)};
+}
+
+Result<Experiment> singleExperiment(const boost::json::value& settings) {
+    auto run = resolvedRunFrom(settings);
+    if (!run) return run.problems();
+    return Experiment(*std::move(run));
+}
+
+/// A lesson simulates its clusters while the student moves a control, so they must be small.
+Result<Experiment> clusterExperiment(const boost::json::value& settings) {
+    constexpr double kMaxLessonWork = 50'000;
+    auto spec = jobsSpecFrom(settings);
+    if (!spec) return spec.problems();
+    auto plan = planJobs(*std::move(spec));
+    if (!plan) return plan.problems();
+    const SchedulerSpec& scheduler = plan->spec.scheduler;
+    const bool takesTurns = scheduler.kind == PolicyKind::Las || scheduler.kind == PolicyKind::Gavel;
+    double work = 0;
+    for (const PlannedJob& job : plan->jobs) {
+        const double seconds = static_cast<double>(job.work) * secondsOf(job.unit);
+        work += 1 + (job.run ? static_cast<double>(job.work) * job.devices * job.devices : 0);
+        if (takesTurns) work += seconds / scheduler.intervalSeconds.value_or(1);
+        if (const auto interval = plan->spec.checkpoint.intervalSeconds) work += seconds / *interval;
+    }
+    if (work > kMaxLessonWork)
+        return Problem{"cluster",
+                       "a lesson's cluster may have at most 50,000 scheduling rounds, checkpoints and "
+                       "messages; use fewer or shorter jobs"};
+    return Experiment(*std::move(plan));
+}
+
 /// Finds the stop that leaves the settings of the control's runs as they are, and checks all the others.
 void findStart(const Lesson& lesson, LessonControl& control, const std::string& presets,
                LineProblems& problems) {
     std::vector<bool> unchanged(control.stops.size(), true);
     for (const std::string& name : control.runs) {
-        const std::string own = toText(settingsOf(*lesson.run(name), presets)->spec());
+        const boost::json::value own = experimentOf(*lesson.run(name), presets)->settings();
         for (std::size_t i = 0; i < control.stops.size(); ++i) {
             LessonRun changed = *lesson.run(name);
             std::ranges::copy(control.stops[i].changes, std::back_inserter(changed.changes));
-            const auto settings = settingsOf(changed, presets);
+            const auto settings = experimentOf(changed, presets);
             if (!settings)
                 return problems.add(control.line, control.stops[i].label + ": " + settings.error());
-            unchanged[i] = unchanged[i] && toText(settings->spec()) == own;
+            unchanged[i] = unchanged[i] && settings->settings() == own;
         }
     }
     control.start =
@@ -73,18 +113,19 @@ void useStandardPaths(LessonPage& page, const RunSpec& spec, const std::set<std:
 
 }  // namespace
 
-Result<ResolvedRun> settingsOf(const LessonRun& run, const std::string& presets) {
-    auto settings = lessonPreset(run.preset, presets);
+Result<Experiment> experimentOf(const LessonRun& run, const std::string& presets) {
+    auto settings = run.isCluster ? lessonCluster(run.preset, presets) : lessonPreset(run.preset, presets);
     for (const std::string& change : run.changes)
         if (settings) settings = withAssignment(*std::move(settings), change);
     if (!settings) return settings.problems();
-    auto resolved = resolvedRunFrom(*settings);
-    if (!resolved || run.label.empty()) return resolved;
+    const auto resolve = run.isCluster ? clusterExperiment : singleExperiment;
+    auto experiment = resolve(*settings);
+    if (!experiment || run.label.empty()) return experiment;
     RunReports own;
-    own.set({}, metricsOf(*resolved));
+    own.set({}, experiment->metrics());
     if (!canQuote(run.label, own))
         return Problem{"label", "a label can quote only the run's settings, as in {{spec.workers}} workers"};
-    return resolvedRunFrom(*withValue(*settings, "name", quotedText(run.label, own).c_str()));
+    return resolve(*withValue(*settings, "name", quotedText(run.label, own).c_str()));
 }
 
 LessonRun withControls(LessonRun run, const LessonPage& page, std::span<const std::size_t> stops) {
@@ -104,15 +145,19 @@ Result<Lesson> readLesson(const std::string& file, const std::string& presets) {
     LineProblems problems;
     std::set<std::string> paths;
     for (const LessonRun& run : lesson->runs) {
-        const auto settings = settingsOf(run, presets);
+        const auto settings = experimentOf(run, presets);
         if (settings)
-            for (const FormRow& row : formRows(settings->spec())) paths.insert(row.path);
+            for (const FormRow& row : formRows(settings->run().spec())) paths.insert(row.path);
         else
             problems.add(run.line, settings.error());
     }
     if (!problems.empty()) return problems.in(file);
     for (LessonPage& page : lesson.value().pages) {
-        useStandardPaths(page, settingsOf(*lesson->run(page.run), presets)->spec(), paths, problems);
+        const Experiment current = *experimentOf(*lesson->run(page.run), presets);
+        useStandardPaths(page, current.run().spec(), paths, problems);
+        if (current.cluster() && page.task && page.task->kind == LessonTask::Kind::Fault)
+            problems.add(page.task->line,
+                         "a shared cluster takes no injected faults; set failures.planned instead");
         for (LessonControl& control : page.controls) findStart(*lesson, control, presets, problems);
     }
     if (!problems.empty()) return problems.in(file);

@@ -10,6 +10,8 @@
 
 namespace rondo {
 
+struct JobsPlan;
+
 /// An option of a kind of view.
 struct ViewKey {
     enum class Type {
@@ -38,6 +40,10 @@ struct ViewKind {
     /// note's arguments, and as much as is known without training. It may be null if there are no targets.
     std::function<std::string(const LessonView&, const LessonNote&, const ResolvedRun&)> whyNoTarget;
     std::string_view probe = {};  ///< the probe (probe.h) that each of its runs needs, if any
+    enum class Shows { Runs, Clusters, Both } shows = Shows::Runs;
+    /// Replaces whyNoTarget in a view that shows only shared clusters. For a cluster, the functions above get
+    /// default settings.
+    std::function<std::string(const LessonNote&, const JobsPlan&)> whyNoClusterTarget = {};
 };
 
 const std::vector<ViewKind>& viewKinds();
@@ -52,5 +58,6 @@ std::vector<ViewKind> chartKinds();
 std::vector<ViewKind> networkKinds();
 std::vector<ViewKind> clientKinds();
 std::vector<ViewKind> modelKinds();
+std::vector<ViewKind> clusterKinds();
 
 }  // namespace rondo

@@ -121,7 +121,7 @@ class TestLesson final : public QObject {
         const auto lesson = readLesson(RONDO_ROOT "/tests/app/released/lesson.md", kPresets);
         QVERIFY2(lesson, lesson.ok() ? "" : lesson.error().c_str());
         QCOMPARE(lesson->runs.front().preset, std::string("virtual-ring-8"));
-        const RunSpec spec = settingsOf(lesson->runs.front(), kPresets)->spec();
+        const RunSpec spec = experimentOf(lesson->runs.front(), kPresets)->run().spec();
         QVERIFY(spec.workers == 8 && spec.faults.size() == 1);
     }
 

@@ -90,7 +90,7 @@ class TestLessonPlayer final : public QObject {
         const std::string sent = scene.view.option("value");
         QVERIFY(std::abs(*scene.value(sent, scene.runs[1]) / *scene.value(sent, scene.runs[0]) - 1.75) <
                 0.01);
-        QCOMPARE(player->labSettings().workers, 8);
+        QCOMPARE(player->labSettings().run().spec().workers, 8);
         player->setControl(0, 0);
         QVERIFY(player->scene().notes.empty());
         player->resetControls();

@@ -23,9 +23,9 @@ ResolvedRun settingsFrom(const std::string& preset, const std::vector<std::strin
     LessonRun run;
     run.preset = preset;
     run.changes = changes;
-    const auto settings = settingsOf(run, RONDO_ROOT "/resources/runs");
+    const auto settings = experimentOf(run, RONDO_ROOT "/resources/runs");
     if (!settings) throw std::runtime_error(settings.error());
-    return *settings;
+    return settings->run();
 }
 
 ResolvedRun ringOf(int workers, const std::string& collective = "ring") {

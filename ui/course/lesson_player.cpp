@@ -138,7 +138,7 @@ void LessonPlayer::start(const std::vector<std::string>& runs) {
     jobs.reserve(runs.size());
     for (const std::string& name : runs) {
         const LessonRun* run = lesson_.run(name);
-        jobs.push_back({name, run ? run->probe : trial().probe(), results_.settings(name).spec()});
+        jobs.push_back({name, run ? run->probe : trial().probe(), results_.settings(name)});
     }
     if (const QString why = runner_.start(std::move(jobs)); !why.isEmpty()) Q_EMIT problem(why);
 }
@@ -147,7 +147,7 @@ void LessonPlayer::inject() {
     const auto kinds = namesOf(FaultKind{});
     FaultSpec fault{
         .kind = static_cast<FaultKind>(std::ranges::find(kinds, page().task->value) - kinds.begin()),
-        .worker = results_.settings(page().run).spec().workers - 1};
+        .worker = results_.settings(page().run).run().spec().workers - 1};
     if (fault.kind == FaultKind::CutLink || fault.kind == FaultKind::DegradeLink) fault.peer = 0;
     if (fault.kind == FaultKind::Pause || fault.kind == FaultKind::CutLink ||
         fault.kind == FaultKind::Restart)
@@ -238,16 +238,16 @@ StageScene LessonPlayer::scene() {
 
 std::pair<QString, int> LessonPlayer::running() const {
     if (runner_.remaining() == 0) return {};
-    return {QString::fromStdString(results_.settings(runner_.current()).spec().name),
+    return {QString::fromStdString(results_.settings(runner_.current()).name()),
             static_cast<int>(runner_.remaining()) - 1};
 }
 
-RunSpec LessonPlayer::labSettings() {
+const Experiment& LessonPlayer::labSettings() {
     const std::string& run = !page().controls.empty() ? page().controls.front().runs.back()
                              : page().view            ? page().view->runs.back()
                                                       : page().run;
-    const ResolvedRun* changed = trial().settingsOf(run);
-    return (changed ? *changed : results_.settings(run)).spec();
+    const Experiment* changed = trial().settingsOf(run);
+    return changed ? *changed : results_.settings(run);
 }
 
 LessonTrial& LessonPlayer::trialOf(int page) {

@@ -72,7 +72,7 @@ class LessonPlayer final : public QObject {
     /// The label of the run in progress, and how many follow it.
     std::pair<QString, int> running() const;
     /// The settings for "Open in Lab": the run that the page is about, with the student's changes.
-    RunSpec labSettings();
+    const Experiment& labSettings();
 
     // The page's controls. Each page remembers their values while the lesson is open.
     const LessonTrial& trial() { return trialOf(progress_.page); }

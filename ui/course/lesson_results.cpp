@@ -5,7 +5,6 @@
 #include <boost/json/serialize.hpp>
 
 #include "engine/lessons/lesson_settings.h"
-#include "engine/lessons/run_metrics.h"
 #include "engine/lessons/stored_run.h"
 #include "ui/bridge/recordings.h"
 #include "ui/draw/save_file.h"
@@ -16,24 +15,22 @@ LessonResults::LessonResults(const Lesson& lesson, const std::string& presets, Q
                              QObject* parent)
     : QObject(parent), folder_(std::move(folder)) {
     for (const LessonRun& one : lesson.runs) {
-        declare(one.name, *settingsOf(one, presets));
+        declare(one.name, *experimentOf(one, presets));
         Run& run = runs_.at(one.name);
         run.stored = !folder_.isEmpty();
         const auto report = run.stored ? storedReport(folder_.toStdString(), one.name) : std::nullopt;
         // Rondo 0.2.0 let students change the settings of a lesson, and stored no recordings.
         const QString recording = QString::fromStdString(recordingFileOf(folder_.toStdString(), one.name));
         const bool recorded = run.stored && QFile::exists(recording);
-        if (!report ||
-            ((recorded || lesson.format > 1) && !isReportOf(*report, run.settings.spec(), one.probe)))
-            continue;
+        if (!report || ((recorded || lesson.format > 1) && !run.settings.made(*report, one.probe))) continue;
         run.finished = true;
         run.recording = recorded ? recording : QString();
-        reports_.set(one.name, metricsOf(run.settings, *report));
+        reports_.set(one.name, run.settings.metrics(*report));
     }
 }
 
-void LessonResults::declare(const std::string& run, const ResolvedRun& settings) {
-    if (runs_.try_emplace(run, Run{.settings = settings}).second) reports_.set(run, metricsOf(settings));
+void LessonResults::declare(const std::string& run, const Experiment& settings) {
+    if (runs_.try_emplace(run, Run{.settings = settings}).second) reports_.set(run, settings.metrics());
 }
 
 bool LessonResults::finished(const std::string& run) const {
@@ -42,7 +39,7 @@ bool LessonResults::finished(const std::string& run) const {
 }
 
 bool LessonResults::lacksRecording(const std::string& run) const {
-    return finished(run) && runs_.at(run).recording.isEmpty();
+    return finished(run) && runs_.at(run).recording.isEmpty() && !settings(run).cluster();
 }
 
 std::shared_ptr<const RunStore> LessonResults::store(const std::string& name) {
@@ -82,7 +79,7 @@ QString LessonResults::add(const std::string& name, const boost::json::value& re
     run.finished = true;
     run.requested = false;
     run.recording = recording;
-    reports_.set(name, metricsOf(run.settings, report));
+    reports_.set(name, run.settings.metrics(report));
     if (!run.stored) return {};
     const std::string folder = folder_.toStdString();
     const QString copy = QString::fromStdString(recordingFileOf(folder, name));

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 
+#include "engine/lessons/experiment.h"
 #include "engine/lessons/lesson.h"
 #include "ui/draw/side_job.h"
 #include "ui/store/run_store.h"
@@ -23,8 +24,8 @@ class LessonResults final : public QObject {
                   QObject* parent = nullptr);
 
     /// Adds a run that is not in the lesson's file. Its result lasts only as long as this object.
-    void declare(const std::string& run, const ResolvedRun& settings);
-    const ResolvedRun& settings(const std::string& run) const { return runs_.at(run).settings; }
+    void declare(const std::string& run, const Experiment& settings);
+    const Experiment& settings(const std::string& run) const { return runs_.at(run).settings; }
     bool finished(const std::string& run) const;
     /// The metrics of every run. An unfinished run has only those that follow from its settings.
     const RunReports& reports() const { return reports_; }
@@ -33,7 +34,7 @@ class LessonResults final : public QObject {
     /// The first call starts reading it, and loaded() follows.
     std::shared_ptr<const RunStore> store(const std::string& run);
     bool loading() const { return !waiting_.empty(); }
-    /// True if the run has finished but its recording is missing or unreadable.
+    /// True if the run has finished but its recording is missing or unreadable. A cluster needs none.
     bool lacksRecording(const std::string& run) const;
 
     /// Keeps a finished run and a copy of its recording. Returns why that failed, or an empty string.
@@ -44,7 +45,7 @@ class LessonResults final : public QObject {
 
   private:
     struct Run {
-        ResolvedRun settings;
+        Experiment settings;
         bool stored = false, finished = false, requested = false;
         QString recording;
         std::shared_ptr<RunStore> store = std::make_shared<RunStore>();

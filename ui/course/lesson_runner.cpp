@@ -26,8 +26,11 @@ LessonRunner::LessonRunner(RunController& controller, const RunStore& live, QStr
 }
 
 QString LessonRunner::start(std::vector<Job> jobs) {
-    if (controller_.watching()) return tr("You are watching a class. Leave it to make your own runs.");
-    if (!jobs_.empty() || (controller_.busy() && controller_.source() == RunController::Source::Live))
+    const bool trains = std::ranges::any_of(jobs, [](const Job& job) { return !job.settings.cluster(); });
+    if (trains && controller_.watching())
+        return tr("You are watching a class. Leave it to make your own runs.");
+    if (!jobs_.empty() ||
+        (trains && controller_.busy() && controller_.source() == RunController::Source::Live))
         return tr("Another run is in progress. Wait for it, or stop it in the Lab.");
     jobs_.assign(jobs.begin(), jobs.end());
     startFirst();
@@ -35,11 +38,18 @@ QString LessonRunner::start(std::vector<Job> jobs) {
 }
 
 void LessonRunner::startFirst() {
+    if (!jobs_.empty() && jobs_.front().settings.cluster()) {
+        if (const auto simulated = jobs_.front().settings.simulated(); !simulated)
+            return giveUp(QString::fromStdString(simulated.error()));
+        report_ = jobs_.front().settings.metrics();
+        recording_.clear();
+        return finish();
+    }
     if (!jobs_.empty()) {
         Q_EMIT starting();
         training_ = true;
         endsEarly_ = false;
-        controller_.run(jobs_.front().spec);
+        controller_.run(jobs_.front().settings.run().spec());
     }
     Q_EMIT changed();
 }
@@ -67,7 +77,7 @@ void LessonRunner::onRunEnded() {
         return giveUp(tr("The run failed, so it does not count. Try running it again."));
     recording_ = controller_.recordingFile();
     if (jobs_.front().probe.empty()) return finish();
-    probe_.start(jobs_.front().probe, jobs_.front().spec);
+    probe_.start(jobs_.front().probe, jobs_.front().settings.run().spec());
 }
 
 void LessonRunner::finish() {

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/lessons/experiment.h"
 #include "ui/bridge/run_controller.h"
 #include "ui/course/probe_runner.h"
 
@@ -14,13 +15,13 @@ namespace rondo::ui {
 bool failedOnPurpose(const RunStore& run);
 
 /// Makes a lesson's runs one after the other in the window's training process, so that a class that watches
-/// sees them too. Thread: GUI only.
+/// sees them too. A shared cluster is simulated at once instead. Thread: GUI only.
 class LessonRunner final : public QObject {
     Q_OBJECT
   public:
     struct Job {
         std::string name, probe;
-        RunSpec spec;
+        Experiment settings;
     };
     /// `live` is the store that `controller` fills.
     LessonRunner(RunController& controller, const RunStore& live, QString engine, QObject* parent = nullptr);

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "engine/lessons/lesson_settings.h"
-#include "engine/lessons/run_metrics.h"
 #include "engine/lessons/view_kinds.h"
 #include "ui/tr.h"
 
@@ -43,27 +42,24 @@ void LessonTrial::update() {
     for (const std::string& name : page_.view->runs) {
         const QString changes = changesOf(name);
         if (changes.isEmpty()) continue;
-        const auto settings = rondo::settingsOf(withControls(*lesson_.run(name), page_, stops_), presets_);
-        RunPreview preview = settings && !needsRun() ? previewOf(*settings) : RunPreview();
-        if (!settings || (!needsRun() && preview.events.empty())) {
+        const auto settings = experimentOf(withControls(*lesson_.run(name), page_, stops_), presets_);
+        auto preview = settings && !needsRun() ? settings->preview() : RunPreview();
+        if (!settings || !preview) {
             problem_ =
                 settings
                     ? tr("These settings cannot be predicted. Open them in the Lab to run them.")
                     : tr("These values cannot be combined. %1").arg(QString::fromStdString(settings.error()));
             return runs_.clear();
         }
+        const std::string own =
+            name + " on line " + std::to_string(page_.line) + " with " + changes.toStdString();
+        StageRun run = stageRunOf(needsRun() ? own : name, *settings, StageRun::State::Predicted);
         const auto store = std::make_shared<RunStore>();
-        store->apply(preview.events);
-        StageRun run{.name = needsRun() ? name + " on line " + std::to_string(page_.line) + " with " +
-                                              changes.toStdString()
-                                        : name,
-                     .label = QString::fromStdString(settings->spec().name),
-                     .state = StageRun::State::Predicted,
-                     .settings = *settings,
-                     .store = store,
-                     .changes = changes};
+        store->apply(preview->events);
+        run.store = store;
+        run.changes = changes;
         if (needsRun()) results_.declare(run.name, *settings);
-        runs_.push_back({name, std::move(run), std::move(preview.metrics)});
+        runs_.push_back({name, *settings, std::move(run), std::move(preview->metrics)});
     }
 }
 
@@ -71,9 +67,9 @@ std::string LessonTrial::ownRun() const {
     return needsRun() && !runs_.empty() ? runs_.front().run.name : std::string();
 }
 
-const ResolvedRun* LessonTrial::settingsOf(const std::string& run) const {
+const Experiment* LessonTrial::settingsOf(const std::string& run) const {
     const auto found = std::ranges::find(runs_, run, &Changed::original);
-    return found == runs_.end() ? nullptr : &found->run.settings;
+    return found == runs_.end() ? nullptr : &found->settings;
 }
 
 void LessonTrial::applyTo(StageScene& scene) const {

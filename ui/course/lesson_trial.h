@@ -30,13 +30,14 @@ class LessonTrial {
         return runs_.empty() ? std::string() : lesson_.run(runs_.front().original)->probe;
     }
     /// The changed settings of a run of the view; null if it is unchanged.
-    const ResolvedRun* settingsOf(const std::string& run) const;
+    const Experiment* settingsOf(const std::string& run) const;
     /// Replaces or adds the changed runs. The scene's texts are left to fillTexts().
     void applyTo(StageScene& scene) const;
 
   private:
     struct Changed {
         std::string original;
+        Experiment settings;
         StageRun run;
         boost::json::value metrics;  ///< of a prediction
     };

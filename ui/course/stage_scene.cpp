@@ -5,7 +5,6 @@
 
 #include "engine/lessons/lesson_check.h"
 #include "engine/lessons/quoted_text.h"
-#include "engine/lessons/run_metrics.h"
 #include "ui/course/lesson_results.h"
 
 namespace rondo::ui {
@@ -40,24 +39,38 @@ QString StageScene::text(const std::string& quoted) const {
     return quotedIfKnown(quoted, reports);
 }
 
+StageRun stageRunOf(const std::string& name, const Experiment& experiment, StageRun::State state) {
+    StageRun run{.name = name,
+                 .label = QString::fromStdString(experiment.name()),
+                 .state = state,
+                 .settings = experiment.run(),
+                 .store = std::make_shared<RunStore>()};
+    if (!experiment.cluster()) return run;
+    // A cluster is never predicted, since simulating it takes no longer.
+    const bool known = run.hasMetrics() && experiment.simulated();
+    run.state = known ? StageRun::State::Measured : StageRun::State::Missing;
+    run.cluster = known ? *experiment.simulated()
+                        : std::make_shared<SimulatedJobs>(SimulatedJobs{*experiment.cluster(), {}});
+    return run;
+}
+
 StageRun stageRunOf(const std::string& name, LessonResults& results) {
-    return {.name = name,
-            .label = QString::fromStdString(results.settings(name).spec().name),
-            .state = results.finished(name) ? StageRun::State::Measured : StageRun::State::Missing,
-            .settings = results.settings(name),
-            .store = results.store(name)};
+    using enum StageRun::State;
+    StageRun run = stageRunOf(name, results.settings(name), results.finished(name) ? Measured : Missing);
+    run.store = results.store(name);
+    return run;
 }
 
 StageScene sceneOf(const Lesson& lesson, const LessonPage& page, LessonResults& results,
                    const std::vector<std::string>& hidden) {
     StageScene scene{.view = page.view.value_or(LessonView()),
                      .reports = reportsAt(lesson, page.run, results.reports())};
-    for (const std::string& name : hidden) scene.reports.set(name, metricsOf(results.settings(name)));
+    for (const std::string& name : hidden) scene.reports.set(name, results.settings(name).metrics());
     for (const std::string& name : scene.view.runs) {
-        StageRun& run = scene.runs.emplace_back(stageRunOf(name, results));
-        if (std::ranges::count(hidden, name) == 0) continue;
-        run.state = StageRun::State::Missing;
-        run.store = std::make_shared<RunStore>();
+        scene.runs.push_back(
+            stageRunOf(name, results));  // starts to read the recording, even if it is hidden
+        if (std::ranges::count(hidden, name) > 0)
+            scene.runs.back() = stageRunOf(name, results.settings(name), StageRun::State::Missing);
     }
     fillTexts(scene, page);
     return scene;

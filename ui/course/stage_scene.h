@@ -7,6 +7,11 @@
 #include "engine/lessons/lesson.h"
 #include "ui/store/run_store.h"
 
+namespace rondo {
+class Experiment;
+struct SimulatedJobs;
+}  // namespace rondo
+
 namespace rondo::ui {
 
 /// One run as a page shows it.
@@ -25,6 +30,9 @@ struct StageRun {
     QString headline;                       ///< empty until its numbers are known
     /// The controls that the student has moved for this run, as in "Slowdown: 8×"; empty if there are none.
     QString changes;
+
+    /// Set instead of `settings` and `store` for a shared cluster. Only a Measured one has an outcome.
+    std::shared_ptr<const SimulatedJobs> cluster;
 
     bool hasMetrics() const { return state == State::Measured || state == State::Predicted; }
 };
@@ -58,6 +66,8 @@ class LessonResults;
 /// The page's view with the lesson's own runs. `hidden` lists runs to treat as missing.
 StageScene sceneOf(const Lesson& lesson, const LessonPage& page, LessonResults& results,
                    const std::vector<std::string>& hidden = {});
+/// A run without events.
+StageRun stageRunOf(const std::string& name, const Experiment& experiment, StageRun::State state);
 /// A run of `results` as it is: Measured or Missing.
 StageRun stageRunOf(const std::string& name, LessonResults& results);
 /// Fills in the scene's texts and notes from its runs and reports. Call it after changing those.

@@ -59,7 +59,14 @@ std::optional<ThumbnailSubject> subjectOfLesson(const QString& file, const QStri
     };
     std::optional<ThumbnailSubject> best;
     for (const LessonRun& run : lesson->runs) {
-        RunSpec spec = settingsOf(run, presets)->spec();
+        const Experiment experiment = *experimentOf(run, presets);
+        // A lesson on shared clusters shows the one with the most jobs.
+        if (const JobsPlan* plan = experiment.cluster()) {
+            if (!best || (best->cluster && plan->jobs.size() > best->cluster->jobs.size()))
+                best = ThumbnailSubject{.cluster = plan->spec};
+            continue;
+        }
+        RunSpec spec = experiment.run().spec();
         if (!best || rank(spec) > rank(best->spec))
             best = ThumbnailSubject{.spec = std::move(spec), .feature = feature};
     }

@@ -213,6 +213,7 @@ void LessonScreen::refreshButtons() {
                                                   : step != LessonStep::Running);
     back_->setEnabled(page_ > 0);
     lab_->setVisible(done);
+    lab_->setText(player_.labSettings().cluster() ? tr("Open in Cluster") : tr("Open in Lab"));
     stop_->setVisible(step == LessonStep::Running);
     skip_->setVisible(!done && !hasVotes && step != LessonStep::Running &&
                       (!last || player_.page().question));

@@ -3,7 +3,8 @@
 namespace rondo::ui {
 
 StageView* makeStageView(std::string_view kind) {
-    for (const auto make : {makeTimelineView, makeChartView, makeNetworkView, makeClientView, makeModelView})
+    for (const auto make : {makeTimelineView, makeChartView, makeNetworkView, makeClientView, makeModelView,
+                            makeClusterStageView})
         if (StageView* view = make(kind)) return view;
     return nullptr;
 }

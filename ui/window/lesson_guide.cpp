@@ -136,7 +136,12 @@ void LessonGuide::show() {
     screen_->stage().inviteTo(parts_.room.store());
     screen_->setTheme(theme_);
     LessonColumn* column = &screen_->column();
-    connect(screen_, &LessonScreen::labWanted, this, [this] { Q_EMIT labWanted(player_->labSettings()); });
+    connect(screen_, &LessonScreen::labWanted, this, [this] {
+        if (const Experiment settings = player_->labSettings(); settings.cluster())
+            Q_EMIT clusterWanted(settings.cluster()->spec);
+        else
+            Q_EMIT labWanted(settings.run().spec());
+    });
     connect(&screen_->stage(), &LessonStage::askAgainWanted, this, &LessonGuide::askAgain);
     connect(column, &LessonColumn::termChosen, this, &LessonGuide::termChosen);
     connect(column, &LessonColumn::worksheetWanted, this, &LessonGuide::saveWorksheet);

@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 
+#include "engine/jobs/jobs_spec.h"
 #include "engine/lessons/glossary.h"
 #include "ui/course/lesson_list.h"
 #include "ui/course/lesson_player.h"
@@ -76,6 +77,7 @@ class LessonGuide final : public QObject {
     /// A run of the lesson is about to start.
     void starting();
     void labWanted(const rondo::RunSpec& settings);
+    void clusterWanted(const rondo::JobsSpec& settings);
     void termChosen(const QString& term);
 
   private:

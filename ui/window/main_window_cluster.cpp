@@ -4,6 +4,7 @@
 #include "ui/panels/preset_hint.h"
 #include "ui/window/cluster_place.h"
 #include "ui/window/frame.h"
+#include "ui/window/lesson_guide.h"
 #include "ui/window/main_window.h"
 #include "ui/window/notice_overlay.h"
 #include "ui/window/preset_guide.h"
@@ -35,6 +36,7 @@ void MainWindow::connectCluster() {
             [this](const QString& file) { cluster().files().open(file); });
     connect(files_, &SettingsFiles::clusterAsideChosen, this,
             [this](const Session::Settings& settings) { cluster().files().openAside(settings); });
+    connect(lessons_.get(), &LessonGuide::clusterWanted, this, &MainWindow::openCluster);
     connect(frame_, &Frame::placeChanged, this, [this](Place now) {
         if (!cluster_) return;
         cluster_->setShown(now == Place::Cluster);

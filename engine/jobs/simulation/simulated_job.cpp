@@ -127,7 +127,7 @@ void SimulatedJob::interrupt() {
 }
 
 void SimulatedJob::noteInterruption(std::int64_t resumesAt) {
-    if (!context_.plan.spec.jobs[index_].train) return;
+    if (!job_.run || !context_.plan.spec.jobs[index_].train) return;
     std::vector<Interruption>& all = outcome_.interruptions;
     const std::int64_t began = all.empty() ? 0 : all.back().resumesAt;
     if (kept_.done > began) all.push_back({kept_.done, resumesAt});

@@ -125,7 +125,8 @@ std::vector<ViewKind> chartKinds() {
                       colour},
              .targets = {"bar"},
              .whyEmpty = badOptions,
-             .whyNoTarget = seriesOf("value")},
+             .whyNoTarget = seriesOf("value"),
+             .shows = ViewKind::Shows::Both},
             {.name = "curves",
              .maxRuns = 6,
              .keys = {{.name = "y",
@@ -162,7 +163,8 @@ std::vector<ViewKind> chartKinds() {
                       {.name = "y_max"}},
              .targets = {"point"},
              .whyEmpty = badOptions,
-             .whyNoTarget = seriesOf("y")}};
+             .whyNoTarget = seriesOf("y"),
+             .shows = ViewKind::Shows::Both}};
 }
 
 }  // namespace rondo
