@@ -239,6 +239,26 @@ class TestJobScheduling : public QObject {
         QCOMPARE(completions(spec), Seconds{150});
     }
 
+    void aFailureOrPreemption_neverCancelsADelayThatIsDue() {
+        JobsSpec switching = clusterWith(1, 1, PolicyKind::Srtf, {{0, 1, 10}, {1, 1, 1}}),
+                 restarting = switching;
+        switching.scheduler.switchSeconds = 50;
+        switching.failures.planned = {{3, 0}};
+        QCOMPARE(completions(switching), (Seconds{61, 1}));
+        restarting.failures = {.restartSeconds = 300, .planned = {{0.5, 0}}};
+        QCOMPARE(completions(restarting), (Seconds{310.5, 1}));
+    }
+
+    void aJobThatFitsNowhere_doesNotLetALongerJobPreemptAShorterOne() {
+        JobsSpec spec =
+            clusterWith(4, 1, PolicyKind::Srtf, {{0, 1, 50}, {0, 1, 200}, {1, 1, 60}, {1, 1, 1000}});
+        spec.cluster.memoryGb = 8;
+        spec.cluster.overrides = {{.machine = 0, .memoryGb = 80}, {.machine = 1, .speed = 2, .memoryGb = 40}};
+        spec.jobs[0].memoryGb = spec.jobs[2].memoryGb = 60;
+        spec.jobs[1].memoryGb = 30;
+        QCOMPARE(simulated(spec).outcome.jobs[1].preemptions, 0);
+    }
+
     void plainJobs_mayLastLongerThanARun() {
         const double year = 365 * 86'400.0;
         QCOMPARE(completions(clusterWith(1, 1, PolicyKind::Srtf, {{0, 1, year}, {1, 1, year}})),

@@ -164,6 +164,22 @@ class TestSharedLinks : public QObject {
         QVERIFY(near(secondsOf(simulated(spec).outcome.makespan), 6 * 4 + 0.06));
     }
 
+    void aRun_savesAtTheStepBoundaryAtWhichTheIntervalEnds() {
+        JobsSpec spec = onOneDevice(1, 1, 1000, 0);
+        spec.checkpoint = {20, 2};
+        spec.failures = {.restartSeconds = 5, .planned = {{50, 0}}};
+        QVERIFY(near(simulated(spec).completionSeconds(0), 119));
+    }
+
+    void gavel_movesTheLastJobToTheFastDeviceAfterItsStep() {
+        JobsSpec spec = onOneDevice(1, 1, 1000, 0);
+        spec.jobs.insert(spec.jobs.begin(), {.seconds = 0.5});
+        spec.scheduler.kind = PolicyKind::Gavel;
+        spec.cluster.machines = 2;
+        spec.cluster.overrides = {{.machine = 1, .type = "slow", .speed = 0.01}};
+        QVERIFY(simulated(spec).completionSeconds(1) < 201);
+    }
+
     void everyStrategy_data() {
         QTest::addColumn<QString>("algorithm");
         for (const char* algorithm :

@@ -37,7 +37,9 @@ class GavelPolicy final : public SchedulingPolicy {
                     accounts_[jobs_[i]][type].share = shares.time[i][type];
         }
         apply(assignTypes());
-        return jobs_.size() > 1;
+        // A single job needs another round only if it had to stay on a type on which it has no share.
+        const int type = typeOf(jobs_.front());
+        return jobs_.size() > 1 || type == kNone || accounts_[jobs_.front()][type].share < kNoShare;
     }
 
   private:

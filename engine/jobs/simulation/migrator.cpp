@@ -95,6 +95,14 @@ std::optional<Migrator::Proposal> Migrator::propose(int job, const std::vector<i
     return proposal;
 }
 
+std::vector<double> Migrator::estimate(const Proposal& jobs) {
+    constexpr std::size_t kMaxEstimates = 20'000;
+    if (estimates_.size() > kMaxEstimates) estimates_.clear();
+    const auto [entry, added] = estimates_.try_emplace(jobs);
+    if (added) entry->second = estimateUnitSeconds(plan_, jobs);
+    return entry->second;
+}
+
 std::vector<Migration> Migrator::assess(const Proposal& proposal) {
     // The other jobs on the same machines compete for their uplinks and devices.
     Proposal before = presentOf(proposal), after = proposal;
@@ -112,8 +120,7 @@ std::vector<Migration> Migrator::assess(const Proposal& proposal) {
     for (const int job : neighbours)
         for (Proposal* side : {&before, &after}) side->push_back({job, cluster_.job(job).placement()});
 
-    const std::vector<double> unitsBefore = estimateUnitSeconds(plan_, before),
-                              unitsAfter = estimateUnitSeconds(plan_, after);
+    const std::vector<double> unitsBefore = estimate(before), unitsAfter = estimate(after);
     std::vector<Migration> migrations;
     migrations.reserve(proposal.size());
     for (std::size_t i = 0; i < proposal.size(); ++i) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -33,11 +34,14 @@ class Migrator {
     Proposal presentOf(const Proposal& proposal);
     /// An entry for each job of the proposal, with its estimated cost.
     std::vector<Migration> assess(const Proposal& proposal);
+    /// estimateUnitSeconds(), remembered because most placements outlast many decisions.
+    std::vector<double> estimate(const Proposal& jobs);
     void carryOut(const Proposal& proposal, std::vector<Migration> migrations);
 
     ClusterState& cluster_;
     JobsOutcome& outcome_;
     const JobsPlan& plan_ = cluster_.plan();
+    std::map<Proposal, std::vector<double>> estimates_;
 };
 
 }  // namespace rondo

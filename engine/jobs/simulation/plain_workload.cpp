@@ -34,8 +34,10 @@ class PlainWorkload final : public Workload {
     Progress progress() const override {
         const PlannedJob& job = plan_.jobs[job_];
         const Nanoseconds until = std::min(end_, clock_.now()), elapsed = until - begin_;
+        // Rounded up, so that even the shortest turn on a slow device brings progress.
         const std::int64_t done =
-            speed_ == 1 ? elapsed.count() : std::llround(static_cast<double>(elapsed.count()) * speed_);
+            speed_ == 1 ? elapsed.count()
+                        : std::llround(std::ceil(static_cast<double>(elapsed.count()) * speed_));
         return {until == complete_ ? job.work : std::min(job.work, from_.done + done),
                 from_.computeSeconds + secondsOf(elapsed) * job.devices};
     }

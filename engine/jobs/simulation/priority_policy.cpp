@@ -43,6 +43,7 @@ class PriorityPolicy final : public SchedulingPolicy {
 
     /// Chooses by the number of slots alone.
     void choose() {
+        evicted_ = false;
         chosen_.clear();
         victims_.clear();
         behind_.clear();
@@ -71,6 +72,10 @@ class PriorityPolicy final : public SchedulingPolicy {
     void reserve(const JobPriority& job) {
         std::optional<Placement> placement;
         if (!queue_.hidden(job.job)) {
+            // An eviction may have released jobs that come before this one.
+            if (evicted_)
+                std::erase_if(victims_,
+                              [&](const JobPriority& victim) { return victim < job && retake(victim.job); });
             placement = pool_.place(job.job);
             if (!placement) placement = evictFor(job);
             if (!placement) queue_.hideShapeOf(job.job);
@@ -82,6 +87,7 @@ class PriorityPolicy final : public SchedulingPolicy {
     }
 
     std::optional<Placement> evictFor(const JobPriority& job) {
+        evicted_ = true;
         findBehind(job);
         std::sort(victims_.begin(), victims_.end());
         std::erase_if(behind_, [&](const JobPriority& placed) {
@@ -127,6 +133,7 @@ class PriorityPolicy final : public SchedulingPolicy {
     const bool grows_;
     JobQueue queue_;
     // Of one decision.
+    bool evicted_ = false;
     std::vector<JobPriority> behind_, chosen_, victims_;
     std::vector<std::pair<int, Placement>> starting_;
 };

@@ -87,11 +87,16 @@ void SimulatedJob::delay(JobState state, double seconds) {
 }
 
 void SimulatedJob::run() {
+    if (context_.clock.now() < restarted_) {
+        enter(JobState::Restarting);
+        return timer_.set(restarted_);
+    }
     enter(JobState::Running);
     saved_ = kept_;
     workload_->start(placement_, kept_);
+    // A run is told just before the interval ends, or it would begin another step at that instant.
     if (const auto interval = context_.plan.spec.checkpoint.intervalSeconds)
-        timer_.set(since_ + roundedToNanoseconds(*interval));
+        timer_.set(since_ + roundedToNanoseconds(*interval) - Nanoseconds{job_.run ? 1 : 0});
 }
 
 void SimulatedJob::onTimer() {
@@ -141,8 +146,10 @@ void SimulatedJob::preempt() {
 }
 
 void SimulatedJob::fail() {
-    interrupt();
     ++outcome_.failures;
+    restarted_ = context_.clock.now() + roundedToNanoseconds(context_.plan.spec.failures.restartSeconds);
+    if (state_ == JobState::Migrating || state_ == JobState::Switching) return;  // that time is still due
+    interrupt();
     // Every Running state begins with a saved state, so a failure can only destroy the latest one.
     const bool losesWork = state_ == JobState::Running || state_ == JobState::Saving;
     delay(JobState::Restarting, context_.plan.spec.failures.restartSeconds);

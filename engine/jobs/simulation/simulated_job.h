@@ -77,6 +77,7 @@ class SimulatedJob {
     Workload::Progress kept_, saved_;  ///< when it last stopped running, and in its last checkpoint
     std::int64_t doneAtEntry_ = 0, doneAtStart_ = 0;
     Nanoseconds served_{0}, lastRun_{0};
+    Nanoseconds restarted_{0};  ///< the end of the restart after its latest failure
     int lastRunSegment_ = kNone, recordedPlacement_ = kNone;
     bool recordsState_;
     std::size_t migration_ = 0;
