@@ -60,10 +60,12 @@ inline Report fullReport() {
     Report report;
     auto& [status, error, spec, data, steps, rounds, parameters, testAccuracy, testLoss, trainLoss, seconds,
            wallSeconds, samplesPerSecond, weightsSha256, weightsL2, updateL2, history, links, traffic,
-           rankTraffic, phases, timeSplit, staleness, clockSpreadMax, stages, clients, compression, serving,
-           faults, secondEigenvalue, backdoorAccuracy, epsilon, secureRounds, liars, leftOut, bottleneck,
-           predicted, eventsDropped] = report;
+           rankTraffic, phases, timeSplit, staleness, clockSpreadMax, stages, batchSizes, branch, clients,
+           compression, serving, faults, secondEigenvalue, backdoorAccuracy, epsilon, secureRounds, liars,
+           leftOut, bottleneck, predicted, eventsDropped] = report;
     status = RunState::Stopped;
+    batchSizes = {8, 24};
+    branch = BranchReport{2, 0.25, {"optimizer.learning_rate=0.01"}};
     error = "the queue is full";
     spec.algorithm = FederatedAlgorithm{};
     spec.privacy = DifferentialPrivacySpec{.at = NoiseAddedBy::Clients, .secureAggregation = true};
