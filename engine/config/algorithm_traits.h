@@ -79,7 +79,6 @@ struct AlgorithmTraits {
     CompressionSupport compression = CompressionSupport::None;
     DefenceSupport defences = DefenceSupport::None;
     bool privacy = false;  ///< differential privacy and secure aggregation
-    bool faults = true;    ///< faults can be injected into workers and links
     /// A step weights each gradient by its samples, so the global batch may be divided unequally.
     bool unequalBatches = false;
     bool batchNorm = false;  ///< running statistics are kept or averaged, never optimised like weights

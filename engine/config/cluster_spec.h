@@ -87,7 +87,7 @@ constexpr auto namesOf(FaultKind) {
     return nameList("slow", "pause", "cut_link", "degrade_link", "kill", "restart");
 }
 /// Something that goes wrong during the run. It begins with the worker's step `atStep` or at `atSecond`; one
-/// of them is given.
+/// of them is given. In a federated run, the worker is a client and a step is a round.
 struct FaultSpec {
     FaultKind kind = FaultKind::Slow;
     std::int64_t worker = 0;

@@ -281,7 +281,7 @@ struct CompressionMeasured {
     bool operator==(const CompressionMeasured&) const = default;
 };
 /// A fault struck the worker `stamp.rank`, from `stamp.at` on for `seconds` (infinity: until the end); `peer`
-/// is the other end of a link, or kNone.
+/// is the other end of a link, or kNone. In a federated run, `stamp.rank` is a client.
 struct FaultHappened {
     static constexpr EventFacts facts{.is = EventClass::Transition, .ranksSendIt = true};
     Stamp stamp;

@@ -49,7 +49,7 @@ struct RankFigures {
     std::vector<ClientFigures> clients;  ///< of a federated run, by client
     std::vector<JudgedUpdates> judged;   ///< by client or worker; empty without a defence
     std::optional<double> epsilon;       ///< that was spent
-    /// Rounds with secure noise. Only the host's own server counts them, so they are never sent or saved.
+    /// Rounds with secure noise. Only the host's own server counts them, so they are never sent.
     std::int64_t secureRounds = 0;
     bool operator==(const RankFigures&) const = default;
 };
