@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/branch/branch_state.h"
+#include "engine/checkpoint/replay_point.h"
 #include "engine/core/functions.h"
 #include "engine/core/text.h"
 #include "engine/events/recording.h"
@@ -62,10 +63,15 @@ struct PastReader {
     }
 };
 
-/// The faults that struck from step `first` on although the settings don't plan them.
+/// The faults that struck from step `first` on although the settings don't plan them. A kill counts only if
+/// the run survived it before `fork`.
 std::vector<FaultSpec> injectedFaults(const RunSpec& spec, const std::vector<FaultHappened>& happened,
-                                      std::int64_t first) {
+                                      std::int64_t first, std::int64_t fork) {
     std::vector<FaultSpec> planned = spec.faults, injected;
+    const ClientsSpec* const clients = clientsOf(spec);
+    for (FaultSpec& fault : planned)  // a client's link fault may omit its peer
+        if (clients && (fault.kind == FaultKind::CutLink || fault.kind == FaultKind::DegradeLink))
+            fault.peer = clients->clients;
     for (const FaultHappened& event : happened) {
         const auto plan =
             std::ranges::find_if(planned, [&](const auto& one) { return isPlanOf(one, event); });
@@ -76,8 +82,9 @@ std::vector<FaultSpec> injectedFaults(const RunSpec& spec, const std::vector<Fau
         const FaultSpec fault = planOf(event);
         const bool drawnFromSeed =
             traitsOf(spec).taskFailure && fault.kind == FaultKind::Restart && event.seconds == 0;
-        if (event.step >= first && fault.kind != FaultKind::Kill && !drawnFromSeed &&
-            validate(spec, fault, {}).empty())
+        const bool survived =
+            fault.kind != FaultKind::Kill || (event.step < fork && (clients || overlapsServerSteps(spec)));
+        if (event.step >= first && survived && !drawnFromSeed && validate(spec, fault, {}).empty())
             injected.push_back(fault);
     }
     return injected;
@@ -115,7 +122,7 @@ Result<RunPast> readPast(const std::string& file, std::int64_t step) {
         if (!why.empty()) return Problem{file, why};
     if (past.lineage.forks.size() == whole.forks.size())
         past.injected =
-            injectedFaults(*spec, reader.faults, whole.forks.empty() ? 0 : whole.forks.back().step);
+            injectedFaults(*spec, reader.faults, whole.forks.empty() ? 0 : whole.forks.back().step, step);
     return past;
 }
 
@@ -126,6 +133,15 @@ Result<BranchPlan> planBranch(RunPast past, BranchChoice choice) {
         parent.faults.push_back(fault);
         if (validate(choice.spec, fault, {}).empty()) choice.spec.faults.push_back(fault);
     }
+    // The survivors of a kill all restart, which would bring back a worker that is already dead.
+    const auto killsEarlier = [&](const FaultSpec& fault) {
+        return fault.kind == FaultKind::Kill && fault.atStep < choice.step;
+    };
+    if (overlapsServerSteps(parent) && !choice.killed.empty() &&
+        std::ranges::any_of(parent.faults, killsEarlier))
+        return Problem{
+            "kill",
+            "a fault has already killed a worker of this run; add another kill to its faults instead"};
     auto spec = branchSettings(parent, choice);
     if (!spec) return spec.problems();
     // Killed clients are faults in the settings.

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "engine/branch/branch.h"
+#include "engine/checkpoint/federated_state.h"
 #include "engine/checkpoint/resume.h"
 #include "engine/core/functions.h"
 
@@ -43,6 +44,26 @@ void moveBehindSurvivors(WorldFigures& world, Rank worker, Rank last) {
     }
 }
 
+/// A client that is lost stays lost.
+void endDroppedClientFaults(RankState& server, std::int64_t clients, const RunSpec& next) {
+    std::optional<FederatedState> state = readFederatedState(server, clients);
+    if (!state) return;
+    for (ClientFault& fault : state->faults) {
+        FaultSpec& spec = fault.spec;
+        const auto plans = [&](FaultSpec one) {
+            one.peer = spec.peer;
+            return one == spec;
+        };
+        const bool lost =
+            spec.kind == FaultKind::Kill || (spec.kind == FaultKind::CutLink && !spec.forSeconds);
+        if (lost || std::ranges::any_of(next.faults, plans)) continue;
+        const double lasted = std::max(0.0, secondsOf(state->rounds.timeline.now - fault.begin));
+        spec.forSeconds = std::min(spec.forSeconds.value_or(lasted), lasted);
+    }
+    std::erase_if(server.floats, [](const auto& entry) { return entry.first == kFederatedState; });
+    saveFederatedState(*state, server);
+}
+
 }  // namespace
 
 FaultSpec planOf(const FaultHappened& event) {
@@ -76,6 +97,8 @@ void removeWorkers(Checkpoint& checkpoint, std::vector<std::int64_t> killed) {
 }
 
 void endDroppedFaults(Checkpoint& checkpoint, const RunSpec& next) {
+    if (const ClientsSpec* clients = clientsOf(checkpoint.spec))
+        return endDroppedClientFaults(checkpoint.states.own.back(), clients->clients, next);
     const Nanoseconds now = nanosecondsOf(stepTimes(checkpoint.progress).ended);
     forEachRank(checkpoint, [&](RankFigures& rank) {
         for (FaultHappened& fault : rank.faults) {

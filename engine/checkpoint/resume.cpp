@@ -170,6 +170,8 @@ Problems resumeProblems(const Checkpoint& checkpoint, const RunSpec& spec) {
     comparison.sameKind("algorithm");
     // Each server has its own shard.
     comparison.compare("algorithm.servers", serversOf(checkpoint.spec), serversOf(spec));
+    if (const ClientsSpec* before = clientsOf(checkpoint.spec), *now = clientsOf(spec); before && now)
+        comparison.compare("algorithm.clients", before->clients, now->clients);
     if (!workersMayChange(spec) || !workersMayChange(checkpoint.spec))
         comparison.compare("workers", checkpoint.spec.workers, spec.workers);
     // The algorithm decides which rank has which weights.

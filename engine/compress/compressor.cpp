@@ -120,9 +120,10 @@ void CodecCompressor::restore(const RankState& from) {
     StateReader shared(from, "compression."), reader(from, kOwn);
     shared.end("this compressor");
     const auto random = reader.count("random", std::numeric_limits<std::int64_t>::min());
-    const auto known = gossips_ ? reader.floats("public_weights", partSizes_.front()) : std::nullopt;
+    std::span<const float> known;
+    if (gossips_) known = reader.floats("public_weights", partSizes_.front()).value_or(known);
     residual_->restore(reader, partSizes_);
-    publicWeights_ = known ? std::vector<float>(known->begin(), known->end()) : std::vector<float>();
+    publicWeights_.assign(known.begin(), known.end());
     if (random) random_ = Random(static_cast<std::uint64_t>(*random));
 }
 

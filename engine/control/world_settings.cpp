@@ -4,13 +4,13 @@ namespace rondo {
 
 namespace {
 
-bool lasts(FaultKind kind) {
+bool lastsAWhile(FaultKind kind) {
     return kind == FaultKind::Slow || kind == FaultKind::CutLink || kind == FaultKind::DegradeLink;
 }
 
 /// The rest of a fault that has struck; none: it is over.
 std::optional<FaultSpec> restOf(FaultSpec fault, double now) {
-    if (!lasts(fault.kind)) return std::nullopt;
+    if (!lastsAWhile(fault.kind)) return std::nullopt;
     if (fault.atSecond) {
         if (fault.forSeconds && *fault.atSecond + *fault.forSeconds <= now) return std::nullopt;
         return fault;

@@ -50,7 +50,7 @@ RunSpec settingsToRepeat(const Fork& fork) {
     // Real steps are synchronous here, so faults of links change only their times.
     std::erase_if(spec.faults, [&](const FaultSpec& fault) {
         const bool killsLater = fault.kind == FaultKind::Kill && fault.atStep >= fork.step;
-        return (killsLater && !clientsOf(spec)) || (!simulated && fault.peer);
+        return !clientsOf(spec) && (killsLater || (!simulated && fault.peer));
     });
     if (simulated) return spec;
     spec.runOn = RunOn::Threads;

@@ -26,9 +26,9 @@ constexpr std::size_t kMostStrokePoints = 16;
 
 /// Maps the points of one written digit to the image: slant, rotation, size, position, and slow waves that
 /// bend the strokes (elastic distortion).
-class Placement {
+class DigitPlacement {
   public:
-    Placement(const Writer& writer, Random& random) {
+    DigitPlacement(const Writer& writer, Random& random) {
         const float slant = writer.slant + 0.07f * bellF(random);
         const float angle = 0.095f * bellF(random);
         const float size = writer.height * (1 + 0.06f * bellF(random));
@@ -143,7 +143,7 @@ void writeDigit(int digit, const Writer& writer, Random random, std::span<std::u
     const std::size_t way = random.uniform() < 0.85 ? writer.favourite[static_cast<std::size_t>(digit)]
                                                     : random.below(ways.size());
     Random habit(seedFor(writer.habit, "strokes", static_cast<std::uint64_t>(digit) * 8 + way));
-    const Placement place(writer, random);
+    const DigitPlacement place(writer, random);
     const float radius = std::max(0.6f, writer.penRadius * (1 + 0.1f * bellF(random)));
     const float pressurePhase = between(random, 0, 1);
 

@@ -105,6 +105,23 @@ class TestBranches : public QObject {
     }
 
   private Q_SLOTS:
+    void aClientsFault_isNeitherDoubledNorKeptAfterItIsRemoved() {
+        const Made parent = record(parentWith(
+            kFederated +
+            QStringList{R"(faults=[{"kind":"degrade_link","worker":1,"at_step":1,"factor":50}])"}));
+        compareEnds(branch(parent, kFork), parent);
+        QVERIFY(branch(parent, kFork, {"faults=[]"}).result.report.seconds < parent.result.report.seconds);
+    }
+
+    void aKillThatTheRunSurvived_isPartOfThePast() {
+        const Made parent = record(parentWith(kFederated), {.source = dataOnce},
+                                   FaultSpec{.kind = FaultKind::Kill, .worker = 2});
+        compareEnds(branch(parent, kFork), parent);
+        const Made async =
+            record(parentWith(kAsync + QStringList{R"(faults=[{"kind":"kill","worker":2,"at_step":1}])"}));
+        QVERIFY(refusal(async, kFork, {}, {3}).contains("already killed"));
+    }
+
     void withoutChanges_endsWithTheParentsWeights_data() {
         QTest::addColumn<QStringList>("settings");
         QTest::newRow("ring") << QStringList{kTopK};

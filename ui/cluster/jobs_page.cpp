@@ -176,6 +176,8 @@ void JobsPage::chooseWorkload(int entry) {
     constexpr double kUsualSeconds = 10;
     const JobSpec& old = document_.job(selected_);
     if (entry == kOwnRunWorkload || (entry == kPlainWorkload && old.run.is_null())) return presentWorkload();
+    if (entry > kLabWorkload && old.run == workload_->itemData(entry).toString().toStdString().c_str())
+        return;
     JobSpec job;
     job.name = old.name;
     job.arrivalSeconds = old.arrivalSeconds;

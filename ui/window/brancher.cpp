@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/checkpoint/resume.h"
 #include "ui/curves/curve_plot.h"
 #include "ui/curves/run_family.h"
 #include "ui/draw/controls.h"
@@ -165,7 +166,9 @@ void Brancher::onBranchStarted() {
     if (parentFile_.isEmpty() || requested_) return;
     RunSpec spec = parts_.controller.store().spec();
     spec.name = parts_.document.validSpec().name;
-    if (spec != parts_.document.validSpec()) parts_.document.changeTo(spec, "workers");
+    // A form that holds another experiment is left as it is.
+    const bool sameExperiment = resumeProblems({.spec = spec}, parts_.document.validSpec()).empty();
+    if (sameExperiment && spec != parts_.document.validSpec()) parts_.document.changeTo(spec, "workers");
 }
 
 void Brancher::onRunEnded() {

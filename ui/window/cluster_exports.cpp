@@ -157,10 +157,12 @@ void ClusterExports::saveImage(const Panel& panel) {
     if (first == visible.end()) return;
     const Focus nothingSelected;
     PictureDialog dialog(visible, *first, nothingSelected, clusterName(), session_, page_.window());
+    connect(&focus_, &ClusterFocus::indexChanged, &dialog, &QDialog::reject);
     if (dialog.exec() != QDialog::Accepted) return;
     const QString suffix = suffixOf(dialog.format());
     const QString file = askForFile(titleOf(dialog.panel()), {suffix.toUpper(), suffix});
-    if (!file.isEmpty()) report(file, saveFile(file, dialog.file(formatOfFile(file, dialog.format()))));
+    if (!file.isEmpty() && focus_.index())
+        report(file, saveFile(file, dialog.file(formatOfFile(file, dialog.format()))));
 }
 
 void ClusterExports::copyImage(const Panel& panel) {

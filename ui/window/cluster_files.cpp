@@ -6,6 +6,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "engine/core/user_path.h"
 #include "engine/jobs/jobs_json.h"
 #include "engine/jobs/report/jobs_recording.h"
 #include "engine/settings/run_spec_json.h"
@@ -41,11 +42,16 @@ QByteArray compactJobsText(const ClusterSettings& settings) {
 }  // namespace
 
 bool isClusterFile(const QString& file) {
-    constexpr qint64 kSniffedBytes = 4096;
+    constexpr qint64 kSniffedBytes = 4096, kMaxParsedBytes = 1 << 20;
     QFile in(file);
     if (!QFileInfo(file).isFile() || !in.open(QIODevice::ReadOnly)) return false;
     if (isJobsRecording(file.toStdString())) return true;
     if (!file.endsWith(u".json") && !in.read(kSniffedBytes).trimmed().startsWith('{')) return false;
+    // Parsing a long file here would hold up the window.
+    if (in.size() > kMaxParsedBytes && in.seek(0)) {
+        const QByteArray head = in.read(kMaxParsedBytes);
+        return head.contains("\"jobs\"") || head.contains("\"machines\"");
+    }
     const auto json = loadJobsJson(file.toStdString());
     return json && isJobsDocument(*json);
 }
@@ -97,6 +103,10 @@ void ClusterFiles::restore(const std::vector<Preset>& examples) {
         document_.load(ClusterSettings(newClusterSettings()), {});
     }
     document_.undoStack().clear();
+    if (last && dirty && QFileInfo(file).lastModified() > QFileInfo(draftFile_).lastModified())
+        messages_.show(Severity::Warning, tr("%1 was changed by another program. The form shows your "
+                                             "settings, and saving overwrites the file.")
+                                              .arg(QFileInfo(file).fileName()));
     if (!last && (dirty || fromFile))
         messages_.show(Severity::Warning, tr("The cluster of the last session cannot be restored. %1")
                                               .arg(QString::fromStdString(last.error())));
@@ -155,7 +165,7 @@ bool ClusterFiles::mayReplace() {
     if (!document_.dirty()) return true;
     const QString name =
         document_.file().isEmpty() ? document_.name() : QFileInfo(document_.file()).fileName();
-    if (asks_ && (!document_.file().isEmpty() || document_.jobCount() > kMaxJobsSetAside))
+    if (document_.jobCount() > kMaxJobsSetAside || (asks_ && !document_.file().isEmpty()))
         return askToSaveFirst(window_, name, [this] { return save(); });
     session_.setAside({QString::fromUtf8(compactJobsText(document_.settings())), document_.file(), true, {}});
     session_.flush();
@@ -192,10 +202,13 @@ bool ClusterFiles::saveAs() {
 
 bool ClusterFiles::saveTo(const QString& file) {
     const QFileInfo info(file);
+    const std::string folder = info.absolutePath().toStdString();
     JobsSpec spec = document_.settings().assembled();
     for (JobSpec& job : spec.jobs)
         if (job.run.is_object())
-            job.run = withPathsFor(std::move(job.run), info.absolutePath().toStdString());
+            job.run = withPathsFor(std::move(job.run), folder);
+        else if (job.run.is_string())
+            job.run = relativePath(folder, std::string(job.run.get_string()));
     if (const QString problem = saveFile(file, QByteArray::fromStdString(prettyPrint(toJson(spec))));
         !problem.isEmpty()) {
         messages_.show(Severity::Error, problem);
@@ -209,16 +222,20 @@ bool ClusterFiles::saveTo(const QString& file) {
 void ClusterFiles::writeDraft() {
     keepSoon_.stop();
     if (!session_.keeps()) return;
-    session_.keep(kClusterFileKey, document_.file());
-    session_.keep(kClusterDirtyKey, document_.dirty());
-    session_.keep(kClusterExampleKey, document_.example().title);
-    session_.flush();
     draftWriter_.start(
         [file = draftFile_, settings = document_.settings()](const std::stop_token&) {
             QDir().mkpath(QFileInfo(file).absolutePath());
             return saveFile(file, compactJobsText(settings));
         },
-        [this](const QString& problem) {
+        [this, file = document_.file(), dirty = document_.dirty(),
+         title = document_.example().title](const QString& problem) {
+            // The session must never pair this file with an older draft.
+            if (problem.isEmpty() || !dirty) {
+                session_.keep(kClusterFileKey, file);
+                session_.keep(kClusterDirtyKey, dirty);
+                session_.keep(kClusterExampleKey, title);
+                session_.flush();
+            }
             if (!problem.isEmpty() && document_.dirty())
                 messages_.show(
                     Severity::Warning,
