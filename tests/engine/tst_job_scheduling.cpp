@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 #include <set>
+#include <thread>
 
 #include "engine/core/random.h"
 #include "engine/jobs/simulation/fair_shares.h"
@@ -309,9 +310,9 @@ class TestJobScheduling : public QObject {
     }
 
     void aStopRequest_endsTheSimulation() {
-        std::stop_source stop;
-        stop.request_stop();
-        QVERIFY(!simulateJobs(gavelExample(), {.stop = stop.get_token()}));
+        std::jthread stopped([] {});
+        stopped.request_stop();
+        QVERIFY(!simulateJobs(gavelExample(), {.stop = stopped.get_stop_token()}));
     }
 };
 

@@ -7,6 +7,7 @@
 
 #include "engine/checkpoint/federated_state.h"
 #include "engine/privacy/privacy_accountant.h"
+#include "tests/places.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/test_main.h"
 
@@ -115,6 +116,16 @@ class TestFederatedCheckpoints : public QObject {
     }
 
   private Q_SLOTS:
+    void storedSample_resumes() {
+        const auto sample = std::make_shared<const Checkpoint>(
+            readCheckpoint(RONDO_ROOT "/tests/training/federated-1.safetensors").value());
+        const RunSpec longer = upTo(sample->spec, 6);
+        const Report resumed = run(longer, {.resume = sample}), whole = run(longer);
+        QCOMPARE(resumed.seconds, whole.seconds);
+        QVERIFY(std::abs(*resumed.weightsL2 - *whole.weightsL2) <
+                1e-3);  // another processor rounds differently
+    }
+
     void resumedRun_equalsTheWholeOne_data() {
         QTest::addColumn<QString>("changes");
         const auto row = [](const char* name, const std::string& changes) {

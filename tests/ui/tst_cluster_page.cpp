@@ -87,7 +87,7 @@ class TestClusterPage final : public QObject {
         QCOMPARE(window_->place(), Place::Cluster);
         QCOMPARE(page().tabs().tabText(page().tabs().currentIndex()), QString("Policies"));
         QVERIFY(test::comesToShow(page(), "Tiresias"));
-        QVERIFY(window_->windowTitle().startsWith("Who runs first"));
+        QVERIFY(window_->windowTitle().startsWith("Scheduling policies"));
         window_->showPlace(Place::Lab);
         QVERIFY(window_->windowTitle().startsWith(window_->document().name()));
     }
@@ -257,7 +257,7 @@ class TestClusterPage final : public QObject {
         QVERIFY(test::comesToShow(page(), "Tiresias"));
 
         fileEntry("Migration")->trigger();
-        fileEntry("Who runs first (unsaved)")->trigger();
+        fileEntry("Scheduling policies (unsaved)")->trigger();
         QCOMPARE(cluster().document().common().cluster.machines, 7);
 
         saveAs("Save cluster as…", "mine.json");
@@ -277,8 +277,8 @@ class TestClusterPage final : public QObject {
         QTest::mouseClick(tabs, Qt::LeftButton, {}, tabs->tabRect(tabs->count() - 1).center());
         QVERIFY(clickOn(page(), "Train") && clickOn(page(), "Stop training") && clickOn(page(), "Train"));
         const auto* table = page().findChild<QTableWidget*>();
-        QTRY_VERIFY_WITH_TIMEOUT(
-            table->item(1, 4)->text() == "Interrupted" || window_->messages().count() > 0, 120'000);
+        QTRY_VERIFY_WITH_TIMEOUT(table->item(1, 4)->text() == "Job A" || window_->messages().count() > 0,
+                                 120'000);
         QCOMPARE(window_->messages().text(), QString());
         QVERIFY(table->item(0, 2)->text().toInt() >= 3 && table->item(1, 2)->text() == "0");
         QCOMPARE(test::textProblems(*window_), QStringList());

@@ -72,7 +72,7 @@ ClusterFrontPage::ClusterFrontPage(ClusterDocument& document, QMenu& examples, Q
     addSlider("cluster.machines", tr("Machines"), hardwareCountScale(128));
     addSlider("cluster.devices_per_machine", tr("Devices per machine"), hardwareCountScale(16));
     addSlider("cluster.gbit_per_s", tr("Uplink"), ValueSlider::Scale::bandwidth());
-    addChoice("cluster.sharing", tr("Sharing"), {tr("In turn"), tr("Fair")});
+    addChoice("cluster.sharing", tr("Transfers"), {tr("In turn"), tr("Shared")});
 
     for (const ClusterSection section : kClusterSections) {
         SummaryRow* row = rows_.emplace_back(new SummaryRow(clusterSectionTitle(section), this));

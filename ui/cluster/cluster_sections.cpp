@@ -14,8 +14,8 @@ QStringList schedulerSummary(const SchedulerSpec& scheduler) {
     QStringList parts;
     if (scheduler.jobsPerDevice > 1) parts << tr("%1 jobs per device").arg(scheduler.jobsPerDevice);
     if (scheduler.intervalSeconds) parts << tr("Every %1").arg(elapsedText(*scheduler.intervalSeconds));
-    if (scheduler.switchSeconds > 0) parts << tr("%1 per switch").arg(elapsedText(scheduler.switchSeconds));
-    return parts.isEmpty() ? QStringList{tr("Free switching")} : parts;
+    if (scheduler.switchSeconds > 0) parts << tr("%1 to resume").arg(elapsedText(scheduler.switchSeconds));
+    return parts.isEmpty() ? QStringList{tr("Free preemption")} : parts;
 }
 
 QStringList machinesSummary(const SharedClusterSpec& cluster) {
@@ -36,7 +36,7 @@ QStringList migrationSummary(const MigrationSpec& migration) {
 QStringList failuresSummary(const JobsSpec& spec) {
     QStringList parts;
     if (spec.failures.mtbfSeconds) parts << tr("MTBF %1").arg(elapsedText(*spec.failures.mtbfSeconds));
-    if (!spec.failures.planned.empty()) parts << tr("%1 planned").arg(spec.failures.planned.size());
+    if (!spec.failures.planned.empty()) parts << tr("Failures: %1").arg(spec.failures.planned.size());
     if (spec.checkpoint.intervalSeconds)
         parts << tr("Saves every %1").arg(elapsedText(*spec.checkpoint.intervalSeconds));
     return parts;

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "engine/algorithms/theory/predict.h"
+#include "engine/algorithms/updates/private_round.h"
 #include "engine/report/report.h"
 
 namespace rondo::test {
@@ -109,7 +110,8 @@ inline Report fullReport() {
     serving = fullServingFigures();
     faults = {
         {{.rank = Rank{1}, .at = Nanoseconds{123'456'789}}, FaultKind::DegradeLink, Rank{0}, 2, 0.1, 4}};
-    secondEigenvalue = 0.8, backdoorAccuracy = 0.3, epsilon = 2.5;
+    secondEigenvalue = 0.8, backdoorAccuracy = 0.3;
+    epsilon = accountantOf(spec)->after(rounds);
     secureRounds = 0;
     liars = {0};
     leftOut = std::vector<std::int64_t>{0};

@@ -251,7 +251,8 @@ class FindingSearch {
             if (plan_.speedOn(job, type) >= fastest) continue;
             const QString device = QString::fromStdString(plan_.cluster.types[type].name).simplified();
             offer(secondsOf(runningOn[type]) / held_, Kind::DeviceTypes,
-                  tr("Gavel divides the devices by throughput: %1 runs on a %2 for %3 of its running time, "
+                  tr("Gavel divides the devices by throughput: overall, %1 spends %3 of its running time on "
+                     "a %2, "
                      "at %4 of its best speed.")
                       .arg(name(job), device, wholePercentText(secondsOf(runningOn[type]) / running(job)),
                            wholePercentText(plan_.speedOn(job, type) / fastest)),

@@ -138,7 +138,7 @@ void MachinesPicture::paintDevice(QPainter& painter, const QRectF& tile, int dev
     const auto [kept, step] = memoryOf(tenures);
     const QString total = tr("%1 of %2 GB").arg(significantText(kept + step), significantText(type.memoryGb));
     const QString parts =
-        tr("%1 kept + %2 per step = %3").arg(significantText(kept), significantText(step), total);
+        tr("%1 resident + %2 in a step = %3").arg(significantText(kept), significantText(step), total);
     writeFitting(painter, row, {step > 0 ? parts : total, total}, theme_.mutedText, Qt::AlignRight);
 }
 
@@ -281,11 +281,10 @@ void MachinesPicture::paintQueue(QPainter& painter) const {
     }
     const qint64 waiting = std::llround(index_.queuedJobs().at(time_)), hidden = waiting - std::ssize(chips);
     if (waiting == 0 || hidden > 0)
-        rest.setLeft(
-            rest.left() + mark +
-            writeFitting(painter, rest,
-                         {waiting == 0 ? tr("No job is waiting") : tr("+%1 more").arg(countText(hidden))},
-                         theme_.mutedText));
+        rest.setLeft(rest.left() + mark +
+                     writeFitting(painter, rest,
+                                  {waiting == 0 ? tr("Empty") : tr("+%1 more").arg(countText(hidden))},
+                                  theme_.mutedText));
     const qint64 idle = cluster_.devices() - std::llround(index_.heldDevices().at(time_));
     if (idle > 0)
         writeFitting(painter, rest,
