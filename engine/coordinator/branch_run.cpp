@@ -78,10 +78,14 @@ class PastRun final : public EventSink {
         control_ = &control;
         from_ = start ? start->stepsDone : 0;
         until_ = fork.step;
+        moment_ = Nanoseconds::max();
         std::optional<Checkpoint> state;
         const auto take = [&](Checkpoint checkpoint) {
             const std::lock_guard lock(mutex_);
-            if (!state) state = std::move(checkpoint);
+            if (state) return;
+            if (checkpoint.replay && overlapsServerSteps(spec))
+                moment_ = nanosecondsOf(checkpoint.replay->at);
+            state = std::move(checkpoint);
             control.endAtNextBorder();
         };
         const Report report =
@@ -97,12 +101,16 @@ class PastRun final : public EventSink {
                                    "cannot branch at step " + std::to_string(fork.step) +
                                        ", because the run ends after " + counted(report.steps, "step") +
                                        (report.error.empty() ? "" : ": " + report.error)});
-        useRecordedClock(*state);
+        if (!state->replay) useRecordedClock(*state);
         return state;
     }
 
     /// The recorded events, or else the recomputed ones.
-    const std::vector<Event>& events() const { return recorded_.empty() ? events_ : plan_.past.events; }
+    std::vector<Event> events() const {
+        std::vector<Event> past = recorded_.empty() ? events_ : plan_.past.events;
+        std::erase_if(past, [this](const Event& event) { return stampOf(event).at > moment_; });
+        return past;
+    }
 
     using EventSink::publish;
     bool wantsSamples() const override { return false; }
@@ -119,6 +127,7 @@ class PastRun final : public EventSink {
     /// Keeps the event. False if its loss is not the recorded one.
     bool check(const Event& event) {
         const std::lock_guard lock(mutex_);
+        if (stampOf(event).at > moment_) return true;
         events_.push_back(event);
         const auto loss = lossInEvent(event);
         if (!loss) return true;
@@ -178,6 +187,9 @@ class PastRun final : public EventSink {
 
     std::mutex mutex_;  ///< guards the members below
     std::vector<Event> events_;
+    /// A server's run forks when its first worker reaches the step. What slower workers do later is not
+    /// common.
+    Nanoseconds moment_ = Nanoseconds::max();
     std::string mismatch_;
     std::chrono::steady_clock::time_point shown_;
 };

@@ -325,8 +325,8 @@ void RunFrame::publishHistory() {
         measured.distance = *entry.consensusDistance;
         sink_.publish(measured);
     }
+    // The recording must say how the settings changed, so that this run can be branched.
     if (const auto fork = forkOfResumed(*resumed_, spec_)) {
-        result_.report.branch = {fork->step, fork->seconds - began, changedSettings(*resumed_, spec_)};
         RunBranched event = eventOf(*fork);
         event.stamp = sequence_.stamp(event.stamp.at);
         sink_.publish(event);

@@ -138,7 +138,8 @@ class TestEveryPreset : public QObject {
             QCOMPARE(report["traffic"].toObject()["payload_bytes"],
                      first["traffic"].toObject()["payload_bytes"]);
             if (isAsync(spec)) continue;  // its weights depend on the order in which gradients arrive
-            if (way.runOn == RunOn::Gloo) {
+            // Gloo sums in another order, and measured speeds divide the batch differently.
+            if (way.runOn == RunOn::Gloo || spec.batchSplit == BatchSplit::Speed) {
                 const double norm = first["weights_l2"].toDouble();
                 QVERIFY2(std::abs(report["weights_l2"].toDouble() - norm) < 1e-5 * norm, qPrintable(what));
             } else {

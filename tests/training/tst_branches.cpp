@@ -187,9 +187,19 @@ class TestBranches : public QObject {
         QCOMPARE(report.branch->changes.size(), 1u);
         QVERIFY(report.predicted.empty());
         QVERIFY(report.weightsSha256 != parent.result.report.weightsSha256);
+        // A slow asynchronous worker completes earlier steps only after the fork.
+        std::int64_t common = kFork;
+        const Recording past = readRecording(parent.file).value();
+        for (const Event& event : past.events)
+            if (const auto* step = std::get_if<StepCompleted>(&event);
+                step && !traitsOf(report.spec).lockStep() &&
+                secondsOf(step->stamp.at) > report.branch->seconds)
+                common = std::min<std::int64_t>(common, step->step);
+        QVERIFY(common > 0);
         const auto losses = child.losses();
+        QCOMPARE(losses.size(), parent.losses().size());
         for (const auto& [key, loss] : parent.losses())
-            if (key.step < kFork) QCOMPARE(losses.at(key), loss);
+            if (key.step < common) QCOMPARE(losses.at(key), loss);
         // A branch of the branch repeats the same change.
         compareEnds(branch(child, kFork + 3), child);
     }
@@ -249,7 +259,8 @@ class TestBranches : public QObject {
         for (const QString& compression : {kTopK, QString("compression.kind=sign")}) {
             const Made resumed =
                 record(parentWith({compression}), {.source = dataOnce, .resume = checkpoint});
-            QCOMPARE(resumed.result.report.branch.has_value(), compression != kTopK);
+            QCOMPARE(readPast(resumed.file, kSteps)->lineage.forks.size(), compression != kTopK ? 1u : 0u);
+            QVERIFY(!resumed.result.report.branch);
             compareEnds(branch(resumed, kFork), resumed);
         }
     }

@@ -298,10 +298,9 @@ class TestCompression : public QObject {
 
     void unsupportedCompression_isRefused() {
         QVERIFY(validate(compressedSpec(RunOn::Virtual, TopKCompression{})).empty());
-        for (const AlgorithmSpec& algorithm :
-             {AlgorithmSpec(GossipAlgorithm{}), AlgorithmSpec(MapReduceAlgorithm{})})
-            QVERIFY(hasProblem(compressedSpec(RunOn::Virtual, TopKCompression{}, algorithm), "compression",
-                               "all_reduce"));
+        QVERIFY(validate(compressedSpec(RunOn::Virtual, TopKCompression{}, GossipAlgorithm{})).empty());
+        QVERIFY(hasProblem(compressedSpec(RunOn::Virtual, TopKCompression{}, MapReduceAlgorithm{}),
+                           "compression", "all_reduce"));
         const AlgorithmSpec server = ParameterServerAlgorithm{};
         QVERIFY(hasProblem(compressedSpec(RunOn::Virtual, PowerSgdCompression{}, server), "compression.kind",
                            "power_sgd"));
