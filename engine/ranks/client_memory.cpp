@@ -24,6 +24,7 @@ ClientMemories memoriesIn(const ClientData& data, const RunSpec& spec) {
     return memories;
 }
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the control variates are moved out of it.
 void restoreMemories(ClientMemories memories, const RunSpec& spec, const std::vector<BucketRange>& buckets,
                      ClientData& into) {
     const bool scaffold = traitsOf(spec).correction == ClientCorrection::Scaffold;

@@ -54,6 +54,7 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
     DataPlace placeBefore(Step step) const { return batches_.placeAfter(Step{step.value - 1}); }
     /// Calls `then` once the steps before `border` have ended: at once, unless steps overlap. Call it at that
     /// border.
+    // NOLINTNEXTLINE(performance-unnecessary-value-param): an override keeps the function.
     virtual void afterSteps(Step /*border*/, std::function<void()> then) { then(); }
 
     /// Its state after the last completed update. `floats` includes the weights and the state of the

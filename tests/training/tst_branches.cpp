@@ -36,7 +36,7 @@ struct Injector final : EventSink {
     }
 };
 
-RunSpec specWith(const QStringList& assignments, RunSpec spec) {
+RunSpec specWith(const QStringList& assignments, const RunSpec& spec) {
     boost::json::value settings = toStandardJson(spec);
     for (const QString& one : assignments) settings = withAssignment(settings, one.toStdString()).value();
     const auto changed = runSpecFrom(settings);

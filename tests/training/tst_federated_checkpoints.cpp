@@ -2,6 +2,7 @@
 // that it has spent.
 #include <QTemporaryDir>
 #include <QTest>
+#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <filesystem>
 

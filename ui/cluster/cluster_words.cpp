@@ -15,7 +15,7 @@ namespace {
 
 QString sentenceOfNote(const std::string& note) {
     static const QRegularExpression kMove(QStringLiteral(R"(^migration\.moves\.(\d+))"));
-    const QString text = QString::fromStdString(note);
+    QString text = QString::fromStdString(note);
     const QRegularExpressionMatch move = kMove.match(text);
     if (!move.hasMatch()) return text;
     return tr("Move %1").arg(move.captured(1).toInt() + 1) + text.mid(move.capturedEnd());

@@ -114,8 +114,8 @@ void ClusterFiles::restore(const std::vector<Preset>& examples) {
 
 void ClusterFiles::open(const QString& file) {
     reader_.start([file](const std::stop_token&) { return read(file); },
-                  [this, file](Result<Loaded> loaded) {
-                      if (!replaceWith(std::move(loaded))) return;
+                  [this, file](const Result<Loaded>& loaded) {
+                      if (!replaceWith(loaded)) return;
                       session_.addRecent(QFileInfo(file).absoluteFilePath());
                       session_.keepFolderOf(file);
                   });
@@ -133,7 +133,7 @@ void ClusterFiles::openFirst(const QString& file, const std::vector<Preset>& exa
 void ClusterFiles::openExample(const Preset& example) {
     Result<Loaded> loaded = read(example.file);
     if (loaded) (*loaded).origin = {.example = example};
-    replaceWith(std::move(loaded));
+    replaceWith(loaded);
 }
 
 void ClusterFiles::openSettings(JobsSpec spec) {
@@ -152,7 +152,7 @@ void ClusterFiles::openAside(const Session::Settings& settings) {
         session_.takeFromAside(settings);
 }
 
-bool ClusterFiles::replaceWith(Result<Loaded> loaded) {
+bool ClusterFiles::replaceWith(const Result<Loaded>& loaded) {
     reader_.cancel();
     if (!loaded) messages_.show(Severity::Error, QString::fromStdString(loaded.error()));
     if (!loaded || !mayReplace()) return false;

@@ -50,7 +50,7 @@ class ClusterFiles final : public QObject {
     };
     static Result<Loaded> read(const QString& file);
     /// False if the user cancels.
-    bool replaceWith(Result<Loaded> loaded);
+    bool replaceWith(const Result<Loaded>& loaded);
     bool mayReplace();
     bool readyToSave();
     bool saveTo(const QString& file);

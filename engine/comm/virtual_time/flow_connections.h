@@ -18,6 +18,7 @@ class FlowConnections final : private SharedLinks::Sender, private Scheduler::Ta
     using OnSent = std::function<void(std::uint32_t message, const NetworkModel::Departure&)>;
     FlowConnections(Scheduler& scheduler, FlowRoutes& routes, OnSent onSent)
         : scheduler_(scheduler), routes_(routes), onSent_(std::move(onSent)) {}
+    virtual ~FlowConnections() = default;
 
     void send(Rank from, Rank to, std::int64_t bytes, std::uint32_t message);
     /// Drops all messages that have not left.

@@ -32,6 +32,7 @@ class SharedLinks final : private Scheduler::Target {
     };
 
     SharedLinks(Scheduler& scheduler, LinkSharing sharing) : scheduler_(scheduler), sharing_(sharing) {}
+    virtual ~SharedLinks() = default;
     SharedLinks(const SharedLinks&) = delete;
     SharedLinks& operator=(const SharedLinks&) = delete;
 
@@ -50,7 +51,7 @@ class SharedLinks final : private Scheduler::Target {
         double left = 0;
         int unfixed = 0;
     };
-    struct Flow {
+    struct Flow {  // NOLINT(bugprone-exception-escape): paths have equal capacities, so moving one fits
         Path path;
         boost::container::static_vector<std::size_t, 4> slots = {};  ///< its place in each link's flows
         Sender* sender = nullptr;                                    ///< null once it has ended

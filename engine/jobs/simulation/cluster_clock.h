@@ -53,6 +53,7 @@ class ClusterTimer final : private Scheduler::Target {
 
     ClusterTimer(ClusterClock& clock, Order order, std::function<void()> call)
         : clock_(clock), order_(order), call_(std::move(call)) {}
+    virtual ~ClusterTimer() = default;
     ClusterTimer(const ClusterTimer&) = delete;
     ClusterTimer& operator=(const ClusterTimer&) = delete;
 

@@ -9,7 +9,7 @@ namespace rondo {
 struct PlacedJob {
     int job = 0;
     Placement placement;
-    auto operator<=>(const PlacedJob&) const = default;
+    auto operator<=>(const PlacedJob&) const = default;  // NOLINT(modernize-use-nullptr): there is no pointer
 };
 
 /// The seconds that a unit of each job's work takes if these jobs start together and have the cluster to
