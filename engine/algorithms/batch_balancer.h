@@ -19,7 +19,7 @@ class SpeedTracker {
     /// The parts change only if that is expected to shorten the slowest replica's computation by this
     /// fraction.
     static constexpr double kMinGain = 0.1;
-    /// No replica is believed to be more than this many times as fast as the median.
+    /// Speed estimates are capped at this multiple of the median speed.
     static constexpr double kMaxSpeedup = 64;
 
     SpeedTracker(int replicas, std::int64_t batch);

@@ -37,7 +37,7 @@ struct FederatedState {
 inline constexpr std::string_view kFederatedState = "federated";
 void saveFederatedState(const FederatedState& state, RankState& into);
 /// Empty if there is no such entry. Throws BadInput unless it is possible after `from.stepsDone` rounds of a
-/// run with so many clients.
+/// run with `clients` clients.
 std::optional<FederatedState> readFederatedState(const RankState& from, std::int64_t clients);
 
 /// What the clients keep between rounds. A client without any memory has no item.

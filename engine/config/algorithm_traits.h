@@ -91,7 +91,7 @@ struct AlgorithmTraits {
     bool lockStep() const { return synchrony != Synchrony::Asynchronous; }
     /// True if a slow worker may skip steps that the others have made without it.
     bool skipsSteps() const { return backupWorkers > 0; }
-    /// True if all ranks pass the same step boundary with nothing in flight, which a checkpoint needs.
+    /// True if all ranks pass the same step boundary with nothing in flight.
     bool hasStepBoundary() const { return trains && lockStep() && !skipsSteps() && flushes; }
 };
 

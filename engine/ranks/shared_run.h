@@ -57,7 +57,7 @@ struct SharedRun : RankInputs {
     const CostModel costs;
     const std::vector<BucketRange> buckets;
     const std::optional<BatchShares> batchShares;  ///< only if a simulated run divides the batch by speed
-    const std::optional<SharedParts> parts;        ///< only where the model is in parts
+    const std::optional<SharedParts> parts;        ///< only with model parallelism
 };
 
 /// Whether run time is the modelled time of the clients' devices, not of the cores that train for them.

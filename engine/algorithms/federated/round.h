@@ -84,7 +84,7 @@ class RoundServer {
     /// Under differential privacy, decides whether the noise is secure and tells the user. Call it once,
     /// after registerWorkers(). Returns true if it is secure.
     bool chooseRandomness();
-    /// Carries out rounds until all workers have left. It continues from the roster's state.
+    /// Runs rounds until all workers have left. It continues from the roster's state.
     void run(ClientTimeline& timeline);
 
   private:
