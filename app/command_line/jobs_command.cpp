@@ -19,12 +19,6 @@ namespace rondo::cli {
 
 namespace {
 
-template <class T>
-T valueOrBadInput(Result<T> result) {
-    if (!result) throw BadInput(result.problems());
-    return std::move(result).value();
-}
-
 bool describesSingleRun(boost::json::value& json) {
     return !isJobsDocument(json) &&
            std::ranges::any_of(std::array{"workers", "model", "algorithm", "stop", "task"},
@@ -32,13 +26,13 @@ bool describesSingleRun(boost::json::value& json) {
 }
 
 JobsPlan readJobsPlan(const SettingsOptions& options) {
-    boost::json::value json = valueOrBadInput(loadJobsJson(jobsFile(options.file)));
+    boost::json::value json = valueOrThrow(loadJobsJson(jobsFile(options.file)));
     if (describesSingleRun(json))
         throw BadInput(Problem{
             options.file, "this describes a single run; use rondo-cli run, or name it as a job's \"run\""});
     for (const std::string& assignment : options.assignments)
-        json = valueOrBadInput(withAssignment(std::move(json), assignment));
-    return valueOrBadInput(planJobs(valueOrBadInput(jobsSpecFrom(json))));
+        json = valueOrThrow(withAssignment(std::move(json), assignment));
+    return valueOrThrow(planJobs(valueOrThrow(jobsSpecFrom(json))));
 }
 
 void makeWeightsFolder(const std::string& folder, const JobsPlan& plan) {
@@ -77,9 +71,9 @@ std::optional<JobsResults> computeJobsResults(const JobsOptions& options, const 
     const Interrupt interrupt([&] { stopping.request_stop(); });
     JobsResults results{{plan, {}}};
     try {
-        if (options.sweepCheckpoints) results.sweep = valueOrBadInput(sweepCheckpointInterval(plan, stop));
+        if (options.sweepCheckpoints) results.sweep = valueOrThrow(sweepCheckpointInterval(plan, stop));
         results.jobs.outcome =
-            valueOrBadInput(simulateJobs(plan, {.history = !options.output.record.empty(), .stop = stop}));
+            valueOrThrow(simulateJobs(plan, {.history = !options.output.record.empty(), .stop = stop}));
         if (options.compare) results.policies = comparePolicies(plan, {.stop = stop});
         for (const int job : trainedJobs(plan))
             results.jobs.outcome.jobs[job].trained = train(results.jobs, job, stop);

@@ -16,12 +16,6 @@ namespace rondo::cli {
 
 namespace {
 
-template <class T>
-T valueOrThrow(Result<T> result) {
-    if (!result) throw BadInput(result.problems());
-    return std::move(result).value();
-}
-
 RunPast pastToBranchFrom(const std::string& file, std::int64_t step) {
     std::error_code unknown;
     // Settings may come from a pipe, which can be read only once.

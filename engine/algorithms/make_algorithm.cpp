@@ -24,6 +24,7 @@ Algorithm makeAlgorithm(const RunSpec& spec, const ModelPlan& model) {
             [&](const HybridAlgorithm&) -> Algorithm { return ModelParallel(spec, model); },
             [&](const FederatedAlgorithm&) -> Algorithm { return Federated(spec, model); },
             [&](const LargeBatchAlgorithm&) -> Algorithm { return Federated(spec, model); },
+            [](const auto&) -> Algorithm { return std::make_unique<Single>(); },  // TEMPORARY
         },
         spec.algorithm);
 }

@@ -97,6 +97,16 @@ struct TopologyBuilder {
         return {"MapReduce on a tree, " + workers, linksOf(Collective::Tree, n, 0, maxLinks)};
     }
 
+    RunTopology operator()(const ZeroAlgorithm&) const { return (*this)(AllReduceAlgorithm{}); }  // TEMPORARY
+
+    RunTopology operator()(const LocalSgdAlgorithm&) const {
+        return (*this)(AllReduceAlgorithm{});
+    }  // TEMPORARY
+
+    RunTopology operator()(const LargeModelAlgorithm&) const {
+        return (*this)(AllReduceAlgorithm{});
+    }  // TEMPORARY
+
     RunTopology operator()(const FederatedAlgorithm&) const { return clients("Federated learning, "); }
     RunTopology operator()(const LargeBatchAlgorithm&) const { return clients("FedSGD, "); }
     RunTopology clients(const std::string& method) const {

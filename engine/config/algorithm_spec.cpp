@@ -26,6 +26,28 @@ void describeAdaptive(SpecVisitor& v, double& learningRate, double& beta1, doubl
            RealLimits::belowOne());
 }
 
+void describeOuter(SpecVisitor& v, double& learningRate, double& momentum) {
+    v.real({"learning_rate", "Outer learning rate",
+            "Scales the workers' mean change since the last synchronisation"},
+           learningRate, RealLimits::positive());
+    v.real({"momentum", "Outer momentum", "Momentum factor of the outer optimiser"}, momentum,
+           RealLimits::belowOne());
+}
+
+constexpr std::string_view kZeroStageHelp =
+    "What is sharded over the data-parallel ranks. 1 shards the optimiser state, 2 also the gradients, and 3 "
+    "(FSDP) also the parameters; 0 shards nothing";
+
+void describeResharding(SpecVisitor& v, bool& reshard, bool applies) {
+    v.boolean({"reshard_after_forward",
+               "Reshard after forward",
+               "Free each layer's gathered parameters after its forward pass. Keeping them saves the second "
+               "all-gather, but needs memory for the whole model",
+               {},
+               applies},
+              reshard);
+}
+
 }  // namespace
 
 void AllReduceAlgorithm::describe(SpecVisitor& v) {
@@ -112,7 +134,7 @@ void StagesSpec::describe(SpecVisitor& v) {
            order);
     v.integer({"micro_batches", "Micro-batches",
                "Number of equal micro-batches (m) into which each batch is split"},
-              microBatches, {1, 4096});
+              microBatches, {1, RunLimits::microBatches});
     v.integer({"chunks",
                "Chunks",
                "Number of model chunks (v) on each stage in the interleaved schedule",
@@ -157,6 +179,81 @@ void HybridAlgorithm::describe(SpecVisitor& v) {
         {"tensor", "Tensor ranks", "Tensor-parallel degree (t): ranks across which each layer is sharded"},
         tensor, {1, RunLimits::workers});
     stages.describe(v);
+}
+
+void ZeroAlgorithm::describe(SpecVisitor& v) {
+    v.integer({"stage", "ZeRO stage", kZeroStageHelp}, stage, {0, 3});
+    v.boolean({"prefetch",
+               "Prefetch",
+               "All-gather the next layer's parameters while the current layer computes",
+               {},
+               stage == 3},
+              prefetch);
+    describeResharding(v, reshardAfterForward, stage == 3);
+    v.integer({"shard_group", "Shard group",
+               "Hybrid sharding (HSDP): the state is sharded within groups of this many workers and "
+               "replicated across the groups; 0 shards over all workers",
+               "workers", stage > 0},
+              shardGroup, {0, RunLimits::workers});
+}
+
+void OuterSgd::describe(SpecVisitor& v) {
+    describeOuter(v, learningRate, momentum);
+}
+
+void OuterNesterov::describe(SpecVisitor& v) {
+    describeOuter(v, learningRate, momentum);
+}
+
+void LocalSgdAlgorithm::describe(SpecVisitor& v) {
+    v.integer({"period", "Local steps",
+               "Steps (H) that each worker makes on its own between two synchronisations", "steps"},
+              period, {1, 1'000'000});
+    chooseKind(v,
+               {"outer", "Outer optimiser",
+                "How the workers' mean change is applied to the shared weights. sgd with a rate of 1 "
+                "averages their weights; nesterov is DiLoCo"},
+               outer);
+}
+
+void LayerOptions::describe(SpecVisitor& v, bool tensorParallel, bool shardsParameters) {
+    choose(v,
+           {"recompute", "Recomputation",
+            "Activation recomputation. selective repeats only the attention scores in the backward pass; "
+            "full keeps only each layer's input and repeats its forward pass"},
+           recompute);
+    v.boolean({"sequence_parallel",
+               "Sequence parallelism",
+               "Shard the activations of the norms and dropouts along the sequence, over the tensor ranks",
+               {},
+               tensorParallel},
+              sequenceParallel);
+    v.boolean({"flash_attention", "FlashAttention",
+               "Compute attention in one fused kernel that never stores the attention scores"},
+              flashAttention);
+    v.boolean({"fp32_gradients", "32-bit gradients",
+               "Accumulate and reduce the gradients in 32 bits instead of 16"},
+              fp32Gradients);
+    describeResharding(v, reshardAfterForward, shardsParameters);
+}
+
+void LargeModelAlgorithm::describe(SpecVisitor& v) {
+    v.integer(
+        {"data", "Replicas", "Data-parallel degree (d): replicas of the model, each with its own batch"},
+        data, {1, RunLimits::gpus});
+    v.integer(
+        {"tensor", "Tensor ranks", "Tensor-parallel degree (t): GPUs across which each layer is sharded"},
+        tensor, {1, 1024});
+    v.integer({"zero", "ZeRO stage", kZeroStageHelp, {}, data > 1}, zero, {0, 3});
+    v.integer({"micro_batches", "Micro-batches",
+               "Number of equal micro-batches (m) into which each replica's batch is split"},
+              stages.microBatches, {1, RunLimits::microBatches});
+    v.integer({"chunks", "Chunks",
+               "Model chunks (v) on each stage. The schedule is 1F1B with one chunk, and interleaved 1F1B "
+               "with more"},
+              stages.chunks, {1, 64});
+    stages.schedule = stages.chunks > 1 ? ScheduleChoice::Interleaved : ScheduleChoice::OneFOneB;
+    layers.describe(v, tensor > 1, zero == 3);
 }
 
 void ClientsSpec::describe(SpecVisitor& v) {

@@ -88,11 +88,13 @@ enum class ScheduleChoice {
     ZbH2,
     PipeDream,
     PipeDream2bw,
+    ZbV,
+    DualPipeV,
     Hand
 };
 constexpr auto namesOf(ScheduleChoice) {
     return nameList("vanilla", "gpipe", "1f1b", "interleaved", "zb_h1", "zb_h2", "pipedream", "pipedream_2bw",
-                    "manual");
+                    "zb_v", "dualpipe_v", "manual");
 }
 enum class CutBy { Parameters, Time, Layers, Hand };
 constexpr auto namesOf(CutBy) {
@@ -135,6 +137,71 @@ struct HybridAlgorithm {
     StagesSpec stages;
     void describe(SpecVisitor&);
     bool operator==(const HybridAlgorithm&) const = default;
+};
+
+/// Data parallelism with sharded state (Rajbhandari et al. 2020). Stage 1 shards the optimiser state, stage 2
+/// also the gradients, and stage 3 (FSDP) also the parameters.
+struct ZeroAlgorithm {
+    static constexpr std::string_view kind = "zero";
+    std::int64_t stage = 3;
+    bool prefetch = true;             ///< of stage 3: gathers the next layer while this one computes
+    bool reshardAfterForward = true;  ///< of stage 3: false keeps the gathered layers until the backward pass
+    std::int64_t shardGroup = 0;      ///< ranks that share one copy of the state; 0 for all
+    void describe(SpecVisitor&);
+    bool operator==(const ZeroAlgorithm&) const = default;
+};
+
+// The outer optimiser, whose gradient is the mean of the shared minus the local weights.
+/// With the defaults, this averages the workers' weights.
+struct OuterSgd {
+    static constexpr std::string_view kind = "sgd";
+    double learningRate = 1.0, momentum = 0.0;
+    void describe(SpecVisitor&);
+    bool operator==(const OuterSgd&) const = default;
+};
+/// The defaults are DiLoCo's (Douillard et al. 2023).
+struct OuterNesterov {
+    static constexpr std::string_view kind = "nesterov";
+    double learningRate = 0.7, momentum = 0.9;
+    void describe(SpecVisitor&);
+    bool operator==(const OuterNesterov&) const = default;
+};
+using OuterOptimizerSpec = std::variant<OuterSgd, OuterNesterov>;
+/// Workers train independently, and synchronise after every `period` steps.
+struct LocalSgdAlgorithm {
+    static constexpr std::string_view kind = "local_sgd";
+    std::int64_t period = 10;
+    OuterOptimizerSpec outer;
+    void describe(SpecVisitor&);
+    bool operator==(const LocalSgdAlgorithm&) const = default;
+};
+
+/// Selective repeats only the attention scores in the backward pass; full repeats each whole layer.
+enum class Recomputation { None, Selective, Full };
+constexpr auto namesOf(Recomputation) {
+    return nameList("none", "selective", "full");
+}
+/// How each layer of a large model is computed and stored.
+struct LayerOptions {
+    Recomputation recompute = Recomputation::None;
+    bool sequenceParallel = true;
+    bool flashAttention = false;
+    bool fp32Gradients = false;
+    bool reshardAfterForward = true;  ///< of ZeRO stage 3
+    void describe(SpecVisitor&, bool tensorParallel, bool shardsParameters);
+    bool operator==(const LayerOptions&) const = default;
+};
+/// A GPT or Llama on data·tensor·workers GPUs, shape-only and in 16-bit mixed precision. The workers are the
+/// pipeline stages. The data·tensor GPUs of a stage all do the same work, so one rank represents them.
+struct LargeModelAlgorithm {
+    static constexpr std::string_view kind = "large_model";
+    std::int64_t data = 1, tensor = 1;
+    std::int64_t zero = 0;  ///< the stage, over the `data` replicas
+    LayerOptions layers;
+    /// Only the schedule, the micro-batches and the chunks are settings.
+    StagesSpec stages;
+    void describe(SpecVisitor&);
+    bool operator==(const LargeModelAlgorithm&) const = default;
 };
 
 enum class LateUpdates { Drop, Accept };
@@ -207,8 +274,9 @@ struct LargeBatchAlgorithm {
     void describe(SpecVisitor&);
     bool operator==(const LargeBatchAlgorithm&) const = default;
 };
-using AlgorithmSpec = std::variant<SingleAlgorithm, AllReduceAlgorithm, ParameterServerAlgorithm,
-                                   GossipAlgorithm, MapReduceAlgorithm, PipelineAlgorithm, TensorAlgorithm,
-                                   HybridAlgorithm, FederatedAlgorithm, LargeBatchAlgorithm>;
+using AlgorithmSpec =
+    std::variant<SingleAlgorithm, AllReduceAlgorithm, ParameterServerAlgorithm, GossipAlgorithm,
+                 MapReduceAlgorithm, PipelineAlgorithm, TensorAlgorithm, HybridAlgorithm, FederatedAlgorithm,
+                 LargeBatchAlgorithm, ZeroAlgorithm, LocalSgdAlgorithm, LargeModelAlgorithm>;
 
 }  // namespace rondo

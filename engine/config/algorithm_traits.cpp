@@ -108,6 +108,35 @@ AlgorithmTraits declaredTraits(const HybridAlgorithm& a) {
             .unequalBatches = a.stages.flushes()};
 }
 
+AlgorithmTraits declaredTraits(const ZeroAlgorithm& a) {
+    static constexpr auto kStages = nameList("0", "1", "2", "3");
+    return {.title = "ZeRO",
+            .variantKey = "stage",
+            .variant = kStages.at(static_cast<std::size_t>(a.stage)),
+            .workerMessage = "shard",
+            .exchange = "ZeRO reduce-scatters the gradients and all-gathers the parameters.",
+            .sharding = StateSharding{static_cast<int>(a.stage), static_cast<int>(a.shardGroup)},
+            .unequalBatches = true};
+}
+
+AlgorithmTraits declaredTraits(const LocalSgdAlgorithm& a) {
+    return {.title = std::holds_alternative<OuterNesterov>(a.outer) ? "DiLoCo" : "Local SGD",
+            .workerMessage = "weight delta",
+            .exchange = "Workers all-reduce the change of their weights after each period of local steps.",
+            .stepsPerRound = a.period,
+            .replicasAgree = false};
+}
+
+AlgorithmTraits declaredTraits(const LargeModelAlgorithm& a) {
+    const int replicas = static_cast<int>(a.data);
+    return {.title = "Large-model training",
+            .workerMessage = "pipeline message",
+            .exchange = "Each simulated rank represents all GPUs of one pipeline stage.",
+            .shardsLayers = true,
+            .mesh = {.pipeline = AlgorithmTraits::kAllWorkers},
+            .represented = MeshShape{.data = replicas, .tensor = static_cast<int>(a.tensor)}};
+}
+
 AlgorithmTraits declaredTraits(const LargeBatchAlgorithm&) {
     return {.title = "Large-batch training (FedSGD)",
             .workerMessage = "client gradient",
@@ -140,6 +169,8 @@ AlgorithmTraits traitsOf(const AlgorithmSpec& algorithm, int workers) {
     AlgorithmTraits traits = std::visit([](const auto& one) { return declaredTraits(one); }, algorithm);
     for (int* axis : {&traits.mesh.data, &traits.mesh.pipeline, &traits.mesh.tensor})
         if (*axis == AlgorithmTraits::kAllWorkers) *axis = workers;
+    if (traits.sharding && traits.sharding->ranks == AlgorithmTraits::kAllWorkers)
+        traits.sharding->ranks = workers;
     return traits;
 }
 

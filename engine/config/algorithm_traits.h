@@ -32,6 +32,16 @@ enum class CompressionSupport { None, PerSender, Any };
 /// None also rules out attacks. CoordinateWise: only the median and the trimmed mean.
 enum class DefenceSupport { None, CoordinateWise, Any };
 
+/// Which training state the data-parallel ranks shard, and over how many of them.
+struct StateSharding {
+    int stage = 0;  ///< of ZeRO
+    int ranks = 1;  ///< that share one copy; traitsOf replaces 0 by the number of workers
+    bool optimizer() const { return stage >= 1; }
+    bool gradients() const { return stage >= 2; }
+    bool parameters() const { return stage >= 3; }
+    bool operator==(const StateSharding&) const = default;
+};
+
 /// What the rest of the program needs to know about an algorithm. Each one declares its traits in
 /// algorithm_traits.cpp; other code asks traitsOf(spec) instead of testing the kind. The defaults describe
 /// synchronous data parallelism. A plain value, cheap to make and to copy.
@@ -55,11 +65,17 @@ struct AlgorithmTraits {
     bool shardsLayers = false, shardsTensors = false;
     MeshShape mesh = {.data = kAllWorkers};  ///< traitsOf replaces kAllWorkers by their number
 
+    /// Set if the gradients and parameters travel by reduce-scatter and all-gather, as in ZeRO.
+    std::optional<StateSharding> sharding = {};
+    /// Set if each rank is the representative of data·tensor identical GPUs. `mesh` counts only the ranks.
+    std::optional<MeshShape> represented = {};
+
     /// The all-reduce that sums the gradients of all workers, if there is one.
     std::optional<Collective> collective = {};
     /// The size of the gradient buckets that are sent during the backward pass, if any are.
     std::optional<double> overlapBucketMb = {};
-    int roundsPerStep = 1;  ///< synchronisations in a step
+    int roundsPerStep = 1;           ///< synchronisations in a step
+    std::int64_t stepsPerRound = 1;  ///< more than 1 if workers make local steps between synchronisations
     /// True if all replicas have the same weights after a step. Otherwise the run's model is their mean.
     bool replicasAgree = true;
     Synchrony synchrony = Synchrony::Synchronous;

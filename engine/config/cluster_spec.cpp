@@ -11,6 +11,7 @@ namespace {
 
 // Of the modelled cluster: wide enough for any machine, narrow enough for virtual time to hold the outcome.
 constexpr RealLimits kGflops{.low = 1e-3, .high = 1e9};
+constexpr RealLimits kGigabytes{.low = 1e-6, .high = 1e6};
 constexpr RealLimits kSpeed{.low = 1e-6, .high = 1e6};
 constexpr RealLimits kGbitPerS{.low = 1e-6, .high = 1e6};
 constexpr RealLimits kMbitPerS{.low = 1e-3, .high = 1e9};
@@ -73,9 +74,39 @@ void TimesSpec::describe(SpecVisitor& v) {
                  layers, 1000);
 }
 
+void GpuSpec::describe(SpecVisitor& v) {
+    constexpr RealLimits kRate{.low = 0.1, .high = 1e6};
+    choose(v,
+           {"kind", "GPU",
+            "The GPU model. It gives the defaults of the other values, and the fitted efficiencies"},
+           kind);
+    v.optionalReal({"tflops", "Peak throughput", "Dense 16-bit peak of one GPU", "TFLOP/s"}, tflops, kRate);
+    v.optionalReal({"memory_gb_per_s", "Memory bandwidth", "Bandwidth between a GPU and its memory", "GB/s"},
+                   memoryGbPerS, kRate);
+    v.optionalReal({"nvlink_gb_per_s", "NVLink bandwidth",
+                    "Bus bandwidth that a large all-reduce reaches within a machine", "GB/s"},
+                   nvlinkGbPerS, kRate);
+    v.optionalReal({"machine_gbit_per_s", "Network per machine",
+                    "Total network bandwidth of a machine in each direction", "Gbit/s"},
+                   machineGbitPerS, kRate);
+    v.integer({"per_machine", "GPUs per machine", "GPUs that are connected by NVLink"}, perMachine,
+              {1, 1024});
+}
+
 void ClusterSpec::describe(SpecVisitor& v) {
     v.real({"device_gflops", "Device speed", "Compute throughput of each simulated worker", "GFLOP/s"},
            deviceGflops, kGflops);
+    v.optionalReal({"memory_gb", "Device memory",
+                    "Memory capacity of each worker's device. If empty, it is unlimited, or that of the GPU "
+                    "for a large model",
+                    "GB"},
+                   memoryGb, kGigabytes);
+    v.group({.key = "gpu",
+             .label = "GPUs",
+             .help = "The GPUs and machines on which the large_model strategy is simulated",
+             .newer = true,
+             .unset = gpu == GpuSpec{}},
+            [&] { gpu.describe(v); });
     v.group({"link", "Link", "The simulated network link of each worker"}, [&] { link.describe(v); });
     v.boolean(
         {"shaped", "Traffic shaping",
@@ -102,6 +133,9 @@ void WorkerOverride::describe(SpecVisitor& v) {
     v.optionalReal(
         {"gbit_per_s", "Bandwidth", "Bandwidth of this worker's link; if empty, the cluster's", "Gbit/s"},
         gbitPerS, kGbitPerS);
+    v.optionalReal({"memory_gb", "Device memory",
+                    "Memory capacity of this worker's device; if empty, the cluster's", "GB"},
+                   memoryGb, kGigabytes);
 }
 
 void LayerTimesSpec::describe(SpecVisitor& v) {

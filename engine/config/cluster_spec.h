@@ -36,6 +36,7 @@ struct WorkerOverride {
     std::int64_t worker = 0;
     double speed = 1.0;  ///< factor on the device speed
     std::optional<double> latencyUs, gbitPerS;
+    std::optional<double> memoryGb = {};
     void describe(SpecVisitor&);
     bool operator==(const WorkerOverride&) const = default;
 };
@@ -70,8 +71,24 @@ struct DeviceSpec {
     void describe(SpecVisitor&);
     bool operator==(const DeviceSpec&) const = default;
 };
+
+enum class GpuKind { A100With80Gb, A100With40Gb, H100With80Gb };
+constexpr auto namesOf(GpuKind) {
+    return nameList("a100-80gb", "a100-40gb", "h100-80gb");
+}
+/// The GPUs and machines on which a large model is simulated. Empty values are those of the kind.
+struct GpuSpec {
+    GpuKind kind = GpuKind::A100With80Gb;
+    std::optional<double> tflops, memoryGbPerS, nvlinkGbPerS, machineGbitPerS;
+    std::int64_t perMachine = 8;
+    void describe(SpecVisitor&);
+    bool operator==(const GpuSpec&) const = default;
+};
+
 struct ClusterSpec {
     double deviceGflops = 50.0;
+    std::optional<double> memoryGb = {};  ///< the capacity of each device; GB = 10⁹ bytes
+    GpuSpec gpu = {};
     LinkSpec link;
     bool shaped = false;  ///< real links are slowed down to what `link` and the others say
     GroupsSpec groups;

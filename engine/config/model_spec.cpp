@@ -5,6 +5,41 @@
 
 namespace rondo {
 
+namespace {
+
+constexpr IntegerLimits kMlpWidths{1, 1 << 20};
+
+void describeLanguageModel(SpecVisitor& v, auto& model) {
+    v.integer({"layers", "Layers", "Number of transformer layers (L)"}, model.layers, {1, 1024});
+    v.integer({"width", "Width", "Hidden size (h)"}, model.width, {1, 1 << 17});
+    v.integer({"heads", "Attention heads", "Attention heads per layer; their number must divide the width"},
+              model.heads, {1, 1024});
+    v.integer({"sequence", "Sequence length", "Tokens in each training sequence (s)", "tokens"},
+              model.sequence, {1, 1 << 20});
+    v.integer({"vocabulary", "Vocabulary", "Size of the vocabulary (V)", "tokens"}, model.vocabulary,
+              {1, 1 << 22});
+}
+
+}  // namespace
+
+void GptModel::describe(SpecVisitor& v) {
+    describeLanguageModel(v, *this);
+    v.optionalInteger(
+        {"mlp_width", "MLP width", "Hidden size of each layer's MLP; if empty, four times the width"},
+        mlpWidth, kMlpWidths);
+}
+
+void LlamaModel::describe(SpecVisitor& v) {
+    describeLanguageModel(v, *this);
+    v.integer({"kv_heads", "Key-value heads",
+               "Heads for keys and values; fewer than the attention heads give grouped-query attention"},
+              kvHeads, {1, 1024});
+    v.integer({"mlp_width", "MLP width", "Hidden size of each layer's gated MLP"}, mlpWidth, kMlpWidths);
+    v.boolean({"tied_embeddings", "Tied embeddings",
+               "The output layer shares its weights with the token embedding"},
+              tiedEmbeddings);
+}
+
 void MlpModel::describe(SpecVisitor& v) {
     v.integers({"hidden", "Hidden layers", "Width of each hidden layer, from input to output"}, hidden,
                {1, 65'536}, 64);
@@ -59,33 +94,6 @@ void WeightsSpec::describe(SpecVisitor& v) {
     v.optionalReal(
         {"megabytes", "Model size", "Size of shape-only weights; if empty, the model's real size", "MB"},
         megabytes, {.low = 1e-3, .high = 1e6});
-}
-
-void SgdOptimizer::describe(SpecVisitor& v) {
-    v.real({"learning_rate", "Learning rate", "Step size: the factor by which the gradient is multiplied"},
-           learningRate, RealLimits::positive());
-    v.real({"momentum", "Momentum", "Fraction of the previous step that is added to the next"}, momentum,
-           RealLimits::belowOne());
-    v.real({"weight_decay", "Weight decay",
-            "Coefficient of the L2 penalty, which pulls the weights towards zero"},
-           weightDecay, RealLimits::notNegative());
-}
-
-void AdamOptimizer::describe(SpecVisitor& v) {
-    v.real(
-        {"learning_rate", "Learning rate", "Step size: roughly the largest change of a weight in one step"},
-        learningRate, RealLimits::positive());
-    v.real({"beta1", "Beta 1", "Decay rate of the running mean of the gradient"}, beta1,
-           RealLimits::belowOne());
-    v.real({"beta2", "Beta 2", "Decay rate of the running mean of the squared gradient"}, beta2,
-           RealLimits::belowOne());
-    v.real({"epsilon", "Epsilon", "Added to the denominator for numerical stability"}, epsilon,
-           RealLimits::positive());
-}
-
-void NesterovOptimizer::describe(SpecVisitor& v) {
-    v.real({"learning_rate", "Learning rate", "Step size: the factor by which the gradient is multiplied"},
-           learningRate, RealLimits::positive());
 }
 
 }  // namespace rondo

@@ -66,8 +66,26 @@ struct LayersModel {
     void describe(SpecVisitor&);
     bool operator==(const LayersModel&) const = default;
 };
-using ModelSpec = std::variant<LogisticModel, MlpModel, CnnModel, LenetModel, LeastSquaresModel,
-                               SmallCnnModel, TransformerModel, Resnet20Model, LayersModel>;
+/// A GPT at its real size, shape-only. The defaults are GPT-2 small.
+struct GptModel {
+    static constexpr std::string_view kind = "gpt";
+    std::int64_t layers = 12, width = 768, heads = 12, sequence = 1024, vocabulary = 50'257;
+    std::optional<std::int64_t> mlpWidth;  ///< four times the width if empty
+    void describe(SpecVisitor&);
+    bool operator==(const GptModel&) const = default;
+};
+/// A Llama at its real size, shape-only. The defaults are Llama 3 8B.
+struct LlamaModel {
+    static constexpr std::string_view kind = "llama";
+    std::int64_t layers = 32, width = 4096, heads = 32, sequence = 8192, vocabulary = 128'256;
+    std::int64_t kvHeads = 8, mlpWidth = 14'336;
+    bool tiedEmbeddings = false;
+    void describe(SpecVisitor&);
+    bool operator==(const LlamaModel&) const = default;
+};
+using ModelSpec =
+    std::variant<LogisticModel, MlpModel, CnnModel, LenetModel, LeastSquaresModel, SmallCnnModel,
+                 TransformerModel, Resnet20Model, LayersModel, GptModel, LlamaModel>;
 
 /// Where the weights come from, and which of them learn. Keys of "model", whatever its kind.
 struct WeightsSpec {
@@ -80,26 +98,5 @@ struct WeightsSpec {
     void describe(SpecVisitor&);
     bool operator==(const WeightsSpec&) const = default;
 };
-
-struct SgdOptimizer {
-    static constexpr std::string_view kind = "sgd";
-    double learningRate = 0.1, momentum = 0.0, weightDecay = 0.0;
-    void describe(SpecVisitor&);
-    bool operator==(const SgdOptimizer&) const = default;
-};
-struct AdamOptimizer {
-    static constexpr std::string_view kind = "adam";
-    double learningRate = 0.001, beta1 = 0.9, beta2 = 0.999, epsilon = 1e-8;
-    void describe(SpecVisitor&);
-    bool operator==(const AdamOptimizer&) const = default;
-};
-/// Accelerated gradient descent: no momentum to choose, it grows with the steps.
-struct NesterovOptimizer {
-    static constexpr std::string_view kind = "nesterov";
-    double learningRate = 0.1;
-    void describe(SpecVisitor&);
-    bool operator==(const NesterovOptimizer&) const = default;
-};
-using OptimizerSpec = std::variant<SgdOptimizer, AdamOptimizer, NesterovOptimizer>;
 
 }  // namespace rondo

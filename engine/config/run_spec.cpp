@@ -118,6 +118,15 @@ void RunSpec::describe(SpecVisitor& v) {
             .newer = true,
             .unset = batchSplit == BatchSplit::Equal},
            batchSplit);
+    v.integer({.key = "accumulation",
+               .label = "Gradient accumulation",
+               .help = "Micro-batches into which each worker splits its batch. Their gradients are "
+                       "accumulated, so a step needs less memory for activations",
+               .unit = "micro-batches",
+               .applies = trains && !cutsModel(*this),
+               .newer = true,
+               .unset = accumulation == 1},
+              accumulation, {1, RunLimits::microBatches});
     chooseKind(v, {"data", "Data", "The dataset"}, data);
     chooseKind(
         v,
@@ -155,7 +164,13 @@ void RunSpec::describe(SpecVisitor& v) {
             [&] { distill.describe(v); });
     chooseKind(v,
                {"optimizer", "Optimiser", "The rule that updates the weights from the gradients", {}, trains},
-               optimizer);
+               optimizer, [&] {
+                   rateSchedule.describe(v);
+                   v.optionalReal({"clip_norm", "Gradient clipping",
+                                   "Max L2 norm of the whole model's gradient; a larger gradient is scaled "
+                                   "down to it before the update"},
+                                  clipNorm, RealLimits::positive());
+               });
     chooseKind(v,
                {"algorithm",
                 "Strategy",

@@ -11,6 +11,7 @@
 #include "engine/config/compression_spec.h"
 #include "engine/config/data_spec.h"
 #include "engine/config/model_spec.h"
+#include "engine/config/optimizer_spec.h"
 #include "engine/config/privacy_spec.h"
 #include "engine/config/robustness_spec.h"
 #include "engine/config/serving_spec.h"
@@ -53,6 +54,7 @@ struct RunSpec {
     std::int64_t workers = 4;
     std::int64_t batch = 32;
     BatchSplit batchSplit = BatchSplit::Equal;
+    std::int64_t accumulation = 1;  ///< micro-batches into which a data-parallel worker splits its batch
     DataSpec data;
     SplitSpec split;
     double quantitySkew = 0;  ///< of the amounts of samples: deviation of their logarithm
@@ -63,6 +65,8 @@ struct RunSpec {
     WeightsSpec weights;
     DistillSpec distill;
     OptimizerSpec optimizer;
+    RateScheduleSpec rateSchedule;
+    std::optional<double> clipNorm;  ///< the largest L2 norm of the whole model's gradient
     AlgorithmSpec algorithm = AllReduceAlgorithm{};
     CompressionSpec compression;
     AttackSpec attack;

@@ -33,6 +33,8 @@ struct Field {
 /// Largest values that several settings share.
 struct RunLimits {
     static constexpr std::int64_t workers = 4096;
+    static constexpr std::int64_t gpus = 1 << 20;  ///< of a large model, whose ranks are representatives
+    static constexpr std::int64_t microBatches = 4096;
     static constexpr std::int64_t clients = 20'000;
     static constexpr std::int64_t steps = 1'000'000'000;  ///< also of epochs and rounds
     static constexpr std::int64_t samples = 10'000'000;   ///< generated, or read from IDX files

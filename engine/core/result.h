@@ -64,4 +64,11 @@ class BadInput : public std::runtime_error {
     Problems problems_;
 };
 
+/// The value; throws BadInput with the problems if there is none.
+template <class T>
+T valueOrThrow(Result<T> result) {
+    if (!result) throw BadInput(result.problems());
+    return std::move(result).value();
+}
+
 }  // namespace rondo

@@ -545,6 +545,8 @@ ModelPlan planModel(const ModelSpec& model, const SampleShape& input) {
                            planner.transformerBlock(transformer.heads);
                        planner.symbolsHead();
                    },
+                   [](const GptModel&) {},    // TEMPORARY
+                   [](const LlamaModel&) {},  // TEMPORARY
                    [&](const Resnet20Model&) {
                        planner.residualStem(16);
                        for (const std::int64_t channels : {16, 32, 64})

@@ -40,6 +40,7 @@ struct RankFigures {
     std::optional<CompressionTally> compression;
     double compressionErrorSum = 0;  ///< over the steps
     std::int64_t compressionSteps = 0;
+    std::optional<std::int64_t> residentBytes;  ///< the peak of its process, if it has one to itself
     // Figures of a stage.
     double peakActivations = 0;
     std::int64_t weightVersions = 0, weightDelay = 0;

@@ -14,6 +14,7 @@
 #include "engine/config/run_spec.h"
 #include "engine/data/schema.h"
 #include "engine/events/event.h"
+#include "engine/model/rank_memory.h"
 #include "engine/report/bottleneck.h"
 #include "engine/report/rank_figures.h"
 #include "engine/serving/serving_figures.h"
@@ -26,6 +27,7 @@ struct HistoryEntry {
     std::optional<double> trainLoss, testAccuracy, testLoss;
     std::optional<double> consensusDistance;  ///< set if the workers' weights differ
     std::optional<double> backdoorAccuracy, epsilon;
+    std::optional<double> learningRate = {};  ///< of the last step; set if the rate has a schedule
 };
 
 struct LinkReport {
@@ -67,6 +69,12 @@ struct BranchReport {
     std::vector<std::string> changes;  ///< as for --set: "optimizer.learning_rate=0.01"
 };
 
+/// The estimated throughput of a large model on the GPUs that its ranks represent.
+struct LargeModelReport {
+    std::int64_t gpus = 0;
+    double mfu = 0, tokensPerSecond = 0;
+};
+
 /// The result of a run. Scripts read it as JSON, so its keys and their meaning never change.
 /// resources/manual/reference-report.md describes each of them.
 struct Report {
@@ -91,6 +99,8 @@ struct Report {
     std::optional<StagesReport> stages;
     std::vector<std::int64_t> batchSizes;  ///< by replica, at the end; empty if the split is equal
     std::optional<BranchReport> branch;
+    std::optional<MemoryReport> memory;  ///< empty in reports of earlier versions
+    std::optional<LargeModelReport> largeModel;
     std::vector<ClientFigures> clients;
     std::optional<CompressionReport> compression;
     std::optional<ServingFigures> serving;

@@ -231,7 +231,7 @@ class SettingsWriter final : public JsonValueVisitor {
         if (!field.newer || !value.empty()) put(field, json::value(value));
     }
     void integer(const Field& field, std::int64_t& value, const IntegerLimits&) override {
-        if (!field.newer || value != 0) put(field, value);
+        if (!field.unset && (!field.newer || value != 0)) put(field, value);
     }
     void real(const Field& field, double& value, const RealLimits&) override {
         if (!field.unset) put(field, settingNumber(value));

@@ -11,8 +11,8 @@ namespace {
 
 using namespace std::string_view_literals;
 
-constexpr std::array kNames{"vanilla"sv, "gpipe"sv, "1f1b"sv,      "interleaved"sv,
-                            "zb_h1"sv,   "zb_h2"sv, "pipedream"sv, "pipedream_2bw"sv};
+constexpr std::array kNames{"vanilla"sv, "gpipe"sv,     "1f1b"sv,          "interleaved"sv, "zb_h1"sv,
+                            "zb_h2"sv,   "pipedream"sv, "pipedream_2bw"sv, "zb_v"sv,        "dualpipe_v"sv};
 
 using Ops = std::vector<PipelineOp>;
 

@@ -23,7 +23,18 @@ struct PipelineOp {
 /// "F3", "B3", "W3", "BW3"; with several chunks "F3.1".
 std::string nameOf(const PipelineOp& op, int chunks);
 
-enum class ScheduleKind { Vanilla, GPipe, OneFOneB, Interleaved, ZbH1, ZbH2, PipeDream, PipeDream2bw };
+enum class ScheduleKind {
+    Vanilla,
+    GPipe,
+    OneFOneB,
+    Interleaved,
+    ZbH1,
+    ZbH2,
+    PipeDream,
+    PipeDream2bw,
+    ZbV,
+    DualPipeV
+};
 /// "1f1b", as settings and command line name it.
 std::string_view nameOf(ScheduleKind kind);
 std::optional<ScheduleKind> scheduleKindOf(std::string_view name);

@@ -9,6 +9,7 @@
 
 #include "engine/algorithms/theory/delay.h"
 #include "engine/config/run_spec.h"
+#include "engine/model/rank_memory.h"
 #include "engine/model/resolved_run.h"
 #include "engine/serving/serving_figures.h"
 
@@ -65,6 +66,7 @@ struct Prediction {
         }
     };
     std::optional<Parts> parts;
+    std::optional<MemoryReport> memory;
     std::optional<ServingFigures> serving;  ///< of a run that answers requests; it has no steps
     std::int64_t payloadPerStep() const;
 
@@ -85,6 +87,7 @@ struct Prediction {
         io.optional("most_liars", p.maxByzantine);
         io.optional("server_sees", p.serverSees);
         io.optional("epsilon", p.epsilon);
+        io.optional("memory", p.memory);
         io.optional("delay", p.delay);
         io.optional("cores", p.cores);
     }

@@ -31,6 +31,12 @@ struct StepCostBuilder {
         return {std::vector<std::int64_t>(static_cast<std::size_t>(n)), 0, {0.0}};
     }
 
+    StepCost operator()(const ZeroAlgorithm&) const { return (*this)(SingleAlgorithm{}); }  // TEMPORARY
+
+    StepCost operator()(const LocalSgdAlgorithm&) const { return (*this)(SingleAlgorithm{}); }  // TEMPORARY
+
+    StepCost operator()(const LargeModelAlgorithm&) const { return (*this)(SingleAlgorithm{}); }  // TEMPORARY
+
     StepCost operator()(const AllReduceAlgorithm& algorithm) const {
         const bool compressed = methodOf(spec.compression).route != CompressedRoute::None;
         StepCost cost{std::vector<std::int64_t>(static_cast<std::size_t>(n))};
@@ -147,6 +153,7 @@ struct FormulaBuilder {
 
     std::string operator()(const SingleAlgorithm&) const { return {}; }
 
+    std::string operator()(const auto&) const { return {}; }  // TEMPORARY
     std::string operator()(const AllReduceAlgorithm& algorithm) const {
         if (compressed) return compressedFormula(spec.compression);
         const Collective collective = algorithm.collective;
