@@ -35,6 +35,10 @@ bool usesBatchNorm(const RunSpec& run) {
 /// Ordered by prominence: a message names the first one that a run uses.
 constexpr std::array kCapabilities{
     Capability{"serving", "inference serving", "task", [](const RunSpec& run) { return serves(run); }},
+    Capability{"zero", "ZeRO", "algorithm.kind",
+               [](const RunSpec& run) { return !serves(run) && isKind<ZeroAlgorithm>(run.algorithm); }},
+    Capability{"local_sgd", "local SGD", "algorithm.kind",
+               [](const RunSpec& run) { return !serves(run) && isKind<LocalSgdAlgorithm>(run.algorithm); }},
     Capability{"private_secure_aggregation", "secure aggregation under differential privacy",
                "privacy.secure_aggregation",
                [](const RunSpec& run) {
@@ -89,6 +93,30 @@ constexpr std::array kCapabilities{
                [](const RunSpec& run) {
                    return !serves(run) && !isKind<NoCompression>(run.compression) &&
                           isKind<GossipAlgorithm, HybridAlgorithm>(run.algorithm);
+               }},
+    Capability{"v_schedules", "the ZB-V and DualPipeV schedules", "algorithm.schedule",
+               [](const RunSpec& run) {
+                   const StagesSpec* stages = stagesOf(run);
+                   return stages && (stages->schedule == ScheduleChoice::ZbV ||
+                                     stages->schedule == ScheduleChoice::DualPipeV);
+               }},
+    Capability{"accumulation", "gradient accumulation", "accumulation",
+               [](const RunSpec& run) { return run.accumulation > 1; }},
+    Capability{"rate_schedules", "learning-rate schedules", "optimizer",
+               [](const RunSpec& run) { return run.rateSchedule != RateScheduleSpec{}; }},
+    Capability{"gradient_clipping", "gradient clipping", "optimizer.clip_norm",
+               [](const RunSpec& run) { return run.clipNorm.has_value(); }},
+    Capability{"adamw", "Adam with weight decay", "optimizer.weight_decay",
+               [](const RunSpec& run) {
+                   const auto* adam = std::get_if<AdamOptimizer>(&run.optimizer);
+                   return adam && adam->weightDecay > 0;
+               }},
+    Capability{"device_memory", "a device memory capacity", "cluster",
+               [](const RunSpec& run) {
+                   return run.cluster.memoryGb ||
+                          std::ranges::any_of(run.cluster.overrides, [](const WorkerOverride& one) {
+                              return one.memoryGb.has_value();
+                          });
                }},
 };
 

@@ -1,0 +1,49 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "engine/config/run_spec.h"
+#include "engine/core/result.h"
+#include "engine/model/language_model.h"
+#include "engine/scale/gpu.h"
+
+namespace rondo {
+
+/// How the training of a large model is divided among GPUs. Tensor ranks are neighbours, then follow the
+/// replicas and then the stages, as in Megatron-LM.
+struct ParallelPlan {
+    std::int64_t tensor = 1, pipeline = 1, data = 1;
+    std::int64_t microBatch = 1;    ///< sequences (b)
+    std::int64_t microBatches = 1;  ///< of each replica in a step (m)
+    std::int64_t chunks = 1;        ///< of each stage (v). The schedule is 1F1B, interleaved if v > 1
+    std::int64_t zero = 0;
+    LayerOptions layers;
+
+    std::int64_t gpus() const { return tensor * pipeline * data; }
+    std::int64_t globalBatch() const { return microBatch * microBatches * data; }
+    /// Part c·p + s of the model is chunk c of stage s.
+    std::int64_t parts() const { return pipeline * chunks; }
+    bool operator==(const ParallelPlan&) const = default;
+};
+
+/// All that the memory and the time of a training step depend on.
+struct LargeRun {
+    LanguageModel model;
+    Gpu gpu;
+    ParallelPlan plan;
+
+    /// The transformer layers in a part. The first part also has the embedding, and the last one the output
+    /// layer. If the layers do not divide evenly, the parts at the two ends have one fewer.
+    std::int64_t layersOfPart(std::int64_t part) const;
+    std::int64_t layersOfStage(std::int64_t stage) const;
+    /// The parameters of a stage on one tensor rank, before ZeRO shards them. The last of several stages has
+    /// its own copy of a tied embedding.
+    std::int64_t parametersOfStage(std::int64_t stage) const;
+};
+
+/// Empty unless the settings are those of a GPT or Llama with the large_model algorithm. They need not be
+/// valid.
+std::optional<LargeRun> largeRunOf(const RunSpec& spec);
+
+}  // namespace rondo

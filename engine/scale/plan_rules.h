@@ -1,0 +1,23 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "engine/core/result.h"
+#include "engine/scale/parallel_plan.h"
+
+namespace rondo {
+
+/// What the user calls each value, for the `where` of problems: a flag, a setting's path or a label.
+struct PlanFieldNames {
+    std::string_view heads, kvHeads, devices, batch, tensor, pipeline, microBatch, chunks, zero;
+};
+
+/// Problems of the shape itself, such as heads that do not divide the width.
+Problems shapeProblems(const LanguageModel& model, const PlanFieldNames& names);
+/// Why the model cannot be divided like this; each problem names the nearest valid values. The shape must be
+/// valid. Memory is not checked, since a plan that does not fit still has a time.
+Problems planProblems(const LanguageModel& model, const ParallelPlan& plan, const PlanFieldNames& names);
+
+}  // namespace rondo

@@ -1,0 +1,21 @@
+#pragma once
+
+#include <cstdint>
+
+#include "engine/model/rank_memory.h"
+#include "engine/scale/parallel_plan.h"
+
+namespace rondo {
+
+/// The bytes that one transformer layer keeps on one GPU for the backward pass of one micro-batch. For a GPT
+/// these are the formulas of Korthikanti et al. 2022, table 2.
+std::int64_t layerActivationBytes(const LanguageModel& model, const ParallelPlan& plan);
+/// The same for all layers of a part: what a forward pass adds and its backward pass frees.
+std::int64_t partActivationBytes(const LargeRun& run, std::int64_t part);
+
+/// The ledger of each GPU of a stage: 16-bit parameters and gradients, and 12 bytes of optimiser state per
+/// parameter (a 32-bit copy and Adam's two moments). `activations` counts the transformer layers. `buffers`
+/// has the logits, the layer that is being recomputed, and what ZeRO holds unsharded. The plan must be valid.
+RankMemory memoryOfStage(const LargeRun& run, std::int64_t stage);
+
+}  // namespace rondo
