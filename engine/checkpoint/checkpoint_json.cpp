@@ -89,7 +89,7 @@ struct CheckpointFormat : PlainJson {
 
     static void fields(auto& io, MaybeConst<HistoryEntry> auto& entry) {
         auto& [step, round, payloadBytes, seconds, trainLoss, testAccuracy, testLoss, consensusDistance,
-               backdoorAccuracy, epsilon] = entry;
+               backdoorAccuracy, epsilon, learningRate] = entry;
         io("step", step);
         io("round", round);
         io("payload_bytes", payloadBytes);
@@ -138,8 +138,8 @@ struct CheckpointFormat : PlainJson {
     }
     static void fields(auto& io, MaybeConst<RankFigures> auto& figures) {
         auto& [firstStepBegan, lastStepEnded, phaseSeconds, transferSeconds, sentTo, faults, compression,
-               errorSum, errorSteps, peakActivations, weightVersions, weightDelay, staleness, clockSpread,
-               clients, judged, epsilon, secureRounds] = figures;
+               errorSum, errorSteps, residentBytes, peakActivations, weightVersions, weightDelay, staleness,
+               clockSpread, clients, judged, epsilon, secureRounds] = figures;
         io("first_step_began_ps", firstStepBegan);
         io("last_step_ended_ps", lastStepEnded);
         io("phase_seconds", phaseSeconds);

@@ -103,8 +103,8 @@ void sentTo(FieldReader& io, std::map<Rank, LinkTraffic>& links) {
 template <class Io>
 void fields(Io& io, In<Io, RankFigures>& f) {
     auto& [firstStepBegan, lastStepEnded, phaseSeconds, transferSeconds, sent, struck, compression, errorSum,
-           errorSteps, peakActivations, weightVersions, weightDelay, staleness, clockSpread, clients, judged,
-           epsilon, secureRounds] = f;
+           errorSteps, residentBytes, peakActivations, weightVersions, weightDelay, staleness, clockSpread,
+           clients, judged, epsilon, secureRounds] = f;
     all(io, firstStepBegan, lastStepEnded);
     for (auto& seconds : phaseSeconds) io.value(seconds);
     sentTo(io, sent);
