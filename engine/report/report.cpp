@@ -43,6 +43,7 @@ struct ReportFields {
         ifSet(io, "consensus_distance", entry.consensusDistance);
         ifSet(io, "backdoor_accuracy", entry.backdoorAccuracy);
         ifSet(io, "epsilon", entry.epsilon);
+        ifSet(io, "learning_rate", entry.learningRate);
     }
 
     static void traffic(Io& io, auto& report) {
@@ -140,6 +141,14 @@ struct ReportFields {
                 inner("step", r.branch->step);
                 inner("seconds", r.branch->seconds);
                 inner("changes", r.branch->changes);
+            });
+        if (hasPart(io, "memory", r.memory))
+            io.object("memory", [&](Io& inner) { MemoryReport::fields(inner, *r.memory); });
+        if (hasPart(io, "large_model", r.largeModel))
+            io.object("large_model", [&](Io& inner) {
+                inner("gpus", r.largeModel->gpus);
+                inner("mfu", r.largeModel->mfu);
+                inner("tokens_per_second", r.largeModel->tokensPerSecond);
             });
         if (io.has("clients", !r.clients.empty()))
             io.objects("clients", r.clients,

@@ -103,6 +103,45 @@ std::vector<Section> sections() {
              {"history[].backdoor_accuracy", "number", "0 to 1",
               "The value of `backdoor_accuracy` at this evaluation.", "absent without a backdoor attack"},
              {"history[].epsilon", "number", "", "Privacy loss ε so far.", "as for `epsilon`"},
+             {"history[].learning_rate", "number", "", "The learning rate of the latest step.",
+              "absent if the rate is constant"},
+         }},
+        {"Memory",
+         "The [memory ledger](memory.md) has the bytes that each rank holds. They are computed from the "
+         "settings; only `resident` is measured.",
+         {
+             {"memory", "object", "", "The memory ledger.", "absent if the run failed before it started"},
+             {"memory.per_rank", "list of objects", "",
+              "One entry for each worker, then for each server. A federated run has two: any client, and the "
+              "server. For a large model, an entry describes each GPU of a pipeline stage."},
+             {"memory.per_rank[].parameters", "integer", "bytes", "The parameters that the rank owns."},
+             {"memory.per_rank[].gradients", "integer", "bytes", "The gradients that the rank owns."},
+             {"memory.per_rank[].optimizer", "integer", "bytes", "The optimiser state that the rank owns."},
+             {"memory.per_rank[].activations", "integer", "bytes",
+              "The most that the rank keeps for backward passes at one time."},
+             {"memory.per_rank[].buffers", "integer", "bytes",
+              "The most that it holds besides, such as gathered layers, stashed weights and error feedback."},
+             {"memory.per_rank[].peak", "integer", "bytes",
+              "The most that it holds in total. This is less than the sum if activations and buffers peak at "
+              "different times."},
+             {"memory.per_rank[].capacity", "integer", "bytes", "The memory of the rank's device.",
+              "absent if it is unlimited"},
+             {"memory.per_rank[].resident", "integer", "bytes",
+              "The peak resident set size of the rank's process, including LibTorch and the data.",
+              "absent unless the rank has a process to itself"},
+             {"memory.fits", "boolean", "", "False if a rank's peak exceeds its capacity."},
+             {"memory.shortfall", "string", "", "Which rank does not fit and by how much, in words.",
+              "absent if the run fits"},
+             {"memory.remedies", "list of strings", "",
+              "Changes that would help, each with the peak that results. The list is empty if the run fits."},
+         }},
+        {"Large models",
+         "These keys are present only with `algorithm.kind: large_model`. They are estimates.",
+         {
+             {"large_model", "object", "", "Throughput on the GPUs that the ranks represent."},
+             {"large_model.gpus", "integer", "", "The number of GPUs."},
+             {"large_model.mfu", "number", "0 to 1", "Model FLOPs utilisation."},
+             {"large_model.tokens_per_second", "number", "1/s", "Throughput of all GPUs together."},
          }},
         {"Traffic",
          "Traffic counts only the algorithm's own messages, and not metrics, evaluation, control or "
@@ -365,6 +404,7 @@ std::vector<Section> sections() {
               "What the server sees of an individual client or worker, in words.", "absent without a server"},
              {"predicted.epsilon", "number", "", "Privacy loss ε of the whole run.",
               "absent without differential privacy"},
+             {"predicted.memory", "object", "", "The keys of [`memory`](#memory), without `resident`."},
              {"predicted.delay", "object", "",
               "The cause that costs the most time in a simulated cluster. Only a run adds it, not "
               "`predict`."},
@@ -463,12 +503,13 @@ std::string typeOf(const boost::json::value& value) {
     return value.is_null() ? "null" : value.is_double() ? "number" : "integer";
 }
 
-/// Adds the type of every key below `value`, by its path. The settings have a reference of their own.
+/// Adds the type of every key below `value`, by its path. The settings have a reference of their own, and
+/// the predicted ledger has the keys of the report's.
 void collectKeys(const boost::json::value& value, const std::string& path,
                  std::map<std::string, std::string>& types) {
     if (const auto* list = value.if_array())
         for (const auto& item : *list) collectKeys(item, path + "[]", types);
-    if (!value.is_object() || path == "spec") return;
+    if (!value.is_object() || path == "spec" || path == "predicted.memory") return;
     for (const auto& [key, member] : value.get_object()) {
         const std::string inner =
             (path.empty() ? "" : path + ".") + std::string(path == "phases" ? "RANK" : key);

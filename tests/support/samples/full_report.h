@@ -15,6 +15,7 @@ namespace rondo::test {
 struct FieldFiller {
     void operator()(std::string_view, auto& value) { fill(value); }
     void optional(std::string_view, auto& value) { fill(value); }
+    void defaulted(std::string_view, auto& value) { fill(value); }
 
   private:
     template <class T>
@@ -37,12 +38,20 @@ inline ServingFigures fullServingFigures() {
     return serving;
 }
 
+inline MemoryReport fullMemoryReport() {
+    return {.perRank = {{200, 200, 400, 120, 40, 940, 900, 4000}, {200, 200, 400, 60, 40, 880, 900, 4000}},
+            .fits = false,
+            .shortfall = "Worker 0 needs 940 B, which is 40 B more than its capacity of 900 B.",
+            .remedies = {"ZeRO stage 1 lowers the peak to 740 B."}};
+}
+
 /// A prediction of training with every key.
 inline Prediction fullPrediction() {
     Prediction prediction;
     FieldFiller filler;
     Prediction::fields(filler, prediction);
     prediction.parts = {0.25, {2, 1.5}, {2, 1}};
+    prediction.memory = fullMemoryReport();
     prediction.sentPerStep = {100, 200};
     prediction.messagesPerStep = 2;
     return prediction;
@@ -53,20 +62,22 @@ inline Prediction fullPrediction() {
 inline Report fullReport() {
     HistoryEntry entry;
     auto& [step, round, payloadBytes, at, entryTrainLoss, entryAccuracy, entryTestLoss, consensusDistance,
-           entryBackdoor, entryEpsilon] = entry;
+           entryBackdoor, entryEpsilon, learningRate] = entry;
     step = 4, round = 8, payloadBytes = 1200, at = 0.5;
     entryTrainLoss = 0.1, entryAccuracy = 0.9, entryTestLoss = 0.2, consensusDistance = 0.01,
-    entryBackdoor = 0.3, entryEpsilon = 2.5;
+    entryBackdoor = 0.3, entryEpsilon = 2.5, learningRate = 0.05;
 
     Report report;
     auto& [status, error, spec, data, steps, rounds, parameters, testAccuracy, testLoss, trainLoss, seconds,
            wallSeconds, samplesPerSecond, weightsSha256, weightsL2, updateL2, history, links, traffic,
-           rankTraffic, phases, timeSplit, staleness, clockSpreadMax, stages, batchSizes, branch, clients,
-           compression, serving, faults, secondEigenvalue, backdoorAccuracy, epsilon, secureRounds, liars,
-           leftOut, bottleneck, predicted, eventsDropped] = report;
+           rankTraffic, phases, timeSplit, staleness, clockSpreadMax, stages, batchSizes, branch, memory,
+           largeModel, clients, compression, serving, faults, secondEigenvalue, backdoorAccuracy, epsilon,
+           secureRounds, liars, leftOut, bottleneck, predicted, eventsDropped] = report;
     status = RunState::Stopped;
     batchSizes = {8, 24};
     branch = BranchReport{2, 0.25, {"optimizer.learning_rate=0.01"}};
+    memory = fullMemoryReport();
+    largeModel = LargeModelReport{64, 0.5, 1e5};
     error = "the queue is full";
     spec.algorithm = FederatedAlgorithm{};
     spec.privacy = DifferentialPrivacySpec{.at = NoiseAddedBy::Clients, .secureAggregation = true};
