@@ -1,0 +1,73 @@
+#include "engine/algorithms/shard_layout.h"
+
+#include <algorithm>
+
+#include "engine/comm/collectives/collectives.h"
+
+namespace rondo {
+
+ShardLayout::ShardLayout(const ModelPlan& model, StateSharding sharding, int workers)
+    : sharding_(sharding), workers_(workers), frozenLayers_(model.frozenLayers), offsets_{0} {
+    // Settings that are still being edited may name a group that is larger than the run.
+    sharding_.ranks = std::min(sharding_.ranks, workers);
+    if (sharding_.stage == 0 || sharding_.ranks <= 1) sharding_ = {};
+    offsets_.reserve(model.layers.size() + 1);
+    for (const LayerPlan& layer : model.layers) offsets_.push_back(offsets_.back() + layer.parameters());
+}
+
+FloatRange ShardLayout::layer(int layer) const {
+    const auto i = static_cast<std::size_t>(layer);
+    return {offsets_[i], offsets_[i + 1] - offsets_[i]};
+}
+
+// The first chunks of a layer are the larger ones, and chunk 0 goes to the rank at which dealing out the
+// earlier layers one float at a time would have stopped.
+Rank ShardLayout::ownerOf(int layer, int chunk, Rank member) const {
+    const int first = member.value - member.value % groupSize();
+    return Rank{first + static_cast<int>((this->layer(layer).begin + chunk) % groupSize())};
+}
+
+std::int64_t ShardLayout::ownedBefore(int layer, Rank rank) const {
+    const auto [begin, end] =
+        chunkOf(offsets_[static_cast<std::size_t>(layer)], groupSize(), rank.value % groupSize());
+    return end - begin;
+}
+
+FloatRange ShardLayout::chunk(int layer, Rank rank) const {
+    const int index = (rank.value - ownerOf(layer, 0, rank).value + groupSize()) % groupSize();
+    const auto [begin, end] = chunkOf(this->layer(layer).size, groupSize(), index);
+    return {begin, end - begin};
+}
+
+FloatRange ShardLayout::inShard(int layer, Rank rank) const {
+    return {ownedBefore(layer, rank), chunk(layer, rank).size};
+}
+
+std::vector<Rank> ShardLayout::ring(int layer, Rank member) const {
+    std::vector<Rank> ranks;
+    ranks.reserve(static_cast<std::size_t>(groupSize()));
+    for (int place = 0; place < groupSize(); ++place) ranks.push_back(ownerOf(layer, place + 1, member));
+    return ranks;
+}
+
+void ShardLayout::takeShard(std::span<const float> whole, Rank rank, std::span<float> shard,
+                            int firstLayer) const {
+    auto to = shard.begin();
+    for (int l = firstLayer; l < layers(); ++l) {
+        const FloatRange own = chunk(l, rank);
+        to =
+            std::copy_n(whole.begin() + (layer(l).begin - layer(firstLayer).begin + own.begin), own.size, to);
+    }
+}
+
+void ShardLayout::putShard(std::span<const float> shard, Rank rank, std::span<float> whole,
+                           int firstLayer) const {
+    auto from = shard.begin();
+    for (int l = firstLayer; l < layers(); ++l) {
+        const FloatRange own = chunk(l, rank);
+        std::copy_n(from, own.size, whole.begin() + (layer(l).begin - layer(firstLayer).begin + own.begin));
+        from += own.size;
+    }
+}
+
+}  // namespace rondo
