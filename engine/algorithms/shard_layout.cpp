@@ -17,7 +17,7 @@ ShardLayout::ShardLayout(const ModelPlan& model, StateSharding sharding, int wor
 
 FloatRange ShardLayout::layer(int layer) const {
     const auto i = static_cast<std::size_t>(layer);
-    return {offsets_[i], offsets_[i + 1] - offsets_[i]};
+    return {offsets_[i], offsets_[i + 1]};
 }
 
 // The first chunks of a layer are the larger ones, and chunk 0 goes to the rank at which dealing out the
@@ -35,12 +35,12 @@ std::int64_t ShardLayout::ownedBefore(int layer, Rank rank) const {
 
 FloatRange ShardLayout::chunk(int layer, Rank rank) const {
     const int index = (rank.value - ownerOf(layer, 0, rank).value + groupSize()) % groupSize();
-    const auto [begin, end] = chunkOf(this->layer(layer).size, groupSize(), index);
-    return {begin, end - begin};
+    const auto [begin, end] = chunkOf(this->layer(layer).size(), groupSize(), index);
+    return {begin, end};
 }
 
 FloatRange ShardLayout::inShard(int layer, Rank rank) const {
-    return {ownedBefore(layer, rank), chunk(layer, rank).size};
+    return {ownedBefore(layer, rank), ownedBefore(layer + 1, rank)};
 }
 
 std::vector<Rank> ShardLayout::ring(int layer, Rank member) const {
@@ -55,8 +55,8 @@ void ShardLayout::takeShard(std::span<const float> whole, Rank rank, std::span<f
     auto to = shard.begin();
     for (int l = firstLayer; l < layers(); ++l) {
         const FloatRange own = chunk(l, rank);
-        to =
-            std::copy_n(whole.begin() + (layer(l).begin - layer(firstLayer).begin + own.begin), own.size, to);
+        to = std::copy_n(whole.begin() + (layer(l).begin - layer(firstLayer).begin + own.begin), own.size(),
+                         to);
     }
 }
 
@@ -65,8 +65,8 @@ void ShardLayout::putShard(std::span<const float> shard, Rank rank, std::span<fl
     auto from = shard.begin();
     for (int l = firstLayer; l < layers(); ++l) {
         const FloatRange own = chunk(l, rank);
-        std::copy_n(from, own.size, whole.begin() + (layer(l).begin - layer(firstLayer).begin + own.begin));
-        from += own.size;
+        std::copy_n(from, own.size(), whole.begin() + (layer(l).begin - layer(firstLayer).begin + own.begin));
+        from += own.size();
     }
 }
 

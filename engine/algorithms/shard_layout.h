@@ -6,16 +6,10 @@
 
 #include "engine/config/algorithm_traits.h"
 #include "engine/core/ids.h"
+#include "engine/model/model_part.h"
 #include "engine/model/model_plan.h"
 
 namespace rondo {
-
-/// The floats [begin, begin + size) of a buffer.
-struct FloatRange {
-    std::int64_t begin = 0, size = 0;
-    std::int64_t end() const { return begin + size; }
-    bool operator==(const FloatRange&) const = default;
-};
 
 /// Which rank of a ZeRO run owns which floats of which layer.
 ///

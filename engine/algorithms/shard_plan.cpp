@@ -25,7 +25,7 @@ class ShardActionWriter {
     }
 
   private:
-    bool hasParameters(int layer) const { return layout_.layer(layer).size > 0; }
+    bool hasParameters(int layer) const { return layout_.layer(layer).size() > 0; }
 
     void start(ShardAction::Kind collective, int layer) {
         actions_.push_back({collective, layer});
@@ -124,7 +124,7 @@ std::optional<ShardPlan> shardPlanOf(const RunSpec& spec, const ModelPlan& model
 
 void UnshardedFloats::apply(const ShardAction& action, const ShardLayout& layout) {
     using enum ShardAction::Kind;
-    const std::int64_t size = action.layer == kNone ? 0 : layout.layer(action.layer).size;
+    const std::int64_t size = action.layer == kNone ? 0 : layout.layer(action.layer).size();
     if (action.kind == AllGather && layout.sharding().parameters()) parameters += size;
     if (action.kind == FreeParameters) parameters -= size;
     if (action.kind == BackwardWeight && layout.sharding().gradients()) gradients += size;
