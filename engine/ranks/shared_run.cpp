@@ -24,6 +24,7 @@ SharedRun::SharedRun(const RankInputs& inputs)
     : RankInputs(inputs),
       algorithm(makeAlgorithm(spec, model)),
       costs(inputs.spec, inputs.model),
+      rates(spec, plannedSteps),
       buckets(planBuckets(inputs.model, inputs.spec.algorithm)),
       batchShares(simulatedShares(spec)),
       parts(sharedParts(*this)) {}

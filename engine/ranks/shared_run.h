@@ -14,6 +14,7 @@
 #include "engine/events/event_sink.h"
 #include "engine/model/bucket_plan.h"
 #include "engine/model/cost_model.h"
+#include "engine/model/learning_rates.h"
 #include "engine/ranks/step_gate.h"
 #include "engine/ranks/step_reporter.h"
 #include "engine/ranks/torch_clients.h"
@@ -55,6 +56,7 @@ struct SharedRun : RankInputs {
 
     const Algorithm algorithm;
     const CostModel costs;
+    const LearningRates rates;
     const std::vector<BucketRange> buckets;
     const std::optional<BatchShares> batchShares;  ///< only if a simulated run divides the batch by speed
     const std::optional<SharedParts> parts;        ///< only with model parallelism

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <numeric>
 
+#include "engine/algorithms/updates/gradient_clipping.h"
 #include "engine/comm/virtual_time/fiber.h"
+#include "engine/model/accumulation.h"
 #include "engine/model/running_statistics.h"
 #include "engine/ranks/tensor_floats.h"
 #include "engine/ranks/torch_worker.h"
@@ -39,6 +41,13 @@ struct BucketWatch {
     }
 };
 
+Batch rowsOf(const Batch& batch, std::int64_t first, std::int64_t count) {
+    const auto rows = [&](const torch::Tensor& all) {
+        return all.defined() ? all.narrow(0, first, count) : all;
+    };
+    return {rows(batch.inputs), rows(batch.targets), rows(batch.answers)};
+}
+
 class TorchDataParallelWorker final : public TorchWorker, public DataParallelWorker {
   public:
     TorchDataParallelWorker(SharedRun& shared, Rank rank, const DataParallelAlgorithm& algorithm)
@@ -62,30 +71,11 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
 
     void forward() override {
         if (const auto seconds = std::exchange(restartSeconds_, {})) loseStep(*seconds);
-        const double lossSum = forwardPass();
+        const double lossSum = forwardPasses();
         shared_.reporter.addLoss(rank_, step_, lossSum, static_cast<std::int64_t>(slice_.samples.size()));
     }
 
-    void backward(FunctionRef<void(Bucket)> ready) override {
-        if (computes()) {
-            replica_->trainedGradients().zero_();
-            putStatisticsInGradients();
-        }
-        if (shared_.runtime.virtualTime()) {
-            if (computes()) computeGradients(nullptr);
-            chargeBackward(ready);
-        } else {
-            compute_.span(
-                Phase::BackwardInput,
-                [&] {
-                    const Picoseconds begin = shared_.runtime.now();
-                    computeGradients(&ready);
-                    charge(begin, Picoseconds{0});
-                },
-                true);
-        }
-        loss_ = torch::Tensor();
-    }
+    void backward(FunctionRef<void(Bucket)> ready) override { backwardPass(accumulation().last(), ready); }
 
     void scaleForMean() override {
         if (!computes() || slice_.samples.empty()) return;
@@ -156,6 +146,8 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
   private:
     bool computes() const { return replica_ && !replays(); }
 
+    Accumulation accumulation() const { return {std::ssize(slice_.samples), shared_.spec.accumulation}; }
+
     void loadBatch() override {
         slice_ = takeSlice(rank_.value);
         if (computes()) compute_.span(Phase::Load, [&] { batch_ = batchOfSlice(); });
@@ -163,10 +155,11 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
 
     /// Returns the outputs of a forward pass. Batch normalisation updates its running statistics in place,
     /// but the model takes the new ones only with the update, so an aborted or repeated step leaves no trace.
-    torch::Tensor outputs() {
+    torch::Tensor outputs(const torch::Tensor& inputs) {
         const std::span<float> weights = trainedWeights().floats();
         const std::vector<float> before = statistics_.gather(weights);
-        torch::Tensor result = replica_->forward(batch_.inputs, Differentiation::BackwardOnly);
+        if (ownsStatistics_) statistics_.scatter(nextStatistics_, weights);  // of the previous micro-batch
+        torch::Tensor result = replica_->forward(inputs, Differentiation::BackwardOnly);
         if (ownsStatistics_) nextStatistics_ = statistics_.gather(weights);
         statistics_.scatter(before, weights);
         return result;
@@ -180,7 +173,9 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
     void updateWeights() {
         if (!compressor_) nextStatistics_ = statistics_.gather(gradients().floats());
         statistics_.scatter(std::vector<float>(nextStatistics_.size()), gradients().floats());
-        optimizer_->update(replica_->trainedWeights(), replica_->trainedGradients());
+        if (shared_.spec.clipNorm) clipGradient(gradients().floats(), *shared_.spec.clipNorm);
+        optimizer_->update(replica_->trainedWeights(), replica_->trainedGradients(),
+                           shared_.rates.factor(step_.value));
         statistics_.scatter(nextStatistics_, trainedWeights().floats());
     }
 
@@ -212,27 +207,62 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
         return batchOf(altered, all);
     }
 
-    /// Returns the sum of the losses over the slice.
-    double forwardPass() {
-        const auto samples = static_cast<std::int64_t>(slice_.samples.size());
+    /// Runs the forward pass of every micro-batch, and the backward pass of all but the last, during which
+    /// the algorithm may exchange the gradients. Returns the sum of the losses over the slice.
+    double forwardPasses() {
+        if (computes()) {
+            nextStatistics_ = statistics_.gather(trainedWeights().floats());
+            if (!ownsStatistics_) std::ranges::fill(nextStatistics_, 0.0f);
+            replica_->trainedGradients().zero_();
+        }
+        const Accumulation split = accumulation();
+        double lossSum = 0;
+        for (int microBatch = 0; microBatch < split.last(); ++microBatch) {
+            if (split.size(microBatch) == 0) continue;
+            lossSum += forwardPass(microBatch);
+            backwardPass(microBatch, [](Bucket) {});
+        }
+        return lossSum + forwardPass(split.last());
+    }
+
+    /// Returns the sum of the losses over the micro-batch.
+    double forwardPass(int microBatch) {
+        const Accumulation split = accumulation();
+        if (split.count() > 1) compute_.onMicroBatch(microBatch, kNone);
         double lossSum = computes() ? 0 : std::numeric_limits<double>::quiet_NaN();
         compute_.span(Phase::Forward, [&] {
             const Picoseconds begin = shared_.runtime.now();
-            if (computes()) {
-                nextStatistics_ = statistics_.gather(trainedWeights().floats());
-                if (!ownsStatistics_) std::ranges::fill(nextStatistics_, 0.0f);
-            }
-            if (computes() && samples > 0) {
+            if (computes() && !slice_.samples.empty()) {
                 const NoSwitchSection section;
-                const torch::Tensor sum = trainingLossSum(shared_.spec.distill, shared_.model.loss, outputs(),
-                                                          batch_.targets, batch_.answers);
+                const Batch part = rowsOf(batch_, split.begin(microBatch), split.size(microBatch));
+                const torch::Tensor sum = trainingLossSum(shared_.spec.distill, shared_.model.loss,
+                                                          outputs(part.inputs), part.targets, part.answers);
                 lossSum = sum.item<float>();
                 // Divided by the global batch: the sum of all gradients is then the mean over the batch.
                 loss_ = sum / static_cast<double>(slice_.globalBatch);
             }
-            charge(begin, shared_.costs.forward(rank_, samples));
+            charge(begin, split.partOf(shared_.costs.forward(rank_, std::ssize(slice_.samples)), microBatch));
         });
         return lossSum;
+    }
+
+    void backwardPass(int microBatch, FunctionRef<void(Bucket)> ready) {
+        if (computes()) putStatisticsInGradients();
+        if (shared_.runtime.virtualTime()) {
+            if (computes()) computeGradients(nullptr);
+            chargeBackward(microBatch, ready);
+        } else {
+            compute_.span(
+                Phase::BackwardInput,
+                [&] {
+                    const Picoseconds begin = shared_.runtime.now();
+                    computeGradients(&ready);
+                    charge(begin, Picoseconds{0});
+                },
+                true);
+        }
+        loss_ = torch::Tensor();
+        compute_.onMicroBatch(kNone, kNone);
     }
 
     void computeGradients(FunctionRef<void(Bucket)>* ready) {
@@ -247,16 +277,16 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
         watch_.ready = nullptr;
     }
 
-    void chargeBackward(FunctionRef<void(Bucket)> ready) {
-        const auto layers = shared_.costs.backward(rank_, static_cast<std::int64_t>(slice_.samples.size()));
+    void chargeBackward(int microBatch, FunctionRef<void(Bucket)> ready) {
+        const auto pass = [&](Phase phase, Picoseconds whole) {
+            compute_.span(phase,
+                          [&] { charge(shared_.runtime.now(), accumulation().partOf(whole, microBatch)); });
+        };
+        const auto layers = shared_.costs.backward(rank_, std::ssize(slice_.samples));
         for (auto layer = static_cast<std::int32_t>(layers.size()) - 1; layer >= 0; --layer) {
             const LayerTimes& times = layers[static_cast<std::size_t>(layer)];
-            if (times.backwardInput.count() > 0)
-                compute_.span(Phase::BackwardInput,
-                              [&] { charge(shared_.runtime.now(), times.backwardInput); });
-            if (layer >= shared_.model.frozenLayers)
-                compute_.span(Phase::BackwardWeight,
-                              [&] { charge(shared_.runtime.now(), times.backwardWeight); });
+            if (times.backwardInput.count() > 0) pass(Phase::BackwardInput, times.backwardInput);
+            if (layer >= shared_.model.frozenLayers) pass(Phase::BackwardWeight, times.backwardWeight);
             for (std::size_t b = 0; b < shared_.buckets.size(); ++b)
                 if (shared_.buckets[b].completedBy == layer) ready(Bucket{static_cast<std::int32_t>(b)});
         }
@@ -264,12 +294,8 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
 
     /// A restart: computes the step, discards the result and idles for `seconds`.
     void loseStep(double seconds) {
-        forwardPass();
-        if (shared_.runtime.virtualTime())
-            chargeBackward([](Bucket) {});
-        else
-            compute_.span(
-                Phase::BackwardInput, [&] { computeGradients(nullptr); }, true);
+        forwardPasses();
+        backwardPass(accumulation().last(), [](Bucket) {});
         compute_.span(Phase::Wait, [&] { shared_.runtime.idle(picosecondsOf(seconds)); });
     }
 

@@ -60,7 +60,7 @@ class Sgd final : public Optimizer {
     torch::Tensor velocity_;
 };
 
-/// Kingma, Ba 2015, with bias correction.
+/// Kingma, Ba 2015, with bias correction. Weight decay is decoupled, as in AdamW (Loshchilov, Hutter 2019).
 class Adam final : public Optimizer {
   public:
     explicit Adam(const AdamOptimizer& spec) : spec_(spec) {}
@@ -71,6 +71,7 @@ class Adam final : public Optimizer {
             square_ = torch::zeros_like(weights);
         }
         ++updates_;
+        if (spec_.weightDecay > 0) weights.mul_(1 - rate * spec_.learningRate * spec_.weightDecay);
         mean_.mul_(spec_.beta1).add_(gradients, 1 - spec_.beta1);
         square_.mul_(spec_.beta2).addcmul_(gradients, gradients, 1 - spec_.beta2);
         const double n = static_cast<double>(updates_);
