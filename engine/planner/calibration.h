@@ -23,7 +23,11 @@ std::span<const MeasuredRun> measuredRuns();
 LargeRun largeRunOf(const MeasuredRun& measured);
 /// The estimated step time divided by the measured one, minus 1.
 double relativeError(const MeasuredRun& measured, const GpuEfficiency& efficiency);
-/// The constants that minimise the squared relative error of these runs, which must be on the same GPU.
-GpuEfficiency fitEfficiency(std::span<const MeasuredRun> runs);
+
+/// One of the members of GpuEfficiency.
+using EfficiencyConstant = double GpuEfficiency::*;
+/// Changes these constants of `start` to minimise the squared relative error of the runs that are `fitted`.
+GpuEfficiency fitEfficiency(std::span<const MeasuredRun> runs, GpuEfficiency start,
+                            std::span<const EfficiencyConstant> constants);
 
 }  // namespace rondo

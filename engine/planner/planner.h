@@ -47,10 +47,11 @@ struct PlanList {
     std::vector<RejectedChoice> rejected;
 };
 
-inline constexpr std::int64_t kMaxPlannedBatch = 1'000'000;
+inline constexpr std::int64_t kMaxPlannedBatch = 1'000'000, kMaxPlannedChunks = 64;
 
 /// Lists the plans for a request, which takes some milliseconds. Problems, named by `names`: a value past its
-/// limit, an invalid shape, or fixed choices that leave no valid plan, with the nearest valid values.
+/// limit, an invalid shape, or fixed choices that leave no valid plan, with the nearest valid values. Values
+/// that `names` lacks are named by their keys in the settings, such as "width" and "gpu.tflops".
 Result<PlanList> planTraining(const PlanRequest& request, const PlanFieldNames& names);
 
 LargeRun largeRunOf(const PlanRequest& request, const ParallelPlan& plan);

@@ -6,8 +6,10 @@ namespace rondo {
 
 namespace {
 
-constexpr GpuEfficiency kA100Efficiency{.matmul = 0.69, .memoryTraffic = 2.7, .network = 0.7};
-constexpr GpuEfficiency kH100Efficiency{.matmul = 0.6, .memoryTraffic = 2.7, .network = 0.7};
+constexpr GpuEfficiency kA100Efficiency{.matmul = 0.776, .memoryTraffic = 2.66, .network = 0.598};
+/// Three measurements cannot determine three constants, so the H100 takes two from the A100.
+constexpr GpuEfficiency kH100Efficiency{
+    .matmul = 0.634, .memoryTraffic = kA100Efficiency.memoryTraffic, .network = kA100Efficiency.network};
 
 constexpr double kBytesPerGbit = 1e9 / 8;
 

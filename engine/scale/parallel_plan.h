@@ -10,6 +10,9 @@
 
 namespace rondo {
 
+/// Bytes per parameter in mixed precision. Adam's state is a 32-bit copy of the parameter and two moments.
+inline constexpr std::int64_t kHalfBytes = 2, kAdamStateBytes = 12;
+
 /// How the training of a large model is divided among GPUs. Tensor ranks are neighbours, then follow the
 /// replicas and then the stages, as in Megatron-LM.
 struct ParallelPlan {
@@ -24,6 +27,10 @@ struct ParallelPlan {
     std::int64_t globalBatch() const { return microBatch * microBatches * data; }
     /// Part c·p + s of the model is chunk c of stage s.
     std::int64_t parts() const { return pipeline * chunks; }
+    /// True if ZeRO reduces, and in stage 3 gathers, layer by layer in every micro-batch. A pipeline instead
+    /// keeps its layers unsharded for the whole step, since it would gather them for each micro-batch.
+    bool shardsPerLayer() const { return zero >= 2 && data > 1 && pipeline == 1; }
+    std::int64_t gradientBytes() const { return layers.fp32Gradients ? 4 : 2; }  ///< per parameter
     bool operator==(const ParallelPlan&) const = default;
 };
 

@@ -1,8 +1,9 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
+#include <optional>
 #include <string_view>
+#include <vector>
 
 #include "engine/core/result.h"
 #include "engine/scale/parallel_plan.h"
@@ -19,5 +20,16 @@ Problems shapeProblems(const LanguageModel& model, const PlanFieldNames& names);
 /// Why the model cannot be divided like this; each problem names the nearest valid values. The shape must be
 /// valid. Memory is not checked, since a plan that does not fit still has a time.
 Problems planProblems(const LanguageModel& model, const ParallelPlan& plan, const PlanFieldNames& names);
+
+// The single rules, which the planner applies as it makes its choices.
+std::optional<Problem> tensorProblem(const LanguageModel& model, std::int64_t tensor,
+                                     const PlanFieldNames& names);
+std::optional<Problem> pipelineProblem(const LanguageModel& model, std::int64_t pipeline,
+                                       const PlanFieldNames& names);
+std::optional<Problem> chunksProblem(const LanguageModel& model, const ParallelPlan& plan,
+                                     const PlanFieldNames& names);
+
+/// The tensor-parallel degrees that divide the heads and the MLP, in ascending order.
+std::vector<std::int64_t> validTensorDegrees(const LanguageModel& model);
 
 }  // namespace rondo

@@ -2,6 +2,8 @@
 
 #include <cstdint>
 
+#include "engine/scale/gpu_group.h"
+#include "engine/scale/layer_activations.h"
 #include "engine/scale/parallel_plan.h"
 
 namespace rondo {
@@ -23,9 +25,9 @@ struct PassCost {
 
 /// What a stage does after its last backward pass, in this order and in seconds.
 struct StepEndCost {
-    double gradientTransfer = 0;                   ///< the all-reduce, or the reduce-scatter of ZeRO stage 1
+    double gradientTransfer = 0;                   ///< the all-reduce, or the reduce-scatter of ZeRO
     double update = 0;                             ///< the optimiser step
-    double parameterTransfer = 0;                  ///< the all-gather of ZeRO stages 1 and 2
+    double parameterTransfer = 0;                  ///< the all-gather of ZeRO
     double gradientBytes = 0, parameterBytes = 0;  ///< the payload that the GPU sends
 
     double seconds() const { return gradientTransfer + update + parameterTransfer; }
@@ -45,9 +47,16 @@ class StageCosts {
     struct Passes {
         PassCost forward, backward;
     };
+    /// The passes of a unit with this arithmetic for one sequence, and these parameters, before tensor
+    /// parallelism divides them.
+    Passes unit(double flops, std::int64_t parameters, double activationBytes) const;
+    void addTensorAllReduces(PassCost& pass, double count) const;
+    void addSharding(Passes& passes, std::int64_t parameters) const;
     PassCost pass(std::int64_t part, PassCost Passes::*direction, std::int64_t receiver) const;
 
     LargeRun run_;
+    LayerActivations activations_;
+    GpuGroup tensorRanks_, replicas_;
     Passes layer_, embedding_, head_;
 };
 

@@ -1,0 +1,90 @@
+#include "engine/planner/planner.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/core/quantity_text.h"
+#include "engine/planner/plan_search.h"
+#include "engine/settings/described.h"
+
+namespace rondo {
+
+namespace {
+
+Problems requestLimitProblems(PlanRequest request, const PlanFieldNames& names) {
+    ModelSpec model = modelSpecOf(request.model);
+    ClusterSpec cluster{.memoryGb = request.memoryGb, .gpu = request.gpu};
+    Problems problems = limitProblems([&](SpecVisitor& v) {
+        if (auto* gpt = std::get_if<GptModel>(&model)) gpt->describe(v);
+        if (auto* llama = std::get_if<LlamaModel>(&model)) llama->describe(v);
+        cluster.describe(v);
+    });
+    const auto check = [&](std::string_view where, std::optional<std::int64_t> value,
+                           const IntegerLimits& limits) {
+        if (value && !allows(limits, *value))
+            problems.push_back(
+                {std::string(where), std::to_string(*value) + ", expected " + wordsFor(limits)});
+    };
+    check(names.devices, request.devices, {1, RunLimits::gpus});
+    check(names.batch, request.batch, {1, kMaxPlannedBatch});
+    check(names.tensor, request.tensor, {1, RunLimits::gpus});
+    check(names.pipeline, request.pipeline, {1, RunLimits::gpus});
+    check(names.microBatch, request.microBatch, {1, kMaxPlannedBatch});
+    check(names.chunks, request.chunks, {1, kMaxPlannedChunks});
+    check(names.zero, request.zero, {0, 3});
+    return problems;
+}
+
+}  // namespace
+
+Result<PlanList> planTraining(const PlanRequest& request, const PlanFieldNames& names) {
+    Problems problems = requestLimitProblems(request, names);
+    if (problems.empty()) problems = shapeProblems(request.model, names);
+    if (!problems.empty()) return problems;
+    auto found = searchPlans(request, names);
+    if (!found) return found.problems();
+
+    PlanList list{.rejected = std::move(found.value().rejected)};
+    list.plans.reserve(found->plans.size());
+    LargeRun run = largeRunOf(request, {});
+    for (const ParallelPlan& plan : found->plans) {
+        run.plan = plan;
+        list.plans.push_back({plan, estimatePlan(run)});
+        list.fitting += list.plans.back().estimate.fits() ? 1 : 0;
+    }
+    std::ranges::stable_sort(list.plans, {}, [](const RankedPlan& ranked) {
+        const PlanEstimate& estimate = ranked.estimate;
+        return std::pair(estimate.fits() ? 0 : estimate.memory.peak, estimate.stepSeconds());
+    });
+    return list;
+}
+
+LargeRun largeRunOf(const PlanRequest& request, const ParallelPlan& plan) {
+    return {request.model, gpuOf(request.gpu, request.memoryGb), plan};
+}
+
+RunSpec settingsOf(const PlanRequest& request, const ParallelPlan& plan) {
+    RunSpec spec;
+    spec.name = std::string(titleOf(request.model)) + " on " + groupedDigits(plan.gpus()) + " × " +
+                gpuOf(request.gpu, request.memoryGb).title;
+    spec.runOn = RunOn::Virtual;
+    spec.workers = plan.pipeline;
+    spec.batch = plan.microBatch * plan.microBatches;
+    spec.model = modelSpecOf(request.model);
+    spec.weights.modelled = true;
+    spec.optimizer = AdamOptimizer{};
+    spec.algorithm = LargeModelAlgorithm{
+        .data = plan.data,
+        .tensor = plan.tensor,
+        .zero = plan.zero,
+        .layers = plan.layers,
+        .stages = {.schedule = plan.chunks > 1 ? ScheduleChoice::Interleaved : ScheduleChoice::OneFOneB,
+                   .microBatches = plan.microBatches,
+                   .chunks = plan.chunks}};
+    spec.cluster.gpu = request.gpu;
+    spec.cluster.memoryGb = request.memoryGb;
+    spec.stop.steps = 1;
+    return spec;
+}
+
+}  // namespace rondo

@@ -1,0 +1,89 @@
+#include "engine/scale/plan_rules.h"
+
+#include <algorithm>
+#include <numeric>
+#include <string>
+
+#include "engine/config/spec_visitor.h"
+#include "engine/core/text.h"
+#include "engine/scale/divisors.h"
+
+namespace rondo {
+
+namespace {
+
+Problem doesNotDivide(std::string_view where, std::int64_t value, const std::string& what,
+                      const std::vector<std::int64_t>& valid) {
+    return {std::string(where),
+            std::to_string(value) + " does not divide " + what + nearestValidText(value, valid)};
+}
+
+}  // namespace
+
+std::vector<std::int64_t> validTensorDegrees(const LanguageModel& model) {
+    return divisorsOf(std::gcd(std::gcd(model.heads, model.kvHeads), model.mlpWidth));
+}
+
+Problems shapeProblems(const LanguageModel& model, const PlanFieldNames& names) {
+    if (model.width % model.heads != 0)
+        return {doesNotDivide(names.heads, model.heads, "the width of " + std::to_string(model.width),
+                              divisorsOf(model.width))};
+    if (model.heads % model.kvHeads != 0)
+        return {doesNotDivide(names.kvHeads, model.kvHeads, "the " + counted(model.heads, "attention head"),
+                              divisorsOf(model.heads))};
+    return {};
+}
+
+std::optional<Problem> tensorProblem(const LanguageModel& model, std::int64_t tensor,
+                                     const PlanFieldNames& names) {
+    const auto refuse = [&](const std::string& what) {
+        return doesNotDivide(names.tensor, tensor, what, validTensorDegrees(model));
+    };
+    if (model.heads % tensor != 0) return refuse("the " + counted(model.heads, "attention head"));
+    if (model.kvHeads % tensor != 0) return refuse("the " + counted(model.kvHeads, "key-value head"));
+    if (model.mlpWidth % tensor != 0) return refuse("the MLP width of " + std::to_string(model.mlpWidth));
+    return std::nullopt;
+}
+
+std::optional<Problem> pipelineProblem(const LanguageModel& model, std::int64_t pipeline,
+                                       const PlanFieldNames& names) {
+    if (pipeline <= model.layers) return std::nullopt;
+    return Problem{std::string(names.pipeline), counted(pipeline, "stage") + " are more than the model's " +
+                                                    counted(model.layers, "layer") + "; use at most " +
+                                                    std::to_string(model.layers)};
+}
+
+std::optional<Problem> chunksProblem(const LanguageModel& model, const ParallelPlan& plan,
+                                     const PlanFieldNames& names) {
+    if (plan.chunks == 1) return std::nullopt;
+    const std::string where(names.chunks), chunks = counted(plan.chunks, "chunk");
+    if (plan.pipeline == 1)
+        return Problem{where, chunks + " need a pipeline of at least 2 stages; the nearest valid value is 1"};
+    // The embedding and the output layer may each be a chunk of their own.
+    if (const std::int64_t most = (model.layers + 2) / plan.pipeline; plan.chunks > most)
+        return Problem{where, chunks + " on each of " + counted(plan.pipeline, "stage") +
+                                  " are too many for " + counted(model.layers, "layer") +
+                                  "; the nearest valid value is " +
+                                  std::to_string(std::max<std::int64_t>(most, 1))};
+    if (plan.microBatches % plan.pipeline != 0)
+        return Problem{
+            where, chunks + " need the number of micro-batches (" + std::to_string(plan.microBatches) +
+                       ") to be a multiple of the " + counted(plan.pipeline, "stage") + "; use 1 chunk, or " +
+                       counted((plan.microBatches / plan.pipeline + 1) * plan.pipeline, "micro-batch")};
+    return std::nullopt;
+}
+
+Problems planProblems(const LanguageModel& model, const ParallelPlan& plan, const PlanFieldNames& names) {
+    Problems problems;
+    if (auto problem = tensorProblem(model, plan.tensor, names)) problems.push_back(std::move(*problem));
+    auto ofStages = pipelineProblem(model, plan.pipeline, names);
+    if (!ofStages) ofStages = chunksProblem(model, plan, names);
+    if (ofStages) problems.push_back(std::move(*ofStages));
+    if (plan.gpus() > RunLimits::gpus)
+        problems.push_back({std::string(names.devices), "the plan has " + counted(plan.gpus(), "GPU") +
+                                                            ", but the limit is " +
+                                                            std::to_string(RunLimits::gpus)});
+    return problems;
+}
+
+}  // namespace rondo
