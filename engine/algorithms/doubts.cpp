@@ -2,9 +2,37 @@
 
 #include "engine/algorithms/robustness_theory.h"
 #include "engine/algorithms/unused_settings.h"
+#include "engine/core/text.h"
+#include "engine/model/running_statistics.h"
 #include "engine/serving/queue_theory.h"
 
 namespace rondo {
+
+namespace {
+
+void addOptimizerDoubts(const RunSpec& spec, const ModelPlan& model, Problems& doubts) {
+    if (spec.weights.modelled) return;
+    if (spec.accumulation > 1 && RunningStatistics(model).size() > 0)
+        doubts.push_back(
+            {"accumulation",
+             "Batch normalisation uses the statistics of each micro-batch, so accumulation changes "
+             "the result. Group normalisation does not depend on the batch."});
+    const RateScheduleSpec& schedule = spec.rateSchedule;
+    const std::int64_t steps =
+        spec.stop.steps.value_or(spec.stop.rounds.value_or(0) * traitsOf(spec).stepsPerRound);
+    if (steps > 0 && schedule.warmupSteps > steps)
+        doubts.push_back(
+            {"optimizer.warmup_steps", "The run ends after " + counted(steps, "step") +
+                                           ", before the warm-up reaches the full learning rate."});
+    if (schedule.kind == RateSchedule::Cosine && schedule.finalFraction == 0 && schedule.decaySteps &&
+        *schedule.decaySteps < steps)
+        doubts.push_back({"optimizer.decay_steps",
+                          "The learning rate is 0 from step " + std::to_string(*schedule.decaySteps) +
+                              " on, so the last " + counted(steps - *schedule.decaySteps, "step") +
+                              " will not change the model."});
+}
+
+}  // namespace
 
 Problems doubtsAbout(const RunSpec& spec, const ModelPlan& model) {
     Problems doubts;
@@ -12,6 +40,7 @@ Problems doubtsAbout(const RunSpec& spec, const ModelPlan& model) {
         doubts = predictRobustness(spec).doubts;
     else if (std::string overload = predictServing(spec, model).overload; !overload.empty())
         doubts.push_back({"requests.per_second", std::move(overload)});
+    if (traitsOf(spec).trains) addOptimizerDoubts(spec, model, doubts);
     for (Problem& unused : unusedSettings(spec)) doubts.push_back(std::move(unused));
     return doubts;
 }

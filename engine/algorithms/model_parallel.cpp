@@ -107,6 +107,7 @@ class StagePasses {
 
 ModelParallel::ModelParallel(const RunSpec& spec, const ModelPlan& model)
     : plan_(planStages(spec, model)), compressedBuckets_(static_cast<std::size_t>(plan_.mesh.pipeline)) {
+    if (spec.clipNorm) clipping_.emplace(model, plan_, *spec.clipNorm);
     if (std::holds_alternative<NoCompression>(spec.compression)) return;
     for (std::size_t stage = 0; stage < compressedBuckets_.size(); ++stage)
         compressedBuckets_[stage] = stageBuckets(model, plan_, static_cast<int>(stage));
@@ -130,6 +131,7 @@ void ModelParallel::trainBatchByBatch(PipelineWorker& worker) const {
         const Step step = worker.step();
         for (const PipelineOp& op : plan_.scheduleAt(step).stages[stage]) passes.perform({op, step});
         sumOverReplicas(worker, step);
+        if (clipping_) clipping_->clip(worker, kReplicas);
         worker.stage().update(step);
         passes.endStep(step);
         worker.endStep();

@@ -1,7 +1,10 @@
 #pragma once
 
+#include <optional>
+
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/ports/stage.h"
+#include "engine/algorithms/stage_clipping.h"
 #include "engine/model/bucket_plan.h"
 
 namespace rondo {
@@ -13,7 +16,7 @@ namespace rondo {
 /// For each micro-batch, activations cross each stage boundary forward and their gradients backward. Tensor
 /// ranks need one all-reduce per pair of split layers and pass. Replicas all-reduce their gradients before
 /// each update, and only these may be compressed. Without compression, every schedule with a flush gives the
-/// same weights as the unsplit model. There is no barrier between steps.
+/// same weights as the unsplit model. There is no barrier between steps, unless gradients are clipped.
 class ModelParallel {
   public:
     /// Throws BadInput as planStages does.
@@ -29,6 +32,7 @@ class ModelParallel {
     void sumOverReplicas(PipelineWorker& worker, Step step) const;
     StagePlan plan_;
     std::vector<std::vector<BucketRange>> compressedBuckets_;  ///< by stage
+    std::optional<StageClipping> clipping_;
 };
 
 }  // namespace rondo

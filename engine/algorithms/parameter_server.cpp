@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/algorithms/server_clock.h"
+#include "engine/algorithms/updates/gradient_clipping.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/compress/compressor.h"
 #include "engine/core/text.h"
@@ -111,11 +112,13 @@ void ParameterServer::serveByClock(Server& server) const {
             // The gradients are weighted so that all N add up to the batch's mean: scale up if some were
             // dropped.
             const float missing = static_cast<float>(workers_) / static_cast<float>(update->gradients);
+            const std::int64_t step = clock.version() - 1;
             if (robust_.enabled() && !server.replays())
-                update->gradient = robust_.aggregate(*update, pipeline_, server);
+                update->gradient = robust_.aggregate(*update, step, pipeline_, server);
             else if (update->gradients < workers_)
                 for (float& value : update->gradient) value *= missing;
-            server.update(update->gradient);
+            if (clipNorm_) clipGradient(update->gradient, *clipNorm_);
+            server.update(update->gradient, step, 1);
             for (const auto& [rank, updates] : update->staleness) server.noteStaleness(rank, updates);
         }
         const std::vector<Rank> answers = clock.takeAnswers();
@@ -151,7 +154,7 @@ void ParameterServer::serveAsynchronously(Server& server) const {
     ClockSpread spread(workers_, std::ranges::min(pushes));
     for (Rank worker{0}; worker.value < workers_; ++worker.value)
         spread.advance(worker, pushes[worker.index()]);
-    std::int64_t version = 0;
+    std::int64_t version = 0, furthest = std::max<std::int64_t>(0, std::ranges::max(pushes) - 1);
     std::vector<float> gradient;
     for (int left = 0; left < workers_;) {
         Rank from;
@@ -164,7 +167,9 @@ void ParameterServer::serveAsynchronously(Server& server) const {
         }
         const std::int64_t staleness = version - answered[from.index()];
         server.noteStaleness(from, staleness);
-        server.update(gradient, rateFor(staleness));
+        furthest = std::max(furthest, pushes[from.index()]);
+        if (clipNorm_) clipGradient(gradient, *clipNorm_);
+        server.update(gradient, furthest, rateFor(staleness));
         answered[from.index()] = ++version;
         spread.advance(from, ++pushes[from.index()]);
         spread.measure();

@@ -22,6 +22,9 @@ namespace rondo {
 /// Compressed pushes are decoded as they arrive; replies are never compressed. With `sync` the server can
 /// aggregate robustly (robust_gradients.h). Several servers can only do so coordinate-wise.
 ///
+/// The server clips each gradient that it applies. An asynchronous one takes the learning rate of the step
+/// that the fastest worker has reached.
+///
 /// A straggler delays the others at once with `sync`, after s steps with `stale`, and never with `async`. A
 /// lost worker stops `sync` and `stale`; a lost server stops every mode.
 class ParameterServer final : public DataParallelAlgorithm {
@@ -30,6 +33,7 @@ class ParameterServer final : public DataParallelAlgorithm {
         : spec_(spec),
           codec_(makeCodec(run.compression)),
           workers_(static_cast<int>(run.workers)),
+          clipNorm_(run.clipNorm),
           pipeline_(run),
           robust_(run) {}
     void train(DataParallelWorker& worker) const override;
@@ -46,6 +50,7 @@ class ParameterServer final : public DataParallelAlgorithm {
     ParameterServerAlgorithm spec_;
     std::shared_ptr<const GradientCodec> codec_;  ///< of pushes; null: uncompressed
     int workers_;
+    std::optional<double> clipNorm_;
     UpdatePipeline pipeline_;
     RobustGradients robust_;
 };

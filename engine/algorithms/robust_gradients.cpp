@@ -10,12 +10,11 @@ namespace rondo {
 RobustGradients::RobustGradients(const RunSpec& spec)
     : defence_(spec.defence),
       suspicion_(spec.assumedAttackers),
-      learningRate_(std::visit([](const auto& rule) { return rule.learningRate; }, spec.optimizer)),
       enabled_(!std::holds_alternative<NoDefence>(defence_) ||
                std::holds_alternative<AlieAttack>(spec.attack)) {}
 
-std::vector<float> RobustGradients::aggregate(ServerClock::Update& update, const UpdatePipeline& pipeline,
-                                              Server& server) const {
+std::vector<float> RobustGradients::aggregate(ServerClock::Update& update, std::int64_t step,
+                                              const UpdatePipeline& pipeline, Server& server) const {
     std::vector<Rank> ranks;
     std::vector<std::vector<float>*> attackers;
     for (const auto& [rank, staleness] : update.staleness) {
@@ -23,11 +22,12 @@ std::vector<float> RobustGradients::aggregate(ServerClock::Update& update, const
         ranks.push_back(rank);
     }
     pipeline.collude(attackers, std::ssize(ranks));
+    const double rate = server.learningRate(step);
     const auto aggregator = makeRobustAggregator(defence_, suspicion_, [&](std::span<const float> gradient) {
         const std::span<const float> current = server.weights().floats();
         std::vector<float> weights(current.begin(), current.end());
         for (std::size_t i = 0; i < weights.size(); ++i)
-            weights[i] -= static_cast<float>(learningRate_ * static_cast<double>(gradient[i]));
+            weights[i] -= static_cast<float>(rate * static_cast<double>(gradient[i]));
         return server.heldOutLoss(weights);
     });
     GradientsJudged judged;

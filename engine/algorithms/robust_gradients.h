@@ -18,13 +18,12 @@ class RobustGradients {
     bool enabled() const { return enabled_; }
     /// Aggregates the gradients of one step and reports the rejected ones to `server`. Every defence rejects
     /// gradients with NaN or infinity. Returns zeros if no gradient is usable.
-    std::vector<float> aggregate(ServerClock::Update& update, const UpdatePipeline& pipeline,
-                                 Server& server) const;
+    std::vector<float> aggregate(ServerClock::Update& update, std::int64_t step,
+                                 const UpdatePipeline& pipeline, Server& server) const;
 
   private:
     const DefenceSpec defence_;
     const AssumedAttackersSpec suspicion_;
-    const double learningRate_;
     const bool enabled_;
 };
 

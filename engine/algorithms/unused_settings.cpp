@@ -169,8 +169,12 @@ void addUnusedOfAlgorithm(const RunSpec& spec, UnusedList& unused) {
                ", because compression.levels overrides it");
     unused.add(spec.distill.from.empty(), {"distill.*"}, " unless distill.teacher is set");
     unused.add(std::holds_alternative<NoAttack>(spec.attack), {"attack.*"}, " while attack.kind is none");
-    unused.add(spec.weights.modelled, {"optimizer.learning_rate"},
+    unused.add(spec.weights.modelled,
+               {"optimizer.learning_rate", "optimizer.weight_decay", "optimizer.warmup_steps",
+                "optimizer.schedule", "optimizer.decay_*", "optimizer.final_fraction"},
                " on a shape-only model, which has no weights to train");
+    unused.add(spec.weights.modelled && !traits.shardsModel() && !traits.sharding, {"optimizer.clip_norm"},
+               " on a shape-only model, which has no gradients to clip");
     for (std::size_t i = 0; i < spec.faults.size(); ++i)
         if (spec.stop.steps && spec.faults[i].atStep.value_or(0) >= *spec.stop.steps)
             unused.add(
@@ -181,8 +185,8 @@ void addUnusedOfAlgorithm(const RunSpec& spec, UnusedList& unused) {
 
 void addUnusedOfServing(const RunSpec& spec, UnusedList& unused) {
     unused.add(true,
-               {"batch", "batch_split", "split.*", "optimizer.*", "algorithm.*", "compression.*", "stop.*",
-                "evaluate_every", "model.frozen"},
+               {"batch", "batch_split", "accumulation", "split.*", "optimizer.*", "algorithm.*",
+                "compression.*", "stop.*", "evaluate_every", "model.frozen"},
                " in inference serving, which does not train the model");
     unused.add(spec.batching.maxBatch == 1, {"serving.max_wait_ms"},
                " while serving.max_batch is 1: requests are not batched");

@@ -100,6 +100,7 @@ struct CheckpointFormat : PlainJson {
         io("consensus_distance", consensusDistance);
         newer(io, "backdoor_accuracy", backdoorAccuracy);
         newer(io, "epsilon", epsilon);
+        newer(io, "learning_rate", learningRate);
     }
     static void fields(auto& io, MaybeConst<FaultHappened> auto& fault) {
         auto& [stamp, kind, peer, step, seconds, factor] = fault;

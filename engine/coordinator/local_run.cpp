@@ -144,7 +144,7 @@ bool LocalRun::train(std::int64_t plannedSteps, bool replays) {
     beginTraining(*runtime_);
     noticeMissingCores();
     totals_ = makeTotals(spec_, origin_ ? totalsBefore(*origin_) : StepTotals::Before{});
-    monitor_->beginWorld(ranks_, *totals_);
+    monitor_->beginWorld(ranks_, *totals_, plannedSteps);
     LocalStepReporter reporter(*totals_, *monitor_);
     watchTiming(replays, reporter);
     const BatchPlan::Start start =

@@ -1,5 +1,6 @@
 #include "engine/coordinator/training_frame.h"
 
+#include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/checkpoint/federated_resume.h"
 #include "engine/core/plain_number.h"
@@ -19,6 +20,12 @@ void TrainingFrame::beginTraining(Runtime& clock) {
     BubbleMeter::Sum before;
     if (resumed_) {
         monitor_->goOn(resumed_->progress.history);
+        if (const RunSpec& saved = resumed_->spec; annealsUntilEnd(saved)) {
+            const BatchPlan batches(*orders_, saved.batch, meshOf(saved).data, saved.split,
+                                    BatchPlan::Start{first_, resumed_->place});
+            const auto until = [&](std::int64_t epochs) { return std::optional(batches.stepsUntil(epochs)); };
+            monitor_->planSteps(plannedSteps(saved, orders_->samples(), until).value_or(0));
+        }
         monitor_->composePrivacy(privacyHistoryOf(*resumed_));
         before = {resumed_->progress.bubbleSum, resumed_->progress.bubbleSteps};
     }

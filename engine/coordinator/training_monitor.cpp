@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/algorithms/updates/private_round.h"
+#include "engine/model/learning_rates.h"
 #include "engine/ranks/torch_worker.h"
 #include "engine/robustness/data_poisoning.h"
 #include "engine/tensors/evaluator.h"
@@ -54,11 +55,23 @@ TrainingMonitor::TrainingMonitor(const RunSpec& spec, const Dataset& data, Runti
       divergence_(spec),
       privacy_(accountantOf(spec)) {}
 
-void TrainingMonitor::beginWorld(int workers, StepTotals& totals) {
+void TrainingMonitor::beginWorld(int workers, StepTotals& totals, std::int64_t plannedSteps) {
+    planSteps(plannedSteps);
     times_.emplace(spec_);
     consensusMeter_.emplace(workers);
     projector_.emplace(workers);
     totals_ = &totals;
+}
+
+void TrainingMonitor::planSteps(std::int64_t plannedSteps) {
+    const std::int64_t before = std::exchange(plannedSteps_, plannedSteps);
+    if (!annealsUntilEnd(spec_) || before == 0 || before == plannedSteps) return;
+    sink_.publish(Notice{.stamp = stamp(),
+                         .kind = Notice::Kind::Warning,
+                         .text = "The run now ends at step " + std::to_string(plannedSteps) + " instead of " +
+                                 std::to_string(before) +
+                                 ", so the learning rate jumps to a cosine of the new length. Set "
+                                 "optimizer.decay_steps to keep the schedule fixed."});
 }
 
 std::int64_t TrainingMonitor::stepsDone(Step step) const {
@@ -259,6 +272,8 @@ void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& work
     entry.testLoss = scores.loss;
     entry.consensusDistance = distance;
     if (privacy_) entry.epsilon = privacy_->after(entry.round);
+    if (hasRateSchedule(spec_) && stepsDone > 0)
+        entry.learningRate = LearningRates(spec_, plannedSteps_).at(stepsDone - 1);
     history_.push_back(entry);
 
     Evaluated event;

@@ -64,7 +64,9 @@ class TrainingMonitor {
                     EventSink& sink, EventSequence& sequence, const ModelPlan& model);
 
     /// To be called before the first step of each world. The totals must outlive the world.
-    void beginWorld(int workers, StepTotals& totals);
+    void beginWorld(int workers, StepTotals& totals, std::int64_t plannedSteps);
+    /// Warns if a cosine that ends with the run now ends at another step than the last call said.
+    void planSteps(std::int64_t plannedSteps);
 
     /// Puts the weights of each evaluation there. Null: nowhere.
     void copyTo(LiveModel* live) { live_ = live; }
@@ -150,6 +152,7 @@ class TrainingMonitor {
     EventSink& sink_;
     EventSequence& sequence_;
     StepTotals* totals_ = nullptr;
+    std::int64_t plannedSteps_ = 0;
     std::optional<EvaluationSchedule> times_;
     std::vector<HistoryEntry> history_;
     const ModelPlan& model_;

@@ -127,7 +127,7 @@ void World::beginRanks(const WorldStart& start) {
 }
 
 void World::beginMonitoring(const WorldStart& start) {
-    run_.monitor.beginWorld(static_cast<int>(spec_.workers), *totals_);
+    run_.monitor.beginWorld(static_cast<int>(spec_.workers), *totals_, planned_);
     if (!start.owesEvaluation || !start.state || !traits_.replicasAgree || stages_) return;
     for (const auto& [name, values] : start.state->floats)
         if (name == "weights") remote_.front()->setWeights(values);

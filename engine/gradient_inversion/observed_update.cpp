@@ -5,6 +5,7 @@
 #include <numeric>
 #include <optional>
 
+#include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/robust_gradients.h"
 #include "engine/algorithms/updates/aggregation.h"
 #include "engine/algorithms/updates/client_choice.h"
@@ -25,10 +26,15 @@ void requireIndex(std::int64_t client, std::int64_t all, const char* what) {
 }
 
 /// The factor between a client's weight delta and its mean gradient: learning rate × effective steps.
-double deltaPerGradient(const RunSpec& spec, const FederatedAlgorithm& averaging, std::int64_t steps) {
-    const double rate = std::visit([](const auto& rule) { return rule.learningRate; }, spec.optimizer);
+double deltaPerGradient(const RunSpec& spec, const FederatedAlgorithm& averaging, std::int64_t steps,
+                        double rate) {
+    if (rate == 0)
+        throw BadInput(
+            Problem{"optimizer.schedule",
+                    "the learning rate has decayed to 0, so the next update is zero and reveals nothing"});
     const auto* sgd = std::get_if<SgdOptimizer>(&spec.optimizer);
-    return rate * (sgd ? gradientsOnWay(steps, *sgd, averaging.proximalMu) : static_cast<double>(steps));
+    return rate * (sgd ? gradientsOnWay(steps, rate, sgd->momentum, averaging.proximalMu)
+                       : static_cast<double>(steps));
 }
 
 /// The clients of the next round in ascending order, with `client` among them.
@@ -81,7 +87,11 @@ ObservedUpdate updateOfClient(std::int64_t client, const RunSnapshot& snapshot, 
     EventSequence sequence;
     NullSink unread;
     LaneRecorder lane(*runtime, sequence, Lane::Compute, unread);
-    TorchClients clients(spec, train, data, buckets, replica, lane);
+    const auto rounds =
+        plannedSteps(spec, train.size(), [](std::int64_t) { return std::optional<std::int64_t>(); });
+    const LearningRates rates(spec, rounds.value_or(0));
+    const double rate = rates.at(snapshot.step);
+    TorchClients clients(spec, rates, train, data, buckets, replica, lane);
 
     const UpdatePipeline pipeline(spec);
     const auto elements = static_cast<std::size_t>(snapshot.model.trainedParameters());
@@ -121,14 +131,16 @@ ObservedUpdate updateOfClient(std::int64_t client, const RunSnapshot& snapshot, 
         observed.gradient = std::move(sum.mean);
         observed.senders = round.cohort;
         // FedNova's clients divide by this before they mask their updates.
-        for (float& value : observed.gradient) value *= static_cast<float>(gradientsIn(spec, observed.steps));
+        for (float& value : observed.gradient)
+            value *= static_cast<float>(gradientsIn(spec, observed.steps, rate));
     } else {
         observed = singleUpdate(
             client, cohort, pipeline, stop,
             [&](std::int64_t member, ObservedUpdate& into) { return receive(member, nullptr, into).values; });
     }
     if (const auto* averaging = std::get_if<FederatedAlgorithm>(&spec.algorithm)) {
-        const auto toGradient = static_cast<float>(-1 / deltaPerGradient(spec, *averaging, observed.steps));
+        const auto toGradient =
+            static_cast<float>(-1 / deltaPerGradient(spec, *averaging, observed.steps, rate));
         for (float& value : observed.gradient) value *= toGradient;
     }
     return observed;

@@ -30,6 +30,7 @@ class Accumulation {
 
     /// The micro-batch's part of a time for all samples. The parts add up exactly.
     Picoseconds partOf(Picoseconds whole, int microBatch) const {
+        if (count_ == 1) return whole;
         return before(whole, microBatch + 1) - before(whole, microBatch);
     }
 

@@ -15,8 +15,8 @@ namespace rondo {
 ///     cosine     f + (1 − f)(1 + cos(π(s − W)/(T − W))) / 2  CosineAnnealingLR(T − W); f from step T on
 ///
 /// as in PyTorch's SequentialLR with its milestone at W. A step is one of the report's `steps`: a round in a
-/// federated run, a batch in a pipeline, and N updates of an asynchronous server with N workers. The rate has
-/// no state, so checkpoints save nothing for it.
+/// federated run, a batch in a pipeline, and the fastest worker's step on an asynchronous server. The rate
+/// has no state, so checkpoints save nothing for it.
 class LearningRates {
   public:
     /// A cosine without `decay_steps` ends at `plannedSteps`, which is 0 if the run's length is unknown.

@@ -15,7 +15,7 @@ std::optional<SharedParts> sharedParts(const SharedRun& run) {
     const auto* parallel = std::get_if<ModelParallel>(&run.algorithm);
     if (!parallel) return std::nullopt;
     return SharedParts{parallel->plan(), PartCosts(run.spec, run.model, parallel->plan()), run.initial,
-                       run.bubbles};
+                       run.bubbles, run.rates};
 }
 
 }  // namespace

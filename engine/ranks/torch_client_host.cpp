@@ -13,7 +13,8 @@ class TorchClientHost final : public TorchWorker, public ClientHost {
     TorchClientHost(SharedRun& shared, Rank rank, const Federated& algorithm)
         : TorchWorker(shared, rank),
           algorithm_(algorithm),
-          clients_(shared.spec, shared.data.train, *shared.clients, shared.buckets, *replica_, compute_) {
+          clients_(shared.spec, shared.rates, shared.data.train, *shared.clients, shared.buckets, *replica_,
+                   compute_) {
         shared.faults.leaveToClients();
     }
     void train() override { algorithm_.train(*this); }

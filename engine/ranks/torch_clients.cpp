@@ -1,13 +1,16 @@
 #include "engine/ranks/torch_clients.h"
 
 #include <algorithm>
+#include <limits>
 #include <numeric>
 
 #include "engine/algorithms/federated/federated.h"
 #include "engine/algorithms/updates/aggregation.h"
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/algorithms/updates/gradient_clipping.h"
 #include "engine/compress/residual.h"
 #include "engine/core/random.h"
+#include "engine/model/accumulation.h"
 #include "engine/ranks/tensor_floats.h"
 #include "engine/robustness/data_poisoning.h"
 #include "engine/tensors/batch.h"
@@ -25,10 +28,12 @@ RunSpec settingsOfClientCompressors(RunSpec spec) {
     return spec;
 }
 
-TorchClients::TorchClients(const RunSpec& spec, const Samples& train, ClientData& data,
-                           const std::vector<BucketRange>& buckets, Replica& replica, LaneRecorder& lane)
+TorchClients::TorchClients(const RunSpec& spec, const LearningRates& rates, const Samples& train,
+                           ClientData& data, const std::vector<BucketRange>& buckets, Replica& replica,
+                           LaneRecorder& lane)
     : spec_(spec),
       compression_(settingsOfClientCompressors(spec)),
+      rates_(rates),
       averaging_(std::get_if<FederatedAlgorithm>(&spec_.algorithm)),
       scaffold_(traitsOf(spec).correction == ClientCorrection::Scaffold),
       compresses_(!std::holds_alternative<NoCompression>(spec.compression)),
@@ -88,22 +93,28 @@ std::vector<std::int64_t> TorchClients::samplesToTrain(bool lies) {
 }
 
 void TorchClients::backward(std::span<const std::int64_t> samples, ClientWork& work) {
-    Batch batch;
-    timed(Phase::Load, [&] { batch = batchOf(*trainedWith_, samples); });
-    torch::Tensor loss;
-    timed(Phase::Forward, [&] {
-        loss = trainingLossSum(spec_.distill, replica_.plan().loss,
-                               replica_.forward(batch.inputs, Differentiation::BackwardOnly), batch.targets,
-                               batch.answers);
-        work.lossSum += loss.item<double>();
-    });
-    timed(
-        Phase::BackwardInput,
-        [&] {
-            replica_.trainedGradients().zero_();
-            (loss / static_cast<double>(samples.size())).backward();
-        },
-        true);
+    const Accumulation split(std::ssize(samples),
+                             std::clamp<std::int64_t>(std::ssize(samples), 1, spec_.accumulation));
+    for (int microBatch = 0; microBatch < split.count(); ++microBatch) {
+        const auto part = samples.subspan(static_cast<std::size_t>(split.begin(microBatch)),
+                                          static_cast<std::size_t>(split.size(microBatch)));
+        Batch batch;
+        timed(Phase::Load, [&] { batch = batchOf(*trainedWith_, part); });
+        torch::Tensor loss;
+        timed(Phase::Forward, [&] {
+            loss = trainingLossSum(spec_.distill, replica_.plan().loss,
+                                   replica_.forward(batch.inputs, Differentiation::BackwardOnly),
+                                   batch.targets, batch.answers);
+            work.lossSum += loss.item<double>();
+        });
+        timed(
+            Phase::BackwardInput,
+            [&] {
+                if (microBatch == 0) replica_.trainedGradients().zero_();
+                (loss / static_cast<double>(samples.size())).backward();
+            },
+            true);
+    }
     work.samples += static_cast<std::int64_t>(samples.size());
     ++work.steps;
 }
@@ -130,12 +141,13 @@ void TorchClients::trainLocally(std::span<const std::int64_t> samples, std::uint
             backward(std::span(order).subspan(begin, std::min(batch, order.size() - begin)), work);
             timed(Phase::Update, [&] {
                 const torch::NoGradGuard noGrad;
+                if (spec_.clipNorm) clipGradient(floatsIn(gradients), *spec_.clipNorm);
                 if (averaging_->proximalMu > 0) {
                     gradients.add_(weights, averaging_->proximalMu);
                     gradients.sub_(given_, averaging_->proximalMu);
                 }
                 if (scaffold_) gradients.add_(correction_);
-                optimizer->update(weights, gradients);
+                optimizer->update(weights, gradients, rates_.factor(taskRound_));
             });
         }
     }
@@ -148,9 +160,12 @@ void TorchClients::trainLocally(std::span<const std::int64_t> samples, std::uint
 void TorchClients::changeControl(std::int64_t steps) {
     // SCAFFOLD (Karimireddy et al. 2020), option II: c_i⁺ = c_i − c + (x − y)/(K·η), so the change of c_i is
     // −c − (y − x)/(K·η). K is the number of gradients that the change consists of.
-    const auto& sgd = std::get<SgdOptimizer>(spec_.optimizer);
-    const double length = gradientsOnWay(steps, sgd, averaging_->proximalMu) * sgd.learningRate;
-    controlChange_.copy_(replica_.trainedGradients()).div_(-length).sub_(serverControl_);
+    const double rate = rates_.at(taskRound_), momentum = std::get<SgdOptimizer>(spec_.optimizer).momentum;
+    const double length = gradientsOnWay(steps, rate, momentum, averaging_->proximalMu) * rate;
+    if (length < std::numeric_limits<float>::min())  // the rate has decayed to zero
+        controlChange_.zero_();
+    else
+        controlChange_.copy_(replica_.trainedGradients()).div_(-length).sub_(serverControl_);
 }
 
 void TorchClients::takeGradient(std::span<const std::int64_t> samples, std::uint64_t seed, ClientWork& work) {
@@ -188,7 +203,8 @@ const OutgoingUpdate& TorchClients::answer(Tag tag, const RoundTerms& round, con
                                      .compressor = compressor,
                                      .keys = keys,
                                      .samples = work_.own,
-                                     .steps = work_.steps});
+                                     .steps = work_.steps,
+                                     .learningRate = rates_.at(taskRound_)});
     pipeline_.apply(*outgoing_);
     if (compressor) {
         tally_.denseBytes += compressor->tally().denseBytes - before.denseBytes;

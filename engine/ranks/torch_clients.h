@@ -12,6 +12,7 @@
 #include "engine/compress/compressor.h"
 #include "engine/data/client_split.h"
 #include "engine/data/dataset.h"
+#include "engine/model/learning_rates.h"
 #include "engine/tensors/optimizer.h"
 #include "engine/tensors/replica.h"
 
@@ -46,8 +47,8 @@ RunSpec settingsOfClientCompressors(RunSpec spec);
 /// and weights only, to the bit, not on the worker.
 class TorchClients final : public ClientTrainer {
   public:
-    /// Keeps a copy of the settings; the others outlive it. `lane` records the work.
-    TorchClients(const RunSpec& spec, const Samples& train, ClientData& data,
+    /// Keeps copies of the settings and rates; the others outlive it. `lane` records the work.
+    TorchClients(const RunSpec& spec, const LearningRates& rates, const Samples& train, ClientData& data,
                  const std::vector<BucketRange>& buckets, Replica& replica, LaneRecorder& lane);
     bool hasOwnData() const override { return data_.own; }
     std::int64_t samplesOf(std::int64_t client) const override {
@@ -80,6 +81,7 @@ class TorchClients final : public ClientTrainer {
     void timed(Phase phase, FunctionRef<void()> work, bool fused = false);
 
     const RunSpec spec_, compression_;           ///< the second one for compressors
+    const LearningRates rates_;                  ///< by round: all local steps of a task have the same rate
     const FederatedAlgorithm* const averaging_;  ///< of spec_; null: large batches
     const bool scaffold_, compresses_, remembers_;
     const Samples& samples_;

@@ -144,7 +144,7 @@ void TorchServer::noteWaitStart() {
     if (waitStarts_.size() > kMost) waitStarts_.erase(waitStarts_.begin());
 }
 
-void TorchServer::update(std::span<const float> gradient, double rate) {
+void TorchServer::update(std::span<const float> gradient, std::int64_t step, double factor) {
     const auto guarded = guard();
     ++updates_;
     lane_.span(Phase::Update, [&] {
@@ -152,7 +152,7 @@ void TorchServer::update(std::span<const float> gradient, double rate) {
             // from_blob takes no constant memory; the optimiser only reads it.
             const torch::Tensor view = torch::from_blob(const_cast<float*>(gradient.data()),
                                                         {static_cast<std::int64_t>(gradient.size())});
-            optimizer_->update(weights_, view, rate);
+            optimizer_->update(weights_, view, factor * shared_.rates.factor(step));
         }
         shared_.runtime.charge(shared_.costs.update(rank_) / servers());
     });

@@ -40,7 +40,8 @@ class TorchServer final : public Server {
     std::int64_t startsWith(Rank worker) const override { return startsWith_[worker.index()]; }
     void await(FunctionRef<void(Communicator&)> receive) override;
     void answer(FunctionRef<void(Communicator&)> send) override;
-    void update(std::span<const float> gradient, double rate) override;
+    void update(std::span<const float> gradient, std::int64_t step, double factor) override;
+    double learningRate(std::int64_t step) const override { return shared_.rates.at(step); }
     void noteStaleness(Rank worker, std::int64_t updates) override;
     void noteAnswer(Rank worker, std::int64_t updates) override;
     void noteClockSpread(std::int64_t most) override;

@@ -340,7 +340,7 @@ void TorchStage::update(Step step) {
             const Picoseconds begin = runtime_.now();
             if (computes(step)) {
                 const NoSwitchSection section;
-                stash_->update();
+                stash_->update(shared_.rates.factor(step.value));
             }
             charge_(begin, shared_.costs.update(rank_, parameters));
         });

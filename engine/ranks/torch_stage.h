@@ -10,6 +10,7 @@
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/ports/stage.h"
 #include "engine/comm/lane_recorder.h"
+#include "engine/model/learning_rates.h"
 #include "engine/model/model_part.h"
 #include "engine/report/step_meters.h"
 #include "engine/tensors/batch.h"
@@ -24,6 +25,7 @@ struct SharedParts {
     PartCosts costs;
     std::span<const float> initial;  ///< weights of the whole model; empty when modelled
     StageObserver& bubbles;
+    LearningRates rates;
 };
 
 /// The parts of a model that one rank holds, computed by LibTorch. Modelled weights have no tensors: only

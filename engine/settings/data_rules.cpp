@@ -66,8 +66,9 @@ bool supportsBatchNorm(const RunSpec& spec) {
     const bool compressed = !std::holds_alternative<NoCompression>(spec.compression);
     if (!traits.hasClients()) return traits.replicasAgree || (!compressed && spec.attack == AttackSpec{});
     const auto* sgd = std::get_if<SgdOptimizer>(&spec.optimizer);
+    const auto* adam = std::get_if<AdamOptimizer>(&spec.optimizer);
     return !compressed && !std::holds_alternative<NesterovOptimizer>(spec.optimizer) &&
-           !(sgd && sgd->weightDecay > 0);
+           !(sgd && sgd->weightDecay > 0) && !(adam && adam->weightDecay > 0);
 }
 
 }  // namespace

@@ -47,6 +47,8 @@ void checkStages(const RunSpec& spec, RuleCheck& check);
 /// Whether the data can be partitioned among the clients or workers, as far as is known before loading it.
 void checkSplit(const ResolvedRun& run, RuleCheck& check);
 void checkClients(const ResolvedRun& run, RuleCheck& check);
+/// Gradient accumulation, the learning-rate schedule and clipping.
+void checkOptimizer(const RunSpec& spec, RuleCheck& check);
 void checkCompression(const RunSpec& spec, RuleCheck& check);
 void checkSecureAggregation(const RunSpec& spec, RuleCheck& check);
 void checkDifferentialPrivacy(const ResolvedRun& run, RuleCheck& check);

@@ -48,6 +48,7 @@ Problems validate(const ResolvedRun& run) {
         checkStages(spec, check);
         checkSplit(run, check);
         checkClients(run, check);
+        checkOptimizer(spec, check);
         checkCompression(spec, check);
         checkSecureAggregation(spec, check);
         checkDifferentialPrivacy(run, check);

@@ -55,7 +55,7 @@ void StageWeights::freeze() {
     newest_ = makeVersion(newest_->flat, newest_->updates);
 }
 
-void StageWeights::update() {
+void StageWeights::update(double rate) {
     if (newest_.use_count() > 1)
         newest_ = makeVersion(newest_->flat.clone(), newest_->updates + 1);
     else
@@ -64,7 +64,7 @@ void StageWeights::update() {
         if (learner.freezes && frozen_) continue;
         const auto [begin, end] = learner.range;
         torch::Tensor weights = newest_->flat.narrow(0, begin, end - begin);
-        learner.optimizer->update(weights, gradients_.narrow(0, begin, end - begin));
+        learner.optimizer->update(weights, gradients_.narrow(0, begin, end - begin), rate);
     }
     gradients_.zero_();
 }

@@ -35,9 +35,9 @@ class StageWeights {
 
     /// From now on the first layers are frozen.
     void freeze();
-    /// One update; the gradients then start at zero. Changes the newest version in place if no micro-batch
-    /// holds it, otherwise creates a new one.
-    void update();
+    /// One update at `rate` times the learning rate; the gradients then start at zero. Changes the newest
+    /// version in place if no micro-batch holds it, otherwise creates a new one.
+    void update(double rate);
     /// Copies the newest weights to their place in those of the whole model.
     void put(std::span<float> whole) const;
 

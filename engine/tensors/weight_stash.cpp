@@ -6,10 +6,10 @@
 
 namespace rondo {
 
-void WeightStash::update() {
+void WeightStash::update(double rate) {
     if (depth_ > 0) versions_.push_front(weights_.newest());
     if (std::ssize(versions_) > depth_) versions_.pop_back();
-    weights_.update();
+    weights_.update(rate);
 }
 
 StageWeights::Held WeightStash::before(std::int64_t age) const {

@@ -13,8 +13,8 @@ class WeightStash {
     /// `weights` must outlive the stash.
     WeightStash(StageWeights& weights, std::int64_t depth) : weights_(weights), depth_(depth) {}
 
-    /// Stashes the newest version and updates the weights.
-    void update();
+    /// Stashes the newest version and updates the weights, at `rate` times the learning rate.
+    void update(double rate);
     /// The version from `age` updates ago, or the oldest that is kept.
     StageWeights::Held before(std::int64_t age) const;
 

@@ -61,7 +61,7 @@ class TestServerRule : public QObject {
     // Wang et al. 2020, section 4.
     void clientChanges_consistOfSoManyGradients() {
         const auto worth = [](std::int64_t steps, double mu, double momentum) {
-            return gradientsOnWay(steps, SgdOptimizer{0.1, momentum, 0}, mu);
+            return gradientsOnWay(steps, 0.1, momentum, mu);
         };
         for (const int steps : {1, 2, 7, 100}) {
             close(worth(steps, 0, 0), steps);

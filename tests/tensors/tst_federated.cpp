@@ -187,7 +187,7 @@ class TestFederated : public QObject {
         EventSequence sequence{1, Rank{0}};
         const auto runtime = makeLocalRuntime(1, control);
         LaneRecorder lane(*runtime, sequence, Lane::Compute, nullSink);
-        TorchClients trainer(*spec, data->train, clients, buckets, replica, lane);
+        TorchClients trainer(*spec, LearningRates(*spec, 0), data->train, clients, buckets, replica, lane);
         const bool scaffold =
             std::get<FederatedAlgorithm>(spec->algorithm).correction == ClientCorrection::Scaffold;
         const auto answer = [&](std::int64_t round, bool taken) {

@@ -106,7 +106,7 @@ std::vector<float> stageTrained(const MadeStage& made, const OptimizerSpec& spec
         const auto into = stage->gradients();
         const auto values = gaussian(into.size(), static_cast<std::uint64_t>(step));
         std::copy(values.begin(), values.end(), into.begin());
-        stage->update();
+        stage->update(1);
     }
     const auto weights = stage->values();
     return {weights.begin(), weights.end()};
@@ -123,7 +123,7 @@ std::vector<float> pipelineTrained(ScheduleChoice schedule, int at, Then then) {
     const PartCosts costs(spec, model, plan);
     const auto initial = valuesOf(initialWeights(model, 1));
     BubbleMeter bubbles(1);
-    const SharedParts shared{plan, costs, initial, bubbles};
+    const SharedParts shared{plan, costs, initial, bubbles, LearningRates(spec, 0)};
     RunControl control(1, true);
     const auto runtime = makeVirtualRuntime(1, {}, 1, control);
     NullSink nullSink;

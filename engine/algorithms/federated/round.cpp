@@ -9,6 +9,7 @@
 #include "engine/algorithms/federated/privacy_summary.h"
 #include "engine/algorithms/updates/aggregation.h"
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/algorithms/updates/gradient_clipping.h"
 #include "engine/compress/gradient_codec.h"
 #include "engine/compress/tally.h"
 
@@ -343,7 +344,7 @@ void RoundServer::add(const ClientTask& task, Answer answer) {
     const auto weight = static_cast<double>(answer.done.own);
     // Staleness reduces the change, not its weight: otherwise it would have no effect if all are equally old.
     double scale = 1 / std::sqrt(1.0 + told.staleness);
-    const double gradients = gradientsIn(spec_, answer.done.steps);
+    const double gradients = gradientsIn(spec_, answer.done.steps, server_.learningRate(task.round));
     scale /= gradients;
     gradients_ += weight * gradients;
     aggregator_->add({task.client, answer.update.values, answer.update.masked, answer.done.own, scale});
@@ -371,7 +372,10 @@ void RoundServer::changeModel() {
         if (out != combined.rejected.end() && *out++ != 0)
             one.told.outcome = ClientReturned::Outcome::LeftOut;
     }
-    if (!averaging_) return server_.update(mean);
+    if (!averaging_) {
+        if (spec_.clipNorm) clipGradient(mean, *spec_.clipNorm);
+        return server_.update(mean, round_, 1);
+    }
     if (nova_)
         for (float& value : mean) value *= static_cast<float>(gradients_ / weights_);
     roster_.change([&](std::span<float> weights) {
@@ -386,8 +390,7 @@ double RoundServer::lossAfter(std::span<const float> change) {
     const std::span<const float> now = server_.weights().floats();
     std::vector<float> weights(now.begin(), now.end());
     // A client of a large batch sends a gradient.
-    const double factor =
-        averaging_ ? 1 : -std::visit([](const auto& rule) { return rule.learningRate; }, spec_.optimizer);
+    const double factor = averaging_ ? 1 : -server_.learningRate(round_);
     for (std::size_t i = 0; i < weights.size(); ++i)
         weights[i] += static_cast<float>(factor * static_cast<double>(change[i]));
     return server_.heldOutLoss(weights);

@@ -45,9 +45,9 @@ class Server {
     /// Sends. The time counts towards its `synchronise` phase.
     virtual void answer(FunctionRef<void(Communicator&)> send) = 0;
     /// One optimiser update of the shard with a gradient of the same size (empty if weights are only
-    /// counted), at `rate` times the learning rate.
-    virtual void update(std::span<const float> gradient, double rate) = 0;
-    void update(std::span<const float> gradient) { update(gradient, 1); }
+    /// counted), at `factor` times the learning rate of `step`.
+    virtual void update(std::span<const float> gradient, std::int64_t step, double factor) = 0;
+    virtual double learningRate(std::int64_t step) const = 0;
     /// Records that a gradient of `worker` was used `updates` updates after the parameters it was computed
     /// with.
     virtual void noteStaleness(Rank worker, std::int64_t updates) = 0;

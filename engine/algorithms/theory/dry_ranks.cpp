@@ -10,6 +10,7 @@
 #include "engine/comm/lane_recorder.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
 #include "engine/compress/compressor.h"
+#include "engine/model/accumulation.h"
 #include "engine/model/running_statistics.h"
 
 namespace rondo {
@@ -193,22 +194,16 @@ class DryDataParallelWorker final : public DryWorker, public DataParallelWorker 
     void train() override { algorithm_.train(*this); }
     void skipTo(Step next) override { step_ = next.value - 1; }
 
-    void forward() override { world_.compute(rank_, world_.costs.forward(rank_, samples()), Phase::Forward); }
-    void backward(FunctionRef<void(Bucket)> ready) override {
-        const std::vector<LayerTimes> layers = world_.costs.backward(rank_, samples());
-        Picoseconds pending{0};
-        std::size_t bucket = 0;  // buckets are ordered from the last layer to the first
-        for (auto layer = std::ssize(layers) - 1; layer >= 0; --layer) {
-            const LayerTimes& times = layers[static_cast<std::size_t>(layer)];
-            pending += times.backwardInput;
-            if (layer >= world_.model.frozenLayers) pending += times.backwardWeight;
-            for (; bucket < world_.buckets.size() && world_.buckets[bucket].completedBy >= layer; ++bucket) {
-                world_.compute(rank_, std::exchange(pending, Picoseconds{0}), Phase::BackwardInput, true);
-                ready(Bucket{static_cast<std::int32_t>(bucket)});
-            }
+    void forward() override {
+        const Accumulation split = accumulation();
+        for (int microBatch = 0; microBatch < split.last(); ++microBatch) {
+            if (split.size(microBatch) == 0) continue;
+            forwardPass(microBatch);
+            backwardPass(microBatch, [](Bucket) {});
         }
-        world_.compute(rank_, pending, Phase::BackwardInput, true);
+        forwardPass(split.last());
     }
+    void backward(FunctionRef<void(Bucket)> ready) override { backwardPass(accumulation().last(), ready); }
     void update() override { world_.compute(rank_, world_.costs.update(rank_), Phase::Update); }
     void scaleForMean() override {}
     void scaleToLocalMean() override {}
@@ -236,6 +231,33 @@ class DryDataParallelWorker final : public DryWorker, public DataParallelWorker 
 
   private:
     std::int64_t samples() const { return world_.steps.samples(rank_.value, step_); }
+    Accumulation accumulation() const { return {samples(), world_.spec.accumulation}; }
+    void label(int microBatch) {
+        if (LaneRecorder* traced = world_.recorder(rank_); traced && world_.spec.accumulation > 1)
+            traced->onMicroBatch(microBatch, kNone);
+    }
+    void forwardPass(int microBatch) {
+        label(microBatch);
+        world_.compute(rank_, accumulation().partOf(world_.costs.forward(rank_, samples()), microBatch),
+                       Phase::Forward);
+    }
+    void backwardPass(int microBatch, FunctionRef<void(Bucket)> ready) {
+        const Accumulation split = accumulation();
+        const std::vector<LayerTimes> layers = world_.costs.backward(rank_, samples());
+        Picoseconds pending{0};
+        std::size_t bucket = 0;  // buckets are ordered from the last layer to the first
+        for (auto layer = std::ssize(layers) - 1; layer >= 0; --layer) {
+            const LayerTimes& times = layers[static_cast<std::size_t>(layer)];
+            pending += split.partOf(times.backwardInput, microBatch);
+            if (layer >= world_.model.frozenLayers) pending += split.partOf(times.backwardWeight, microBatch);
+            for (; bucket < world_.buckets.size() && world_.buckets[bucket].completedBy >= layer; ++bucket) {
+                world_.compute(rank_, std::exchange(pending, Picoseconds{0}), Phase::BackwardInput, true);
+                ready(Bucket{static_cast<std::int32_t>(bucket)});
+            }
+        }
+        world_.compute(rank_, pending, Phase::BackwardInput, true);
+        label(kNone);
+    }
 
     const DataParallelAlgorithm& algorithm_;
     const std::unique_ptr<Compressor> compressor_ = makeCompressor(world_.spec, rank_, world_.buckets);
@@ -259,7 +281,8 @@ class DryServer final : public Server {
         world_.exchange(rank_, Lane::Compute, receive);
     }
     void answer(FunctionRef<void(Communicator&)> send) override { await(send); }
-    void update(std::span<const float>, double) override {
+    double learningRate(std::int64_t) const override { return 0; }
+    void update(std::span<const float>, std::int64_t, double) override {
         world_.compute(rank_, world_.costs.update(rank_) / servers(), Phase::Update);
     }
 

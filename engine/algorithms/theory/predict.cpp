@@ -23,6 +23,7 @@
 #include "engine/data/batch_plan.h"
 #include "engine/data/data_files.h"
 #include "engine/json/json_fields.h"
+#include "engine/model/accumulation.h"
 #include "engine/model/cost_model.h"
 #include "engine/model/running_statistics.h"
 #include "engine/serving/queue_theory.h"
@@ -82,9 +83,16 @@ class StepModel {
             slowestUpdate = std::max(slowestUpdate, update(rank));
             double time = secondsOf(costs_.forward(rank, samples));
             const auto layers = costs_.backward(rank, samples);
+            // Buckets become ready only during the backward pass of the last micro-batch.
+            const Accumulation split(samples, spec_.accumulation);
+            const auto lastPass = [&](const LayerTimes& t) {
+                return split.partOf(t.backwardInput, split.last()) +
+                       split.partOf(t.backwardWeight, split.last());
+            };
+            for (const LayerTimes& t : layers)
+                time += secondsOf(t.backwardInput + t.backwardWeight - lastPass(t));
             for (auto layer = static_cast<std::int32_t>(layers.size()) - 1; layer >= 0; --layer) {
-                time += secondsOf(layers[static_cast<std::size_t>(layer)].backwardInput +
-                                  layers[static_cast<std::size_t>(layer)].backwardWeight);
+                time += secondsOf(lastPass(layers[static_cast<std::size_t>(layer)]));
                 for (std::size_t b = 0; b < buckets_.size(); ++b)
                     if (buckets_[b].completedBy == layer) ready[b] = std::max(ready[b], time);
             }

@@ -4,6 +4,7 @@
 
 #include "engine/algorithms/pipeline/schedule_stream.h"
 #include "engine/algorithms/planned_steps.h"
+#include "engine/algorithms/stage_clipping.h"
 #include "engine/algorithms/theory/stage_traffic.h"
 #include "engine/comm/collectives/collective_cost.h"
 #include "engine/comm/network_terms.h"
@@ -79,6 +80,17 @@ bool frozenStagesFillACard(const RunSpec& spec, const StageTraffic& traffic, dou
     return false;
 }
 
+std::int64_t bytesOfStep(const RunSpec& spec, const StageTraffic& traffic, Step step, Rank rank,
+                         std::int64_t samples) {
+    const MeshShape& mesh = traffic.plan().mesh;
+    return traffic.bytesSent(step, rank, samples) +
+           (spec.clipNorm ? clippingBytesSent(mesh, placeOf(mesh, rank)) : 0);
+}
+
+std::int64_t messagesOfStep(const RunSpec& spec, const StageTraffic& traffic, Step step) {
+    return traffic.messages(step) + (spec.clipNorm ? clippingMessages(traffic.plan().mesh) : 0);
+}
+
 /// Empty if the totals don't fit in 64 bits.
 std::optional<Prediction::Totals> totalsOf(const RunSpec& spec, const StageTraffic& traffic,
                                            std::span<const StepKind> kinds) {
@@ -91,10 +103,10 @@ std::optional<Prediction::Totals> totalsOf(const RunSpec& spec, const StageTraff
     };
     for (const StepKind& kind : kinds) {
         const Step step{static_cast<std::int32_t>(kind.first)};
-        add(totals.messages, traffic.messages(step), kind.steps);
+        add(totals.messages, messagesOfStep(spec, traffic, step), kind.steps);
         for (Rank rank{0}; rank.value < spec.workers; ++rank.value) {
             const std::int64_t samples = slices(placeOf(meshOf(spec), rank).data, kind.samples);
-            add(totals.sent[rank.index()], traffic.bytesSent(step, rank, samples), kind.steps);
+            add(totals.sent[rank.index()], bytesOfStep(spec, traffic, step, rank, samples), kind.steps);
         }
     }
     return all < 9e18 ? std::optional(std::move(totals)) : std::nullopt;
@@ -140,7 +152,8 @@ void playParts(Prediction& p, const RunSpec& spec, const ModelPlan& model, const
     const bool freezes = plan.freezeAfter > 0 &&
                          plan.frozenAt(Step{static_cast<std::int32_t>(std::max<std::int64_t>(0, steps - 1))});
     // The simulation counts sums over ranks as computation, so the bubble is predicted only without them.
-    if (plan.mesh.tensor == 1 && !freezes)
+    // It also lacks the barrier of gradient clipping.
+    if (plan.mesh.tensor == 1 && !freezes && !spec.clipNorm)
         parts.bubbleFraction =
             (played->meanBubble() * count + (static_cast<double>(steps) - count) * played->bubbles[usual]) /
             static_cast<double>(steps);
@@ -159,9 +172,9 @@ void predictParts(Prediction& p, const RunSpec& spec, const ModelPlan& model,
     for (Rank rank{0}; rank.value < spec.workers; ++rank.value) {
         const std::int64_t samples = slices(placeOf(plan.mesh, rank).data, plan.mesh.data * spec.batch);
         equalSlices = equalSlices && samples == spec.batch;
-        p.sentPerStep.push_back(traffic.bytesSent(Step{0}, rank, samples));
+        p.sentPerStep.push_back(bytesOfStep(spec, traffic, Step{0}, rank, samples));
     }
-    p.messagesPerStep = traffic.messages(Step{0});
+    p.messagesPerStep = messagesOfStep(spec, traffic, Step{0});
     playParts(p, spec, model, traffic);
     const std::vector<StepKind> kinds = stepKinds(spec, trainSamples, p.steps.value_or(0));
     if (traffic.compresses()) p.compressionRatio = compressionRatioOf(spec, traffic, kinds);

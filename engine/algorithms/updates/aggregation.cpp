@@ -26,11 +26,11 @@ struct Steps {
 
 }  // namespace
 
-double gradientsOnWay(std::int64_t steps, const SgdOptimizer& sgd, double proximalMu) {
+double gradientsOnWay(std::int64_t steps, double learningRate, double momentum, double proximalMu) {
     constexpr double kLeast = 0.1;
     // All gradients count 1: v ← m·v + 1 − ημ·s, then s ← s + v. Computed by repeated squaring, since a
     // client may claim any number of steps.
-    const double m = sgd.momentum, pull = sgd.learningRate * proximalMu;
+    const double m = momentum, pull = learningRate * proximalMu;
     Steps some{1 - pull, m, 1, -pull, m, 1}, all;
     for (; steps > 0; steps /= 2) {
         if (steps % 2 == 1) all = all.then(some);
@@ -39,9 +39,10 @@ double gradientsOnWay(std::int64_t steps, const SgdOptimizer& sgd, double proxim
     return std::max(all.s0, kLeast);
 }
 
-double gradientsIn(const RunSpec& spec, std::int64_t steps) {
+double gradientsIn(const RunSpec& spec, std::int64_t steps, double learningRate) {
     if (traitsOf(spec).correction != ClientCorrection::Nova) return 1;
-    return gradientsOnWay(std::max<std::int64_t>(1, steps), std::get<SgdOptimizer>(spec.optimizer),
+    return gradientsOnWay(std::max<std::int64_t>(1, steps), learningRate,
+                          std::get<SgdOptimizer>(spec.optimizer).momentum,
                           std::get<FederatedAlgorithm>(spec.algorithm).proximalMu);
 }
 

@@ -42,9 +42,9 @@ class WeightedMean {
 ///   (τ − m(1−m^τ)/(1−m))/(1−m)      with momentum m
 /// and with both the combination. At least 0.1: a client that is pulled back to where it started, as with ημ
 /// = 2, must not be amplified.
-double gradientsOnWay(std::int64_t steps, const SgdOptimizer& sgd, double proximalMu);
-/// By what the change of a client that made so many steps is divided: this number, or 1 without FedNova.
-double gradientsIn(const RunSpec& spec, std::int64_t steps);
+double gradientsOnWay(std::int64_t steps, double learningRate, double momentum, double proximalMu);
+/// FedNova's normalisation factor for an update of `steps` local steps; 1 if FedNova is off.
+double gradientsIn(const RunSpec& spec, std::int64_t steps, double learningRate);
 
 /// The server's control variate of SCAFFOLD (Karimireddy et al. 2020): c = Σ nᵢ·cᵢ / Σ nᵢ over all clients,
 /// of which each round updates those that took part. The weights are the same as those of the clients'

@@ -59,9 +59,9 @@ auto maskingTransform(const RunSpec& spec) {
     return [spec](OutgoingUpdate& update) {
         const MaskingGrid grid(spec.privacy, update.round.cohort, update.round.samples);
         update.masked.resize(update.values.size());
-        update.maskedNonFinite =
-            !toFixedPoint(update.values.floats(), grid.fraction(grid.weightOf(update.samples)),
-                          1 / gradientsIn(spec, update.steps), grid.range(), update.masked);
+        update.maskedNonFinite = !toFixedPoint(
+            update.values.floats(), grid.fraction(grid.weightOf(update.samples)),
+            1 / gradientsIn(spec, update.steps, update.learningRate), grid.range(), update.masked);
         update.keys->mask(update.masked);
         const auto bytes = std::as_bytes(std::span(update.masked));
         update.messages.assign(1, {.tag = update.tag, .bytes = bytes, .payloadBytes = std::ssize(bytes)});

@@ -34,6 +34,7 @@ struct OutgoingUpdate {
     Compressor* compressor = nullptr;     ///< the sender's own, if the run compresses
     const MaskingClient* keys = nullptr;  ///< the sender's own, under secure aggregation
     std::int64_t samples = 0, steps = 0;  ///< a client's dataset size and local steps
+    double learningRate = 0;              ///< of those steps
 
     // The pipeline fills in the rest.
     /// One message for each server. They point into `values`, `compressor` or `masked`.
