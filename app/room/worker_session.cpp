@@ -167,8 +167,10 @@ class WorkerSession::Session {
     void sendReport(RankReport& report, std::uint32_t generation) {
         std::visit(
             [&](auto& message) {
-                if constexpr (requires { message.figures; })
+                if constexpr (requires { message.figures; }) {
                     if (!hostReadsTransferTime_) message.figures.transferSeconds.reset();
+                    if (!hostReadsResidentMemory_) message.figures.residentBytes.reset();
+                }
             },
             report);
         member_->send(rankFrame(report, generation));
@@ -212,6 +214,7 @@ class WorkerSession::Session {
     }
     void joined(const net::Welcome& welcome) {
         hostReadsTransferTime_ = Announcement(welcome.software).has(kTimeSplitCapability);
+        hostReadsResidentMemory_ = Announcement(welcome.software).has(kResidentMemoryCapability);
         {
             const std::lock_guard lock(mutex_);
             identity_.name = welcome.name;
@@ -320,7 +323,7 @@ class WorkerSession::Session {
     std::condition_variable changed_;
     bool joined_ = false;
     std::atomic<bool> training_ = false;
-    std::atomic<bool> hostReadsTransferTime_ = false;
+    std::atomic<bool> hostReadsTransferTime_ = false, hostReadsResidentMemory_ = false;
     std::optional<net::MemberEnd> end_;
     std::string dataSha256_;           ///< of the last world
     std::string whyEnded_, whyShown_;  ///< the last world: the host's reason; the reason that was shown

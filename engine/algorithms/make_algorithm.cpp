@@ -19,6 +19,7 @@ Algorithm makeAlgorithm(const RunSpec& spec, const ModelPlan& model) {
             },
             [&](const GossipAlgorithm& a) -> Algorithm { return std::make_unique<Gossip>(a, spec); },
             [](const MapReduceAlgorithm& a) -> Algorithm { return std::make_unique<MapReduce>(a); },
+            [&](const ZeroAlgorithm& a) -> Algorithm { return Zero(a, spec, model); },
             [&](const PipelineAlgorithm&) -> Algorithm { return ModelParallel(spec, model); },
             [&](const TensorAlgorithm&) -> Algorithm { return ModelParallel(spec, model); },
             [&](const HybridAlgorithm&) -> Algorithm { return ModelParallel(spec, model); },

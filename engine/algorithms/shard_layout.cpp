@@ -15,6 +15,18 @@ ShardLayout::ShardLayout(const ModelPlan& model, StateSharding sharding, int wor
     for (const LayerPlan& layer : model.layers) offsets_.push_back(offsets_.back() + layer.parameters());
 }
 
+std::optional<ShardLayout> shardLayoutOf(const RunSpec& spec, const ModelPlan& model) {
+    const std::optional<StateSharding> sharding = traitsOf(spec).sharding;
+    if (!sharding) return std::nullopt;
+    return ShardLayout(model, *sharding, static_cast<int>(spec.workers));
+}
+
+ShardLayout ShardLayout::ofParameters() const {
+    ShardLayout held = *this;
+    if (!sharding_.parameters()) held.sharding_ = {};
+    return held;
+}
+
 FloatRange ShardLayout::layer(int layer) const {
     const auto i = static_cast<std::size_t>(layer);
     return {offsets_[i], offsets_[i + 1]};

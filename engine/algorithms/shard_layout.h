@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -27,6 +28,11 @@ class ShardLayout {
     int groups() const { return workers_ / groupSize(); }
     int layers() const { return static_cast<int>(offsets_.size()) - 1; }
     int frozenLayers() const { return frozenLayers_; }
+
+    /// How the parameters are held between steps: as here in stage 3, and otherwise whole on every rank.
+    ShardLayout ofParameters() const;
+    /// True for the ranks whose parameters together are one copy of the model.
+    bool suppliesWeights(Rank rank) const { return rank.value < (sharding_.parameters() ? groupSize() : 1); }
 
     /// A whole layer within the model's parameters.
     FloatRange layer(int layer) const;
@@ -57,5 +63,8 @@ class ShardLayout {
     int workers_, frozenLayers_;
     std::vector<std::int64_t> offsets_;  ///< of each layer, and of the end
 };
+
+/// Empty unless the run shards its state, which includes ZeRO's stage 0.
+std::optional<ShardLayout> shardLayoutOf(const RunSpec& spec, const ModelPlan& model);
 
 }  // namespace rondo

@@ -150,6 +150,14 @@ void addUnusedOfAlgorithm(const RunSpec& spec, UnusedList& unused) {
         unused.add(!std::holds_alternative<NoCompression>(spec.compression), {"algorithm.collective"},
                    ", because each compression method uses a fixed collective");
     }
+    if (const auto sharding = traits.sharding) {
+        unused.add(!sharding->parameters(), {"algorithm.prefetch", "algorithm.reshard_after_forward"},
+                   " unless algorithm.stage is 3, because only that stage shards the parameters");
+        unused.add(!sharding->optimizer(), {"algorithm.shard_group"}, " in stage 0, which shards nothing");
+        unused.add(sharding->ranks == 1,
+                   {"algorithm.stage", "algorithm.prefetch", "algorithm.reshard_after_forward"},
+                   ", because a group of one worker has nobody to shard its state with");
+    }
     if (traits.layout == RankLayout::Servers) {
         unused.add(traits.synchrony != Synchrony::BoundedStaleness, {"algorithm.staleness"},
                    " unless algorithm.mode is stale");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <exception>
 
+#include "engine/checkpoint/sharded_state.h"
 #include "engine/core/text.h"
 
 namespace rondo {
@@ -74,6 +75,7 @@ void CheckpointFiles::complete(Checkpoint& checkpoint) const {
     checkpoint.initialWeights = initialWeights_;
     checkpoint.schema = schema_;
     checkpoint.input = input_;
+    if (input_) joinShards(checkpoint, *input_);
 }
 
 void CheckpointFiles::end(const std::vector<Save>& open, bool failed,

@@ -116,7 +116,8 @@ AlgorithmTraits declaredTraits(const ZeroAlgorithm& a) {
             .workerMessage = "shard",
             .exchange = "ZeRO reduce-scatters the gradients and all-gathers the parameters.",
             .sharding = StateSharding{static_cast<int>(a.stage), static_cast<int>(a.shardGroup)},
-            .unequalBatches = true};
+            .unequalBatches = true,
+            .batchNorm = true};
 }
 
 AlgorithmTraits declaredTraits(const LocalSgdAlgorithm& a) {

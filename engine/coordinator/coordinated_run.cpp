@@ -4,6 +4,7 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/checkpoint/federated_state.h"
 #include "engine/checkpoint/resume.h"
+#include "engine/checkpoint/sharded_state.h"
 #include "engine/checkpoint/weights_file.h"
 #include "engine/control/world_settings.h"
 #include "engine/coordinator/training_frame.h"
@@ -97,7 +98,7 @@ void CoordinatedRun::requireStates(const Checkpoint& checkpoint) const {
     if (traits_.shardsModel()) stages = planStages(spec_, result_.model);
     const StateValidator fit(spec_, result_.model, stages ? &*stages : nullptr, initialWeights_);
     for (std::int32_t rank = 0; rank < ranks_ + servers_; ++rank)
-        fit.require(Rank{rank}, stateFor(checkpoint, ranks_, servers_, Rank{rank}));
+        fit.require(Rank{rank}, stateOfRank(checkpoint, spec_, result_.model, Rank{rank}));
 }
 
 std::vector<float> CoordinatedRun::resumedWeights() const {
@@ -198,9 +199,9 @@ void CoordinatedRun::carryOut(RunContext& shared) {
     for (;;) {
         const World::Outcome outcome = world_->carryOut();
         if (outcome == World::Outcome::Ended) return;
-        const bool hasCheckpoint =
-            outcome == World::Outcome::PartLost && (resumed_ || (files_ && !files_->latest().empty()));
-        if (outcome == World::Outcome::PartLost && (hasCheckpoint || !world_->lostToOutage())) {
+        const bool partLost = outcome == World::Outcome::PartLost || world_->lostShards();
+        const bool hasCheckpoint = partLost && (resumed_ || (files_ && !files_->latest().empty()));
+        if (partLost && (hasCheckpoint || !world_->lostToOutage())) {
             goBack(shared);
             continue;
         }
@@ -234,8 +235,8 @@ std::shared_ptr<const Checkpoint> CoordinatedRun::latestCheckpoint(const std::st
 }
 
 void CoordinatedRun::goBack(RunContext& shared) {
-    const std::string lost =
-        world_->why() + ", and the other workers cannot continue without its part of the model";
+    const std::string lost = world_->why() + ", and the other workers cannot continue without its " +
+                             (traits_.sharding ? "shard of the training state" : "part of the model");
     const auto checkpoint = latestCheckpoint(lost);
     // A worker that is lost at the same steps again and again will be lost every time.
     if (wentBackTo_ != checkpoint->stepsDone) timesBack_ = 0;

@@ -5,6 +5,7 @@
 #include "engine/checkpoint/rank_states.h"
 #include "engine/checkpoint/resume.h"
 #include "engine/checkpoint/server_restart.h"
+#include "engine/checkpoint/sharded_state.h"
 #include "engine/comm/local/local_runtime.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
 #include "engine/control/fault_plan.h"
@@ -272,7 +273,7 @@ void LocalRun::prepareWorker(SharedRun& shared, Rank rank) {
     auto& worker = localRanks_.workers[rank.index()];
     worker = makeWorker(shared, rank);
     if (!resumed_) return;
-    worker->restore(stateFor(*resumed_, ranks_, servers_, rank));
+    worker->restore(stateOfRank(*resumed_, spec_, result_.model, rank));
     worker->goOn(figuresToStartWith(rank));
     if (timing_) timing_->prepare(*worker);
 }
@@ -310,7 +311,7 @@ void LocalRun::finish() {
     }
     TorchWorker& first = *localRanks_.workers[0];
     if (report.steps > 0) monitor_->finish(first, report.steps, distance, result_.weights);
-    if (cutsModel(spec_)) return;
+    if (monitor_->putsTogether()) return;
     const auto weights = first.ownWeights();
     result_.weights.assign(weights.begin(), weights.end());
 }

@@ -7,8 +7,13 @@
 
 namespace rondo {
 
-RemoteWorker::RemoteWorker(Rank rank, const RunSpec& spec, const ModelPlan& model, const StagePlan* plan)
+RemoteWorker::RemoteWorker(Rank rank, const RunSpec& spec, const ModelPlan& model, const StagePlan* plan,
+                           const std::optional<ShardLayout>& shards)
     : rank_(rank), spec_(spec), plan_(model), expected_(model.parameters()) {
+    if (shards) {
+        shards_ = shards->ofParameters();
+        expected_ = shards->suppliesWeights(rank) ? shards_->shardSize(rank) : 0;
+    }
     if (!plan) return;
     parts_ = partsOf(model, *plan, placeOf(plan->mesh, rank));
     expected_ = 0;
@@ -24,13 +29,14 @@ void RemoteWorker::setWeights(std::vector<float> weights) {
 }
 
 const Replica* RemoteWorker::model() {
-    if (spec_.weights.modelled || !parts_.empty() || weights_.empty()) return nullptr;
+    if (spec_.weights.modelled || !parts_.empty() || shards_ || weights_.empty()) return nullptr;
     if (!replica_) replica_ = std::make_unique<Replica>(plan_, static_cast<std::uint64_t>(spec_.seed));
     std::copy(weights_.begin(), weights_.end(), replica_->weights().begin());
     return replica_.get();
 }
 
 void RemoteWorker::putPart(std::span<float> whole) {
+    if (shards_ && !weights_.empty()) shards_->putShard(weights_, rank_, whole);
     std::span<const float> rest = weights_;
     for (const ModelPart& part : parts_) {
         const auto n = static_cast<std::size_t>(part.parameters());

@@ -1,9 +1,11 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/algorithms/shard_layout.h"
 #include "engine/model/model_part.h"
 #include "engine/ranks/step_reporter.h"
 
@@ -12,8 +14,9 @@ namespace rondo {
 /// A worker in another process, as known from its messages.
 class RemoteWorker final : public MonitoredWorker {
   public:
-    /// `plan`: null unless the model is in parts.
-    RemoteWorker(Rank rank, const RunSpec& spec, const ModelPlan& model, const StagePlan* plan);
+    /// `plan` is null unless the model is in parts, and `shards` is empty without ZeRO.
+    RemoteWorker(Rank rank, const RunSpec& spec, const ModelPlan& model, const StagePlan* plan,
+                 const std::optional<ShardLayout>& shards);
 
     void setTimes(Nanoseconds firstBegan, Nanoseconds ended) {
         firstBegan_ = firstBegan;
@@ -34,7 +37,8 @@ class RemoteWorker final : public MonitoredWorker {
     const Rank rank_;
     const RunSpec& spec_;
     const ModelPlan& plan_;
-    std::vector<ModelPart> parts_;  ///< of a model in parts, by chunk
+    std::vector<ModelPart> parts_;       ///< of a model in parts, by chunk
+    std::optional<ShardLayout> shards_;  ///< of the parameters
     std::int64_t expected_ = 0;
     Nanoseconds firstBegan_{0}, ended_{0};
     std::vector<float> weights_;

@@ -351,8 +351,8 @@ std::string RunFrame::withKilledWorkers(const std::string& why) const {
     }
     if (workers == 0 || traits_.hasClients()) return why;
     // The number of workers never changes on threads and in virtual time.
-    const bool fixedWorkers =
-        !cutsModel(spec_) && (spec_.runOn == RunOn::Threads || spec_.runOn == RunOn::Virtual);
+    const bool fixedWorkers = !cutsModel(spec_) && !traits_.sharding &&
+                              (spec_.runOn == RunOn::Threads || spec_.runOn == RunOn::Virtual);
     return lost + "and the other workers cannot continue without " + (workers == 1 ? "it: " : "them: ") +
            why + (fixedWorkers ? ". Set run_on to processes or class to survive the loss of a worker" : "");
 }

@@ -51,7 +51,6 @@ TrainingMonitor::TrainingMonitor(const RunSpec& spec, const Dataset& data, Runti
       sink_(sink),
       sequence_(sequence),
       model_(model),
-      wholeWeights_(static_cast<int>(spec.workers), model.parameters()),
       divergence_(spec),
       privacy_(accountantOf(spec)) {}
 
@@ -60,6 +59,7 @@ void TrainingMonitor::beginWorld(int workers, StepTotals& totals, std::int64_t p
     times_.emplace(spec_);
     consensusMeter_.emplace(workers);
     projector_.emplace(workers);
+    wholeWeights_.emplace(workers, model_.parameters());
     totals_ = &totals;
 }
 
@@ -142,7 +142,7 @@ void TrainingMonitor::projectEqualWeights() {
 
 bool TrainingMonitor::gather(MonitoredWorker& worker, std::int64_t stepsDone) {
     if (putsTogether()) {
-        auto whole = wholeWeights_.add(stepsDone, [&](std::span<float> all) { worker.putPart(all); });
+        auto whole = wholeWeights_->add(stepsDone, [&](std::span<float> all) { worker.putPart(all); });
         if (whole) gathered_ = {*std::move(whole), std::nullopt};
         return whole.has_value();
     }

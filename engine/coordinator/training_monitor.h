@@ -111,8 +111,10 @@ class TrainingMonitor {
     /// Whether each worker has its own weights, and the model is their mean.
     bool meansOverWorkers() const { return !traits_.replicasAgree && !spec_.weights.modelled; }
 
-    /// Whether the model is in parts.
-    bool putsTogether() const { return cutsModel(spec_) && !spec_.weights.modelled; }
+    /// True if the model is assembled from the workers' parts or shards.
+    bool putsTogether() const {
+        return (traits_.shardsModel() || traits_.sharding) && !spec_.weights.modelled;
+    }
 
     std::vector<HistoryEntry> takeHistory();
     /// Reports of some ranks may be missing in the last entries. Thread: rank 0's.
@@ -160,7 +162,7 @@ class TrainingMonitor {
     // Where no worker has the weights of the run: the mean of all, or the parts put together.
     std::optional<ConsensusMeter> consensusMeter_;
     std::optional<WeightProjector> projector_;
-    WeightsAssembler wholeWeights_;
+    std::optional<WeightsAssembler> wholeWeights_;
     struct Gathered {
         std::vector<float> weights;
         std::optional<double> distance;

@@ -7,6 +7,7 @@
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/checkpoint/resume.h"
 #include "engine/checkpoint/server_restart.h"
+#include "engine/checkpoint/sharded_state.h"
 #include "engine/core/text.h"
 #include "engine/ranks/shared_run.h"
 #include "engine/settings/run_spec_json.h"
@@ -51,6 +52,7 @@ void World::plan(const WorldStart& start) {
                                  "the run cannot continue with " + counted(spec_.workers, "worker") + ": " +
                                  textOf(problems));
     if (traits_.shardsModel()) stages_ = std::make_unique<const StagePlan>(planStages(spec_, run_.model));
+    shards_ = shardLayoutOf(spec_, run_.model);
     times_.emplace(spec_);
     if (workersOwnSamples(spec_))
         ownOrders_.emplace(run_.train.size(), static_cast<std::uint64_t>(spec_.seed),
@@ -101,10 +103,12 @@ void World::beginRanks(const WorldStart& start) {
         order.wantsSamples = run_.sink.wantsSamples();
         order.keepsState =
             std::find(start.keepStates.begin(), start.keepStates.end(), member.id) != start.keepStates.end();
-        if (!order.keepsState) order.state = start.state;
+        if (!order.keepsState)
+            order.state =
+                shards_ && start.state ? shardOfState(*start.state, *shards_, order.rank) : start.state;
         if (!member.server)
             remote_.push_back(
-                std::make_unique<RemoteWorker>(order.rank, run_.spec, run_.model, stages_.get()));
+                std::make_unique<RemoteWorker>(order.rank, run_.spec, run_.model, stages_.get(), shards_));
         orders.push_back(std::move(order));
         members_.push_back(std::move(member));
     }
@@ -119,9 +123,7 @@ void World::beginRanks(const WorldStart& start) {
     run_.sink.publish(changed);
     for (std::size_t i = 0; i < all.size(); ++i) {
         // One by one: together the states may not fit into memory.
-        if (start.resumed)
-            orders[i].state = stateFor(*start.resumed, static_cast<int>(start.workers.size()),
-                                       static_cast<int>(start.servers.size()), orders[i].rank);
+        if (start.resumed) orders[i].state = stateOfRank(*start.resumed, spec_, run_.model, orders[i].rank);
         run_.pool.order(all[i], std::move(orders[i]));
     }
 }
@@ -129,13 +131,18 @@ void World::beginRanks(const WorldStart& start) {
 void World::beginMonitoring(const WorldStart& start) {
     run_.monitor.beginWorld(static_cast<int>(spec_.workers), *totals_, planned_);
     if (!start.owesEvaluation || !start.state || !traits_.replicasAgree || stages_) return;
-    for (const auto& [name, values] : start.state->floats)
-        if (name == "weights") remote_.front()->setWeights(values);
+    std::vector<MonitoredWorker*> all;
+    all.reserve(remote_.size());
+    for (const auto& worker : remote_) {
+        all.push_back(worker.get());
+        const Rank rank = worker->rank();
+        if (shards_ ? !shards_->suppliesWeights(rank) : rank.value > 0) continue;
+        RankState own = shards_ ? shardOfState(*start.state, *shards_, rank) : *start.state;
+        for (auto& [name, values] : own.floats)
+            if (name == "weights") worker->setWeights(std::move(values));
+    }
     remote_.front()->setTimes(start.runBegan.value_or(Nanoseconds{0}), nanosecondsOf(run_.clock.now()));
-    run_.clock.withStoppedClock([&] {
-        MonitoredWorker* const one[]{remote_.front().get()};
-        run_.monitor.evaluate(one, first_.value);
-    });
+    run_.clock.withStoppedClock([&] { run_.monitor.evaluate(all, first_.value); });
 }
 
 Rank World::rankOf(MemberId member) const {

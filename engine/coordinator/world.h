@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/algorithms/shard_layout.h"
 #include "engine/checkpoint/checkpoint_files.h"
 #include "engine/checkpoint/state_collector.h"
 #include "engine/control/run_control.h"
@@ -121,6 +122,9 @@ class World {
     /// worker can continue. After an outage of the host it first waits for the workers to reconnect, and
     /// throws WorkersDidNotReturn if none does.
     WorldStart end();
+    /// Ends a world of a ZeRO run, and is true if no remaining worker has some shard of its last step. Always
+    /// false for other runs. Call it before end().
+    bool lostShards();
     /// True if an outage of the host has cost it all workers. May end the world to find out.
     bool lostToOutage();
     /// Ends the world early, to go back to a checkpoint with the same number of workers. Present members keep
@@ -201,6 +205,8 @@ class World {
     void evaluateReady(std::int64_t stepsDone);
     void lose(Member& member, const std::string& why);
     void loseSilentMembers();
+    /// Adds the workers that faults have killed to why(), once. True if there are any.
+    bool noteKilled();
     void addWhy(const std::string& text);
     bool mayGrow() const;
     /// Ends all ranks and waits for their states. Members that don't answer in time are lost.
@@ -223,6 +229,10 @@ class World {
     std::vector<float> frozenWeights() const;
     std::optional<RankState> stateOfServers(std::int64_t done) const;
     RankState stateOfWorkerAfter(std::int64_t done);
+    /// The whole state of a ZeRO run after `done` steps; none if a shard is missing.
+    std::optional<RankState> joinShardsAfter(std::int64_t done);
+    /// Asks a worker for its shard and adds it to `whole`. False if it has no usable one.
+    bool fetchShard(Rank rank, std::int64_t done, RankState& whole);
     StepTotals::Before progressAfter(std::int64_t done);
     void choosePlaces(WorldStart& next);
     /// Where workers have samples of their own: workers that stay keep their part of the data, new ones get a
@@ -241,6 +251,8 @@ class World {
     const DataPlace place_;
     const std::optional<Nanoseconds> runBegan_;
     std::unique_ptr<const StagePlan> stages_;  ///< null without model parallelism
+    std::optional<ShardLayout> shards_;        ///< empty without ZeRO
+    std::optional<RankState> joinedShards_;    ///< set by lostShards()
     std::optional<EvaluationSchedule> times_;
     std::optional<EpochOrders> ownOrders_;  ///< where workers have samples of their own
     std::optional<BatchPlan> batches_;
@@ -256,7 +268,8 @@ class World {
     std::optional<std::chrono::steady_clock::time_point> failedAt_;
     Nanoseconds serversStoodStill_{0};  ///< last value sent to servers
     bool begun_ = false;                ///< the first steps are allowed
-    bool over_ = false;                 ///< EndWorld was sent to all
+    bool killsNoted_ = false;
+    bool over_ = false;  ///< EndWorld was sent to all
 };
 
 }  // namespace rondo

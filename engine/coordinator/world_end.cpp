@@ -59,14 +59,15 @@ std::int64_t World::stepsDone() const {
     return done;
 }
 
+bool World::noteKilled() {
+    if (!std::exchange(killsNoted_, true))
+        for (const Member& member : members_)
+            if (member.killed) addWhy(run_.pool.nameOf(member.id) + " was killed");
+    return std::ranges::any_of(members_, &Member::killed);
+}
+
 WorldStart World::end() {
-    // A worker killed by a fault is lost like any other.
-    bool killed = false;
-    for (const Member& member : members_) {
-        if (!member.killed) continue;
-        addWhy(run_.pool.nameOf(member.id) + " was killed");
-        killed = true;
-    }
+    const bool killed = noteKilled();  // such a worker is lost like any other
     if (!over_) halt(why_, kAnswerWithin);
     const std::chrono::seconds returnTimeout = run_.pool.returnTimeout();
     const bool outage = returnTimeout.count() > 0 && noWorkerAnswered();
@@ -112,11 +113,16 @@ WorldStart World::end() {
 WorldStart World::startFromWorkers() {
     WorldStart next;
     next.generation = generation_ + 1;
-    const std::int64_t done = stepsDone();
+    const std::int64_t done = joinedShards_ ? joinedShards_->stepsDone : stepsDone();
     // Servers hold the model; workers start from it.
-    next.state = members_.back().server ? stateOfServers(done) : stateOfWorkerAfter(done);
+    next.state = members_.back().server ? stateOfServers(done)
+                 : shards_              ? std::exchange(joinedShards_, {})
+                                        : stateOfWorkerAfter(done);
+    if (shards_ && !next.state)
+        throw CommError(CommError::Kind::PeerGone,
+                        why_ + ", and the workers' shards are from different steps");
     for (const Member& member : members_)
-        if (!member.lost && member.endState &&
+        if (!shards_ && !member.lost && member.endState &&
             (member.server || !traits_.replicasAgree || member.endState->state.stepsDone == done))
             next.keepStates.push_back(member.id);
     next.runBegan = began();

@@ -42,8 +42,8 @@ void World::awaitReturn(std::chrono::seconds timeout) {
         left -= std::min<Nanoseconds>(steadyNow() - before, std::chrono::seconds(1));
     }
     why_ = "the host was suspended or disconnected";
-    // The stages of a model stop at different steps, so their states do not fit together.
-    if (!stages_) collectReturnedStates();
+    // The stages or shards of a model stop at different steps, so their states do not fit together.
+    if (!stages_ && !shards_) collectReturnedStates();
     run_.clock.resume();
 }
 
@@ -73,7 +73,7 @@ void World::collectReturnedStates() {
 void World::keepLatestWeights(std::int64_t stepsDone) {
     if (spec_.weights.modelled || stepsDone <= first_.value) return;
     std::vector<float> weights(static_cast<std::size_t>(run_.model.parameters()));
-    if (stages_) {
+    if (stages_ || shards_) {
         for (const auto& worker : remote_) worker->putPart(weights);
     } else {
         const std::span<const float> own = remote_.front()->ownWeights();

@@ -21,7 +21,7 @@ int countWorkerModels(const RunSpec& spec) {
 WeightCopier::WeightCopier(const Run& run, LiveModel& live)
     : run_(run),
       live_(live),
-      modelParallel_(cutsModel(run.spec)),
+      modelParallel_(cutsModel(run.spec) || traitsOf(run.spec).sharding),
       workerModels_(modelParallel_ ? 0 : countWorkerModels(run.spec)) {
     run_.control.showBorders(this);
     live_.attach(&run_.control, workerModels_);

@@ -46,6 +46,7 @@ struct ReportCheck {
         must(within(f.firstStepBegan) && within(f.lastStepEnded), "a time outside the run");
         for (const double seconds : f.phaseSeconds) must(isAmount(seconds), "an invalid phase duration");
         must(isAmount(f.transferSeconds.value_or(0)), "an invalid transfer duration");
+        bytes(f.residentBytes.value_or(0));
         std::int64_t sent = 0;
         for (const auto& [to, traffic] : f.sentTo) {
             must(within(to.value, 0, bounds.ranks - 1), "traffic to a rank that does not exist");

@@ -137,7 +137,13 @@ void newerFields(Io& io, In<Io, RankFigures>& f) {
     if constexpr (Io::reads) {
         if (!io.wrong && !io.rest().empty()) f.transferSeconds.emplace();
     }
-    if (f.transferSeconds) io.value(*f.transferSeconds);
+    if (!f.transferSeconds) return;
+    io.value(*f.transferSeconds);
+    // Only for a host that has announced "resident_memory".
+    if constexpr (Io::reads) {
+        if (!io.wrong && !io.rest().empty()) f.residentBytes.emplace();
+    }
+    if (f.residentBytes) io.value(*f.residentBytes);
 }
 template <class Io>
 void fields(Io& io, In<Io, RankState>& s) {

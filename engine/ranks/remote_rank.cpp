@@ -11,6 +11,7 @@
 #include "engine/core/shape_words.h"
 #include "engine/messages/control_commands.h"
 #include "engine/platform/memory.h"
+#include "engine/platform/resident_memory.h"
 #include "engine/ranks/local_ranks.h"
 #include "engine/ranks/process_runtime.h"
 #include "engine/ranks/remote_step_reporter.h"
@@ -112,7 +113,7 @@ class RemoteRank::World {
     std::optional<RankState> ownState() const;
     RankFigures figures() const;
 
-    const BeginWorld order_;
+    BeginWorld order_;
     const Environment& environment_;
     RankGate gate_;
     ServingRank serving_;  ///< idle unless the run serves
@@ -203,9 +204,10 @@ void RemoteRank::World::train() {
                                .clients = clients_ ? &*clients_ : nullptr});
     runtime_->run([&](Rank rank) {
         if (rank.value >= spec_.workers) return serve(rank);
-        const std::optional<RankState> state = std::exchange(start_, std::nullopt);
+        std::optional<RankState> state = std::exchange(start_, std::nullopt);
         worker_ = makeWorker(*shared_, rank);
         if (state && initialWeightsIn(state).empty()) worker_->restore(*state);
+        state.reset();
         gate_.sendsStateBy([this](Step border) {
             worker_->afterSteps(border, [this] {
                 gate_.tell(StateSaved{worker_->state(true), worker_->figures()});
@@ -247,9 +249,11 @@ void RemoteRank::World::saveState(const SaveState& order) {
 }
 
 RankFigures RemoteRank::World::figures() const {
-    if (worker_) return worker_->figures();
     if (server_) return figuresOf(*server_);
-    return serving_.figures();
+    if (!worker_) return serving_.figures();
+    RankFigures figures = worker_->figures();
+    figures.residentBytes = platform::peakResidentBytes();
+    return figures;
 }
 
 void RemoteRank::World::carryOut(const DataSource& data, std::shared_ptr<World> before) {
@@ -264,8 +268,9 @@ void RemoteRank::World::carryOut(const DataSource& data, std::shared_ptr<World> 
         }
         // Only the state is kept of the world before; its network and tensors are freed before new ones are
         // made.
-        start_ = order_.keepsState && before ? before->ownState() : order_.state;
+        start_ = order_.keepsState && before ? before->ownState() : std::exchange(order_.state, {});
         before.reset();
+        if (order_.rank.value < spec_.workers) platform::resetResidentPeak();
         prepare(data);
         connect();
         train();

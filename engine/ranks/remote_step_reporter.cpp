@@ -17,11 +17,7 @@ void RemoteStepReporter::add(std::int64_t, const StageShare& stage) {
 }
 
 std::vector<float> RemoteStepReporter::weightsFor(TorchWorker& worker) const {
-    if (spec_.weights.modelled) return {};
-    const AlgorithmTraits traits = traitsOf(spec_);
-    if (worker.rank().value > 0 && traits.replicasAgree && !traits.shardsModel()) return {};
-    const auto weights = worker.ownWeights();
-    return {weights.begin(), weights.end()};
+    return spec_.weights.modelled ? std::vector<float>() : worker.copyOfWeights();
 }
 
 void RemoteStepReporter::endStep(TorchWorker& worker, Step step, std::int64_t payloadBytes) {

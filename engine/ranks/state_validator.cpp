@@ -39,7 +39,8 @@ StateValidator::StateValidator(const RunSpec& spec, const ModelPlan& model, cons
       model_(model),
       plan_(plan),
       initial_(initial),
-      buckets_(planBuckets(model, spec.algorithm)) {}
+      buckets_(planBuckets(model, spec.algorithm)),
+      shards_(shardLayoutOf(spec, model)) {}
 
 RankState StateValidator::ofWeights(const RankState& state, std::int64_t count, std::int64_t trained) const {
     RankState again;
@@ -95,6 +96,8 @@ RankState StateValidator::restored(Rank rank, const RankState& state) const {
             if (count.first.starts_with(kAnswered)) again.counts.push_back(count);
         return again;
     }
+    if (shards_)
+        return ofWeights(state, shards_->ofParameters().shardSize(rank), shards_->trainedShardSize(rank));
     RankState again =
         plan_ ? ofStage(rank, state) : ofWeights(state, model_.parameters(), model_.trainedParameters());
     const std::vector<BucketRange> buckets =

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/algorithms/shard_layout.h"
 #include "engine/config/run_spec.h"
 #include "engine/core/rank_state.h"
 #include "engine/model/bucket_plan.h"
@@ -40,6 +41,7 @@ class StateValidator {
     const StagePlan* const plan_;
     const std::span<const float> initial_;
     const std::vector<BucketRange> buckets_;
+    const std::optional<ShardLayout> shards_;
 };
 
 }  // namespace rondo

@@ -126,22 +126,9 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
     }
 
     void communicate(Bucket bucket, std::function<void(Communicator&)> exchange) override {
-        shared_.runtime.sideLane(rank_).post([this, bucket, step = step_, exchange = std::move(exchange)] {
-            LaneRecorder& lane = exchangeLane();
-            lane.at(step.value, bucket.value);
-            lane.exchange(shared_.runtime.communicator(rank_, Lane::Communication), Phase::Synchronise,
-                          exchange);
-            lane.at(step.value);
-            if (&lane == &communication_) lane.flush();
-        });
+        postExchange(bucket, std::move(exchange));
     }
-
-    void finishCommunication() override {
-        const Picoseconds begin = shared_.runtime.now();
-        shared_.runtime.sideLane(rank_).finish();
-        const Picoseconds end = shared_.runtime.now();
-        if (shared_.runtime.sideLaneOverlaps()) compute_.recordBlockedBy(communication_, begin, end);
-    }
+    void finishCommunication() override { awaitExchanges(); }
 
   private:
     bool computes() const { return replica_ && !replays(); }

@@ -19,7 +19,7 @@ OptimizerSpec updateRule(const RunSpec& spec) {
 namespace {
 
 std::unique_ptr<Replica> replicaFor(const SharedRun& shared) {
-    if (shared.spec.weights.modelled || shared.parts) return nullptr;
+    if (shared.spec.weights.modelled || shared.parts || traitsOf(shared.spec).sharding) return nullptr;
     if (!shared.initial.empty()) return std::make_unique<Replica>(shared.model, shared.initial);
     return std::make_unique<Replica>(shared.model, static_cast<std::uint64_t>(shared.spec.seed));
 }
@@ -131,6 +131,30 @@ Values TorchWorker::trainedWeights() {
 
 void TorchWorker::synchronise(FunctionRef<void(Communicator&)> exchange) {
     compute_.exchange(shared_.runtime.communicator(rank_, Lane::Compute), Phase::Synchronise, exchange);
+}
+
+void TorchWorker::postExchange(Bucket bucket, std::function<void(Communicator&)> exchange) {
+    shared_.runtime.sideLane(rank_).post([this, bucket, step = step_, exchange = std::move(exchange)] {
+        LaneRecorder& lane = exchangeLane();
+        lane.at(step.value, bucket.value);
+        lane.exchange(shared_.runtime.communicator(rank_, Lane::Communication), Phase::Synchronise, exchange);
+        lane.at(step.value);
+        if (&lane == &communication_) lane.flush();
+    });
+}
+
+void TorchWorker::awaitExchanges() {
+    const Picoseconds begin = shared_.runtime.now();
+    shared_.runtime.sideLane(rank_).finish();
+    const Picoseconds end = shared_.runtime.now();
+    if (shared_.runtime.sideLaneOverlaps()) compute_.recordBlockedBy(communication_, begin, end);
+}
+
+std::vector<float> TorchWorker::copyOfWeights() {
+    const AlgorithmTraits traits = traitsOf(shared_.spec);
+    if (rank_.value > 0 && traits.replicasAgree && !traits.shardsModel()) return {};
+    const auto weights = ownWeights();
+    return {weights.begin(), weights.end()};
 }
 
 void TorchWorker::reportStep(Step step) {

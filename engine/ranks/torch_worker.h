@@ -22,7 +22,7 @@ namespace rondo {
 /// The configured optimiser, without momentum if the compressor already applies it (DGC).
 OptimizerSpec updateRule(const RunSpec& spec);
 
-/// What the three roles of a worker have in common, and all that the coordinator sees of them: steps, faults,
+/// What the roles of a worker have in common, and all that the coordinator sees of them: steps, faults,
 /// state and metrics. The runtime measures or simulates time. A shape-only model has no tensors, so only time
 /// and bytes are counted.
 class TorchWorker : public virtual Worker, public MonitoredWorker {
@@ -41,6 +41,8 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
         return replica_ ? replica_->weights() : std::span<float>();
     }
     void putPart(std::span<float> whole) override { std::ranges::copy(ownWeights(), whole.begin()); }
+    /// The weights that the coordinator needs from this worker, where no other one sends the same.
+    virtual std::vector<float> copyOfWeights();
     void evaluating(FunctionRef<void()> work) override;
     Picoseconds firstStepBegan() const override { return firstStepBegan_; }
     Picoseconds lastStepEnded() const override { return lastStepEnded_; }
@@ -99,6 +101,10 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
     void charge(Picoseconds begin, Picoseconds modelled);
     /// Records a blocking call as waiting, unless it returned at once.
     void recordWait(Picoseconds begin, Picoseconds end);
+    /// Queues an exchange on the communication lane, and records it under that bucket.
+    void postExchange(Bucket bucket, std::function<void(Communicator&)> exchange);
+    /// Waits until all queued exchanges have finished.
+    void awaitExchanges();
     /// The lane that records exchanges: the compute lane if communication has no thread of its own.
     LaneRecorder& exchangeLane() { return shared_.runtime.sideLaneOverlaps() ? communication_ : compute_; }
 
@@ -107,7 +113,7 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
     EventSequence sequence_;
     NullSink nullSink_;  ///< replaces the run's sink if times are those of the clients' devices
     LaneRecorder compute_, communication_;
-    const std::unique_ptr<Replica> replica_;  ///< null for a shape-only model and with model parallelism
+    const std::unique_ptr<Replica> replica_;  ///< null for a shape-only model, model parallelism and ZeRO
     const std::unique_ptr<Optimizer> optimizer_;
     std::unique_ptr<Compressor> compressor_;  ///< set by a role that compresses its own messages
     BatchPlan batches_;                       ///< of whole global batches if they are divided by speed
@@ -143,5 +149,6 @@ std::unique_ptr<TorchWorker> makeWorker(SharedRun& shared, Rank rank);
 std::unique_ptr<TorchWorker> makeWorker(SharedRun&, Rank, const std::unique_ptr<DataParallelAlgorithm>&);
 std::unique_ptr<TorchWorker> makeWorker(SharedRun&, Rank, const ModelParallel&);
 std::unique_ptr<TorchWorker> makeWorker(SharedRun&, Rank, const Federated&);
+std::unique_ptr<TorchWorker> makeWorker(SharedRun&, Rank, const Zero&);
 
 }  // namespace rondo

@@ -194,6 +194,7 @@ void addFigures(RankFigures& sum, const RankFigures& more) {
     }
     sum.compressionErrorSum += more.compressionErrorSum;
     sum.compressionSteps += more.compressionSteps;
+    sum.residentBytes = std::max(sum.residentBytes, more.residentBytes);
     sum.peakActivations = std::max(sum.peakActivations, more.peakActivations);
     sum.weightVersions = std::max(sum.weightVersions, more.weightVersions);
     sum.weightDelay = std::max(sum.weightDelay, more.weightDelay);

@@ -20,6 +20,8 @@ struct Capability {
 
 /// Announced by programs that read a rank's transfer time. No run needs it.
 inline constexpr std::string_view kTimeSplitCapability = "time_split";
+/// The same for the resident memory of a worker's process.
+inline constexpr std::string_view kResidentMemoryCapability = "resident_memory";
 
 /// The capabilities that a run uses.
 std::vector<const Capability*> capabilitiesOf(const RunSpec& spec);

@@ -88,6 +88,8 @@ Problems validate(const RunSpec& spec, const FaultSpec& fault, const std::string
     check.require(ofLink || !fault.peer, where + ".peer", "a ", fault.kind, " fault has no peer; remove it");
     check.require(!traits.shardsModel() || fault.kind != FaultKind::Restart, where + ".kind",
                   "restart is not supported with model parallelism, where no worker can repeat a step alone");
+    check.require(!traits.sharding || fault.kind != FaultKind::Restart, where + ".kind",
+                  "restart is not supported with ZeRO, where no worker can repeat a step alone; use pause");
     if (fault.kind == FaultKind::Pause || fault.kind == FaultKind::Restart)
         check.require(fault.forSeconds.has_value(), where + ".for_seconds", "a ", fault.kind,
                       " fault needs a duration");

@@ -5,6 +5,7 @@
 #include <torch/nn/modules/linear.h>
 #include <torch/nn/modules/normalization.h>
 
+#include <algorithm>
 #include <cmath>
 #include <limits>
 #include <mutex>
@@ -166,16 +167,25 @@ std::vector<torch::Tensor> initialTensors(const OpPlan& op) {
 
 torch::Tensor initialWeights(const ModelPlan& plan, std::uint64_t seed) {
     torch::Tensor weights = torch::empty({plan.parameters()});
+    drawInitialWeights(plan, seed, [&](int, std::int64_t offset, std::span<const float> values) {
+        std::ranges::copy(values, weights.data_ptr<float>() + offset);
+    });
+    return weights;
+}
+
+void drawInitialWeights(const ModelPlan& plan, std::uint64_t seed,
+                        FunctionRef<void(int, std::int64_t, std::span<const float>)> take) {
     const std::lock_guard lock(generatorLock());
     torch::manual_seed(seed);
     std::int64_t offset = 0;
-    for (const LayerPlan& layer : plan.layers)
-        for (const OpPlan& op : layer.ops)
+    for (std::size_t layer = 0; layer < plan.layers.size(); ++layer)
+        for (const OpPlan& op : plan.layers[layer].ops)
             for (const torch::Tensor& start : initialTensors(op)) {
-                weights.narrow(0, offset, start.numel()).copy_(start.reshape(-1));
-                offset += start.numel();
+                const torch::Tensor flat = start.contiguous();
+                take(static_cast<int>(layer), offset,
+                     {flat.data_ptr<float>(), static_cast<std::size_t>(flat.numel())});
+                offset += flat.numel();
             }
-    return weights;
 }
 
 std::vector<torch::Tensor> tensorsOver(const ModelPlan& plan, const torch::Tensor& weights,

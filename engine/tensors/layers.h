@@ -3,6 +3,7 @@
 #include <span>
 #include <vector>
 
+#include "engine/core/functions.h"
 #include "engine/model/model_plan.h"
 #include "engine/tensors/torch.h"
 
@@ -28,6 +29,10 @@ std::vector<torch::Tensor> initialTensors(const OpPlan& op);
 /// All parameters of a model in one buffer, drawn from a seed: equal seeds give equal bits. Takes a
 /// process-wide lock, since LibTorch's generator is global.
 torch::Tensor initialWeights(const ModelPlan& plan, std::uint64_t seed);
+/// Draws the same values, but keeps only those of one operation at a time. `take` gets each tensor's layer,
+/// its offset among all parameters, and its values.
+void drawInitialWeights(const ModelPlan& plan, std::uint64_t seed,
+                        FunctionRef<void(int, std::int64_t, std::span<const float>)> take);
 
 /// The tensors of a plan as views of two flat buffers of its size. Trained tensors require gradients.
 std::vector<torch::Tensor> tensorsOver(const ModelPlan& plan, const torch::Tensor& weights,

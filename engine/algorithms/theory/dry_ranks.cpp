@@ -4,6 +4,8 @@
 #include <deque>
 #include <utility>
 
+#include "engine/algorithms/shard_label.h"
+#include "engine/algorithms/shard_times.h"
 #include "engine/algorithms/theory/dry_network.h"
 #include "engine/algorithms/theory/stage_traffic.h"
 #include "engine/comm/collectives/collectives.h"
@@ -90,6 +92,21 @@ class DryWorker : public virtual Worker {
     }
 
   protected:
+    void postExchange(Bucket bucket, std::function<void(Communicator&)> exchange) {
+        world_.runtime.sideLane(rank_).post([this, bucket, exchange = std::move(exchange)] {
+            if (LaneRecorder* traced = world_.recorder(rank_, Lane::Communication))
+                traced->at(step().value, bucket.value);
+            world_.exchange(rank_, Lane::Communication, exchange);
+        });
+    }
+    void awaitExchanges() {
+        const Picoseconds begin = world_.runtime.now();
+        world_.runtime.sideLane(rank_).finish();
+        if (LaneRecorder* traced = world_.recorder(rank_))
+            traced->recordBlockedBy(*world_.recorder(rank_, Lane::Communication), begin,
+                                    world_.runtime.now());
+    }
+
     DryWorld& world_;
     const Rank rank_;
     std::int64_t step_;
@@ -215,19 +232,9 @@ class DryDataParallelWorker final : public DryWorker, public DataParallelWorker 
     Values gradients(Bucket bucket) override { return sizeOnly(world_.buckets[bucket.index()].elements()); }
 
     void communicate(Bucket bucket, std::function<void(Communicator&)> exchange) override {
-        world_.runtime.sideLane(rank_).post([this, bucket, exchange = std::move(exchange)] {
-            if (LaneRecorder* traced = world_.recorder(rank_, Lane::Communication))
-                traced->at(step().value, bucket.value);
-            world_.exchange(rank_, Lane::Communication, exchange);
-        });
+        postExchange(bucket, std::move(exchange));
     }
-    void finishCommunication() override {
-        const Picoseconds begin = world_.runtime.now();
-        world_.runtime.sideLane(rank_).finish();
-        if (LaneRecorder* traced = world_.recorder(rank_))
-            traced->recordBlockedBy(*world_.recorder(rank_, Lane::Communication), begin,
-                                    world_.runtime.now());
-    }
+    void finishCommunication() override { awaitExchanges(); }
 
   private:
     std::int64_t samples() const { return world_.steps.samples(rank_.value, step_); }
@@ -262,6 +269,57 @@ class DryDataParallelWorker final : public DryWorker, public DataParallelWorker 
     const DataParallelAlgorithm& algorithm_;
     const std::unique_ptr<Compressor> compressor_ = makeCompressor(world_.spec, rank_, world_.buckets);
     const std::int64_t statistics_ = RunningStatistics(world_.model).size();
+};
+
+class DryShardedWorker final : public DryWorker, public ShardedWorker {
+  public:
+    DryShardedWorker(DryWorld& world, Rank rank, const Zero& algorithm)
+        : DryWorker(world, rank), algorithm_(algorithm) {}
+    void train() override { algorithm_.train(*this); }
+
+    void forward(int layer, int microBatch) override {
+        if (layer == 0 && microBatch == 0)
+            times_.emplace(world_.costs, world_.model, layout_, rank_,
+                           Accumulation(world_.steps.samples(rank_.value, step_), world_.spec.accumulation));
+        pass(Phase::Forward, layer, microBatch, times_->forward(layer, microBatch));
+    }
+    void backwardInput(int layer, int microBatch) override {
+        pass(Phase::BackwardInput, layer, microBatch, times_->backwardInput(layer, microBatch));
+    }
+    void backwardWeight(int layer, int microBatch) override {
+        pass(Phase::BackwardWeight, layer, microBatch, times_->backwardWeight(layer, microBatch));
+    }
+    void update() override { world_.compute(rank_, times_->update(), Phase::Update); }
+
+    Values parametersToGather(int layer) override { return sizeOnly(layout_.layer(layer).size()); }
+    Values wholeGradients(int layer) override { return parametersToGather(layer); }
+    Values ownGradients(int layer) override { return sizeOnly(layout_.chunk(layer, rank_).size()); }
+    Values squaredGradientNorm() override { return sizeOnly(1); }
+    void keepOwnGradients(int) override {}
+    void freeParameters(int) override {}
+    void freeGradients(int) override {}
+
+    void communicate(Bucket bucket, std::function<void(Communicator&)> exchange) override {
+        postExchange(bucket, std::move(exchange));
+    }
+    void finishCommunication() override { awaitExchanges(); }
+
+  private:
+    void pass(Phase phase, int layer, int microBatch, Picoseconds time) {
+        label(ShardLabel{ShardWork::Compute, layer}.bucket().value, microBatch);
+        world_.compute(rank_, time, phase);
+        label(kNone, kNone);
+    }
+    void label(std::int32_t bucket, int microBatch) {
+        LaneRecorder* traced = world_.recorder(rank_);
+        if (!traced) return;
+        traced->at(step().value, bucket);
+        if (world_.spec.accumulation > 1) traced->onMicroBatch(microBatch, kNone);
+    }
+
+    const Zero& algorithm_;
+    const ShardLayout& layout_ = algorithm_.layout();
+    std::optional<ShardTimes> times_;
 };
 
 class DryServer final : public Server {
@@ -349,6 +407,8 @@ DryRanks::DryRanks(const RunSpec& spec, const ModelPlan& model, const Algorithm&
         if (modelParallel)
             parts.workers.push_back(std::make_unique<DryPipelineWorker>(parts.world, rank, *modelParallel,
                                                                         *parts.traffic, *parts.partCosts));
+        else if (const auto* zero = std::get_if<Zero>(&algorithm))
+            parts.workers.push_back(std::make_unique<DryShardedWorker>(parts.world, rank, *zero));
         else
             parts.workers.push_back(std::make_unique<DryDataParallelWorker>(
                 parts.world, rank, *std::get<std::unique_ptr<DataParallelAlgorithm>>(algorithm)));

@@ -15,6 +15,7 @@
 #include "engine/algorithms/theory/predict_rounds.h"
 #include "engine/algorithms/theory/step_cost.h"
 #include "engine/algorithms/theory/warm_up.h"
+#include "engine/algorithms/theory/zero_cost.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/algorithms/visible_updates.h"
 #include "engine/comm/cluster_links.h"
@@ -50,7 +51,8 @@ class StepModel {
           all_(std::accumulate(amounts.begin(), amounts.end(), 0.0)),
           costs_(spec, model),
           buckets_(planBuckets(model, spec.algorithm)),
-          cost_(stepCostOf(spec, buckets_, RunningStatistics(model).size())) {}
+          cost_(traits_.sharding ? zeroStepCost(spec, model)
+                                 : stepCostOf(spec, buckets_, RunningStatistics(model).size())) {}
 
     std::span<const BucketRange> buckets() const { return buckets_; }
     const StepCost& cost() const { return cost_; }
@@ -111,7 +113,10 @@ class StepModel {
                                         (*cost_.replySeconds + updateShare() * serverUpdate())
                                   : 0;
     }
-    double updateShare() const { return 1.0 / std::max(1, traits_.servers); }
+    double updateShare() const {
+        const bool sharded = traits_.sharding && traits_.sharding->optimizer();
+        return 1.0 / (sharded ? traits_.sharding->ranks : std::max(1, traits_.servers));
+    }
     double update(Rank rank) const { return secondsOf(costs_.update(rank)) * updateShare(); }
     double serverUpdate() const { return update(Rank{static_cast<std::int32_t>(spec_.workers)}); }
     /// The time of the slowest worker that a step waits for.

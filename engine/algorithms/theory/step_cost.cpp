@@ -6,6 +6,7 @@
 #include "engine/algorithms/federated/federated.h"
 #include "engine/algorithms/federated/mask_talk.h"
 #include "engine/algorithms/graph.h"
+#include "engine/algorithms/theory/zero_cost.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/comm/collectives/collective_cost.h"
 #include "engine/comm/collectives/collectives.h"
@@ -30,8 +31,6 @@ struct StepCostBuilder {
     StepCost operator()(const SingleAlgorithm&) const {
         return {std::vector<std::int64_t>(static_cast<std::size_t>(n)), 0, {0.0}};
     }
-
-    StepCost operator()(const ZeroAlgorithm&) const { return (*this)(SingleAlgorithm{}); }  // TEMPORARY
 
     StepCost operator()(const LocalSgdAlgorithm&) const { return (*this)(SingleAlgorithm{}); }  // TEMPORARY
 
@@ -139,6 +138,7 @@ struct StepCostBuilder {
         return cost;
     }
 
+    StepCost operator()(const ZeroAlgorithm&) const { return {}; }  // see zeroStepCost
     StepCost operator()(const PipelineAlgorithm&) const { return {}; }
     StepCost operator()(const TensorAlgorithm&) const { return {}; }
     StepCost operator()(const HybridAlgorithm&) const { return {}; }
@@ -188,6 +188,8 @@ struct FormulaBuilder {
     std::string operator()(const MapReduceAlgorithm& algorithm) const {
         return (algorithm.reduce == ReduceShape::Star ? "2α + N·S/β" : "2⌈log₂N⌉(α + S/β)") + legend;
     }
+
+    std::string operator()(const ZeroAlgorithm&) const { return zeroFormula(spec); }
 
     std::string operator()(const FederatedAlgorithm&) const { return round(); }
     std::string operator()(const LargeBatchAlgorithm&) const { return round(); }
