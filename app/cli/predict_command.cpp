@@ -15,6 +15,7 @@
 #include "engine/data/client_split.h"
 #include "engine/data/data_files.h"
 #include "engine/ranks/data_source.h"
+#include "engine/report/memory_remedies.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo::cli {
@@ -87,12 +88,14 @@ int predictCommand(const PredictOptions& options) {
     const ResolvedRun run = resolveRun(load(options.settings));
     const RunSpec& spec = run.spec();
     DataSchema schema;
-    const Prediction p = predictWithData(run, schema);
+    Prediction p = predictWithData(run, schema);
+    addRemedies(*p.memory, run);
     if (options.json) {
         boost::json::object json = toJson(p);
         if (isFromFiles(spec.data) && !schema.classes.empty()) json["data"] = toJson(schema);
         for (const Problem& doubt : doubtsAbout(run))
             std::fprintf(stderr, "warning: %s\n", doubt.what.c_str());
+        if (!p.memory->fits) std::fprintf(stderr, "warning: %s\n", memoryWarning(*p.memory).c_str());
         std::printf("%s\n", prettyPrint(json).c_str());
         return kDone;
     }

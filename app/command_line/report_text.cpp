@@ -1,6 +1,7 @@
 #include "app/command_line/report_text.h"
 
 #include <algorithm>
+#include <cctype>
 #include <cmath>
 #include <optional>
 #include <vector>
@@ -10,12 +11,14 @@
 #include "engine/algorithms/pipeline/pipeline_theory.h"
 #include "engine/core/format_text.h"
 #include "engine/core/plain_number.h"
+#include "engine/core/quantity_text.h"
 #include "engine/core/result.h"
 #include "engine/core/text.h"
 #include "engine/core/text_columns.h"
 #include "engine/data/data_files.h"
 #include "engine/data/row_reader.h"
 #include "engine/data/schema_text.h"
+#include "engine/memory/memory_ledger.h"
 
 namespace rondo::cli {
 
@@ -169,6 +172,35 @@ std::string faultRows(const std::vector<FaultHappened>& faults, bool ofClients) 
     return text;
 }
 
+/// The ledger's entry for the fullest rank, and what would help if it does not fit.
+std::string memoryRows(const std::optional<MemoryReport>& memory, const RunSpec& spec) {
+    if (!memory || memory->perRank.empty()) return {};
+    const Rank rank = fullestRank(memory->perRank);
+    const RankMemory& fullest = memory->perRank[rank.index()];
+    std::string holder = memoryHolderName(spec, rank), parts;
+    holder.front() = static_cast<char>(std::tolower(holder.front()));
+    for (const auto& [name, bytes] : {std::pair("parameters", fullest.parameters),
+                                      {"gradients", fullest.gradients},
+                                      {"optimiser state", fullest.optimizer},
+                                      {"activations", fullest.activations},
+                                      {"buffers", fullest.buffers}})
+        if (bytes > 0)
+            parts += formatText("%s%s %s", parts.empty() ? "" : ", ", name, memoryText(bytes).c_str());
+    std::optional<std::int64_t> resident;
+    for (const RankMemory& each : memory->perRank) resident = std::max(resident, each.resident);
+    std::string text =
+        row("peak memory", memoryText(fullest.peak) +
+                               (fullest.capacity ? " of " + memoryText(*fullest.capacity) : "") + " on " +
+                               holder) +
+        row("", parts) +
+        row("resident memory",
+            resident ? memoryText(*resident) + " in the largest process, with LibTorch and the data" : "") +
+        row("DOES NOT FIT", withoutCommands(memory->shortfall));
+    for (const std::string& remedy : memory->remedies)
+        text += row(&remedy == memory->remedies.data() ? "what would help" : "", withoutCommands(remedy));
+    return text;
+}
+
 /// "clients 2, 5, 9"; a long list is cut off.
 std::string participantsText(const std::vector<std::int64_t>& numbers, const RunSpec& spec) {
     constexpr std::size_t kMaxListed = 12;
@@ -236,6 +268,7 @@ std::string reportText(const Report& report) {
         if (std::ranges::any_of(stages->weightDelay, [](auto updates) { return updates > 0; }))
             text += row("weight delay", byStage(stages->weightDelay, " updates"));
     }
+    text += memoryRows(report.memory, report.spec);
     if (report.compression) text += compressionRows(*report.compression, predicted.compressionRatio);
     if (const Metric mean = report.staleness ? meanStaleness(*report.staleness) : std::nullopt)
         text += row("staleness", "mean " + withUnit(mean, "", 3) + ", max " +
@@ -264,7 +297,8 @@ std::string predictionText(const Prediction& p, const ResolvedRun& run) {
                                                                           : " s or less"));
     if (p.serving)
         return text + row("mean latency", meanOrBounds(p.serving->latencyMs)) +
-               row("mean queue delay", meanOrBounds(p.serving->waitMs)) + loadRows(*p.serving) + total;
+               row("mean queue delay", meanOrBounds(p.serving->waitMs)) + loadRows(*p.serving) + total +
+               memoryRows(p.memory, run.spec());
     if (p.steps) text += row("steps", std::to_string(*p.steps));
     text += row("payload per step",
                 counted(p.payloadPerStep(), "byte") + " in " + counted(p.messagesPerStep, "message")) +
@@ -274,6 +308,7 @@ std::string predictionText(const Prediction& p, const ResolvedRun& run) {
             row("throughput", withUnit(p.samplesPerSecond, " samples/s")) +
             row("epsilon spent", withUnit(p.epsilon));
     if (p.parts) text += pipelineRows(*p.parts, run);
+    text += memoryRows(p.memory, run.spec());
     if (p.maxByzantine)
         text += row("defence tolerates", counted(*p.maxByzantine, "Byzantine update") + " per round");
     return text;

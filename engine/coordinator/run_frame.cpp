@@ -30,6 +30,7 @@
 #include "engine/ranks/shared_run.h"
 #include "engine/report/measured.h"
 #include "engine/report/memory_need.h"
+#include "engine/report/memory_remedies.h"
 #include "engine/robustness/attacks.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
@@ -194,6 +195,8 @@ void RunFrame::prepare(const DataSource& source) {
     prediction_ = predict(spec_, data_->train.size(), data_->train.shape, amounts);
     prediction_.delay = predictDelay(spec_, result_.model, data_->train.size(), amounts, prediction_.steps);
     prediction_.cores = sharedCores(spec_);
+    addRemedies(*prediction_.memory, {spec_, {data_->train.shape, data_->train.size()}});
+    result_.report.memory = prediction_.memory;
     result_.report.parameters = result_.model.parameters();
     result_.report.predicted = toJson(prediction_);
     plannedSteps_ = prediction_.steps.value_or(0);
@@ -410,6 +413,7 @@ void RunFrame::publishStart() {
         sink_.publish(described);
     }
     for (const Problem& doubt : doubtsAbout(spec_, result_.model)) notice(Notice::Kind::Warning, doubt.what);
+    if (!prediction_.memory->fits) notice(Notice::Kind::Warning, memoryWarning(*prediction_.memory));
     const std::string unused = unusedSamplesText(traits_.hasClients() ? split_ : own_, *data_,
                                                  traits_.hasClients() ? "client" : "worker");
     if (!unused.empty()) notice(Notice::Kind::Warning, unused);

@@ -6,6 +6,7 @@
 #include "engine/core/plain_number.h"
 #include "engine/core/text.h"
 #include "engine/ranks/shared_run.h"
+#include "engine/report/measured_memory.h"
 #include "engine/report/time_split.h"
 
 namespace rondo {
@@ -38,7 +39,11 @@ void TrainingFrame::measure(std::vector<WorldFigures> finished, FiguresOfRanks l
     report.secondEigenvalue = prediction_.secondEigenvalue;
     report.batchSizes = monitor_->batchSizes();
     WorldsMeasured worlds(servers_);
-    for (WorldFigures& world : finished) worlds.add(std::move(world.ranks));
+    std::set<std::int64_t> worldSizes{std::ssize(last) - servers_};
+    for (WorldFigures& world : finished) {
+        worldSizes.insert(std::ssize(world.ranks) - servers_);
+        worlds.add(std::move(world.ranks));
+    }
     worlds.add(std::move(last));
     FiguresOfRanks figures = worlds.together();
     // Only workers make steps, whatever a server elsewhere reports.
@@ -48,6 +53,7 @@ void TrainingFrame::measure(std::vector<WorldFigures> finished, FiguresOfRanks l
     if (report.steps > 0 || ranksAreProcesses(spec_)) report.seconds = secondsOfSteps(figures);
     if (report.seconds > 0) report.samplesPerSecond = static_cast<double>(samples) / report.seconds;
     measureInto(report, figures, worlds.workers());
+    measureMemory(*report.memory, {spec_, {data_->train.shape, data_->train.size()}}, worldSizes, figures);
     if (traits_.hasClients() && spec_.runOn == RunOn::Virtual)
         report.timeSplit = splitClientTime(report, result_.model, split_.amounts());
     if (report.stages) report.stages->bubbleFraction = bubbles_->fraction();

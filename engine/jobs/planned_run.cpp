@@ -5,12 +5,12 @@
 #include <cmath>
 #include <filesystem>
 
-#include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/theory/predict_quickly.h"
 #include "engine/config/spec_visitor.h"
 #include "engine/core/resources.h"
 #include "engine/core/text.h"
 #include "engine/json/read_json.h"
+#include "engine/memory/memory_ledger.h"
 #include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
@@ -184,36 +184,21 @@ class RunPlanner {
                                   : *prediction.seconds / static_cast<double>(planned.steps);
         const std::int64_t passes = stagesOf(spec) ? 2 * stagesOf(spec)->microBatches : 2;
         planned.eventsPerStep = static_cast<double>(prediction.messagesPerStep + spec.workers * (passes + 1));
-        measureMemory(run, prediction, planned);
+        measureMemory(run, planned);
         if (job_.noiseScale && job_.stepMemoryGb)
             planned.stepBytes =
                 *job_.stepMemoryGb * 1e9 * static_cast<double>(spec.batch) / static_cast<double>(ownBatch);
         return planned;
     }
 
-    static void measureMemory(const ResolvedRun& run, const Prediction& prediction, PlannedRun& planned) {
-        const RunSpec& spec = run.spec();
-        const ModelPlan& model = run.model();
-        StagePlan stages;
-        stages.parts = {{0, static_cast<int>(model.layers.size())}};
-        if (prediction.parts) stages = planStages(spec, model);
-        std::vector<double> parameters(stages.mesh.pipeline), activations(parameters);
-        for (int part = 0; part < std::ssize(stages.parts); ++part)
-            for (int layer = stages.parts[part].first; layer < stages.parts[part].end; ++layer) {
-                parameters[stages.stageOf(part)] +=
-                    static_cast<double>(model.layers[layer].parameters()) / stages.mesh.tensor;
-                activations[stages.stageOf(part)] +=
-                    static_cast<double>(model.layers[layer].activationElements());
-            }
-        for (std::size_t stage = 0; stage < parameters.size(); ++stage) {
-            const auto& parts = prediction.parts;
-            const auto copies = static_cast<double>((parts ? parts->weightVersions[stage] : 1) +
-                                                    optimizerFloats(spec.optimizer));
-            const double samples = static_cast<double>(spec.batch) *
-                                   (parts ? parts->peakActivations[stage] / stages.microBatches() : 1);
-            planned.stateBytes = std::max(planned.stateBytes, 4 * parameters[stage] * copies);
+    static void measureMemory(const ResolvedRun& run, PlannedRun& planned) {
+        const MemoryLedger ledger(run);
+        for (Rank rank{0}; rank.index() < ledger.ranks().size(); ++rank.value) {
+            const MemoryLevel standing = ledger.standing(rank);
+            const std::int64_t state = standing.total() - standing[MemoryKind::Gradients];
+            planned.stateBytes = std::max(planned.stateBytes, static_cast<double>(state));
             planned.stepBytes =
-                std::max(planned.stepBytes, 4 * (parameters[stage] + activations[stage] * samples));
+                std::max(planned.stepBytes, static_cast<double>(ledger.ranks()[rank.index()].peak - state));
         }
     }
 

@@ -5,6 +5,8 @@
 #include <stdexcept>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/json/json_fields.h"
+#include "engine/memory/memory_ledger.h"
 #include "engine/report/predicted_report.h"
 #include "engine/report/step_preview.h"
 #include "engine/settings/run_spec_json.h"
@@ -45,18 +47,26 @@ void addStepMetrics(boost::json::object& metrics, const boost::json::value& repo
     metrics["idle"] = std::move(idle);
 }
 
-/// The planned bytes of each stage, scaled to the micro-batches that it did store.
-void addActivationBytes(boost::json::object& metrics, const ResolvedRun& run,
-                        const boost::json::value& report) {
-    if (!metricAt(report, "/peak_activations/0")) return;
-    boost::json::array bytes;
-    for (const StageFigures& stage :
-         stageFigures(run.spec(), run.model(), planStages(run.spec(), run.model()))) {
-        const auto peak = metricAt(report, "/peak_activations/" + std::to_string(bytes.size()));
-        const double scale = peak && stage.peakActivations > 0 ? *peak / stage.peakActivations : 1;
-        bytes.emplace_back(static_cast<double>(stage.activationBytes) * scale);
+/// The ledger under `memory.per_rank`, unless a report has brought its own, and what lessons quote of it.
+void addMemoryMetrics(boost::json::object& metrics, const ResolvedRun& run) {
+    const MemoryLedger ledger(run);
+    const std::vector<RankMemory>& ranks = ledger.ranks();
+    const RankMemory& fullest = ranks[fullestRank(ranks).index()];
+    if (!metrics["memory"].is_object()) {
+        const MemoryReport report = judgeMemory(run.spec(), ranks);
+        JsonFieldWriter writer(metrics["memory"].emplace_object());
+        MemoryReport::fields(writer, report);
     }
-    metrics["activation_bytes"] = std::move(bytes);
+    boost::json::object& memory = metrics["memory"].as_object();
+    JsonFieldWriter writer(memory);
+    RankMemory::fields(writer, fullest);
+    memory["owned"] = fullest.owned();
+    memory["excess"] = fullest.fits() ? 0 : fullest.peak - *fullest.capacity;
+    if (!cutsModel(run.spec())) return;
+    const MeshShape mesh = meshOf(run.spec());
+    boost::json::array& bytes = metrics["activation_bytes"].emplace_array();
+    for (int stage = 0; stage < mesh.pipeline; ++stage)
+        bytes.emplace_back(ranks[rankOf(mesh, {.stage = stage}).index()].activations);
 }
 
 RunPreview previewFromTheory(const ResolvedRun& run) {
@@ -107,7 +117,7 @@ boost::json::value metricsOf(const ResolvedRun& run, const boost::json::value& r
     if (!report.is_object()) return metrics;
     for (const auto& [key, value] : report.get_object()) metrics[key] = value;
     addStepMetrics(metrics, report);
-    addActivationBytes(metrics, run, report);
+    addMemoryMetrics(metrics, run);
     return metrics;
 }
 

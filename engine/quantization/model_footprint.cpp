@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/model/saved_activations.h"
 #include "engine/quantization/fused_layers.h"
 
 namespace rondo {
@@ -24,14 +25,9 @@ std::int64_t arenaSize(const std::vector<FusedLayer>& layers) {
 /// The same for models that cannot be fused. It includes the residual stream while a branch is open, and each
 /// operation's temporaries.
 std::int64_t arenaSize(const ModelPlan& plan) {
-    std::int64_t peak = 0, input = plan.input.features(), stream = 0;
-    for (const LayerPlan& layer : plan.layers)
-        for (const OpPlan& op : layer.ops) {
-            if (op.opensBranch) stream = input;
-            peak = std::max(peak, stream + input + std::max(op.keptElements, op.outputElements));
-            if (op.closesBranch) stream = 0;
-            input = op.outputElements;
-        }
+    std::int64_t peak = 0;
+    for (int layer = 0; layer < std::ssize(plan.layers); ++layer)
+        peak = std::max(peak, liveElements(plan, plan.layers[static_cast<std::size_t>(layer)], layer));
     return peak;
 }
 

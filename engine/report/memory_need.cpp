@@ -5,28 +5,17 @@
 #include <iterator>
 #include <new>
 #include <optional>
+#include <span>
 
-#include "engine/algorithms/graph.h"
 #include "engine/algorithms/robustness_theory.h"
-#include "engine/core/format_text.h"
+#include "engine/core/quantity_text.h"
 #include "engine/core/text.h"
 #include "engine/data/data_files.h"
-#include "engine/model/cost_model.h"
+#include "engine/memory/memory_ledger.h"
 #include "engine/platform/memory.h"
 #include "engine/report/report.h"
 
 namespace rondo {
-
-namespace {
-
-std::string bytesText(double bytes) {
-    const char* units[] = {"kB", "MB", "GB", "TB", "PB"};
-    std::size_t unit = 0;
-    for (bytes /= 1000; bytes >= 999.5 && unit + 1 < std::size(units); bytes /= 1000) ++unit;
-    return formatText("%.3g %s", bytes, units[unit]);
-}
-
-}  // namespace
 
 std::vector<MemoryNeed> memoryFor(const DataSpec& data) {
     return std::visit(
@@ -43,27 +32,21 @@ std::vector<MemoryNeed> memoryFor(const DataSpec& data) {
 std::vector<MemoryNeed> memoryFor(const RunSpec& spec, const ModelPlan& model, std::int64_t samples,
                                   int ranksHere) {
     if (spec.weights.modelled) return {};
-    // The replicas of a model that only answers share its weights.
     const AlgorithmTraits traits = traitsOf(spec);
-    if (!traits.trains)
-        return {
-            {"model", counted(model.parameters(), "parameter"), 8 * static_cast<double>(model.parameters())}};
-    const std::int64_t models = traits.mesh.cutsModel() && ranksHere > 1 ? traits.mesh.data : ranksHere;
-    const std::string each = models > 1 ? " on each of " + counted(models, "replica") : "";
-    // A process with one part of a model first creates all weights, twice, but keeps optimiser state for its
-    // own only.
-    const int remembered = traits.mesh.cutsModel() && ranksHere == 1 ? 0 : optimizerFloats(spec.optimizer);
-    const double floats = static_cast<double>(model.parameters()) * (2 + remembered);
-    std::vector<MemoryNeed> needs{
-        {"model", counted(model.parameters(), "parameter") + each, 4 * floats * static_cast<double>(models)}};
-    // With clients or stages the size of a batch in a forward pass differs, so it isn't estimated.
-    if (traits.hasClients() || traits.mesh.cutsModel()) return needs;
-    double kept = 0;
-    for (const LayerPlan& layer : model.layers) kept += static_cast<double>(layer.activationElements());
-    const std::int64_t batch = std::min(spec.batch, samples / std::max<std::int64_t>(1, spec.workers));
-    needs.push_back({"batch", counted(batch, "sample") + " in a forward pass" + each,
-                     4 * kept * static_cast<double>(batch) * static_cast<double>(models)});
-    return needs;
+    const std::string parameters = counted(model.parameters(), "parameter");
+    // Serving replicas share one copy of the weights, and a process with one stage creates all of them. In
+    // both cases they exist twice while they are loaded.
+    if (!traits.trains || (traits.mesh.cutsModel() && ranksHere == 1))
+        return {{"model", parameters, 8 * static_cast<double>(model.parameters())}};
+    const MemoryLedger ledger({spec, {model.input, samples}});
+    double owned = 0, activations = 0;
+    for (const RankMemory& rank : std::span(ledger.ranks()).first(static_cast<std::size_t>(ranksHere))) {
+        owned += static_cast<double>(rank.owned());
+        activations += static_cast<double>(rank.activations);
+    }
+    const std::string where = ranksHere > 1 ? " on " + counted(ranksHere, "worker") : "";
+    return {{"model", parameters + where, owned},
+            {"batch", "the activations of a batch of " + std::to_string(spec.batch) + where, activations}};
 }
 
 MemoryNeed memoryForAnswers(const SampleShape& shape, std::int64_t samples) {
@@ -73,24 +56,20 @@ MemoryNeed memoryForAnswers(const SampleShape& shape, std::int64_t samples) {
 }
 
 std::vector<MemoryNeed> memoryForUpdates(const RunSpec& spec, const ModelPlan& model) {
-    const bool judged = !std::holds_alternative<NoDefence>(spec.defence),
-               agreed = std::holds_alternative<AlieAttack>(spec.attack);
     const AlgorithmTraits traits = traitsOf(spec);
-    if (traits.layout == RankLayout::Neighbours && spec.runOn != RunOn::Lab &&
-        (judged || !std::holds_alternative<NoAttack>(spec.attack) ||
-         (!std::holds_alternative<NoCompression>(spec.compression) && !spec.weights.modelled))) {
-        double copies = 0;
-        const Graph graph =
-            makeGraph(std::get<GossipAlgorithm>(spec.algorithm), static_cast<int>(spec.workers));
-        for (int worker = 0; worker < graph.nodes(); ++worker) copies += graph.degree(worker) + 1;
+    const bool gossips = traits.layout == RankLayout::Neighbours && spec.runOn != RunOn::Lab;
+    if (spec.weights.modelled || (!gossips && !traits.hasClients())) return {};
+    const MemoryLedger ledger({spec, {model.input, std::nullopt}});
+    if (gossips) {
+        double bytes = 0;
+        for (const RankMemory& rank : ledger.ranks()) bytes += static_cast<double>(rank.buffers);
         return {{"algorithm.graph", "the neighbours' weights on each of " + counted(spec.workers, "worker"),
-                 4 * copies * static_cast<double>(model.trainedParameters())}};
+                 bytes}};
     }
-    if (!traits.hasClients() || !(judged || agreed)) return {};
-    const std::int64_t updates = *updatesPerAggregation(spec);
-    return {{judged ? "defence.kind" : "attack.kind",
-             "a round's " + counted(updates, "update") + " of " + counted(model.trainedParameters(), "value"),
-             4 * static_cast<double>(updates) * static_cast<double>(model.trainedParameters())}};
+    return {{std::holds_alternative<NoDefence>(spec.defence) ? "attack.kind" : "defence.kind",
+             "a round's " + counted(updatesPerAggregation(spec).value_or(0), "update") + " of " +
+                 counted(model.trainedParameters(), "value"),
+             static_cast<double>(ledger.ranks().back().buffers)}};
 }
 
 MemoryNeed memoryForHistory(const RunSpec& spec, std::int64_t steps) {
@@ -111,10 +90,11 @@ void requireMemory(const std::vector<MemoryNeed>& needs, double free) {
     const MemoryNeed& largest =
         *std::max_element(needs.begin(), needs.end(),
                           [](const MemoryNeed& a, const MemoryNeed& b) { return a.bytes < b.bytes; });
-    const std::string total = all > 1.01 * largest.bytes ? " (" + bytesText(all) + " for the whole run)" : "";
-    throw BadInput(Problem{largest.setting, largest.what + " would need " + bytesText(largest.bytes) +
+    const std::string total =
+        all > 1.01 * largest.bytes ? " (" + memoryText(all) + " for the whole run)" : "";
+    throw BadInput(Problem{largest.setting, largest.what + " would need " + memoryText(largest.bytes) +
                                                 " of memory" + total + ", but only " +
-                                                bytesText(std::max(free, 0.0)) + " is free"});
+                                                memoryText(std::max(free, 0.0)) + " is free"});
 }
 
 std::vector<MemoryNeed> memoryFor(const RunSpec& spec) {

@@ -11,7 +11,7 @@
 namespace rondo {
 
 // Linux grants more memory than it has and kills a process that uses it. So the memory that a run surely
-// needs is estimated before anything is allocated.
+// needs of this computer is added up before anything is allocated. The ranks' part comes from the ledger.
 
 struct MemoryNeed {
     std::string setting;  ///< that causes it
@@ -28,8 +28,8 @@ std::vector<MemoryNeed> memoryFor(const RunSpec& spec, const ModelPlan& model, s
 /// The memory of a trained model's answers to so many training samples, and of the copy of these that gets
 /// them.
 MemoryNeed memoryForAnswers(const SampleShape& shape, std::int64_t samples);
-/// The memory of the clients' updates that a server keeps until a round is over, to judge them together.
-/// Empty if it adds them up as they come.
+/// The memory of the clients' updates that a server keeps until a round is over, to judge them together,
+/// or of the weights that gossiping workers keep of their neighbours.
 std::vector<MemoryNeed> memoryForUpdates(const RunSpec& spec, const ModelPlan& model);
 /// The memory of the evaluations in the report of a run with so many steps.
 MemoryNeed memoryForHistory(const RunSpec& spec, std::int64_t steps);

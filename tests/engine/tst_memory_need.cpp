@@ -56,8 +56,9 @@ class TestMemoryNeed : public QObject {
         QCOMPARE(ofModel(1), 2.0 * 4 * 199'210);
         spec.optimizer = AdamOptimizer{};
         QCOMPARE(ofModel(4), 4.0 * 4 * 4 * 199'210);
-        spec.algorithm = PipelineAlgorithm{};  // one model, in four parts
-        QCOMPARE(ofModel(4), 4.0 * 4 * 199'210);
+        spec.algorithm = PipelineAlgorithm{};  // one model, in three parts
+        spec.workers = 3;
+        QCOMPARE(ofModel(3), 4.0 * 4 * 199'210);
         spec.weights.modelled = true;
         QVERIFY(memoryFor(spec, model, 8000, 4).empty());
     }
@@ -77,7 +78,7 @@ class TestMemoryNeed : public QObject {
         const double whole = memoryFor(spec, model, 8000, 4).at(1).bytes;
         spec.batch = 2000;
         QCOMPARE(memoryFor(spec, model, 8000, 4).at(1).bytes, whole);
-        QVERIFY(whole >= 8000 * 4.0 * (200 + 200 + 10));
+        QVERIFY(whole >= 8000 * 4.0 * (784 + 200 + 200 + 10));
     }
     void tooLargeNeed_isNamedWithItsSettingAndBothSums() {
         const std::vector<MemoryNeed> needs{{"data.train", "10 samples", 3e9},
@@ -85,7 +86,7 @@ class TestMemoryNeed : public QObject {
         QCOMPARE(refusal(needs, 208e9), "");
         VERIFY_FACTS(refusal(needs, 20.5e9), "model: 7 parameters…205 GB…208 GB…20.5 GB…free");
         VERIFY_FACTS(refusal({{"data.train", "10 samples", 3e9}}, -5),
-                     "data.train: 10 samples…3 GB of memory, …0 kB…free");
+                     "data.train: 10 samples…3 GB of memory, …0 B…free");
         RunSpec spec = twoHiddenLayers();
         spec.evaluateEvery = 2;
         QVERIFY(refusal({memoryForHistory(spec, 2'000'000'000)}, 1e9).starts_with("evaluate_every: "));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/memory/memory_ledger.h"
 #include "ui/setup/option_labels.h"
 
 namespace rondo::ui {
@@ -12,6 +13,7 @@ PipelineStages::PipelineStages(const DiagramScene& scene) : scene_(scene) {
         const ModelPlan& model = scene.resolved().model();
         plan_ = planStages(scene.spec(), model);
         figures_ = stageFigures(scene.spec(), model, *plan_);
+        ledger_ = MemoryLedger(scene.resolved()).ranks();
     } catch (const BadInput&) {
         plan_.reset();  // the form explains what is wrong
         return;
@@ -45,12 +47,11 @@ bool PipelineStages::isFrozen(int layer) const {
 PipelineStages::Stored PipelineStages::storedBy(int stage) const {
     const auto index = static_cast<std::size_t>(stage);
     const StageFigures& planned = figures_[index];
-    Stored stored{0, planned.peakActivations, static_cast<double>(planned.activationBytes)};
+    Stored stored{0, planned.peakActivations,
+                  static_cast<double>(ledger_[rankOf(plan_->mesh, {.stage = stage}).index()].activations)};
     const std::optional<Report>& report = scene_.run().result();
-    if (report && report->stages && index < report->stages->peakActivations.size() && stored.peak > 0) {
+    if (report && report->stages && index < report->stages->peakActivations.size())
         stored.peak = report->stages->peakActivations[index];
-        stored.peakBytes *= stored.peak / planned.peakActivations;
-    }
     stored.now = scene_.hasRun() && scene_.showsMoment() ? storedNow(stage) : stored.peak;
     return stored;
 }

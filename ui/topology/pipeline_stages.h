@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/model/rank_memory.h"
 #include "ui/timeline/stage_memory.h"
 #include "ui/topology/diagram_scene.h"
 
@@ -38,6 +39,7 @@ class PipelineStages {
     const DiagramScene& scene_;
     std::optional<StagePlan> plan_;
     std::vector<StageFigures> figures_;
+    std::vector<RankMemory> ledger_;
     std::vector<StageMemory> memory_;  ///< by stage
 };
 

@@ -24,6 +24,7 @@
 #include "engine/data/batch_plan.h"
 #include "engine/data/data_files.h"
 #include "engine/json/json_fields.h"
+#include "engine/memory/memory_ledger.h"
 #include "engine/model/accumulation.h"
 #include "engine/model/cost_model.h"
 #include "engine/model/running_statistics.h"
@@ -202,6 +203,7 @@ Prediction predictFrom(const RunSpec& spec, std::optional<std::int64_t> trainSam
     Prediction p;
     const ModelPlan model = planModel(spec, shape);
     const AlgorithmTraits traits = traitsOf(spec);
+    p.memory = judgeMemory(spec, MemoryLedger({spec, {shape, trainSamples}}, amounts).ranks());
     if (!traits.trains) {
         const ServingTheory theory = predictServing(spec, model);
         p.parameters = model.parameters();
