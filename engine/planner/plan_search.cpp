@@ -28,6 +28,12 @@ std::string listedValues(std::string_view symbol, const std::set<std::int64_t>& 
     return text;
 }
 
+/// True if all parts have equally many layers, where the embedding and the output layer may each take the
+/// place of one.
+bool hasEvenParts(const LanguageModel& model, const ParallelPlan& plan) {
+    return model.layers % plan.parts() == 0 || (model.layers + 2) % plan.parts() == 0;
+}
+
 /// Makes the choices one after the other: t, p, b, v, and then ZeRO and recomputation.
 class PlanSearch {
   public:
@@ -118,12 +124,9 @@ class PlanSearch {
     }
 
     void chooseChunks(ParallelPlan plan) {
-        const std::int64_t layers = request_.model.layers;
         for (plan.chunks = request_.chunks.value_or(1);
              plan.chunks <= request_.chunks.value_or(kMaxSearchedChunks); ++plan.chunks) {
-            // The chunks are also even if the embedding and the output layer each take the place of a layer.
-            const bool even = layers % plan.parts() == 0 || (layers + 2) % plan.parts() == 0;
-            if (!request_.chunks && plan.chunks > 1 && !even) continue;
+            if (!request_.chunks && plan.chunks > 1 && !hasEvenParts(request_.model, plan)) continue;
             auto problem = chunksProblem(request_.model, plan, names_);
             if (!problem)
                 chooseMemorySavings(plan);

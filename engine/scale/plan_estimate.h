@@ -32,7 +32,7 @@ struct PlanEstimate {
     bool fits() const { return memory.fits(); }
 };
 
-/// A closed form that is within 5% of the simulated step. The plan must be valid.
+/// The step time is within 5% of the simulated step. The plan must be valid.
 PlanEstimate estimatePlan(const LargeRun& run);
 
 /// Model FLOPs utilisation: the arithmetic of a step without recomputation, as a fraction of what all GPUs
