@@ -1,9 +1,11 @@
 #include <boost/json/serialize.hpp>
 #include <charconv>
+#include <iostream>
 
 #include "app/cli/commands.h"
 #include "app/command_line/program.h"
 #include "engine/algorithms/pipeline/pipeline_theory.h"
+#include "engine/algorithms/pipeline/schedule_csv.h"
 #include "engine/algorithms/pipeline/schedule_stream.h"
 #include "engine/algorithms/pipeline/schedule_svg.h"
 #include "engine/algorithms/pipeline/schedule_text.h"
@@ -42,7 +44,9 @@ void requireAffordable(const char* option, std::int64_t operations) {
 PipelineSchedule scheduleFrom(const ScheduleOptions& options) {
     PipelineSchedule schedule;
     if (!options.file.empty()) {
-        schedule = valueOf(parseSchedule(textOfFile(options.file, "a schedule")));
+        ImportedSchedule imported = valueOf(importSchedule(textOfFile(options.file, "a schedule")));
+        for (const std::string& note : imported.notes) std::cerr << note << '\n';
+        schedule = std::move(imported.schedule);
         if (options.frozen >= schedule.partCount())
             throw BadInput(Problem{"--frozen", "freezing " + std::to_string(options.frozen) + " of " +
                                                    counted(schedule.partCount(), "model chunk") +
@@ -52,13 +56,14 @@ PipelineSchedule scheduleFrom(const ScheduleOptions& options) {
     } else {
         const auto kind = scheduleKindOf(options.kind);
         if (!kind)
-            throw BadInput(
-                Problem{"--kind", (options.kind.empty() ? "missing" : options.kind) +
-                                      ", expected vanilla, gpipe, 1f1b, interleaved, zb_h1, zb_h2, pipedream "
-                                      "or pipedream_2bw; use --file for a custom schedule"});
+            throw BadInput(Problem{
+                "--kind",
+                (options.kind.empty() ? "missing" : options.kind) +
+                    ", expected vanilla, gpipe, 1f1b, interleaved, zb_h1, zb_h2, zb_v, dualpipe_v, pipedream "
+                    "or pipedream_2bw; use --file for a custom schedule"});
         // Before a schedule of that size is made.
         requireAffordable("--micro-batches", std::int64_t{options.stages} * options.microBatches *
-                                                 options.chunks * options.steps);
+                                                 (isVShaped(*kind) ? 2 : options.chunks) * options.steps);
         schedule = valueOf(
             makeSchedule(*kind, options.stages, options.microBatches, options.chunks, options.frozen));
     }
@@ -82,10 +87,10 @@ StageTimes timesFrom(const ScheduleOptions& options, const PipelineSchedule& sch
 }
 
 /// Published formulas for the schedule, if there are any.
-std::optional<PipelineTheory> theoryOf(const ScheduleOptions& options) {
+std::optional<PipelineTheory> theoryOf(const ScheduleOptions& options, int chunks) {
     if (!options.file.empty() || !options.timesFile.empty() || options.frozen > 0) return std::nullopt;
-    return pipelineTheory({*scheduleKindOf(options.kind), options.stages, options.microBatches,
-                           options.chunks, options.times, options.recompute, options.steps});
+    return pipelineTheory({*scheduleKindOf(options.kind), options.stages, options.microBatches, chunks,
+                           options.times, options.recompute, options.steps});
 }
 
 struct Outcome {
@@ -103,7 +108,7 @@ Outcome play(const ScheduleOptions& options) {
     const PipelineSchedule all = options.steps > 1 ? repeated(outcome.order, options.steps) : outcome.order;
     outcome.peakActivations = all.peakActivations();
     outcome.peakInputs = all.peakInputs();
-    outcome.theory = theoryOf(options);
+    outcome.theory = theoryOf(options, outcome.order.chunks);
     return outcome;
 }
 
@@ -127,6 +132,7 @@ void appendSpans(std::string& text, const Outcome& outcome) {
             append(",\"begin\":", span.begin);
             append(",\"end\":", span.end);
             if (span.recomputed > 0) append(",\"recomputed\":", span.recomputed);
+            if (span.op.overlapsNext) text += ",\"overlaps_next\":true";
             text += '}';
         }
         text += "]}";
@@ -145,6 +151,10 @@ std::string jsonOf(const Outcome& outcome) {
         {"bubble_fraction", outcome.played.meanBubble()},
         {"bubble_fractions", json::array(outcome.played.bubbles.begin(), outcome.played.bubbles.end())},
         {"peak_activations", json::array(outcome.peakActivations.begin(), outcome.peakActivations.end())}};
+    json::array placement;
+    for (int part = 0; part < outcome.order.partCount(); ++part)
+        placement.push_back(outcome.order.stageOf(part));
+    told["placement"] = std::move(placement);
     if (outcome.order.recompute)
         told["peak_inputs"] = json::array(outcome.peakInputs.begin(), outcome.peakInputs.end());
     if (outcome.theory) {
@@ -181,6 +191,12 @@ std::string textOf(const Outcome& outcome) {
         for (const int peak : outcome.peakInputs) text += formatText(" %d", peak);
     }
     text += '\n';
+    if (!outcome.order.placement.isLoop()) {
+        text += "stage of each model chunk:";
+        for (int part = 0; part < outcome.order.partCount(); ++part)
+            text += formatText(" %d", outcome.order.stageOf(part));
+        text += '\n';
+    }
     if (!outcome.theory) return text;
     text += "theory, assuming that messages take no time:\n";
     for (const ClosedForm& line : outcome.theory->lines) {
@@ -212,7 +228,10 @@ int draw(const ScheduleOptions& options, const Outcome& outcome) {
 
 int scheduleCommand(const ScheduleOptions& options) {
     const Outcome outcome = play(options);
+    const Result<std::string> csv = options.csv.empty() ? std::string() : toCsv(outcome.order);
+    if (!csv) throw BadInput(Problem{"--csv", csv.problems().front().what});
     int code = options.svg.empty() ? kDone : draw(options, outcome);
+    if (!options.csv.empty() && !writeFile(options.csv, *csv)) code = kRunFailed;
     if (!print(options.json ? jsonOf(outcome) : textOf(outcome))) code = kRunFailed;
     return code;
 }

@@ -111,7 +111,8 @@ CommandFiles filesOf(const WatchOptions& options) {
 }
 
 CommandFiles filesOf(const ScheduleOptions& options) {
-    return {{{"--svg", options.svg}}, {{"--file", options.file}, {"--times", options.timesFile}}};
+    return {{{"--svg", options.svg}, {"--csv", options.csv}},
+            {{"--file", options.file}, {"--times", options.timesFile}}};
 }
 
 CommandFiles filesOf(const ExportOptions& options) {

@@ -186,11 +186,12 @@ void addSchedule(Grammar& cli) {
     auto& schedule = cli.command<ScheduleOptions>(
         "schedule",
         "Simulate a pipeline schedule (GPipe, 1F1B, zero bubble) and report its bubble and peak activations");
-    CLI::Option* kind = cli.option(
-        "--kind NAME", schedule.kind,
-        "The schedule: vanilla, gpipe, 1f1b, interleaved, zb_h1, zb_h2, pipedream or pipedream_2bw");
+    CLI::Option* kind = cli.option("--kind NAME", schedule.kind,
+                                   "The schedule: vanilla, gpipe, 1f1b, interleaved, zb_h1, zb_h2, zb_v, "
+                                   "dualpipe_v, pipedream or pipedream_2bw");
     CLI::Option* file = cli.option("--file FILE", schedule.file,
-                                   "Read a custom schedule with one line per stage, such as F0 F1 BW0 BW1. "
+                                   "Read a custom schedule: a CSV file in PyTorch's format, or one line per "
+                                   "stage, such as F0 F1 BW0 BW1. "
                                    "Replaces --kind, --stages, --micro-batches and --chunks");
     file->excludes(kind);
     const auto count = [&](const char* name, int& value, int min, int max, const char* help) {
@@ -216,9 +217,13 @@ void addSchedule(Grammar& cli) {
     time("--backward-weight", schedule.times.backwardWeight, "Time to compute the weight gradients (W)");
     time("--message", schedule.times.message, "Time to send a message between two stages");
     cli.option("--svg FILE", schedule.svg, "Draw the schedule in an SVG file");
+    cli.option("--csv FILE", schedule.csv, "Write the order of one step to a CSV file in PyTorch's format");
     cli.json(schedule.json);
     cli.current().footer(
-        "Example:\n  rondo-cli schedule --kind 1f1b --stages 4 --micro-batches 8 --svg 1f1b.svg");
+        R"(Examples:
+  rondo-cli schedule --kind 1f1b --stages 4 --micro-batches 8 --svg 1f1b.svg
+  rondo-cli schedule --kind zb_v --stages 4 --micro-batches 8 --csv zb_v.csv
+  rondo-cli schedule --file zb_v.csv)");
 }
 
 void addExperiments(Grammar& cli) {

@@ -162,7 +162,7 @@ struct ScheduleOptions {
     bool recompute = false;
     PassTimes times;        ///< of every stage
     std::string timesFile;  ///< instead: a line of times for each part
-    std::string svg;        ///< file
+    std::string svg, csv;   ///< files to write
     bool json = false;
 };
 struct ProfileOptions {

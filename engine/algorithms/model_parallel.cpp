@@ -1,6 +1,8 @@
 #include "engine/algorithms/model_parallel.h"
 
+#include <algorithm>
 #include <deque>
+#include <span>
 
 #include "engine/algorithms/pipeline/schedule_stream.h"
 #include "engine/algorithms/pipeline/stage_buckets.h"
@@ -27,19 +29,14 @@ class StagePasses {
     StagePasses(PipelineWorker& worker, const StagePlan& plan)
         : worker_(worker), stage_(worker.stage()), plan_(plan), place_(placeOf(plan.mesh, worker.rank())) {}
 
-    void perform(const StageOp& op) {
-        const int part = plan_.partOf(place_.stage, op.op.chunk);
-        const int last = static_cast<int>(plan_.parts.size()) - 1;
-        const PipelineSchedule& schedule = plan_.scheduleAt(op.step);
-        const bool forward = op.op.pass == Pass::Forward;
-        const bool backward = schedule.beginsBackward(op.op.pass, part);
-        if (forward && part > 0) take(op, part - 1, upTag(op, part - 1), stage_.input(op));
-        if (backward && part < last) take(op, part + 1, downTag(op, part), stage_.outputGradient(op));
-        stage_.compute(op, [&](Values values) { sumOverTensorRanks(op, values); });
-        if (forward && part < last)
-            give(op, part + 1, upTag(op, part), stage_.output(op), Carries::Activations);
-        if (backward && part > schedule.frozenParts)
-            give(op, part - 1, downTag(op, part - 1), stage_.inputGradient(op), Carries::ActivationGradients);
+    /// Performs one operation, or an overlapped pair: all inputs first, then the passes, then all results.
+    void perform(std::span<const PipelineOp> ops, Step step) {
+        for (const PipelineOp& op : ops) receiveInput({op, step});
+        for (const PipelineOp& op : ops) {
+            const StageOp pass{op, step};
+            stage_.compute(pass, [&](Values values) { sumOverTensorRanks(pass, values); });
+        }
+        for (const PipelineOp& op : ops) sendResult({op, step});
     }
 
     /// Finishes the sends of earlier steps. Those of this step may still be waiting for peers; if steps
@@ -72,6 +69,42 @@ class StagePasses {
     }
     Rank holderOf(int part) const {
         return rankOf(plan_.mesh, {place_.data, plan_.stageOf(part), place_.tensor});
+    }
+
+    int partOf(const StageOp& op) const { return plan_.partOf(place_.stage, op.op.chunk); }
+    bool beginsBackward(const StageOp& op) const {
+        return plan_.scheduleAt(op.step).beginsBackward(op.op.pass, partOf(op));
+    }
+    /// The same micro-batch on another part that this rank holds.
+    StageOp onPart(StageOp op, int part) const {
+        op.op.chunk = plan_.chunkOf(part);
+        return op;
+    }
+
+    void receiveInput(const StageOp& op) {
+        const int part = partOf(op);
+        if (op.op.pass == Pass::Forward && part > 0) {
+            if (plan_.schedule.sendsAfter(part - 1))
+                take(op, part - 1, upTag(op, part - 1), stage_.input(op));
+            else
+                handOver(stage_.output(onPart(op, part - 1)), stage_.input(op));
+        } else if (beginsBackward(op) && part + 1 < plan_.schedule.partCount()) {
+            if (plan_.schedule.sendsAfter(part))
+                take(op, part + 1, downTag(op, part), stage_.outputGradient(op));
+            else
+                handOver(stage_.inputGradient(onPart(op, part + 1)), stage_.outputGradient(op));
+        }
+    }
+    void sendResult(const StageOp& op) {
+        const int part = partOf(op);
+        if (op.op.pass == Pass::Forward && plan_.schedule.sendsAfter(part))
+            give(op, part + 1, upTag(op, part), stage_.output(op), Carries::Activations);
+        if (beginsBackward(op) && part > plan_.scheduleAt(op.step).frozenParts &&
+            plan_.schedule.sendsAfter(part - 1))
+            give(op, part - 1, downTag(op, part - 1), stage_.inputGradient(op), Carries::ActivationGradients);
+    }
+    static void handOver(Values from, Values to) {
+        if (!from.onlyCounted()) std::ranges::copy(from.floats(), to.floats().begin());
     }
 
     void take(const StageOp& op, int part, Tag tag, Values room) {
@@ -129,7 +162,11 @@ void ModelParallel::trainBatchByBatch(PipelineWorker& worker) const {
     StagePasses passes(worker, plan_);
     while (worker.beginStep()) {
         const Step step = worker.step();
-        for (const PipelineOp& op : plan_.scheduleAt(step).stages[stage]) passes.perform({op, step});
+        for (std::span<const PipelineOp> ops = plan_.scheduleAt(step).stages[stage]; !ops.empty();) {
+            const std::size_t together = ops.front().overlapsNext ? 2 : 1;
+            passes.perform(ops.first(together), step);
+            ops = ops.subspan(together);
+        }
         sumOverReplicas(worker, step);
         if (clipping_) clipping_->clip(worker, kReplicas);
         worker.stage().update(step);
@@ -153,7 +190,7 @@ void ModelParallel::trainWithoutFlush(PipelineWorker& worker) const {
             ++begun;
         }
         const StageOp op{next->op, Step{first + static_cast<std::int32_t>(next->batch)}};
-        passes.perform(op);
+        passes.perform({&op.op, 1}, op.step);
         if (!next->thenUpdate) continue;
         sumOverReplicas(worker, op.step);
         worker.stage().update(op.step);

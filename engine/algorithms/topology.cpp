@@ -1,6 +1,7 @@
 #include "engine/algorithms/topology.h"
 
 #include <algorithm>
+#include <set>
 
 #include "engine/algorithms/graph.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
@@ -128,15 +129,16 @@ struct TopologyBuilder {
                                  ? "Tensor parallelism, " + counted(n, "rank")
                                  : "Hybrid parallelism, " + counted(mesh.data, "replica") + " × " + stages +
                                        " × " + counted(mesh.tensor, "tensor rank")};
-        const bool interleaved = chunksPerStage() > 1;  // the last stage then sends to the first
+        const std::vector<std::set<int>> next = nextStages(mesh.pipeline);
         // Replicas form a ring, unless they send compressed chunks to all others.
         const bool allToAll = methodOf(spec.compression).route == CompressedRoute::Chunks;
         const int partners = allToAll ? mesh.data - 1 : std::min(1, mesh.data - 1);
         for (Rank rank{0}; rank.value < n; ++rank.value) {
             const auto [d, s, t] = placeOf(mesh, rank);
-            const Rank nextStage = rankOf(mesh, {d, (s + 1) % mesh.pipeline, t});
-            if (nextStage != rank && (s + 1 < mesh.pipeline || interleaved))
-                topology.links.insert(topology.links.end(), {{rank, nextStage}, {nextStage, rank}});
+            for (const int stage : next[static_cast<std::size_t>(s)]) {
+                const Rank peer = rankOf(mesh, {d, stage, t});
+                if (peer != rank) topology.links.insert(topology.links.end(), {{rank, peer}, {peer, rank}});
+            }
             if (mesh.tensor > 1)
                 topology.links.emplace_back(rank, rankOf(mesh, {d, s, (t + 1) % mesh.tensor}));
             for (int away = 1; away <= partners; ++away)
@@ -144,11 +146,21 @@ struct TopologyBuilder {
         }
         return topology;
     }
-    std::int64_t chunksPerStage() const {
+    /// For each stage, the stages to which it passes activations. A V comes back over the same links.
+    std::vector<std::set<int>> nextStages(int count) const {
+        std::vector<std::set<int>> next(static_cast<std::size_t>(count));
+        const auto connect = [&](int from, int to) { next[static_cast<std::size_t>(from)].insert(to); };
         const StagesSpec* stages = stagesOf(spec);
-        if (!stages || stages->schedule != ScheduleChoice::Hand) return stages ? stages->chunks : 1;
-        const auto schedule = parseSchedule(stages->order);
-        return schedule ? schedule->chunks : 1;
+        if (stages && stages->schedule == ScheduleChoice::Hand)
+            if (const auto own = parseSchedule(stages->order); own && own->stageCount() == count) {
+                for (int part = 1; part < own->partCount(); ++part)
+                    connect(own->stageOf(part - 1), own->stageOf(part));
+                return next;
+            }
+        for (int stage = 1; stage < count; ++stage) connect(stage - 1, stage);
+        if (stages && stages->schedule == ScheduleChoice::Interleaved && stages->chunks > 1)
+            connect(count - 1, 0);
+        return next;
     }
 };
 

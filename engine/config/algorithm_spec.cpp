@@ -122,13 +122,15 @@ void StagesSpec::describe(SpecVisitor& v) {
     choose(v,
            {"schedule", "Schedule",
             "The order of each stage's forward and backward passes. 1f1b is PipeDream-Flush (Narayanan et "
-            "al. 2021); pipedream and pipedream_2bw never flush and keep several weight versions; manual "
+            "al. 2021); pipedream and pipedream_2bw never flush and keep several weight versions; zb_v and "
+            "dualpipe_v place two chunks on each stage in a V; manual "
             "uses your own order"},
            schedule);
     v.text({"order",
             "Order",
             "The manual schedule: each stage's operations, such as F0 F1 BW0 BW1, with / between stages. F "
-            "is a forward pass, B the input gradient, W the weight gradient and BW both",
+            "is a forward pass, B the input gradient, W the weight gradient and BW both. The text of a "
+            "PyTorch schedule CSV file is also accepted",
             {},
             schedule == ScheduleChoice::Hand},
            order);

@@ -39,7 +39,7 @@ class TorchStage final : public Stage {
 
     /// Starts a step with `samples` of the `globalBatch`. `batch` has only the tensors that the stage needs.
     void begin(Step step, std::int64_t samples, std::int64_t globalBatch, Batch batch);
-    bool takesSamples() const { return place_.stage == 0; }
+    bool takesSamples() const { return place_.stage == shared_.plan.stageOf(0); }
     bool takesTargets() const { return place_.stage == shared_.plan.stageOf(lastPart()); }
     struct StepLoss {
         double sum = 0;

@@ -137,8 +137,15 @@ void checkStages(const RunSpec& spec, RuleCheck& check) {
     const std::int64_t m = stages.microBatches, p = meshOf(spec).pipeline, frozen = spec.weights.frozen;
     check.require(spec.batch % m == 0, "algorithm.micro_batches", m,
                   ", expected a divisor of the batch size, ", spec.batch);
-    check.require(stages.chunks == 1 || interleaved || manual, "algorithm.chunks", stages.chunks,
-                  " chunks per stage need algorithm.schedule interleaved or manual; otherwise use 1");
+    const bool dualPipe = stages.schedule == ScheduleChoice::DualPipeV;
+    if (dualPipe || stages.schedule == ScheduleChoice::ZbV)
+        check.require(stages.chunks <= 2, "algorithm.chunks", stages.schedule,
+                      " always has two chunks per stage; use 2 instead of ", stages.chunks);
+    else
+        check.require(stages.chunks == 1 || interleaved || manual, "algorithm.chunks", stages.chunks,
+                      " chunks per stage need algorithm.schedule interleaved or manual; otherwise use 1");
+    check.require(!dualPipe || m >= 2 * p, "algorithm.micro_batches",
+                  "dualpipe_v needs two micro-batches per stage, so use at least ", 2 * p, " instead of ", m);
     check.require(!interleaved || m % p == 0, "algorithm.micro_batches",
                   "the interleaved schedule needs a multiple of the ", p, " stages, not ", m);
     check.require(manual != stages.order.empty(), "algorithm.order",

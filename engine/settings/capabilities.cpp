@@ -4,6 +4,8 @@
 #include <array>
 #include <sstream>
 
+#include "engine/algorithms/pipeline/schedule_csv.h"
+
 namespace rondo {
 
 namespace {
@@ -30,6 +32,14 @@ bool overridesSchema(const ImagesData& data) {
 bool usesBatchNorm(const RunSpec& run) {
     const auto* lenet = std::get_if<LenetModel>(&run.model);
     return lenet && lenet->norm == Norm::Batch;
+}
+
+bool usesImportedSchedule(const RunSpec& run) {
+    const StagesSpec* stages = stagesOf(run);
+    if (!stages || stages->schedule != ScheduleChoice::Hand) return false;
+    if (looksLikeCsvSchedule(stages->order)) return true;
+    const auto schedule = parseSchedule(stages->order);
+    return schedule && (!schedule->placement.isLoop() || schedule->hasOverlappedPairs());
 }
 
 /// Ordered by prominence: a message names the first one that a run uses.
@@ -100,6 +110,8 @@ constexpr std::array kCapabilities{
                    return stages && (stages->schedule == ScheduleChoice::ZbV ||
                                      stages->schedule == ScheduleChoice::DualPipeV);
                }},
+    Capability{"imported_schedules", "imported and freely placed pipeline schedules", "algorithm.order",
+               usesImportedSchedule},
     Capability{"accumulation", "gradient accumulation", "accumulation",
                [](const RunSpec& run) { return run.accumulation > 1; }},
     Capability{"rate_schedules", "learning-rate schedules", "optimizer",

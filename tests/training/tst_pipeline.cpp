@@ -15,8 +15,9 @@ using namespace rondo::test;
 
 namespace {
 
-constexpr std::array kFlushing{ScheduleChoice::Vanilla,     ScheduleChoice::GPipe, ScheduleChoice::OneFOneB,
-                               ScheduleChoice::Interleaved, ScheduleChoice::ZbH1,  ScheduleChoice::ZbH2};
+constexpr std::array kFlushing{
+    ScheduleChoice::Vanilla, ScheduleChoice::GPipe, ScheduleChoice::OneFOneB, ScheduleChoice::Interleaved,
+    ScheduleChoice::ZbH1,    ScheduleChoice::ZbH2,  ScheduleChoice::ZbV,      ScheduleChoice::DualPipeV};
 
 const char* nameOf(ScheduleChoice choice) {
     return rondo::nameOf(static_cast<ScheduleKind>(choice)).data();
@@ -94,6 +95,48 @@ class TestPipeline : public QObject {
         stagesIn(spec).microBatches = 2;
         stagesIn(spec).order = "F0 F1 B0 B1 W1 W0 / F0 BW0 F1 BW1";
         compareWeights(trainSmooth(spec), trainSmooth(unsplit(spec)), 1e-6);
+    }
+
+    void importedOrder_trainsWhereverItsPartsAre() {
+        // The input is on rank 1, and parts 1 and 2 are neighbours on rank 0.
+        RunSpec spec = pipelineSpec(RunOn::Threads, ScheduleChoice::Hand, 2);
+        stagesIn(spec).microBatches = 2;
+        stagesIn(spec).order =
+            "1F0,2F0,1F1,(2F1;2B0)OVERLAP_F_B,1I0,2B1,1B1,1W0\n0F0,0F1,3F0,3B0,3F1,3B1,0B0,0B1";
+        const TrainingResult result = trainSmooth(spec);
+        compareWeights(result, trainSmoothOnce(unsplit(spec)), 1e-6);
+        QCOMPARE(messagesOf(result.report), 20 * 2 * 4);
+    }
+
+    void vSchedules_trainWithReplicasTensorRanksOrOneStage() {
+        for (const ScheduleChoice schedule : {ScheduleChoice::ZbV, ScheduleChoice::DualPipeV}) {
+            RunSpec spec = pipelineSpec(RunOn::Virtual, schedule, 1);
+            const TrainingResult alone = trainSmooth(spec);
+            compareWeights(alone, trainSmoothOnce(unsplit(spec)), 1e-6);
+            QCOMPARE(messagesOf(alone.report), 0);
+            spec.algorithm = hybridOf(2, 2, 2, schedule);
+            spec.model = MlpModel{std::vector<std::int64_t>(7, 16)};
+            spec.workers = 8;
+            spec.batch = 16;
+            compareWeights(trainSmooth(spec), trainSmoothOnce(unsplit(spec)), 1e-6);
+        }
+    }
+
+    void vSchedules_freezeLayersOnEitherSideOfTheTurn() {
+        for (const std::int64_t frozen : {3, 4, 6}) {
+            RunSpec spec = pipelineSpec(RunOn::Virtual, ScheduleChoice::OneFOneB, 2);
+            stagesIn(spec).cut = CutBy::Layers;
+            stagesIn(spec).freezeLayers = frozen;
+            stagesIn(spec).freezeAfter = 5;
+            const TrainingResult expected = trainSmooth(spec);
+            for (const ScheduleChoice schedule : {ScheduleChoice::ZbV, ScheduleChoice::DualPipeV}) {
+                stagesIn(spec).schedule = schedule;
+                const TrainingResult result = trainSmooth(spec);
+                compareWeights(result, expected, 1e-6);
+                QCOMPARE(result.report.predicted.at("traffic").at("messages").as_int64(),
+                         messagesOf(result.report));
+            }
+        }
     }
 
     void bubble_equalsThatOfTheSchedule_data() {

@@ -17,6 +17,7 @@ constexpr const char* kFlush = "Narayanan et al. 2021, PipeDream-Flush";
 constexpr const char* k2bw = "Narayanan et al. 2021, PipeDream-2BW";
 constexpr const char* kMegatron = "Narayanan et al. 2021, Megatron-LM";
 constexpr const char* kZeroBubble = "Qi et al. 2023";
+constexpr const char* kDualPipe = "DeepSeek-AI 2024, DualPipeV";
 
 /// The idle time of a stage, as a number and as formulas.
 struct Bubble {
@@ -38,11 +39,17 @@ class Theory {
 
     PipelineTheory compute() {
         if (const auto bubble = bubbleOf()) addTimes(*bubble);
-        addActivations();
+        const bool inV = isVShaped(shape_.kind);
+        if (inV)
+            addActivationsInV();
+        else
+            addActivations();
         addVersions();
-        const std::int64_t cuts = shape_.stages == 1 ? 0 : std::int64_t{shape_.stages} * shape_.chunks - 1;
+        // The two parts at the turn of a V are on the same stage.
+        const std::int64_t stages = shape_.stages;
+        const std::int64_t cuts = inV ? 2 * (stages - 1) : stages == 1 ? 0 : stages * shape_.chunks - 1;
         theory_.messages = 2 * cuts * shape_.microBatches;
-        add("messages of a step", "messages per step", "2m(p·v − 1)",
+        add("messages of a step", "messages per step", inV ? "4m(p − 1)" : "2m(p·v − 1)",
             "activations forward, gradients backward", static_cast<double>(theory_.messages));
         return std::move(theory_);
     }
@@ -52,6 +59,7 @@ class Theory {
         theory_.lines.push_back({name, label, formula, source, value});
     }
     double all() const { return forward_ + backwardInput_ + backwardWeight_; }
+    static bool same(double a, double b) { return std::abs(a - b) <= 1e-12 * std::max(a, b); }
     bool continuous() const {
         return shape_.kind == ScheduleKind::PipeDream || shape_.kind == ScheduleKind::PipeDream2bw;
     }
@@ -87,6 +95,19 @@ class Theory {
                 return Bubble{(p_ - 1) * (forward_ + backwardInput_ - 2 * backwardWeight_),
                               "(p − 1)(F + B − 2W) / step time", "(p − 1)(F + B − 2W) / (m·(F + B + W))",
                               "m·(F + B + W) + (p − 1)(F + B − 2W)", kZeroBubble};
+            case ScheduleKind::ZbV:
+                if (m_ < 2 * p_ - 1 || !same(forward_, backwardInput_) || !same(forward_, backwardWeight_))
+                    return std::nullopt;
+                return Bubble{0, "0", "0", "m·(F + B + W)", kZeroBubble};
+            case ScheduleKind::DualPipeV:
+                // Published for one chunk as (p − 1)(F&B + B − 3W), where B is the whole backward pass.
+                if (!same(forward_, backwardInput_) ||
+                    (backwardWeight_ > forward_ && !same(forward_, backwardWeight_)))
+                    return std::nullopt;
+                return Bubble{(p_ - 1) * (forward_ + 2 * backwardInput_ - backwardWeight_) / 2,
+                              "(p − 1)(F + 2B − W) / (2 · step time)",
+                              "(p − 1)(F + 2B − W) / (2m·(F + B + W))",
+                              "m·(F + B + W) + (p − 1)(F + 2B − W)/2", kDualPipe};
         }
         return std::nullopt;
     }
@@ -128,6 +149,9 @@ class Theory {
                 return std::min(m_, 2 * left - 1);
             case ScheduleKind::Interleaved:
                 return m_ == p_ ? m_ : std::min(m_, (2 * (left - 1) + (v_ - 1) * p_ + 1) / v_);
+            case ScheduleKind::ZbV:
+            case ScheduleKind::DualPipeV:
+                break;
         }
         return 0;
     }
@@ -169,11 +193,27 @@ class Theory {
                     return {"min(m, p)", "min(m, s + 1)", kZeroBubble};
                 case ScheduleKind::ZbH2:
                     return {"min(m, 2p − 1)", "min(m, 2s + 1)", kZeroBubble};
+                case ScheduleKind::ZbV:
+                case ScheduleKind::DualPipeV:
+                    break;
             }
             return {"", "", ""};
         }();
         add("activations at most", "peak activations", shape_.recompute ? form.again : form.whole,
             form.source, *std::max_element(theory_.peakActivations.begin(), theory_.peakActivations.end()));
+    }
+
+    /// Formulas are published only for a full pipeline without recomputation, so the peaks come from the
+    /// order.
+    void addActivationsInV() {
+        PipelineSchedule order = *makeSchedule(shape_.kind, shape_.stages, shape_.microBatches);
+        order.recompute = shape_.recompute;
+        theory_.peakActivations = order.peakActivations();
+        theory_.peakInputs = order.peakInputs();
+        if (shape_.recompute || m_ < 2 * p_ - 1) return;
+        const bool dual = shape_.kind == ScheduleKind::DualPipeV;
+        add("activations at most", "peak activations", dual ? "p + 1/2" : "p", dual ? kDualPipe : kZeroBubble,
+            dual ? p_ + 0.5 : p_);
     }
 
     void addVersions() {

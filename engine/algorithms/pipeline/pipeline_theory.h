@@ -44,7 +44,8 @@ struct PipelineTheory {
     std::int64_t messages = 0;        ///< of a step: activations and their gradients
 
     /// The zero-bubble formulas hold for m ≥ p and W ≤ F (zb_h1), and for m ≥ 2p − 1, W ≤ F and 2W ≤ F + B
-    /// (zb_h2); otherwise bubble, cost and speed-up are left out.
+    /// (zb_h2), for m ≥ 2p − 1 and F = B = W (zb_v), and for W ≤ F = B (dualpipe_v); otherwise bubble, cost
+    /// and speed-up are left out.
 };
 
 /// `shape` must be valid for makeSchedule.

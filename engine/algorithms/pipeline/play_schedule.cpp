@@ -5,6 +5,7 @@
 #include <limits>
 #include <numeric>
 
+#include "engine/algorithms/pipeline/schedule_check.h"
 #include "engine/algorithms/pipeline/schedule_stream.h"
 
 namespace rondo {
@@ -34,15 +35,21 @@ class ScheduleSimulation {
     }
 
     Result<PlayedSchedule> play() {
+        if (const auto flaw = playUntilBlocked(ownNotation(schedule_)))
+            return Problem{"stage " + std::to_string(flaw->stage), flaw->what + placementHint()};
+        sumUp();
+        return std::move(played_);
+    }
+
+    std::optional<ScheduleFlaw> playUntilBlocked(const ScheduleNotation& notation) {
         for (bool goesOn = true; goesOn;) {
             goesOn = false;
             for (int stage = 0; stage < stages_; ++stage)
                 while (doNext(stage)) goesOn = true;
         }
         for (int stage = 0; stage < stages_; ++stage)
-            if (blocked(stage)) return impossible(stage);
-        sumUp();
-        return std::move(played_);
+            if (blocked(stage)) return impossible(stage, notation);
+        return std::nullopt;
     }
 
   private:
@@ -59,14 +66,18 @@ class ScheduleSimulation {
         return static_cast<std::size_t>(part) * static_cast<std::size_t>(schedule_.microBatches) +
                static_cast<std::size_t>(op.microBatch);
     }
-    /// When the inputs of the operation are available; kNotYet while they aren't.
-    double ready(const PipelineOp& op, int part) const {
+    double messageAfter(int part) const { return schedule_.sendsAfter(part) ? timesOf(part).message : 0; }
+
+    /// When the inputs of the operation are available; kNotYet while they aren't. `partner` is the forward
+    /// pass that it overlaps, if any, whose result it may use.
+    double ready(const PipelineOp& op, int part, const PipelineOp* partner = nullptr) const {
         if (op.pass == Pass::Forward)
-            return part == 0 ? 0 : forwardEnd_[place(part - 1, op)] + timesOf(part - 1).message;
+            return part == 0 ? 0 : forwardEnd_[place(part - 1, op)] + messageAfter(part - 1);
         if (!schedule_.beginsBackward(op.pass, part)) return backwardEnd_[place(part, op)];
-        const double own = forwardEnd_[place(part, op)];
+        const bool follows = partner && partner->microBatch == op.microBatch && partner->chunk == op.chunk;
+        const double own = follows ? 0 : forwardEnd_[place(part, op)];
         if (part == parts_ - 1) return own;
-        return std::max(own, backwardEnd_[place(part + 1, op)] + timesOf(part).message);
+        return std::max(own, backwardEnd_[place(part + 1, op)] + messageAfter(part));
     }
 
     double duration(Pass pass, int part) const {
@@ -84,28 +95,56 @@ class ScheduleSimulation {
         return 0;
     }
 
+    /// The operations that a stage starts together: one, or an overlapped pair.
+    std::span<const PipelineOp> nextGroup(int stage) const {
+        return std::span(listOf(stage)).subspan(spansOf(stage).size(), next(stage).overlapsNext ? 2 : 1);
+    }
+
     bool doNext(int stage) {
         if (!blocked(stage)) return false;
-        const PipelineOp& op = next(stage);
-        const int part = schedule_.partOf(op, stage);
-        const double when = ready(op, part);
-        if (when == kNotYet) return false;
+        const std::span<const PipelineOp> group = nextGroup(stage);
         const auto lane = static_cast<std::size_t>(stage);
-        const double begin = std::max(when, free_[lane]);
+        double begin = free_[lane];
+        for (const PipelineOp& op : group)
+            begin = std::max(begin,
+                             ready(op, schedule_.partOf(op, stage), group.size() > 1 ? &group[0] : nullptr));
+        if (begin == kNotYet) return false;
+        free_[lane] = begin;
+        for (const PipelineOp& op : group) compute(op, stage);
+        const double end = spansOf(stage).back().end;
+        for (const PipelineOp& op : group) {
+            const std::size_t result = place(schedule_.partOf(op, stage), op);
+            if (op.pass == Pass::Forward) forwardEnd_[result] = end;
+            if (op.pass == Pass::BackwardInput || op.pass == Pass::Backward) backwardEnd_[result] = end;
+        }
+        return true;
+    }
+
+    void compute(const PipelineOp& op, int stage) {
+        const int part = schedule_.partOf(op, stage);
+        const auto lane = static_cast<std::size_t>(stage);
         const bool repeats = schedule_.recompute && schedule_.beginsBackward(op.pass, part);
         const double recomputed = repeats ? timesOf(part).forward : 0;
-        const double end = begin + recomputed + duration(op.pass, part);
-        played_.stages[lane].push_back({op, begin, end, recomputed});
+        const double end = free_[lane] + recomputed + duration(op.pass, part);
+        played_.stages[lane].push_back({op, free_[lane], end, recomputed});
         free_[lane] = end;
-        if (op.pass == Pass::Backward || op.pass == Pass::BackwardWeight) {
-            ++gradients_[lane];
-            if (microBatchesAnUpdate_ > 0 && !times_.updates.empty() &&
-                gradients_[lane] % (learningChunks(schedule_, stage) * microBatchesAnUpdate_) == 0)
-                free_[lane] += times_.updates[lane];
-        }
-        if (op.pass == Pass::Forward) forwardEnd_[place(part, op)] = end;
-        if (op.pass == Pass::BackwardInput || op.pass == Pass::Backward) backwardEnd_[place(part, op)] = end;
-        return true;
+        if (op.pass != Pass::Backward && op.pass != Pass::BackwardWeight) return;
+        ++gradients_[lane];
+        if (microBatchesAnUpdate_ > 0 && !times_.updates.empty() &&
+            gradients_[lane] % (learningChunks(schedule_, stage) * microBatchesAnUpdate_) == 0)
+            free_[lane] += times_.updates[lane];
+    }
+
+    /// The operation that blocks a stage. In an overlapped pair, it may be the second one.
+    const PipelineOp& blocker(int stage) const {
+        const PipelineOp& first = next(stage);
+        return ready(first, schedule_.partOf(first, stage)) == kNotYet ? first : nextGroup(stage).back();
+    }
+
+    static bool contains(std::span<const PipelineOp> ops, const PipelineOp& wanted) {
+        return std::ranges::any_of(ops, [&](const PipelineOp& op) {
+            return op.pass == wanted.pass && op.microBatch == wanted.microBatch && op.chunk == wanted.chunk;
+        });
     }
 
     struct Awaited {
@@ -115,28 +154,29 @@ class ScheduleSimulation {
     };
     /// The operation that a blocked stage waits for, as it is written in its stage's list.
     Awaited awaitedBy(int stage) const {
-        const PipelineOp& op = next(stage);
+        const PipelineOp& op = blocker(stage);
         const int part = schedule_.partOf(op, stage);
         const auto of = [&](int otherPart, Pass pass) {
-            Awaited awaited{{pass, op.microBatch, otherPart / stages_}, otherPart % stages_};
+            Awaited awaited{{pass, op.microBatch, schedule_.chunkOf(otherPart)},
+                            schedule_.stageOf(otherPart)};
             const PipelineOp whole{Pass::Backward, awaited.op.microBatch, awaited.op.chunk};
             const auto& list = listOf(awaited.stage);
-            const auto has = [&](const PipelineOp& what) {
-                return std::find(list.begin(), list.end(), what) != list.end();
-            };
-            if (pass != Pass::Forward && has(whole)) awaited.op = whole;
-            awaited.missing = !has(awaited.op);
+            if (pass != Pass::Forward && contains(list, whole)) awaited.op = whole;
+            awaited.missing = !contains(list, awaited.op);
             return awaited;
         };
         if (op.pass == Pass::Forward) return of(part - 1, Pass::Forward);
-        if (forwardEnd_[place(part, op)] == kNotYet) return of(part, Pass::Forward);
+        const PipelineOp& first = next(stage);
+        const bool ownPair =
+            first.overlapsNext && first.microBatch == op.microBatch && first.chunk == op.chunk;
+        if (!ownPair && forwardEnd_[place(part, op)] == kNotYet) return of(part, Pass::Forward);
         return of(schedule_.beginsBackward(op.pass, part) ? part + 1 : part, Pass::BackwardInput);
     }
 
     /// Describes why the schedule can't continue. Blocked stages wait for each other in a circle (of one
     /// stage if its own order is wrong); the description follows that circle from the operation that was
     /// blocked first.
-    Problem impossible(int stage) const {
+    ScheduleFlaw impossible(int stage, const ScheduleNotation& notation) const {
         std::vector<bool> seen(static_cast<std::size_t>(stages_));
         while (!seen[static_cast<std::size_t>(stage)]) {
             seen[static_cast<std::size_t>(stage)] = true;
@@ -149,21 +189,33 @@ class ScheduleSimulation {
         if (!awaitedBy(stage).missing)
             for (int s = awaitedBy(stage).stage; s != stage; s = awaitedBy(s).stage)
                 if (blockedSince(s) < blockedSince(first)) first = s;
-        std::string what = nameOf(next(first), schedule_.chunks) + " can never begin: it waits for ";
+        std::string what = notation.name(blocker(first), first) + " can never begin: it waits for ";
         for (int s = first;;) {
             const Awaited awaited = awaitedBy(s);
-            what += nameOf(awaited.op, schedule_.chunks) + " of stage " + std::to_string(awaited.stage);
+            what += notation.name(awaited.op, awaited.stage) + " of " + notation.holder + " " +
+                    std::to_string(awaited.stage);
             if (awaited.missing) {
                 what += ", which is missing";
                 break;
             }
-            const PipelineOp& ahead = next(awaited.stage);
-            what += ", which comes after " + nameOf(ahead, schedule_.chunks);
+            const PipelineOp& ahead = blocker(awaited.stage);
+            const bool paired = contains(nextGroup(awaited.stage), awaited.op);
+            what += paired ? ", which is in the overlapped pair of " : ", which comes after ";
+            what += notation.name(ahead, awaited.stage);
             s = awaited.stage;
             if (s == first) break;
             what += ", which waits for ";
         }
-        return {"stage " + std::to_string(first), what};
+        return {first, spansOf(first).size(), what};
+    }
+
+    /// Orders for a V are usually printed without their placement, and deadlock in a loop.
+    std::string placementHint() const {
+        if (schedule_.chunks != 2 || !schedule_.placement.isLoop()) return {};
+        PipelineSchedule inV = schedule_;
+        inV.placement = ChunkPlacement::vShape(stages_);
+        if (findDeadlock(inV, ownNotation(inV))) return {};
+        return ". The order works if the chunks form a V; add the line \"placement v\"";
     }
 
     void sumUp() {
@@ -212,6 +264,11 @@ Result<PlayedSchedule> playSchedule(const PipelineSchedule& schedule, const Stag
 
 Result<PlayedSchedule> playSchedule(const PipelineSchedule& schedule, const PassTimes& stage) {
     return playSchedule(schedule, StageTimes::even(schedule.stageCount(), schedule.chunks, stage));
+}
+
+std::optional<ScheduleFlaw> findDeadlock(const PipelineSchedule& schedule, const ScheduleNotation& notation) {
+    const StageTimes times = StageTimes::even(schedule.stageCount(), schedule.chunks, {});
+    return ScheduleSimulation(schedule, times, 0).playUntilBlocked(notation);
 }
 
 double PlayedSteps::meanBubble() const {

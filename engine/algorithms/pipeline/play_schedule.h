@@ -13,8 +13,8 @@ struct PassTimes {
     double all() const { return forward + backwardInput + backwardWeight; }
 };
 
-/// The times of every part of the model (part c·stages + s is chunk c of stage s). `message`: between this
-/// part and the next, for activations and for gradients.
+/// The times of every part of the model from the input on. `message`: between this part and the next, for
+/// activations and for gradients; it is ignored if both are on the same stage.
 struct StageTimes {
     std::vector<PassTimes> parts;
     /// Time of a stage's update, after the last weight gradient of a step. Empty: none.
@@ -41,7 +41,8 @@ struct PipelineSpan {
 };
 
 /// A simulated schedule. Every stage does the operations in its list in order, each as soon as the stage is
-/// free and its inputs have arrived. Messages take time but keep neither stage busy.
+/// free and its inputs have arrived. Messages take time but keep neither stage busy. The two passes
+/// of an overlapped pair have consecutive spans.
 struct PlayedSchedule {
     std::vector<std::vector<PipelineSpan>> stages;
     std::vector<double> busy;  ///< of each stage: F, B, W and repeated forward passes

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "engine/algorithms/pipeline/v_schedules.h"
 #include "engine/core/typed_input.h"
 
 namespace rondo {
@@ -102,6 +103,11 @@ std::optional<ScheduleKind> scheduleKindOf(std::string_view name) {
     return static_cast<ScheduleKind>(place - kNames.begin());
 }
 
+bool PipelineSchedule::hasOverlappedPairs() const {
+    return std::ranges::any_of(
+        stages, [](const Ops& ops) { return std::ranges::any_of(ops, &PipelineOp::overlapsNext); });
+}
+
 bool PipelineSchedule::beginsBackward(Pass pass, int part) const {
     return pass == Pass::Backward || pass == Pass::BackwardInput ||
            (pass == Pass::BackwardWeight && frozenParts > 0 && part == frozenParts);
@@ -154,6 +160,8 @@ PipelineSchedule freeze(PipelineSchedule schedule, int frozenParts) {
     if (frozenParts == 0) return schedule;
     for (int stage = 0; stage < schedule.stageCount(); ++stage) {
         Ops& ops = schedule.stages[static_cast<std::size_t>(stage)];
+        for (std::size_t i = 1; i < ops.size(); ++i)
+            if (schedule.partOf(ops[i], stage) <= frozenParts) ops[i - 1].overlapsNext = false;
         std::erase_if(ops, [&](const PipelineOp& op) {
             const int part = schedule.partOf(op, stage);
             return (part < frozenParts && op.pass != Pass::Forward) ||
@@ -176,9 +184,19 @@ Result<PipelineSchedule> makeSchedule(ScheduleKind kind, int stages, int microBa
     require(stages >= 1, "stages", std::to_string(stages) + ", expected 1 or more");
     require(microBatches >= 1, "micro_batches", std::to_string(microBatches) + ", expected 1 or more");
     require(chunks >= 1, "chunks", std::to_string(chunks) + ", expected 1 or more");
-    require(kind == ScheduleKind::Interleaved || chunks == 1, "chunks",
-            std::to_string(chunks) + ", expected 1 with the " + name +
-                " schedule; only the interleaved schedule has several chunks per stage");
+    if (isVShaped(kind)) {
+        require(chunks <= 2, "chunks",
+                std::to_string(chunks) + ", expected 2: the " + name + " schedule has two chunks per stage");
+        chunks = 2;
+    } else {
+        require(kind == ScheduleKind::Interleaved || chunks == 1, "chunks",
+                std::to_string(chunks) + ", expected 1 with the " + name +
+                    " schedule; only interleaved, zb_v and dualpipe_v have several chunks per stage");
+    }
+    require(kind != ScheduleKind::DualPipeV || microBatches >= 2 * stages, "micro_batches",
+            std::to_string(microBatches) +
+                " is too few for dualpipe_v, which needs two per stage; use at least " +
+                std::to_string(2 * stages));
     require(kind != ScheduleKind::Interleaved || stages < 1 || microBatches % stages == 0, "micro_batches",
             std::to_string(microBatches) + ", expected a multiple of the " + std::to_string(stages) +
                 " stages for the interleaved schedule, such as " +
@@ -196,6 +214,7 @@ Result<PipelineSchedule> makeSchedule(ScheduleKind kind, int stages, int microBa
     PipelineSchedule schedule{microBatches, chunks, {}};
     if (kind == ScheduleKind::PipeDream) schedule.weights = WeightUse::Stashed;
     if (kind == ScheduleKind::PipeDream2bw) schedule.weights = WeightUse::Buffered;
+    if (isVShaped(kind)) schedule.placement = ChunkPlacement::vShape(stages);
     for (int s = 0; s < stages; ++s)
         schedule.stages.push_back([&] {
             switch (kind) {
@@ -213,6 +232,10 @@ Result<PipelineSchedule> makeSchedule(ScheduleKind kind, int stages, int microBa
                     return zeroBubble(microBatches, stages - s, s);
                 case ScheduleKind::ZbH2:
                     return zeroBubble(microBatches, 2 * (stages - s) - 1, 2 * s);
+                case ScheduleKind::ZbV:
+                    return zbVOrder(stages, microBatches, s);
+                case ScheduleKind::DualPipeV:
+                    return dualPipeVOrder(stages, microBatches, s);
             }
             return Ops{};
         }());

@@ -20,7 +20,7 @@ bool makesGradients(Pass pass) {
 int learningChunks(const PipelineSchedule& schedule, int stage) {
     int learning = 0;
     for (int chunk = 0; chunk < schedule.chunks; ++chunk)
-        learning += chunk * schedule.stageCount() + stage >= schedule.frozenParts;
+        learning += schedule.partOf(stage, chunk) >= schedule.frozenParts;
     return learning;
 }
 

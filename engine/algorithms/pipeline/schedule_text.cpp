@@ -3,19 +3,19 @@
 #include <algorithm>
 #include <cctype>
 #include <charconv>
-#include <map>
-#include <tuple>
+#include <span>
 #include <vector>
 
 #include "engine/algorithms/pipeline/schedule.h"
+#include "engine/algorithms/pipeline/schedule_cells.h"
+#include "engine/algorithms/pipeline/schedule_check.h"
+#include "engine/algorithms/pipeline/schedule_csv.h"
 #include "engine/core/text.h"
 #include "engine/core/typed_input.h"
 
 namespace rondo {
 
 namespace {
-
-constexpr int kMostStages = 1024, kMostMicroBatches = 65'536, kMostChunks = 256;
 
 /// Removes a number from the front of `text` and returns it.
 std::optional<std::int32_t> takeNumber(std::string_view& text, int most) {
@@ -42,13 +42,13 @@ std::optional<PipelineOp> opFrom(std::string_view written) {
         op.pass = Pass::BackwardWeight, word.remove_prefix(1);
     else
         return std::nullopt;
-    const auto microBatch = takeNumber(word, kMostMicroBatches);
+    const auto microBatch = takeNumber(word, kMaxScheduleMicroBatches);
     if (!microBatch) return std::nullopt;
     op.microBatch = *microBatch;
     if (word.empty()) return op;
     if (word.front() != '.') return std::nullopt;
     word.remove_prefix(1);
-    const auto chunk = takeNumber(word, kMostChunks);
+    const auto chunk = takeNumber(word, kMaxScheduleChunks);
     if (!chunk || !word.empty()) return std::nullopt;
     op.chunk = *chunk;
     return op;
@@ -64,76 +64,112 @@ std::vector<std::string_view> cut(std::string_view text, std::string_view at) {
     return pieces;
 }
 
-/// The first operation that a stage leaves out or does twice.
-std::optional<Problem> incomplete(const PipelineSchedule& schedule, int stage, const std::string& where) {
-    std::map<std::tuple<Pass, int, int>, int> times;
-    for (const PipelineOp& op : schedule.stages[static_cast<std::size_t>(stage)])
-        if (++times[{op.pass, op.microBatch, op.chunk}] > 1)
-            return Problem{where, nameOf(op, schedule.chunks) + " appears twice; list each operation once"};
-    for (int chunk = 0; chunk < schedule.chunks; ++chunk)
-        for (int i = 0; i < schedule.microBatches; ++i) {
-            const auto missing = [&](Pass pass) {
-                return Problem{where, nameOf({pass, i, chunk}, schedule.chunks) + " is missing"};
-            };
-            const auto has = [&](Pass pass) { return times.contains({pass, i, chunk}); };
-            if (!has(Pass::Forward)) return missing(Pass::Forward);
-            if (has(Pass::Backward) && (has(Pass::BackwardInput) || has(Pass::BackwardWeight)))
-                return Problem{
-                    where,
-                    nameOf({Pass::Backward, i, chunk}, schedule.chunks) +
-                        " is the full backward pass; use either BW or separate B and W operations, not both"};
-            if (has(Pass::Backward)) continue;
-            if (!has(Pass::BackwardInput)) return missing(Pass::BackwardInput);
-            if (!has(Pass::BackwardWeight)) return missing(Pass::BackwardWeight);
-        }
+/// Appends the operation in `word`, which may open or close an overlapped pair.
+std::optional<std::string> appendOp(std::string_view word, std::vector<PipelineOp>& ops) {
+    const std::string written(word.substr(0, 40));
+    const bool opens = word.starts_with('('), closes = word.ends_with(')');
+    if (opens) word.remove_prefix(1);
+    if (closes) word.remove_suffix(1);
+    auto op = opFrom(word);
+    if (!op) return written + ", expected an operation such as F0, B0, W0, BW0 or F0.1";
+    const bool inPair = !ops.empty() && ops.back().overlapsNext;
+    if (closes != inPair || (inPair && (opens || !canOverlap(ops.back(), *op))))
+        return written + ", expected an overlapped pair such as (F3.0 BW1.1): a forward and a backward pass";
+    op->overlapsNext = opens;
+    ops.push_back(*op);
     return std::nullopt;
+}
+
+bool isPlacementWord(std::string_view word) {
+    return sameName(word.substr(0, word.find(':')), "placement");
+}
+
+/// `words` follow "placement": "v", "loop", or the stage of each part.
+Result<ChunkPlacement> placementFrom(std::span<const std::string_view> words,
+                                     const PipelineSchedule& schedule, const std::string& where) {
+    if (words.size() == 1 && sameName(words[0], "loop")) return ChunkPlacement();
+    if (words.size() == 1 && sameName(words[0], "v") && schedule.chunks == 2)
+        return ChunkPlacement::vShape(schedule.stageCount());
+    const Problem problem{where, "expected loop, v (with 2 chunks), or the stage of each of the " +
+                                     counted(schedule.partCount(), "part") + " of the model, with " +
+                                     std::to_string(schedule.chunks) + " on every stage"};
+    std::vector<int> stageOfPart, held(schedule.stages.size());
+    for (std::string_view word : words) {
+        const auto stage = takeNumber(word, schedule.stageCount());
+        if (!stage || !word.empty() || ++held[static_cast<std::size_t>(*stage)] > schedule.chunks)
+            return problem;
+        stageOfPart.push_back(*stage);
+    }
+    if (std::ssize(stageOfPart) != schedule.partCount()) return problem;
+    return ChunkPlacement(stageOfPart, schedule.stageCount());
+}
+
+Result<PipelineSchedule> parseOwnNotation(std::string_view text) {
+    PipelineSchedule schedule;
+    std::vector<std::string> places;  // of each stage in the text
+    std::vector<std::string_view> placement;
+    std::string placementLine;
+    for (const ScheduleRow& row : scheduleRows(text)) {
+        std::vector<std::string_view> words = cut(row.text, " \t\r,;");
+        std::erase(words, std::string_view());
+        if (words.empty()) continue;
+        const std::string line = "line " + std::to_string(row.line);
+        if (isPlacementWord(words[0])) {
+            if (!placement.empty()) return Problem{line, "the placement is given twice"};
+            placement = std::move(words);
+            placementLine = line + ", placement";
+            continue;
+        }
+        const std::string& place = places.emplace_back(line + ", stage " + std::to_string(places.size()));
+        std::vector<PipelineOp>& ops = schedule.stages.emplace_back();
+        for (const std::string_view word : words) {
+            if (const auto why = appendOp(word, ops)) return Problem{place, *why};
+            schedule.microBatches = std::max(schedule.microBatches, ops.back().microBatch + 1);
+            schedule.chunks = std::max(schedule.chunks, ops.back().chunk + 1);
+        }
+        if (ops.back().overlapsNext) return Problem{place, "the last overlapped pair has no closing bracket"};
+        if (schedule.stageCount() > kMaxScheduleStages)
+            return Problem{place,
+                           "a schedule can have at most " + std::to_string(kMaxScheduleStages) + " stages"};
+    }
+    if (schedule.stages.empty())
+        return Problem{"schedule",
+                       "the schedule is empty; write one line per stage, or separate stages with \"/\""};
+    if (const auto flaw = findIncomplete(schedule, ownNotation(schedule)))
+        return Problem{places[static_cast<std::size_t>(flaw->stage)], flaw->what};
+    if (placement.empty()) return schedule;
+    auto placed = placementFrom(std::span(placement).subspan(1), schedule, placementLine);
+    if (!placed) return placed.problems();
+    schedule.placement = std::move(*placed);
+    return schedule;
+}
+
+std::string placementText(const PipelineSchedule& schedule) {
+    if (schedule.placement.isLoop()) return {};
+    if (schedule.isVShaped()) return "placement v\n";
+    std::string text = "placement";
+    for (int part = 0; part < schedule.partCount(); ++part)
+        text.append(" ").append(std::to_string(schedule.stageOf(part)));
+    return text + '\n';
 }
 
 }  // namespace
 
 Result<PipelineSchedule> parseSchedule(std::string_view text) {
-    PipelineSchedule schedule;
-    std::vector<std::string> places;  // of each stage in the text
-    int number = 0;
-    for (const std::string_view line : cut(text, "\n")) {
-        ++number;
-        for (const std::string_view piece : cut(line.substr(0, line.find('#')), "/")) {
-            const std::string place =
-                "line " + std::to_string(number) + ", stage " + std::to_string(schedule.stageCount());
-            std::vector<PipelineOp> ops;
-            for (const std::string_view word : cut(piece, " \t\r,;")) {
-                if (word.empty()) continue;
-                const auto op = opFrom(word);
-                if (!op)
-                    return Problem{place, std::string(word.substr(0, 40)) +
-                                              ", expected an operation such as F0, B0, W0, BW0 or F0.1"};
-                schedule.microBatches = std::max(schedule.microBatches, op->microBatch + 1);
-                schedule.chunks = std::max(schedule.chunks, op->chunk + 1);
-                ops.push_back(*op);
-            }
-            if (ops.empty()) continue;
-            if (schedule.stageCount() == kMostStages)
-                return Problem{place,
-                               "a schedule can have at most " + std::to_string(kMostStages) + " stages"};
-            schedule.stages.push_back(std::move(ops));
-            places.push_back(place);
-        }
-    }
-    if (schedule.stages.empty())
-        return Problem{"schedule",
-                       "the schedule is empty; write one line per stage, or separate stages with \"/\""};
-    for (int stage = 0; stage < schedule.stageCount(); ++stage)
-        if (auto problem = incomplete(schedule, stage, places[static_cast<std::size_t>(stage)]))
-            return *problem;
-    return schedule;
+    if (!looksLikeCsvSchedule(text)) return parseOwnNotation(text);
+    auto imported = parseCsvSchedule(text);
+    if (!imported) return imported.problems();
+    return std::move(imported).value().schedule;
 }
 
 std::string toText(const PipelineSchedule& schedule) {
-    std::string text;
+    std::string text = placementText(schedule);
     for (const auto& ops : schedule.stages) {
-        for (const PipelineOp& op : ops) {
-            if (!text.empty() && text.back() != '\n') text += ' ';
-            text += nameOf(op, schedule.chunks);
+        for (std::size_t i = 0; i < ops.size(); ++i) {
+            if (i > 0) text += ' ';
+            if (ops[i].overlapsNext) text += '(';
+            text += nameOf(ops[i], schedule.chunks);
+            if (i > 0 && ops[i - 1].overlapsNext) text += ')';
         }
         text += '\n';
     }

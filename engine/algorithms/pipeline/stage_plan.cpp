@@ -25,7 +25,7 @@ namespace {
 ScheduleKind kindOf(ScheduleChoice choice) {
     return static_cast<ScheduleKind>(choice);
 }
-static_assert(static_cast<int>(ScheduleChoice::PipeDream2bw) == static_cast<int>(ScheduleKind::PipeDream2bw));
+static_assert(static_cast<int>(ScheduleChoice::DualPipeV) == static_cast<int>(ScheduleKind::DualPipeV));
 
 template <class T>
 T valueOr(Result<T> result, const std::string& where) {
@@ -73,6 +73,8 @@ std::vector<LayerRange> cut(const RunSpec& spec, const StagesSpec& stages, const
     return ranges;
 }
 
+}  // namespace
+
 PipelineSchedule scheduleOf(const StagesSpec& stages, int stageCount) {
     const int m = static_cast<int>(stages.microBatches);
     if (stages.schedule != ScheduleChoice::Hand)
@@ -96,7 +98,12 @@ PipelineSchedule scheduleOf(const StagesSpec& stages, int stageCount) {
     return schedule;
 }
 
-}  // namespace
+int chunksOf(const StagesSpec& stages) {
+    if (stages.schedule != ScheduleChoice::Hand)
+        return isVShaped(kindOf(stages.schedule)) ? 2 : static_cast<int>(stages.chunks);
+    const auto schedule = parseSchedule(stages.order);
+    return schedule ? schedule->chunks : static_cast<int>(stages.chunks);
+}
 
 StagePlan planStages(const RunSpec& spec, const ModelPlan& model) {
     StagePlan plan;
@@ -208,12 +215,13 @@ StageTimes stageTimes(const RunSpec& spec, const ModelPlan& model, const StagePl
     for (std::size_t i = 0; i < plan.parts.size(); ++i) {
         const int part = static_cast<int>(i), stage = plan.stageOf(part);
         const Rank rank = rankOf(plan.mesh, {0, stage, 0});
-        const Rank next = rankOf(plan.mesh, {0, (stage + 1) % plan.mesh.pipeline, 0});
         const auto passes = costs.of(part, rank, samples, frozen);
         const auto& last = model.layers[static_cast<std::size_t>(plan.parts[i].end - 1)];
         const double bytes = static_cast<double>(samples * last.outputElements() * 4);
-        const double message =
-            plan.mesh.pipeline > 1 ? links.between(rank.value, next.value).seconds(bytes) : 0;
+        // The last part sends nothing; its entry is the time to the first stage, for schedules with more
+        // chunks.
+        const Rank next = rankOf(plan.mesh, {0, plan.stageOf((part + 1) % plan.schedule.partCount()), 0});
+        const double message = next != rank ? links.between(rank.value, next.value).seconds(bytes) : 0;
         times.parts.push_back({secondsOf(passes.forward), secondsOf(passes.backwardInput),
                                secondsOf(passes.backwardWeight), message});
     }

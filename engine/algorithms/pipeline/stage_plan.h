@@ -34,7 +34,7 @@ struct StagePlan {
     int frozenLayers = 0;
     std::int64_t freezeAfter = 0;
     bool splitsBackward = false;    ///< some weight gradients are computed separately from input gradients
-    std::vector<LayerRange> parts;  ///< part c·stages + s is chunk c of stage s
+    std::vector<LayerRange> parts;  ///< from the input on; the schedule places them on the stages
 
     /// There is no flush between batches: 1F1B continues through the whole run, with several versions of the
     /// weights.
@@ -43,11 +43,17 @@ struct StagePlan {
     bool updatesEachMicroBatch() const { return schedule.weights == WeightUse::Stashed; }
     int microBatches() const { return schedule.microBatches; }
     int chunks() const { return schedule.chunks; }
-    int partOf(int stage, int chunk) const { return chunk * mesh.pipeline + stage; }
-    int stageOf(int part) const { return part % mesh.pipeline; }
+    int partOf(int stage, int chunk) const { return schedule.partOf(stage, chunk); }
+    int stageOf(int part) const { return schedule.stageOf(part); }
+    int chunkOf(int part) const { return schedule.chunkOf(part); }
     bool frozenAt(Step step) const { return frozenLayers > 0 && step.value >= freezeAfter; }
     const PipelineSchedule& scheduleAt(Step step) const { return frozenAt(step) ? frozenSchedule : schedule; }
 };
+
+/// The schedule that the settings ask for, on `stageCount` stages. Throws BadInput naming the setting.
+PipelineSchedule scheduleOf(const StagesSpec& stages, int stageCount);
+/// The model chunks on each stage. V schedules and manual orders imply theirs, whatever `stages.chunks` is.
+int chunksOf(const StagesSpec& stages);
 
 /// Only for algorithms that divide the model. Throws BadInput naming the setting: more stages than layers, or
 /// an order by hand that is incomplete or can never end.

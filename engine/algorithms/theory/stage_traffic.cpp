@@ -52,8 +52,8 @@ std::int64_t StageTraffic::bytesSent(Step step, Rank rank, std::int64_t samples)
     std::int64_t bytes = 0;
     for (int chunk = 0; chunk < plan_.chunks(); ++chunk) {
         const int part = plan_.partOf(place.stage, chunk);
-        if (part + 1 < std::ssize(plan_.parts)) bytes += samples * ofPart(part, step).cutElements * 4;
-        if (part > plan_.scheduleAt(step).frozenParts)
+        if (plan_.schedule.sendsAfter(part)) bytes += samples * ofPart(part, step).cutElements * 4;
+        if (part > plan_.scheduleAt(step).frozenParts && plan_.schedule.sendsAfter(part - 1))
             bytes += samples * ofPart(part - 1, step).cutElements * 4;
     }
     eachSum(step, place.stage, samples, [&](std::int64_t elements) {
@@ -70,8 +70,10 @@ std::int64_t StageTraffic::bytesSent(Step step, Rank rank, std::int64_t samples)
 
 std::int64_t StageTraffic::messages(Step step) const {
     const MeshShape& mesh = plan_.mesh;
-    const std::int64_t m = plan_.microBatches(), cuts = std::ssize(plan_.parts) - 1;
-    std::int64_t sums = 0, exchanged = 0;
+    const std::int64_t m = plan_.microBatches();
+    std::int64_t crossings = 0, sums = 0, exchanged = 0;
+    for (int part = 0; part < plan_.schedule.partCount(); ++part)  // a frozen part gets no gradient back
+        if (plan_.schedule.sendsAfter(part)) crossings += part < plan_.scheduleAt(step).frozenParts ? 1 : 2;
     for (int stage = 0; stage < mesh.pipeline; ++stage) {
         eachSum(step, stage, 0, [&](std::int64_t) { ++sums; });
         exchanged += compresses() ? std::ssize(compressed(stage, step)) : std::ssize(trainable(stage, step));
@@ -79,8 +81,7 @@ std::int64_t StageTraffic::messages(Step step) const {
     const std::int64_t updates = plan_.updatesEachMicroBatch() ? m : 1;
     const std::int64_t perExchange = compresses() ? compressedMessages(compression_, mesh.data)
                                                   : messagesOf(Collective::Ring, mesh.data, 0);
-    return mesh.data * ((2 * cuts - plan_.scheduleAt(step).frozenParts) * m * mesh.tensor +
-                        sums * messagesOf(Collective::Ring, mesh.tensor, 0)) +
+    return mesh.data * (crossings * m * mesh.tensor + sums * messagesOf(Collective::Ring, mesh.tensor, 0)) +
            updates * exchanged * mesh.tensor * perExchange;
 }
 

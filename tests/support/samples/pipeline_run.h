@@ -64,8 +64,8 @@ class PipelineRun {
                 const int part = plan->schedule.partOf(pass.op, stage);
                 const bool forward = pass.op.pass == Pass::Forward;
                 const bool backward = pass.op.pass == Pass::Backward || pass.op.pass == Pass::BackwardInput;
-                const int parts = plan->schedule.partCount();
-                const bool takes = forward ? part > 0 : backward && part < parts - 1;
+                const bool takes = forward ? part > 0 && plan->schedule.sendsAfter(part - 1)
+                                           : backward && plan->schedule.sendsAfter(part);
                 const int other = forward ? part - 1 : part + 1;
                 Span span = spanOf(stage, number, pass.op, from + nsOf(pass.begin), from + nsOf(pass.end));
                 if (span.begin.count() > now) {
@@ -129,7 +129,7 @@ class PipelineRun {
     }
     Message messageTo(int stage, int step, const PipelineSpan& pass, int part, std::int64_t from) const {
         const bool forward = pass.op.pass == Pass::Forward;
-        const int sender = plan->stageOf(part), chunk = part / plan->mesh.pipeline;
+        const int sender = plan->stageOf(part), chunk = plan->chunkOf(part);
         double sent = 0;
         for (const PipelineSpan& one : played.stages[static_cast<std::size_t>(sender)]) {
             const bool same = forward ? one.op.pass == Pass::Forward
