@@ -1,6 +1,8 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <optional>
+#include <string>
 #include <tuple>
 #include <unordered_set>
 #include <utility>
@@ -8,6 +10,7 @@
 
 #include "engine/core/svg.h"
 #include "engine/events/pass_messages.h"
+#include "engine/exports/exported_shards.h"
 #include "engine/exports/perfetto_format.h"
 #include "engine/exports/run_export.h"
 #include "engine/exports/span_name.h"
@@ -75,7 +78,7 @@ class PerfettoExport final : public RunExport {
 
     void take(const Event& event) override {
         if (const auto* started = std::get_if<RunStarted>(&event))
-            describeRun(nameOfRun(*started));
+            describeRun(nameOfRun(*started)), shards_ = shardNamesOf(*started);
         else if (const auto* span = std::get_if<Span>(&event))
             keep(*span);
         else if (const auto* message = std::get_if<Message>(&event))
@@ -159,7 +162,11 @@ class PerfettoExport final : public RunExport {
     void markBothEnds(const Message& message) {
         ++arrows_;
         const auto end = [&](Rank rank, Nanoseconds at, const char* words, Rank other) {
-            const std::uint64_t name = numberOf(words, other.value);
+            const bool isNamed = shards_ && message.bucket >= 0;
+            const std::uint64_t name = numberOf(
+                isNamed ? shardWords_.insert(shards_->name(message.bucket) + ' ' + words).first->c_str()
+                        : words,
+                other.value);
             event(at, kInstant, trackOf(rank, RankTrack::Messages), name, [&](auto& mark) {
                 mark.add_fixed64(TrackEvent::flow, arrows_);
                 note(mark, Note::Bytes, message.payloadBytes);
@@ -187,8 +194,7 @@ class PerfettoExport final : public RunExport {
             const Slice& slice = lane.slices[i];
             while (!open.empty() && (open.back() <= slice.begin || open.back() < slice.end))
                 close(std::min(open.back(), slice.begin));
-            const std::uint64_t name =
-                numberOf(exportedName(slice.phase, slice.fused, slice.transferOnly), slice.microBatch);
+            const std::uint64_t name = numberOf(wordsFor(slice), slice.microBatch);
             event(Nanoseconds{slice.begin}, kSliceBegins, track, name, [&](auto& begin) {
                 noteIndices(begin, slice);
                 if (slice.peer != kNone) note(begin, Note::Peer, slice.peer);
@@ -198,6 +204,15 @@ class PerfettoExport final : public RunExport {
             open.push_back(slice.end);
         }
         while (!open.empty()) close(open.back());
+    }
+
+    /// ZeRO's slices name their layer: "forward fc2", "all-gather fc2".
+    std::string_view wordsFor(const Slice& slice) {
+        const std::string_view phase = exportedName(slice.phase, slice.fused, slice.transferOnly);
+        if (!shards_ || slice.bucket < 0 || slice.phase == Phase::Wait) return phase;
+        const std::string name = shards_->name(slice.bucket);
+        return *shardWords_.insert(slice.phase == Phase::Synchronise ? name : std::string(phase) + ' ' + name)
+                    .first;
     }
 
     void figure(Figure which, const Stamp& stamp, double value) {
@@ -252,10 +267,10 @@ class PerfettoExport final : public RunExport {
         annotation.add_uint64(Annotation::nameNumber, static_cast<std::uint64_t>(name));
         annotation.add_int64(Annotation::whole, value);
     }
-    static void noteIndices(pbf_builder<TrackEvent>& event, const auto& item) {
+    void noteIndices(pbf_builder<TrackEvent>& event, const auto& item) const {
         if (item.step != kNone) note(event, Note::Step, std::int64_t{item.step} + 1);
         if (item.microBatch != kNone) note(event, Note::MicroBatch, item.microBatch);
-        if (item.bucket != kNone) note(event, Note::Bucket, item.bucket);
+        if (item.bucket != kNone && !shards_) note(event, Note::Bucket, item.bucket);
         if (item.chunk != kNone) note(event, Note::Chunk, item.chunk);
     }
 
@@ -309,6 +324,8 @@ class PerfettoExport final : public RunExport {
     }
 
     bool runDescribed_ = false;
+    std::optional<ShardNames> shards_;
+    std::unordered_set<std::string> shardWords_;  ///< keeps the words that `names_` points to
     std::unordered_set<std::int32_t> described_;
     std::map<std::pair<const char*, std::int32_t>, std::uint64_t> names_;
     std::map<std::uint64_t, SliceLane> lanes_;

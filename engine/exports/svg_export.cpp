@@ -5,6 +5,7 @@
 #include "engine/core/svg.h"
 #include "engine/core/text.h"
 #include "engine/core/text_columns.h"
+#include "engine/exports/exported_shards.h"
 #include "engine/exports/svg_page.h"
 
 namespace rondo {
@@ -56,6 +57,7 @@ class SvgExport final : public RunExport {
                 spans_.push_back(*span);
         } else if (const auto* started = std::get_if<RunStarted>(&event)) {
             name_ = nameOfRun(*started);
+            page_.shards = shardNamesOf(*started);
             workers_ = started->workers;
         } else if (std::holds_alternative<ClientsDescribed>(event)) {
             page_.member = "client";

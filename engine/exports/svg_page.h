@@ -1,9 +1,11 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "engine/algorithms/shard_names.h"
 #include "engine/events/event.h"
 #include "engine/exports/curve.h"
 #include "engine/exports/run_export.h"
@@ -14,8 +16,9 @@ namespace rondo {
 struct SvgPage {
     static constexpr double kWidth = 540, kLeft = 62, kRight = 62, kInner = kWidth - kLeft - kRight;
     std::string body;
-    double y = 0;                      ///< below what is drawn
-    std::string_view member = "rank";  ///< what trains: a rank or a client
+    double y = 0;                           ///< below what is drawn
+    std::string_view member = "rank";       ///< what trains: a rank or a client
+    std::optional<ShardNames> shards = {};  ///< of a ZeRO run
     std::string whole() const;
 };
 

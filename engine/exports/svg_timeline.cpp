@@ -86,8 +86,9 @@ using DrawnPhase = std::pair<Phase, bool>;
 /// Draws the spans of one lane, which are in order of their begin.
 class LaneBoxes {
   public:
-    LaneBoxes(const ShownTime& window, double y, double height, std::set<DrawnPhase>& drawn)
-        : window_(window), y_(y), height_(height), drawn_(drawn) {}
+    LaneBoxes(const ShownTime& window, double y, double height, std::set<DrawnPhase>& drawn,
+              const std::optional<ShardNames>& shards)
+        : window_(window), y_(y), height_(height), drawn_(drawn), shards_(shards) {}
 
     void add(const Span& span) {
         const double from = std::max(window_.xOf(beginOf(span)), drawnTo_), to = window_.xOf(endOf(span));
@@ -109,9 +110,14 @@ class LaneBoxes {
         draw(phase, from, width);
         drawnTo_ = to;
         const PhaseLook look = lookOf(phase.first, phase.second);
-        const std::string words = span.microBatch == kNone ? look.letter : std::to_string(span.microBatch);
-        const bool fits = height_ > 14 && width >= 2 + 7.5 * static_cast<double>(words.size());
-        if (fits && look.mark != PhaseLook::Mark::Lines)
+        const auto fits = [&](const std::string& text) {
+            return height_ > 14 && width >= 2 + 7.5 * static_cast<double>(text.size());
+        };
+        std::string words = span.microBatch == kNone ? look.letter : std::to_string(span.microBatch);
+        if (shards_ && span.bucket >= 0)
+            for (const std::string& longer : {shards_->layer(span.bucket), shards_->name(span.bucket)})
+                if (fits(longer)) words = longer;
+        if (fits(words) && look.mark != PhaseLook::Mark::Lines)
             out_ +=
                 svg::words(from + width / 2, y_ + height_ / 2 + 4.5, words,
                            std::string("text-anchor=\"middle\" font-size=\"12\" fill=\"") + look.ink + "\"");
@@ -150,6 +156,7 @@ class LaneBoxes {
     const ShownTime& window_;
     const double y_, height_;
     std::set<DrawnPhase>& drawn_;
+    const std::optional<ShardNames>& shards_;
     double drawnTo_ = 0;
     std::map<DrawnPhase, double> narrow_;  ///< widths of spans that aren't drawn yet
     double narrowBegin_ = 0, narrowEnd_ = 0;
@@ -200,10 +207,10 @@ std::string rankRows(SvgPage& page, const ShownTime& window, SpansByRank& ranks,
                           "text-anchor=\"end\" font-size=\"" + svg::number(size) + "\"");
         for (std::size_t lane = 0; lane < lanes.size(); ++lane) {
             if (lanes[lane].empty()) continue;
-            const double height = lane == 0 ? kComputeHeight : kCommunicationHeight;
+            const double height = lane == 0 || page.shards ? kComputeHeight : kCommunicationHeight;
             std::stable_sort(lanes[lane].begin(), lanes[lane].end(),
                              [](const Span* a, const Span* b) { return a->begin < b->begin; });
-            LaneBoxes boxes(window, page.y, height, drawn);
+            LaneBoxes boxes(window, page.y, height, drawn, page.shards);
             for (const Span* span : lanes[lane]) boxes.add(*span);
             out += boxes.finish();
             page.y += height + 1;

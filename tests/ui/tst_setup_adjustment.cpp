@@ -5,6 +5,7 @@
 #include <boost/json/parse.hpp>
 
 #include "engine/algorithms/unused_settings.h"
+#include "engine/model/language_model.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/places.h"
 #include "tests/support/test_main.h"
@@ -90,6 +91,58 @@ class TestSetupAdjustment final : public QObject {
             attempt("threads", [&] { document_->change("run_on", "threads", false); });
         }
         QVERIFY2(wrong.isEmpty(), qPrintable(wrong.join('\n')));
+    }
+
+    void everyNewerSetting_acceptsEveryStrategy() {
+        const std::pair<const char*, json::value> settings[]{{"accumulation", 4},
+                                                             {"optimizer.warmup_steps", 10},
+                                                             {"optimizer.schedule", "step"},
+                                                             {"optimizer.schedule", "cosine"},
+                                                             {"optimizer.clip_norm", 1},
+                                                             {"cluster.memory_gb", 1}};
+        QStringList wrong;
+        for (const auto& [path, value] : settings)
+            for (int i = 0; i <= static_cast<int>(Strategy::Serving); ++i) {
+                document_->startNew();
+                document_->change(path, value, false);
+                document_->chooseStrategy(static_cast<Strategy>(i));
+                if (!document_->problems().empty())
+                    wrong << QString("%1, strategy %2: ").arg(path).arg(i) + document_->problemText();
+            }
+        QVERIFY2(wrong.isEmpty(), qPrintable(wrong.join('\n')));
+    }
+
+    void everySchedule_canFollowEveryOther() {
+        for (const std::string_view first : namesOf(ScheduleChoice{}))
+            for (const std::string_view second : namesOf(ScheduleChoice{})) {
+                document_->startNew();
+                document_->chooseStrategy(Strategy::Pipeline);
+                for (const std::string_view schedule : {first, second})
+                    document_->change("algorithm.schedule", json::value(schedule), false);
+                QVERIFY2(document_->problems().empty(), qPrintable(document_->problemText()));
+            }
+    }
+
+    void shardGroupAndWorkers_followEachOther() {
+        document_->chooseStrategy(Strategy::Zero);
+        document_->change("algorithm.shard_group", 8, false);
+        QCOMPARE(spec().workers, 8);
+        document_->setWorkers(12);
+        QCOMPARE(document_->adjustment(), QString("Rondo also set Shard group to 4 workers."));
+    }
+
+    void languageModel_bringsItsStrategy_andLeavingRestoresATrainedRun() {
+        document_->change("model.kind", "llama", false);
+        QCOMPARE(document_->name(), QString("Llama 3 8B · 32 × A100 80 GB · t = 4, p = 4, d = 2 · ZeRO-1"));
+        for (const NamedModel& named : namedModels()) {
+            document_->change("model.named", json::value(named.name), false);
+            QCOMPARE(document_->problemText(), QString());
+            QVERIFY(languageModelOf(spec().model) == named.model);
+        }
+        document_->chooseStrategy(Strategy::AllReduce);
+        RunSpec fresh = newExperiment();
+        fresh.name = spec().name;
+        QVERIFY(spec() == fresh);
     }
 
     void points_needNoLenet_andOneUndoRestoresBoth() {

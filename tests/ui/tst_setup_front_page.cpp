@@ -1,5 +1,6 @@
 // The front page of the form, and the way from it to the other pages.
 #include <QApplication>
+#include <QLineEdit>
 #include <QMenu>
 #include <QPushButton>
 #include <QScrollBar>
@@ -10,6 +11,7 @@
 #include "tests/support/test_main.h"
 #include "tests/support/window/form_input.h"
 #include "tests/support/window/text_audit.h"
+#include "ui/draw/value_slider.h"
 #include "ui/setup/overrides_line.h"
 #include "ui/setup/presets.h"
 #include "ui/setup/summary_row.h"
@@ -76,11 +78,42 @@ class TestSetupFrontPage final : public QObject {
         QVERIFY(stagesOf(spec())->schedule == ScheduleChoice::ZbH1 && !form_->section());
     }
 
+    void zero_hasItsMainControlsOnTheFrontPage() {
+        QVERIFY(clickInForm(*form_, "ZeRO / FSDP") && clickSlider(*form_, "workers", 8));
+        QVERIFY(std::holds_alternative<AdamOptimizer>(spec().optimizer));
+        QVERIFY(clickSlider(*form_, "algorithm.shard_group", 4) &&
+                clickInForm(*form_, "Prefetch the next layer"));
+        QCOMPARE(document_->name(), QString("ZeRO-3 · 8 workers · groups of 4 · no prefetch"));
+        QVERIFY(clickInForm(*form_, "Stage 1") && !form_->section());
+        QCOMPARE(traitsOf(spec()).sharding->stage, 1);
+        QVERIFY(!form_->editor("algorithm.prefetch")->field()->isEnabled());
+    }
+
+    void deviceMemory_isTypedWithItsUnit_andClearedAgain() {
+        QLineEdit& field = form_->editor("cluster.memory_gb")->slider()->field();
+        const auto type = [&](const char* text) {
+            field.selectAll();
+            QTest::keyClicks(&field, text);
+            QTest::keyClick(&field, Qt::Key_Return);
+        };
+        QCOMPARE(field.text(), QString("Unlimited"));
+        type("250 MB");
+        QCOMPARE(spec().cluster.memoryGb, std::optional(0.25));
+        type("unlimited");
+        QVERIFY(!spec().cluster.memoryGb);
+    }
+
+    void diloco_isOneClickFromLocalSgd() {
+        document_->chooseStrategy(Strategy::LocalSgd);
+        QVERIFY(clickInForm(*form_, "DiLoCo") && clickSlider(*form_, "algorithm.period", 50));
+        QCOMPARE(document_->name(), QString("DiLoCo · 4 workers · 50 local steps"));
+    }
+
     void moreTile_offersTheOtherStrategies_andNamesTheChosenOne() {
         QVERIFY(clickInForm(*form_, "More…"));
         auto* menu = qobject_cast<QMenu*>(QApplication::activePopupWidget());
         QVERIFY(menu);
-        QCOMPARE(menu->actions().size(), 6);
+        QCOMPARE(menu->actions().size(), 9);
         menu->actions().last()->trigger();
         menu->close();
         QVERIFY(serves(spec()) && !row("Optimiser").isEnabled());
@@ -112,7 +145,8 @@ class TestSetupFrontPage final : public QObject {
         for (const Theme* theme : {&Theme::light(), &Theme::projector()}) {
             setTheme(*theme);
             form_->resize(form_->width(), 6000);  // all rows at once
-            for (const Strategy strategy : {Strategy::Hybrid, Strategy::Federated, Strategy::Serving}) {
+            for (const Strategy strategy :
+                 {Strategy::Hybrid, Strategy::Federated, Strategy::LargeModel, Strategy::Serving}) {
                 document_->startNew();
                 document_->chooseStrategy(strategy);
                 for (const Section section : {Section::Strategy, Section::All}) {

@@ -2,6 +2,7 @@
 
 #include "engine/algorithms/graph.h"
 #include "engine/algorithms/pipeline/play_schedule.h"
+#include "ui/draw/memory_bar.h"
 #include "ui/home/thumbnail_parts.h"
 #include "ui/schedules/race.h"
 
@@ -152,6 +153,34 @@ void sketchRequests(Sketch& sketch, const RunSpec& spec, double right) {
     }
 }
 
+/// Four workers with a band for each kind of state, as in the Lab's picture of ZeRO.
+void sketchZero(Sketch& sketch, const RunSpec& spec, const StateSharding& sharding) {
+    constexpr int kWorkers = 4;
+    const Theme& theme = sketch.theme;
+    const bool hybrid = sharding.ranks < spec.workers,
+               overflows = sharding.stage == 0 && spec.cluster.memoryGb;
+    const int shards = hybrid ? 2 : kWorkers;
+    for (int group = 0; hybrid && group < 2; ++group)
+        sketch.frame({-102.0 + 106 * group, -40, 98, 80}, theme.line, 6, Qt::DashLine);
+    for (int worker = 0; worker < kWorkers; ++worker) {
+        const double left = hybrid ? -96 + 46 * worker + (worker < 2 ? 0 : 14) : -98 + 52 * worker;
+        sketch.frame({left, overflows ? -18.0 : -33.0, 40, overflows ? 56.0 : 66.0},
+                     overflows ? theme.fault : theme.line, 4);
+        for (int row = 0; row < 3; ++row) {
+            const QRectF band(left + 4, overflows ? -38 + 24.5 * row : -29 + 20 * row, 32,
+                              overflows ? 22.5 : 18);
+            const int parts = sharding.stage >= 3 - row ? shards : 1;
+            const double width = band.width() / parts;
+            sketch.box(band, theme.grid, 1);
+            if (row == 0 && parts > 1)
+                sketch.box(band.adjusted(0, 6, 0, -7), memoryColour(MemoryKind::Buffers, theme), 0);
+            sketch.box({band.left() + worker % parts * width, band.top(), width, band.height()},
+                       memoryColour(static_cast<MemoryKind>(row), theme), 1);
+        }
+        if (overflows) sketch.line({left, -18}, {left + 40, -18}, theme.fault, 2.5);
+    }
+}
+
 void sketchServing(Sketch& sketch, const RunSpec& spec) {
     const int workers = static_cast<int>(std::min<std::int64_t>(spec.workers, 4));
     const auto* replicas = std::get_if<ReplicaServing>(&spec.serving);
@@ -179,6 +208,8 @@ bool sketchWidePicture(Sketch& sketch, const RunSpec& spec) {
     const auto* mlp = std::get_if<MlpModel>(&spec.model);
     if (serves(spec))
         sketchServing(sketch, spec);
+    else if (const auto sharding = traitsOf(spec).sharding)
+        sketchZero(sketch, spec, *sharding);
     else if (mesh.tensor > 1 && mesh.pipeline * mesh.data > 1)
         sketchMesh(sketch);
     else if (mesh.tensor > 1)

@@ -9,11 +9,14 @@
 #include "engine/config/data_paths.h"
 #include "engine/core/user_path.h"
 #include "engine/data/data_files.h"
+#include "engine/model/language_model.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "ui/setup/json_paths.h"
+#include "ui/setup/large_models.h"
 #include "ui/setup/model_fitting.h"
 #include "ui/setup/remedies.h"
+#include "ui/setup/strategies.h"
 
 namespace rondo::ui {
 
@@ -104,6 +107,18 @@ void continuePipeline(const CheckedSpec& checked, RunSpec& next) {
     std::ranges::replace(stages->order, '\n', '/');
 }
 
+/// A GPT or Llama needs the strategy "large model", and that strategy needs one of them.
+void switchModelSize(const RunSpec& before, RunSpec& next) {
+    const bool wasLarge = languageModelOf(before.model).has_value();
+    if (wasLarge == languageModelOf(next.model).has_value() ||
+        wasLarge != (strategyOf(next) == Strategy::LargeModel))
+        return;
+    if (wasLarge)
+        leaveLargeModel(next);
+    else
+        enterLargeModel(next);
+}
+
 }  // namespace
 
 RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
@@ -111,6 +126,7 @@ RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
     keepFaultsOnServers(before, next);
     continueGraph(before, next);
     continuePipeline(old, next);
+    switchModelSize(before, next);
     constexpr int kMaxRemedies = 24;  // remedies that undo each other must not loop
     CheckedSpec now(next);
     for (int applied = 0; applied < kMaxRemedies; ++applied) {

@@ -10,6 +10,10 @@ bool isBaseline(const RunSpec& spec) {
     return traitsOf(spec.algorithm).layout == RankLayout::Alone;
 }
 
+bool hasBaseline(const RunSpec& spec) {
+    return !isBaseline(spec) && !serves(spec) && !traitsOf(spec).represented;
+}
+
 namespace {
 
 /// A round of clients becomes as many steps as one client makes in it, each with the batches of all that were
@@ -51,6 +55,7 @@ RunSpec baselineOf(const ResolvedRun& run) {
     alone.cluster.devices.clear();
     alone.cluster.overrides.clear();
     alone.cluster.groups = {};
+    alone.cluster.memoryGb.reset();
     alone.faults.clear();
     TimesSpec& times = alone.cluster.times;
     // The given times are those of one micro-batch on one worker, or in one layer.
@@ -62,6 +67,7 @@ RunSpec baselineOf(const ResolvedRun& run) {
             *time *= microBatches * replicas;
     times.messageMs.reset();
     StopSpec& stop = alone.stop;
+    if (stop.rounds) *stop.rounds *= traitsOf(spec).stepsPerRound;
     if (stop.rounds) stop.steps = stop.steps ? std::min(*stop.steps, *stop.rounds) : *stop.rounds;
     stop.rounds.reset();
     return alone;

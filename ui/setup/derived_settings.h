@@ -10,5 +10,7 @@ namespace rondo::ui {
 RunSpec baselineOf(const ResolvedRun& run);
 /// These settings are for one worker alone.
 bool isBaseline(const RunSpec& spec);
+/// False for a baseline itself, for inference serving, and for a large model, which one worker cannot train.
+bool hasBaseline(const RunSpec& spec);
 
 }  // namespace rondo::ui

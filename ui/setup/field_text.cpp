@@ -36,6 +36,12 @@ QString shortCountText(std::int64_t count) {
     return QString::number(count);
 }
 
+QString gigabytesText(double gigabytes) {
+    for (const auto& [unit, name] : {std::pair(1.0, " GB"), {1e-3, " MB"}})
+        if (gigabytes >= unit) return QString::number(gigabytes / unit) + QLatin1String(name);
+    return QString::number(gigabytes * 1e6) + QLatin1String(" kB");
+}
+
 QString fieldText(const json::value& value) {
     if (value.is_null()) return {};
     if (value.is_string()) return QString::fromUtf8(value.as_string().c_str());

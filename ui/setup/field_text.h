@@ -9,6 +9,8 @@ namespace rondo::ui {
 
 /// "850", "9.6k", "62k", "1.7M"
 QString shortCountText(std::int64_t count);
+/// A capacity as it would be typed: "500 MB", "80 GB".
+QString gigabytesText(double gigabytes);
 
 /// A value as text for a field.
 QString fieldText(const boost::json::value& value);

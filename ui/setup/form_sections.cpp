@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/model/language_model.h"
 #include "ui/setup/field_text.h"
 #include "ui/setup/json_paths.h"
 #include "ui/setup/option_labels.h"
@@ -29,6 +30,7 @@ constexpr std::pair<std::string_view, Section> kFormGroups[]{{"name", Section::A
                                                              {"distill", Section::Model},
                                                              {"optimizer", Section::Optimiser},
                                                              {"batch", Section::Optimiser},
+                                                             {"accumulation", Section::Optimiser},
                                                              {"evaluate_every", Section::Optimiser},
                                                              {"stop", Section::Optimiser},
                                                              {"compression", Section::Compression},
@@ -46,6 +48,7 @@ QStringList shorterAndShorter(QStringList parts) {
 }
 
 QStringList dataSummary(const RunSpec& spec) {
+    if (languageModelOf(spec.model)) return {tr("None (shape-only)"), tr("None")};
     const bool iid = std::holds_alternative<IidSplit>(spec.split);
     const QString split = serves(spec) ? QString() : optionLabel("split.kind", nameOf(spec.split));
     const QString kind = optionLabel("data.kind", nameOf(spec.data));
@@ -65,6 +68,10 @@ QStringList dataSummary(const RunSpec& spec) {
 
 QStringList modelSummary(const ResolvedRun& run) {
     const QString kind = optionLabel("model.kind", nameOf(run.spec().model));
+    if (const auto language = languageModelOf(run.spec().model)) {
+        const QString title = QString::fromUtf8(titleOf(*language));
+        return shorterAndShorter({title, title == kind ? shortCountText(language->parameters()) : QString()});
+    }
     if (const WeightsSpec& weights = run.spec().weights;
         serves(run.spec()) && !weights.modelled && weights.startFrom.empty())
         return {tr("%1 · untrained").arg(kind), tr("Untrained")};
@@ -78,8 +85,20 @@ QStringList modelSummary(const ResolvedRun& run) {
 
 QStringList optimiserSummary(const RunSpec& spec) {
     const double rate = std::visit([](const auto& one) { return one.learningRate; }, spec.optimizer);
-    return shorterAndShorter({optionLabel("optimizer.kind", nameOf(spec.optimizer)),
-                              QString::number(rate, 'g', 3), tr("batch %1").arg(spec.batch)});
+    const QString batch = tr("batch %1").arg(spec.batch);
+    if (const auto mesh = traitsOf(spec).represented)
+        return {tr("Adam · global batch %1").arg(spec.batch * mesh->data), tr("Adam")};
+    const auto* adam = std::get_if<AdamOptimizer>(&spec.optimizer);
+    const QString kind =
+        adam && adam->weightDecay > 0 ? tr("AdamW") : optionLabel("optimizer.kind", nameOf(spec.optimizer));
+    const RateScheduleSpec& schedule = spec.rateSchedule;
+    return shorterAndShorter(
+        {kind, QString::number(rate, 'g', 3),
+         schedule.kind == RateSchedule::Cosine ? tr("cosine")
+         : schedule.kind == RateSchedule::Step ? tr("step decay")
+                                               : QString(),
+         schedule.warmupSteps > 0 ? tr("warm-up") : QString(), spec.clipNorm ? tr("clipped") : QString(),
+         spec.accumulation > 1 ? tr("%1 in %2").arg(batch).arg(spec.accumulation) : batch});
 }
 
 QStringList compressionSummary(const RunSpec& spec) {

@@ -5,7 +5,9 @@
 
 #include "engine/algorithms/doubts.h"
 #include "engine/algorithms/unused_settings.h"
+#include "engine/scale/gpu.h"
 #include "ui/setup/form_sections.h"
+#include "ui/setup/large_models.h"
 #include "ui/setup/setting_labels.h"
 #include "ui/setup/settings_document.h"
 #include "ui/tr.h"
@@ -21,6 +23,11 @@ const char* reasonNotToApply(const std::string& path, const RunSpec& spec) {
         {"algorithm.divide_by", "Applies only in Async mode."},
         {"algorithm.chunks", "Applies only to the interleaved schedule."},
         {"algorithm.freeze_after", "Applies only if layers are frozen."},
+        {"algorithm.prefetch", "Applies only to stage 3, which shards the parameters."},
+        {"algorithm.shard_group", "Stage 0 shards nothing."},
+        {"algorithm.zero", "ZeRO needs at least two replicas."},
+        {"algorithm.sequence_parallel", "Applies only with tensor parallelism."},
+        {"accumulation", "With model parallelism, set the micro-batches under Strategy."},
         {"split.quantity_skew", "Applies only when workers or clients keep their own data."},
         {"distill.temperature", "Choose a teacher first."},
         {"distill.weight", "Choose a teacher first."},
@@ -44,7 +51,8 @@ const char* reasonToRefuse(const std::string& path, const RunSpec& spec, const A
         return "Compression needs all-reduce, a parameter server, gossip, a hybrid with several replicas or "
                "federated learning.";
     if (path == "batch_split" && !traits.unequalBatches)
-        return "A split by speed needs all-reduce, MapReduce, a synchronous parameter server without backup "
+        return "A split by speed needs all-reduce, ZeRO, MapReduce, a synchronous parameter server without "
+               "backup "
                "workers, or a hybrid with a pipeline flush.";
     if (path == "split.kind" && traits.shardsModel())
         return "With model parallelism, the workers share each batch.";
@@ -63,6 +71,43 @@ const char* reasonToRefuse(const std::string& path, const RunSpec& spec, const A
     if ((fixedTimes || ofDevice) && spec.runOn != RunOn::Virtual)
         return "Applies only to a simulated cluster.";
     return nullptr;
+}
+
+/// Large models and trained models have so little in common that each hides the other's settings.
+bool isForOtherModelSize(const std::string& path, const RunSpec& spec) {
+    static constexpr std::string_view kOnlyTrained[]{"data",
+                                                     "split",
+                                                     "distill",
+                                                     "compression",
+                                                     "attack",
+                                                     "defence",
+                                                     "privacy",
+                                                     "accumulation",
+                                                     "batch_split",
+                                                     "evaluate_every",
+                                                     "model.frozen",
+                                                     "model.start_from",
+                                                     "model.megabytes",
+                                                     "cluster.device_gflops",
+                                                     "cluster.link",
+                                                     "cluster.shaped",
+                                                     "cluster.groups",
+                                                     "cluster.devices",
+                                                     "cluster.times"};
+    if (strategyOf(spec) != Strategy::LargeModel)
+        return isWithin(path, "cluster.gpu") && spec.cluster.gpu == GpuSpec{};
+    return std::ranges::any_of(kOnlyTrained, [&](std::string_view group) { return isWithin(path, group); });
+}
+
+std::optional<double> fallbackOf(const std::string& path, const RunSpec& spec) {
+    if (!traitsOf(spec).represented || !isWithin(path, "cluster")) return {};
+    const Gpu gpu = gpuOf(GpuSpec{.kind = spec.cluster.gpu.kind});
+    if (path == "cluster.memory_gb") return static_cast<double>(gpu.memoryBytes) / 1e9;
+    if (path == "cluster.gpu.tflops") return gpu.peakFlops / 1e12;
+    if (path == "cluster.gpu.memory_gb_per_s") return gpu.memoryBandwidth / 1e9;
+    if (path == "cluster.gpu.nvlink_gb_per_s") return gpu.nvlinkBandwidth / 1e9;
+    if (path == "cluster.gpu.machine_gbit_per_s") return gpuOf(spec.cluster).machineBandwidth * 8 / 1e9;
+    return {};
 }
 
 /// The same few reasons recur at every step of a slider.
@@ -92,12 +137,15 @@ std::vector<ShownRow> shownRowsOf(const SettingsDocument& document, const std::s
         const char* reason =
             row.applies ? reasonToRefuse(row.path, spec, traits) : reasonNotToApply(row.path, spec);
         const bool wrong = std::ranges::count(document.problems(), row.path, &Problem::where) > 0;
-        if (!row.applies && !reason && !wrong) continue;
+        if (((!row.applies && !reason) || isForOtherModelSize(row.path, spec)) && !wrong) continue;
         ShownRow& shown = rows.emplace_back(ShownRow{std::move(row)});
+        shown.fallback = fallbackOf(shown.row.path, spec);
         if (reason)
             shown.inactiveReason = tr(reason);
         else if (const auto found = unused.find(shown.row.path); found != unused.end())
             shown.inactiveReason = cachedInFormLabels(found->second);
+        if (const auto model = shown.row.path == "model.kind" ? languageModelOf(spec.model) : std::nullopt)
+            rows.push_back({namedModelRow(*model)});
     }
     std::ranges::stable_sort(rows, {}, [](const ShownRow& shown) { return formOrderOf(shown.row.path); });
     return rows;

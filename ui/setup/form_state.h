@@ -1,6 +1,7 @@
 #pragma once
 
 #include <QStringList>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,7 @@ struct ShownRow {
     QString problem = {}, doubt = {};
     QString inactiveReason = {};  ///< why the setting is disabled; empty if it is not
     QString placeholder = {};
+    std::optional<double> fallback = {};  ///< the value that an optional number has while it is empty
     bool isWrong = false;        ///< also if its editor shows the problem itself, as a list of layers does
     bool repeatsReason = false;  ///< the next row is disabled for the same reason, and states it for both
 };

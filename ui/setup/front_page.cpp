@@ -1,5 +1,6 @@
 #include "ui/setup/front_page.h"
 
+#include <QCheckBox>
 #include <QVBoxLayout>
 #include <algorithm>
 
@@ -70,7 +71,7 @@ void FrontPage::setTheme(const Theme& theme) {
     upper_->setSpacing(theme.space(1));
     for (QVBoxLayout* area : {strategyArea_, clusterArea_}) area->setSpacing(theme.space(1));
     strategyArea_->setContentsMargins(0, theme.space(1) / 2, 0, 0);
-    strategyArea_->parentWidget()->setFixedHeight(theme.space(33));  // three sliders
+    strategyArea_->parentWidget()->setFixedHeight(theme.space(37));  // a choice, two sliders and a check box
     clusterArea_->setContentsMargins(0, 0, 0, 0);
     clusterArea_->parentWidget()->setSizePolicy(QSizePolicy::Preferred, QSizePolicy::Fixed);
     tiles_->setTheme(theme);
@@ -81,7 +82,8 @@ void FrontPage::setTheme(const Theme& theme) {
 
 /// Drop-downs and segments are equally high, so the sliders below stay in place from strategy to strategy.
 void FrontPage::alignChoice(SettingEditor& editor) const {
-    if (!editor.slider()) editor.setFixedHeight(theme().space(8));
+    if (!editor.slider())
+        editor.setFixedHeight(theme().space(qobject_cast<QCheckBox*>(editor.field()) ? 5 : 8));
 }
 
 std::vector<SettingEditor*> FrontPage::presentControls(const std::vector<KeyControl>& controls,
@@ -93,7 +95,7 @@ std::vector<SettingEditor*> FrontPage::presentControls(const std::vector<KeyCont
         if (!row) continue;
         const QString label = tr(control.label);
         SettingEditor* one = editor(control.path);
-        if (!one || one->accessibleName() != label) {
+        if (!one || one->accessibleName() != label || !one->fits(row->row)) {
             one = adopt(makeKeyEditor(row->row, label, area.parentWidget()));
             one->setAccessibleName(label);
             one->show();
@@ -112,8 +114,7 @@ void FrontPage::present(const FormState& state) {
     const RunSpec& spec = document().readable().spec();
     tiles_->present(strategyOf(spec));
     std::vector<SettingEditor*> all = presentControls(keyControlsOf(spec), state, *strategyArea_, caption_);
-    std::ranges::copy(presentControls({{"run_on", "Run on"}, {"cluster.link.gbit_per_s", "Bandwidth"}}, state,
-                                      *clusterArea_, overrides_),
+    std::ranges::copy(presentControls(clusterControlsOf(spec), state, *clusterArea_, overrides_),
                       std::back_inserter(all));
     setEditors(std::move(all));
     caption_->setText(strategyCaption(strategyOf(spec)));

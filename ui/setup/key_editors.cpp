@@ -1,13 +1,16 @@
 #include "ui/setup/key_editors.h"
 
 #include <QAbstractButton>
+#include <QCheckBox>
 #include <QHBoxLayout>
 #include <QLineEdit>
+#include <QRegularExpression>
 #include <QSlider>
 #include <algorithm>
 #include <cmath>
 #include <utility>
 
+#include "engine/config/spec_visitor.h"
 #include "engine/core/typed_input.h"
 #include "ui/draw/segmented_control.h"
 #include "ui/draw/value_slider.h"
@@ -49,15 +52,68 @@ ValueSlider::Scale requestRateScale() {
             tr("Enter the number of requests per second.")};
 }
 
+/// The last stop of a slider whose setting can be left open. It stands for openValueOf().
+constexpr double kOpenStop = 1e7;
+
+boost::json::value openValueOf(const std::string& path) {
+    return path == "algorithm.shard_group" ? boost::json::value(0) : boost::json::value();
+}
+
+/// Adds a stop called `name` at the right end. It can also be typed, or chosen by clearing the field.
+ValueSlider::Scale withOpenStop(ValueSlider::Scale scale, const QString& name) {
+    scale.stops.push_back(kOpenStop);
+    scale.format = [name, format = scale.format](double value) {
+        return value == kOpenStop ? name : format(value);
+    };
+    scale.parse = [name, parse = scale.parse](const QString& text) {
+        return name.startsWith(text.trimmed(), Qt::CaseInsensitive) ? kOpenStop : parse(text);
+    };
+    return scale;
+}
+
+ValueSlider::Scale memoryScale(const FormRow& row, std::vector<double> stops) {
+    const auto parse = [low = row.low, high = row.high](const QString& text) -> std::optional<double> {
+        static const QRegularExpression kForm(QStringLiteral(R"(^(.*?)\s*(?:([kmgt])b?)?\s*$)"));
+        const QRegularExpressionMatch parts = kForm.match(text.toLower());
+        const auto number = positiveNumberIn(parts.captured(1));
+        const auto unit = parts.captured(2).isEmpty() ? 2 : QStringLiteral("kmgt").indexOf(parts.captured(2));
+        const double gigabytes = number.value_or(0) * std::pow(1e3, unit) / 1e6;
+        return gigabytes >= low && gigabytes <= high ? std::optional(gigabytes) : std::nullopt;
+    };
+    return {std::move(stops), gigabytesText, parse, tr("Enter a capacity, such as 500 MB or 80 GB.")};
+}
+
+ValueSlider::Scale countScale(const FormRow& row, std::vector<double> stops) {
+    auto scale = ValueSlider::Scale::count(static_cast<int>(row.low), static_cast<int>(row.high));
+    scale.stops = std::move(stops);
+    return scale;
+}
+
 /// The slider covers the usual values; any other within the setting's limits can be typed.
 ValueSlider::Scale keySliderScale(const FormRow& row, const QString& label) {
     if (row.path == "cluster.link.gbit_per_s") return ValueSlider::Scale::bandwidth();
     if (row.path == "algorithm.fraction") return clientFractionScale();
     if (row.path == "requests.per_second") return requestRateScale();
+    if (row.path == "cluster.gpu.machine_gbit_per_s") {
+        auto scale = ValueSlider::Scale::bandwidth();
+        scale.stops = {10, 25, 50, 100, 200, 400, 800, 1600, 3200, 6400};
+        return scale;
+    }
+    if (label == tr("GPU memory")) return memoryScale(row, {16, 24, 32, 40, 48, 80, 96, 141, 192});
+    if (row.path == "cluster.memory_gb")
+        return withOpenStop(memoryScale(row, {0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 4,
+                                              8, 16, 24, 40, 80}),
+                            tr("Unlimited"));
+    if (row.path == "algorithm.shard_group")
+        return withOpenStop(countScale(row, {1, 2, 4, 8, 16, 32}), tr("All workers"));
+    if (row.path == "algorithm.period") return countScale(row, {1, 2, 5, 10, 20, 50, 100, 200, 500, 1000});
+    if (row.path == "algorithm.micro_batches") return countScale(row, {1, 2, 4, 8, 16, 32, 64});
+    if (row.path == "algorithm.data" && row.high == RunLimits::gpus)
+        return countScale(row, {1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024});
+    if (label == tr("Tensor-parallel GPUs")) return countScale(row, {1, 2, 4, 8, 16});
     auto scale = ValueSlider::Scale::count(static_cast<int>(row.low), static_cast<int>(row.high));
     const double last = row.path == "algorithm.clients" ? 1024 : label == tr("Workers") ? 128 : 16;
     std::erase_if(scale.stops, [last](double stop) { return stop > last; });
-    if (row.path == "algorithm.micro_batches") scale.stops = {1, 2, 4, 8, 16, 32, 64};
     return scale;
 }
 
@@ -70,6 +126,7 @@ class SliderEditor final : public SettingEditor {
         slider_->setFocusProxy(
             nullptr);  // a proxy would be another Tab stop once the form orders its children
         connect(slider_, &ValueSlider::edited, this, [this](double value) {
+            if (value == kOpenStop) return Q_EMIT edited(path(), openValueOf(path()), true);
             const bool whole = value == std::floor(value) && value < 1e15;
             Q_EMIT edited(path(), whole ? boost::json::value(static_cast<std::int64_t>(value)) : value, true);
         });
@@ -82,12 +139,30 @@ class SliderEditor final : public SettingEditor {
   private:
     void showValue(const ShownRow& shown) override {
         const boost::json::value& value = shown.row.value;
-        if (value.is_number())
+        if (value == openValueOf(path()))
+            slider_->setValue(shown.fallback.value_or(kOpenStop));
+        else if (value.is_number())
             slider_->setValue(value.to_number<double>());
         else
             slider_->field().setText(fieldText(value));
     }
     ValueSlider* slider_;
+};
+
+class CheckEditor final : public SettingEditor {
+  public:
+    CheckEditor(const FormRow& row, const QString& label, QWidget* parent)
+        : SettingEditor(row, Bare{}, parent), box_(new QCheckBox(label, this)) {
+        box_->setAccessibleName(label);
+        rowWithoutMargins(this)->addWidget(box_);
+        connect(box_, &QCheckBox::clicked, this, [this](bool on) { Q_EMIT edited(path(), on, false); });
+    }
+    QWidget* field() const override { return box_; }
+    std::vector<QWidget*> tabOrder() const override { return {box_}; }
+
+  private:
+    void showValue(const ShownRow& shown) override { box_->setChecked(shown.row.value == true); }
+    QCheckBox* box_;
 };
 
 /// A segment stands for one or more options, and chooses the first.
@@ -106,6 +181,10 @@ std::vector<OptionSegment> segmentsOf(const FormRow& row) {
                 {tr("Non-IID"), {"shards", "dirichlet", "labels", "writers", "column"}}};
     if (row.path == "serving.kind")
         return {{tr("Replicas"), {"replicas"}}, {tr("Pipeline"), {"pipeline"}}, {tr("Tensor"), {"tensor"}}};
+    if (row.path == "algorithm.outer.kind") return {{tr("Local SGD"), {"sgd"}}, {tr("DiLoCo"), {"nesterov"}}};
+    if (row.path == "algorithm.stage")
+        return {
+            {tr("Stage 0"), {"0"}}, {tr("Stage 1"), {"1"}}, {tr("Stage 2"), {"2"}}, {tr("Stage 3"), {"3"}}};
     std::vector<OptionSegment> segments;
     for (const std::string& option : row.choices)
         segments.push_back({optionLabel(row.path, option), {option}});
@@ -121,11 +200,10 @@ class SegmentEditor final : public SettingEditor {
         for (const OptionSegment& segment : segments_) labels << segment.label;
         control_ = new SegmentedControl(label, labels, this);
         rowWithoutMargins(this)->addWidget(control_);
-        connect(control_, &SegmentedControl::chosen, this, [this](int index) {
+        connect(control_, &SegmentedControl::chosen, this, [this, row](int index) {
             if (index == current_) return;
-            Q_EMIT edited(path(),
-                          boost::json::value(segments_[static_cast<std::size_t>(index)].options.front()),
-                          false);
+            const std::string& option = segments_[static_cast<std::size_t>(index)].options.front();
+            Q_EMIT edited(path(), valueOfText(row, QString::fromStdString(option)), false);
         });
     }
     QWidget* field() const override { return &control_->option(std::max(0, current_)); }
@@ -194,10 +272,32 @@ std::vector<KeyControl> keyControlsOf(const RunSpec& spec) {
             return {{"split.kind", "Split"},
                     {"algorithm.clients", "Clients"},
                     {"algorithm.fraction", "Client fraction"}};
+        case Strategy::Zero:
+            return {{"algorithm.stage", "ZeRO stage"},
+                    workers,
+                    {"algorithm.shard_group", "Shard group"},
+                    {"algorithm.prefetch", "Prefetch the next layer"}};
+        case Strategy::LocalSgd:
+            return {
+                {"algorithm.outer.kind", "Outer optimiser"}, workers, {"algorithm.period", "Local steps"}};
+        case Strategy::LargeModel:
+            return {{"algorithm.data", "Replicas"},
+                    {"workers", "Stages"},
+                    {"algorithm.tensor", "Tensor-parallel GPUs"}};
         case Strategy::Serving:
             return {{"serving.kind", "Serving"}, workers, {"requests.per_second", "Request rate"}};
     }
     return {};
+}
+
+std::vector<KeyControl> clusterControlsOf(const RunSpec& spec) {
+    if (strategyOf(spec) == Strategy::LargeModel)
+        return {{"cluster.gpu.kind", "GPU"},
+                {"cluster.gpu.machine_gbit_per_s", "Network per machine"},
+                {"cluster.memory_gb", "GPU memory"}};
+    return {{"run_on", "Run on"},
+            {"cluster.link.gbit_per_s", "Bandwidth"},
+            {"cluster.memory_gb", "Device memory"}};
 }
 
 QString strategyCaption(Strategy strategy) {
@@ -222,9 +322,11 @@ QString strategyCaption(Strategy strategy) {
 
 SettingEditor* makeKeyEditor(const FormRow& row, const QString& label, QWidget* parent) {
     constexpr std::size_t kMaxSegments = 3;
-    if (row.choices.empty()) return new SliderEditor(row, label, parent);
+    if (row.editor == FormRow::Editor::Boolean) return new CheckEditor(row, label, parent);
     std::vector<OptionSegment> segments = segmentsOf(row);
-    if (segments.size() > kMaxSegments) return new DropDownEditor(row, label, parent);
+    if (segments.empty()) return new SliderEditor(row, label, parent);
+    if ((segments.size() > kMaxSegments && !row.choices.empty()) || row.path == "cluster.gpu.kind")
+        return new DropDownEditor(row, label, parent);
     return new SegmentEditor(row, std::move(segments), label, parent);
 }
 

@@ -14,12 +14,14 @@ struct KeyControl {
     const char* label;
 };
 
-/// The choice and the sliders that matter most for the run's strategy; three at most.
+/// The controls that matter most for the run's strategy: up to three choices and sliders, and a check box.
 std::vector<KeyControl> keyControlsOf(const RunSpec& spec);
+/// A choice and two sliders for the cluster.
+std::vector<KeyControl> clusterControlsOf(const RunSpec& spec);
 /// A sentence for strategies whose controls leave room for it; otherwise empty.
 QString strategyCaption(Strategy strategy);
 
-/// A compact editor of constant height: a slider for a number, segments for a short choice, else a drop-down.
+/// A compact editor of constant height: a slider, a check box, segments for a short choice, or a drop-down.
 SettingEditor* makeKeyEditor(const FormRow& row, const QString& label, QWidget* parent);
 
 }  // namespace rondo::ui

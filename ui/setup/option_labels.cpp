@@ -6,6 +6,7 @@
 #include "engine/core/plain_number.h"
 #include "engine/settings/run_spec_json.h"
 #include "ui/setup/json_paths.h"
+#include "ui/setup/large_models.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -50,10 +51,12 @@ constexpr OptionName kOptionNames[]{
     {"model.kind", "small_cnn", "Small CNN"},
     {"model.kind", "resnet20", "ResNet-20"},
     {"model.kind", "layers", "Custom layers"},
+    {"model.kind", "gpt", "GPT"},
     {"model.norm", "batch", "Batch norm"},
     {"model.norm", "group", "Group norm"},
     {"model.weights", "shape_only", "Shape-only"},
     {"optimizer.kind", "sgd", "SGD"},
+    {"optimizer.schedule", "step", "Step decay"},
     {"algorithm.kind", "single", "Single worker"},
     {"algorithm.kind", "all_reduce", "All-reduce"},
     {"algorithm.kind", "map_reduce", "MapReduce"},
@@ -61,6 +64,10 @@ constexpr OptionName kOptionNames[]{
     {"algorithm.kind", "hybrid", "Hybrid (3D)"},
     {"algorithm.kind", "federated", "Federated (FedAvg)"},
     {"algorithm.kind", "large_batch", "FedSGD"},
+    {"algorithm.kind", "zero", "ZeRO (FSDP)"},
+    {"algorithm.kind", "local_sgd", "Local SGD"},
+    {"algorithm.outer.kind", "sgd", "SGD"},
+    {"algorithm.outer.kind", "nesterov", "Nesterov (DiLoCo)"},
     {"algorithm.collective", "halving_doubling", "Halving-doubling"},
     {"algorithm.collective", "auto", "Automatic"},
     {"algorithm.collective", "send_first", "Send-first ring"},
@@ -74,6 +81,8 @@ constexpr OptionName kOptionNames[]{
     {"algorithm.schedule", "zb_h2", "Zero bubble H2"},
     {"algorithm.schedule", "pipedream", "PipeDream"},
     {"algorithm.schedule", "pipedream_2bw", "PipeDream-2BW"},
+    {"algorithm.schedule", "zb_v", "ZB-V"},
+    {"algorithm.schedule", "dualpipe_v", "DualPipeV"},
     {"algorithm.partition", "time", "Compute time"},
     {"algorithm.correction", "scaffold", "SCAFFOLD"},
     {"algorithm.correction", "fednova", "FedNova"},
@@ -98,6 +107,9 @@ constexpr OptionName kOptionNames[]{
     {"privacy.kind", "dp", "Differential privacy"},
     {"privacy.secure_mode", "true", "On"},
     {"privacy.secure_mode", "false", "Off"},
+    {"cluster.gpu.kind", "a100-80gb", "A100 80 GB"},
+    {"cluster.gpu.kind", "a100-40gb", "A100 40 GB"},
+    {"cluster.gpu.kind", "h100-80gb", "H100 80 GB"},
     {"cluster.devices.*.kind", "raspberry", "Raspberry Pi"},
     {"faults.*.kind", "slow", "Straggler"},
     {"faults.*.kind", "degrade_link", "Slow link"},
@@ -120,6 +132,8 @@ QString listLabel(const boost::json::array& items) {
 }  // namespace
 
 QString optionLabel(std::string_view path, std::string_view option) {
+    if (const NamedModel* named = path == kNamedModelPath ? findNamedModel(option) : nullptr)
+        return QString::fromUtf8(named->title);
     const std::string generic = genericPath(path);
     for (const OptionName& name : kOptionNames)
         if (name.option == option && name.path == generic) return tr(name.label);

@@ -5,8 +5,10 @@
 
 #include "engine/data/batch_shares.h"
 #include "ui/draw/controls.h"
+#include "ui/draw/number_text.h"
 #include "ui/draw/value_slider.h"
 #include "ui/draw/widgets.h"
+#include "ui/setup/field_text.h"
 #include "ui/setup/summary_row.h"
 #include "ui/tr.h"
 
@@ -20,6 +22,7 @@ QString overrideText(const WorkerOverride& one) {
     if (one.speed != 1) parts << tr("%1 speed").arg(Scale::speed().format(one.speed));
     if (one.gbitPerS) parts << Scale::bandwidth().format(*one.gbitPerS);
     if (one.latencyUs) parts << Scale::latency().format(*one.latencyUs);
+    if (one.memoryGb) parts << gigabytesText(*one.memoryGb);
     return tr("Worker %1: %2")
         .arg(one.worker)
         .arg(parts.isEmpty() ? tr("unchanged") : parts.join(QStringLiteral(", ")));
@@ -44,6 +47,13 @@ QStringList overridesWordings(const std::vector<WorkerOverride>& overrides) {
 
 QString clusterRemark(const RunSpec& spec) {
     const ClusterSpec& cluster = spec.cluster;
+    if (const auto mesh = traitsOf(spec).represented) {
+        const std::int64_t gpus = spec.workers * mesh->data * mesh->tensor;
+        const std::int64_t machines = (gpus + cluster.gpu.perMachine - 1) / cluster.gpu.perMachine;
+        return tr("%1 in %2")
+            .arg(countedText(gpus, tr("1 GPU"), tr("%1 GPUs")),
+                 countedText(machines, tr("1 machine"), tr("%1 machines")));
+    }
     if (spec.runOn != RunOn::Virtual && !cluster.shaped) return tr("Real links run at their own speed.");
     if (!cluster.devices.empty()) return tr("The client devices set the bandwidth.");
     if (cluster.times.messageMs) return tr("Message times are fixed.");
@@ -74,7 +84,7 @@ OverridesLine::OverridesLine(QWidget* parent)
       split_(styledButton({}, ButtonStyle::Link, this)),
       reset_(styledButton(tr("Reset"), ButtonStyle::Link, this)) {
     reset_->setAccessibleName(tr("Reset the worker overrides"));
-    reset_->setToolTip(tr("Give all workers the same speed and link again"));
+    reset_->setToolTip(tr("Give all workers the same speed, link and memory again"));
     label_->setObjectName(QStringLiteral("overridesText"));
     label_->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Preferred);
     auto* line = new QHBoxLayout(this);

@@ -35,14 +35,12 @@ Preset presetFrom(const QJsonObject& entry, const QString& file) {
 }  // namespace
 
 std::vector<Topic> presetTopics() {
-    return {{"data parallel", QObject::tr("Data parallel")},
-            {"model parallel", QObject::tr("Model parallel")},
-            {"federated", QObject::tr("Federated")},
-            {"compression", QObject::tr("Compression")},
-            {"privacy", QObject::tr("Privacy and robustness")},
-            {"inference", QObject::tr("Inference")},
-            {kClusterTopic, QObject::tr("Shared cluster")},
-            {"mistakes", QObject::tr("Common mistakes")}};
+    return {
+        {"data parallel", QObject::tr("Data parallel")}, {"model parallel", QObject::tr("Model parallel")},
+        {"large models", QObject::tr("Large models")},   {"federated", QObject::tr("Federated")},
+        {"compression", QObject::tr("Compression")},     {"privacy", QObject::tr("Privacy and robustness")},
+        {"inference", QObject::tr("Inference")},         {kClusterTopic, QObject::tr("Shared cluster")},
+        {"mistakes", QObject::tr("Common mistakes")}};
 }
 
 QString groupTitle(const QString& group) {

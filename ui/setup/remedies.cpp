@@ -10,8 +10,10 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/config/layer_words.h"
 #include "engine/config/spec_visitor.h"
+#include "engine/model/language_model.h"
 #include "engine/settings/validate.h"
 #include "ui/setup/json_paths.h"
+#include "ui/setup/large_models.h"
 #include "ui/setup/model_fitting.h"
 #include "ui/setup/strategies.h"
 
@@ -66,8 +68,29 @@ constexpr Remedy simulate = runOn<RunOn::Virtual>, noCompression = reset<&RunSpe
 
 // Strategy
 
-void dataParallel(RunSpec& spec, Facts) {
-    if (serves(spec))
+void smallModel(RunSpec& spec, Facts) {
+    if (std::holds_alternative<LargeModelAlgorithm>(spec.algorithm) || languageModelOf(spec.model))
+        leaveLargeModel(spec);
+}
+void tensorFromHeads(RunSpec& spec, Facts) {
+    auto* large = std::get_if<LargeModelAlgorithm>(&spec.algorithm);
+    if (const auto model = languageModelOf(spec.model); large && model)
+        large->tensor = std::gcd(large->tensor, std::gcd(model->heads, model->kvHeads));
+}
+void shardGroupFromWorkers(RunSpec& spec, Facts) {
+    auto* zero = std::get_if<ZeroAlgorithm>(&spec.algorithm);
+    if (!zero || zero->shardGroup == 0) return;
+    const std::int64_t divisor = std::gcd(zero->shardGroup, spec.workers);
+    zero->shardGroup = divisor == 1 || divisor == spec.workers ? 0 : divisor;
+}
+void workersFromShardGroup(RunSpec& spec, Facts) {
+    const auto* zero = std::get_if<ZeroAlgorithm>(&spec.algorithm);
+    if (zero && zero->shardGroup > 0) spec.workers = nextMultiple(spec.workers, zero->shardGroup);
+}
+void dataParallel(RunSpec& spec, Facts data) {
+    if (strategyOf(spec) == Strategy::LargeModel)
+        smallModel(spec, data);
+    else if (serves(spec))
         spec.serving = ReplicaServing{};
     else
         spec.algorithm = AllReduceAlgorithm{};
@@ -188,6 +211,24 @@ void evaluateRegularly(RunSpec& spec, Facts) {
     spec.evaluateEvery = newExperiment().evaluateEvery;
 }
 
+// Optimiser
+
+void adam(RunSpec& spec, Facts) {
+    spec.optimizer = AdamOptimizer{};
+}
+void accumulationFromBatch(RunSpec& spec, Facts) {
+    spec.accumulation = std::min(spec.accumulation, spec.batch);
+}
+void batchFromAccumulation(RunSpec& spec, Facts) {
+    spec.batch = nextMultiple(spec.batch, spec.accumulation);
+}
+void usualDecaySteps(RunSpec& spec, Facts) {
+    RateScheduleSpec& schedule = spec.rateSchedule;
+    const std::int64_t steps = spec.stop.steps.value_or(*newExperiment().stop.steps);
+    schedule.decaySteps = schedule.kind == RateSchedule::Step ? std::max<std::int64_t>(1, steps / 3)
+                                                              : std::max(steps, 2 * schedule.warmupSteps);
+}
+
 // Clients and robustness
 
 template <int Count>
@@ -254,12 +295,14 @@ void servePipeline(RunSpec& spec, Facts) {
 /// By the path of the problem. A path also covers the settings below it that have no entry.
 const std::map<std::string_view, std::vector<Remedy>>& table() {
     constexpr auto cluster = &RunSpec::cluster;
+    constexpr auto schedule = &RunSpec::rateSchedule;
     constexpr auto weights = &RunSpec::weights;
     static const std::map<std::string_view, std::vector<Remedy>> all{
         {"workers",
-         {workersFromStrategy, meshFromWorkers, partitionsFromData, deeperModel, fewerStages, plainSchedule,
-          simulate, fewerWorkers, choose<&GossipAlgorithm::graph, GraphKind::Ring>, dataParallel}},
-        {"run_on", {runOn<RunOn::Processes>, servePipeline}},
+         {workersFromStrategy, meshFromWorkers, shardGroupFromWorkers, workersFromShardGroup,
+          partitionsFromData, deeperModel, fewerStages, plainSchedule, simulate, fewerWorkers,
+          choose<&GossipAlgorithm::graph, GraphKind::Ring>, dataParallel}},
+        {"run_on", {runOn<RunOn::Processes>, servePipeline, simulate, smallModel}},
         {"requests", {noServing}},
         {"serving", {noServing}},
         {"serving.max_queue", {queueFromBatch}},
@@ -273,7 +316,12 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"algorithm.graph", {noDefence, choose<&GossipAlgorithm::graph, GraphKind::Ring>}},
         {"algorithm.pipeline", {deeperModel, fewerStages, modelFromData}},
         {"algorithm.micro_batches", {microBatchesFromBatch, anyMicroBatches, batchFromMicroBatches}},
-        {"algorithm.chunks", {choose<&StagesSpec::chunks, 1>}},
+        {"algorithm.chunks", {choose<&StagesSpec::chunks, 1>, choose<&StagesSpec::chunks, 2>}},
+        {"algorithm.kind", {smallModel}},
+        {"algorithm.tensor", {tensorFromHeads}},
+        {"algorithm.shard_group", {shardGroupFromWorkers, workersFromShardGroup}},
+        {"accumulation",
+         {accumulationFromBatch, batchFromAccumulation, reset<&RunSpec::accumulation>, groupNorm}},
         {"algorithm.order", {plainSchedule}},
         {"algorithm.split_points", {automaticPartition}},
         {"algorithm.freeze_layers", {choose<&StagesSpec::freezeLayers, 0>}},
@@ -289,19 +337,25 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"split.missing", {reset<&RunSpec::missingParts>}},
         {"split.quantity_skew", {reset<&RunSpec::quantitySkew>}},
         {"split.per_worker", {onePartPerOwner, iid}},
-        {"model.kind", {modelFromData, dataFromModel, dataParallel}},
+        {"model.kind", {smallModel, modelFromData, dataFromModel, dataParallel}},
         {"model.hidden", {divisibleWidths}},
         {"model.width", {divisibleWidths}},
-        {"model.heads", {divisibleWidths, headsFromWidth}},
+        {"model.heads", {divisibleWidths, headsFromWidth, tensorFromHeads}},
+        {"model.kv_heads", {tensorFromHeads}},
         {"model.layers", {divisibleWidths, dropConvolutions, modelFromData}},
         {"model.norm", {groupNorm}},
         {"model.frozen", {clear<weights, &WeightsSpec::frozen>}},
-        {"model.weights", {clear<weights, &WeightsSpec::modelled>, simulate, noAttack, noDefence}},
+        {"model.weights",
+         {clear<weights, &WeightsSpec::modelled>, simulate, noAttack, noDefence, smallModel}},
         {"model.megabytes",
          {clear<weights, &WeightsSpec::megabytes>, assign<weights, &WeightsSpec::modelled, true>}},
         {"model.start_from", {clear<weights, &WeightsSpec::startFrom>}},
         {"distill.teacher", {reset<&RunSpec::distill>}},
-        {"optimizer.kind", {sgd, noCompression}},
+        {"optimizer.kind", {sgd, noCompression, adam, smallModel}},
+        {"optimizer.warmup_steps", {clear<schedule, &RateScheduleSpec::warmupSteps>}},
+        {"optimizer.schedule", {reset<&RunSpec::rateSchedule>}},
+        {"optimizer.decay_steps", {usualDecaySteps, clear<schedule, &RateScheduleSpec::decaySteps>}},
+        {"optimizer.clip_norm", {reset<&RunSpec::clipNorm>, noCompression}},
         {"stop", {stopAfterSteps}},
         {"stop.accuracy", {noTargetAccuracy}},
         {"evaluate_every", {evaluateRegularly, noTargetAccuracy}},
@@ -313,6 +367,8 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"privacy.kind", {noPrivacy}},
         {"privacy.delta", {usualDelta}},
         {"cluster.groups.size", {racksOfEqualSize, ring}},
+        {"cluster.gpu", {clear<cluster, &ClusterSpec::gpu>}},
+        {"cluster.memory_gb", {clear<cluster, &ClusterSpec::memoryGb>}},
         {"cluster.overrides", {dropOverridesOfMissingWorkers, clear<cluster, &ClusterSpec::overrides>}},
         {"cluster.devices", {clear<cluster, &ClusterSpec::devices>, simulate}},
         {"cluster.times", {noLayerTimes, clear<cluster, &ClusterSpec::times>, simulate}},

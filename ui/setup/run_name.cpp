@@ -6,7 +6,10 @@
 #include <algorithm>
 
 #include "engine/config/data_paths.h"
+#include "engine/model/language_model.h"
+#include "engine/scale/gpu.h"
 #include "ui/draw/number_text.h"
+#include "ui/setup/field_text.h"
 #include "ui/setup/option_labels.h"
 #include "ui/setup/strategies.h"
 #include "ui/tr.h"
@@ -37,6 +40,12 @@ QString strategyTitleOf(const RunSpec& spec) {
             return tr("FedAvg");
         case Strategy::FedSgd:
             return tr("FedSGD");
+        case Strategy::Zero:
+            return tr("ZeRO-%1").arg(traits.sharding->stage);
+        case Strategy::LargeModel: {
+            const auto model = languageModelOf(spec.model);
+            return QString::fromUtf8(model ? titleOf(*model) : traits.title);
+        }
         default:
             return QString::fromStdString(std::string(traits.title));
     }
@@ -51,11 +60,40 @@ QString runSizeText(const RunSpec& spec) {
             return {};
         case Strategy::Pipeline:
             return countedText(spec.workers, tr("1 stage"), tr("%1 stages"));
+        case Strategy::LargeModel: {
+            const MeshShape represented = *traitsOf(spec).represented;
+            return tr("%1 × %2").arg(countText(spec.workers * represented.data * represented.tensor),
+                                     QString::fromStdString(gpuOf(spec.cluster).title));
+        }
         case Strategy::Hybrid:
             return tr("%1 × %2 × %3 mesh").arg(mesh.data).arg(mesh.pipeline).arg(mesh.tensor);
         default:
             return countedText(spec.workers, tr("1 worker"), tr("%1 workers"));
     }
+}
+
+void addStrategyFeatures(const RunSpec& spec, QStringList& features) {
+    if (const auto* zero = std::get_if<ZeroAlgorithm>(&spec.algorithm)) {
+        if (zero->stage > 0 && zero->shardGroup > 0 && zero->shardGroup < spec.workers)
+            features << tr("groups of %1").arg(zero->shardGroup);
+        if (zero->stage == 3 && !zero->prefetch) features << tr("no prefetch");
+        if (zero->stage == 3 && !zero->reshardAfterForward) features << tr("no resharding");
+    } else if (const auto* local = std::get_if<LocalSgdAlgorithm>(&spec.algorithm)) {
+        features << countedText(local->period, tr("1 local step"), tr("%1 local steps"));
+    } else if (const auto* large = std::get_if<LargeModelAlgorithm>(&spec.algorithm)) {
+        features << tr("t = %1, p = %2, d = %3").arg(large->tensor).arg(spec.workers).arg(large->data);
+        if (large->zero > 0 && large->data > 1) features << tr("ZeRO-%1").arg(large->zero);
+        if (large->layers.recompute != Recomputation::None)
+            features << tr("%1 recomputation").arg(QString::fromUtf8(nameOf(large->layers.recompute)));
+    }
+}
+
+void addOptimiserFeatures(const RunSpec& spec, QStringList& features) {
+    if (spec.accumulation > 1) features << tr("accumulation ×%1").arg(spec.accumulation);
+    if (spec.rateSchedule.warmupSteps > 0) features << tr("warm-up");
+    if (spec.rateSchedule.kind != RateSchedule::Constant)
+        features << tr("%1 decay").arg(QString::fromUtf8(nameOf(spec.rateSchedule.kind)));
+    if (spec.clipNorm) features << tr("gradient clipping");
 }
 
 void addClusterFeatures(const RunSpec& spec, QStringList& features) {
@@ -113,8 +151,14 @@ QStringList namePartsOf(const RunSpec& spec) {
         return path;
     });
     parts << files.value(0);
+    if (!serves(spec)) addStrategyFeatures(spec, parts);
     addClusterFeatures(spec, parts);
-    if (!serves(spec)) addTrainingFeatures(spec, parts);
+    if (!serves(spec)) {
+        addTrainingFeatures(spec, parts);
+        addOptimiserFeatures(spec, parts);
+    }
+    if (spec.cluster.memoryGb && strategyOf(spec) != Strategy::LargeModel)
+        parts << tr("%1 devices").arg(gigabytesText(*spec.cluster.memoryGb));
     if (serves(spec) && spec.serving.index() != 0) parts << optionLabel("serving.kind", nameOf(spec.serving));
     parts.removeAll(QString());
     return parts;

@@ -13,6 +13,7 @@
 
 #include "ui/draw/controls.h"
 #include "ui/draw/widgets.h"
+#include "ui/setup/large_models.h"
 #include "ui/setup/layer_list.h"
 #include "ui/setup/number_edit.h"
 #include "ui/setup/option_labels.h"
@@ -106,13 +107,11 @@ void SettingEditor::makeField() {
             connect(layers_, &LayerList::finishedTyping, this, &SettingEditor::finishedTyping);
             return;
         case Editor::Integer:
-            return makeNumber(true, false);
         case Editor::OptionalInteger:
-            return makeNumber(true, true);
+            return makeNumber(true);
         case Editor::Real:
-            return makeNumber(false, false);
         case Editor::OptionalReal:
-            return makeNumber(false, true);
+            return makeNumber(false);
         case Editor::Choice:
         case Editor::Kind:
             return makeChoice();
@@ -126,9 +125,8 @@ void SettingEditor::makeField() {
     }
 }
 
-void SettingEditor::makeNumber(bool whole, bool optional) {
+void SettingEditor::makeNumber(bool whole) {
     auto* edit = new NumberEdit({row_.low, row_.high, whole}, this);
-    if (optional) edit->setPlaceholder(tr("Not set"));
     connect(edit, &NumberEdit::edited, this,
             [this](const QString& text) { Q_EMIT edited(row_.path, valueOfText(row_, text), true); });
     connect(edit, &NumberEdit::editingFinished, this, &SettingEditor::finishedTyping);
@@ -215,7 +213,8 @@ bool SettingEditor::event(QEvent* event) {
         return QWidget::event(event);
     QString tip = inFormLabels(toolTip(), row_.path) + '.';
     if (!row_.allowed.empty()) tip += tr("\nAllowed: %1").arg(QString::fromStdString(row_.allowed));
-    tip += tr("\nIn settings files: %1").arg(QString::fromStdString(row_.path));
+    if (row_.path != kNamedModelPath)
+        tip += tr("\nIn settings files: %1").arg(QString::fromStdString(row_.path));
     QToolTip::showText(static_cast<QHelpEvent*>(event)->globalPos(),
                        Qt::convertFromPlainText(tip, Qt::WhiteSpaceNormal), this);
     return true;
@@ -231,6 +230,8 @@ void SettingEditor::showValue(const ShownRow& shown) {
     const QString text = fieldText(value);
     if (auto* number = qobject_cast<NumberEdit*>(field_)) {
         if (valueOfText(row_, number->typed()) != value) number->setTyped(text);
+        if (row_.editor == Editor::OptionalInteger || row_.editor == Editor::OptionalReal)
+            number->setPlaceholder(shown.fallback ? QString::number(*shown.fallback) : tr("Not set"));
     } else if (auto* edit = qobject_cast<QLineEdit*>(field_)) {
         if (valueOfText(row_, edit->text()) != value) {
             edit->setText(text);

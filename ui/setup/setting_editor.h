@@ -68,7 +68,7 @@ class SettingEditor : public QWidget {
     bool needsFullWidth(const Theme& theme) const;
     void setEnabledControls(bool on);
     void makeField();
-    void makeNumber(bool whole, bool optional);
+    void makeNumber(bool whole);
     void makeText();
     void makeBrowseButton();
     void makeListButton();

@@ -10,6 +10,7 @@
 #include "engine/settings/run_spec_json.h"
 #include "ui/draw/save_file.h"
 #include "ui/setup/adjustment.h"
+#include "ui/setup/large_models.h"
 #include "ui/setup/setting_labels.h"
 
 namespace rondo::ui {
@@ -201,6 +202,12 @@ void SettingsDocument::commit(const State& start, json::value requested, const s
 void SettingsDocument::change(const std::string& path, const json::value& value, bool typing) {
     if (valueAt(json(), path) == value && path != "name") return;
     if (path == "task" && value == "serve") return chooseStrategy(Strategy::Serving);
+    if (path == kNamedModelPath) {
+        const NamedModel* named = findNamedModel(value.as_string());
+        return modify("model", [named](RunSpec& spec) {
+            if (named) spec.model = modelSpecOf(named->model);
+        });
+    }
     const auto& kinds = KindsOf<AlgorithmSpec>::names;
     for (std::size_t i = 0; path == "algorithm.kind" && i < kinds.size(); ++i)
         if (value == json::value(kinds[i])) return chooseStrategy(static_cast<Strategy>(i));

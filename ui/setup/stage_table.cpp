@@ -10,6 +10,7 @@
 #include <QVBoxLayout>
 #include <algorithm>
 
+#include "engine/memory/memory_ledger.h"
 #include "ui/draw/number_text.h"
 #include "ui/draw/outcome_words.h"
 #include "ui/draw/rank_words.h"
@@ -26,11 +27,13 @@ std::vector<StageRow> stageRows(const ResolvedRun& run) {
     try {
         const ModelPlan& model = run.model();
         const StagePlan plan = planStages(spec, model);
+        const MemoryLedger ledger(run);
         for (const StageFigures& stage : stageFigures(spec, model, plan)) {
+            const Rank rank = rankOf(plan.mesh, {.stage = static_cast<int>(rows.size())});
             QStringList parts;
             for (const LayerRange& part : stage.parts) parts << layersText(model, part);
             rows.push_back({parts.join(QStringLiteral(" + ")), stage.parameters, stage.seconds,
-                            static_cast<double>(stage.weightBytes + stage.activationBytes)});
+                            static_cast<double>(ledger.ranks()[rank.index()].peak)});
         }
     } catch (const BadInput&) {
         rows.clear();  // data from a file may have another shape than the settings say

@@ -5,7 +5,9 @@
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/config/spec_visitor.h"
+#include "engine/data/data_files.h"
 #include "engine/settings/validate.h"
+#include "ui/setup/large_models.h"
 #include "ui/setup/load_settings.h"
 #include "ui/setup/model_fitting.h"
 
@@ -86,6 +88,12 @@ void preparePipeline(const ResolvedRun& before, RunSpec& next) {
     letComputeDominate(before, next);
 }
 
+/// Plain SGD has no state, so stage 1 would have nothing to shard.
+void prepareZero(RunSpec& next) {
+    const auto* sgd = std::get_if<SgdOptimizer>(&next.optimizer);
+    if (sgd && sgd->momentum == 0) next.optimizer = AdamOptimizer{};
+}
+
 void prepareServing(const ResolvedRun& before, RunSpec& next) {
     constexpr double kLoad = 0.8;
     const auto capacity = mostPerSecond(before.with(next));
@@ -96,6 +104,11 @@ void prepareServing(const ResolvedRun& before, RunSpec& next) {
 /// A round of local training costs many steps, so the length of a run doesn't carry over.
 void convertRunLength(const RunSpec& before, RunSpec& next) {
     const bool local = traitsOf(next).trainsLocally();
+    if (const std::int64_t period = traitsOf(before.algorithm).stepsPerRound;
+        period > 1 && next.stop.rounds) {
+        next.stop.steps = std::min(*next.stop.rounds * period, RunLimits::steps);
+        next.stop.rounds.reset();
+    }
     if (serves(next) || local == traitsOf(before.algorithm).trainsLocally()) return;
     if (local && next.stop.steps) {
         next.stop.steps.reset();
@@ -117,10 +130,12 @@ Strategy strategyOf(const RunSpec& spec) {
 AlgorithmSpec algorithmFor(Strategy strategy, const RunSpec& now) {
     const auto index = static_cast<std::size_t>(strategy);
     if (strategy == Strategy::Serving || index == now.algorithm.index()) return now.algorithm;
+    if (strategy == Strategy::LargeModel) return newLargeModelPlan();
     RunSpec next;
     next.algorithm = alternativeAt<AlgorithmSpec>(index);
+    const bool keepsStages = stagesOf(now) && strategyOf(now) != Strategy::LargeModel;
     if (StagesSpec* stages = stagesOf(next))
-        *stages = stagesOf(now) ? *stagesOf(now) : StagesSpec{.microBatches = 8, .cut = CutBy::Time};
+        *stages = keepsStages ? *stagesOf(now) : StagesSpec{.microBatches = 8, .cut = CutBy::Time};
     if (ClientsSpec* clients = clientsOf(next))
         *clients = clientsOf(now) ? *clientsOf(now) : ClientsSpec{.clients = 20, .fraction = 0.2};
     if (auto* mesh = std::get_if<HybridAlgorithm>(&next.algorithm); mesh && now.workers % 4 == 0)
@@ -131,9 +146,18 @@ AlgorithmSpec algorithmFor(Strategy strategy, const RunSpec& now) {
 void applyStrategyDefaults(const ResolvedRun& before, RunSpec& next) {
     const Strategy strategy = strategyOf(next);
     if (strategy == strategyOf(before.spec())) return;
+    if (strategy == Strategy::LargeModel) return enterLargeModel(next);
+    if (strategyOf(before.spec()) == Strategy::LargeModel) {
+        leaveLargeModel(next);
+        RunSpec small = next;
+        small.task = Task::Train;
+        small.algorithm = AllReduceAlgorithm{};
+        return applyStrategyDefaults(resolveRun(small), next);
+    }
     if (next.workers == 1 && strategy != Strategy::Single) next.workers = kNewWorkers;
     convertRunLength(before.spec(), next);
     if (stagesOf(next)) preparePipeline(before, next);
+    if (strategy == Strategy::Zero) prepareZero(next);
     if (strategy == Strategy::Serving) prepareServing(before, next);
 }
 

@@ -16,6 +16,9 @@ enum class Strategy {
     Hybrid,
     Federated,
     FedSgd,
+    Zero,
+    LocalSgd,
+    LargeModel,
     Serving
 };
 Strategy strategyOf(const RunSpec& spec);
@@ -24,7 +27,8 @@ Strategy strategyOf(const RunSpec& spec);
 AlgorithmSpec algorithmFor(Strategy strategy, const RunSpec& now);
 
 /// Gives a newly chosen strategy the surroundings that show it well: a pipeline gets four balanced stages
-/// whose compute outweighs their transfers, clients stop after rounds, and serving starts below saturation.
+/// whose compute outweighs their transfers, ZeRO gets an optimiser with state, clients stop after rounds, and
+/// serving starts below saturation.
 /// Does nothing if the strategy has not changed. The result may still need adjusted().
 void applyStrategyDefaults(const ResolvedRun& before, RunSpec& next);
 

@@ -24,9 +24,12 @@ constexpr StrategyTile kStrategyTiles[]{
     {Strategy::ParameterServer, "Param. server", "Parameter server", "server"},
     {Strategy::Federated, "Federated", "Federated learning (FedAvg)", "federated"},
     {Strategy::Pipeline, "Pipeline", "Pipeline parallelism", "pipeline"},
+    {Strategy::Zero, "ZeRO / FSDP", "ZeRO and FSDP (sharded data parallelism)", "zero"},
     {Strategy::Gossip, "Gossip", "Gossip (decentralised SGD)", "gossip"},
+    {Strategy::LocalSgd, "Local SGD", "Local SGD and DiLoCo", "ring"},
     {Strategy::Tensor, "Tensor", "Tensor parallelism", "mesh"},
     {Strategy::Hybrid, "Hybrid", "Hybrid (3D) parallelism", "mesh"},
+    {Strategy::LargeModel, "Large model", "Large model (GPT or Llama on GPUs)", "mesh"},
     {Strategy::MapReduce, "MapReduce", "MapReduce", "mesh"},
     {Strategy::FedSgd, "FedSGD", "Large-batch training (FedSGD)", "mesh"},
     {Strategy::Single, "Single", "Single worker", "mesh"},
@@ -94,8 +97,9 @@ void StrategyTiles::refresh() {
     for (std::size_t i = 0; i < tiles_.size(); ++i) {
         const bool on = i == std::min(index, kOwnTiles);
         tiles_[i]->setChecked(on);
-        tiles_[i]->setIcon(icon(QStringLiteral("strategy-") + QLatin1String(kStrategyTiles[i].icon),
-                                on ? theme_.accent : theme_.mutedText));
+        const char* name = on ? entry->icon : i < kOwnTiles ? kStrategyTiles[i].icon : "mesh";
+        tiles_[i]->setIcon(
+            icon(QStringLiteral("strategy-") + QLatin1String(name), on ? theme_.accent : theme_.mutedText));
     }
     tiles_.back()->setText(index < kOwnTiles ? tr("More…") : tr(entry->shortName));
     tiles_.back()->setAccessibleDescription(index < kOwnTiles ? QString() : tr(entry->name));

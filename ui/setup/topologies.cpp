@@ -1,5 +1,7 @@
 #include "ui/setup/topologies.h"
 
+#include "engine/data/data_files.h"
+#include "engine/model/language_model.h"
 #include "engine/settings/validate.h"
 #include "ui/setup/adjustment.h"
 #include "ui/setup/setting_labels.h"
@@ -35,6 +37,8 @@ void addVariants(std::vector<Topology>& all, const RunSpec& now, Choice Kind::*s
 ScheduleChoice entryOf(ScheduleChoice schedule) {
     switch (schedule) {
         case ScheduleChoice::ZbH2:
+        case ScheduleChoice::ZbV:
+        case ScheduleChoice::DualPipeV:
             return ScheduleChoice::ZbH1;
         case ScheduleChoice::PipeDream2bw:
             return ScheduleChoice::PipeDream;
@@ -97,6 +101,9 @@ std::vector<Topology> topologiesFor(const RunSpec& now) {
                  {"Full graph", GraphKind::Full}});
     addVariants(all, now, &MapReduceAlgorithm::reduce,
                 {{"Tree", ReduceShape::Tree}, {"Star", ReduceShape::Star}});
+    const QString family = tr("More data parallelism");
+    all.push_back({family, tr("ZeRO (FSDP)"), startingFrom<ZeroAlgorithm>(now)});
+    all.push_back({family, tr("Local SGD (DiLoCo)"), startingFrom<LocalSgdAlgorithm>(now)});
     addClients(now, all);
     addParts(now, all);
     return all;
@@ -104,6 +111,7 @@ std::vector<Topology> topologiesFor(const RunSpec& now) {
 
 bool sameTopology(const AlgorithmSpec& a, const AlgorithmSpec& b) {
     if (a.index() != b.index()) return false;
+    if (traitsOf(a).sharding) return true;  // all stages use the same ring
     const auto* pipeline = std::get_if<PipelineAlgorithm>(&a);
     return pipeline
                ? entryOf(pipeline->stages.schedule) == entryOf(std::get<PipelineAlgorithm>(b).stages.schedule)
@@ -112,9 +120,10 @@ bool sameTopology(const AlgorithmSpec& a, const AlgorithmSpec& b) {
 
 QString glossaryName(const AlgorithmSpec& algorithm) {
     const AlgorithmTraits traits = traitsOf(algorithm);
-    return QString::fromStdString(traits.variant.empty() ? "algorithm=" + std::string(nameOf(algorithm))
-                                                         : "algorithm." + std::string(traits.variantKey) +
-                                                               "=" + std::string(traits.variant));
+    return QString::fromStdString(traits.variant.empty() || traits.sharding
+                                      ? "algorithm=" + std::string(nameOf(algorithm))
+                                      : "algorithm." + std::string(traits.variantKey) + "=" +
+                                            std::string(traits.variant));
 }
 
 RunSpec settingsWith(const ResolvedRun& now, const AlgorithmSpec& algorithm) {
@@ -126,7 +135,7 @@ RunSpec settingsWith(const ResolvedRun& now, const AlgorithmSpec& algorithm) {
 
 QString whyNot(const ResolvedRun& now, const AlgorithmSpec& algorithm) {
     const RunSpec next = settingsWith(now, algorithm);
-    const Problems problems = validate(now.with(next));
+    const Problems problems = validate(languageModelOf(now.spec().model) ? resolveRun(next) : now.with(next));
     return problems.empty() ? QString() : labelledProblem(problems.front(), next);
 }
 

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/algorithms/shard_names.h"
 #include "ui/draw/number_text.h"
 #include "ui/timeline/pass_words.h"
 #include "ui/timeline/timeline_parts.h"
@@ -29,10 +30,11 @@ QStringList ChosenSpan::wordings() const {
     const LaneSpan& span = span_->span;
     const QString rank = rankName(span_->rank, names), duration = durationText(span.seconds());
     const SpanLane* lane = laneOf(*scene_.store, span_->rank, span_->lane);
-    const QString what =
-        span.phase == Phase::Wait && lane
-            ? rank + u' ' + waitWords(*lane, span, names)
-            : tr("%1: %2, %3").arg(rank, passName(span, scene_.store->transferIncludesWaiting()), duration);
+    QString name = passName(span, scene_.store->transferIncludesWaiting());
+    if (const auto shards = ShardNames::of(scene_.store->resolved()); shards && span.bucket >= 0)
+        name = tr("%1 (%2)").arg(name, QString::fromStdString(shards->name(span.bucket)));
+    const QString what = span.phase == Phase::Wait && lane ? rank + u' ' + waitWords(*lane, span, names)
+                                                           : tr("%1: %2, %3").arg(rank, name, duration);
     QString withKeys = what + u'.';
     if (received_)
         withKeys += tr(" Press [ for its message from %1.").arg(rankWord(received_->from.value, names));

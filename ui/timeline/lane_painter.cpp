@@ -6,7 +6,6 @@
 
 #include "ui/draw/phases.h"
 #include "ui/draw/strokes.h"
-#include "ui/tr.h"
 
 namespace rondo::ui {
 
@@ -197,16 +196,13 @@ void LanePainter::paintLabel(QPainter& painter, const LaneSpan& span, const QRec
                              const TransferLabel& transferLabel) {
     const bool numbered = numbersPasses_ && span.microBatch != kNone && isPass(span.phase);
     const double digits = box.width() / type_->digit;
-    if (!numbered && digits < 4) return;
+    if (!numbered && digits < (span.bucket == kNone ? 4 : 2.5)) return;
     painter.setPen(inks_[static_cast<std::size_t>(span.phase)]);
-    if (span.phase == Phase::Synchronise) {
-        const QString label = transferLabel ? transferLabel(span) : QString();
-        if (label.isEmpty()) return;
-        if (span.bucket == kNone ||
-            !drawIfItFits(painter, box, tr("%1, bucket %2").arg(label).arg(span.bucket), 24))
-            drawIfItFits(painter, box, label, 6);
-        return;
-    }
+    const bool asks = transferLabel && (span.phase == Phase::Synchronise || span.bucket != kNone);
+    const QStringList wordings = asks ? transferLabel(span) : QStringList();
+    for (const QString& text : wordings)
+        if (drawIfItFits(painter, box, text, std::max(3.0, 0.6 * static_cast<double>(text.size())))) return;
+    if (span.phase == Phase::Synchronise || !wordings.isEmpty()) return;
     if (!numbered) {
         drawIfItFits(painter, box, phaseName(span.phase, span.fused), 8);
         return;

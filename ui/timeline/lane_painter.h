@@ -4,6 +4,7 @@
 #include <QPainter>
 #include <QPixmap>
 #include <QStaticText>
+#include <QStringList>
 #include <array>
 #include <bitset>
 #include <functional>
@@ -22,7 +23,8 @@ namespace rondo::ui {
 /// one painter for as long as the theme and the pixel ratio stay the same. Thread: GUI only.
 class LanePainter {
   public:
-    using TransferLabel = std::function<QString(const LaneSpan&)>;
+    /// Wordings for a transfer or for a span with a bucket, longest first.
+    using TransferLabel = std::function<QStringList(const LaneSpan&)>;
     using TimesBetween = std::function<PhaseTimes(std::int64_t from, std::int64_t to)>;
 
     /// `pixelRatio` 0: for vector output, without cached pixels.

@@ -44,14 +44,18 @@ QString singleSpanTip(const TimelineScene& scene, const SpanLane& lane, const La
     const QString rank = rankName(lane.rank(), scene.names());
     QString name = passName(span, scene.store->transferIncludesWaiting());
     if (span.phase == Phase::Synchronise) {
-        const QString label = TransferLabels(*scene.store, scene.window).label(lane.rank(), span);
+        const QString label = TransferLabels(*scene.store, scene.window).name(lane.rank(), span);
         if (!label.isEmpty()) name = tr("%1 (%2)").arg(name, label);
     }
     QString tip = span.phase == Phase::Wait ? tr("%1 %2").arg(rank, waitWords(lane, span, scene.names()))
                                             : tr("%1: %2\n%3").arg(rank, name, durationText(span.seconds()));
     if (span.step != kNone && !scene.predicted) tip += tr("\nStep %1").arg(stepNumber(span.step));
-    if (span.bucket != kNone) tip += tr("\nBucket %1").arg(span.bucket);
-    return tip;
+    if (span.bucket < 0) return tip;
+    const auto shards = ShardNames::of(scene.store->resolved());
+    if (!shards) return tip + tr("\nBucket %1").arg(span.bucket);
+    if (span.phase == Phase::Synchronise) return tip;
+    return tip + (span.phase == Phase::Wait ? tr("\nIn the %1") : tr("\nLayer %1"))
+                     .arg(QString::fromStdString(shards->name(span.bucket)));
 }
 
 QString laneTipAt(const TimelineScene& scene, const TimelineStages& stages, const SpanLane& lane,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "ui/draw/phases.h"
 #include "ui/draw/rank_words.h"
 #include "ui/tr.h"
 
@@ -15,6 +16,22 @@ QString directionLabel(std::int64_t sent, std::int64_t received, const QString& 
     if (sent > 4 * received) return sends;
     if (received > 4 * sent) return receives;
     return sent > 0 ? tr("%1 + %2").arg(sends, receives) : QString();
+}
+
+QStringList shardWordings(const ShardNames& names, const LaneSpan& span) {
+    const QString layer = QString::fromStdString(names.layer(span.bucket));
+    const QString full = QString::fromStdString(names.name(span.bucket));
+    switch (ShardLabel::of(span.bucket).work) {
+        case ShardWork::AllGather:
+            return {full, tr("gather %1").arg(layer), tr("AG %1").arg(layer), layer};
+        case ShardWork::ReduceScatter:
+            return {full, tr("scatter %1").arg(layer), tr("RS %1").arg(layer), layer};
+        case ShardWork::AllReduce:
+            return {full, tr("AR %1").arg(layer), layer};
+        case ShardWork::Compute:
+            break;
+    }
+    return {phaseName(span.phase, span.fused) + u' ' + layer, layer};
 }
 
 }  // namespace
@@ -33,8 +50,17 @@ const std::vector<const Message*>& TransferLabels::messagesOf(int rank) {
     return own->second;
 }
 
-QString TransferLabels::label(int rank, const LaneSpan& transfer) {
+QStringList TransferLabels::label(int rank, const LaneSpan& span) {
+    if (shards_ && span.bucket >= 0) return shardWordings(*shards_, span);
+    const QString text = span.phase == Phase::Synchronise ? name(rank, span) : QString();
+    if (text.isEmpty()) return {};
+    if (span.bucket == kNone) return {text};
+    return {tr("%1, bucket %2").arg(text).arg(span.bucket), text};
+}
+
+QString TransferLabels::name(int rank, const LaneSpan& transfer) {
     if (store_.transferIncludesWaiting()) return {};
+    if (shards_) return transfer.bucket < 0 ? QString() : shardWordings(*shards_, transfer).front();
     const AlgorithmTraits traits = traitsOf(store_.spec());
     if (traits.collective && !traits.shardsModel()) return tr("all-reduce");
 

@@ -5,12 +5,14 @@
 #include "ui/topology/mesh_diagram.h"
 #include "ui/topology/pipeline_diagram.h"
 #include "ui/topology/serving_diagram.h"
+#include "ui/topology/zero_diagram.h"
 
 namespace rondo::ui {
 
 std::unique_ptr<Diagram> makeDiagram(const DiagramScene& scene) {
     const AlgorithmTraits traits = traitsOf(scene.spec());
     if (traits.layout == RankLayout::Dispatcher) return makeServingDiagram(scene);
+    if (traits.sharding) return makeZeroDiagram(scene);
     if (traits.hasClients()) return makeFederatedDiagram(scene);
     if (traits.layout == RankLayout::Neighbours) return makeGossipDiagram(scene);
     if (traits.shardsLayers && traits.mesh.data * traits.mesh.tensor == 1) return makePipelineDiagram(scene);

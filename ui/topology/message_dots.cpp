@@ -3,6 +3,7 @@
 #include <QStringList>
 #include <algorithm>
 
+#include "engine/algorithms/shard_names.h"
 #include "ui/collectives/chunk_subject.h"
 #include "ui/draw/number_text.h"
 #include "ui/tr.h"
@@ -87,6 +88,8 @@ namespace {
 QString exchangeWords(const ResolvedRun& run, const Message& message, const RankNames& names) {
     const AlgorithmTraits traits = traitsOf(run.spec());
     const auto text = [](std::string_view name) { return QString::fromStdString(std::string(name)); };
+    if (const auto shards = ShardNames::of(run); shards && message.bucket >= 0)
+        return text(shards->name(message.bucket));
     if (traits.servers > 0 && names.isServer(message.from.value)) return text(traits.serverMessage);
     if (traits.servers > 0 && names.isServer(message.to.value)) return text(traits.workerMessage);
     if (message.carries == Carries::Activations) return tr("activations for the next stage");
@@ -114,7 +117,7 @@ QString messageWords(const ResolvedRun& run, const Message& message, const RankN
     if (message.step != kNone)
         parts << (serves(run.spec()) ? tr("batch %1") : tr("step %1")).arg(stepNumber(message.step));
     add(tr("micro-batch %1"), message.microBatch);
-    add(tr("bucket %1"), message.bucket);
+    if (!traitsOf(run.spec()).sharding) add(tr("bucket %1"), message.bucket);
     add(tr("chunk %1"), message.chunk);
     return tr("%1 to %2: %3")
                .arg(rankName(message.from.value, names), rankWord(message.to.value, names),

@@ -113,7 +113,7 @@ void Comparison::refresh() {
                      : keep->isEnabled()
                          ? tr("Keeps this run's curves in the plots and its results in the Compare tab (K)")
                          : tr("You can keep a run once it has ended (K)"));
-    baseline->setEnabled(starter_.mayBegin() && !isBaseline(compared().spec()) && !serves(compared().spec()));
+    baseline->setEnabled(starter_.mayBegin() && hasBaseline(compared().spec()));
     const bool serving = serves(document_.validSpec());
     knee->setEnabled(serving && starter_.mayBegin() && !series_.underWay());
     knee->setToolTip(

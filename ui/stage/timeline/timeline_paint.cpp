@@ -137,12 +137,15 @@ class TimelineRunPainter {
         if (block.phase == Phase::Wait)
             paintHatch(painter_, box.adjusted(1, 1, -1, -1), theme_.waitHatch, theme_.space(2));
         const StageText style = block.dropped ? StageText::Strong : StageText::Small;
-        if (const QString text = textOn(block, box); !text.isEmpty() && fits(box, text, style))
-            paintStageText(painter_, box.adjusted(-2, 0, 2, 0), Qt::AlignCenter, text, theme_, style,
+        // A layer's name stays above the transfer that may overlap with its pass.
+        const QRectF room = block.layer.isEmpty() ? box : box.adjusted(0, 0, 0, -0.4 * box.height() - 1);
+        if (const QString text = textOn(block, box); !text.isEmpty() && fits(room, text, style))
+            paintStageText(painter_, room.adjusted(-2, 0, 2, 0), Qt::AlignCenter, text, theme_, style,
                            Theme::inkOn(colour));
     }
 
     QString textOn(const SliceBlock& block, const QRectF& box) const {
+        if (!block.layer.isEmpty()) return block.layer;
         if (block.dropped && block.phase == Phase::BackwardInput)
             return firstFitting({tr("Gradient dropped"), tr("Dropped"), QStringLiteral("×")},
                                 stageFont(theme_, StageText::Strong), box.width() - theme_.space(1));

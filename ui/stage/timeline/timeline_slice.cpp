@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/algorithms/shard_names.h"
 #include "ui/timeline/stage_memory.h"
 
 namespace rondo::ui {
@@ -68,7 +69,8 @@ void appendBlock(std::vector<SliceBlock>& blocks, SliceBlock block) {
     if (!blocks.empty()) {
         SliceBlock& last = blocks.back();
         if (last.phase == block.phase && last.outage == block.outage && last.step == block.step &&
-            last.microBatch == block.microBatch && block.begin - last.end <= 2 * kSliceRounding) {
+            last.microBatch == block.microBatch && last.layer == block.layer &&
+            block.begin - last.end <= 2 * kSliceRounding) {
             last.end = std::max(last.end, block.end);
             return;
         }
@@ -187,8 +189,11 @@ SliceLane sliceLane(const RunStore& store, int rank, double origin, double secon
     const auto waitUntil = [&](double time) {
         appendBlock(slice.blocks, {slice.blocks.empty() ? 0 : slice.blocks.back().end, time, Phase::Wait});
     };
+    const auto shards = ShardNames::of(store.resolved());
     for (const LaneSpan& span : spansWithin(lane, origin, end)) {
         SliceBlock block = sliceBlockOf(span, origin, end);
+        if (shards && isPass(span.phase) && span.bucket >= 0)
+            block.layer = QString::fromStdString(shards->layer(span.bucket));
         block.outage = outageIn(span, store, rank);
         waitUntil(std::min(block.begin, end));
         appendBlock(slice.blocks, block);

@@ -20,6 +20,7 @@ struct SliceBlock {
     std::optional<FaultKind> outage = {};
     /// Set for a worker's transfer that only goes to a parameter server, or only comes from one.
     enum class Direction { Unknown, Push, Pull } direction = Direction::Unknown;
+    QString layer = {};  ///< of a pass of ZeRO, whose layers stay separate blocks
 };
 
 struct SliceLane {
