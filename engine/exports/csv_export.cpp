@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <cmath>
 #include <map>
 #include <optional>
@@ -16,11 +17,15 @@ class CsvCurve final : public RunExport {
   public:
     void take(const Event& event) override { curve_.take(event); }
     void finish() override {
-        bytes_ = "step,epoch,seconds,samples,payload_bytes,train_loss,test_loss,test_accuracy\r\n";
+        const bool rates = std::ranges::any_of(
+            curve_.rows(), [](const auto& row) { return row.second.learningRate.has_value(); });
+        bytes_ = "step,epoch,seconds,samples,payload_bytes,train_loss,test_loss,test_accuracy";
+        bytes_ += rates ? ",learning_rate\r\n" : "\r\n";
         CsvLines lines(bytes_);
         for (const auto& [step, row] : curve_.rows()) {
             lines << step << row.epoch << row.seconds << row.samples << row.payloadBytes << row.trainLoss
                   << row.testLoss << row.testAccuracy;
+            if (rates) lines << row.learningRate;
             lines.end();
         }
     }

@@ -1,5 +1,7 @@
 #include "engine/exports/curve.h"
 
+#include "engine/report/report.h"
+
 namespace rondo {
 
 void Curve::take(const Event& event) {
@@ -21,6 +23,12 @@ void Curve::take(const Event& event) {
         }
         row.testLoss = test->testLoss;
         row.testAccuracy = test->testAccuracy;
+    } else if (const auto* ended = std::get_if<RunEnded>(&event)) {
+        const auto report = readReport(ended->report);
+        if (!report) return;
+        for (const HistoryEntry& entry : report->history)
+            if (const auto row = rows_.find(static_cast<std::int32_t>(entry.step)); row != rows_.end())
+                row->second.learningRate = entry.learningRate;
     }
 }
 

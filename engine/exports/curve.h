@@ -17,10 +17,12 @@ struct CurveRow {
     double trainLoss = std::numeric_limits<double>::quiet_NaN();
     double testLoss = std::numeric_limits<double>::quiet_NaN();
     double testAccuracy = std::numeric_limits<double>::quiet_NaN();
+    std::optional<double> learningRate;  ///< at evaluations, if the rate has a schedule
 };
 
-/// The curve of a run by number of steps, from its StepCompleted and Evaluated, which may come in any order.
-/// If a run goes back to a checkpoint, the later figures of a step count. Memory: about 120 bytes a step.
+/// The curve of a run by number of steps, from its StepCompleted and Evaluated, which may come in any order,
+/// and its report. If a run goes back to a checkpoint, the later figures of a step count. Memory: about 120
+/// bytes a step.
 class Curve {
   public:
     void take(const Event& event);

@@ -9,6 +9,7 @@
 #include "engine/core/svg.h"
 #include "engine/exports/run_export.h"
 #include "engine/json/read_json.h"
+#include "engine/report/report.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
@@ -110,6 +111,7 @@ class TensorboardExport final : public RunExport {
         } else if (const auto* serving = std::get_if<ServingMeasured>(&event)) {
             addServing(*serving);
         } else if (const auto* ended = std::get_if<RunEnded>(&event)) {
+            addLearningRates(*ended);
             endSession(*ended);
         }
     }
@@ -185,6 +187,16 @@ class TensorboardExport final : public RunExport {
         addHparams(session, "", json.value);
         session.add_double(SessionStart::startTime, began_);
         addHparamsData({}, "_hparams_/session_start_info", HparamsData::sessionStart, message);
+    }
+
+    /// Only the report has them, one for each evaluation.
+    void addLearningRates(const RunEnded& ended) {
+        const auto report = readReport(ended.report);
+        if (!report) return;
+        for (const HistoryEntry& entry : report->history)
+            if (entry.learningRate)
+                add({.at = nanosecondsOf(picosecondsOf(entry.seconds))}, entry.step,
+                    [&](auto& summary) { scalar(summary, "learning_rate", *entry.learningRate); });
     }
 
     void endSession(const RunEnded& ended) {

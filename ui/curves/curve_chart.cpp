@@ -92,6 +92,8 @@ QStringList CurveChart::titles() const {
             return {tr("Privacy loss ε"), tr("ε")};
         case CurveQuantity::Progress:
             return {tr("Steps completed"), tr("Steps")};
+        case CurveQuantity::Rate:
+            return {tr("Learning rate")};
     }
     return {};
 }
@@ -100,6 +102,7 @@ QString CurveChart::valueText(double value) const {
     if (isFraction(quantity)) return percentText(value);
     if (quantity == CurveQuantity::Epsilon) return epsilonText(value);
     if (quantity == CurveQuantity::Progress) return wholeText(value);
+    if (quantity == CurveQuantity::Rate) return significantText(value);
     if (!std::isfinite(value)) return std::isnan(value) ? tr("NaN") : QStringLiteral("∞");
     return value >= 1000 || value < 1e-3 ? significantText(value) : lossText(value);
 }

@@ -45,6 +45,7 @@ std::vector<CurveQuantity> CurveCanvas::wantedQuantities() const {
     std::vector wanted =
         occurs(Backdoor) ? std::vector{Backdoor, Accuracy, Loss} : std::vector{Accuracy, Loss};
     if (occurs(Epsilon)) wanted.push_back(Epsilon);
+    if (std::ranges::any_of(runs, &PlottedRun::hasRateSchedule)) wanted.push_back(Rate);
     return wanted;
 }
 

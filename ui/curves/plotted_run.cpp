@@ -57,6 +57,7 @@ void measureLoss(PlottedRun& run, const RunCurves& curves) {
 PlottedRun meanOfSeeds(const std::vector<PlottedRun>& seeds) {
     PlottedRun group{seeds.front().names, seeds.front().style};
     group.isGroup = true;
+    group.hasRateSchedule = seeds.front().hasRateSchedule;
     for (std::size_t quantity = 0; quantity < kQuantities; ++quantity) {
         std::vector<std::vector<CurveXY>> lines;
         lines.reserve(seeds.size());
@@ -208,6 +209,7 @@ PlottedRun PlottedRun::of(const RunCurves& curves, const PlotOptions& options, Q
         loss.raw = std::exchange(
             loss.line, smoothedBetween(curves[CurveQuantity::Loss].means(xOf), forks, curves.ceiling()));
     }
+    run.hasRateSchedule = curves.hasRateSchedule();
     run.flag = flagOf(curves, options.along);
     measureLoss(run, curves);
     if (from)

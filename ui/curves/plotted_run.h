@@ -43,7 +43,7 @@ struct PlottedRun {
     double right = 0;                 ///< the largest x
     double startLoss = 0;             ///< 0 without a loss
     double minLoss = 0, maxLoss = 0;  ///< of the positive values that the axis should cover
-    bool isGroup = false, isPrevious = false;
+    bool isGroup = false, isPrevious = false, hasRateSchedule = false;
 
     const Series& operator[](CurveQuantity quantity) const {
         return series[static_cast<std::size_t>(quantity)];

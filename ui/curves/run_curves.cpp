@@ -33,6 +33,7 @@ CurvePoint pointAfter(const KeptRun& run, std::int64_t steps) {
 
 RunCurves::RunCurves(const KeptRun& run) : stepsPerEpoch_(run.stepsPerEpoch) {
     start(run.spec);
+    rates_ = RateHistory::of(run);
     for (const CurvePoint& point : run.loss) addLoss(point);
     for (const CurvePoint& point : run.accuracy) curve(CurveQuantity::Accuracy).add(point);
     for (const CurvePoint& point : run.backdoor) curve(CurveQuantity::Backdoor).add(point);
@@ -52,6 +53,7 @@ void RunCurves::follow(const RunStore& store) {
     if (stepsTaken_ == 0) start(store.spec());
     stepsPerEpoch_ = ui::stepsPerEpoch(store);
     const bool learns = !store.spec().weights.modelled;
+    if (learns) followRates(store);
     for (const StepPoint& step : addedSince(store.steps(), store.stepHistory().ever(), stepsTaken_)) {
         const CurvePoint point = curvePointAt(step, learns ? step.loss : step.step + 1);
         learns ? addLoss(point) : curve(CurveQuantity::Progress).add(point);
@@ -99,12 +101,30 @@ void RunCurves::followTrust(const RunStore& store) {
     }
 }
 
+void RunCurves::followRates(const RunStore& store) {
+    const std::size_t changes = store.all<RunBranched>().size() + store.worlds().size();
+    if (std::exchange(rateChangesTaken_, changes) == changes) return;
+    rates_ = RateHistory::of(store);
+    curve(CurveQuantity::Rate).clear();
+    const auto& steps = store.steps();
+    const auto added = std::min<quint64>(store.stepHistory().ever() - stepsTaken_, steps.size());
+    for (const StepPoint& step : std::span(steps).first(steps.size() - static_cast<std::size_t>(added)))
+        addRate(curvePointAt(step, 0));
+}
+
+void RunCurves::addRate(CurvePoint point) {
+    if (!rates_) return;
+    point.value = rates_->at(point.step);
+    curve(CurveQuantity::Rate).add(point);
+}
+
 void RunCurves::addLoss(const CurvePoint& point) {
     constexpr double kUntrainedLoss = 3;  // about ln(classes)
     constexpr double kDivergedGrowth = 1000, kLocalBaseline = 10;
     if (curve(CurveQuantity::Loss).empty() && std::isfinite(point.value) && point.value > 0)
         startLoss_ = trainsLocally_ ? std::min(point.value, kUntrainedLoss) : point.value;
     curve(CurveQuantity::Loss).add(point);
+    addRate(point);
     const double limit = kDivergedGrowth * (trainsLocally_ ? kLocalBaseline : std::max(1.0, startLoss_));
     if (!divergence_ && !(std::abs(point.value) <= limit)) divergence_ = point;
     if (point.value > (spike_ ? spike_->value : ceiling())) spike_ = point;

@@ -7,6 +7,7 @@
 
 #include "engine/config/run_spec.h"
 #include "ui/curves/curve_points.h"
+#include "ui/curves/rate_history.h"
 
 namespace rondo::ui {
 
@@ -14,8 +15,9 @@ class RunStore;
 struct KeptRun;
 
 /// What a plot shows. Accuracy and Backdoor are fractions. Progress counts the steps of a shape-only run.
-enum class CurveQuantity { Loss, Accuracy, Backdoor, Epsilon, Progress };
-inline constexpr std::size_t kQuantities = 5;
+/// Rate is the learning rate.
+enum class CurveQuantity { Loss, Accuracy, Backdoor, Epsilon, Progress, Rate };
+inline constexpr std::size_t kQuantities = 6;
 
 /// The x axis of the plots.
 enum class Along { Steps, Seconds, Epochs, Bytes };
@@ -34,6 +36,7 @@ class RunCurves {
     double xOf(const CurvePoint& point, Along along) const;
     double stepsPerEpoch() const { return stepsPerEpoch_; }
     bool countsRounds() const { return countsRounds_; }
+    bool hasRateSchedule() const { return rates_ && rates_->hasSchedule(); }
 
     /// Where the run and its ancestors left their parents.
     const std::vector<CurvePoint>& forks() const { return forks_; }
@@ -55,10 +58,15 @@ class RunCurves {
     void addLoss(const CurvePoint& point);
     void takeDivergenceWarning(const RunStore& store);
     void followTrust(const RunStore& store);
+    void addRate(CurvePoint point);
+    /// Recomputes the curve of the learning rate if the run has a new fork or generation.
+    void followRates(const RunStore& store);
 
     std::array<ThinnedCurve, kQuantities> curves_{ThinnedCurve(kBuckets), ThinnedCurve(kBuckets),
                                                   ThinnedCurve(kBuckets), ThinnedCurve(kBuckets),
-                                                  ThinnedCurve(kBuckets)};
+                                                  ThinnedCurve(kBuckets), ThinnedCurve(kBuckets)};
+    std::optional<RateHistory> rates_;
+    std::optional<std::size_t> rateChangesTaken_;
     std::optional<CurvePoint> divergence_, spike_;
     std::vector<CurvePoint> forks_;
     double stepsPerEpoch_ = 1, startLoss_ = 1;

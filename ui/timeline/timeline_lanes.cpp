@@ -16,7 +16,8 @@ namespace rondo::ui {
 namespace {
 
 bool hasSeveralMicroBatches(const RunSpec& spec, const StageHistory& stages) {
-    return stages.any() ? stages.plan().microBatches() > 1 || stages.plan().streams() : serves(spec);
+    return stages.any() ? stages.plan().microBatches() > 1 || stages.plan().streams()
+                        : serves(spec) || spec.accumulation > 1;
 }
 
 bool communicatesAt(const RunStore& store, int rank, std::int64_t ns) {
