@@ -33,7 +33,7 @@ CurvePoint pointAfter(const KeptRun& run, std::int64_t steps) {
 
 RunCurves::RunCurves(const KeptRun& run) : stepsPerEpoch_(run.stepsPerEpoch) {
     start(run.spec);
-    rates_ = RateHistory::of(run);
+    rates_ = RunRates::of(run);
     for (const CurvePoint& point : run.loss) addLoss(point);
     for (const CurvePoint& point : run.accuracy) curve(CurveQuantity::Accuracy).add(point);
     for (const CurvePoint& point : run.backdoor) curve(CurveQuantity::Backdoor).add(point);
@@ -104,7 +104,7 @@ void RunCurves::followTrust(const RunStore& store) {
 void RunCurves::followRates(const RunStore& store) {
     const std::size_t changes = store.all<RunBranched>().size() + store.worlds().size();
     if (std::exchange(rateChangesTaken_, changes) == changes) return;
-    rates_ = RateHistory::of(store);
+    rates_ = RunRates::of(store);
     curve(CurveQuantity::Rate).clear();
     const auto& steps = store.steps();
     const auto added = std::min<quint64>(store.stepHistory().ever() - stepsTaken_, steps.size());

@@ -7,7 +7,7 @@
 
 #include "engine/config/run_spec.h"
 #include "ui/curves/curve_points.h"
-#include "ui/curves/rate_history.h"
+#include "ui/curves/run_rates.h"
 
 namespace rondo::ui {
 
@@ -65,7 +65,7 @@ class RunCurves {
     std::array<ThinnedCurve, kQuantities> curves_{ThinnedCurve(kBuckets), ThinnedCurve(kBuckets),
                                                   ThinnedCurve(kBuckets), ThinnedCurve(kBuckets),
                                                   ThinnedCurve(kBuckets), ThinnedCurve(kBuckets)};
-    std::optional<RateHistory> rates_;
+    std::optional<RunRates> rates_;
     std::optional<std::size_t> rateChangesTaken_;
     std::optional<CurvePoint> divergence_, spike_;
     std::vector<CurvePoint> forks_;

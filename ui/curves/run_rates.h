@@ -14,12 +14,12 @@ struct KeptRun;
 
 /// The learning rate of each step of a run, including the steps that a branch shares with its ancestors.
 /// Events don't carry the rate, so it is computed from the settings.
-class RateHistory {
+class RunRates {
   public:
     /// Empty if the settings don't determine the rates: a cosine ends with the last epoch, and the number of
     /// steps in an epoch has changed on the way.
-    static std::optional<RateHistory> of(const RunStore& store);
-    static std::optional<RateHistory> of(const KeptRun& run);
+    static std::optional<RunRates> of(const RunStore& store);
+    static std::optional<RunRates> of(const KeptRun& run);
 
     double at(std::int64_t step) const;
     /// True if the run or an ancestor has a warm-up or a decay.
@@ -27,7 +27,7 @@ class RateHistory {
 
   private:
     struct Source;
-    static std::optional<RateHistory> of(const Source& source);
+    static std::optional<RunRates> of(const Source& source);
 
     std::vector<std::pair<std::int64_t, LearningRates>>
         legs_;  ///< from the oldest ancestor on, by first step
