@@ -6,6 +6,7 @@
 #include "engine/algorithms/parameter_server.h"
 #include "engine/algorithms/single.h"
 #include "engine/core/functions.h"
+#include "engine/algorithms/local_sgd.h"
 
 namespace rondo {
 
@@ -18,6 +19,7 @@ Algorithm makeAlgorithm(const RunSpec& spec, const ModelPlan& model) {
                 return std::make_unique<ParameterServer>(a, spec);
             },
             [&](const GossipAlgorithm& a) -> Algorithm { return std::make_unique<Gossip>(a, spec); },
+            [](const LocalSgdAlgorithm& a) -> Algorithm { return std::make_unique<LocalSgd>(a.period); },
             [](const MapReduceAlgorithm& a) -> Algorithm { return std::make_unique<MapReduce>(a); },
             [&](const ZeroAlgorithm& a) -> Algorithm { return Zero(a, spec, model); },
             [&](const PipelineAlgorithm&) -> Algorithm { return ModelParallel(spec, model); },

@@ -14,7 +14,8 @@ std::optional<std::int64_t> plannedSteps(
     FunctionRef<std::optional<std::int64_t>(std::int64_t epochs)> stepsUntil) {
     std::optional<std::int64_t> steps = spec.stop.steps;
     const auto atMost = [&](std::int64_t n) { steps = std::min(steps.value_or(n), n); };
-    if (spec.stop.rounds && traitsOf(spec).roundsPerStep > 0) atMost(*spec.stop.rounds);
+    if (spec.stop.rounds && traitsOf(spec).roundsPerStep > 0)
+        atMost(std::min(kMostSteps, *spec.stop.rounds * traitsOf(spec).stepsPerRound));
     if (const auto most = roundsInBudget(spec)) atMost(*most);
     if (spec.stop.epochs) {
         if (!samples) return std::nullopt;

@@ -5,6 +5,7 @@
 #include <functional>
 #include <limits>
 #include <optional>
+#include <tuple>
 
 #include "engine/checkpoint/resume.h"
 #include "engine/control/world_settings.h"
@@ -83,12 +84,12 @@ RunSpec survivorsOf(const BranchChoice& choice) {
     return spec;
 }
 
-Problems stopProblems(const StopSpec& stop, std::int64_t step) {
+Problems stopProblems(const RunSpec& spec, std::int64_t step) {
     Problems problems;
-    for (const auto& [path, limit] : {std::pair{"stop.steps", stop.steps}, {"stop.rounds", stop.rounds}})
-        if (limit && *limit <= step)
+    for (const auto& [path, limit, shared] : {std::tuple{"stop.steps", spec.stop.steps, step}, {"stop.rounds", spec.stop.rounds, step / traitsOf(spec).stepsPerRound}})
+        if (limit && *limit <= shared)
             problems.push_back({path, std::to_string(*limit) + ", expected more than the " +
-                                          std::to_string(step) + " that the branch shares with its parent"});
+                                          std::to_string(shared) + " that the branch shares with its parent"});
     return problems;
 }
 
@@ -170,10 +171,10 @@ RunSpec withoutWorkers(RunSpec spec, std::vector<std::int64_t> killed) {
 Result<RunSpec> branchSettings(const RunSpec& parent, const BranchChoice& choice) {
     Problems problems = resumeProblems(checkpointWith(parent), choice.spec);
     for (Problem& problem : problems)
-        problem.what = "a branch cannot change this setting, because " + whySettingIsFixed(problem.where);
+        if (problem.where != "stop.rounds") problem.what = "a branch cannot change this setting, because " + whySettingIsFixed(problem.where);
     if (problems.empty()) problems = validate(choice.spec);
     if (problems.empty()) problems = savingProblems(choice.spec);
-    if (problems.empty()) problems = stopProblems(choice.spec.stop, choice.step);
+    if (problems.empty()) problems = stopProblems(choice.spec, choice.step);
     if (problems.empty()) problems = killingProblems(parent, choice);
     if (!problems.empty()) return problems;
     RunSpec spec = survivorsOf(choice);

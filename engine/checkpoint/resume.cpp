@@ -13,6 +13,7 @@
 #include "engine/core/text.h"
 #include "engine/core/user_path.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/algorithms/outer_optimizer.h"
 
 namespace rondo {
 
@@ -130,6 +131,13 @@ bool workersMayChange(const RunSpec& spec) {
     return !cutsModel(spec) && traitsOf(spec).replicasAgree && !workersOwnSamples(spec);
 }
 
+/// True if the rounds so far were not all as long as those of `spec`.
+bool changesPeriod(const Checkpoint& checkpoint, const RunSpec& spec) {
+    const std::int64_t period = traitsOf(spec).stepsPerRound;
+    const auto rounds = outerRoundsIn(checkpoint.states.common);
+    return period != traitsOf(checkpoint.spec).stepsPerRound || (rounds && *rounds != checkpoint.stepsDone / period);
+}
+
 std::int64_t weightsIn(const RankState& state) {
     for (const auto& [name, values] : state.floats)
         if (name == "weights") return static_cast<std::int64_t>(values.size());
@@ -174,6 +182,9 @@ Problems resumeProblems(const Checkpoint& checkpoint, const RunSpec& spec) {
         comparison.compare("algorithm.clients", before->clients, now->clients);
     if (!workersMayChange(spec) || !workersMayChange(checkpoint.spec))
         comparison.compare("workers", checkpoint.spec.workers, spec.workers);
+    if (comparison.problems.empty() && spec.stop.rounds && changesPeriod(checkpoint, spec))
+        comparison.problems.push_back(
+            {"stop.rounds", "cannot be used once algorithm.period has changed; use stop.steps instead"});
     // The algorithm decides which rank has which weights.
     if (comparison.problems.empty() && cutsModel(spec)) comparison.same("algorithm");
     return comparison.problems;

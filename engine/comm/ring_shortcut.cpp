@@ -1,5 +1,7 @@
 #include "engine/comm/ring_shortcut.h"
 
+#include <algorithm>
+
 #include "engine/comm/sub_communicator.h"
 
 namespace rondo {
@@ -16,6 +18,19 @@ bool tookRingShortcut(Communicator& comm, double bytes) {
     if (!shortcut || !shortcut->offersShortcut()) return false;
     shortcut->passAround(group ? group->members() : std::span<const Rank>(), bytes);
     return true;
+}
+
+bool computedRing(Communicator& comm, FirstRingBytes firstBytes) {
+    const auto* group = dynamic_cast<SubCommunicator*>(&comm);
+    Communicator& whole = group ? group->parent() : comm;
+    auto* network = dynamic_cast<ComputesRings*>(&whole);
+    const int n = whole.worldSize();
+    if (!network || n < 2 || comm.worldSize() < n) return false;
+    // A group may be the same ring, counted from another rank.
+    const auto skips = [n](Rank left, Rank right) { return right.value != left.value + 1 && left.value != n - 1; };
+    if (group && std::ranges::adjacent_find(group->members(), skips) != group->members().end()) return false;
+    const int first = group ? group->members().front().value : 0;
+    return network->computeRing([&](int rank) { return firstBytes((rank + n - first) % n); });
 }
 
 }  // namespace rondo

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <span>
 
 #include "engine/comm/communicator.h"
@@ -22,5 +23,23 @@ class RingShortcut {
 /// Takes the shortcut if the ring is large and the communicator, or the one it is a group of, offers it.
 /// Otherwise returns false, and the caller sends the messages.
 bool tookRingShortcut(Communicator& comm, double bytes);
+
+/// The bytes that a member of a ring sends first. In each later step it sends as many as it has just received.
+using FirstRingBytes = FunctionRef<std::int64_t(int member)>;
+
+/// Implemented by the simulated network. Unlike RingShortcut, which estimates, it gives exactly the times and
+/// the traffic of the messages that it doesn't send.
+class ComputesRings {
+  public:
+    /// Returns when this rank would have finished the N−1 steps of a ring over all ranks. If it returns
+    /// false, it does so at once and for all ranks.
+    virtual bool computeRing(FirstRingBytes firstBytes) = 0;
+
+  protected:
+    ~ComputesRings() = default;
+};
+
+/// Computes the ring if the communicator can. Otherwise returns false, and the caller sends the messages.
+bool computedRing(Communicator& comm, FirstRingBytes firstBytes);
 
 }  // namespace rondo

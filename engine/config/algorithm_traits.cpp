@@ -124,8 +124,10 @@ AlgorithmTraits declaredTraits(const LocalSgdAlgorithm& a) {
     return {.title = std::holds_alternative<OuterNesterov>(a.outer) ? "DiLoCo" : "Local SGD",
             .workerMessage = "weight delta",
             .exchange = "Workers all-reduce the change of their weights after each period of local steps.",
+            .collective = Collective::Ring,
             .stepsPerRound = a.period,
-            .replicasAgree = false};
+            .replicasAgree = false,
+            .batchNorm = true};
 }
 
 AlgorithmTraits declaredTraits(const LargeModelAlgorithm& a) {

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <atomic>
 #include <exception>
 #include <thread>
 
@@ -19,6 +20,7 @@
 #include "engine/ranks/local_ranks.h"
 #include "engine/ranks/shared_run.h"
 #include "engine/tensors/machine.h"
+#include "engine/comm/cluster_links.h"
 
 namespace rondo {
 
@@ -35,6 +37,17 @@ std::optional<Picoseconds> timeIn(const RankState& state, const char* name) {
     if (count && Picoseconds{*count} > kLongestRun)
         throw BadInput(Problem{name, std::to_string(*count) + " ps is beyond the longest possible run"});
     return count ? std::optional(Picoseconds{*count}) : std::nullopt;
+}
+
+/// True if all traffic goes round one ring of all ranks, one collective at a time, over equal links.
+bool hasUniformRing(const RunSpec& spec) {
+    const ClusterSpec& cluster = spec.cluster;
+    const AlgorithmTraits traits = traitsOf(spec);
+    // ZeRO sums the norm for clipping along a tree.
+    const bool rings = traits.sharding ? traits.sharding->ranks == spec.workers && !spec.clipNorm : traits.collective == Collective::Ring;
+    return rings && std::holds_alternative<NoCompression>(spec.compression) &&
+           spec.faults.empty() && !hasUnequalNics(cluster) && cluster.groups.size == 0 &&
+           cluster.link.jitterUs == 0 && cluster.link.sharing != LinkSharing::Fair;
 }
 
 /// A run with all ranks in this process.
@@ -75,6 +88,7 @@ class LocalRun final : public TrainingFrame {
     /// has their tensors, only in a replay.
     const Checkpoint* origin_ = resumed_;
     std::optional<FaultPlan> faults_;
+    std::atomic<bool> faultInjected_ = false;
     std::optional<ClientData> clients_;
     ModelledClock deviceClock_{control_};
     std::unique_ptr<Runtime> runtime_;
@@ -105,6 +119,9 @@ void LocalRun::makeRuntime(bool replays) {
         return;
     }
     VirtualStart start;
+    // A window or a recording shows every message.
+    if (hasUniformRing(spec_) && !sink_.wantsSamples())
+        start.mayComputeRings = [this] { return !faultInjected_ && !faults_->damaged(); };
     if (replays) start.hurryUntil = resumed_->replay->at;
     if (origin_) {
         start.now = startOf(Rank{0});
@@ -140,7 +157,7 @@ bool LocalRun::train(std::int64_t plannedSteps, bool replays) {
     origin_ = replays ? resumed_->replay->origin.get() : resumed_;
     planFaults(replays);
     const ScopeExit stopListening([this] { control_.listenToFaults({}); });
-    control_.listenToFaults([&](const FaultSpec& fault) { faults_->add(fault); });
+    control_.listenToFaults([&](const FaultSpec& fault) { faultInjected_ = true; faults_->add(fault); });
     makeRuntime(replays);
     beginTraining(*runtime_);
     noticeMissingCores();

@@ -8,6 +8,7 @@
 #include "engine/ranks/shared_run.h"
 #include "engine/report/measured_memory.h"
 #include "engine/report/time_split.h"
+#include "engine/algorithms/outer_optimizer.h"
 
 namespace rondo {
 
@@ -27,6 +28,8 @@ void TrainingFrame::beginTraining(Runtime& clock) {
             const auto until = [&](std::int64_t epochs) { return std::optional(batches.stepsUntil(epochs)); };
             monitor_->planSteps(plannedSteps(saved, orders_->samples(), until).value_or(0));
         }
+        if (const auto rounds = outerRoundsIn(resumed_->states.common))
+            monitor_->continueRounds(resumed_->stepsDone, *rounds);
         monitor_->composePrivacy(privacyHistoryOf(*resumed_));
         before = {resumed_->progress.bubbleSum, resumed_->progress.bubbleSteps};
     }
@@ -35,7 +38,7 @@ void TrainingFrame::beginTraining(Runtime& clock) {
 
 void TrainingFrame::measure(std::vector<WorldFigures> finished, FiguresOfRanks last, std::int64_t samples) {
     Report& report = result_.report;
-    report.rounds = report.steps * traits_.roundsPerStep;
+    report.rounds = monitor_->roundsAfter(report.steps);
     report.secondEigenvalue = prediction_.secondEigenvalue;
     report.batchSizes = monitor_->batchSizes();
     WorldsMeasured worlds(servers_);

@@ -38,7 +38,15 @@ StepTotals::Before totalsBefore(const Checkpoint& checkpoint) {
 
 namespace {
 constexpr double kUnknown = std::numeric_limits<double>::quiet_NaN();
+
+/// Whether the workers' weights are projected after so many steps. A period of local steps is sampled at its
+/// quarters, and just before and after its synchronisation.
+bool showsDrift(std::int64_t stepsDone, std::int64_t period) {
+    if (period == 1) return WeightProjector::isDue(stepsDone);
+    const std::int64_t local = stepsDone % period;
+    return local == period - 1 || local % ((period + 3) / 4) == 0;
 }
+}  // namespace
 
 TrainingMonitor::TrainingMonitor(const RunSpec& spec, const Dataset& data, Runtime& runtime,
                                  RunControl& control, EventSink& sink, EventSequence& sequence,
@@ -100,7 +108,7 @@ void TrainingMonitor::afterStep(MonitoredWorker& worker, Step step) {
     const bool evaluates = watch(worker, step);
     const std::int64_t done = stepsDone(step);
     if (meansOverWorkers() &&
-        (times_->meetsAfter(done) || (sink_.wantsSamples() && WeightProjector::isDue(done))))
+        (times_->meetsAfter(done) || (sink_.wantsSamples() && showsDrift(done, traits_.stepsPerRound))))
         project(worker.rank(), worker.ownWeights(), done);
     if (!evaluates) return;
     const auto evaluateOwn = [&] { evaluateWith(worker.model(), worker, done, {}); };
@@ -263,7 +271,7 @@ void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& work
     };
     if (replica) worker.evaluating(look);
     entry.step = stepsDone;
-    entry.round = stepsDone * traits_.roundsPerStep;
+    entry.round = roundsAfter(stepsDone);
     entry.payloadBytes = totals_->payloadBytes();
     evaluatedAt_ = stepsDone;
     entry.seconds = secondsOf(worker.lastStepEnded() - worker.firstStepBegan());

@@ -74,6 +74,13 @@ class TrainingMonitor {
     /// Replaces the history, for a run that continues from a checkpoint. Before the first step of a world.
     void goOn(std::vector<HistoryEntry> history);
 
+    /// Continues the count of a checkpoint, whose period of local steps may have been another.
+    void continueRounds(std::int64_t steps, std::int64_t rounds) { extraRounds_ += rounds - roundsAfter(steps); }
+    /// The synchronisations in the first so many steps.
+    std::int64_t roundsAfter(std::int64_t steps) const {
+        return steps * traits_.roundsPerStep / traits_.stepsPerRound + extraRounds_;
+    }
+
     /// Composes the ε of the history with the rounds before a checkpoint. Before the first step.
     void composePrivacy(PrivacyHistory earlier);
     const PrivacyHistory& earlierPrivacy() const { return earlierPrivacy_; }
@@ -170,6 +177,7 @@ class TrainingMonitor {
     std::unique_ptr<Replica> evaluated_;      ///< the model that gets the gathered weights
     std::int64_t evaluatedAt_ = 0;            ///< steps done
     std::atomic<bool> conditionMet_ = false;  ///< set by any rank's lane
+    std::int64_t extraRounds_ = 0;
     DivergenceWatch divergence_;
     std::optional<Samples> marked_;  ///< test pictures with the back door's mark, once it is tried
     PrivacyHistory earlierPrivacy_;

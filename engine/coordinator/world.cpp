@@ -181,6 +181,9 @@ World::Outcome World::carryOut() {
         if (any([](const Member& m) { return m.lost && !m.ended; }) && !workersEnded()) {
             return stages_ ? Outcome::PartLost : Outcome::Regroup;
         }
+        // During local steps, no message fails that would reveal a killed worker.
+        if (traits_.stepsPerRound > 1 && !workersEnded() && any([](const Member& m) { return m.killed; }))
+            return Outcome::Regroup;
         if (!stages_ && !workersEnded() && mayGrow()) {
             grants_->gather();
             if (grants_->commonBorder() || !traits_.lockStep()) return Outcome::Regroup;

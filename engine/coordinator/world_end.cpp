@@ -121,9 +121,13 @@ WorldStart World::startFromWorkers() {
     if (shards_ && !next.state)
         throw CommError(CommError::Kind::PeerGone,
                         why_ + ", and the workers' shards are from different steps");
+    // A worker that has missed a synchronisation needs its result. In gossip, its neighbours bring it along.
+    const auto isCurrent = [&](const RankState& state) {
+        return traits_.layout == RankLayout::Neighbours ||
+               state.stepsDone / traits_.stepsPerRound == done / traits_.stepsPerRound;
+    };
     for (const Member& member : members_)
-        if (!shards_ && !member.lost && member.endState &&
-            (member.server || !traits_.replicasAgree || member.endState->state.stepsDone == done))
+        if (!shards_ && !member.lost && member.endState && (member.server || isCurrent(member.endState->state)))
             next.keepStates.push_back(member.id);
     next.runBegan = began();
     next.before = progressAfter(done);

@@ -130,6 +130,7 @@ void World::evaluateIfAllReady() {
     std::optional<std::int64_t> stepsDone;
     for (std::size_t r = 0; r < remote_.size(); ++r) {
         const Member& member = members_[r];
+        if (member.killed && traits_.stepsPerRound > 1) return;  // its weights are missing from the mean
         if (!member.readyForEvaluation && !member.killed && !member.ended) return;
         if (member.readyForEvaluation)
             stepsDone = std::int64_t{grants_->lastReported(Rank{static_cast<std::int32_t>(r)}).value} + 1;

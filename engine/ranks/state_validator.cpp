@@ -11,6 +11,7 @@
 #include "engine/ranks/client_memory.h"
 #include "engine/ranks/torch_server.h"
 #include "engine/tensors/weight_stash.h"
+#include "engine/algorithms/outer_optimizer.h"
 
 namespace rondo {
 
@@ -105,6 +106,10 @@ RankState StateValidator::restored(Rank rank, const RankState& state) const {
     if (const auto compressor = makeCompressor(spec_, rank, buckets)) {
         compressor->restore(state);
         compressor->save(again);
+    }
+    if (const auto outer = makeOuterOptimizer(spec_, model_)) {
+        outer->restore(state);
+        outer->save(again);
     }
     return again;
 }

@@ -12,6 +12,7 @@
 #include "engine/robustness/attacks.h"
 #include "engine/robustness/data_poisoning.h"
 #include "engine/tensors/batch.h"
+#include "engine/algorithms/outer_optimizer.h"
 
 namespace rondo {
 
@@ -48,7 +49,7 @@ Batch rowsOf(const Batch& batch, std::int64_t first, std::int64_t count) {
     return {rows(batch.inputs), rows(batch.targets), rows(batch.answers)};
 }
 
-class TorchDataParallelWorker final : public TorchWorker, public DataParallelWorker {
+class TorchDataParallelWorker final : public TorchWorker, public DataParallelWorker, public KeepsOuterOptimizer {
   public:
     TorchDataParallelWorker(SharedRun& shared, Rank rank, const DataParallelAlgorithm& algorithm)
         : TorchWorker(shared, rank),
@@ -64,6 +65,16 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
     void endStep() override { reportStep(step_); }
     Values weights() override { return trainedWeights(); }
     Compressor* compressor() override { return compressor_.get(); }
+    OuterOptimizer* outerOptimizer() override { return outer_.get(); }
+    RankState state(bool floats) const override {
+        RankState state = TorchWorker::state(floats);
+        if (floats && outer_) outer_->save(state);
+        return state;
+    }
+    void restore(const RankState& state) override {
+        TorchWorker::restore(state);
+        if (outer_) outer_->restore(state);
+    }
     Values runningStatistics() override {
         return replica_ ? Values(nextStatistics_)
                         : Values::counted(static_cast<std::size_t>(statistics_.size()));
@@ -81,8 +92,8 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
         if (!computes() || slice_.samples.empty()) return;
         const auto samples = static_cast<float>(slice_.samples.size());
         // Equal slices differ by at most one sample, so all workers count equally. Shards and slices by speed
-        // can differ a lot, so all samples do.
-        const bool unequal = shared_.orders.turns() || shared_.spec.batchSplit == BatchSplit::Speed;
+        // can differ a lot, so all samples do. They always do in local SGD, to match data parallelism.
+        const bool unequal = outer_ || shared_.orders.turns() || shared_.spec.batchSplit == BatchSplit::Speed;
         replica_->trainedGradients().mul_(unequal ? static_cast<float>(shared_.spec.workers)
                                                   : static_cast<float>(slice_.globalBatch) / samples);
         putStatisticsInGradients();
@@ -291,6 +302,7 @@ class TorchDataParallelWorker final : public TorchWorker, public DataParallelWor
     const bool ownsStatistics_;  ///< otherwise it gets rank 0's, as in DDP
     const bool poisons_;         ///< a Byzantine worker that poisons its data
     BucketWatch watch_;
+    const std::unique_ptr<OuterOptimizer> outer_ = makeOuterOptimizer(shared_.spec, shared_.model);
 
     // The current step.
     BatchPlan::Slice slice_;

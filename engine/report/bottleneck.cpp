@@ -106,8 +106,8 @@ class TrainingDiagnosis {
 
   private:
     std::string effectOf(const Delay& delay, double fraction) const {
-        // Faults and sampled clients make the steps differ.
-        const bool regular = traits_.lockStep() && !traits_.hasClients() && measured_.faults.empty();
+        // Faults, local steps and sampled clients make the steps differ.
+        const bool regular = traits_.lockStep() && traits_.stepsPerRound == 1 && !traits_.hasClients() && measured_.faults.empty();
         const std::string period = regular ? " of every step" : " of the time";
         const auto workers = std::ssize(computing_);
         if (const auto waiting = waitingOfOthers(delay))

@@ -88,12 +88,13 @@ void fillTraffic(Report& report, const TraceTotals& totals, const Prediction& pr
     }
     if (!report.links.empty()) return;
     // The trace of a large ring has no messages. Each of its ranks receives as much as it sends.
+    const auto* exact = prediction.totals && prediction.steps == report.steps ? &*prediction.totals : nullptr;
     for (std::size_t rank = 0; rank < prediction.sentPerStep.size(); ++rank) {
-        const std::int64_t bytes = prediction.sentPerStep[rank] * report.steps;
+        const std::int64_t bytes = exact ? exact->sent[rank] : prediction.sentPerStep[rank] * report.steps;
         report.rankTraffic.at(rank) = {bytes, bytes};
         report.traffic += {bytes, bytes, 0};
     }
-    report.traffic.messages = prediction.messagesPerStep * report.steps;
+    report.traffic.messages = exact ? exact->messages : prediction.messagesPerStep * report.steps;
 }
 
 void fillStaleness(Report& report, const TraceTotals& totals) {
@@ -167,16 +168,17 @@ std::optional<PredictedReport> predictReport(const ResolvedRun& run) {
         return std::optional(epochs * ((run.data().trainSamples.value_or(0) + batch - 1) / batch));
     });
     const bool lengthKnown = planned > 0 && !spec.stop.accuracy && !spec.stop.seconds;
-    const std::int64_t affordable = tracedSteps(first->cost);
+    const std::int64_t period = traitsOf(spec).stepsPerRound, longRun = std::max<std::int64_t>(200, 4 * period);
+    const std::int64_t steps = lengthKnown ? *planned : longRun;
+    // With local steps, the traces and the run differ by whole periods.
+    const std::int64_t affordable = period > 1 ? 2 * period + steps % period : tracedSteps(first->cost);
     const std::int64_t traced = lengthKnown ? std::clamp<std::int64_t>(*planned, 1, affordable) : affordable;
-    const std::int64_t half = traced / 2;
+    const std::int64_t half = period > 1 ? std::max<std::int64_t>(0, traced - period) : traced / 2;
     auto trace = traceSteps(run, traced, true);
     const auto shorter = half > 0 ? traceSteps(run, half, true) : StepTrace{};
     if (!trace || !shorter) return std::nullopt;
 
     // The difference between the two traces leaves out the start, where a server staggers its workers.
-    constexpr std::int64_t kLongRun = 200;
-    const std::int64_t steps = lengthKnown ? *planned : kLongRun;
     const auto more = static_cast<double>(traced - half);
     TraceTotals totals(*trace);
     totals.extrapolate(TraceTotals(*shorter), static_cast<double>(steps - traced) / more);

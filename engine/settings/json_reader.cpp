@@ -173,6 +173,9 @@ class Reader final : public JsonValueVisitor {
     void kind(const Field& field, std::span<const std::string_view> names, std::size_t index,
               const std::function<void(std::size_t)>& select, const std::function<void()>& inside) override {
         const json::value* found = find(field);
+        json::value expanded;  // the outer optimiser may be given by its name alone
+        if (found && found->is_string() && pathOf(field) == "algorithm.outer")
+            found = &(expanded = json::object{{"kind", *found}});
         if (found && !found->is_object())
             return wrong(field, *found, "an object whose \"kind\" is one of " + joinedNames(names));
         bool known = true;

@@ -34,6 +34,7 @@ constexpr SettingAlias kSettingAliases[]{
     {"algorithm.partition=manual", "hand"},
     {"algorithm.split_points", "cut_at"},
     {"algorithm.correction=fednova", "nova"},
+    {.standard = "algorithm.outer.kind=sgd", .alias = "average", .released = false},
     {"compression.kind=fp16", "half"},
     {"compression.clipping_norm", "clip"},
     {"attack.kind=label_flip", "flip_labels"},

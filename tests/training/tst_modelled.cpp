@@ -8,7 +8,7 @@
 #include "engine/events/recording.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
-#include "tests/support/runs/small_runs.h"
+#include "tests/support/runs/traced_run.h"
 #include "tests/support/test_main.h"
 
 namespace tst_modelled {
@@ -159,6 +159,56 @@ class TestModelled : public QObject {
         RunSpec modelled = real;
         modelled.weights.modelled = true;
         QCOMPARE(train(modelled).report.seconds, train(real).report.seconds);
+    }
+
+    void computedRing_givesTheReportOfItsMessages_data() {
+        QTest::addColumn<QString>("changes");
+        for (const char* changes :
+             {"workers=2", "workers=37", "algorithm.overlap=false", "algorithm.bucket_mb=0.02",
+              "model.megabytes=0.001 workers=33", "cluster.times.message_ms=0.01", "cluster.link.latency_us=0",
+              "cluster.overrides.0.worker=3 cluster.overrides.0.speed=0.001",
+              "cluster.overrides.0.worker=0 cluster.overrides.0.speed=0.05 algorithm.bucket_mb=0.02",
+              "algorithm.kind=local_sgd algorithm.period=2 cluster.device_gflops=0.01",
+              "algorithm.kind=zero algorithm.stage=1", "algorithm.kind=zero algorithm.stage=3 cluster.device_gflops=0.1",
+              // These rings are not uniform.
+              "cluster.overrides.0.worker=1 cluster.overrides.0.gbit_per_s=0.1", "cluster.groups.size=2",
+              "cluster.link.jitter_us=30", "cluster.link.sharing=fair", "algorithm.collective=auto"})
+            QTest::newRow(changes) << changes;
+    }
+    void computedRing_givesTheReportOfItsMessages() {
+        QFETCH(QString, changes);
+        RunSpec base = modelledSpec(7, 0.100003, AllReduceAlgorithm{});
+        base.model = MlpModel{{31, 400, 31}};
+        base.stop = {.steps = 7};
+        boost::json::value settings = toStandardJson(base);
+        for (const QString& one : changes.split(' ')) settings = withAssignment(settings, one.toStdString()).value();
+        const RunSpec spec = runSpecFrom(settings).value();
+        // A sink that wants the messages gets them.
+        TracedRun simulated(spec);
+        QCOMPARE(std::ssize(eventsOfKind<Message>(simulated.events)), simulated.report.traffic.messages);
+        Report computed = train(spec).report;
+        computed.wallSeconds = simulated.report.wallSeconds;
+        QCOMPARE(computed.status, RunState::Finished);
+        QCOMPARE(boost::json::serialize(toJson(computed)), boost::json::serialize(toJson(simulated.report)));
+    }
+
+    void faultInjectedIntoAComputedRing_isFelt() {
+        struct Injector final : EventSink {
+            RunControl control{5, true};
+            bool samples = false;
+            bool wantsSamples() const override { return samples; }
+            void publish(std::span<Event> batch) override {
+                for (const Event& event : batch)
+                    if (const auto* step = std::get_if<StepCompleted>(&event); step && step->step == 1)
+                        control.inject({.kind = FaultKind::DegradeLink, .worker = 2, .peer = 3, .atStep = 3, .factor = 9});
+            }
+        } computed, simulated;
+        simulated.samples = true;
+        RunSpec spec = modelledSpec(5, 1, AllReduceAlgorithm{});
+        spec.stop = {.steps = 6};
+        const double seconds = runTraining(spec, computed.control, computed).report.seconds;
+        QCOMPARE(seconds, runTraining(spec, simulated.control, simulated).report.seconds);
+        QVERIFY(seconds > 2 * train(spec).report.seconds);
     }
 
     void settingsThatNeedWeights_areRefused() {

@@ -2,6 +2,10 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
+
+#include "engine/algorithms/local_sgd.h"
+#include "engine/core/scope_exit.h"
 
 namespace rondo {
 
@@ -31,7 +35,7 @@ DryRun::DryRun(const RunSpec& spec, const ModelPlan& model, std::optional<std::i
       algorithm_(makeAlgorithm(spec_, model)),
       trainSamples_(trainSamples),
       amounts_(amounts.begin(), amounts.end()),
-      steps_(std::max<std::int64_t>(1, steps.value_or(maxSteps))),
+      steps_(std::max<std::int64_t>(1, steps.value_or(maxSteps * traitsOf(spec).stepsPerRound))),
       maxSteps_(maxSteps),
       replicas_(meshOf(spec).data),
       globalBatch_(replicas_ * spec.batch),
@@ -56,7 +60,7 @@ std::optional<DryTimes> DryRun::simulate(const StepKind& kind, std::int64_t coun
         const std::int64_t index = kind.samples == globalBatch_ ? step % fullBatches : fullBatches;
         return slice(replica, index, kind.samples, evenShards);
     };
-    return runDryRanks(spec_, model_, algorithm_, {kind.first, count, samples}, kMaxDryCost);
+    return runDryRanks(spec_, model_, *simulated_, {kind.first, count, samples}, kMaxDryCost);
 }
 
 DrySteps DryRun::firstSteps(std::int64_t count, bool evenShards) const {
@@ -69,7 +73,7 @@ DrySteps DryRun::firstSteps(std::int64_t count, bool evenShards) const {
 }
 
 std::optional<DryTimes> DryRun::simulateAll(bool evenShards) const {
-    return runDryRanks(spec_, model_, algorithm_, firstSteps(steps_, evenShards), kMaxDryCost);
+    return runDryRanks(spec_, model_, *simulated_, firstSteps(steps_, evenShards), kMaxDryCost);
 }
 
 std::optional<DryTimes> DryRun::trace(std::int64_t count, EventSink& sink, std::int64_t maxCost) const {
@@ -81,6 +85,28 @@ std::optional<DryTimes> DryRun::trace(std::int64_t count, EventSink& sink, std::
 std::optional<DryRun::Estimate> DryRun::on(const ClusterSpec& cluster, bool evenShards) {
     spec_.cluster = cluster;
     slices_ = plannedSlices(spec_);
+    const std::int64_t period = traitsOf(spec_).stepsPerRound;
+    return period > 1 ? withLocalSteps(period, evenShards) : extrapolate(evenShards);
+}
+
+std::optional<DryRun::Estimate> DryRun::withLocalSteps(std::int64_t period, bool evenShards) {
+    const auto withPeriod = [&](std::int64_t steps) {
+        const Algorithm algorithm = std::make_unique<LocalSgd>(steps);
+        const ScopeExit reset([this] { simulated_ = &algorithm_; });
+        simulated_ = &algorithm;
+        return extrapolate(evenShards);
+    };
+    const auto always = withPeriod(1);
+    auto estimate = always ? withPeriod(std::numeric_limits<std::int64_t>::max()) : std::nullopt;
+    if (!estimate) return std::nullopt;
+    const double synchronising = std::max(0.0, always->stepSeconds - estimate->stepSeconds);
+    const std::int64_t rounds = steps_ / period;
+    estimate->seconds += synchronising * static_cast<double>(rounds);
+    estimate->stepSeconds += synchronising / static_cast<double>(period);
+    return estimate;
+}
+
+std::optional<DryRun::Estimate> DryRun::extrapolate(bool evenShards) {
     std::optional<DryTimes> firstStep;
     if (!affordableSteps_) {
         firstStep = simulate(kinds_.front(), 1, evenShards);

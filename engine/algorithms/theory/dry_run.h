@@ -24,7 +24,7 @@ class DryRun {
            std::span<const std::int64_t> amounts, std::optional<std::int64_t> steps, std::int64_t maxSteps);
 
     struct Estimate {
-        double seconds = 0;             ///< of the whole run; of `maxSteps` steps if its length is unknown
+        double seconds = 0;             ///< of the whole run; of `maxSteps` rounds if its length is unknown
         double stepSeconds = 0;         ///< of the first kind of step, in the steady state
         std::vector<double> computing;  ///< seconds of the whole run, by rank
     };
@@ -38,6 +38,11 @@ class DryRun {
     std::int64_t steps() const { return steps_; }
 
   private:
+    /// The estimate for `simulated_`, whose steps must all be alike.
+    std::optional<Estimate> extrapolate(bool evenShards);
+    /// A period of local SGD may be too long to simulate. A synchronisation costs the difference between a
+    /// run that has one after every step and a run that has none.
+    std::optional<Estimate> withLocalSteps(std::int64_t period, bool evenShards);
     /// A replica's part of the `index`-th global batch of an epoch, which has `samples` samples.
     std::int64_t slice(int replica, std::int64_t index, std::int64_t samples, bool evenShards) const;
     std::optional<DryTimes> simulate(const StepKind& kind, std::int64_t count, bool evenShards) const;
@@ -48,6 +53,7 @@ class DryRun {
     RunSpec spec_;
     const ModelPlan& model_;
     const Algorithm algorithm_;
+    const Algorithm* simulated_ = &algorithm_;  ///< by the current estimate
     const std::optional<std::int64_t> trainSamples_;
     const std::vector<std::int64_t> amounts_;
     std::optional<Turns> turns_;  ///< of `amounts_`, unless there are too many samples to sort

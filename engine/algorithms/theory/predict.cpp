@@ -57,7 +57,8 @@ class StepModel {
 
     std::span<const BucketRange> buckets() const { return buckets_; }
     const StepCost& cost() const { return cost_; }
-    double exchange() const { return std::accumulate(cost_.seconds.begin(), cost_.seconds.end(), 0.0); }
+    /// The mean over the steps, if only some of them synchronise.
+    double exchange() const { return std::accumulate(cost_.seconds.begin(), cost_.seconds.end(), 0.0) / period_; }
     double start() const {
         if (traits_.servers == 0) return 0;
         // A server that is busy all the time first waits for the first push, and then spends 1/N of a step on
@@ -103,7 +104,7 @@ class StepModel {
         });
         double end = 0;
         for (std::size_t b = 0; b < buckets_.size(); ++b)
-            end = std::max(end, traits_.overlaps() ? ready[b] : backwardEnd) + cost_.seconds[b];
+            end = std::max(end, traits_.overlaps() ? ready[b] : backwardEnd) + cost_.seconds[b] / period_;
         return std::max(end, backwardEnd) + slowestUpdate;
     }
 
@@ -139,6 +140,7 @@ class StepModel {
     const std::span<const std::int64_t> amounts_;  ///< samples of each worker; empty: all share the data
     const double all_;                             ///< the sum of amounts_
     const AlgorithmTraits traits_ = traitsOf(spec_);
+    const double period_ = static_cast<double>(traits_.stepsPerRound);
     const SliceSizes slices_ = plannedSlices(spec_);
     CostModel costs_;
     std::vector<BucketRange> buckets_;
@@ -196,6 +198,22 @@ void extrapolate(Prediction& p, const RunSpec& spec, const std::optional<StepSec
         p.seconds = *p.steps > 0 ? steps->first + static_cast<double>(*p.steps - 1) * steps->later : 0;
 }
 
+/// Turns the traffic of a synchronisation into the totals of the run and the mean of a step.
+void spreadOverPeriod(Prediction& p, std::int64_t period) {
+    if (p.steps) {
+        const std::int64_t rounds = *p.steps / period;
+        const auto fits = [&](std::int64_t each) {
+            return rounds == 0 || each <= std::numeric_limits<std::int64_t>::max() / rounds;
+        };
+        if (fits(p.payloadPerStep()) && fits(p.messagesPerStep)) {
+            p.totals = {p.sentPerStep, p.messagesPerStep * rounds};
+            for (std::int64_t& sent : p.totals->sent) sent *= rounds;
+        }
+    }
+    for (std::int64_t& sent : p.sentPerStep) sent /= period;
+    p.messagesPerStep = (p.messagesPerStep + period - 1) / period;
+}
+
 /// With `given`, nothing is simulated here.
 Prediction predictFrom(const RunSpec& spec, std::optional<std::int64_t> trainSamples,
                        const SampleShape& shape, std::span<const std::int64_t> amounts,
@@ -218,6 +236,7 @@ Prediction predictFrom(const RunSpec& spec, std::optional<std::int64_t> trainSam
     p.serverSees = describeVisibleUpdate(spec, {shape, trainSamples});
     p.sentPerStep = step.cost().bytesSent;
     p.messagesPerStep = step.cost().messages;
+    if (traits.stepsPerRound > 1) spreadOverPeriod(p, traits.stepsPerRound);
     if (!std::holds_alternative<NoCompression>(spec.compression) && !traits.shardsModel()) {
         double encoded = 0;
         for (const BucketRange& bucket : step.buckets())
@@ -248,7 +267,9 @@ Prediction predictFrom(const RunSpec& spec, std::optional<std::int64_t> trainSam
     if (!traits.shardsModel()) {
         p.computeSeconds = step.compute(globalBatch(spec));
         p.stepSeconds = step.step(globalBatch(spec));
-        if (p.steps) p.seconds = step.start();
+        // Steps after the last synchronisation send nothing.
+        if (p.steps)
+            p.seconds = step.start() - static_cast<double>(*p.steps % traits.stepsPerRound) * step.exchange();
         for (const StepKind& kind : kinds)
             *p.seconds += static_cast<double>(kind.steps) * step.step(kind.samples);
     }

@@ -32,7 +32,10 @@ struct StepCostBuilder {
         return {std::vector<std::int64_t>(static_cast<std::size_t>(n)), 0, {0.0}};
     }
 
-    StepCost operator()(const LocalSgdAlgorithm&) const { return (*this)(SingleAlgorithm{}); }  // TEMPORARY
+    /// Of a step that ends with a synchronisation.
+    StepCost operator()(const LocalSgdAlgorithm&) const {
+        return (*this)(AllReduceAlgorithm{.collective = Collective::Ring});
+    }
 
     StepCost operator()(const LargeModelAlgorithm&) const { return (*this)(SingleAlgorithm{}); }  // TEMPORARY
 
@@ -183,6 +186,10 @@ struct FormulaBuilder {
                    "bytes, " +
                    link;
         return "α + k·S/β\nk neighbours of the best-connected worker, S model size in bytes, " + link;
+    }
+
+    std::string operator()(const LocalSgdAlgorithm&) const {
+        return "2(N−1)(α + S/(Nβ))/H on average" + legend + ", H local steps between synchronisations";
     }
 
     std::string operator()(const MapReduceAlgorithm& algorithm) const {

@@ -15,9 +15,15 @@ void turn(Communicator& comm, Values values, int out, int in, const CollectiveTr
              chunksOf(values, n, in));
 }
 
-bool skipsMessages(Communicator& comm, Values values) {
-    const auto bytes = static_cast<double>(values.size() * sizeof(float));
-    return values.onlyCounted() && tookRingShortcut(comm, bytes / comm.worldSize());
+/// Rank r sends chunk r + `shift` first.
+bool skipsMessages(Communicator& comm, Values values, int shift) {
+    if (!values.onlyCounted()) return false;
+    const int n = comm.worldSize();
+    const auto firstBytes = [&](int member) {
+        return static_cast<std::int64_t>(chunksOf(values, n, (member + shift) % n).size() * sizeof(float));
+    };
+    return computedRing(comm, firstBytes) ||
+           tookRingShortcut(comm, static_cast<double>(values.size() * sizeof(float)) / n);
 }
 
 int modulo(int a, int n) {
@@ -28,7 +34,7 @@ int modulo(int a, int n) {
 
 void ringReduceScatter(Communicator& comm, Values values, CollectiveTraits traits) {
     const int n = comm.worldSize(), r = comm.rank().value;
-    if (skipsMessages(comm, values)) return;
+    if (skipsMessages(comm, values, 0)) return;
     for (int step = 0; step < n - 1; ++step)
         turn(comm, values, modulo(r - step, n), modulo(r - step - 1, n), traits,
              [&](Rank right, const Parcel& parcel, Rank left, Values in) {
@@ -39,7 +45,7 @@ void ringReduceScatter(Communicator& comm, Values values, CollectiveTraits trait
 
 void ringAllGather(Communicator& comm, Values values, CollectiveTraits traits) {
     const int n = comm.worldSize(), r = comm.rank().value;
-    if (skipsMessages(comm, values)) return;
+    if (skipsMessages(comm, values, 1)) return;
     for (int step = 0; step < n - 1; ++step)
         turn(comm, values, modulo(r + 1 - step, n), modulo(r - step, n), traits,
              [&](Rank right, const Parcel& parcel, Rank left, Values in) {

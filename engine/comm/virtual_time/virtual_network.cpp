@@ -9,10 +9,11 @@
 #include "engine/comm/transfer_log.h"
 #include "engine/comm/virtual_time/flow_connections.h"
 #include "engine/comm/virtual_time/wire_time.h"
+#include "engine/comm/virtual_time/ring_times.h"
 
 namespace rondo {
 
-class VirtualCommunicator final : public Communicator, public LogsTransfers, private Scheduler::Target {
+class VirtualCommunicator final : public Communicator, public LogsTransfers, public ComputesRings, private Scheduler::Target {
   public:
     VirtualCommunicator(VirtualNetwork& network, Rank rank, int worldSize, Lane lane)
         : network_(network), rank_(rank), worldSize_(worldSize), lane_(lane) {}
@@ -28,6 +29,9 @@ class VirtualCommunicator final : public Communicator, public LogsTransfers, pri
         transfers_.received(now, receivingUntil_, Rank{kNone});
         return transfers_;
     }
+
+    bool computeRing(FirstRingBytes firstBytes) override { return network_.enterRing(rank_, lane_, firstBytes); }
+    TransferLog& transfers() { return transfers_; }
 
     SendTicket beginSend(Rank to, const Parcel& parcel) override {
         Scheduler& scheduler = network_.scheduler_;
@@ -281,6 +285,51 @@ void VirtualNetwork::forEachInFlight(FunctionRef<void(Rank, Rank, ReceivedBytes)
         if (const InFlight& message = messages_[id]; !unused[id] && message.traffic == Traffic::Data)
             visit(message.from, message.to,
                   std::as_bytes(std::span(message.content)).first(message.contentBytes));
+}
+
+bool VirtualNetwork::enterRing(Rank rank, Lane lane, FirstRingBytes firstBytes) {
+    if (!mayComputeRings_) return false;
+    const std::size_t n = taken_.size();
+    OpenRing& ring = rings_[static_cast<std::size_t>(lane)];
+    if (ring.members == 0) {
+        // Times that may exceed the longest run are left to the scheduler, which reports them.
+        const Picoseconds step = model_.idleTime(Rank{0}, Rank{1}, firstBytes(0) + std::int64_t{sizeof(float)});
+        ring.computed = mayComputeRings_() && step < kLongestRun / static_cast<std::int64_t>(n);
+        ring.entered.resize(n);
+        ring.fibers.resize(n);
+    }
+    ring.members = (ring.members + 1) % n;
+    if (!ring.computed) return false;
+    ring.entered[rank.index()] = scheduler_.now();
+    ring.fibers[rank.index()] = scheduler_.current();
+    if (ring.members == 0) finishRing(ring, lane, firstBytes);
+    scheduler_.suspend([] { return std::string("the other ranks of the ring"); });
+    return true;
+}
+
+void VirtualNetwork::finishRing(const OpenRing& ring, Lane lane, FirstRingBytes firstBytes) {
+    const auto n = static_cast<std::int32_t>(taken_.size());
+    const Picoseconds latency = model_.idleTime(Rank{0}, Rank{1}, 0);
+    std::vector<std::int64_t> bytes(taken_.size());
+    std::vector<Picoseconds> holds(taken_.size());
+    for (Rank rank{0}; rank.value < n; ++rank.value) {
+        bytes[rank.index()] = firstBytes(rank.value);
+        holds[rank.index()] = model_.idleTime(Rank{0}, Rank{1}, bytes[rank.index()]) - latency;
+    }
+    const auto ends = ringTimes(ring.entered, holds, latency, [&](std::size_t i, Picoseconds from, Picoseconds to) {
+        const Rank rank{static_cast<std::int32_t>(i)};
+        endOf(rank, lane).transfers().received(from, to, Rank{(rank.value + n - 1) % n});
+    });
+    for (Rank rank{0}; rank.value < n; ++rank.value) {
+        // A rank sends every chunk but the one that its right neighbour starts with.
+        const Rank right{(rank.value + 1) % n};
+        TrafficMeter& meter = endOf(rank, lane).meter;
+        for (std::size_t origin = 0; origin < bytes.size(); ++origin)
+            if (origin != right.index()) meter.count(right, bytes[origin], bytes[origin]);
+        const RingEnd& end = ends[rank.index()];
+        startAt(rank, {end.sent, end.received});
+        scheduler_.wakeAt(std::max(end.sent, end.received), rank.value, ring.fibers[rank.index()]);
+    }
 }
 
 void VirtualNetwork::happen(std::uint32_t id) {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <array>
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -8,6 +10,7 @@
 #include "engine/comm/virtual_time/network_model.h"
 #include "engine/comm/virtual_time/scheduler.h"
 #include "engine/events/event.h"
+#include "engine/comm/ring_shortcut.h"
 
 namespace rondo {
 
@@ -35,6 +38,8 @@ class VirtualNetwork final : private Scheduler::Target {
     void forEachInFlight(FunctionRef<void(Rank from, Rank to, ReceivedBytes)> visit) const;
     /// Takes the messages that have not left yet off the shared links.
     void cancelFlows();
+    /// See VirtualStart::mayComputeRings.
+    void computeRingsWhile(std::function<bool()> allowed) { mayComputeRings_ = std::move(allowed); }
 
   private:
     friend class VirtualCommunicator;
@@ -52,6 +57,17 @@ class VirtualNetwork final : private Scheduler::Target {
         Picoseconds arrived;
     };
 
+    /// The ring that ranks are entering on one lane. None can leave it before all have entered.
+    struct OpenRing {
+        std::size_t members = 0;  ///< that have entered
+        bool computed = false;    ///< decided by the first of them
+        std::vector<Picoseconds> entered;
+        std::vector<FiberId> fibers;
+    };
+
+    bool enterRing(Rank rank, Lane lane, FirstRingBytes firstBytes);
+    /// Counts the traffic of a ring that all ranks have entered, and wakes each when it has finished.
+    void finishRing(const OpenRing& ring, Lane lane, FirstRingBytes firstBytes);
     void happen(std::uint32_t message) override;  // first byte is at the receiver's card
     std::uint32_t newMessage();
     VirtualCommunicator& endOf(Rank rank, Lane lane) const {
@@ -65,6 +81,8 @@ class VirtualNetwork final : private Scheduler::Target {
     std::vector<Picoseconds> taken_;  // by rank: when the last message it took had arrived
     std::vector<InFlight> messages_;
     std::vector<std::uint32_t> free_;
+    std::function<bool()> mayComputeRings_;
+    std::array<OpenRing, 2> rings_;  // by lane
 };
 
 }  // namespace rondo

@@ -86,6 +86,7 @@ class FiberRuntime final : public GuestRuntime {
                          : nullptr),
           network_(scheduler_, NetworkModel(cluster, worldSize, seed, links), worldSize, ownRoutes_.get()) {
         scheduler_.hurryUntil(start.hurryUntil);
+        network_.computeRingsWhile(start.mayComputeRings);
         for (std::size_t rank = 0; rank < start.cards.size(); ++rank)
             network_.startAt(Rank{static_cast<std::int32_t>(rank)}, start.cards[rank]);
     }

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <cstddef>
+#include <span>
+#include <vector>
+
+#include "engine/core/clock.h"
+#include "engine/core/functions.h"
+
+namespace rondo {
+
+/// When a member of a ring has sent its last message, and when it has received its last one.
+struct RingEnd {
+    Picoseconds sent{0}, received{0};
+};
+
+/// The times of the N−1 steps of a ring that has equal links to itself. They are those of NetworkModel to
+/// the picosecond, for a few arithmetic operations per message.
+///
+/// Member i enters at `entered[i]`. Its first message occupies a NIC for `holds[i]`, and each later one is as
+/// large as the one it has just received. It finishes a step when its own message has left and that of its
+/// left neighbour has arrived: t'[i] = max(t[i] + h[i], t[i−1] + h[i−1] + α).
+///
+/// `transfers` gets the intervals in which a member has a message on the wire, in order for each member.
+std::vector<RingEnd> ringTimes(std::span<const Picoseconds> entered, std::span<const Picoseconds> holds,
+                               Picoseconds latency,
+                               FunctionRef<void(std::size_t member, Picoseconds, Picoseconds)> transfers);
+
+}  // namespace rondo
