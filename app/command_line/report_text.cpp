@@ -303,7 +303,8 @@ std::string predictionText(const Prediction& p, const ResolvedRun& run) {
     const std::int64_t period = traitsOf(run.spec()).stepsPerRound;
     if (p.steps && period > 1) text += row("synchronisations", std::to_string(*p.steps / period));
     text += row("payload per step",
-                counted(p.payloadPerStep(), "byte") + (period > 1 ? " on average" : " in " + counted(p.messagesPerStep, "message"))) +
+                counted(p.payloadPerStep(), "byte") +
+                    (period > 1 ? " on average" : " in " + counted(p.messagesPerStep, "message"))) +
             row("computation", withUnit(p.computeSeconds, " s per step")) +
             row("communication", withUnit(p.collectiveSeconds, " s per step")) +
             row("step time", withUnit(p.stepSeconds, " s")) + total +

@@ -2,11 +2,11 @@
 
 #include "engine/algorithms/all_reduce.h"
 #include "engine/algorithms/gossip.h"
+#include "engine/algorithms/local_sgd.h"
 #include "engine/algorithms/map_reduce.h"
 #include "engine/algorithms/parameter_server.h"
 #include "engine/algorithms/single.h"
 #include "engine/core/functions.h"
-#include "engine/algorithms/local_sgd.h"
 
 namespace rondo {
 

@@ -158,7 +158,8 @@ void addUnusedOfAlgorithm(const RunSpec& spec, UnusedList& unused) {
                    {"algorithm.stage", "algorithm.prefetch", "algorithm.reshard_after_forward"},
                    ", because a group of one worker has nobody to shard its state with");
     }
-    unused.add(traits.stepsPerRound > 1 && spec.stop.steps && *spec.stop.steps < traits.stepsPerRound, {"algorithm.period", "algorithm.outer.*"},
+    unused.add(traits.stepsPerRound > 1 && spec.stop.steps && *spec.stop.steps < traits.stepsPerRound,
+               {"algorithm.period", "algorithm.outer.*"},
                ", because the run ends before its first synchronisation", Scope::ThisValue);
     if (traits.layout == RankLayout::Servers) {
         unused.add(traits.synchrony != Synchrony::BoundedStaleness, {"algorithm.staleness"},

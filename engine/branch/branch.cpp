@@ -86,10 +86,13 @@ RunSpec survivorsOf(const BranchChoice& choice) {
 
 Problems stopProblems(const RunSpec& spec, std::int64_t step) {
     Problems problems;
-    for (const auto& [path, limit, shared] : {std::tuple{"stop.steps", spec.stop.steps, step}, {"stop.rounds", spec.stop.rounds, step / traitsOf(spec).stepsPerRound}})
+    for (const auto& [path, limit, shared] :
+         {std::tuple{"stop.steps", spec.stop.steps, step},
+          {"stop.rounds", spec.stop.rounds, step / traitsOf(spec).stepsPerRound}})
         if (limit && *limit <= shared)
             problems.push_back({path, std::to_string(*limit) + ", expected more than the " +
-                                          std::to_string(shared) + " that the branch shares with its parent"});
+                                          std::to_string(shared) +
+                                          " that the branch shares with its parent"});
     return problems;
 }
 
@@ -171,7 +174,8 @@ RunSpec withoutWorkers(RunSpec spec, std::vector<std::int64_t> killed) {
 Result<RunSpec> branchSettings(const RunSpec& parent, const BranchChoice& choice) {
     Problems problems = resumeProblems(checkpointWith(parent), choice.spec);
     for (Problem& problem : problems)
-        if (problem.where != "stop.rounds") problem.what = "a branch cannot change this setting, because " + whySettingIsFixed(problem.where);
+        if (problem.where != "stop.rounds")
+            problem.what = "a branch cannot change this setting, because " + whySettingIsFixed(problem.where);
     if (problems.empty()) problems = validate(choice.spec);
     if (problems.empty()) problems = savingProblems(choice.spec);
     if (problems.empty()) problems = stopProblems(choice.spec, choice.step);

@@ -6,6 +6,7 @@
 #include <limits>
 #include <optional>
 
+#include "engine/algorithms/outer_optimizer.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/checkpoint/federated_resume.h"
 #include "engine/checkpoint/same_data.h"
@@ -13,7 +14,6 @@
 #include "engine/core/text.h"
 #include "engine/core/user_path.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/algorithms/outer_optimizer.h"
 
 namespace rondo {
 
@@ -135,7 +135,8 @@ bool workersMayChange(const RunSpec& spec) {
 bool changesPeriod(const Checkpoint& checkpoint, const RunSpec& spec) {
     const std::int64_t period = traitsOf(spec).stepsPerRound;
     const auto rounds = outerRoundsIn(checkpoint.states.common);
-    return period != traitsOf(checkpoint.spec).stepsPerRound || (rounds && *rounds != checkpoint.stepsDone / period);
+    return period != traitsOf(checkpoint.spec).stepsPerRound ||
+           (rounds && *rounds != checkpoint.stepsDone / period);
 }
 
 std::int64_t weightsIn(const RankState& state) {

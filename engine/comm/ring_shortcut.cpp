@@ -27,7 +27,9 @@ bool computedRing(Communicator& comm, FirstRingBytes firstBytes) {
     const int n = whole.worldSize();
     if (!network || n < 2 || comm.worldSize() < n) return false;
     // A group may be the same ring, counted from another rank.
-    const auto skips = [n](Rank left, Rank right) { return right.value != left.value + 1 && left.value != n - 1; };
+    const auto skips = [n](Rank left, Rank right) {
+        return right.value != left.value + 1 && left.value != n - 1;
+    };
     if (group && std::ranges::adjacent_find(group->members(), skips) != group->members().end()) return false;
     const int first = group ? group->members().front().value : 0;
     return network->computeRing([&](int rank) { return firstBytes((rank + n - first) % n); });

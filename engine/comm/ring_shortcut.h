@@ -24,7 +24,8 @@ class RingShortcut {
 /// Otherwise returns false, and the caller sends the messages.
 bool tookRingShortcut(Communicator& comm, double bytes);
 
-/// The bytes that a member of a ring sends first. In each later step it sends as many as it has just received.
+/// The bytes that a member of a ring sends first. In each later step it sends as many as it has just
+/// received.
 using FirstRingBytes = FunctionRef<std::int64_t(int member)>;
 
 /// Implemented by the simulated network. Unlike RingShortcut, which estimates, it gives exactly the times and

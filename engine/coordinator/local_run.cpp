@@ -7,6 +7,7 @@
 #include "engine/checkpoint/resume.h"
 #include "engine/checkpoint/server_restart.h"
 #include "engine/checkpoint/sharded_state.h"
+#include "engine/comm/cluster_links.h"
 #include "engine/comm/local/local_runtime.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
 #include "engine/control/fault_plan.h"
@@ -20,7 +21,6 @@
 #include "engine/ranks/local_ranks.h"
 #include "engine/ranks/shared_run.h"
 #include "engine/tensors/machine.h"
-#include "engine/comm/cluster_links.h"
 
 namespace rondo {
 
@@ -44,10 +44,11 @@ bool hasUniformRing(const RunSpec& spec) {
     const ClusterSpec& cluster = spec.cluster;
     const AlgorithmTraits traits = traitsOf(spec);
     // ZeRO sums the norm for clipping along a tree.
-    const bool rings = traits.sharding ? traits.sharding->ranks == spec.workers && !spec.clipNorm : traits.collective == Collective::Ring;
-    return rings && std::holds_alternative<NoCompression>(spec.compression) &&
-           spec.faults.empty() && !hasUnequalNics(cluster) && cluster.groups.size == 0 &&
-           cluster.link.jitterUs == 0 && cluster.link.sharing != LinkSharing::Fair;
+    const bool rings = traits.sharding ? traits.sharding->ranks == spec.workers && !spec.clipNorm
+                                       : traits.collective == Collective::Ring;
+    return rings && std::holds_alternative<NoCompression>(spec.compression) && spec.faults.empty() &&
+           !hasUnequalNics(cluster) && cluster.groups.size == 0 && cluster.link.jitterUs == 0 &&
+           cluster.link.sharing != LinkSharing::Fair;
 }
 
 /// A run with all ranks in this process.
@@ -157,7 +158,10 @@ bool LocalRun::train(std::int64_t plannedSteps, bool replays) {
     origin_ = replays ? resumed_->replay->origin.get() : resumed_;
     planFaults(replays);
     const ScopeExit stopListening([this] { control_.listenToFaults({}); });
-    control_.listenToFaults([&](const FaultSpec& fault) { faultInjected_ = true; faults_->add(fault); });
+    control_.listenToFaults([&](const FaultSpec& fault) {
+        faultInjected_ = true;
+        faults_->add(fault);
+    });
     makeRuntime(replays);
     beginTraining(*runtime_);
     noticeMissingCores();

@@ -1,5 +1,6 @@
 #include "engine/coordinator/training_frame.h"
 
+#include "engine/algorithms/outer_optimizer.h"
 #include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/checkpoint/federated_resume.h"
@@ -8,7 +9,6 @@
 #include "engine/ranks/shared_run.h"
 #include "engine/report/measured_memory.h"
 #include "engine/report/time_split.h"
-#include "engine/algorithms/outer_optimizer.h"
 
 namespace rondo {
 

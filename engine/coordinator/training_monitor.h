@@ -75,7 +75,9 @@ class TrainingMonitor {
     void goOn(std::vector<HistoryEntry> history);
 
     /// Continues the count of a checkpoint, whose period of local steps may have been another.
-    void continueRounds(std::int64_t steps, std::int64_t rounds) { extraRounds_ += rounds - roundsAfter(steps); }
+    void continueRounds(std::int64_t steps, std::int64_t rounds) {
+        extraRounds_ += rounds - roundsAfter(steps);
+    }
     /// The synchronisations in the first so many steps.
     std::int64_t roundsAfter(std::int64_t steps) const {
         return steps * traits_.roundsPerStep / traits_.stepsPerRound + extraRounds_;

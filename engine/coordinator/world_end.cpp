@@ -127,7 +127,8 @@ WorldStart World::startFromWorkers() {
                state.stepsDone / traits_.stepsPerRound == done / traits_.stepsPerRound;
     };
     for (const Member& member : members_)
-        if (!shards_ && !member.lost && member.endState && (member.server || isCurrent(member.endState->state)))
+        if (!shards_ && !member.lost && member.endState &&
+            (member.server || isCurrent(member.endState->state)))
             next.keepStates.push_back(member.id);
     next.runBegan = began();
     next.before = progressAfter(done);

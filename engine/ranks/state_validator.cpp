@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/algorithms/outer_optimizer.h"
 #include "engine/algorithms/pipeline/schedule_stream.h"
 #include "engine/algorithms/pipeline/stage_buckets.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
@@ -11,7 +12,6 @@
 #include "engine/ranks/client_memory.h"
 #include "engine/ranks/torch_server.h"
 #include "engine/tensors/weight_stash.h"
-#include "engine/algorithms/outer_optimizer.h"
 
 namespace rondo {
 

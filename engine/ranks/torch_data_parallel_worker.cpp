@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "engine/algorithms/outer_optimizer.h"
 #include "engine/algorithms/updates/gradient_clipping.h"
 #include "engine/comm/virtual_time/fiber.h"
 #include "engine/model/accumulation.h"
@@ -12,7 +13,6 @@
 #include "engine/robustness/attacks.h"
 #include "engine/robustness/data_poisoning.h"
 #include "engine/tensors/batch.h"
-#include "engine/algorithms/outer_optimizer.h"
 
 namespace rondo {
 
@@ -49,7 +49,9 @@ Batch rowsOf(const Batch& batch, std::int64_t first, std::int64_t count) {
     return {rows(batch.inputs), rows(batch.targets), rows(batch.answers)};
 }
 
-class TorchDataParallelWorker final : public TorchWorker, public DataParallelWorker, public KeepsOuterOptimizer {
+class TorchDataParallelWorker final : public TorchWorker,
+                                      public DataParallelWorker,
+                                      public KeepsOuterOptimizer {
   public:
     TorchDataParallelWorker(SharedRun& shared, Rank rank, const DataParallelAlgorithm& algorithm)
         : TorchWorker(shared, rank),

@@ -107,7 +107,8 @@ class TrainingDiagnosis {
   private:
     std::string effectOf(const Delay& delay, double fraction) const {
         // Faults, local steps and sampled clients make the steps differ.
-        const bool regular = traits_.lockStep() && traits_.stepsPerRound == 1 && !traits_.hasClients() && measured_.faults.empty();
+        const bool regular = traits_.lockStep() && traits_.stepsPerRound == 1 && !traits_.hasClients() &&
+                             measured_.faults.empty();
         const std::string period = regular ? " of every step" : " of the time";
         const auto workers = std::ssize(computing_);
         if (const auto waiting = waitingOfOthers(delay))

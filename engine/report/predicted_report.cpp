@@ -168,7 +168,8 @@ std::optional<PredictedReport> predictReport(const ResolvedRun& run) {
         return std::optional(epochs * ((run.data().trainSamples.value_or(0) + batch - 1) / batch));
     });
     const bool lengthKnown = planned > 0 && !spec.stop.accuracy && !spec.stop.seconds;
-    const std::int64_t period = traitsOf(spec).stepsPerRound, longRun = std::max<std::int64_t>(200, 4 * period);
+    const std::int64_t period = traitsOf(spec).stepsPerRound,
+                       longRun = std::max<std::int64_t>(200, 4 * period);
     const std::int64_t steps = lengthKnown ? *planned : longRun;
     // With local steps, the traces and the run differ by whole periods.
     const std::int64_t affordable = period > 1 ? 2 * period + steps % period : tracedSteps(first->cost);

@@ -60,7 +60,8 @@ void previewTraining(RunPreview& preview, const ResolvedRun& run) {
     const AlgorithmTraits traits = traitsOf(spec);
     const std::int64_t ranks = spec.workers + traits.servers;
     const bool stepsOverlap = traits.synchrony != Synchrony::Synchronous || !traits.flushes;
-    const std::int64_t period = std::min(traits.stepsPerRound, std::max<std::int64_t>(1, spec.stop.steps.value_or(traits.stepsPerRound)));
+    const std::int64_t period = std::min(
+        traits.stepsPerRound, std::max<std::int64_t>(1, spec.stop.steps.value_or(traits.stepsPerRound)));
     const std::int64_t steps = !stepsOverlap ? period : ranks <= 256 ? 4 : 2;
     preview.trace = traceSteps(run, steps, true);
     if (!preview.trace) {

@@ -132,7 +132,8 @@ class TestBranches : public QObject {
         QTest::newRow("backup") << QStringList{kServer, "algorithm.backup=1"};
         QTest::newRow("pipedream") << kPipeDream;
         QTest::newRow("gossip") << QStringList{"algorithm.kind=gossip"};
-        QTest::newRow("diloco") << QStringList{R"(algorithm={"kind":"local_sgd","period":3,"outer":"nesterov"})"};
+        QTest::newRow("diloco") << QStringList{
+            R"(algorithm={"kind":"local_sgd","period":3,"outer":"nesterov"})"};
         QTest::newRow("pipeline") << QStringList{"algorithm.kind=pipeline"};
         QTest::newRow("failing tasks")
             << QStringList{"algorithm.kind=map_reduce", "algorithm.task_failure=0.3"};

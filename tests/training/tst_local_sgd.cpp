@@ -188,7 +188,8 @@ class TestLocalSgd : public QObject {
         const Report& whole = trainOnce(dilocoSpec()).report;
         for (const std::int64_t border : {3, 10, 12}) {
             const Report resumed =
-                trainWith(dilocoSpec(), {.source = dataOnce, .resume = checkpointOf(dilocoSpec(border))}).report;
+                trainWith(dilocoSpec(), {.source = dataOnce, .resume = checkpointOf(dilocoSpec(border))})
+                    .report;
             QCOMPARE(resumed.weightsSha256, whole.weightsSha256);
             QCOMPARE(resumed.seconds, whole.seconds);
             QCOMPARE(resumed.rounds, whole.rounds);
@@ -227,7 +228,8 @@ class TestLocalSgd : public QObject {
         spec.evaluateEvery = change == "behind" ? 5 : 8;
         if (change == "fault") spec.faults = {{.kind = FaultKind::Kill, .worker = 1, .atStep = 6}};
         Coordinated run(spec);
-        if (change == "joins") afterFirstEvaluation(run, [&] { run.inbox.post({run.pool.add(), MemberJoined{}}); });
+        if (change == "joins")
+            afterFirstEvaluation(run, [&] { run.inbox.post({run.pool.add(), MemberJoined{}}); });
         if (change == "lost") afterFirstEvaluation(run, [&] { run.pool.kill(run.pool.workers()[1]); });
         // The all-reduce fails in its last ring step, which some workers have already finished.
         std::atomic<int> sent = 0;
@@ -248,9 +250,11 @@ class TestLocalSgd : public QObject {
                 R"({"stop":{"steps":20},"algorithm":{"kind":"local_sgd","outer":)" + outer + "}}"));
             return spec ? std::optional(std::get<LocalSgdAlgorithm>(spec->algorithm).outer) : std::nullopt;
         };
-        for (const char* text : {R"("average")", R"({"kind":"average"})", R"({"kind":"sgd","learning_rate":1})"})
+        for (const char* text :
+             {R"("average")", R"({"kind":"average"})", R"({"kind":"sgd","learning_rate":1})"})
             QVERIFY(outerOf(text) == OuterOptimizerSpec(OuterSgd{1, 0}));
-        for (const char* text : {R"("nesterov")", R"({"kind":"nesterov","learning_rate":0.7,"momentum":0.9})"})
+        for (const char* text :
+             {R"("nesterov")", R"({"kind":"nesterov","learning_rate":0.7,"momentum":0.9})"})
             QVERIFY(outerOf(text) == OuterOptimizerSpec(OuterNesterov{0.7, 0.9}));
         QVERIFY(!outerOf(R"("adam")"));
     }

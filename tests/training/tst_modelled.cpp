@@ -165,11 +165,12 @@ class TestModelled : public QObject {
         QTest::addColumn<QString>("changes");
         for (const char* changes :
              {"workers=2", "workers=37", "algorithm.overlap=false", "algorithm.bucket_mb=0.02",
-              "model.megabytes=0.001 workers=33", "cluster.times.message_ms=0.01", "cluster.link.latency_us=0",
-              "cluster.overrides.0.worker=3 cluster.overrides.0.speed=0.001",
+              "model.megabytes=0.001 workers=33", "cluster.times.message_ms=0.01",
+              "cluster.link.latency_us=0", "cluster.overrides.0.worker=3 cluster.overrides.0.speed=0.001",
               "cluster.overrides.0.worker=0 cluster.overrides.0.speed=0.05 algorithm.bucket_mb=0.02",
               "algorithm.kind=local_sgd algorithm.period=2 cluster.device_gflops=0.01",
-              "algorithm.kind=zero algorithm.stage=1", "algorithm.kind=zero algorithm.stage=3 cluster.device_gflops=0.1",
+              "algorithm.kind=zero algorithm.stage=1",
+              "algorithm.kind=zero algorithm.stage=3 cluster.device_gflops=0.1",
               // These rings are not uniform.
               "cluster.overrides.0.worker=1 cluster.overrides.0.gbit_per_s=0.1", "cluster.groups.size=2",
               "cluster.link.jitter_us=30", "cluster.link.sharing=fair", "algorithm.collective=auto"})
@@ -181,7 +182,8 @@ class TestModelled : public QObject {
         base.model = MlpModel{{31, 400, 31}};
         base.stop = {.steps = 7};
         boost::json::value settings = toStandardJson(base);
-        for (const QString& one : changes.split(' ')) settings = withAssignment(settings, one.toStdString()).value();
+        for (const QString& one : changes.split(' '))
+            settings = withAssignment(settings, one.toStdString()).value();
         const RunSpec spec = runSpecFrom(settings).value();
         // A sink that wants the messages gets them.
         TracedRun simulated(spec);
@@ -200,7 +202,11 @@ class TestModelled : public QObject {
             void publish(std::span<Event> batch) override {
                 for (const Event& event : batch)
                     if (const auto* step = std::get_if<StepCompleted>(&event); step && step->step == 1)
-                        control.inject({.kind = FaultKind::DegradeLink, .worker = 2, .peer = 3, .atStep = 3, .factor = 9});
+                        control.inject({.kind = FaultKind::DegradeLink,
+                                        .worker = 2,
+                                        .peer = 3,
+                                        .atStep = 3,
+                                        .factor = 9});
             }
         } computed, simulated;
         simulated.samples = true;

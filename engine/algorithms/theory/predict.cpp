@@ -58,7 +58,9 @@ class StepModel {
     std::span<const BucketRange> buckets() const { return buckets_; }
     const StepCost& cost() const { return cost_; }
     /// The mean over the steps, if only some of them synchronise.
-    double exchange() const { return std::accumulate(cost_.seconds.begin(), cost_.seconds.end(), 0.0) / period_; }
+    double exchange() const {
+        return std::accumulate(cost_.seconds.begin(), cost_.seconds.end(), 0.0) / period_;
+    }
     double start() const {
         if (traits_.servers == 0) return 0;
         // A server that is busy all the time first waits for the first push, and then spends 1/N of a step on

@@ -8,12 +8,15 @@
 #include "engine/comm/communicator.h"
 #include "engine/comm/transfer_log.h"
 #include "engine/comm/virtual_time/flow_connections.h"
-#include "engine/comm/virtual_time/wire_time.h"
 #include "engine/comm/virtual_time/ring_times.h"
+#include "engine/comm/virtual_time/wire_time.h"
 
 namespace rondo {
 
-class VirtualCommunicator final : public Communicator, public LogsTransfers, public ComputesRings, private Scheduler::Target {
+class VirtualCommunicator final : public Communicator,
+                                  public LogsTransfers,
+                                  public ComputesRings,
+                                  private Scheduler::Target {
   public:
     VirtualCommunicator(VirtualNetwork& network, Rank rank, int worldSize, Lane lane)
         : network_(network), rank_(rank), worldSize_(worldSize), lane_(lane) {}
@@ -30,7 +33,9 @@ class VirtualCommunicator final : public Communicator, public LogsTransfers, pub
         return transfers_;
     }
 
-    bool computeRing(FirstRingBytes firstBytes) override { return network_.enterRing(rank_, lane_, firstBytes); }
+    bool computeRing(FirstRingBytes firstBytes) override {
+        return network_.enterRing(rank_, lane_, firstBytes);
+    }
     TransferLog& transfers() { return transfers_; }
 
     SendTicket beginSend(Rank to, const Parcel& parcel) override {
@@ -293,7 +298,8 @@ bool VirtualNetwork::enterRing(Rank rank, Lane lane, FirstRingBytes firstBytes) 
     OpenRing& ring = rings_[static_cast<std::size_t>(lane)];
     if (ring.members == 0) {
         // Times that may exceed the longest run are left to the scheduler, which reports them.
-        const Picoseconds step = model_.idleTime(Rank{0}, Rank{1}, firstBytes(0) + std::int64_t{sizeof(float)});
+        const Picoseconds step =
+            model_.idleTime(Rank{0}, Rank{1}, firstBytes(0) + std::int64_t{sizeof(float)});
         ring.computed = mayComputeRings_() && step < kLongestRun / static_cast<std::int64_t>(n);
         ring.entered.resize(n);
         ring.fibers.resize(n);
@@ -316,10 +322,11 @@ void VirtualNetwork::finishRing(const OpenRing& ring, Lane lane, FirstRingBytes 
         bytes[rank.index()] = firstBytes(rank.value);
         holds[rank.index()] = model_.idleTime(Rank{0}, Rank{1}, bytes[rank.index()]) - latency;
     }
-    const auto ends = ringTimes(ring.entered, holds, latency, [&](std::size_t i, Picoseconds from, Picoseconds to) {
-        const Rank rank{static_cast<std::int32_t>(i)};
-        endOf(rank, lane).transfers().received(from, to, Rank{(rank.value + n - 1) % n});
-    });
+    const auto ends =
+        ringTimes(ring.entered, holds, latency, [&](std::size_t i, Picoseconds from, Picoseconds to) {
+            const Rank rank{static_cast<std::int32_t>(i)};
+            endOf(rank, lane).transfers().received(from, to, Rank{(rank.value + n - 1) % n});
+        });
     for (Rank rank{0}; rank.value < n; ++rank.value) {
         // A rank sends every chunk but the one that its right neighbour starts with.
         const Rank right{(rank.value + 1) % n};

@@ -7,10 +7,10 @@
 
 #include "engine/comm/communicator.h"
 #include "engine/comm/links.h"
+#include "engine/comm/ring_shortcut.h"
 #include "engine/comm/virtual_time/network_model.h"
 #include "engine/comm/virtual_time/scheduler.h"
 #include "engine/events/event.h"
-#include "engine/comm/ring_shortcut.h"
 
 namespace rondo {
 

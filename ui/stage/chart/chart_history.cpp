@@ -34,7 +34,8 @@ double measuredWithEvaluation(const RunStore& store, int step, double Kind::*fie
 
 double liveHistoryValue(const RunStore& store, const Evaluated& test, const std::string& key) {
     if (key == "step") return test.step;
-    if (key == "round") return test.step * traitsOf(store.spec()).roundsPerStep / traitsOf(store.spec()).stepsPerRound;
+    if (key == "round")
+        return test.step * traitsOf(store.spec()).roundsPerStep / traitsOf(store.spec()).stepsPerRound;
     if (key == "seconds") return secondsOf(test.stamp.at);
     if (key == "payload_bytes") return static_cast<double>(test.payloadBytes);
     if (key == "test_accuracy") return test.testAccuracy;
