@@ -64,6 +64,9 @@ extern const Measurement measurement;
 namespace viewers_bench {
 extern const Measurement measurement;
 }
+namespace zero_bench {
+extern const Measurement measurement;
+}
 
 double median(std::vector<double> values);
 

@@ -37,6 +37,7 @@ constexpr std::array kMeasurements{
     NamedMeasurement{"training", "processes", &training_over_processes_bench::measurement},
     NamedMeasurement{"updates", "", &updates_bench::measurement},
     NamedMeasurement{"viewers", "", &viewers_bench::measurement},
+    NamedMeasurement{"zero", "", &zero_bench::measurement},
 };
 
 /// Its place in kMeasurements, or −1. No address, which isn't constant where UBSan checks it.

@@ -36,6 +36,8 @@ inline constexpr std::array kBenchmarks{
               "processes"},
     Benchmark{"updates",
               "The rate at which a server aggregates 8 clients' updates over WebSockets, against plain TCP"},
+    Benchmark{"zero",
+              "Resident memory of 4 worker processes at ZeRO stages 0 to 3, against the memory ledger"},
 };
 
 }  // namespace rondo::cli

@@ -9,10 +9,7 @@ namespace rondo::platform {
 
 namespace {
 
-constexpr std::size_t kMinPagedFloats = (std::size_t{1} << 20) / sizeof(float);
-
-float* allocatePagedFloats(std::size_t size) {
-    if (size < kMinPagedFloats) return new float[size]();
+float* mapAnonymousFloats(std::size_t size) {
     void* const pages = ::mmap(nullptr, size * sizeof(float), PROT_READ | PROT_WRITE,
                                MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     if (pages == MAP_FAILED) throw std::bad_alloc();
@@ -21,18 +18,19 @@ float* allocatePagedFloats(std::size_t size) {
 
 }  // namespace
 
-PagedFloats::PagedFloats(std::size_t size) : floats_(allocatePagedFloats(size), size) {}
+PagedFloats::PagedFloats(std::size_t size, bool returnsPages)
+    : mapped_(returnsPages && size > 0),
+      floats_(mapped_ ? mapAnonymousFloats(size) : new float[size](), size) {}
 
 PagedFloats::~PagedFloats() {
-    if (floats_.size() < kMinPagedFloats)
-        delete[] floats_.data();
-    else
+    if (mapped_)
         ::munmap(floats_.data(), floats_.size_bytes());
+    else
+        delete[] floats_.data();
 }
 
 void PagedFloats::release() {
-    if (floats_.size() < kMinPagedFloats ||
-        ::madvise(floats_.data(), floats_.size_bytes(), MADV_DONTNEED) != 0)
+    if (!mapped_ || ::madvise(floats_.data(), floats_.size_bytes(), MADV_DONTNEED) != 0)
         std::ranges::fill(floats_, 0.0f);
 }
 

@@ -9,19 +9,20 @@ namespace rondo::platform {
 /// start as zeros. Views of them stay valid for the life of the object.
 class PagedFloats {
   public:
-    /// Throws std::bad_alloc if the address space is exhausted.
-    explicit PagedFloats(std::size_t size);
+    /// Without `returnsPages` they keep their memory, which saves faulting it in again. Throws std::bad_alloc
+    /// if the address space is exhausted.
+    PagedFloats(std::size_t size, bool returnsPages);
     ~PagedFloats();
     PagedFloats(const PagedFloats&) = delete;
     PagedFloats& operator=(const PagedFloats&) = delete;
 
     std::span<float> floats() const { return floats_; }
-    /// Resets the floats to zeros and returns their memory to the system. A buffer below 1 MiB keeps its
-    /// memory, because faulting it in again would cost more than the computation that uses it.
+    /// Resets the floats to zeros and returns their memory to the system.
     void release();
 
   private:
-    std::span<float> floats_;
+    const bool mapped_;
+    const std::span<float> floats_;
 };
 
 }  // namespace rondo::platform

@@ -50,6 +50,17 @@ void checkAllReduce(const AllReduceAlgorithm& algorithm, const RunSpec& spec, Ru
                   "send_first needs run_on simulated, which detects its deadlock immediately");
 }
 
+void checkZero(const ZeroAlgorithm& algorithm, const RunSpec& spec, RuleCheck& check) {
+    const std::int64_t size = algorithm.shardGroup;
+    if (algorithm.stage == 0 || size == 0 || spec.workers % size == 0) return;
+    std::int64_t below = size, above = size;
+    while (spec.workers % below != 0) --below;
+    while (above < spec.workers && spec.workers % above != 0) ++above;
+    check.require(false, "algorithm.shard_group", counted(spec.workers, "worker"),
+                  " cannot be divided into groups of ", size, "; use ", below,
+                  size < spec.workers ? " or " + std::to_string(above) : "");
+}
+
 void checkServers(const ParameterServerAlgorithm& algorithm, const RunSpec& spec, RuleCheck& check) {
     const std::int64_t backup = algorithm.backup;
     if (backup == 0) return;
@@ -124,6 +135,7 @@ void checkAlgorithm(const RunSpec& spec, RuleCheck& check) {
         check.require(false, "batch_split", "speed cannot be used here: ", why, "; use equal");
     std::visit(
         Overloaded{[&](const AllReduceAlgorithm& own) { checkAllReduce(own, spec, check); },
+                   [&](const ZeroAlgorithm& own) { checkZero(own, spec, check); },
                    [&](const ParameterServerAlgorithm& own) { checkServers(own, spec, check); },
                    [&](const GossipAlgorithm& own) { checkGossip(own, spec, check); }, [](const auto&) {}},
         spec.algorithm);

@@ -151,7 +151,7 @@ const std::string& Announcement::own() {
     static const std::string text = [] {
         std::string names;
         for (const Capability& capability : kCapabilities) names.append(capability.name).append(" ");
-        names.append(kTimeSplitCapability);
+        names.append(kResidentMemoryCapability).append(" ").append(kTimeSplitCapability);
         return std::string(kProduct) + RONDO_VERSION " (" + names + ")";
     }();
     return text;

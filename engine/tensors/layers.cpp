@@ -37,6 +37,12 @@ torch::Tensor attention(const torch::Tensor& qkv, std::int64_t heads) {
         .reshape({batch, length, width});
 }
 
+/// LibTorch 1.13 computes a wrong gradient if the images are contiguous, as after group normalisation, and
+/// their gradient is channels-last. Flattened, both have the same layout.
+torch::Tensor geluInAnyLayout(const torch::Tensor& x) {
+    return x.dim() == 4 && x.is_contiguous() ? torch::gelu(x.flatten(1)).view_as(x) : torch::gelu(x);
+}
+
 torch::Tensor apply(const FixedPlan& fixed, const OpPlan& op, const torch::Tensor& x) {
     switch (fixed.kind) {
         case Fixed::Pool:
@@ -44,7 +50,7 @@ torch::Tensor apply(const FixedPlan& fixed, const OpPlan& op, const torch::Tenso
         case Fixed::Relu:
             return torch::relu(x);
         case Fixed::Gelu:
-            return torch::gelu(x);
+            return geluInAnyLayout(x);
         case Fixed::Attention:
             return attention(x, op.heads);
         case Fixed::Mean:

@@ -10,6 +10,12 @@ namespace rondo {
 
 namespace {
 
+/// A small model only clears what it frees, because page faults would take longer than its passes.
+bool returnsFreedPages(const ShardLayout& layout) {
+    constexpr std::int64_t kMinParameters = 1'000'000;
+    return layout.layer(layout.layers() - 1).end >= kMinParameters;
+}
+
 std::size_t floatsIf(bool wanted, const FloatRange& range) {
     return wanted ? static_cast<std::size_t>(range.size()) : 0;
 }
@@ -32,8 +38,8 @@ ShardedLayer::ShardedLayer(const ModelPlan& model, const ShardLayout& layout, in
       trained_(layer >= model.frozenLayers),
       followsTrained_(layer > model.frozenLayers),
       ownsStatistics_(rank.value == 0),
-      wholeParameters_(floatsIf(true, layout.layer(layer))),
-      wholeGradients_(floatsIf(trained_, layout.layer(layer))),
+      wholeParameters_(floatsIf(true, layout.layer(layer)), returnsFreedPages(layout)),
+      wholeGradients_(floatsIf(trained_, layout.layer(layer)), returnsFreedPages(layout)),
       parameterShard_(floatsIf(sharding_.parameters(), chunk_)),
       gradientShard_(floatsIf(sharding_.gradients() && trained_, chunk_)),
       ownParameters_(sharding_.parameters() ? std::span(parameterShard_)

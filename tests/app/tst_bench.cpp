@@ -73,6 +73,22 @@ class TestBench : public QObject {
         QCOMPARE(sizes, (QList<qint64>{400'000, 8'000'000}));
     }
 
+    void zeroBench_showsThatWorkersHoldOnlyTheirShards() {
+        const Outcome outcome = call({"bench", "zero", "--json"});
+        QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
+        const QJsonArray stages = outcome.json()["results"].toArray();
+        QCOMPARE(stages.size(), 4);
+        for (int stage = 1; stage < 4; ++stage) {
+            const auto saved = [&](const char* key) {
+                return stages[stage - 1][key].toDouble() - stages[stage][key].toDouble();
+            };
+            QVERIFY(saved("peak_bytes") > 15e6);
+#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)  // their shadow memory stays resident
+            QVERIFY2(saved("resident_bytes") > 0.4 * saved("peak_bytes"), qPrintable(outcome.out));
+#endif
+        }
+    }
+
     void over_isRefusedWhereABenchHasNoSuchNetwork() {
         for (const QStringList& wrong : {QStringList{"bench", "training", "--transport", "ws"},
                                          QStringList{"bench", "allreduce", "--transport", "processes"},
