@@ -74,6 +74,7 @@ int carryOut(const Command& command) {
         Overloaded{
             [](const CompareOptions& options) { return checkAndRun(options, compareCommand); },
             [](const PredictOptions& options) { return checkAndRun(options, predictCommand); },
+            [](const PlanOptions& options) { return checkAndRun(options, planCommand); },
             [](const ReplayOptions& options) { return checkAndRun(options, replayCommand); },
             [](const ExportOptions& options) { return checkAndRun(options, exportCommand); },
             [](const ExportModelOptions& options) {

@@ -8,6 +8,7 @@ namespace rondo::cli {
 int answerCommand(const AnswerOptions& options);
 int compareCommand(const CompareOptions& options);
 int lessonCommand(const LessonOptions& options);
+int planCommand(const PlanOptions& options);
 int predictCommand(const PredictOptions& options);
 int replayCommand(const ReplayOptions& options);
 int exportCommand(const ExportOptions& options);

@@ -115,6 +115,11 @@ CommandFiles filesOf(const ScheduleOptions& options) {
             {{"--file", options.file}, {"--times", options.timesFile}}};
 }
 
+CommandFiles filesOf(const PlanOptions& options) {
+    return {{{"--save", options.save}},
+            {{"--model", options.model}, {"--model", options.model + "/config.json"}}};
+}
+
 CommandFiles filesOf(const ExportOptions& options) {
     namespace fs = std::filesystem;
     if (options.out == "-") return {};

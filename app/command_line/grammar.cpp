@@ -33,6 +33,7 @@ Examples:
   rondo-cli export model.safetensors --to onnx
   rondo-cli reconstruct gradient-inversion
   rondo-cli jobs busy-cluster --compare
+  rondo-cli plan --model gpt3 --devices 1024 --batch 1536
 
 Use rondo-cli COMMAND --help to list the options of a command.
 )";
@@ -182,6 +183,71 @@ void addJobs(Grammar& cli) {
   rondo-cli jobs checkpoint-interval --sweep-checkpoints)");
 }
 
+void addPlan(Grammar& cli) {
+    auto& plan = cli.command<PlanOptions>(
+        "plan", "Estimate how to train a large model on a GPU cluster, and list the fastest plans");
+    const auto heading = [&](const char* text) { cli.current().option_defaults()->group(text); };
+    cli.option("--top", plan.top, "List only this many plans. Default: 10, or all with --json")
+        ->check(CLI::Range(1, 1'000'000));
+    cli.option("--save FILE", plan.save,
+               "Write the first plan's settings to a JSON file, for rondo-cli run or the window");
+    cli.flag("--measurements", plan.measurements,
+             "Compare the estimates with the published measurements instead");
+    cli.json(plan.json);
+
+    heading("Model");
+    CLI::Option* model = cli.option("--model NAME|FILE", plan.model,
+                                    "A name such as gpt2, gpt3, llama2-70b or llama3-405b, or a Hugging Face "
+                                    "config.json. The options below change its shape");
+    cli.option("--family NAME", plan.family, "Without --model: gpt or llama. Default: gpt")->excludes(model);
+    const auto size = [&](const char* name, std::optional<std::int64_t>& value, const char* help) {
+        cli.option(name, value, help)->check(CLI::Range(1, 1 << 22));
+    };
+    size("--layers", plan.layers, "Transformer layers (L)");
+    size("--width", plan.width, "Hidden size (h)");
+    size("--heads", plan.heads, "Attention heads");
+    size("--kv-heads", plan.kvHeads, "Key-value heads of a Llama. Default: the attention heads");
+    size("--mlp-width", plan.mlpWidth, "Hidden size of the MLP. Default for a GPT: four times the width");
+    size("--sequence", plan.sequence, "Tokens in a sequence (s). Default: the model's, or 2048");
+    size("--vocabulary", plan.vocabulary,
+         "Size of the vocabulary (V). Default: the model's, or that of GPT-2 or Llama 2");
+    cli.flag("--tied-embeddings", plan.tiedEmbeddings,
+             "A Llama's output layer shares its weights with the embedding");
+
+    heading("Cluster");
+    cli.option("--device NAME", plan.device, "The GPU: a100-80gb, a100-40gb or h100-80gb")
+        ->capture_default_str();
+    cli.option("--devices", plan.devices, "The number of GPUs")->capture_default_str();
+    cli.option("--devices-per-machine", plan.devicesPerMachine, "GPUs that share a machine and its NVLink")
+        ->capture_default_str();
+    cli.option("--machine-gbit", plan.machineGbit,
+               "A machine's total network bandwidth in Gbit/s. Default: 200 per A100, 400 per H100");
+    cli.option("--tflops", plan.tflops, "Your own device: its dense 16-bit peak in TFLOP/s");
+    cli.option("--memory-gb", plan.memoryGb, "Your own device: its memory in GB");
+    cli.option("--memory-gb-per-s", plan.memoryGbPerS, "Your own device: its memory bandwidth in GB/s");
+    cli.option("--nvlink-gb-per-s", plan.nvlinkGbPerS,
+               "Your own device: the bus bandwidth of an all-reduce within a machine, in GB/s");
+
+    heading("Plan (the planner searches those of --tp to --recompute that you leave out)");
+    cli.option("--batch", plan.batch, "The global batch in sequences. Default: 8 per GPU");
+    cli.option("--tp", plan.tensor, "Tensor-parallel degree (t)");
+    cli.option("--pp", plan.pipeline, "Pipeline stages (p)");
+    cli.option("--micro-batch", plan.microBatch, "Sequences in a micro-batch (b)");
+    cli.option("--chunks", plan.chunks,
+               "Model chunks per stage (v); more than 1 gives the interleaved schedule");
+    cli.option("--zero", plan.zero, "ZeRO stage, from 0 to 3");
+    cli.option("--recompute NAME", plan.recompute, "Activation recomputation: none, selective or full");
+    cli.option("--sequence-parallel on|off", plan.sequenceParallel,
+               "Sequence parallelism. Default: on, except with full recomputation");
+    cli.option("--flash-attention on|off", plan.flashAttention,
+               "FlashAttention. Default: on for a Llama, off for a GPT");
+    cli.flag("--fp32-gradients", plan.fp32Gradients, "Accumulate and reduce the gradients in 32 bits");
+    cli.flag("--keep-gathered", plan.keepGathered,
+             "With ZeRO stage 3, keep the gathered parameters until the backward pass");
+    cli.current().footer(
+        "Example:\n  rondo-cli plan --model llama3-70b --device h100-80gb --devices 512 --batch 512");
+}
+
 void addSchedule(Grammar& cli) {
     auto& schedule = cli.command<ScheduleOptions>(
         "schedule",
@@ -237,6 +303,7 @@ void addExperiments(Grammar& cli) {
     addSettings(cli, predict.settings);
     cli.json(predict.json);
 
+    addPlan(cli);
     addSchedule(cli);
 
     auto& profile =

@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include "app/command_line/plan_options.h"
 #include "engine/algorithms/pipeline/play_schedule.h"
 
 namespace rondo::cli {
@@ -182,6 +183,6 @@ using Command =
     std::variant<RunOptions, BranchOptions, JobsOptions, HostOptions, WorkerOptions, ForkServerOptions,
                  WatchOptions, AnswerOptions, ReplayOptions, CompareOptions, ExportOptions,
                  ExportModelOptions, QuantizeOptions, InferOptions, ReconstructOptions, LessonOptions,
-                 PredictOptions, ScheduleOptions, ProfileOptions, BenchOptions, EngineOptions>;
+                 PredictOptions, PlanOptions, ScheduleOptions, ProfileOptions, BenchOptions, EngineOptions>;
 
 }  // namespace rondo::cli

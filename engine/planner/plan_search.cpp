@@ -21,8 +21,8 @@ std::string listedValues(std::string_view symbol, const std::set<std::int64_t>& 
     constexpr std::size_t kMaxListed = 5;
     std::string text = std::string(symbol) + " = ";
     for (std::size_t listed = 0; const std::int64_t value : values) {
-        if (listed > 0) text += ", ";
-        if (++listed > kMaxListed) return text + "…";
+        if (listed == kMaxListed) return text + " and " + std::to_string(values.size() - listed) + " more";
+        if (listed++ > 0) text += ", ";
         text += std::to_string(value);
     }
     return text;

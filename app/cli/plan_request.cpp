@@ -1,0 +1,136 @@
+#include "app/cli/plan_request.h"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <utility>
+
+#include "engine/core/typed_input.h"
+#include "engine/planner/model_config.h"
+
+namespace rondo::cli {
+
+namespace {
+
+constexpr PlanFieldNames kPlanFlags{.heads = "--heads",
+                                    .kvHeads = "--kv-heads",
+                                    .devices = "--devices",
+                                    .batch = "--batch",
+                                    .tensor = "--tp",
+                                    .pipeline = "--pp",
+                                    .microBatch = "--micro-batch",
+                                    .chunks = "--chunks",
+                                    .zero = "--zero"};
+
+/// The option for a problem's place, which may be a key of the settings.
+std::string planFlagOf(std::string where) {
+    if (where.starts_with("--")) return where;
+    if (where == "gpu.machine_gbit_per_s") return "--machine-gbit";
+    if (where == "gpu.per_machine") return "--devices-per-machine";
+    where.erase(0, where.find('.') + 1);
+    std::ranges::replace(where, '_', '-');
+    return "--" + where;
+}
+
+std::size_t indexOfName(const char* flag, const std::string& given, std::span<const std::string_view> names) {
+    std::string expected;
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        if (sameName(names[i], given)) return i;
+        expected.append(i == 0 ? "" : i + 1 < names.size() ? ", " : " or ").append(names[i]);
+    }
+    throw BadInput(Problem{flag, '"' + given + "\", expected " + expected});
+}
+
+std::optional<bool> switchOf(const char* flag, const std::string& given) {
+    return given.empty() ? std::nullopt : std::optional(indexOfName(flag, given, nameList("off", "on")) == 1);
+}
+
+GpuKind gpuKindOf(const std::string& name) {
+    const bool withoutSize = sameName(name, "a100") || sameName(name, "h100");
+    return static_cast<GpuKind>(
+        indexOfName("--device", withoutSize ? name + "-80gb" : name, namesOf(GpuKind{})));
+}
+
+ImportedModel namedOrImportedModel(const std::string& name) {
+    if (const NamedModel* named = findNamedModel(name)) return {named->model, {}};
+    if (std::error_code unknown; std::filesystem::exists(name, unknown))
+        return valueOrThrow(readModelConfig(name));
+    std::string known;
+    for (const NamedModel& named : namedModels()) known.append(known.empty() ? "" : ", ").append(named.name);
+    throw BadInput(Problem{"--model", '"' + name + "\" is neither a config.json nor one of " + known});
+}
+
+/// The start of a model that is given by its shape.
+ImportedModel blankModel(const PlanOptions& options) {
+    const bool llama =
+        !options.family.empty() && indexOfName("--family", options.family, nameList("gpt", "llama")) == 1;
+    Problems missing;
+    for (const auto& [flag, given] : {std::pair{"--layers", options.layers.has_value()},
+                                      {"--width", options.width.has_value()},
+                                      {"--heads", options.heads.has_value()},
+                                      {"--mlp-width", !llama || options.mlpWidth}})
+        if (!given)
+            missing.push_back({flag, "missing; give the model's shape, or choose a model with --model"});
+    if (!missing.empty()) throw BadInput(std::move(missing));
+    return {{.family = llama ? LanguageModel::Family::Llama : LanguageModel::Family::Gpt,
+             .kvHeads = *options.heads,
+             .sequence = 2048,
+             .vocabulary = llama ? 32'000 : 50'257,
+             .tiedEmbeddings = !llama},
+            {}};
+}
+
+ImportedModel modelOfOptions(const PlanOptions& options) {
+    ImportedModel imported =
+        options.model.empty() ? blankModel(options) : namedOrImportedModel(options.model);
+    LanguageModel& model = imported.model;
+    const bool gpt = model.family == LanguageModel::Family::Gpt;
+    if (gpt && options.kvHeads)
+        throw BadInput(Problem{"--kv-heads", "a GPT has no grouped-query attention; use --family llama"});
+    if (options.sequence)
+        std::erase_if(imported.notes, [](const std::string& note) {
+            return note.find("training sequences") != std::string::npos;
+        });
+    model.layers = options.layers.value_or(model.layers);
+    model.width = options.width.value_or(model.width);
+    model.heads = options.heads.value_or(model.heads);
+    model.kvHeads = gpt ? model.heads : options.kvHeads.value_or(model.kvHeads);
+    model.mlpWidth = options.mlpWidth.value_or(gpt && options.width ? 4 * model.width : model.mlpWidth);
+    model.sequence = options.sequence.value_or(model.sequence);
+    model.vocabulary = options.vocabulary.value_or(model.vocabulary);
+    model.tiedEmbeddings = model.tiedEmbeddings || options.tiedEmbeddings;
+    return imported;
+}
+
+}  // namespace
+
+PlannedTraining planFromOptions(const PlanOptions& options) {
+    ImportedModel imported = modelOfOptions(options);
+    PlanRequest request{.model = imported.model,
+                        .gpu = {gpuKindOf(options.device), options.tflops, options.memoryGbPerS,
+                                options.nvlinkGbPerS, options.machineGbit, options.devicesPerMachine},
+                        .memoryGb = options.memoryGb,
+                        .devices = options.devices,
+                        .batch = options.batch.value_or(
+                            8 * std::clamp<std::int64_t>(options.devices, 1, kMaxPlannedBatch / 8)),
+                        .tensor = options.tensor,
+                        .pipeline = options.pipeline,
+                        .microBatch = options.microBatch,
+                        .chunks = options.chunks,
+                        .zero = options.zero,
+                        .sequenceParallel = switchOf("--sequence-parallel", options.sequenceParallel),
+                        .flashAttention = switchOf("--flash-attention", options.flashAttention),
+                        .fp32Gradients = options.fp32Gradients,
+                        .reshardAfterForward = !options.keepGathered};
+    if (!options.recompute.empty())
+        request.recompute = static_cast<Recomputation>(
+            indexOfName("--recompute", options.recompute, namesOf(Recomputation{})));
+
+    auto list = planTraining(request, kPlanFlags);
+    if (list) return {request, std::move(imported.notes), std::move(list).value()};
+    Problems problems = list.problems();
+    for (Problem& problem : problems) problem.where = planFlagOf(problem.where);
+    throw BadInput(std::move(problems));
+}
+
+}  // namespace rondo::cli

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace rondo::cli {
+
+/// The options of `plan`. Empty values were not given.
+struct PlanOptions {
+    std::string model, family;
+    std::optional<std::int64_t> layers, width, heads, kvHeads, mlpWidth, sequence, vocabulary;
+    bool tiedEmbeddings = false;
+
+    std::string device = "a100-80gb";
+    std::int64_t devices = 8, devicesPerMachine = 8;
+    std::optional<double> machineGbit, tflops, memoryGb, memoryGbPerS, nvlinkGbPerS;
+    std::optional<std::int64_t> batch;
+
+    std::optional<std::int64_t> tensor, pipeline, microBatch, chunks, zero;
+    std::string recompute, sequenceParallel, flashAttention;
+    bool fp32Gradients = false, keepGathered = false;
+
+    std::optional<std::int64_t> top;
+    std::string save;
+    bool measurements = false, json = false;
+};
+
+}  // namespace rondo::cli

@@ -1,0 +1,104 @@
+// rondo-cli plan, and running the settings that it prints.
+#include "tests/support/programs/programs.h"
+#include "tests/support/test_main.h"
+
+namespace tst_plan_command {
+
+using namespace rondo::test;
+
+QStringList words(const char* line) {
+    return QString(line).split(' ');
+}
+
+class TestPlanCommand : public QObject {
+    Q_OBJECT
+    QTemporaryDir folder_;
+
+  private Q_SLOTS:
+    void aFixedPlan_isPrintedWithItsTime_evenIfItDoesNotFit() {
+        const Outcome outcome =
+            call(words("plan --json --layers 48 --width 6144 --heads 64 --sequence 2048 --vocabulary 51200 "
+                       "--device a100-80gb --devices 8 --machine-gbit 1600 --batch 4 --tp 8 --pp 1 "
+                       "--micro-batch 4 --chunks 1 --zero 0 --recompute none --sequence-parallel off"));
+        QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
+        const QJsonArray plans = outcome.json()["plans"].toArray();
+        QCOMPARE(plans.size(), 1);
+        QCOMPARE(plans[0]["fits"].toBool(true), false);
+        QCOMPARE(plans[0]["memory"]["activations"].toDouble(), 59.25 * (1 << 30));
+        QVERIFY(plans[0]["step_seconds"].toDouble() > 0 && plans[0]["dp"] == 1);
+        QVERIFY(outcome.json()["advice"].toString().contains("Other choices fit"));
+    }
+
+    void theBestPlanOn16384Gpus_runsAsEstimated() {
+        const QString file = folder_.filePath("best.json");
+        const QJsonObject planned = call(words("plan --json --top 1 --model llama3-405b --device h100 "
+                                               "--devices 16384 --batch 2048 --save")
+                                         << file)
+                                        .json();
+        QCOMPARE(planned["parameters"].toInteger(), 405'853'388'800);
+        const QJsonValue best = planned["plans"][0];
+        QCOMPARE(best["settings"].toObject(), jsonIn(file));
+        const QJsonObject report = call({"run", file, "--json"}).json();
+        QVERIFY(std::abs(report["seconds"].toDouble() / best["step_seconds"].toDouble() - 1) < 0.05);
+        QCOMPARE(report["large_model"]["gpus"].toInt(), 16'384);
+        QCOMPARE(report["memory"]["per_rank"][best["memory"]["stage"].toInt()]["peak"],
+                 best["memory"]["peak"]);
+    }
+
+    void badInput_namesItsOption_data() {
+        QTest::addColumn<QString>("options");
+        QTest::addColumn<QString>("message");
+        const auto row = [](const char* options, const char* message) {
+            QTest::newRow(options) << options << message;
+        };
+        row("--model gpt3 --devices 40 --tp 5",
+            "--tp: 5 does not divide the 96 attention heads; the nearest valid values are 4 and 6");
+        row("--model gpt5", "llama3-405b");
+        row("--layers 2 --width 64", "--heads: missing");
+        row("--model gpt2 --layers 5000", "--layers: 5000, expected");
+        row("--model gpt2 --machine-gbit 0", "--machine-gbit: 0, expected");
+        row("--model gpt2 --tflops -1", "--tflops: -1, expected");
+        row("--model gpt2 --memory-gb 0", "--memory-gb: 0, expected");
+        row("--model gpt2 --device v100", "expected a100-80gb, a100-40gb or h100-80gb");
+        row("--model gpt2 --zero 4", "--zero: 4, expected 0 to 3");
+    }
+    void badInput_namesItsOption() {
+        QFETCH(QString, options);
+        QFETCH(QString, message);
+        const Outcome outcome = call(("plan " + options).split(' '));
+        QCOMPARE(outcome.code, 2);
+        QVERIFY2(outcome.err.contains(message), qPrintable(outcome.err));
+    }
+
+    void saving_neverOverwritesTheModelsConfig() {
+        const QString config = folder_.filePath("config.json");
+        const QByteArray bytes =
+            R"({"model_type": "gpt2", "n_layer": 2, "n_embd": 64, "n_head": 2, "n_ctx": 8, "vocab_size": 9})";
+        QFile file(config);
+        QVERIFY(file.open(QIODevice::WriteOnly) && file.write(bytes) > 0 && file.flush());
+        QCOMPARE(call({"plan", "--model", folder_.path()}).code, 0);
+        QCOMPARE(call({"plan", "--model", folder_.path(), "--save", config}).code, 2);
+        QCOMPARE(QFileInfo(config).size(), bytes.size());
+    }
+
+    void theManual_listsTheCurrentEstimates() {
+        QFile page(RONDO_ROOT "/resources/manual/large-models.md");
+        QVERIFY(page.open(QIODevice::ReadOnly));
+        const QString text = QString::fromUtf8(page.readAll());
+        const QJsonArray runs = call(words("plan --measurements --json")).json()["runs"].toArray();
+        QVERIFY(!runs.isEmpty());
+        for (const QJsonValue run : runs) {
+            const QString cells = QString("| %1 | %2 | %3 |")
+                                      .arg(run["plan"].toString())
+                                      .arg(run["measured_seconds"].toDouble(), 0, 'f', 2)
+                                      .arg(run["estimated_seconds"].toDouble(), 0, 'f', 2);
+            QVERIFY2(text.contains(cells), qPrintable(cells));
+        }
+    }
+};
+
+RONDO_TEST(TestPlanCommand)
+
+}  // namespace tst_plan_command
+
+#include "tst_plan_command.moc"
