@@ -19,6 +19,8 @@
 #include "engine/data/row_reader.h"
 #include "engine/data/schema_text.h"
 #include "engine/memory/memory_ledger.h"
+#include "engine/planner/plan_text.h"
+#include "engine/report/large_model_report.h"
 
 namespace rondo::cli {
 
@@ -144,6 +146,21 @@ std::string timeSplitRow(const Report& report) {
                           100 * sum.transfer / total, 100 * sum.waiting / total));
 }
 
+/// What a large model runs on, and its throughput if the time of a step is known.
+std::string largeModelRows(const RunSpec& spec, Metric samplesPerSecond) {
+    const auto run = largeRunOf(spec);
+    if (!run) return {};
+    std::string text = row("model", std::string(titleOf(run->model)) + " on " +
+                                        groupedDigits(run->plan.gpus()) + " × " + run->gpu.title) +
+                       row("plan", describePlan(run->plan));
+    if (samplesPerSecond > 0) {
+        const LargeModelReport throughput = throughputOf(*run, *samplesPerSecond);
+        text += row("estimated MFU", formatText("%.1f%%", 100 * throughput.mfu)) +
+                row("estimated speed", withUnit(throughput.tokensPerSecond, " tokens/s", 3));
+    }
+    return text + row("note", "All times are estimates. Traffic and memory are those of one GPU per stage.");
+}
+
 std::string compressionRows(const CompressionReport& compression, Metric predictedRatio) {
     if (!compression.ratio()) return row("compression", "no gradients were sent");
     return row("compression ratio",
@@ -253,6 +270,7 @@ std::string reportText(const Report& report) {
         text += row("test accuracy", asPercent(report.testAccuracy)) +
                 row("test loss", printed("%.4f", report.testLoss)) +
                 row("train loss", printed("%.4f", report.trainLoss));
+    text += largeModelRows(report.spec, report.samplesPerSecond);
     const bool simulated = report.spec.runOn == RunOn::Virtual;
     text += row(simulated ? "simulated time" : "time", timeText(report, predicted));
     if (simulated) text += row("wall-clock time", printed("%.2f s", report.wallSeconds));
@@ -299,6 +317,7 @@ std::string predictionText(const Prediction& p, const ResolvedRun& run) {
         return text + row("mean latency", meanOrBounds(p.serving->latencyMs)) +
                row("mean queue delay", meanOrBounds(p.serving->waitMs)) + loadRows(*p.serving) + total +
                memoryRows(p.memory, run.spec());
+    text += largeModelRows(run.spec(), p.samplesPerSecond);
     if (p.steps) text += row("steps", std::to_string(*p.steps));
     const std::int64_t period = traitsOf(run.spec()).stepsPerRound;
     if (p.steps && period > 1) text += row("synchronisations", std::to_string(*p.steps / period));

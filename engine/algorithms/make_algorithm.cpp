@@ -25,9 +25,9 @@ Algorithm makeAlgorithm(const RunSpec& spec, const ModelPlan& model) {
             [&](const PipelineAlgorithm&) -> Algorithm { return ModelParallel(spec, model); },
             [&](const TensorAlgorithm&) -> Algorithm { return ModelParallel(spec, model); },
             [&](const HybridAlgorithm&) -> Algorithm { return ModelParallel(spec, model); },
+            [&](const LargeModelAlgorithm&) -> Algorithm { return ModelParallel(spec, model); },
             [&](const FederatedAlgorithm&) -> Algorithm { return Federated(spec, model); },
             [&](const LargeBatchAlgorithm&) -> Algorithm { return Federated(spec, model); },
-            [](const auto&) -> Algorithm { return std::make_unique<Single>(); },  // TEMPORARY
         },
         spec.algorithm);
 }

@@ -8,6 +8,7 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/comm/network_terms.h"
 #include "engine/compress/gradient_codec.h"
+#include "engine/core/quantity_text.h"
 #include "engine/core/text.h"
 #include "engine/serving/serving_topology.h"
 
@@ -104,9 +105,13 @@ struct TopologyBuilder {
         return (*this)(AllReduceAlgorithm{});
     }  // TEMPORARY
 
-    RunTopology operator()(const LargeModelAlgorithm&) const {
-        return (*this)(AllReduceAlgorithm{});
-    }  // TEMPORARY
+    RunTopology operator()(const LargeModelAlgorithm& algorithm) const {
+        const std::int64_t gpus = algorithm.data * algorithm.tensor * n;
+        return {groupedDigits(gpus) + (gpus == 1 ? " GPU, " : " GPUs, ") +
+                    counted(algorithm.data, "replica") + " × " + counted(n, "stage") + " × " +
+                    counted(algorithm.tensor, "tensor rank"),
+                deviceMesh().links};
+    }
 
     RunTopology operator()(const FederatedAlgorithm&) const { return clients("Federated learning, "); }
     RunTopology operator()(const LargeBatchAlgorithm&) const { return clients("FedSGD, "); }

@@ -7,6 +7,7 @@
 #include "engine/algorithms/changed_settings.h"
 #include "engine/comm/cluster_links.h"
 #include "engine/core/text.h"
+#include "engine/model/language_model.h"
 
 namespace rondo {
 
@@ -194,6 +195,17 @@ void addUnusedOfAlgorithm(const RunSpec& spec, UnusedList& unused) {
                 Scope::ThisValue);
 }
 
+void addUnusedOfLargeModels(const RunSpec& spec, UnusedList& unused) {
+    const bool onGpus = traitsOf(spec).represented.has_value();
+    unused.add(languageModelOf(spec.model).has_value(), {"data.*"},
+               " on a GPT or Llama, which reads no dataset");
+    unused.add(!onGpus, {"cluster.gpu.*"}, " unless algorithm.kind is large_model");
+    unused.add(onGpus,
+               {"cluster.device_gflops", "cluster.link.*", "cluster.groups.*",
+                "cluster.overrides.*.latency_us", "cluster.overrides.*.gbit_per_s"},
+               " with large_model, whose GPUs and network are set in cluster.gpu");
+}
+
 void addUnusedOfServing(const RunSpec& spec, UnusedList& unused) {
     unused.add(true,
                {"batch", "batch_split", "accumulation", "split.*", "optimizer.*", "algorithm.*",
@@ -208,12 +220,13 @@ void addUnusedOfServing(const RunSpec& spec, UnusedList& unused) {
 
 UnusedList findUnused(const RunSpec& spec, std::vector<ChangedSetting> settings) {
     UnusedList unused(std::move(settings));
+    addUnusedOfLargeModels(spec, unused);
     if (traitsOf(spec).trains)
         addUnusedOfAlgorithm(spec, unused);
     else
         addUnusedOfServing(spec, unused);
     addUnusedDevices(spec, unused);
-    addUnusedLinks(spec, unused);
+    if (!traitsOf(spec).represented) addUnusedLinks(spec, unused);
     unused.addInapplicable(" in this configuration");
     return unused;
 }

@@ -19,6 +19,7 @@
 #include "engine/core/user_path.h"
 #include "engine/data/data_files.h"
 #include "engine/json/read_json.h"
+#include "engine/model/language_model.h"
 #include "engine/report/step_meters.h"
 #include "engine/settings/run_spec_json.h"
 
@@ -140,12 +141,18 @@ SavedModel modelFrom(const std::string& file, const std::string& note) {
     Problems problems;
     readInto(spec, boost::json::object{{"model", *model}}, problems);
     const auto* transformer = std::get_if<TransformerModel>(&spec.model);
-    const bool fits = shape.isSequence() == (transformer != nullptr) &&
+    const bool fits = !languageModelOf(spec.model) && shape.isSequence() == (transformer != nullptr) &&
                       (!transformer || transformer->width % transformer->heads == 0);
     if (!fits || !problems.empty())
         throw BadInput(Problem{file, "contains a model that this version of Rondo does not support" +
                                          (problems.empty() ? "" : ": " + textOf(problems))});
     return {planModel(spec.model, shape), {}, {}, spec.model};
+}
+
+void requireWeights(const RunSpec& spec) {
+    if (languageModelOf(spec.model))
+        throw BadInput(
+            Problem{"model.kind", std::string(nameOf(spec.model)) + " is shape-only, so it has no weights"});
 }
 
 const std::vector<float>* weightsEntry(const RankState& state) {
@@ -265,6 +272,7 @@ bool saysItsModel(const TensorFile& file) {
 }
 
 SavedModel modelOf(const Checkpoint& checkpoint, const SampleShape& input) {
+    requireWeights(checkpoint.spec);
     const RankStates& states = checkpoint.states;
     const MeshShape mesh = meshOf(checkpoint.spec);
     const int needed = cutsModel(checkpoint.spec) ? mesh.pipeline * mesh.tensor : 1;
@@ -310,6 +318,7 @@ SavedModel readModel(const std::string& file, const std::optional<RunSpec>& sett
         throw BadInput(Problem{file,
                                "does not record its model architecture (files from Rondo 0.1 and other "
                                "programs don't); pass the run's settings with --settings RUN.json"});
+    if (note == opened->metadata().end()) requireWeights(*settings);
     SavedModel saved =
         note != opened->metadata().end()
             ? modelFrom(file, note->second)

@@ -3,6 +3,7 @@
 #include <exception>
 #include <thread>
 
+#include "engine/algorithms/representative.h"
 #include "engine/checkpoint/rank_states.h"
 #include "engine/checkpoint/resume.h"
 #include "engine/checkpoint/server_restart.h"
@@ -135,7 +136,7 @@ void LocalRun::makeRuntime(bool replays) {
     // A new seed, or the jitter of the first steps would be repeated.
     const std::uint64_t ownSeed =
         origin_ ? seedFor(seed, "goes on", static_cast<std::uint64_t>(origin_->stepsDone)) : seed;
-    auto made = makeVirtualRuntime(all, spec_.cluster, ownSeed, control_, &*faults_, start);
+    auto made = makeVirtualRuntime(all, simulatedClusterOf(spec_), ownSeed, control_, &*faults_, start);
     virtualTime_ = made.get();
     runtime_ = std::move(made);
 }

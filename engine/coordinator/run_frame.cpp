@@ -7,6 +7,7 @@
 
 #include "engine/algorithms/doubts.h"
 #include "engine/algorithms/planned_steps.h"
+#include "engine/algorithms/representative.h"
 #include "engine/algorithms/theory/predict_delay.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/algorithms/updates/private_round.h"
@@ -23,6 +24,7 @@
 #include "engine/data/dataset.h"
 #include "engine/data/schema_text.h"
 #include "engine/inference/live_model.h"
+#include "engine/model/language_model_plan.h"
 #include "engine/platform/memory.h"
 #include "engine/quantization/float_model.h"
 #include "engine/ranks/client_registry.h"
@@ -57,6 +59,15 @@ Samples firstOf(const Samples& all, std::int64_t most) {
     take(all.values, first.values);
     take(all.labels, first.labels);
     return first;
+}
+
+/// A GPT or Llama reads no data. Blank samples stand in for its global batch, so that batches can be planned.
+std::shared_ptr<const Dataset> blankBatch(const DataFacts& facts) {
+    const auto samples = static_cast<std::size_t>(*facts.trainSamples);
+    const SampleShape shape{{1}, 1};
+    return std::make_shared<const Dataset>(Dataset{
+        {.shape = shape, .values = std::vector<float>(samples), .labels = std::vector<std::uint8_t>(samples)},
+        {.shape = shape}});
 }
 
 /// Those of the whole model; empty where they don't fit, which the ranks will say.
@@ -218,6 +229,10 @@ void RunFrame::prepare(const DataSource& source) {
 
 /// Returns warnings about a checkpoint or a pretrained model whose data may have been different.
 std::vector<std::string> RunFrame::readData(const DataSource& source, const LoadWatch& watch) {
+    if (const auto model = languageModelOf(spec_.model)) {
+        data_ = blankBatch(tokenDataOf(spec_, *model));
+        return {};
+    }
     const auto read = [&](const DataSpec& data) {
         RunSpec reading = spec_;
         reading.data = data;
@@ -414,6 +429,11 @@ void RunFrame::publishStart() {
     }
     for (const Problem& doubt : doubtsAbout(spec_, result_.model)) notice(Notice::Kind::Warning, doubt.what);
     if (!prediction_.memory->fits) notice(Notice::Kind::Warning, memoryWarning(*prediction_.memory));
+    if (const auto large = largeRunOf(spec_); large && passesPerSpan(large->plan) > 1)
+        notice(
+            Notice::Kind::Information,
+            "A step has too many passes to record one by one, so the timeline adds up the times of every " +
+                std::to_string(passesPerSpan(large->plan)) + " consecutive passes of a stage.");
     const std::string unused = unusedSamplesText(traits_.hasClients() ? split_ : own_, *data_,
                                                  traits_.hasClients() ? "client" : "worker");
     if (!unused.empty()) notice(Notice::Kind::Warning, unused);

@@ -7,6 +7,7 @@
 #include "engine/core/plain_number.h"
 #include "engine/core/text.h"
 #include "engine/ranks/shared_run.h"
+#include "engine/report/large_model_report.h"
 #include "engine/report/measured_memory.h"
 #include "engine/report/time_split.h"
 
@@ -55,6 +56,8 @@ void TrainingFrame::measure(std::vector<WorldFigures> finished, FiguresOfRanks l
     // As long as no step is complete, only ranks in other processes count the time of steps.
     if (report.steps > 0 || ranksAreProcesses(spec_)) report.seconds = secondsOfSteps(figures);
     if (report.seconds > 0) report.samplesPerSecond = static_cast<double>(samples) / report.seconds;
+    if (const auto large = largeRunOf(spec_))
+        report.largeModel = throughputOf(*large, report.samplesPerSecond);
     measureInto(report, figures, worlds.workers());
     measureMemory(*report.memory, {spec_, {data_->train.shape, data_->train.size()}}, worldSizes, figures);
     if (traits_.hasClients() && spec_.runOn == RunOn::Virtual)

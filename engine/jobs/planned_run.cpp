@@ -126,6 +126,8 @@ class RunPlanner {
         if (!traits.trains) refuse("task", "a serving run has no steps, so it" + instead);
         if (traits.hasClients())
             refuse("algorithm.kind", "a federated run trains on its clients' devices, so it" + instead);
+        if (traits.represented)
+            refuse("algorithm.kind", "large_model simulates its own GPUs and network, so it" + instead);
         if (traits.collective == Collective::SendFirst)
             refuse("algorithm.collective", "send_first deadlocks, so the job would never end; use ring");
         if (!run->data().shapeKnown)

@@ -11,6 +11,7 @@
 #include "engine/core/functions.h"
 #include "engine/core/result.h"
 #include "engine/core/text.h"
+#include "engine/model/language_model_plan.h"
 #include "engine/model/layer_outline.h"
 
 namespace rondo {
@@ -511,6 +512,7 @@ class ListedPlanner {
 
 ModelPlan planModel(const ModelSpec& model, const SampleShape& input) {
     if (const auto* layers = std::get_if<LayersModel>(&model)) return ListedPlanner(*layers, input).take();
+    if (const auto language = languageModelOf(model)) return planLanguageModel(*language);
     Planner planner(input);
     if (std::holds_alternative<LeastSquaresModel>(model)) planner.squaredError();
     std::visit(Overloaded{
@@ -545,8 +547,6 @@ ModelPlan planModel(const ModelSpec& model, const SampleShape& input) {
                            planner.transformerBlock(transformer.heads);
                        planner.symbolsHead();
                    },
-                   [](const GptModel&) {},    // TEMPORARY
-                   [](const LlamaModel&) {},  // TEMPORARY
                    [&](const Resnet20Model&) {
                        planner.residualStem(16);
                        for (const std::int64_t channels : {16, 32, 64})
@@ -554,7 +554,7 @@ ModelPlan planModel(const ModelSpec& model, const SampleShape& input) {
                                planner.residualBlock(channels, channels > 16 && i == 0 ? 2 : 1);
                        planner.classesHead();
                    },
-                   [](const LayersModel&) {},
+                   [](const auto&) {},  // planned above
                },
                model);
     return planner.take();

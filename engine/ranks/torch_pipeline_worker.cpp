@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/ranks/torch_representative.h"
 #include "engine/ranks/torch_stage.h"
 #include "engine/ranks/torch_worker.h"
 
@@ -89,6 +90,7 @@ class TorchPipelineWorker final : public TorchWorker, public PipelineWorker {
 }  // namespace
 
 std::unique_ptr<TorchWorker> makeWorker(SharedRun& shared, Rank rank, const ModelParallel& algorithm) {
+    if (traitsOf(shared.spec).represented) return makeRepresentative(shared, rank, algorithm);
     return std::make_unique<TorchPipelineWorker>(shared, rank, algorithm);
 }
 

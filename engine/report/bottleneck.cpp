@@ -14,6 +14,7 @@
 #include "engine/comm/cluster_links.h"
 #include "engine/core/plain_number.h"
 #include "engine/core/text.h"
+#include "engine/report/large_model_report.h"
 #include "engine/report/report.h"
 #include "engine/report/time_split.h"
 #include "engine/serving/saturation.h"
@@ -95,6 +96,7 @@ class TrainingDiagnosis {
         }
         const Delay& delay = longest_.delay();
         if (!longest_.found()) {
+            if (const auto large = largeRunOf(spec_)) return {.text = describeHeadroomOf(*large)};
             const bool computeBound = !traits_.hasClients() && busiest_ >= step_ / 2;
             return {.text = computeBound ? "The run is compute-bound. Computation takes " +
                                                wholePercent(busiest_ / step_) + " of the time."

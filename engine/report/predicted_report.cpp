@@ -8,6 +8,7 @@
 #include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/theory/dry_run.h"
 #include "engine/algorithms/theory/predict_quickly.h"
+#include "engine/report/large_model_report.h"
 #include "engine/report/step_trace.h"
 #include "engine/settings/run_spec_json.h"
 
@@ -121,6 +122,10 @@ Report reportFromTotals(const ResolvedRun& run, const TraceTotals& totals, const
     for (const StepKind& kind : kinds)
         if (report.seconds > 0)
             report.samplesPerSecond += static_cast<double>(kind.steps * kind.samples) / report.seconds;
+    if (const auto large = largeRunOf(spec)) {
+        report.samplesPerSecond *= static_cast<double>(large->plan.data);
+        report.largeModel = throughputOf(*large, report.samplesPerSecond);
+    }
     fillTraffic(report, totals, prediction);
     fillStaleness(report, totals);
     if (const auto& parts = prediction.parts)

@@ -1,4 +1,5 @@
 #include "engine/core/text.h"
+#include "engine/model/language_model.h"
 #include "engine/settings/rules.h"
 
 namespace rondo {
@@ -118,7 +119,7 @@ void checkModel(const ResolvedRun& run, RuleCheck& check) {
         "differential privacy cannot protect a text, because its vocabulary comes from the private text "
         "itself");
     const auto* transformer = std::get_if<TransformerModel>(&spec.model);
-    const bool sequence = run.data().shape.isSequence();
+    const bool sequence = run.data().shape.isSequence() && !languageModelOf(spec.model);
     check.require(!sequence || transformer, "model.kind", "data.kind ", spec.data,
                   " needs a prediction at every position; use transformer");
     check.require(sequence || !transformer, "model.kind", "transformer needs data.kind sequences or text");

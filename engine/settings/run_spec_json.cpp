@@ -14,6 +14,7 @@
 #include "engine/json/json_fault.h"
 #include "engine/json/read_json.h"
 #include "engine/settings/described.h"
+#include "engine/settings/large_model_rules.h"
 #include "engine/settings/released_names.h"
 #include "engine/settings/validate.h"
 
@@ -96,6 +97,7 @@ Result<ResolvedRun> resolvedRunFrom(const json::value& value) {
     Problems problems;
     readInto(spec, value.as_object(), problems);
     chooseRunOn(spec, value);
+    implyLargeModelSettings(spec, value);
     checkTeacherIsNamed(value, problems);
     changePaths(spec.data, [](const std::string& path) { return resolvedPath(path); });
     for (std::string* path : {&spec.weights.startFrom, &spec.distill.from, &spec.requests.path})

@@ -4,6 +4,7 @@
 #include "engine/data/data_files.h"
 #include "engine/model/cost_model.h"
 #include "engine/serving/serving_costs.h"
+#include "engine/settings/large_model_rules.h"
 #include "engine/settings/rules.h"
 
 namespace rondo {
@@ -41,6 +42,8 @@ Problems validate(const ResolvedRun& run) {
         check.problems.insert(check.problems.end(), bad.problems().begin(), bad.problems().end());
         return std::move(check.problems);
     }
+    if (involvesLargeModel(spec)) checkLargeModel(run, check);
+    if (!check.problems.empty()) return std::move(check.problems);
     checkServing(spec, check);
     if (traitsOf(spec).trains) {
         checkStop(spec, check);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "engine/algorithms/pipeline/large_stages.h"
 #include "engine/algorithms/pipeline/schedule_stream.h"
 #include "engine/comm/cluster_links.h"
 #include "engine/core/text.h"
@@ -119,7 +120,8 @@ StagePlan planStages(const RunSpec& spec, const ModelPlan& model) {
     }
     plan.schedule = scheduleOf(*stages, plan.mesh.pipeline);
     plan.schedule.recompute = stages->recompute;
-    plan.parts = cut(spec, *stages, model, plan.schedule.partCount());
+    const auto large = largeRunOf(spec);
+    plan.parts = large ? partsOfLargeRun(*large) : cut(spec, *stages, model, plan.schedule.partCount());
     for (const auto& ops : plan.schedule.stages)
         for (const PipelineOp& op : ops) plan.splitsBackward |= op.pass == Pass::BackwardWeight;
     if (stages->freezeLayers >= layers)
@@ -207,6 +209,7 @@ std::int64_t parametersOf(const ModelPlan& model, const LayerRange& range) {
 }  // namespace
 
 StageTimes stageTimes(const RunSpec& spec, const ModelPlan& model, const StagePlan& plan) {
+    if (const auto large = largeRunOf(spec)) return stageTimesOfLargeRun(*large);
     const PartCosts costs(spec, model, plan);
     const ClusterLinks links(spec.cluster);
     const std::int64_t samples = microSamples(spec, plan);

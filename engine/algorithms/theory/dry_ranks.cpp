@@ -7,6 +7,7 @@
 #include "engine/algorithms/shard_label.h"
 #include "engine/algorithms/shard_times.h"
 #include "engine/algorithms/theory/dry_network.h"
+#include "engine/algorithms/theory/predict_large_model.h"
 #include "engine/algorithms/theory/stage_traffic.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/comm/lane_recorder.h"
@@ -434,6 +435,8 @@ DryTimes DryRanks::finish() {
 
 std::optional<DryTimes> runDryRanks(const RunSpec& spec, const ModelPlan& model, const Algorithm& algorithm,
                                     const DrySteps& steps, std::int64_t maxCost) {
+    if (traitsOf(spec).represented)
+        return runDryRepresentatives(spec, std::get<ModelParallel>(algorithm), steps, maxCost);
     const int workers = static_cast<int>(spec.workers);
     RunControl control(workers, true);
     const auto runtime = makeVirtualRuntime(workers + traitsOf(spec).servers, spec.cluster,

@@ -10,6 +10,7 @@
 #include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/robustness_theory.h"
 #include "engine/algorithms/theory/dry_run.h"
+#include "engine/algorithms/theory/predict_large_model.h"
 #include "engine/algorithms/theory/predict_parts.h"
 #include "engine/algorithms/theory/predict_quickly.h"
 #include "engine/algorithms/theory/predict_rounds.h"
@@ -220,10 +221,11 @@ void spreadOverPeriod(Prediction& p, std::int64_t period) {
 Prediction predictFrom(const RunSpec& spec, std::optional<std::int64_t> trainSamples,
                        const SampleShape& shape, std::span<const std::int64_t> amounts,
                        const std::optional<StepSeconds>* given = nullptr) {
-    Prediction p;
-    const ModelPlan model = planModel(spec, shape);
     const AlgorithmTraits traits = traitsOf(spec);
+    Prediction p = traits.represented ? predictLargeModel(spec) : Prediction{};
     p.memory = judgeMemory(spec, MemoryLedger({spec, {shape, trainSamples}}, amounts).ranks());
+    if (traits.represented) return p;
+    const ModelPlan model = planModel(spec, shape);
     if (!traits.trains) {
         const ServingTheory theory = predictServing(spec, model);
         p.parameters = model.parameters();

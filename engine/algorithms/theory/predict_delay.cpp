@@ -5,6 +5,7 @@
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/theory/dry_run.h"
+#include "engine/algorithms/theory/predict_large_model.h"
 #include "engine/algorithms/theory/predict_rounds.h"
 #include "engine/core/plain_number.h"
 
@@ -264,6 +265,7 @@ std::optional<Delay> predictDelay(const RunSpec& spec, const ModelPlan& model, s
                                   std::span<const std::int64_t> amounts, std::optional<std::int64_t> steps) {
     constexpr std::int64_t kSimulatedSteps = 8;
     if (!traitsOf(spec).trains || (spec.runOn != RunOn::Virtual && !spec.cluster.shaped)) return std::nullopt;
+    if (traitsOf(spec).represented) return predictLargeModelDelay(spec);
     if (traitsOf(spec).hasClients()) {
         const auto rounds = predictRounds(spec, model, trainSamples, amounts, steps);
         return rounds ? std::optional(rounds->delay) : std::nullopt;

@@ -37,8 +37,6 @@ struct StepCostBuilder {
         return (*this)(AllReduceAlgorithm{.collective = Collective::Ring});
     }
 
-    StepCost operator()(const LargeModelAlgorithm&) const { return (*this)(SingleAlgorithm{}); }  // TEMPORARY
-
     StepCost operator()(const AllReduceAlgorithm& algorithm) const {
         const bool compressed = methodOf(spec.compression).route != CompressedRoute::None;
         StepCost cost{std::vector<std::int64_t>(static_cast<std::size_t>(n))};
@@ -145,6 +143,7 @@ struct StepCostBuilder {
     StepCost operator()(const PipelineAlgorithm&) const { return {}; }
     StepCost operator()(const TensorAlgorithm&) const { return {}; }
     StepCost operator()(const HybridAlgorithm&) const { return {}; }
+    StepCost operator()(const LargeModelAlgorithm&) const { return {}; }
 };
 
 /// Visits an AlgorithmSpec.
@@ -156,7 +155,6 @@ struct FormulaBuilder {
 
     std::string operator()(const SingleAlgorithm&) const { return {}; }
 
-    std::string operator()(const auto&) const { return {}; }  // TEMPORARY
     std::string operator()(const AllReduceAlgorithm& algorithm) const {
         if (compressed) return compressedFormula(spec.compression);
         const Collective collective = algorithm.collective;
@@ -218,6 +216,8 @@ struct FormulaBuilder {
     std::string operator()(const PipelineAlgorithm&) const { return deviceMesh(); }
     std::string operator()(const TensorAlgorithm&) const { return deviceMesh(); }
     std::string operator()(const HybridAlgorithm&) const { return deviceMesh(); }
+    /// Its transfers follow the planner's cost model, not the α and β of a link.
+    std::string operator()(const LargeModelAlgorithm&) const { return {}; }
     std::string deviceMesh() const {
         const MeshShape mesh = meshOf(spec);
         std::string formulas, letters;

@@ -1,0 +1,105 @@
+#include "engine/model/language_model_plan.h"
+
+#include <string>
+#include <utility>
+
+namespace rondo {
+
+namespace {
+
+SampleShape tokenShapeOf(const LanguageModel& model) {
+    return {{model.sequence}, model.vocabulary, model.sequence};
+}
+
+class LanguageModelPlanner {
+  public:
+    explicit LanguageModelPlanner(const LanguageModel& model) : m_(model) {}
+
+    ModelPlan plan() && {
+        plan_.input = tokenShapeOf(m_);
+        embedding();
+        for (std::int64_t number = 1; number <= m_.layers; ++number) block("block" + std::to_string(number));
+        head();
+        return std::move(plan_);
+    }
+
+  private:
+    void embedding() {
+        layer("embedding", m_.width);
+        OpPlan& op = add(m_.width);
+        op.kind = EmbeddingPlan{m_.vocabulary, gpt_ ? m_.sequence : 0, m_.width};
+        op.tensors = {{"embedding.symbol", {m_.vocabulary, m_.width}}};
+        if (gpt_) op.tensors.push_back({"embedding.position", {m_.sequence, m_.width}});
+    }
+
+    void block(const std::string& name) {
+        layer(name, m_.width);
+        norm(name + ".norm1").opensBranch = true;
+        linear(name + ".qkv", {m_.width, m_.width + 2 * m_.kvWidth(), gpt_});
+        attention();
+        linear(name + ".projection", {m_.width, m_.width, gpt_}).closesBranch = true;
+        norm(name + ".norm2").opensBranch = true;
+        // A Llama's first matrix computes both the gate and the values.
+        linear(name + ".fc1", {m_.width, (gpt_ ? 1 : 2) * m_.mlpWidth, gpt_});
+        OpPlan& down = linear(name + ".fc2", {m_.mlpWidth, m_.width, gpt_});
+        down.before = {Fixed::Gelu};
+        down.keptElements += m_.sequence * m_.mlpWidth;
+        down.closesBranch = true;
+    }
+
+    void head() {
+        layer("head", m_.vocabulary);
+        norm("head.norm");
+        OpPlan& output = linear("head.fc", {m_.width, m_.vocabulary, false});
+        if (m_.tiedEmbeddings) output.tensors.clear();
+    }
+
+    void layer(std::string name, std::int64_t features) {
+        plan_.layers.push_back({std::move(name), {}, {m_.sequence, features}, "model.width"});
+    }
+    OpPlan& add(std::int64_t features) {
+        OpPlan& op = plan_.layers.back().ops.emplace_back();
+        op.outputElements = op.keptElements = m_.sequence * features;
+        return op;
+    }
+    OpPlan& norm(const std::string& name) {
+        OpPlan& op = add(m_.width);
+        op.kind = LayerNormPlan{m_.width};
+        op.tensors = {{name + ".weight", {m_.width}}};
+        if (gpt_) op.tensors.push_back({name + ".bias", {m_.width}});
+        return op;
+    }
+    OpPlan& linear(const std::string& name, const LinearPlan& shape) {
+        OpPlan& op = add(shape.out);
+        op.kind = shape;
+        op.tensors = {{name + ".weight", {shape.out, shape.in}}};
+        if (shape.bias) op.tensors.push_back({name + ".bias", {shape.out}});
+        op.forwardFlops = op.backwardInputFlops = op.backwardWeightFlops =
+            2 * static_cast<double>(m_.sequence) * static_cast<double>(shape.in * shape.out);
+        return op;
+    }
+    void attention() {
+        OpPlan& op = add(m_.width);
+        op.before = {Fixed::Attention};
+        op.heads = m_.heads;
+        op.forwardFlops = m_.attentionFlops();
+        op.backwardInputFlops = 2 * op.forwardFlops;
+        op.keptElements += m_.heads * m_.sequence * m_.sequence;
+    }
+
+    const LanguageModel& m_;
+    const bool gpt_ = m_.family == LanguageModel::Family::Gpt;
+    ModelPlan plan_;
+};
+
+}  // namespace
+
+ModelPlan planLanguageModel(const LanguageModel& model) {
+    return LanguageModelPlanner(model).plan();
+}
+
+DataFacts tokenDataOf(const RunSpec& spec, const LanguageModel& model) {
+    return {tokenShapeOf(model), meshOf(spec).data * spec.batch};
+}
+
+}  // namespace rondo
