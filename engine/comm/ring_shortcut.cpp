@@ -13,7 +13,8 @@ bool tookRingShortcut(Communicator& comm, double bytes) {
     // The shortcut ignores other traffic on the members' NICs. Rings within groups have such traffic, so
     // their messages are simulated as long as that is affordable.
     constexpr int kMaxSimulatedGroupMessages = 65'536;
-    if (group && comm.worldSize() * group->parent().worldSize() <= kMaxSimulatedGroupMessages) return false;
+    const int all = group ? group->parent().worldSize() : comm.worldSize();
+    if (comm.worldSize() < all && comm.worldSize() * all <= kMaxSimulatedGroupMessages) return false;
     auto* shortcut = dynamic_cast<RingShortcut*>(group ? &group->parent() : &comm);
     if (!shortcut || !shortcut->offersShortcut()) return false;
     shortcut->passAround(group ? group->members() : std::span<const Rank>(), bytes);

@@ -10,9 +10,9 @@ namespace rondo {
 
 class Compressor;
 
-/// What every training rank can do. An algorithm is written against one of its three roles:
-/// DataParallelWorker, PipelineWorker (stage.h) or ClientHost (clients.h). They hide whether time is real or
-/// simulated, and which network carries the messages.
+/// What every training rank can do. An algorithm is written against one of its roles:
+/// DataParallelWorker, ShardedWorker, PipelineWorker (stage.h) or ClientHost (clients.h). They hide whether
+/// time is real or simulated, and which network carries the messages.
 ///
 /// Thread: the rank's compute lane, except for work passed to `communicate`.
 class Worker {

@@ -17,6 +17,7 @@ inline const std::vector<Choice>& choices() {
     static const std::vector<Choice> all{
         {"single", SingleAlgorithm{}, 1},
         {"ring", AllReduceAlgorithm{}},
+        {"zero", ZeroAlgorithm{}},
         {"two servers", ParameterServerAlgorithm{.servers = 2}},
         {"gossip", GossipAlgorithm{}},
         {"map and reduce", MapReduceAlgorithm{}},
