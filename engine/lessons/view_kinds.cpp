@@ -10,7 +10,7 @@ const std::vector<ViewKind>& viewKinds() {
     static const std::vector<ViewKind> kinds = [] {
         std::vector<ViewKind> all;
         for (const auto family :
-             {timelineKinds, chartKinds, networkKinds, clientKinds, modelKinds, clusterKinds})
+             {timelineKinds, chartKinds, networkKinds, clientKinds, modelKinds, memoryKinds, clusterKinds})
             std::ranges::move(family(), std::back_inserter(all));
         const std::vector<std::string_view> panels(std::begin(kPanelNames), std::end(kPanelNames));
         all.push_back({.name = "panel",

@@ -58,6 +58,7 @@ std::vector<ViewKind> chartKinds();
 std::vector<ViewKind> networkKinds();
 std::vector<ViewKind> clientKinds();
 std::vector<ViewKind> modelKinds();
+std::vector<ViewKind> memoryKinds();
 std::vector<ViewKind> clusterKinds();
 
 }  // namespace rondo

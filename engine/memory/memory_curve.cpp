@@ -91,6 +91,7 @@ MemoryPass idleBetween(const MemoryPass& before, const MemoryPass& after) {
     MemoryPass idle = before.gatheredBytes <= after.gatheredBytes ? before : after;
     idle.phase = Phase::Wait;
     idle.layers = {};
+    idle.unshardedLayer = before.unshardedLayer;
     idle.activationsFrom = idle.activationsTo = std::min(before.activationsTo, after.activationsFrom);
     idle.unshardedGradients = std::min(before.unshardedGradients, after.unshardedGradients);
     return idle;
@@ -147,6 +148,17 @@ std::vector<CurveSegment> schematicSegments(const std::vector<MemoryPass>& passe
 }
 
 }  // namespace
+
+std::vector<MemorySpan> computeSpansOf(std::span<const Event> events, Rank rank) {
+    std::vector<MemorySpan> spans;
+    for (const Event& event : events) {
+        const auto* span = std::get_if<Span>(&event);
+        if (!span || span->stamp.rank != rank || span->lane != Lane::Compute) continue;
+        spans.push_back({secondsOf(span->begin), secondsOf(span->stamp.at), span->phase, span->step,
+                         span->microBatch, span->chunk, span->bucket});
+    }
+    return spans;
+}
 
 MemoryCurve::MemoryCurve(StepMemory memory, Step step, std::span<const MemorySpan> spans)
     : standing_(memory.standing) {

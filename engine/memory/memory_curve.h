@@ -14,6 +14,8 @@ struct MemorySpan {
     std::int32_t step = 0, microBatch = kNone, chunk = kNone, bucket = kNone;
 };
 
+std::vector<MemorySpan> computeSpansOf(std::span<const Event> events, Rank rank);
+
 /// A rank's memory over one step: its passes, placed in time by its spans.
 class MemoryCurve {
   public:

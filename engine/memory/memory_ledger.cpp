@@ -74,12 +74,6 @@ std::int64_t bytesOfGigabytes(double gigabytes) {
     return std::llround(gigabytes * 1e9);
 }
 
-std::optional<std::int64_t> usualCapacity(const RunSpec& spec) {
-    if (traitsOf(spec).represented) return gpuOf(spec.cluster).memoryBytes;
-    if (!spec.cluster.memoryGb) return std::nullopt;
-    return bytesOfGigabytes(*spec.cluster.memoryGb);
-}
-
 }  // namespace
 
 struct MemoryLedger::Entries {
@@ -135,6 +129,12 @@ StepMemory MemoryLedger::stepOf(Rank rank, Step step) const {
     if (rank.value >= run().spec().workers) return {strategy.standing(rank)};
     const std::int64_t samples = entries_->samples.of(rank, step, plannedSlices(run().spec()));
     return {strategy.standing(rank), strategy.passes(rank, samples, step), strategy.spans()};
+}
+
+std::optional<std::int64_t> usualCapacity(const RunSpec& spec) {
+    if (traitsOf(spec).represented) return gpuOf(spec.cluster).memoryBytes;
+    if (!spec.cluster.memoryGb) return std::nullopt;
+    return bytesOfGigabytes(*spec.cluster.memoryGb);
 }
 
 bool hasCapacity(const RunSpec& spec) {

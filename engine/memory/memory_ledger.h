@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -40,6 +41,8 @@ class MemoryLedger {
     std::shared_ptr<const Entries> entries_;
 };
 
+/// The capacity in bytes of a device without an override; empty if it is unlimited.
+std::optional<std::int64_t> usualCapacity(const RunSpec& spec);
 /// False if all devices are unlimited, so that every run fits.
 bool hasCapacity(const RunSpec& spec);
 

@@ -20,10 +20,11 @@ struct MemoryPass {
     double work = 0;  ///< proportional to its duration
     /// The activations at its start and its end. They change evenly in between.
     std::int64_t activationsFrom = 0, activationsTo = 0;
-    /// Under ZeRO: the layers whose whole parameters are gathered, their bytes, and the bytes of whole
-    /// gradients that await their reduce-scatter.
+    /// Under ZeRO: the layers whose whole parameters are gathered, their bytes, and the bytes and layer
+    /// of the whole gradients that await their reduce-scatter.
     LayerRange gatheredLayers = {};
     std::int64_t gatheredBytes = 0, unshardedGradients = 0;
+    int unshardedLayer = 0;
 
     std::int64_t buffers() const { return gatheredBytes + unshardedGradients; }
 };

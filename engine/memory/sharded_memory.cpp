@@ -24,6 +24,7 @@ class ShardedPassWriter {
         if (action.kind == Update) return add(Phase::Update, 0);
         const LayerPlan& layer = model_.layers[static_cast<std::size_t>(action.layer)];
         const std::int64_t saved = cappedBytes(saved_[static_cast<std::size_t>(action.layer)], samples);
+        if (action.kind == BackwardWeight && layer.parameters() > 0) now_.unshardedLayer = action.layer;
         if (action.kind == Forward) add(Phase::Forward, layer.forwardFlops(), saved);
         if (action.kind == BackwardInput) add(Phase::BackwardInput, layer.backwardInputFlops());
         if (action.kind == BackwardWeight) add(Phase::BackwardWeight, layer.backwardWeightFlops(), -saved);

@@ -41,12 +41,17 @@ std::vector<MemoryNeed> memoryFor(const RunSpec& spec, const ModelPlan& model, s
     const MemoryLedger ledger({spec, {model.input, samples}});
     double owned = 0, activations = 0;
     for (const RankMemory& rank : std::span(ledger.ranks()).first(static_cast<std::size_t>(ranksHere))) {
-        owned += static_cast<double>(rank.owned());
+        owned += static_cast<double>(rank.owned() + (traits.sharding ? rank.buffers : 0));
         activations += static_cast<double>(rank.activations);
     }
     const std::string where = ranksHere > 1 ? " on " + counted(ranksHere, "worker") : "";
-    return {{"model", parameters + where, owned},
-            {"batch", "the activations of a batch of " + std::to_string(spec.batch) + where, activations}};
+    std::vector<MemoryNeed> needs{
+        {"model", parameters + where, owned},
+        {"batch", "the activations of a batch of " + std::to_string(spec.batch) + where, activations}};
+    if (traits.sharding && ranksHere == spec.workers)  // its initial, assembled, evaluated and final weights
+        needs.push_back({"model", "the whole model that the host assembles from the shards",
+                         16 * static_cast<double>(model.parameters())});
+    return needs;
 }
 
 MemoryNeed memoryForAnswers(const SampleShape& shape, std::int64_t samples) {

@@ -62,15 +62,6 @@ std::vector<RankMemory> ledgerOf(const RunSpec& spec) {
     return MemoryLedger(resolveRun(spec)).ranks();
 }
 
-std::vector<MemorySpan> computeSpans(const std::vector<Event>& events, Rank rank) {
-    std::vector<MemorySpan> spans;
-    for (const Event& event : events)
-        if (const auto* s = std::get_if<Span>(&event); s && s->stamp.rank == rank && s->lane == Lane::Compute)
-            spans.push_back({secondsOf(s->begin), secondsOf(s->stamp.at), s->phase, s->step, s->microBatch,
-                             s->chunk, s->bucket});
-    return spans;
-}
-
 std::vector<std::string> remedyTitles(const RunSpec& spec) {
     std::vector<std::string> titles;
     for (const MemoryRemedy& remedy : memoryRemedies(resolveRun(spec)))
@@ -210,7 +201,7 @@ class TestMemoryLedger : public QObject {
         const MemoryLedger ledger(resolveRun(spec));
         const std::vector<Event> events = previewStep(ledger.run());
         for (Rank rank{0}; rank.value < spec.workers; ++rank.value) {
-            const std::vector<MemorySpan> spans = computeSpans(events, rank);
+            const std::vector<MemorySpan> spans = computeSpansOf(events, rank);
             const MemoryCurve curve(ledger.stepOf(rank, Step{0}), Step{0}, spans);
             const MemoryCurve schematic(ledger.stepOf(rank, Step{0}), Step{0}, {});
             QVERIFY(!curve.isSchematic() && schematic.isSchematic());

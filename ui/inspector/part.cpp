@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/comm/cluster_links.h"
+#include "engine/memory/memory_ledger.h"
 #include "ui/draw/rank_words.h"
 #include "ui/tr.h"
 
@@ -59,6 +60,17 @@ void setSpeedOfWorker(RunSpec& spec, int worker, double speed) {
     } else if (speed < 1) {
         spec.faults.push_back({.kind = FaultKind::Slow, .worker = worker, .atStep = 0, .factor = 1 / speed});
     }
+}
+
+double usualMemoryGb(const RunSpec& spec) {
+    const auto bytes = usualCapacity(spec);
+    return bytes ? static_cast<double>(*bytes) / 1e9 : kUnlimitedMemoryGb;
+}
+
+void setMemoryOfWorker(RunSpec& spec, int worker, double gigabytes) {
+    WorkerOverride own = overrideOfWorker(spec, worker);
+    own.memoryGb = gigabytes == usualMemoryGb(spec) ? std::nullopt : std::optional(gigabytes);
+    storeOverride(spec, own);
 }
 
 template <class Link>
@@ -122,6 +134,8 @@ QString Part::whyFixed(const RunSpec& spec) const {
 
 double Part::valueIn(const RunSpec& spec, PartSetting quantity) const {
     if (quantity == PartSetting::Speed) return speedOfWorker(spec, worker);
+    if (quantity == PartSetting::Memory)
+        return overrideOfWorker(spec, worker).memoryGb.value_or(usualMemoryGb(spec));
     if (kind == Kind::Uplink) return valueOfLink(spec.cluster.groups, quantity);
     const double standard = valueOfLink(spec.cluster.link, quantity);
     const WorkerOverride own = overrideOfWorker(spec, worker);
@@ -130,6 +144,7 @@ double Part::valueIn(const RunSpec& spec, PartSetting quantity) const {
 
 void Part::setIn(RunSpec& spec, PartSetting quantity, double value) const {
     if (quantity == PartSetting::Speed) return setSpeedOfWorker(spec, worker, value);
+    if (quantity == PartSetting::Memory) return setMemoryOfWorker(spec, worker, value);
     makeLinksModelled(spec);
     if (kind == Kind::Uplink) {
         valueOfLink(spec.cluster.groups, quantity) = value;
@@ -161,8 +176,11 @@ bool Part::isStruckBy(const FaultSpec& fault) const {
 void Part::resetIn(RunSpec& spec) const {
     std::erase_if(spec.faults, [this](const FaultSpec& fault) { return isStruckBy(fault); });
     if (!hasOwner()) return;
-    storeOverride(
-        spec, {.worker = worker, .speed = kind == Kind::Worker ? 1 : overrideOfWorker(spec, worker).speed});
+    // A link's reset leaves the device as it is.
+    WorkerOverride own =
+        kind == Kind::Worker ? WorkerOverride{.worker = worker} : overrideOfWorker(spec, worker);
+    own.latencyUs = own.gbitPerS = std::nullopt;
+    storeOverride(spec, own);
 }
 
 }  // namespace rondo::ui

@@ -9,8 +9,10 @@
 
 namespace rondo::ui {
 
-/// In the units of the settings: a factor, Gbit/s and µs.
-enum class PartSetting { Speed, Bandwidth, Latency };
+/// In the units of the settings: a factor, Gbit/s, µs and GB.
+enum class PartSetting { Speed, Bandwidth, Latency, Memory };
+/// The value of PartSetting::Memory for a device without a capacity. It is more than the settings accept.
+inline constexpr double kUnlimitedMemoryGb = 1e7;
 
 /// A part of the cluster that the user selected in the picture, and the settings that describe it.
 struct Part {

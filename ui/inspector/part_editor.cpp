@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/memory/memory_ledger.h"
 #include "ui/draw/faults.h"
 #include "ui/draw/value_slider.h"
 #include "ui/inspector/fault_actions.h"
+#include "ui/inspector/memory_scale.h"
 #include "ui/inspector/structure_edits.h"
 #include "ui/tr.h"
 
@@ -36,9 +38,10 @@ ValueSlider::Scale scaleWithin(ValueSlider::Scale scale, double min, double max)
 }
 
 /// Only values that the settings accept. A real worker cannot be made faster.
-ValueSlider::Scale inspectorScale(PartSetting quantity, bool simulated) {
+ValueSlider::Scale inspectorScale(PartSetting quantity, const RunSpec& spec) {
+    if (quantity == PartSetting::Memory) return memoryScale(!usualCapacity(spec));
     if (quantity == PartSetting::Speed)
-        return scaleWithin(ValueSlider::Scale::speed(), 1e-3, simulated ? 1e3 : 1);
+        return scaleWithin(ValueSlider::Scale::speed(), 1e-3, spec.runOn == RunOn::Virtual ? 1e3 : 1);
     if (quantity == PartSetting::Bandwidth) return scaleWithin(ValueSlider::Scale::bandwidth(), 1e-6, 1e5);
     return scaleWithin(ValueSlider::Scale::latency(), 0, 1e9);
 }
@@ -81,7 +84,7 @@ void PartEditor::setPart(std::optional<Part> part) {
 std::optional<LiveSlowdowns::Target> PartEditor::liveTarget(PartSetting quantity) const {
     if (!context_.isLive() || !faults_.whyNothing().isEmpty() || !part_->hasOwner()) return std::nullopt;
     if (quantity == PartSetting::Speed) return LiveSlowdowns::Target{part_->worker};
-    if (quantity == PartSetting::Latency || !part_->link || !linksAreModelled(context_.store.spec()))
+    if (quantity != PartSetting::Bandwidth || !part_->link || !linksAreModelled(context_.store.spec()))
         return std::nullopt;
     const auto [low, high] = std::minmax(part_->link->from, part_->link->to);
     return LiveSlowdowns::Target{low, high};
@@ -156,11 +159,14 @@ void PartEditor::showSlider(PartSetting quantity) {
     const bool hasDevices = part_->kind == Part::Kind::Clients && !spec.cluster.devices.empty();
     const QString why = isLive ? QString() : part_->whyFixed(spec);
     ValueSlider& slider = popover_.slider(quantity);
-    slider.setVisible(quantity == PartSetting::Speed ? ofWorker : hasLinks && !hasDevices);
+    slider.setVisible(quantity == PartSetting::Speed ? ofWorker
+                      : quantity == PartSetting::Memory
+                          ? ofWorker && (!compact || (hasCapacity(spec) && !context_.isLive()))
+                          : hasLinks && !hasDevices);
     slider.setEnabled(why.isEmpty());
     slider.setToolTip(why);
     if (slider.field().isModified() && slider.field().hasFocus()) return;
-    slider.setScale(inspectorScale(quantity, spec.runOn == RunOn::Virtual));
+    slider.setScale(inspectorScale(quantity, spec));
     slider.setValue(valueOf(quantity));
 }
 

@@ -11,6 +11,7 @@
 #include "ui/draw/controls.h"
 #include "ui/draw/value_slider.h"
 #include "ui/draw/widgets.h"
+#include "ui/inspector/memory_scale.h"
 
 namespace rondo::ui {
 
@@ -41,7 +42,8 @@ Popover::Popover(QWidget* picture) : QWidget(picture), note_(styledLabel({}, Tex
     setCursor(Qt::ArrowCursor);
     sliders_ = {new ValueSlider(tr("Compute speed"), ValueSlider::Scale::speed(), this),
                 new ValueSlider(tr("Bandwidth"), ValueSlider::Scale::bandwidth(), this),
-                new ValueSlider(tr("Latency"), ValueSlider::Scale::latency(), this)};
+                new ValueSlider(tr("Latency"), ValueSlider::Scale::latency(), this),
+                new ValueSlider(tr("Memory"), memoryScale(true), this)};
     note_->setWordWrap(true);
     auto* column = new QVBoxLayout(this);
     column->setSizeConstraint(QLayout::SetNoConstraint);

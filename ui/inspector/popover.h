@@ -25,7 +25,8 @@ class Popover final : public QWidget {
     static constexpr std::array kActions{Action::Pause,      Action::Kill,    Action::Cut,
                                          Action::RemoveEdge, Action::Devices, Action::RemoveWorker,
                                          Action::Reset};
-    static constexpr std::array kQuantities{PartSetting::Speed, PartSetting::Bandwidth, PartSetting::Latency};
+    static constexpr std::array kQuantities{PartSetting::Speed, PartSetting::Bandwidth, PartSetting::Latency,
+                                            PartSetting::Memory};
 
     explicit Popover(QWidget* picture);
     void setTheme(const Theme& theme);

@@ -4,7 +4,7 @@ namespace rondo::ui {
 
 StageView* makeStageView(std::string_view kind) {
     for (const auto make : {makeTimelineView, makeChartView, makeNetworkView, makeClientView, makeModelView,
-                            makeClusterStageView})
+                            makeMemoryStageView, makeClusterStageView})
         if (StageView* view = make(kind)) return view;
     return nullptr;
 }

@@ -15,6 +15,7 @@ StageView* makeChartView(std::string_view kind);
 StageView* makeNetworkView(std::string_view kind);
 StageView* makeClientView(std::string_view kind);
 StageView* makeModelView(std::string_view kind);
+StageView* makeMemoryStageView(std::string_view kind);
 StageView* makeClusterStageView(std::string_view kind);
 
 }  // namespace rondo::ui

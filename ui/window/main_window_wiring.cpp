@@ -2,11 +2,13 @@
 #include <QStatusBar>
 #include <QTabBar>
 
+#include "engine/settings/setting_differences.h"
 #include "ui/answers/ask_panel.h"
 #include "ui/answers/mistakes_panel.h"
 #include "ui/charts/bandwidth_view.h"
 #include "ui/inspector/inspector.h"
 #include "ui/lessons/lesson_screen.h"
+#include "ui/memory/memory_view.h"
 #include "ui/panels/comparison_panel.h"
 #include "ui/panels/message_bar.h"
 #include "ui/panels/metrics_card.h"
@@ -196,6 +198,10 @@ void MainWindow::connectPanels() {
         if (const auto* compare = qobject_cast<ComparisonPanel*>(panel.widget))
             connect(compare, &ComparisonPanel::exportWanted, pictures_,
                     [this, &panel] { pictures_->saveTable(panel); });
+    connect(&panels_->get<MemoryView>(), &MemoryView::remedyChosen, this, [this](const RunSpec& next) {
+        const auto differences = settingDifferences(document_.validSpec(), next);
+        document_.changeTo(next, differences.empty() ? "cluster.overrides" : differences.front().row.path);
+    });
     auto* race = &panels_->get<RacePanel>();
     connect(race, &RacePanel::saveWanted, pictures_, [this](const QString& name, const QByteArray& bytes) {
         pictures_->askAndSave(tr("schedule"), name, bytes);

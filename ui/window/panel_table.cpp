@@ -14,6 +14,7 @@
 #include "ui/charts/why_view.h"
 #include "ui/collectives/chunk_view.h"
 #include "ui/curves/curve_plot.h"
+#include "ui/memory/memory_view.h"
 #include "ui/panels/client_panel.h"
 #include "ui/panels/comparison_panel.h"
 #include "ui/panels/compression_panel.h"
@@ -91,6 +92,7 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
     add("updates", tr("Updates"), Lower, ofRun<UpdateView>(store));
     add("compare", tr("Compare"), Lower, compare);
     add("results", tr("Results"), Lower, ofRun<ResultsPanel>(store));
+    add("memory", tr("Memory"), Lower, ofRun<MemoryView>(store));
     add("bandwidth", tr("Bandwidth"), Lower, ofRun<BandwidthView>(store), hasLinks);
     add("stepTime", tr("Step time"), Lower, ofRun<StepTimeView>(store), hasSteps);
     add("why", tr("Why"), Lower, ofRun<WhyView>(store), hasSteps);

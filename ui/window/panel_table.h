@@ -43,6 +43,8 @@ struct Panel {
     std::function<void(const Theme&)> setTheme;
     /// Whether the panel applies to runs with these settings; if empty, it applies to all.
     std::function<bool(const RunSpec&)> concerns;
+    /// Whether its tab should come to the front for these settings.
+    std::function<bool(const ResolvedRun&)> asksForAttention;
     std::function<void(const ResolvedRun&)> setPreview;  ///< the settings of the next run, as they are typed
     std::function<void(bool toRun)> setInvites;          ///< whether Run can be pressed here
     std::function<void(bool on)> setPaused;
@@ -58,10 +60,12 @@ template <class Make>
 Panel panel(const char* name, const QString& tab, PanelPlace place, Focus& focus, Make make) {
     auto* widget = make(focus);
     using Widget = std::remove_pointer_t<decltype(widget)>;
-    Panel made{name, tab, place, widget, {}, {}, {}, {}, {}, {}, {}, {}, {}};
+    Panel made{name, tab, place, widget, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}};
     if constexpr (requires { widget->setTheme(Theme::light()); })
         made.setTheme = [widget](const Theme& theme) { widget->setTheme(theme); };
     if constexpr (requires { Widget::concerns(RunSpec{}); }) made.concerns = &Widget::concerns;
+    if constexpr (requires { Widget::asksForAttention(ResolvedRun{}); })
+        made.asksForAttention = &Widget::asksForAttention;
     if constexpr (requires { widget->setPreview(ResolvedRun{}); })
         made.setPreview = [widget](const ResolvedRun& next) { widget->setPreview(next); };
     else if constexpr (requires { widget->setPreview(RunSpec{}); })

@@ -17,7 +17,7 @@ constexpr int kMaxLowerTabs = 7, kMaxProjectorTabs = 3;
 constexpr std::array kPanelShortcuts{"timeline",  "compare",   "chunks",  "compression", "staleness",
                                      "consensus", "schedules", "class",   "clients",     "ask",
                                      "mistakes",  "serving",   "updates", "curious",     "bandwidth",
-                                     "stepTime",  "why",       "results", "data"};
+                                     "stepTime",  "why",       "results", "data",        "memory"};
 
 }  // namespace
 
@@ -110,6 +110,17 @@ void PanelTabs::forwardSettings() {
     for (const Panel& panel : table_)
         if (panel.setPreview) panel.setPreview(document_.resolved());
     chooseTabs();
+    grantAttention();
+}
+
+/// A tab comes to the front once, when the settings begin to call for it.
+void PanelTabs::grantAttention() {
+    const auto found = std::ranges::find_if(table_, [this](const Panel& panel) {
+        return panel.asksForAttention && panel.asksForAttention(document_.resolved());
+    });
+    const Panel* asking = found == table_.end() ? nullptr : &*found;
+    if (std::exchange(attended_, asking) != asking && asking && lower_->indexOf(asking->widget) >= 0)
+        lower_->bringToFront(asking->widget);
 }
 
 void PanelTabs::forwardState() {
@@ -187,6 +198,8 @@ void PanelTabs::reset() {
     wanted_.clear();
     feature({});
     lower_->bringToFront(lower_->widget(0));
+    attended_ = nullptr;
+    grantAttention();
     Q_EMIT featureChanged();
 }
 

@@ -46,7 +46,7 @@ class PanelTabs final : public QObject {
     const Panel& alternative() const;
     /// The panels that concern the run and can be featured.
     std::vector<const Panel*> featurable() const;
-    /// Goes back to the topology and the first tab, for new settings.
+    /// Goes back to the topology, and to the first tab or one that asks for attention. For new settings.
     void reset();
 
     /// Adds an entry for each panel that has a tab, with its shortcut.
@@ -74,6 +74,7 @@ class PanelTabs final : public QObject {
     void forwardSettings();
     void forwardState();
     void chooseTabs();
+    void grantAttention();
     void toFront(const Panel& panel);
     void setFeatured(const Panel& panel);
     void insertTab(const Panel& panel);
@@ -89,6 +90,7 @@ class PanelTabs final : public QObject {
     const Panel* alternative_ = nullptr;
     QStringList wanted_;                    ///< the names of the last show(), whose tabs go first
     std::vector<const Panel*> concerning_;  ///< the panels that concerned the run at the last change
+    const Panel* attended_ = nullptr;       ///< the panel that asks for attention
 };
 
 /// A panel's name in menus and tabs.

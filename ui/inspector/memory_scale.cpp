@@ -1,0 +1,43 @@
+#include "ui/inspector/memory_scale.h"
+
+#include <QRegularExpression>
+#include <cmath>
+
+#include "ui/draw/number_text.h"
+#include "ui/inspector/part.h"
+#include "ui/tr.h"
+
+namespace rondo::ui {
+
+namespace {
+
+std::optional<double> typedGigabytes(const QString& text) {
+    static const QRegularExpression kForm(QStringLiteral(R"(^\s*(\d*\.?\d+)\s*(?:([kmgt])b?)?\s*$)"));
+    const QRegularExpressionMatch parts = kForm.match(text.toLower());
+    const QString unit = parts.captured(2);
+    const auto power = unit.isEmpty() ? 2 : QStringLiteral("kmgt").indexOf(unit);
+    const double gigabytes = parts.captured(1).toDouble() * std::pow(1e3, static_cast<double>(power)) / 1e6;
+    return gigabytes >= 1e-6 && gigabytes <= 1e6 ? std::optional(gigabytes) : std::nullopt;
+}
+
+}  // namespace
+
+ValueSlider::Scale memoryScale(bool mayBeUnlimited) {
+    const QString unlimited = tr("Unlimited");
+    ValueSlider::Scale scale{
+        {0.0005, 0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.128, 0.256, 0.512, 1, 2, 4, 8, 16, 24, 40,
+         80},
+        [unlimited](double gigabytes) {
+            return gigabytes >= kUnlimitedMemoryGb ? unlimited : bytesText(gigabytes * 1e9);
+        },
+        [unlimited, mayBeUnlimited](const QString& text) {
+            return mayBeUnlimited && unlimited.startsWith(text.trimmed(), Qt::CaseInsensitive)
+                       ? std::optional(kUnlimitedMemoryGb)
+                       : typedGigabytes(text);
+        },
+        tr("Enter a capacity, such as 512 MB or 16 GB.")};
+    if (mayBeUnlimited) scale.stops.push_back(kUnlimitedMemoryGb);
+    return scale;
+}
+
+}  // namespace rondo::ui
