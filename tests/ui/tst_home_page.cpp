@@ -80,6 +80,7 @@ class TestHomePage final : public QObject {
             for (const Card* card : cardsOf(*home_))
                 if (!card->content().lesson) seen << card->text();
         }
+        QVERIFY(seen.removeOne("Planner"));
         QCOMPARE(seen.size(), std::ssize(presets_) + std::ssize(clusters_));
         for (const Preset& cluster : clusters_)
             QVERIFY(seen.contains(cluster.title) && !cluster.subtitle.isEmpty());

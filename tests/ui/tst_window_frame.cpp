@@ -1,4 +1,4 @@
-// The window's frame: its six places, the top bar, the Lab's cards and the menus.
+// The window's frame: its places, the top bar, the Lab's cards and the menus.
 #include <QApplication>
 #include <QLineEdit>
 #include <QMenu>
@@ -39,8 +39,8 @@ using namespace rondo::ui;
 
 namespace {
 
-constexpr std::array kPlaces{Place::Home,  Place::Course, Place::Lab,
-                             Place::Class, Place::Runs,   Place::Cluster};  // by shortcut
+constexpr std::array kPlaces{Place::Home, Place::Course,  Place::Lab,    Place::Class,
+                             Place::Runs, Place::Cluster, Place::Planner};  // by shortcut
 
 struct Listeners : QObject {
     static int of(const QAction& action) {

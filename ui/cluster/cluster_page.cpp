@@ -1,7 +1,6 @@
 #include "ui/cluster/cluster_page.h"
 
 #include <QBoxLayout>
-#include <QGraphicsOpacityEffect>
 #include <QSplitter>
 
 #include "ui/cluster/cluster_form.h"
@@ -22,13 +21,6 @@ namespace {
 
 constexpr double kClusterRightFraction = 0.335, kClusterBottomFraction = 0.39,
                  kComparisonBottomFraction = 0.46;
-
-void setFaded(QWidget& widget, bool on) {
-    if (on == (widget.graphicsEffect() != nullptr)) return;
-    auto* effect = on ? new QGraphicsOpacityEffect : nullptr;
-    if (effect) effect->setOpacity(0.2);
-    widget.setGraphicsEffect(effect);
-}
 
 }  // namespace
 

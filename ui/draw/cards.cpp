@@ -1,5 +1,6 @@
 #include "ui/draw/cards.h"
 
+#include <QGraphicsOpacityEffect>
 #include <QSplitter>
 
 #include "ui/draw/widgets.h"
@@ -36,6 +37,13 @@ void setSecondFraction(QSplitter& splitter, double fraction) {
     constexpr int kTotal = 10'000;
     const int second = static_cast<int>(fraction * kTotal);
     splitter.setSizes({kTotal - second, second});
+}
+
+void setFaded(QWidget& widget, bool on) {
+    if (on == (widget.graphicsEffect() != nullptr)) return;
+    auto* effect = on ? new QGraphicsOpacityEffect : nullptr;
+    if (effect) effect->setOpacity(0.2);
+    widget.setGraphicsEffect(effect);
 }
 
 int formCardWidth(const QWidget& page, const Theme& theme) {

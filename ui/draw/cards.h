@@ -17,6 +17,8 @@ QWidget* cardAround(const char* name, QWidget* content);
 QBoxLayout* gaplessBox(QBoxLayout::Direction direction, QWidget* parent, int spacing);
 QSplitter* splitterOf(Qt::Orientation orientation, QWidget* first, QWidget* second);
 void setSecondFraction(QSplitter& splitter, double fraction);
+/// Marks a result that no longer belongs to the settings.
+void setFaded(QWidget& widget, bool on);
 
 int formCardWidth(const QWidget& page, const Theme& theme);
 /// Two lines of a hint, or one on a projector.

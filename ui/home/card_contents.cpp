@@ -16,6 +16,7 @@ namespace {
 
 /// Does not validate the settings, so it reads no data files and works where they are missing.
 std::optional<ThumbnailSubject> subjectOfPreset(const Preset& preset) {
+    if (preset.feature == kPlannerFeature) return ThumbnailSubject{.spec = {}, .feature = preset.feature};
     const auto json = loadJson(preset.file.toStdString());
     if (!json || !json->is_object()) return std::nullopt;
     ThumbnailSubject subject{{}, preset.sweep, preset.field, preset.feature};
@@ -98,6 +99,17 @@ Card::LessonRow lessonRowOf(const Course& course, std::size_t index) {
 }
 
 }  // namespace
+
+Preset plannerEntry() {
+    return {
+        .file = {},
+        .title = tr("Planner"),
+        .hint = tr("Choose a model and a cluster, and compare all plans by step time and memory."),
+        .subtitle = tr("How should I train this model?"),
+        .topic = QStringLiteral("large models"),
+        .keywords = {"plan", "MFU", "Llama", "GPT", "A100", "H100", "Megatron", "config.json", "calculator"},
+        .feature = kPlannerFeature};
+}
 
 Card::Content exampleContent(const Preset& preset) {
     return {preset.title, preset.subtitle, [preset] {

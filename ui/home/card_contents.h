@@ -8,6 +8,8 @@ namespace rondo::ui {
 
 // What the cards of examples and lessons show. `resources` is the folder that holds runs/.
 
+/// The card of the Planner, which is listed and found like an example. It has no file.
+Preset plannerEntry();
 Card::Content exampleContent(const Preset& preset);
 
 /// For Home: the number, progress, title and a short subtitle.

@@ -46,6 +46,7 @@ QHBoxLayout* Hero::makeActions() {
     };
     run_ = add(tr("Run a first example"), ButtonStyle::Primary, &Hero::firstRunWanted);
     add(tr("New experiment"), ButtonStyle::Secondary, &Hero::newExperimentWanted);
+    add(tr("Plan a large run"), ButtonStyle::Secondary, &Hero::plannerWanted);
     add(tr("Host or join a class"), ButtonStyle::Secondary, &Hero::classWanted);
     row->addStretch();
     return row;

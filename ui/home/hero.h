@@ -25,6 +25,7 @@ class Hero final : public QFrame {
   Q_SIGNALS:
     void firstRunWanted();
     void newExperimentWanted();
+    void plannerWanted();
     void classWanted();
     void recentChosen(const QString& file);
 

@@ -18,7 +18,8 @@ namespace rondo::ui {
 namespace {
 
 std::vector<Preset> examplesOnHome(const QString& resources) {
-    std::vector<Preset> all = findPresets(resources + QStringLiteral("/runs"));
+    std::vector<Preset> all{plannerEntry()};
+    std::ranges::move(findPresets(resources + QStringLiteral("/runs")), std::back_inserter(all));
     std::ranges::move(findClusterExamples(resources), std::back_inserter(all));
     return all;
 }
@@ -50,6 +51,7 @@ void HomePage::addHero(QVBoxLayout& column) {
     hero_->mainAction().setEnabled(first != presets_.end());
     connect(hero_, &Hero::firstRunWanted, this, [this, first] { Q_EMIT firstRunWanted(*first); });
     connect(hero_, &Hero::newExperimentWanted, this, &HomePage::newExperimentWanted);
+    connect(hero_, &Hero::plannerWanted, this, &HomePage::plannerWanted);
     connect(hero_, &Hero::classWanted, this, &HomePage::classWanted);
     connect(hero_, &Hero::recentChosen, this, &HomePage::recentChosen);
     column.addWidget(hero_);
@@ -88,10 +90,16 @@ void HomePage::addExamples(QVBoxLayout& column) {
     examples_ = new CardGrid(tr("Examples"), 5, overview_);
     for (const Preset& preset : presets_)
         examples_->add(exampleContent(preset)).setToolTip(plainTip(preset.hint));
-    connect(examples_, &CardGrid::chosen, this,
-            [this](std::size_t index) { Q_EMIT presetChosen(presets_[index]); });
+    connect(examples_, &CardGrid::chosen, this, [this](std::size_t index) { choose(presets_[index]); });
     column.addWidget(examples_);
     showTopic(0);
+}
+
+void HomePage::choose(const Preset& preset) {
+    if (preset.feature == kPlannerFeature)
+        Q_EMIT plannerWanted();
+    else
+        Q_EMIT presetChosen(preset);
 }
 
 void HomePage::showTopic(int chip) {
@@ -128,7 +136,7 @@ void HomePage::setRecent(const QStringList& files) {
 void HomePage::makeResults() {
     results_ = new SearchResults(resources_, presets_, course_, widget());
     results_->setTheme(theme_);
-    connect(results_, &SearchResults::presetChosen, this, &HomePage::presetChosen);
+    connect(results_, &SearchResults::presetChosen, this, &HomePage::choose);
     connect(results_, &SearchResults::lessonChosen, this, &HomePage::lessonChosen);
     connect(results_, &SearchResults::termChosen, this, &HomePage::termChosen);
     connect(results_, &SearchResults::querySuggested, this, [this](const QString& query) {

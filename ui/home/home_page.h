@@ -41,6 +41,7 @@ class HomePage final : public QScrollArea {
     /// The main action: open this example and start it.
     void firstRunWanted(const rondo::ui::Preset& preset);
     void newExperimentWanted();
+    void plannerWanted();
     void classWanted();
     void courseWanted();
     void presetChosen(const rondo::ui::Preset& preset);
@@ -61,6 +62,7 @@ class HomePage final : public QScrollArea {
     void addCourse(QVBoxLayout& column);
     void addExamples(QVBoxLayout& column);
     void showTopic(int chip);
+    void choose(const Preset& preset);
     void makeResults();
     Card* bestHit() const;
 

@@ -11,6 +11,8 @@ class QPainter;
 
 namespace rondo::ui {
 
+inline const QString kPlannerFeature = QStringLiteral("planner");
+
 /// The settings of an example or lesson, and what its entry in presets.json says about them.
 struct ThumbnailSubject {
     RunSpec spec;

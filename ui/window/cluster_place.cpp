@@ -34,7 +34,7 @@ ClusterPlace::ClusterPlace(const Window& window, const Paths& paths, JobWorkload
       bar_(std::make_unique<ClusterBar>(document_, simulator_, focus_, playback_)),
       edit_(new EditMenu(document_.undoStack(), &window.window)),
       menus_(window.window, {makeFileMenu(), edit_, makeRunMenu()}) {
-    window.bar.setClusterControls(bar_.get());
+    window.bar.setControls(Place::Cluster, bar_.get());
     connectParts();
     setTheme(theme);
     files_.restore(examples_);

@@ -80,7 +80,7 @@ bool Frame::hasSidePane() const {
 }
 
 void Frame::fillMenu(QMenu& menu) {
-    constexpr std::array kDigits{Qt::Key_1, Qt::Key_2, Qt::Key_3, Qt::Key_6, Qt::Key_4, Qt::Key_5};
+    constexpr std::array kDigits{Qt::Key_1, Qt::Key_2, Qt::Key_3, Qt::Key_7, Qt::Key_6, Qt::Key_4, Qt::Key_5};
     const QTabBar& tabs = *parts_.bar->placeTabs();
     for (int i = 0; i < tabs.count(); ++i) {
         const auto place = static_cast<Place>(i);

@@ -20,7 +20,7 @@ class NoticeOverlay;
 class SidePane;
 class TopBar;
 
-/// The window's central widget: the top bar above a stack of the six places, with messages floating over
+/// The window's central widget: the top bar above a stack of the places, with messages floating over
 /// them. A hidden place doesn't paint and takes no Tab stops. Thread: GUI only.
 class Frame final : public QWidget {
     Q_OBJECT
@@ -65,7 +65,7 @@ class Frame final : public QWidget {
     QWidget* side_;
     QStackedWidget* stack_;
     NoticeOverlay* notices_;
-    std::array<Page, 6> pages_;
+    std::array<Page, 7> pages_;
     QPointer<QWidget> lesson_;
     Place place_ = Place::Lab;
     bool painted_ = false;

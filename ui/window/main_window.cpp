@@ -38,6 +38,7 @@
 #include "ui/window/menus.h"
 #include "ui/window/notice_overlay.h"
 #include "ui/window/picture_menu.h"
+#include "ui/window/planner_place.h"
 #include "ui/window/preset_guide.h"
 #include "ui/window/recorded_runs.h"
 #include "ui/window/run_notices.h"
@@ -70,7 +71,7 @@ MainWindow::MainWindow(Places places, QWidget* parent)
     connectFiles();
     connectLessons();
     connectClass();
-    connectCluster();
+    connectPlaces();
     connectWindow();
     connectPanels();
     setTheme(Theme::byName(session_.theme()));
@@ -79,6 +80,7 @@ MainWindow::MainWindow(Places places, QWidget* parent)
 
 MainWindow::~MainWindow() {
     keys_.reset();
+    planner_.reset();
     cluster_.reset();
     // The members are destroyed before the parts, which must not receive signals from their destructors.
     for (QObject* member : std::initializer_list<QObject*>{
@@ -300,6 +302,7 @@ void MainWindow::setTheme(const Theme& chosen) {
     view_->setTheme(theme);
     inspector_->setTheme(theme);
     brancher_->setTheme(theme);
+    if (planner_) planner_->setTheme(theme);
     if (cluster_) cluster_->setTheme(theme);
 }
 

@@ -39,6 +39,7 @@ class LessonGuide;
 class MessageBar;
 class MetricsCard;
 class PictureMenu;
+class PlannerPlace;
 class PresetGuide;
 class PresetsMenu;
 class RecordedRuns;
@@ -52,8 +53,8 @@ class ViewMenu;
 struct Preset;
 
 /// The window. It creates its parts, each of which has its own file in this folder. main_window_menus.cpp
-/// fills the menu bar, main_window_wiring.cpp connects the parts, and main_window_cluster.cpp adds the
-/// Cluster place.
+/// fills the menu bar, main_window_wiring.cpp connects the parts, and main_window_places.cpp adds the
+/// Planner and the Cluster place.
 class MainWindow final : public QMainWindow {
     Q_OBJECT
   public:
@@ -98,7 +99,8 @@ class MainWindow final : public QMainWindow {
     PanelTabs& panels() { return *panels_; }
     SetupForm& setup() { return *form_; }
     LessonGuide& lessons() { return *lessons_; }
-    /// Created when it is first needed.
+    // These two are created when they are first needed.
+    PlannerPlace& planner();
     ClusterPlace& cluster();
     KeptRuns& kept() { return kept_; }
     const Session& session() const { return session_; }
@@ -123,7 +125,9 @@ class MainWindow final : public QMainWindow {
     void connectFiles();
     void connectLessons();
     void connectClass();
-    void connectCluster();
+    void connectPlaces();
+    void onPlaceChanged(Place now);
+    void openPlan(const RunSpec& settings);
     void connectWindow();
     void connectPanels();
     void onExampleOpened(const Preset& preset);
@@ -183,6 +187,7 @@ class MainWindow final : public QMainWindow {
     EditMenu* edit_ = nullptr;
     ViewMenu* view_ = nullptr;
     std::unique_ptr<TransportKeys> keys_;
+    std::unique_ptr<PlannerPlace> planner_;
     std::unique_ptr<ClusterPlace> cluster_;
 };
 

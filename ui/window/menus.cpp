@@ -234,7 +234,8 @@ namespace {
 void showShortcuts(QWidget& window) {
     const std::pair<QString, QString> keys[] = {
         {tr("Alt+1 to Alt+5"), tr("Go to Home, Course, Lab, Class or Runs")},
-        {tr("Alt+6"), tr("Go to Cluster")},
+        {tr("Alt+6, Alt+7"), tr("Go to Cluster or Planner")},
+        {tr("Planner: Ctrl+Enter"), tr("Open the selected plan in the Lab")},
         {tr("Ctrl+K"), tr("Search examples, lessons and the glossary")},
         {tr("Space"), tr("Run, pause or resume")},
         {tr("N"), tr("Run one step, then pause")},

@@ -3,7 +3,7 @@
 namespace rondo::ui {
 
 /// The pages of the window, in the order of their tabs in the top bar.
-enum class Place { Home, Course, Lab, Cluster, Class, Runs };
+enum class Place { Home, Course, Lab, Planner, Cluster, Class, Runs };
 
 /// True for the places that show a run or its machines. They have the run controls and the side panes.
 constexpr bool showsRun(Place place) {

@@ -60,7 +60,8 @@ TopBar::TopBar(const Actions& actions, QWidget* parent)
     places_->setAccessibleName(tr("Places"));
     places_->setExpanding(false);
     places_->setUsesScrollButtons(false);
-    for (const QString& name : {tr("Home"), tr("Course"), tr("Lab"), tr("Cluster"), tr("Class"), tr("Runs")})
+    for (const QString& name :
+         {tr("Home"), tr("Course"), tr("Lab"), tr("Planner"), tr("Cluster"), tr("Class"), tr("Runs")})
         places_->addTab(name);
     connect(places_, &QTabBar::currentChanged, this,
             [this](int index) { Q_EMIT placeChosen(static_cast<Place>(index)); });
@@ -146,8 +147,8 @@ void TopBar::setLessonHeader(QWidget* header) {
     header->hide();
 }
 
-void TopBar::setClusterControls(QWidget* controls) {
-    static_cast<QHBoxLayout*>(layout())->addWidget(cluster_ = controls, 1);
+void TopBar::setControls(Place place, QWidget* controls) {
+    static_cast<QHBoxLayout*>(layout())->addWidget(ownControls_[place] = controls, 1);
     controls->hide();
 }
 
@@ -156,7 +157,7 @@ void TopBar::setPlace(Place place, bool lesson) {
     places_->setCurrentIndex(static_cast<int>(place));
     search_->setVisible(place == Place::Home || (place == Place::Course && !lesson));
     if (lesson_) lesson_->setVisible(lesson);
-    if (cluster_) cluster_->setVisible(place == Place::Cluster);
+    for (const auto& [owner, controls] : ownControls_) controls->setVisible(place == owner);
     controls_->setVisible(showsRun(place));
 }
 

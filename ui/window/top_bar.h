@@ -1,6 +1,7 @@
 #pragma once
 
 #include <QFrame>
+#include <map>
 
 #include "ui/draw/theme.h"
 #include "ui/window/place.h"
@@ -33,8 +34,8 @@ class TopBar final : public QFrame {
     void setTheme(const Theme& theme);
     /// Takes the widget that replaces the search field while a lesson is shown.
     void setLessonHeader(QWidget* header);
-    /// Takes the widget that replaces the run's controls in the Cluster place.
-    void setClusterControls(QWidget* controls);
+    /// Takes the widget that replaces the run's controls in a place.
+    void setControls(Place place, QWidget* controls);
     void setPlace(Place place, bool lesson = false);
     /// The full status first, then shorter wordings for a narrow bar.
     void setStatus(const QStringList& wordings);
@@ -62,7 +63,8 @@ class TopBar final : public QFrame {
     QTabBar* places_;
     QLineEdit* search_;
     QAction* searchIcon_;
-    QWidget *controls_ = nullptr, *lesson_ = nullptr, *cluster_ = nullptr;
+    QWidget *controls_ = nullptr, *lesson_ = nullptr;
+    std::map<Place, QWidget*> ownControls_;
     RunName* name_ = nullptr;
     FittingLabel* status_ = nullptr;
     QPushButton* run_ = nullptr;

@@ -7,11 +7,29 @@
 #include "ui/window/lesson_guide.h"
 #include "ui/window/main_window.h"
 #include "ui/window/notice_overlay.h"
+#include "ui/window/planner_place.h"
 #include "ui/window/preset_guide.h"
 #include "ui/window/recorded_runs.h"
 #include "ui/window/transport_keys.h"
 
 namespace rondo::ui {
+
+PlannerPlace& MainWindow::planner() {
+    if (planner_) return *planner_;
+    planner_ = std::make_unique<PlannerPlace>(
+        PlannerPlace::Window{*this, topBar(), session_, *files_, recordedRuns_->showAction()}, theme_);
+    connect(planner_.get(), &PlannerPlace::statusMessage, this, &MainWindow::showStatus);
+    connect(planner_.get(), &PlannerPlace::labWanted, this, &MainWindow::openPlan);
+    return *planner_;
+}
+
+void MainWindow::openPlan(const RunSpec& settings) {
+    files_->openTemplate(settings);
+    if (place() != Place::Lab) return;  // the user chose to keep unsaved settings
+    panels_->show({QStringLiteral("timeline")});
+    if (starter_->mayBegin()) startRun();
+    showStatus(tr("The plan replaced the Lab's settings. Undo (Ctrl+Z) restores them."));
+}
 
 ClusterPlace& MainWindow::cluster() {
     if (cluster_) return *cluster_;
@@ -30,20 +48,25 @@ void MainWindow::openCluster(JobsSpec spec) {
     cluster().files().openSettings(std::move(spec));
 }
 
-void MainWindow::connectCluster() {
+void MainWindow::connectPlaces() {
+    frame_->setPage(Place::Planner, [this] { return &planner().page(); });
     frame_->setPage(Place::Cluster, [this] { return &cluster().page(); });
     connect(files_, &SettingsFiles::clusterChosen, this,
             [this](const QString& file) { cluster().files().open(file); });
     connect(files_, &SettingsFiles::clusterAsideChosen, this,
             [this](const Session::Settings& settings) { cluster().files().openAside(settings); });
     connect(lessons_.get(), &LessonGuide::clusterWanted, this, &MainWindow::openCluster);
-    connect(frame_, &Frame::placeChanged, this, [this](Place now) {
-        if (!cluster_) return;
-        cluster_->setShown(now == Place::Cluster);
-        if (now == Place::Cluster) return;
-        frame_->notices().setRow(presets_->hint()->textArea());
-        keys_->setRunButton(*topBar().runButton(), *transport_->actions().run);
-    });
+    connect(frame_, &Frame::placeChanged, this, &MainWindow::onPlaceChanged);
+}
+
+/// The place that is left returns the window's menus before the next one takes them.
+void MainWindow::onPlaceChanged(Place now) {
+    if (planner_ && now != Place::Planner) planner_->setShown(false);
+    if (cluster_) cluster_->setShown(now == Place::Cluster);
+    if (now == Place::Planner) planner_->setShown(true);
+    if (!cluster_ || now == Place::Cluster) return;
+    frame_->notices().setRow(presets_->hint()->textArea());
+    keys_->setRunButton(*topBar().runButton(), *transport_->actions().run);
 }
 
 }  // namespace rondo::ui

@@ -1,0 +1,182 @@
+#include <QFontMetricsF>
+#include <algorithm>
+#include <cmath>
+#include <vector>
+
+#include "ui/draw/number_text.h"
+#include "ui/draw/swatch_row.h"
+#include "ui/planner/plan_pictures.h"
+#include "ui/tr.h"
+
+namespace rondo::ui {
+
+namespace {
+
+/// True if some group of tensor ranks lies on more than one machine.
+bool tensorGroupsLeaveMachines(const LargeRun& run) {
+    return run.plan.gpus() > run.gpu.perMachine && run.gpu.perMachine % run.plan.tensor != 0;
+}
+
+/// A row for each stage, with its first GPUs side by side in the order of their ranks.
+class StageGrid {
+  public:
+    StageGrid(QPainter& painter, const QRectF& box, const LargeRun& run, const Theme& theme)
+        : painter_(painter), theme_(theme), plan_(run.plan), perMachine_(run.gpu.perMachine), box_(box) {
+        const double line = metrics_.height();
+        left_ = box.left() + metrics_.horizontalAdvance(tr("Stage %1").arg(plan_.pipeline)) + theme.space(2);
+        top_ = box.top() + line + 2;
+        const double whole = box.right() - left_;
+        columns_ = perStage();
+        if (static_cast<double>(columns_) * theme.space(3) > whole) {
+            const double beside = metrics_.horizontalAdvance(moreText(0)) + theme.space(1);
+            columns_ =
+                std::max<std::int64_t>(1, static_cast<std::int64_t>((whole - beside) / theme.space(3)));
+            if (columns_ > perMachine_) columns_ -= columns_ % perMachine_;
+            across_ = (whole - beside) / static_cast<double>(columns_);
+        } else {
+            across_ = std::min<double>(theme.space(8), whole / static_cast<double>(columns_));
+        }
+        const double height = box.bottom() - top_;
+        rows_ =
+            std::clamp<std::int64_t>(static_cast<std::int64_t>(height / theme.space(7)), 1, plan_.pipeline);
+        down_ = std::min<double>(theme.space(10), height / static_cast<double>(rows_));
+        side_ = std::floor(std::min(across_ * 0.62, down_ * 0.42));
+    }
+
+    void paint() {
+        for (std::int64_t row = 0; row < rows_; ++row) paintMachines(row);
+        for (std::int64_t row = 0; row < rows_; ++row) paintLinks(row);
+        for (std::int64_t row = 0; row < rows_; ++row) paintGpus(row);
+        paintReplicaNames();
+    }
+
+  private:
+    std::int64_t perStage() const { return plan_.tensor * plan_.data; }
+    /// The last row is the last stage, even if those before it are left out.
+    std::int64_t stageOf(std::int64_t row) const {
+        return row > 0 && row == rows_ - 1 ? plan_.pipeline - 1 : row;
+    }
+    std::int64_t machineOf(std::int64_t row, std::int64_t column) const {
+        return (stageOf(row) * perStage() + column) / perMachine_;
+    }
+    QPointF centreOf(std::int64_t row, std::int64_t column) const {
+        return {std::round(left_ + across_ * (static_cast<double>(column) + 0.5)),
+                std::round(top_ + down_ * (static_cast<double>(row) + 0.5))};
+    }
+    QString moreText(std::int64_t shown) const { return '+' + countText(perStage() - shown); }
+
+    /// A machine that holds several whole stages is one box around their rows.
+    void paintMachines(std::int64_t row) {
+        const auto fills = [&](std::int64_t other, std::int64_t machine) {
+            return other >= 0 && other < rows_ && machineOf(other, 0) == machine &&
+                   machineOf(other, columns_ - 1) == machine;
+        };
+        painter_.setPen(QPen(theme_.line, 1));
+        painter_.setBrush(theme_.raised);
+        for (std::int64_t first = 0, last = 0; first < columns_; first = ++last) {
+            const std::int64_t machine = machineOf(row, first);
+            while (last + 1 < columns_ && machineOf(row, last + 1) == machine) ++last;
+            if (fills(row, machine) && fills(row - 1, machine)) return;
+            std::int64_t lastRow = row;
+            while (fills(row, machine) && fills(lastRow + 1, machine)) ++lastRow;
+            const QPointF margin(std::floor(across_ / 2) - 0.5, std::floor(down_ * 0.36) + 0.5);
+            painter_.drawRoundedRect(QRectF(centreOf(row, first) - margin, centreOf(lastRow, last) + margin),
+                                     4, 4);
+        }
+    }
+
+    void paintLinks(std::int64_t row) {
+        const bool skips = row > 0 && stageOf(row) != stageOf(row - 1) + 1;
+        for (std::int64_t column = 0; column < columns_; ++column) {
+            const QPointF centre = centreOf(row, column);
+            painter_.setPen(QPen(theme_.line, 1, skips ? Qt::DotLine : Qt::SolidLine));
+            if (row > 0) painter_.drawLine(centreOf(row - 1, column), centre);
+            if (column % plan_.tensor == 0) continue;
+            const bool leaves = machineOf(row, column) != machineOf(row, column - 1);
+            painter_.setPen(QPen(leaves ? theme_.fault : theme_.communication, side_ * (leaves ? 1.4 : 0.45),
+                                 Qt::SolidLine, Qt::FlatCap));
+            painter_.drawLine(centreOf(row, column - 1), centre);
+        }
+    }
+
+    void paintGpus(std::int64_t row) {
+        painter_.setPen(Qt::NoPen);
+        painter_.setBrush(theme_.forward);
+        const QPointF half(side_ / 2, side_ / 2);
+        for (std::int64_t column = 0; column < columns_; ++column)
+            painter_.drawRoundedRect(QRectF(centreOf(row, column) - half, centreOf(row, column) + half), 2,
+                                     2);
+        const double baseline = std::round(centreOf(row, 0).y() + metrics_.capHeight() / 2);
+        painter_.setPen(theme_.text);
+        painter_.drawText(QPointF(box_.left(), baseline), tr("Stage %1").arg(stageOf(row)));
+        if (columns_ == perStage()) return;
+        const QString more = moreText(columns_);
+        painter_.setPen(theme_.mutedText);
+        painter_.drawText(QPointF(box_.right() - metrics_.horizontalAdvance(more), baseline), more);
+    }
+
+    /// Each replica is named above its GPUs. Narrow ones only get their number, and not each of them.
+    void paintReplicaNames() {
+        const double width = across_ * static_cast<double>(std::min(plan_.tensor, columns_));
+        const double baseline = box_.top() + metrics_.ascent();
+        const bool roomy = width > metrics_.horizontalAdvance(tr("Replica %1").arg(88));
+        painter_.setPen(theme_.mutedText);
+        if (!roomy) painter_.drawText(QPointF(box_.left(), baseline), tr("Replica"));
+        double free = left_;
+        for (std::int64_t first = 0; first < columns_; first += plan_.tensor) {
+            const std::int64_t replica = first / plan_.tensor,
+                               last = std::min(first + plan_.tensor, columns_) - 1;
+            const QString name = roomy ? tr("Replica %1").arg(replica) : QString::number(replica);
+            const double length = metrics_.horizontalAdvance(name);
+            const double x = (centreOf(0, first).x() + centreOf(0, last).x() - length) / 2;
+            if (x < free || x + length > box_.right()) continue;
+            painter_.drawText(QPointF(x, baseline), name);
+            free = x + length + theme_.space(1);
+        }
+    }
+
+    QPainter& painter_;
+    const Theme& theme_;
+    const ParallelPlan& plan_;
+    const std::int64_t perMachine_;
+    const QRectF box_;
+    const QFontMetricsF metrics_{captionFont(theme_)};
+    std::int64_t rows_ = 1, columns_ = 1;
+    double left_ = 0, top_ = 0, across_ = 0, down_ = 0, side_ = 0;
+};
+
+}  // namespace
+
+PlanLayoutPicture::PlanLayoutPicture() : PlanPicture(tr("GPU layout")) {}
+
+ChartHeader PlanLayoutPicture::header() const {
+    const ParallelPlan& plan = run().plan;
+    return {{accessibleName()},
+            tr("%1 × %2 × %3").arg(countText(plan.tensor), countText(plan.pipeline), countText(plan.data)),
+            {tr("t × p × d")}};
+}
+
+QString PlanLayoutPicture::caption() const {
+    const ParallelPlan& plan = run().plan;
+    if (plan.gpus() == 1) return tr("One GPU holds the whole model.");
+    if (plan.gpus() <= run().gpu.perMachine)
+        return tr("All GPUs are in one machine, so all transfers use NVLink.");
+    if (plan.tensor == 1)
+        return tr("No layer is split by tensor parallelism, so no activations are all-reduced.");
+    if (tensorGroupsLeaveMachines(run()))
+        return tr("Tensor groups span machines, so the all-reduces of every layer cross the network.");
+    return tr("Each tensor group stays inside a machine, so the all-reduces of every layer use NVLink.");
+}
+
+void PlanLayoutPicture::paintBody(QPainter& painter, const QRectF& box) const {
+    std::vector<Swatch> legend{{tr("GPU"), theme().forward}, {tr("Machine"), theme().border}};
+    if (run().plan.tensor > 1) legend.push_back({tr("Tensor group"), theme().communication});
+    if (tensorGroupsLeaveMachines(run())) legend.push_back({tr("Network"), theme().fault});
+    const double legendHeight = swatchRowWidth(legend, theme()) <= box.width() ? theme().space(5) : 0;
+    painter.setRenderHint(QPainter::Antialiasing);
+    StageGrid(painter, box.adjusted(0, 0, 0, -legendHeight), run(), theme()).paint();
+    if (legendHeight > 0)
+        paintSwatchRow(painter, box.adjusted(0, box.height() - legendHeight, 0, 0), legend, theme());
+}
+
+}  // namespace rondo::ui
