@@ -86,8 +86,9 @@ RunPreview previewFromTrace(const ResolvedRun& run) {
     if (!predicted) return {{}, metricsOf(run)};
     const boost::json::object all = toJson(predicted->report);
     boost::json::object report;
-    for (const char* key : {"steps", "seconds", "samples_per_second", "traffic", "time_split", "staleness",
-                            "bubble_fraction", "peak_activations", "second_eigenvalue", "large_model", "predicted"})
+    for (const char* key :
+         {"steps", "seconds", "samples_per_second", "traffic", "time_split", "staleness", "bubble_fraction",
+          "peak_activations", "second_eigenvalue", "large_model", "predicted"})
         if (const auto* value = all.if_contains(key)) report[key] = *value;
     RunPreview preview{std::move(predicted->events), metricsOf(run, report)};
     if (predicted->lengthKnown) return preview;
