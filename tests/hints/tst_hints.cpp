@@ -238,6 +238,32 @@ class TestHints : public QObject {
         about(ring / *predict(brief(preset_->spec())).seconds, 1, 0.05);
     }
 
+    void zero_does_not_fit() {
+        for (const RunSpec& spec : preset_->all()) {
+            const MemoryReport memory = reportOf(brief(spec, 1)).memory.value();
+            const int stage = traitsOf(spec).sharding->stage;
+            QCOMPARE(memory.fits, stage == stated().at(2));
+            QCOMPARE(static_cast<double>(memory.perRank[0].capacity.value()) / 1e6, stated().at(1));
+            if (stage == 0) about(static_cast<double>(memory.perRank[0].peak) / 1e6, stated().at(0), 0.05);
+        }
+    }
+
+    void zero_fsdp() {
+        const std::vector<RunSpec> both = preset_->all();
+        QVERIFY(both.at(1).algorithm == preset_->spec().algorithm);
+        about(reportOf(brief(both[0], 2)).seconds / reportOf(brief(both[1], 2)).seconds, stated().at(0),
+              0.05);
+    }
+
+    void zero_hybrid() {
+        const std::vector<RunSpec> both = preset_->all();
+        const Report all = reportOf(brief(both.at(0), 2)), hybrid = reportOf(brief(both.at(1), 2));
+        about(all.seconds / hybrid.seconds, stated().at(0), 0.1);
+        about(static_cast<double>(all.memory->perRank[0].owned()) /
+                  static_cast<double>(hybrid.memory->perRank[0].owned()),
+              0.5, 0.001);
+    }
+
     void gossip_ring() {
         std::map<QString, double> apart;
         const auto follow = [&](const QString& name) {

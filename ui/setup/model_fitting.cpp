@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/config/layer_words.h"
 #include "engine/core/result.h"
 #include "engine/model/model_part.h"
@@ -43,7 +44,7 @@ bool suitsSchedule(std::int64_t microBatches, std::int64_t stages, ScheduleChoic
 
 std::int64_t modelParts(const RunSpec& spec) {
     if (serves(spec)) return std::holds_alternative<PipelineServing>(spec.serving) ? spec.workers : 1;
-    return stagesOf(spec) ? meshOf(spec).pipeline * stagesOf(spec)->chunks : 1;
+    return stagesOf(spec) ? meshOf(spec).pipeline * std::int64_t{chunksOf(*stagesOf(spec))} : 1;
 }
 
 std::int64_t layerCount(const RunSpec& spec, const SampleShape& input) {

@@ -7,6 +7,7 @@
 #include <type_traits>
 #include <vector>
 
+#include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/config/layer_words.h"
 #include "engine/config/spec_visitor.h"
@@ -137,7 +138,7 @@ void fewerStages(RunSpec& spec, Facts data) {
     const std::int64_t layers = layerCount(spec, data.shape);
     if (layers == 0 || layers >= modelParts(spec)) return;
     const std::int64_t stages =
-        std::max<std::int64_t>(1, layers / (stagesOf(spec) ? stagesOf(spec)->chunks : 1));
+        std::max<std::int64_t>(1, layers / (stagesOf(spec) ? chunksOf(*stagesOf(spec)) : 1));
     (strategyOf(spec) == Strategy::Hybrid ? std::get<HybridAlgorithm>(spec.algorithm).pipeline
                                           : spec.workers) = stages;
     workersFromStrategy(spec, data);
@@ -316,7 +317,7 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"algorithm.graph", {noDefence, choose<&GossipAlgorithm::graph, GraphKind::Ring>}},
         {"algorithm.pipeline", {deeperModel, fewerStages, modelFromData}},
         {"algorithm.micro_batches", {microBatchesFromBatch, anyMicroBatches, batchFromMicroBatches}},
-        {"algorithm.chunks", {choose<&StagesSpec::chunks, 1>, choose<&StagesSpec::chunks, 2>}},
+        {"algorithm.chunks", {choose<&StagesSpec::chunks, 1>}},
         {"algorithm.kind", {smallModel}},
         {"algorithm.tensor", {tensorFromHeads}},
         {"algorithm.shard_group", {shardGroupFromWorkers, workersFromShardGroup}},
@@ -355,7 +356,7 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"optimizer.warmup_steps", {clear<schedule, &RateScheduleSpec::warmupSteps>}},
         {"optimizer.schedule", {reset<&RunSpec::rateSchedule>}},
         {"optimizer.decay_steps", {usualDecaySteps, clear<schedule, &RateScheduleSpec::decaySteps>}},
-        {"optimizer.clip_norm", {reset<&RunSpec::clipNorm>, noCompression}},
+        {"optimizer.clip_norm", {reset<&RunSpec::clipNorm>, noCompression, smallModel}},
         {"stop", {stopAfterSteps}},
         {"stop.accuracy", {noTargetAccuracy}},
         {"evaluate_every", {evaluateRegularly, noTargetAccuracy}},

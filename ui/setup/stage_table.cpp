@@ -48,7 +48,7 @@ std::optional<RunSpec> withCutMoved(const ResolvedRun& run, int stage, int by) {
     try {
         const ModelPlan& model = run.model();
         const StagePlan plan = planStages(spec, model);
-        if (plan.chunks() > 1 || stage >= plan.mesh.pipeline) return {};
+        if (plan.chunks() > 1 || !plan.schedule.placement.isLoop() || stage >= plan.mesh.pipeline) return {};
         StagesSpec stages = *before;
         stages.cut = CutBy::Hand;
         stages.cutAt.clear();
