@@ -116,7 +116,8 @@ class WorkerSession::Session {
                      },
                  .data = [this](const RunSpec& spec,
                                 const std::stop_token& stop) { return dataFor(spec, stop); },
-                 .ownData = options.ownData}) {
+                 .ownData = options.ownData,
+                 .ownsProcess = true}) {
         net::MemberOptions member;
         member.url = options.url;
         member.code = options.code;

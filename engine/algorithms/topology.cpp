@@ -99,7 +99,15 @@ struct TopologyBuilder {
         return {"MapReduce on a tree, " + workers, linksOf(Collective::Tree, n, 0, maxLinks)};
     }
 
-    RunTopology operator()(const ZeroAlgorithm&) const { return (*this)(AllReduceAlgorithm{}); }  // TEMPORARY
+    RunTopology operator()(const ZeroAlgorithm& algorithm) const {
+        const auto size = static_cast<int>(algorithm.shardGroup);
+        const bool hybrid = algorithm.stage > 0 && size > 0 && size < n && n % size == 0;
+        const std::string name = "ZeRO stage " + std::to_string(algorithm.stage) +
+                                 (algorithm.stage == 3 && !hybrid ? " (FSDP), " : ", ");
+        if (!hybrid) return {name + workers, linksOf(Collective::Ring, n, 0, maxLinks)};
+        return {name + counted(n / size, "group") + " of " + counted(size, "worker"),
+                linksOf(Collective::Hierarchical, n, size, maxLinks)};
+    }
 
     RunTopology operator()(const LocalSgdAlgorithm&) const {
         return (*this)(AllReduceAlgorithm{});

@@ -252,7 +252,7 @@ RankFigures RemoteRank::World::figures() const {
     if (server_) return figuresOf(*server_);
     if (!worker_) return serving_.figures();
     RankFigures figures = worker_->figures();
-    figures.residentBytes = platform::peakResidentBytes();
+    if (environment_.ownsProcess) figures.residentBytes = platform::peakResidentBytes();
     return figures;
 }
 
@@ -270,7 +270,7 @@ void RemoteRank::World::carryOut(const DataSource& data, std::shared_ptr<World> 
         // made.
         start_ = order_.keepsState && before ? before->ownState() : std::exchange(order_.state, {});
         before.reset();
-        if (order_.rank.value < spec_.workers) platform::resetResidentPeak();
+        if (environment_.ownsProcess) platform::resetResidentPeak();
         prepare(data);
         connect();
         train();

@@ -36,6 +36,8 @@ class RemoteRank {
         DataSource data = loadData;
         /// This machine's own data for its clients; null: they use that of the run.
         std::shared_ptr<const Dataset> ownData = nullptr;
+        /// True if the rank has its process to itself, so that the resident memory is its own.
+        bool ownsProcess = false;
     };
     explicit RemoteRank(Environment environment);
     ~RemoteRank();

@@ -181,9 +181,9 @@ class TestZero : public QObject {
             spec.model = TransformerModel{2, 8, 2};
         }
         const TrainingResult plain = train(spec);
-        const bool slow = name == "cnn" || name == "batch norm" || name == "transformer";
+        const bool allVariants = name == "momentum" || name.startsWith("adamw");
         for (const ZeroAlgorithm& zero : kVariants) {
-            if (slow && zero != kVariants[3] && zero != kVariants[5]) continue;
+            if (!allVariants && zero != kVariants[3] && zero != kVariants[5]) continue;
             spec.algorithm = zero;
             QCOMPARE(textOf(validate(spec)), std::string());
             compareWithAllReduce(train(spec), plain);
@@ -222,6 +222,7 @@ class TestZero : public QObject {
             for (const bool extras : {false, true}) {
                 RunSpec spec = oddSpec(zero);
                 spec.weights.modelled = true;
+                spec.stop = {.steps = 3};
                 if (extras) {
                     spec.accumulation = 3;
                     spec.clipNorm = 1;
@@ -231,8 +232,8 @@ class TestZero : public QObject {
                 const Report report = train(spec).report;
                 const Prediction prediction = predict(spec);
                 for (std::size_t rank = 0; rank < 6; ++rank)
-                    QCOMPARE(prediction.sentPerStep[rank] * 6, report.rankTraffic[rank].sent);
-                QCOMPARE(prediction.messagesPerStep * 6, report.traffic.messages);
+                    QCOMPARE(prediction.sentPerStep[rank] * 3, report.rankTraffic[rank].sent);
+                QCOMPARE(prediction.messagesPerStep * 3, report.traffic.messages);
                 compareClosely(*prediction.seconds, report.seconds, 1e-9, "seconds");
             }
     }

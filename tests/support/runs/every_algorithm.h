@@ -17,7 +17,6 @@ inline const std::vector<Choice>& choices() {
     static const std::vector<Choice> all{
         {"single", SingleAlgorithm{}, 1},
         {"ring", AllReduceAlgorithm{}},
-        {"zero", ZeroAlgorithm{}},
         {"two servers", ParameterServerAlgorithm{.servers = 2}},
         {"gossip", GossipAlgorithm{}},
         {"map and reduce", MapReduceAlgorithm{}},
@@ -27,6 +26,7 @@ inline const std::vector<Choice>& choices() {
         {"hybrid", hybridOf(2, 2, 1, ScheduleChoice::GPipe)},
         {"federated", FederatedAlgorithm{.clients = kTen}, 2},
         {"large batch", LargeBatchAlgorithm{.clients = kTen}, 2},
+        {"zero", ZeroAlgorithm{.stage = 2}},
     };
     return all;
 }

@@ -105,6 +105,7 @@ inline RankFigures fullFigures() {
     figures.judged = {{3, 1}, {}, {kMostInteger, kLeastInteger}};
     figures.epsilon = 2.5;
     figures.transferSeconds = 0.75;
+    figures.residentBytes = 300'000'000;
     return figures;
 }
 
