@@ -334,6 +334,22 @@ class TestHints : public QObject {
         about(*equal.testAccuracy, *bySpeed.testAccuracy, 0.01);
     }
 
+    void warm_up() {
+        const std::vector<double> numbers = stated();  // the accuracy with a warm-up, 0, and without one
+        percentWithin(reportOf(preset_->spec()).testAccuracy, numbers.at(0), 100);
+        preset_->set("Warm-up", "0");
+        percentWithin(reportOf(preset_->spec()).testAccuracy, 0, numbers.at(2));
+    }
+
+    void accumulation() {
+        const Report split = reportOf(brief(preset_->spec(), 2));
+        preset_->set("Gradient accumulation", "1");
+        const Report whole = reportOf(brief(preset_->spec(), 2));
+        about(*split.updateL2 / *whole.updateL2, 1, 1e-3);
+        QCOMPARE(payloadOf(split), payloadOf(whole));
+        QCOMPARE(whole.memory->perRank.at(0).activations, 4 * split.memory->perRank.at(0).activations);
+    }
+
     void serve_queue() {
         // "An answer takes 10 ms. At 50 requests a second each waits 5 ms, at 90 …"
         const auto said = stated();

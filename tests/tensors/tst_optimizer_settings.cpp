@@ -11,6 +11,7 @@
 #include "engine/checkpoint/checkpoint.h"
 #include "engine/data/batch_plan.h"
 #include "engine/data/data_files.h"
+#include "engine/exports/run_export.h"
 #include "engine/model/accumulation.h"
 #include "engine/model/learning_rates.h"
 #include "engine/tensors/batch.h"
@@ -89,6 +90,7 @@ const std::vector<std::string> kSynchronous{
     R"("algorithm": {"kind": "single"}, "workers": 1, "batch": 20, "accumulation": 7)",
     R"("algorithm": {"kind": "all_reduce", "bucket_mb": 0.0002}, "accumulation": 3)",
     R"("algorithm": {"kind": "all_reduce", "overlap": false}, "accumulation": 10)",
+    R"("algorithm": {"kind": "zero", "stage": 3}, "accumulation": 3)",
     R"("algorithm": {"kind": "map_reduce"}, "accumulation": 4)",
     R"("algorithm": {"kind": "parameter_server"}, "accumulation": 4)",
     R"("algorithm": {"kind": "pipeline", "schedule": "zb_h1", "micro_batches": 4}, "workers": 3, "batch": 20)",
@@ -103,6 +105,7 @@ const std::string kClients = R"("clients": 4, "fraction": 0.5)";
 /// Strategies with a result of their own.
 const std::vector<std::string> kOthers{
     R"("algorithm": {"kind": "gossip"}, "accumulation": 3)",
+    R"("algorithm": {"kind": "local_sgd", "period": 3}, "accumulation": 3)",
     R"("algorithm": {"kind": "parameter_server", "mode": "async"}, "accumulation": 3)",
     R"("algorithm": {"kind": "parameter_server", "mode": "stale"})",
     R"("algorithm": {"kind": "parameter_server", "backup": 1}, "workers": 3)",
@@ -255,6 +258,20 @@ class TestOptimizerSettings : public QObject {
         QVERIFY(!warnsWith(spec, {.epochs = 3}));
         spec.rateSchedule.decaySteps = 12;
         QVERIFY(!warnsWith(spec, {.steps = 16}));
+    }
+
+    void exports_haveTheRateOnlyIfItHasASchedule() {
+        const auto exported = [](const RunSpec& spec, const std::unique_ptr<RunExport>& to) {
+            const TracedRun run(spec);
+            for (const Event& event : run.events) to->take(event);
+            to->finish();
+            return to->takeBytes();
+        };
+        const std::string csv = exported(specWith(), csvExport(CsvTable::Curve));
+        QVERIFY(csv.find("test_accuracy,learning_rate\r\n") != std::string::npos);
+        QVERIFY(csv.find(",0.05\r\n5,") != std::string::npos);
+        const RunSpec constant = specWith(R"("optimizer": {"kind": "sgd"})");
+        QVERIFY(exported(constant, csvExport(CsvTable::Curve)).find("learning_rate") == std::string::npos);
     }
 
     void impossibleSettings_areRefusedWithARemedy() {
