@@ -171,7 +171,7 @@ class TestVSchedules : public QObject {
         QTest::addColumn<QString>("text");
         QTest::addColumn<QString>("message");
         const auto row = [](const char* text, const char* message) {
-            QTest::newRow(text) << text << message;
+            QTest::newRow(message) << text << message;
         };
         row("0F0,0B0\n\n1F0,,1X0", "row 3 (rank 1), column 3: 1X0, expected a stage, an action");
         row("0F0,0B", "row 1 (rank 0), column 2: 0B, expected");

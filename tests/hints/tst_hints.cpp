@@ -507,6 +507,25 @@ class TestHints : public QObject {
         about(static_cast<double>(messagesOf(two)) / static_cast<double>(messagesOf(one)), 2.3, 0.05);
     }
 
+    void pipeline_zb_v() {
+        const Report inV = reportOf(brief(preset_->spec()));
+        percent(inV.stages->bubbleFraction, 0);
+        QCOMPARE(inV.stages->peakActivations, std::vector(4, 4.0));
+        preset_->set("Schedule", "Zero bubble H2");
+        const Report straight = reportOf(brief(preset_->spec()));
+        percent(straight.stages->bubbleFraction, 0);
+        QCOMPARE(mostActivations(straight), 7);
+        QCOMPARE(messagesOf(inV), 2 * messagesOf(straight));
+    }
+
+    void pipeline_dualpipe_v() {
+        const Report paired = reportOf(brief(preset_->spec()));
+        percent(paired.stages->bubbleFraction, 11.1);
+        QCOMPARE(paired.stages->peakActivations, std::vector(4, 4.5));
+        preset_->set("Schedule", "1F1B");
+        percent(reportOf(brief(preset_->spec())).stages->bubbleFraction, 27.3);
+    }
+
     void pipeline_unbalanced() {
         const RunSpec spec = brief(preset_->spec());
         const ModelPlan model = resolveRun(spec).model();

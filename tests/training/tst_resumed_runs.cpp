@@ -108,6 +108,8 @@ std::vector<Case> cases() {
         {"interleaved", pipelineSpec(RunOn::Virtual, ScheduleChoice::Interleaved)},
         {"zb_h1", pipelineSpec(RunOn::Virtual, ScheduleChoice::ZbH1)},
         {"zb_h2", pipelineSpec(RunOn::Virtual, ScheduleChoice::ZbH2), true},
+        {"zb_v", pipelineSpec(RunOn::Virtual, ScheduleChoice::ZbV)},
+        {"dualpipe_v", pipelineSpec(RunOn::Virtual, ScheduleChoice::DualPipeV), true},
         {"tensor", tensor, true},
         {"hybrid", hybrid(), true},
         {"hybrid, quantize", with(four, replicas, QuantizeCompression{})},

@@ -212,7 +212,7 @@ class tst_schedule_race : public QObject {
         QTest::newRow("deadlock") << "F0 F1 BW0 BW1\nBW0 F0 F1 BW1"
                                   << "stage 1: BW0 can never begin";
         QTest::newRow("missing") << "F0 F1 BW0 BW1\nF0 BW0 F1"
-                                 << "line 2, stage 1: B1 is missing";
+                                 << "line 2, stage 1: BW1 is missing";
         QTest::newRow("unknown") << "F0 X1"
                                  << "line 1, stage 0: X1";
         QTest::newRow("empty") << ""

@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "engine/algorithms/pipeline/pipeline_theory.h"
+#include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/theory/step_cost.h"
 #include "ui/draw/number_text.h"
 #include "ui/tr.h"
@@ -76,7 +77,7 @@ QString bubbleTheoryText(const ResolvedRun& run) {
     const MeshShape mesh = meshOf(run.spec());
     const StagesSpec& stages = *stagesOf(run.spec());
     QString letters = tr("p = %1, m = %2").arg(mesh.pipeline).arg(stages.microBatches);
-    if (stages.chunks > 1) letters += tr(", v = %1").arg(stages.chunks);
+    if (const int chunks = chunksOf(stages); chunks > 1) letters += tr(", v = %1").arg(chunks);
     return tr("Bubble fraction for equal stages and no communication time (%1, %2):\n%3 = %4")
         .arg(letters, QString::fromStdString(form->source), QString::fromStdString(form->formula),
              percentText(form->value));

@@ -21,7 +21,7 @@ QColor sketchedPassColour(const PipelineOp& op, const Theme& theme) {
 bool sketchSchedule(Sketch& sketch, const StagesSpec& stages) {
     constexpr int kStages = 4;
     const auto kind = kindOf(stages.schedule);
-    const int chunks = stages.schedule == ScheduleChoice::Interleaved ? 2 : 1;
+    const int chunks = stages.schedule == ScheduleChoice::Interleaved || (kind && isVShaped(*kind)) ? 2 : 1;
     const int microBatches =
         chunks > 1 ? 8 : static_cast<int>(std::min<std::int64_t>(stages.microBatches, 8));
     auto made = makeSchedule(kind.value_or(ScheduleKind::OneFOneB), kStages, microBatches, chunks,

@@ -93,10 +93,12 @@ class WordPainter {
         if (!made) return false;
         const RaceTrack track = RaceTrack::of(*made, *playSchedule(*made, PassTimes{}), 1);
         painter_.setRenderHint(QPainter::Antialiasing, false);
+        SchedulePainter lanes(theme_);
         for (int stage = 0; stage < kStages; ++stage) {
             const QRectF row = lane(tr("Stage %1").arg(stage), stage, kStages, 3.8);
-            SchedulePainter(theme_).paint(painter_, track, stage, {0, track.end()}, row);
+            lanes.paint(painter_, track, stage, {0, track.end()}, row);
         }
+        lanes.paintMarks(painter_, *made, {0, track.end()});
         return true;
     }
 

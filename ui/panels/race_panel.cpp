@@ -2,6 +2,8 @@
 
 #include <QBuffer>
 #include <QComboBox>
+#include <QFileDialog>
+#include <QFileInfo>
 #include <QHBoxLayout>
 #include <QImage>
 #include <QLabel>
@@ -12,7 +14,9 @@
 #include <QVBoxLayout>
 #include <algorithm>
 
+#include "engine/algorithms/pipeline/schedule_csv.h"
 #include "engine/algorithms/pipeline/schedule_svg.h"
+#include "engine/core/text_file.h"
 #include "ui/draw/controls.h"
 #include "ui/draw/number_text.h"
 #include "ui/draw/save_file.h"
@@ -25,6 +29,7 @@ namespace rondo::ui {
 namespace {
 
 constexpr int kPictureWidth = 1400;
+constexpr std::size_t kMaxImportedBytes = 1'000'000;  // more would take too long to show
 
 }  // namespace
 
@@ -39,7 +44,9 @@ RacePanel::RacePanel(const QString& program, QWidget* parent)
       train_(new QPushButton(tr("Train"), this)),
       measured_(textButton(this, tr("Measured"),
                            tr("Show the passes measured during training instead of the predicted ones"))),
-      save_(textButton(this, tr("Save…"), tr("Save a schedule as an SVG or PNG image"))),
+      import_(textButton(this, tr("Import…"), tr("Compare a schedule from a CSV file in PyTorch's format"))),
+      save_(textButton(this, tr("Export…"),
+                       tr("Save a schedule as an SVG or PNG image, or as a CSV file in PyTorch's format"))),
       enlarge_(textButton(this, tr("Enlarge"), tr("Give the schedules more room"))),
       setup_(new RaceSetup(this)),
       view_(new ScheduleView(this)),
@@ -92,7 +99,7 @@ void RacePanel::layOut() {
     bar->addWidget(train_);
     bar->addWidget(measured_);
     bar->addStretch(1);
-    for (QToolButton* one : {save_, enlarge_}) bar->addWidget(one);
+    for (QToolButton* one : {import_, save_, enlarge_}) bar->addWidget(one);
     auto* row = new QHBoxLayout;
     row->setContentsMargins(0, 0, 0, 0);
     row->setSpacing(0);
@@ -148,6 +155,11 @@ void RacePanel::connectAll() {
     connect(saveMenu_, &QMenu::aboutToShow, this, [this] {
         saveMenu_->clear();
         fillSaveMenu(*saveMenu_, -1);
+    });
+    connect(import_, &QToolButton::clicked, this, [this] {
+        const QString file = QFileDialog::getOpenFileName(this, tr("Import schedule"), {},
+                                                          tr("Schedules (*.csv *.txt);;All files (*)"));
+        if (!file.isEmpty()) importFile(file);
     });
     connect(train_, &QPushButton::clicked, this, &RacePanel::train);
     connect(measured_, &QToolButton::clicked, this, &RacePanel::showMeasured);
@@ -365,9 +377,29 @@ void RacePanel::fillSaveMenu(QMenu& menu, int racer) {
                 [this, i, name] { Q_EMIT saveWanted(fileNameFor(name) + QStringLiteral(".svg"), svg(i)); });
         connect(menu.addAction(tr("%1 as PNG…").arg(name)), &QAction::triggered, this,
                 [this, i, name] { Q_EMIT saveWanted(fileNameFor(name) + QStringLiteral(".png"), png(i)); });
+        const Racer& one = racers[static_cast<std::size_t>(i)];
+        if (!isSynchronous(one.choice)) continue;  // the format cannot express a schedule without flushes
+        connect(menu.addAction(tr("%1 as PyTorch CSV…").arg(name)), &QAction::triggered, this,
+                [this, name, schedule = one.schedule] {
+                    Q_EMIT saveWanted(fileNameFor(name) + QStringLiteral(".csv"),
+                                      QByteArray::fromStdString(*toCsv(schedule)));
+                });
     }
     if (!menu.isEmpty()) menu.addSeparator();
     menu.addActions(actions());
+}
+
+void RacePanel::importFile(const QString& file) {
+    const QString name = QFileInfo(file).fileName();
+    const Result<std::string> text = readTextFile(file.toStdString(), kMaxImportedBytes, "a schedule");
+    const Result<ImportedSchedule> imported = text ? importSchedule(*text) : text.problems();
+    if (!imported)
+        return showTraining(
+            tr("Could not import %1: %2").arg(name, QString::fromStdString(imported.error())));
+    setup_->adopt(imported->schedule);
+    QStringList words{tr("Imported %1 as the Custom schedule.").arg(name)};
+    for (const std::string& note : imported->notes) words << QString::fromStdString(note);
+    showTraining(words.join(QLatin1Char(' ')));
 }
 
 QByteArray RacePanel::svg(int place) const {

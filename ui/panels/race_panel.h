@@ -51,6 +51,9 @@ class RacePanel final : public QWidget {
     /// A schedule alone, as the contents of a file.
     QByteArray svg(int racer) const;
     QByteArray png(int racer) const;
+    /// Adds the schedule in a file, in PyTorch's CSV format or Rondo's own, as the custom one. The panel says
+    /// what was ignored, or why nothing was imported.
+    void importFile(const QString& file);
     QSize minimumSizeHint() const override;
 
   Q_SIGNALS:
@@ -93,7 +96,7 @@ class RacePanel final : public QWidget {
     QPushButton* play_;
     QComboBox* duration_;
     QPushButton* train_;
-    QToolButton *measured_, *save_, *enlarge_;
+    QToolButton *measured_, *import_, *save_, *enlarge_;
     RaceSetup* setup_;
     ScheduleView* view_;
     QLabel *progress_, *verdict_;

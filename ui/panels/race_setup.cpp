@@ -60,6 +60,13 @@ class Choice final : public QComboBox {
 
 constexpr int kNoRacer = -1;  ///< a place in the race that stays empty
 
+/// In a full race it takes the last place.
+void enterRacer(RaceSettings& settings, ScheduleChoice choice) {
+    if (std::ranges::count(settings.racers, choice) > 0) return;
+    if (settings.racers.size() == RaceSettings::kMost) settings.racers.pop_back();
+    settings.racers.push_back(choice);
+}
+
 }  // namespace
 
 RaceSetup::RaceSetup(QWidget* parent) : QWidget(parent), pages_(new QStackedWidget(this)) {
@@ -183,7 +190,9 @@ QWidget* RaceSetup::makeHandPage() {
     help->setProperty("muted", true);
     help->setToolTip(tr(
         "List each stage's passes with their micro-batch number: F is forward, B the input gradient, W the "
-        "weight gradient, and BW both. F0.1 is chunk 1 of micro-batch 0. # starts a comment."));
+        "weight gradient, and BW both. F0.1 is chunk 1 of micro-batch 0. (F3.0 BW1.1) is an overlapped pair, "
+        "a line \"placement v\" places the chunks in a V, and # starts a comment. You can also paste "
+        "PyTorch's CSV format."));
     take_ = new QToolButton;
     take_->setText(tr("Start from"));
     take_->setToolTip(tr("Copy a known schedule into the editor"));
@@ -249,18 +258,27 @@ void RaceSetup::setPreview(const ResolvedRun& run) {
     preview_ = run;
     RaceSettings next = follows() ? settings_.with(run) : settings_;
     const StagesSpec* stages = stagesOf(run.spec());
-    if (stages && named_ != stages->schedule &&
-        std::find(next.racers.begin(), next.racers.end(), stages->schedule) == next.racers.end()) {
-        if (next.racers.size() < RaceSettings::kMost)
-            next.racers.push_back(stages->schedule);
-        else
-            next.racers.back() = stages->schedule;
-    }
+    if (stages && named_ != stages->schedule) enterRacer(next, stages->schedule);
     named_ = stages ? std::optional(stages->schedule) : std::nullopt;
     if (next == settings_) return;
     settings_ = next;
     fill();
     Q_EMIT changed();
+}
+
+void RaceSetup::adopt(const PipelineSchedule& schedule) {
+    RaceSettings next = settings_;
+    next.order = toText(schedule);
+    next.stages = std::min(schedule.stageCount(), RaceSettings::kMostStages);
+    next.microBatches = std::min(schedule.microBatches, RaceSettings::kMostMicroBatches);
+    enterRacer(next, ScheduleChoice::Hand);
+    const bool sameShape = next.stages == settings_.stages && next.microBatches == settings_.microBatches;
+    if (!sameShape || !Racer::of(ScheduleChoice::Hand, next).ok()) {  // the run's model doesn't suit it
+        next.run.reset();
+        const QSignalBlocker quiet(follow_);
+        follow_->setChecked(false);
+    }
+    setSettings(next);
 }
 
 bool RaceSetup::follows() const {

@@ -33,6 +33,8 @@ class RaceSetup final : public QWidget {
     /// The run's settings changed: takes over their numbers unless some were changed here, and adds their
     /// schedule if it is a new one.
     void setPreview(const ResolvedRun& run);
+    /// Makes it the custom schedule and enters it in the race. The others get its stages and micro-batches.
+    void adopt(const PipelineSchedule& schedule);
     bool follows() const;
     void setPage(Page page);
     Page page() const;

@@ -131,6 +131,10 @@ QString raceName(ScheduleChoice choice) {
             return QStringLiteral("PipeDream");
         case ScheduleChoice::PipeDream2bw:
             return QStringLiteral("PipeDream-2BW");
+        case ScheduleChoice::ZbV:
+            return QStringLiteral("ZB-V");
+        case ScheduleChoice::DualPipeV:
+            return QStringLiteral("DualPipeV");
         case ScheduleChoice::Hand:
             return tr("Custom");
     }
@@ -146,7 +150,7 @@ std::optional<ScheduleKind> kindOf(ScheduleChoice choice) {
     return static_cast<ScheduleKind>(choice);
 }
 static_assert(static_cast<int>(ScheduleChoice::GPipe) == static_cast<int>(ScheduleKind::GPipe) &&
-              static_cast<int>(ScheduleChoice::PipeDream2bw) == static_cast<int>(ScheduleKind::PipeDream2bw));
+              static_cast<int>(ScheduleChoice::DualPipeV) == static_cast<int>(ScheduleKind::DualPipeV));
 
 Racer Racer::of(ScheduleChoice choice, const RaceSettings& settings) {
     Racer racer;
@@ -157,15 +161,21 @@ Racer Racer::of(ScheduleChoice choice, const RaceSettings& settings) {
         return racer;
     };
     const auto kind = kindOf(choice);
-    const int chunks = choice == ScheduleChoice::Interleaved ? settings.chunks : 1;
-    const std::int64_t passes =
-        std::int64_t{settings.stages} * settings.microBatches * chunks * settings.batches;
-    if (kind && passes > RaceSettings::kMostPasses)
-        return refuse("stages × micro-batches × chunks × batches is " + std::to_string(passes) +
-                      ", expected at most " + std::to_string(RaceSettings::kMostPasses) + " in a race");
+    const int chunks = choice == ScheduleChoice::Interleaved ? settings.chunks
+                       : kind && isVShaped(*kind)            ? 2
+                                                             : 1;
+    const auto tooLong = [&](std::int64_t parts, int microBatches) {
+        const std::int64_t passes = parts * microBatches * settings.batches;
+        if (passes > RaceSettings::kMostPasses)
+            refuse("stages × micro-batches × chunks × batches is " + std::to_string(passes) +
+                   ", expected at most " + std::to_string(RaceSettings::kMostPasses) + " in a race");
+        return !racer.ok();
+    };
+    if (kind && tooLong(std::int64_t{settings.stages} * chunks, settings.microBatches)) return racer;
     auto made = kind ? makeSchedule(*kind, settings.stages, settings.microBatches, chunks)
                      : parseSchedule(settings.order);
     if (!made) return refuse(made.error());
+    if (tooLong(made->partCount(), made->microBatches)) return racer;
     racer.schedule = std::move(*made);
     racer.schedule.recompute = settings.recompute;
     const PipelineSchedule& schedule = racer.schedule;

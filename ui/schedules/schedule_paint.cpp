@@ -13,6 +13,7 @@
 #include "ui/schedules/schedule_painter.h"
 #include "ui/schedules/schedule_view.h"
 #include "ui/schedules/schedule_words.h"
+#include "ui/timeline/schedule_marks.h"
 
 namespace rondo::ui {
 
@@ -65,6 +66,7 @@ void ScheduleView::paintLanes(QPainter& painter, const ScheduleLayout& layout, d
                              Qt::AlignRight | Qt::AlignVCenter,
                              longNames() ? tr("Stage %1").arg(stage) : QString::number(stage));
         }
+        lanes.paintMarks(painter, racers_[i].schedule, window_);
     }
 }
 
@@ -240,13 +242,18 @@ void ScheduleView::paintGauge(QPainter& painter, const QRectF& room, double barW
 void ScheduleView::paintLegend(QPainter& painter, const QRectF& room) const {
     // The first passes of a stage already have every kind of pass.
     constexpr std::size_t kMaxPassesRead = 600;
-    bool split = false, recomputes = false;
+    bool split = false, recomputes = false, pairs = false, path = false;
     for (const Racer& racer : racers_) {
         if (!racer.ok()) continue;
         const std::span spans(racer.track.spans(racer.track.stages() - 1));
         recomputes |= racer.schedule.recompute;
+        path |= !racer.schedule.placement.isLoop();
         for (const RaceSpan& span : spans.first(std::min(spans.size(), kMaxPassesRead)))
             split |= span.phase == Phase::BackwardWeight;
+        const std::span ops(racer.schedule.stages.back());
+        pairs |=
+            std::ranges::any_of(ops.first(std::min(ops.size(), kMaxPassesRead)), &PipelineOp::overlapsNext);
+        if (!ops.empty()) split |= ops.back().pass == Pass::BackwardWeight;
     }
     const auto legend = [&](bool letters) {
         std::vector<Swatch> swatches;
@@ -258,11 +265,15 @@ void ScheduleView::paintLegend(QPainter& painter, const QRectF& room) const {
         if (split) add(Phase::BackwardWeight, tr("Weight gradient"), tr("W"));
         if (recomputes) add(Phase::Recompute, tr("Recompute"), tr("R"));
         add(Phase::Wait, tr("Bubble"), tr("Bubble"));
+        if (pairs) swatches.push_back(overlappedPairSwatch(theme_, letters));
+        if (path) swatches.push_back(chunkPathSwatch(theme_, letters));
         return swatches;
     };
-    for (const bool letters : {false, true})
-        if (const auto swatches = legend(letters); swatchRowWidth(swatches, theme_) <= room.width())
-            return paintSwatchRow(painter, room, swatches, theme_);
+    std::vector<Swatch> swatches = legend(false);
+    const auto fits = [&] { return swatchRowWidth(swatches, theme_) <= room.width(); };
+    if (!fits()) swatches = legend(true);
+    for (int marks = int{pairs} + int{path}; marks > 0 && !fits(); --marks) swatches.pop_back();
+    if (fits()) paintSwatchRow(painter, room, swatches, theme_);
 }
 
 void ScheduleView::paintAxis(QPainter& painter, const ScheduleLayout& layout) const {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "ui/timeline/schedule_marks.h"
+
 namespace rondo::ui {
 
 void SchedulePainter::paint(QPainter& painter, const RaceTrack& track, int stage, const TimeWindow& window,
@@ -20,22 +22,32 @@ void SchedulePainter::paint(QPainter& painter, const RaceTrack& track, int stage
                                             [&](const RaceSpan& span) { return span.end <= window.begin; });
     const auto last =
         std::partition_point(first, all.end(), [&](const RaceSpan& span) { return span.begin < window.end; });
-    spans_.clear();
+    std::vector<LaneSpan>& spans = painted_.emplace_back(PaintedLane{stage, row, {}}).spans;
+    spans.reserve(static_cast<std::size_t>(last - first));
     for (auto span = first; span != last; ++span)
-        spans_.push_back({.begin = nsOf(span->begin),
-                          .end = nsOf(span->end),
-                          .phase = span->phase,
-                          .fused = span->fused,
-                          .microBatch = static_cast<std::int16_t>(std::min(span->microBatch, 32767)),
-                          .chunk = static_cast<std::int16_t>(track.chunks() > 1 ? span->chunk : kNone)});
-    if (!needsColumns(spans_.size(), row.width())) return lanes_.paintSpans(painter, spans_, window, row);
-    const auto times = [this](std::int64_t left, std::int64_t right) {
-        const auto touching = std::ranges::upper_bound(spans_, left, {}, &LaneSpan::end);
+        spans.push_back({.begin = nsOf(span->begin),
+                         .end = nsOf(span->end),
+                         .phase = span->phase,
+                         .fused = span->fused,
+                         .microBatch = static_cast<std::int16_t>(std::min(span->microBatch, 32767)),
+                         .chunk = static_cast<std::int16_t>(track.chunks() > 1 ? span->chunk : kNone)});
+    if (!needsColumns(spans.size(), row.width())) return lanes_.paintSpans(painter, spans, window, row);
+    const auto times = [&](std::int64_t left, std::int64_t right) {
+        const auto touching = std::ranges::upper_bound(spans, left, {}, &LaneSpan::end);
         return phaseTimesOf(
-            {touching, std::ranges::lower_bound(touching, spans_.end(), right, {}, &LaneSpan::begin)}, left,
+            {touching, std::ranges::lower_bound(touching, spans.end(), right, {}, &LaneSpan::begin)}, left,
             right);
     };
     lanes_.paintColumns(painter, columnEdges(window, row.width()), times, window, row);
+}
+
+void SchedulePainter::paintMarks(QPainter& painter, const PipelineSchedule& schedule,
+                                 const TimeWindow& window) {
+    std::vector<ScheduleMarks::StageLane> lanes;
+    lanes.reserve(painted_.size());
+    for (const PaintedLane& lane : painted_) lanes.push_back({lane.stage, lane.spans, lane.row});
+    ScheduleMarks(schedule).paint(painter, lanes, window, theme_);
+    painted_.clear();
 }
 
 }  // namespace rondo::ui

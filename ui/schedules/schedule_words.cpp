@@ -6,32 +6,43 @@
 
 #include "ui/draw/number_text.h"
 #include "ui/draw/phases.h"
+#include "ui/timeline/schedule_marks.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
 
 namespace {
 
-QString spanWords(const RaceSpan& span, const PipelineSchedule& schedule, bool batches) {
+bool isPairedPass(const PipelineSchedule& schedule, int stage, const RaceSpan& span) {
+    return ScheduleMarks(schedule).isPaired(
+        stage, {.phase = span.phase,
+                .microBatch = static_cast<std::int16_t>(span.microBatch % schedule.microBatches),
+                .chunk = static_cast<std::int16_t>(span.chunk)});
+}
+
+QString spanWords(const Racer& racer, int stage, const RaceSpan& span) {
+    const PipelineSchedule& schedule = racer.schedule;
     QString words = span.fused ? tr("Backward (input and weight)") : phaseName(span.phase, false);
     words += tr(" of micro-batch %1").arg(span.microBatch % schedule.microBatches);
-    if (batches) words += tr(" of batch %1").arg(span.microBatch / schedule.microBatches);
+    if (racer.batches > 1) words += tr(" of batch %1").arg(span.microBatch / schedule.microBatches);
     if (schedule.chunks > 1) words += tr(", chunk %1").arg(span.chunk);
+    if (isPairedPass(schedule, stage, span)) words += tr(", in an overlapped pair");
     return words;
 }
 
 /// What a stage waits for in its bubble.
 QString awaitedWords(const Racer& racer, int stage, const RaceSpan& next) {
-    const int parts = racer.schedule.partCount(), stages = racer.schedule.stageCount();
-    const int part = next.chunk * stages + stage;
+    const PipelineSchedule& schedule = racer.schedule;
+    const int part = schedule.partOf(stage, next.chunk);
+    if (isPairedPass(schedule, stage, next)) return tr("for the inputs of both passes of an overlapped pair");
     if (next.phase == Phase::Forward && part > 0)
         return tr("for the activations of micro-batch %1 from stage %2")
-            .arg(next.microBatch % racer.schedule.microBatches)
-            .arg((part - 1) % stages);
-    if (next.phase != Phase::Forward && part + 1 < parts)
+            .arg(next.microBatch % schedule.microBatches)
+            .arg(schedule.stageOf(part - 1));
+    if (next.phase != Phase::Forward && part + 1 < schedule.partCount())
         return tr("for the gradient of micro-batch %1 from stage %2")
-            .arg(next.microBatch % racer.schedule.microBatches)
-            .arg((part + 1) % stages);
+            .arg(next.microBatch % schedule.microBatches)
+            .arg(schedule.stageOf(part + 1));
     return {};
 }
 
@@ -71,9 +82,8 @@ QString stageTip(const Racer& racer, int stage, double seconds) {
     const RaceSpan& span = *std::prev(after);
     if (seconds < span.end)
         return where + tr("%1: %2, from %3 to %4")
-                           .arg(spanWords(span, racer.schedule, racer.batches > 1),
-                                durationText(span.end - span.begin), durationText(span.begin),
-                                durationText(span.end));
+                           .arg(spanWords(racer, stage, span), durationText(span.end - span.begin),
+                                durationText(span.begin), durationText(span.end));
     if (after == spans.end())
         return where + tr("Bubble: finished %1 before the slowest stage").arg(durationText(to - span.end));
     return bubble(span.end, *after);
@@ -234,7 +244,8 @@ QString learnedWords(const std::vector<Racer>& racers, const std::vector<RaceRun
 
 QString weightsReason() {
     return tr(
-        "GPipe, 1F1B, interleaved, zero bubble and vanilla schedules accumulate the gradients of all "
+        "GPipe, 1F1B, interleaved, zero bubble, DualPipeV and vanilla schedules accumulate the gradients of "
+        "all "
         "micro-batches before one update, so they train the same weights as the unsplit model, apart from "
         "rounding. PipeDream and PipeDream-2BW don't flush the pipeline. They compute with stale weights, so "
         "their trained weights differ.");

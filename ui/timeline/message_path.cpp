@@ -32,6 +32,11 @@ bool isPassOf(const Message& message, const LaneSpan& span) {
     return rondo::isPassOf(message, span.phase, span.step, span.microBatch);
 }
 
+/// A pass whose neighbouring chunk is on the same stage has no message; the nearest one is that chunk's.
+bool isOtherChunk(const std::optional<PlacedSpan>& owner, const PlacedSpan& pass) {
+    return owner && owner->span.chunk != pass.span.chunk;
+}
+
 /// For a message that belongs to no pass: the span in the communication lane, if the rank has one.
 std::optional<PlacedSpan> spanOver(const RunStore& store, int rank, std::int64_t moment) {
     for (const Lane which : {Lane::Communication, Lane::Compute}) {
@@ -56,7 +61,7 @@ const Message* sentBy(const RunStore& store, const PlacedSpan& from) {
             continue;
         if (!found || begin < found->begin.count()) found = &message;
     }
-    return found;
+    return found && carries && isOtherChunk(senderOf(store, *found), from) ? nullptr : found;
 }
 
 const Message* receivedBy(const RunStore& store, const PlacedSpan& to) {
@@ -74,7 +79,7 @@ const Message* receivedBy(const RunStore& store, const PlacedSpan& to) {
             continue;
         if (!found || end > found->stamp.at.count()) found = &message;
     }
-    return found;
+    return found && carries && isOtherChunk(receiverOf(store, *found), to) ? nullptr : found;
 }
 
 std::optional<PlacedSpan> receiverOf(const RunStore& store, const Message& message) {

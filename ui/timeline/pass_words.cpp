@@ -19,7 +19,8 @@ const LaneSpan* passAfter(const SpanLane& lane, const LaneSpan& wait) {
     auto span = std::partition_point(spans.begin(), spans.end(),
                                      [&](const LaneSpan& one) { return one.begin < wait.end; });
     for (int left = kAhead; span != spans.end() && left > 0; ++span, --left)
-        if (isPass(span->phase) && span->microBatch == wait.microBatch) return &*span;
+        if (isPass(span->phase) && span->microBatch == wait.microBatch && span->chunk == wait.chunk)
+            return &*span;
     return nullptr;
 }
 

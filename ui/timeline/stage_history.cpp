@@ -85,7 +85,7 @@ StageTimes StageHistory::measuredTimes() const {
         const Rank rank = rankOf(plan_->mesh, {0, stage, 0});
         const StageStatistics& ledger = statisticsOf(rank.value);
         const double message = store_.virtualTime() ? times.parts[i].message : 0;
-        times.parts[i] = timesFrom(ledger.means(part / plan_->mesh.pipeline));
+        times.parts[i] = timesFrom(ledger.means(plan_->chunkOf(part)));
         times.parts[i].message = message;
         times.updates[static_cast<std::size_t>(stage)] = ledger.meanUpdate();
     }

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <numeric>
 #include <utility>
 
@@ -7,6 +8,7 @@
 #include "ui/draw/number_text.h"
 #include "ui/draw/strokes.h"
 #include "ui/store/run_forks.h"
+#include "ui/timeline/schedule_marks.h"
 #include "ui/timeline/timeline_parts.h"
 #include "ui/timeline/transfer_labels.h"
 #include "ui/tr.h"
@@ -18,6 +20,22 @@ namespace {
 bool hasSeveralMicroBatches(const RunSpec& spec, const StageHistory& stages) {
     return stages.any() ? stages.plan().microBatches() > 1 || stages.plan().streams()
                         : serves(spec) || spec.accumulation > 1;
+}
+
+void paintMarksOfPipelines(QPainter& painter, const TimelineScene& scene, const StageHistory& stages) {
+    const ScheduleMarks marks(stages.plan().schedule);
+    if (!marks.any()) return;
+    std::map<std::pair<int, int>, std::vector<ScheduleMarks::StageLane>>
+        pipelines;  // by replica and tensor rank
+    for (const LaneRow& row : scene.layout.rows) {
+        const SpanLane* lane = scene.laneOf(row);
+        if (!lane || row.lane != Lane::Compute || !stages.isStage(row.rank)) continue;
+        const MeshPlace place = rondo::placeOf(stages.plan().mesh, Rank{row.rank});
+        pipelines[{place.data, place.tensor}].push_back(
+            {place.stage, lane->visible(nsOf(scene.window.begin), nsOf(scene.window.end)),
+             QRectF(scene.lanes().left(), row.top, scene.lanes().width(), row.height)});
+    }
+    for (const auto& [place, lanes] : pipelines) marks.paint(painter, lanes, scene.window, scene.theme);
 }
 
 bool communicatesAt(const RunStore& store, int rank, std::int64_t ns) {
@@ -63,6 +81,7 @@ void TimelineLanes::draw(QPainter& painter) {
     painter_->setNumbersPasses(hasSeveralMicroBatches(scene_.store->spec(), stages_.history()));
     stages_.paintBehindLanes(painter, *painter_);
     drawSpans(painter);
+    if (stages_.history().any()) paintMarksOfPipelines(painter, scene_, stages_.history());
     drawEndedLanes(painter);
     drawForgotten(painter);
     paintFaultsOnLanes(painter, scene_);

@@ -8,6 +8,7 @@
 
 #include "ui/draw/number_text.h"
 #include "ui/timeline/pass_words.h"
+#include "ui/timeline/schedule_marks.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -56,6 +57,7 @@ QColor TimelineStages::memoryColour() const {
 void TimelineStages::addSwatches(std::vector<Swatch>& legend) const {
     if (scene_.layout.rows.empty()) return;
     const Theme& theme = scene_.theme;
+    if (history_->any()) ScheduleMarks(history_->plan().schedule).addSwatches(legend, theme);
     const LaneRow& row = scene_.layout.rows.front();
     if (row.memory == 0) return;
     legend.push_back({tr("Stored activations"), memoryColour()});

@@ -42,8 +42,10 @@ StageCard::StageCard(const DiagramScene& scene, const PipelineStages& stages, co
 }
 
 LayerRange StageCard::layersOf(int chunk) const {
-    return {stages_.layersOf(node_.rank, chunk).first,
-            stages_.layersOf(node_.rank + node_.count - 1, chunk).end};
+    // On the way back up a V, the last stage of a group has the earliest layers.
+    const LayerRange first = stages_.layersOf(node_.rank, chunk);
+    const LayerRange last = stages_.layersOf(node_.rank + node_.count - 1, chunk);
+    return {std::min(first.first, last.first), std::max(first.end, last.end)};
 }
 
 int StageCard::rowsOf(int chunk) const {
@@ -157,13 +159,17 @@ void StageCard::paintPass(QPainter& painter) const {
                                                            : phaseName(phase).toLower();
         return paintNodeText(painter, scene_, pass_, {word}, TextStyle::Caption, theme.mutedText);
     }
+    const bool paired = stages_.marks().isPaired(node_.rank, *span);
     const QRectF pill = boxAround(pass_.center(), std::min(pass_.width(), 3 * scene_.unit()), pass_.height());
     const QString initial = phaseInitial(span->phase, span->fused);
-    paintRoundedBox(painter, pill, pill.height() / 2, theme.colourOf(span->phase));
-    paintNodeText(
-        painter, scene_, pill,
-        {span->microBatch == kNone ? initial : tr("%1 %2").arg(initial).arg(span->microBatch), initial},
-        TextStyle::Title, Theme::inkOn(theme.colourOf(span->phase)));
+    paintRoundedBox(painter, pill, pill.height() / 2, theme.colourOf(span->phase),
+                    paired ? theme.text : QColor(), 1.5);
+    paintNodeText(painter, scene_, pill,
+                  {paired                      ? tr("F&B")
+                   : span->microBatch == kNone ? initial
+                                               : tr("%1 %2").arg(initial).arg(span->microBatch),
+                   initial},
+                  TextStyle::Title, Theme::inkOn(theme.colourOf(span->phase)));
 }
 
 void StageCard::paintStack(QPainter& painter, double tallestStack) const {

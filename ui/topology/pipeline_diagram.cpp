@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "ui/draw/number_text.h"
 #include "ui/topology/diagram_key.h"
@@ -11,6 +12,8 @@
 namespace rondo::ui {
 
 namespace {
+
+constexpr double kTurnUnits = 1.2;  // the width of the arrow at the turn of a V
 
 class PipelineDiagram final : public Diagram {
   public:
@@ -31,6 +34,7 @@ class PipelineDiagram final : public Diagram {
         for (const StageCard& card : cards_) tallest = std::max(tallest, card.stored().peak);
         for (const StageCard& card : cards_) card.paintLive(painter, tallest);
         for (const DiagramLink& link : layout().links) paintStageLink(painter, link);
+        if (formsV()) paintTurn(painter);
         if (scene_.editable)
             for (const DiagramHandle& handle : layout().handles) paintHandle(painter, handle.box);
         paintStageKey(painter, labels);
@@ -39,7 +43,7 @@ class PipelineDiagram final : public Diagram {
             if (scene_.bottleneck.rank && scene_.isBottleneck(node.rank))
                 labels.paint(painter, scene_.theme,
                              {{tr("Slowest stage")}, node.box, {LabelSide::Above}, LabelTone::Alert});
-        if (!layout().links.empty() && layout().links.back().twoWay)
+        if (wraps() && !layout().links.empty() && layout().links.back().twoWay)
             labels.paint(painter, scene_.theme,
                          {{tr("On to the next chunk")},
                           boxAround(layout().links.back().at(0.5), 0, 0),
@@ -66,6 +70,10 @@ class PipelineDiagram final : public Diagram {
         if (scene_.theme.sparse) return {tr("Slab: one stored micro-batch · hatched: idle time")};
         if (scene_.editable && !layout().handles.empty())
             return {tr("Drag a handle onto a layer to move the boundary between two stages")};
+        if (formsV())
+            return {tr("Activations go down the stages through the first chunks and come back through the "
+                       "second"),
+                    tr("Activations go down the stages and come back")};
         return {tr("A stage stores each micro-batch's activations until its backward pass")};
     }
 
@@ -86,8 +94,9 @@ class PipelineDiagram final : public Diagram {
         const double unit = scene_.unit();
         QRectF area = whole;
         keyRow_ = scene_.theme.sparse && !scene_.onStage ? QRectF() : takeKeyRow(area, scene_);
-        const bool labelsAbove = wraps() || !scene_.theme.sparse;
+        const bool labelsAbove = wraps() || placedFreely() || !scene_.theme.sparse;
         area.adjust(0.6 * unit, (labelsAbove ? 1.7 : 0.35) * unit, -0.6 * unit, 0);
+        if (formsV()) area.adjust(0, 0, -kTurnUnits * unit, 0);
         DiagramLayout layout;
         layout.nodes =
             groupIndices(stageCount(), static_cast<int>(area.width() / (4.4 * unit)), scene_.outliers());
@@ -106,7 +115,12 @@ class PipelineDiagram final : public Diagram {
             cards_.emplace_back(scene_, stages_, node, layerRows);
             box.translate(width + gap, 0);
         }
-        addLinks(layout);
+        if (formsV())
+            addLinksOfV(layout);
+        else if (placedFreely())
+            addLinksOfParts(layout);
+        else
+            addLinks(layout);
         if (stages_.plan() && std::ssize(layout.nodes) == stageCount()) addHandles(layout, gap);
         return layout;
     }
@@ -115,11 +129,20 @@ class PipelineDiagram final : public Diagram {
     int stageCount() const { return meshOf(scene_.spec()).pipeline; }
 
     /// True if the last stage passes its output back to the first, which holds the next chunk.
-    bool wraps() const { return stages_.plan() && stages_.plan()->chunks() > 1 && stageCount() > 1; }
+    bool wraps() const {
+        return stages_.plan() && stages_.plan()->chunks() > 1 && stageCount() > 1 &&
+               stages_.plan()->schedule.placement.isLoop();
+    }
+    bool formsV() const { return stages_.plan() && stages_.plan()->schedule.isVShaped(); }
+    /// True for an imported placement that is neither a loop nor a V.
+    bool placedFreely() const {
+        return stages_.plan() && !formsV() && !stages_.plan()->schedule.placement.isLoop();
+    }
+    double heightOfChunk(int chunk) const { return cards_.front().chunkBox(chunk).center().y(); }
 
     int maxLayersOfAStage() const {
         if (!stages_.plan()) return 1;
-        int most = 1;
+        int most = formsV() ? 2 : 1;  // the two ways of a V need room between them
         for (const LayerRange& part : stages_.plan()->parts) most = std::max(most, part.end - part.first);
         return most * stages_.plan()->chunks();
     }
@@ -133,14 +156,49 @@ class PipelineDiagram final : public Diagram {
             layout.links.push_back({{stage, stage - 1}, {right, y + 1.3 * unit}, {left, y + 1.3 * unit}});
         }
         if (!wraps() || layout.nodes.size() < 2) return;
+        layout.links.push_back(linkAbove({stageCount() - 1, 0}, layout.nodes.back(), layout.nodes.front()));
+    }
+
+    DiagramLink linkAbove(LinkId link, const DiagramNode& from, const DiagramNode& to) const {
         const auto above = [](const DiagramNode& node) {
             return QPointF(node.box.center().x(), node.box.top() - 7);
         };
-        layout.links.push_back({{stageCount() - 1, 0},
-                                above(layout.nodes.back()),
-                                above(layout.nodes.front()),
-                                {0, -0.5 * unit},
-                                true});
+        return {link, above(from), above(to), {0, -0.5 * scene_.unit()}, true};
+    }
+
+    /// The links lie beside the chunks whose activations they carry: to the right above, and back below.
+    void addLinksOfV(DiagramLayout& layout) const {
+        for (std::size_t i = 1; i < layout.nodes.size(); ++i) {
+            const int stage = layout.nodes[i].rank;
+            const double left = layout.nodes[i - 1].box.right() + 3, right = layout.nodes[i].box.left() - 3;
+            layout.links.push_back({{stage - 1, stage}, {left, heightOfChunk(0)}, {right, heightOfChunk(0)}});
+            layout.links.push_back({{stage, stage - 1}, {right, heightOfChunk(1)}, {left, heightOfChunk(1)}});
+        }
+    }
+
+    /// One link for each two cards that hold neighbouring parts.
+    void addLinksOfParts(DiagramLayout& layout) const {
+        const StagePlan& plan = *stages_.plan();
+        const double y = cards_.front().passBox().center().y();
+        std::set<std::pair<int, int>> linked;
+        for (int part = 1; part < plan.schedule.partCount(); ++part) {
+            const LinkId link{std::min(plan.stageOf(part - 1), plan.stageOf(part)),
+                              std::max(plan.stageOf(part - 1), plan.stageOf(part))};
+            const DiagramNode *left = layout.nodeOf(link.from), *right = layout.nodeOf(link.to);
+            if (left == right || !linked.emplace(left->rank, right->rank).second) continue;
+            layout.links.push_back(
+                right == left + 1
+                    ? DiagramLink{link, {left->box.right() + 3, y}, {right->box.left() - 3, y}, {}, true}
+                    : linkAbove(link, *left, *right));
+        }
+    }
+
+    /// The last stage hands its activations from one chunk to the other, without a message.
+    void paintTurn(QPainter& painter) const {
+        const double x = layout().nodes.back().box.right() + 3;
+        paintArrow(painter,
+                   {{}, {x, heightOfChunk(0)}, {x, heightOfChunk(1)}, {kTurnUnits * scene_.unit(), 0}},
+                   {scene_.theme.forward, scene_.theme.lineWidth});
     }
 
     /// A handle rests between two cards. Its other stops lie between the layers that these cards list.
@@ -155,13 +213,15 @@ class PipelineDiagram final : public Diagram {
             const LayerRange after = plan.parts[static_cast<std::size_t>(part) + 1];
             if (after.end - before.first <= 2) continue;  // every part needs a layer
             const int stage = plan.stageOf(part);
-            const double edge = layout.nodes[static_cast<std::size_t>(stage)].box.right();
-            const QPointF centre(edge + (stage + 1 < plan.mesh.pipeline ? gap / 2 : 0),
-                                 cardOf(part).chunkBox(part / plan.mesh.pipeline).top() + 0.65 * unit);
+            const QRectF card = layout.nodes[static_cast<std::size_t>(stage)].box;
+            const bool goesBack = !wraps() && plan.stageOf(part + 1) < stage;
+            const double x = goesBack ? card.left() - gap / 2
+                                      : card.right() + (stage + 1 < plan.mesh.pipeline ? gap / 2 : 0);
+            const QPointF centre(x, cardOf(part).chunkBox(plan.chunkOf(part)).top() + 0.65 * unit);
             DiagramHandle handle{part, after.first, boxAround(centre, 0.75 * unit, 1.2 * unit),
                                  tr("Boundary before layer %1").arg(stages_.layerName(after.first))};
             for (int layer = before.first + 1; layer < after.end; ++layer) {
-                const int holder = layer < after.first ? part : part + 1, chunk = holder / plan.mesh.pipeline;
+                const int holder = layer < after.first ? part : part + 1, chunk = plan.chunkOf(holder);
                 const QRectF box = cardOf(holder).chunkBox(chunk);
                 const QPointF cut(box.center().x(), cardOf(holder).boundaryAt(chunk, layer));
                 handle.stops.push_back(
@@ -174,7 +234,7 @@ class PipelineDiagram final : public Diagram {
     void paintStageLink(QPainter& painter, const DiagramLink& link) const {
         ArrowStyle style = arrowStyleOf(scene_, link);
         if (style.colour != scene_.theme.fault) {
-            const bool forward = link.twoWay || link.link.from < link.link.to;
+            const bool forward = formsV() || link.twoWay || link.link.from < link.link.to;
             style.colour = forward ? scene_.theme.forward : scene_.theme.backwardInput;
         }
         paintArrow(painter, link, style);
@@ -191,6 +251,10 @@ class PipelineDiagram final : public Diagram {
         };
         std::vector entries{arrowKey(tr("Forward"), {theme.forward, theme.lineWidth}),
                             arrowKey(tr("Backward"), {theme.backwardInput, theme.lineWidth})};
+        if (formsV() || placedFreely())
+            entries = {arrowKey(
+                formsV() ? tr("Forward; gradients go the opposite way") : tr("Activations and gradients"),
+                {theme.forward, theme.lineWidth})};
         if (stages_.showsMemory())
             entries.insert(entries.begin(), {{tr("Activations of one micro-batch"), slab},
                                              {bubble ? tr("Pipeline bubble") : tr("Idle"), idle}});

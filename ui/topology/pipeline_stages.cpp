@@ -18,6 +18,7 @@ PipelineStages::PipelineStages(const DiagramScene& scene) : scene_(scene) {
         plan_.reset();  // the form explains what is wrong
         return;
     }
+    marks_ = ScheduleMarks(plan_->schedule);
     for (int stage = 0; stage < plan_->mesh.pipeline; ++stage)
         memory_.emplace_back(StageMemory::Rules::of(*plan_, stage));
     follow();

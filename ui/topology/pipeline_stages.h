@@ -6,6 +6,7 @@
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/model/rank_memory.h"
+#include "ui/timeline/schedule_marks.h"
 #include "ui/timeline/stage_memory.h"
 #include "ui/topology/diagram_scene.h"
 
@@ -33,6 +34,8 @@ class PipelineStages {
     bool showsMemory() const { return scene_.hasRun() || scene_.showsPredictions; }
     Stored storedBy(int stage) const;
 
+    const ScheduleMarks& marks() const { return marks_; }
+
   private:
     double storedNow(int stage) const;
 
@@ -40,6 +43,7 @@ class PipelineStages {
     std::optional<StagePlan> plan_;
     std::vector<StageFigures> figures_;
     std::vector<RankMemory> ledger_;
+    ScheduleMarks marks_;
     std::vector<StageMemory> memory_;  ///< by stage
 };
 

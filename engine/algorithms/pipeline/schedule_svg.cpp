@@ -38,6 +38,33 @@ std::string again(double x, double y, double width, double height) {
     return svg::hatched(x, y, width, height, "#0072B2", "#FFFFFF");
 }
 
+std::string pairFrame(double x, double y, double width, double height) {
+    return "<rect x=\"" + svg::number(x + 0.75) + "\" y=\"" + svg::number(y + 0.75) + "\" width=\"" +
+           svg::number(std::max(width - 2, 0.2)) + "\" height=\"" + svg::number(height - 1.5) +
+           "\" fill=\"none\" stroke=\"#000000\" stroke-width=\"1.5\"/>\n";
+}
+std::string svgPoint(double x, double y) {
+    return svg::number(x) + "," + svg::number(y) + " ";
+}
+std::string pathLine(const std::string& points) {
+    return "<polyline points=\"" + points + "\" fill=\"none\" stroke=\"#000000\" stroke-width=\"2\"/>\n";
+}
+
+/// Follows the forward passes of the first micro-batch through the parts, along the lower edges of their
+/// boxes.
+std::string pathOfFirstMicroBatch(const PipelineSchedule& schedule, const PlayedSchedule& played,
+                                  double scale) {
+    std::vector<std::string> byPart(static_cast<std::size_t>(schedule.partCount()));
+    for (int stage = 0; stage < schedule.stageCount(); ++stage)
+        for (const PipelineSpan& span : played.stages[static_cast<std::size_t>(stage)])
+            if (span.op.pass == Pass::Forward && span.op.microBatch == 0)
+                byPart[static_cast<std::size_t>(schedule.partOf(span.op, stage))] = svgPoint(
+                    kLeft + (span.begin + span.end) / 2 * scale, kTop + stage * (kLane + kGap) + kLane);
+    std::string points;
+    for (const std::string& point : byPart) points += point;
+    return pathLine(points);
+}
+
 std::string laneOf(const PipelineSchedule& schedule, const std::vector<PipelineSpan>& spans, double y,
                    double scale) {
     std::string out;
@@ -56,6 +83,9 @@ std::string laneOf(const PipelineSchedule& schedule, const std::vector<PipelineS
                               std::to_string(span.op.microBatch),
                               std::string("text-anchor=\"middle\" fill=\"") + look.ink + "\"");
     }
+    for (std::size_t i = 1; i < spans.size(); ++i)
+        if (const PipelineSpan& first = spans[i - 1]; first.op.overlapsNext)
+            out += pairFrame(kLeft + first.begin * scale, y, (spans[i].end - first.begin) * scale, kLane);
     return out;
 }
 
@@ -97,6 +127,12 @@ std::string svgOf(const PipelineSchedule& schedule, const PlayedSchedule& played
     if (weights) filled(lookOf(Pass::BackwardWeight).colour, lookOf(Pass::BackwardWeight).name);
     if (repeats) legend(again(x, y + 10, 14, 12), "Recomputation");
     legend(bubble(x, y + 10, 14, 12), "Bubble");
+    if (schedule.hasOverlappedPairs()) legend(pairFrame(x, y + 10, 15, 12), "Overlapped F&B");
+    if (!schedule.placement.isLoop()) {
+        out += pathOfFirstMicroBatch(schedule, played, scale);
+        legend(pathLine(svgPoint(x, y + 10) + svgPoint(x + 7, y + 22) + svgPoint(x + 14, y + 10)),
+               "Path of micro-batch 0");
+    }
     out += svg::words(kLeft, y + 46,
                       "Longest stage " + svg::number(played.cost) + ", bubble fraction " +
                           svg::number(100 * played.bubbleRate) + "%",

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <iterator>
+#include <utility>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/shard_names.h"
@@ -63,10 +64,10 @@ Phase slicePhaseOf(const LaneSpan& span) {
                                                                            : span.phase;
 }
 
-void appendBlock(std::vector<SliceBlock>& blocks, SliceBlock block) {
+void appendBlock(std::vector<SliceBlock>& blocks, SliceBlock block, bool separate = false) {
     if (block.end - block.begin <= kSliceRounding) return;
     if (!isPass(block.phase)) block.step = block.microBatch = kNone;
-    if (!blocks.empty()) {
+    if (!blocks.empty() && !separate) {
         SliceBlock& last = blocks.back();
         if (last.phase == block.phase && last.outage == block.outage && last.step == block.step &&
             last.microBatch == block.microBatch && last.layer == block.layer &&
@@ -190,13 +191,16 @@ SliceLane sliceLane(const RunStore& store, int rank, double origin, double secon
         appendBlock(slice.blocks, {slice.blocks.empty() ? 0 : slice.blocks.back().end, time, Phase::Wait});
     };
     const auto shards = ShardNames::of(store.resolved());
+    int chunk = kNone;  // of the previous span
     for (const LaneSpan& span : spansWithin(lane, origin, end)) {
         SliceBlock block = sliceBlockOf(span, origin, end);
         if (shards && isPass(span.phase) && span.bucket >= 0)
             block.layer = QString::fromStdString(shards->layer(span.bucket));
         block.outage = outageIn(span, store, rank);
         waitUntil(std::min(block.begin, end));
-        appendBlock(slice.blocks, block);
+        // At the turn of a V, a micro-batch has two passes in a row.
+        appendBlock(slice.blocks, block,
+                    std::exchange(chunk, span.chunk) != span.chunk && isPass(span.phase));
     }
     // A live run publishes a span when it ends, so what follows the last one is not known yet.
     if (store.over()) waitUntil(end);
