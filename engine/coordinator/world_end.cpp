@@ -273,7 +273,11 @@ bool World::awaitJoined(std::size_t missing) {
 }
 
 WorldStart World::goBack(const Checkpoint& checkpoint) {
-    const Step reached{grants_->furthest().value + 1};
+    Step reached{grants_->furthest().value + 1};
+    // A kill strikes at the start of a step, which no worker then reports.
+    for (Rank rank{0}; rank.index() < remote_.size(); ++rank.value)
+        if (members_[rank.index()].killed)
+            reached = std::max(reached, Step{grants_->lastReported(rank).value + 2});
     halt(why_, kAnswerWithin);
     const auto isThere = [](const Member& m) { return !m.lost && m.endState; };
     const auto missing = static_cast<std::size_t>(
