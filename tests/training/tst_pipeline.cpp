@@ -251,18 +251,17 @@ class TestPipeline : public QObject {
     void recompute_keepsMoreInputsAndFewerActivations() {
         RunSpec spec = pipelineSpec(RunOn::Virtual, ScheduleChoice::GPipe);
         stagesIn(spec).cut = CutBy::Layers;
-        const ModelPlan model = planModel(spec, inspectData(spec.data).shape);
         const auto bytes = [&](std::size_t stage) {
-            return stageFigures(spec, model, planStages(spec, model))[stage].activationBytes;
+            return predict(spec).memory->perRank[stage].activations;
         };
-        // Layers 784-24-23 in stage 0, 23-22-21 in stage 1; 8 micro-batches of 4 samples. What ReLU makes is
-        // kept beside what the layer does.
-        const std::int64_t first = 24 + 24 + 23, second = 23 + 22 + 22 + 21;
+        // Layers 784-24-23 in stage 0, 23-22-21 in stage 1; 8 micro-batches of 4 samples. Each layer keeps
+        // its input. While one micro-batch is recomputed, the seven others keep only the stage's input.
+        const std::int64_t first = 784 + 24, second = 23 + 22;
         QCOMPARE(bytes(0), std::int64_t{8 * 4 * 4} * first);
         QCOMPARE(bytes(1), std::int64_t{8 * 4 * 4} * second);
         stagesIn(spec).recompute = true;
-        QCOMPARE(bytes(0), std::int64_t{4 * 4} * (first + 8 * 784));
-        QCOMPARE(bytes(1), std::int64_t{4 * 4} * (second + 8 * 23));
+        QCOMPARE(bytes(0), std::int64_t{4 * 4} * (first + 7 * 784));
+        QCOMPARE(bytes(1), std::int64_t{4 * 4} * (second + 7 * 23));
     }
 
     void modelledWeights_takeTheSameTimeAndBytes() {

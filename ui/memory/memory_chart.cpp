@@ -40,13 +40,22 @@ void fillBelowEdge(QPainter& painter, QPolygonF edge, double bottom, const QColo
     painter.drawPolygon(edge);
 }
 
+/// A torn lower edge says that the axis does not start at 0.
+void paintAxisBreak(QPainter& painter, const QRectF& area, const Theme& theme) {
+    const double tooth = theme.space(1);
+    QPolygonF edge;
+    for (int i = 0; i * tooth <= area.width() + tooth; ++i)
+        edge << QPointF(area.left() + i * tooth, area.bottom() - (i % 2 == 0 ? 0 : 0.75 * tooth));
+    fillBelowEdge(painter, edge, area.bottom() + 1, theme.panel);
+}
+
 /// Writes the first wording that fits into the box, if any does.
 void labelChartBox(QPainter& painter, const QRectF& box, const QStringList& wordings, const QColor& ink,
                    Qt::Alignment side = Qt::AlignHCenter) {
     const QRectF inner = box.adjusted(3, 0, -3, 0);
-    if (inner.width() < 4 || box.height() < QFontMetricsF(painter.font()).height()) return;
+    if (inner.width() < 4 || box.height() < QFontMetricsF(painter.font()).ascent()) return;
     painter.setPen(ink);
-    painter.drawText(inner, static_cast<int>(side | Qt::AlignVCenter),
+    painter.drawText(inner, static_cast<int>(side | Qt::AlignVCenter) | Qt::TextDontClip,
                      firstFitting(wordings, painter.font(), inner.width()));
 }
 
@@ -78,11 +87,20 @@ MemoryChart::MemoryChart(MemoryCurve curve, const ResolvedRun& run, std::optiona
               line + 2};
     const std::int64_t peak = std::max({curve_.peak().level.total(), minTop, std::int64_t{1}});
     // A capacity far above the peak would flatten the curve.
-    const std::int64_t top = capacity && *capacity / 2 < peak ? std::max(peak, *capacity) : peak;
+    const std::int64_t top = capacity && *capacity < peak + peak / 4 ? std::max(peak, *capacity) : peak;
     frame_ = {.area = {QPointF(left, area.top() + line / 2), QPointF(area.right(), strip_.top() - 3)},
               .xLow = curve_.begin(),
               .xHigh = std::max(curve_.end(), curve_.begin() + 1e-9),
               .yHigh = 1.04 * static_cast<double>(top)};
+    // A low chart leaves out most of the standing memory, so that what changes is large enough to be named.
+    const auto standing = static_cast<double>(curve_.standing().total());
+    const double changing = static_cast<double>(peak) - standing;
+    if (minTop == 0 && changing > 0 && changing / frame_.yHigh * frame_.area.height() < 6 * line) {
+        const double lowest = std::min(standing, static_cast<double>(capacity.value_or(peak)));
+        const double range = static_cast<double>(top) - lowest;
+        frame_.yLow = std::max(0.0, lowest - 0.14 * range);
+        frame_.yHigh = static_cast<double>(top) + 0.04 * range;
+    }
     traceAreas();
 }
 
@@ -132,7 +150,7 @@ void MemoryChart::extendStrip(const MemoryCurve::Segment& segment) {
     if (pass.phase == Phase::BackwardWeight && !passesAreMicroBatches(run_))
         pass.phase = Phase::BackwardInput;
     const double left = frame_.xOf(segment.begin), right = frame_.xOf(segment.end);
-    if (right <= left) return;
+    if (right <= left || (pass.phase == Phase::Wait && right - left < 1)) return;
     if (!pieces_.empty()) {
         StripPiece& last = pieces_.back();
         const bool same = last.pass.phase == pass.phase && last.pass.layers == pass.layers &&
@@ -164,7 +182,10 @@ void MemoryChart::paintAxes(QPainter& painter) const {
     const QFontMetricsF metrics(painter.font());
     const double line = metrics.height();
     const int most = std::clamp(static_cast<int>(frame_.area.height() / (1.6 * line)), 2, 6);
-    for (const double bytes : ticksBetween(0, frame_.yHigh, std::max(1.0, tickStep(frame_.yHigh, most)))) {
+    // Labels have three significant digits.
+    const double step =
+        std::max({1.0, tickStep(frame_.yHigh - frame_.yLow, most), tickStep(frame_.yHigh, 100)});
+    for (const double bytes : ticksBetween(frame_.yLow, frame_.yHigh, step)) {
         const double y = std::round(frame_.yOf(bytes));
         painter.fillRect(QRectF(frame_.area.left(), y, frame_.area.width(), 1), theme_.grid);
         painter.setPen(theme_.mutedText);
@@ -191,8 +212,9 @@ void MemoryChart::paintAreas(QPainter& painter) const {
     for (const MemoryKind kind : kMemoryKinds) {
         const auto bytes = static_cast<double>(standing[kind]);
         const QRectF band(QPointF(frame_.area.left(), frame_.yOf(below + bytes)),
-                          QPointF(frame_.area.right(), frame_.yOf(below)));
+                          QPointF(frame_.area.right(), frame_.yOf(std::max(below, frame_.yLow))));
         below += bytes;
+        if (below <= frame_.yLow) continue;
         const QColor colour = memoryColour(kind, theme_);
         painter.fillRect(band, colour);
         const bool crossed =
@@ -202,6 +224,7 @@ void MemoryChart::paintAreas(QPainter& painter) const {
             labelChartBox(painter, band.adjusted(theme_.space(1), 0, 0, 0), {memoryName(kind)},
                           Theme::inkOn(colour), Qt::AlignLeft);
     }
+    if (frame_.yLow > 0) paintAxisBreak(painter, frame_.area, theme_);
 }
 
 void MemoryChart::paintBlocks(QPainter& painter) const {
@@ -244,13 +267,14 @@ QString MemoryChart::capacityLabel() const {
     return tr("Capacity %1").arg(bytesText(static_cast<double>(*capacity_)));
 }
 
-/// At the left, where a step begins with little memory. It is below the line if there is no room above.
+/// At the right, where a step ends with little memory. It is below the line if there is no room above.
 QRectF MemoryChart::capacityLabelBox() const {
     if (!showsCapacity()) return {};
     const QFontMetricsF metrics(captionFont(theme_));
     const double y = frame_.yOf(static_cast<double>(*capacity_)), height = std::ceil(metrics.height());
-    return {frame_.area.left() + theme_.space(1), y - height - 2 >= area_.top() ? y - height - 2 : y + 2,
-            metrics.horizontalAdvance(capacityLabel()) + theme_.space(2), height};
+    const double width = metrics.horizontalAdvance(capacityLabel()) + theme_.space(2);
+    return {frame_.area.right() - theme_.space(1) - width,
+            y - height - 2 >= area_.top() ? y - height - 2 : y + 2, width, height};
 }
 
 void MemoryChart::paintCapacity(QPainter& painter) const {

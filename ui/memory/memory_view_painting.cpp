@@ -64,8 +64,8 @@ void MemoryView::layOut() {
     const bool hasChart =
         wide ? area.width() > 40 * unit && area.height() > 4.5 * unit : area.height() > 15 * unit;
     layOutBars(!hasChart ? area
-               : wide    ? area.adjusted(0, 0, -0.56 * area.width(), 0)
-                         : area.adjusted(0, 0, 0, -0.52 * area.height()));
+               : wide    ? area.adjusted(0, 0, -0.58 * area.width(), 0)
+                         : area.adjusted(0, 0, 0, -0.58 * area.height()));
     if (hasChart) {
         const QRectF rest(wide ? QPointF(legend_.right() + theme_.space(6), area.top())
                                : QPointF(area.left(), legend_.bottom() + theme_.space(3)),

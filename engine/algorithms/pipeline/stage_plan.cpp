@@ -242,7 +242,6 @@ StageTimes stageTimes(const RunSpec& spec, const ModelPlan& model, const StagePl
 std::vector<StageFigures> stageFigures(const RunSpec& spec, const ModelPlan& model, const StagePlan& plan) {
     const StageTimes times = stageTimes(spec, model, plan);
     const std::vector<double> peaks = plan.schedule.peakActivations();
-    const std::vector<int> inputs = plan.schedule.peakInputs();
     std::vector<StageFigures> figures(static_cast<std::size_t>(plan.mesh.pipeline));
     for (std::size_t i = 0; i < plan.parts.size(); ++i) {
         const auto stage = static_cast<std::size_t>(plan.stageOf(static_cast<int>(i)));
@@ -250,22 +249,7 @@ std::vector<StageFigures> stageFigures(const RunSpec& spec, const ModelPlan& mod
         own.parts.push_back(plan.parts[i]);
         own.parameters += parametersOf(model, plan.parts[i]);
         own.seconds += times.parts[i].all();
-        std::int64_t kept = 0;
-        for (int layer = plan.parts[i].first; layer < plan.parts[i].end; ++layer)
-            kept += model.layers[static_cast<std::size_t>(layer)].activationElements();
         own.peakActivations = peaks[stage];
-        const std::int64_t input =
-            i == 0 ? model.input.features()
-                   : model.layers[static_cast<std::size_t>(plan.parts[i].first - 1)].outputElements();
-        // A stage's activation consists of one for each chunk, while each chunk has inputs of its own.
-        own.activationBytes += static_cast<std::int64_t>(
-            (peaks[stage] * static_cast<double>(kept) +
-             static_cast<double>(inputs[stage]) / plan.chunks() * static_cast<double>(input)) *
-            static_cast<double>(4 * microSamples(spec, plan)));
-    }
-    for (std::size_t s = 0; s < figures.size(); ++s) {
-        const int versions = weightVersions(plan.schedule, static_cast<int>(s), StageStream::kManyBatches);
-        figures[s].weightBytes = figures[s].parameters * 4 * (versions + 1 + optimizerFloats(spec.optimizer));
     }
     return figures;
 }
