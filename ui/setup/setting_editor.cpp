@@ -261,6 +261,8 @@ bool SettingEditor::needsFullWidth(const Theme& theme) const {
     if (row_.editor == Editor::Kind || row_.editor == Editor::Heading || layers_ ||
         qobject_cast<QLineEdit*>(field_))
         return true;
+    const int unit = QFontMetrics(captionFont(theme)).horizontalAdvance(QString::fromStdString(row_.unit));
+    if (unit > (kFieldEms - kMinFieldEms) * theme.fontPixels) return true;
     const QFontMetrics metrics(bodyFont(theme));
     constexpr int kComboFrame = 30;  // padding and arrow
     return std::ranges::any_of(row_.choices, [&](const std::string& choice) {

@@ -30,6 +30,12 @@ void paintTemporaryCopy(QPainter& painter, const Theme& theme, const QRectF& str
 }
 
 void outlineStripe(QPainter& painter, const QRectF& stripe, const QColor& colour, Qt::PenStyle style) {
+    constexpr double kMinHeight = 4;  // an outline would cover a thinner stripe, so only its ends are marked
+    if (stripe.height() < kMinHeight) {
+        for (const double x : {stripe.left() - 3, stripe.right()})
+            painter.fillRect(QRectF(x, stripe.center().y() - 2, 3, 4), colour);
+        return;
+    }
     paintRoundedBox(painter, stripe.adjusted(-1, -0.5, 1, 0.5), 1.5, {}, colour, 1.5, style);
 }
 

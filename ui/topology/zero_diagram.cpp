@@ -81,6 +81,16 @@ class ZeroDiagram final : public Diagram {
                 tr("Each stripe is a layer")};
     }
 
+    QStringList finding() const override {
+        if (!state_) return {};
+        const RankMemory& fullest = state_->memory[fullestRank(state_->memory).index()];
+        if (fullest.fits()) return {};
+        const QString peak = bytesText(static_cast<double>(fullest.peak));
+        const QString capacity = bytesText(static_cast<double>(*fullest.capacity));
+        return {tr("The model does not fit: a worker needs %1, but its device has %2.").arg(peak, capacity),
+                tr("Does not fit: %1 of %2.").arg(peak, capacity)};
+    }
+
     QString tipAt(QPointF point) const override {
         const DiagramNode* node = layout().nodeAt(point);
         const RankMemory* memory = node ? memoryOf(node->rank) : nullptr;
@@ -104,8 +114,9 @@ class ZeroDiagram final : public Diagram {
         followWorld();
         const double unit = scene_.unit();
         QRectF area = whole;
-        keyRow_ = takeKeyRow(area, scene_);
-        if (!scene_.onStage)
+        const bool crowded = isHybrid() && scene_.theme.sparse;
+        keyRow_ = crowded ? QRectF() : takeKeyRow(area, scene_);
+        if (!scene_.onStage && !crowded)
             area.setTop(area.top() + (isHybrid() ? 1.1 : 1.5) * unit);  // for captions and alerts
         namesLeft_ = area.left();
         area.adjust((isHybrid() ? 6.4 : 5.4) * unit, 0, -0.4 * unit, 0);
@@ -153,6 +164,8 @@ class ZeroDiagram final : public Diagram {
     double cursorOrEnd() const { return scene_.focus.cursor().value_or(scene_.run().duration()); }
     int groupSize() const { return state_ ? state_->replay.layout().groupSize() : 1; }
     bool isHybrid() const { return groupSize() > 1 && groupSize() < workers_ && workers_ % groupSize() == 0; }
+    /// False while a lesson asks the student to predict them.
+    bool showsBytes() const { return scene_.hasRun() || scene_.showsPredictions; }
     /// Ranks are renumbered when a worker leaves.
     int presentRankOf(int rank) const {
         return scene_.hasRun() ? scene_.run().places().rankAt(rank, cursorOrEnd()).value : rank;
@@ -249,14 +262,15 @@ class ZeroDiagram final : public Diagram {
     void paintCard(QPainter& painter, const DiagramNode& node, bool standsForGroups) const {
         const Theme& theme = scene_.theme;
         const RankMemory* memory = memoryOf(node.rank);
-        const bool overflows = memory && !memory->fits();
+        const bool overflows = memory && showsBytes() && !memory->fits();
         paintNodeCard(painter, scene_, node.box, node.count > 1 || standsForGroups, overflows);
         const QRectF bands = bandsIn(node.box);
         const QRectF header(QPointF(bands.left() - 2, node.box.top() + 1), bands.topRight() + QPointF(2, -1));
         const QString range = rangeLabel(node);
         const QStringList name{node.count > 1 ? tr("Workers %1").arg(range) : scene_.nameOf(node.rank),
                                range};
-        const bool sharesLine = memory && !hasFooter(node.box) && header.width() >= 6.5 * scene_.unit();
+        const bool sharesLine =
+            memory && showsBytes() && !hasFooter(node.box) && header.width() >= 6.5 * scene_.unit();
         const QRectF nameBox = sharesLine ? header.adjusted(2, 0, -3.1 * scene_.unit(), 0) : header;
         paintNodeText(painter, scene_, nameBox, name, TextStyle::Title, theme.text,
                       sharesLine ? Qt::AlignLeft | Qt::AlignVCenter : Qt::AlignCenter);
@@ -265,7 +279,7 @@ class ZeroDiagram final : public Diagram {
                                 state_->replay.momentOf(node.rank));
             const QString peak = bytesText(static_cast<double>(memory->peak));
             const QColor ink = overflows ? theme.faultText : theme.mutedText;
-            if (hasFooter(node.box))
+            if (hasFooter(node.box) && showsBytes())
                 paintNodeText(
                     painter, scene_,
                     {bands.bottomLeft() - QPointF(3, 0),
@@ -301,8 +315,8 @@ class ZeroDiagram final : public Diagram {
             const QString bytes =
                 owned[kind] > 0 ? bytesText(static_cast<double>(owned[kind])) : tr("no state");
             paintNodeText(painter, scene_, {column.left(), band.top() - 1, column.width(), band.height() + 2},
-                          {tr("%1\n%2").arg(name, bytes), name}, TextStyle::Caption, scene_.theme.text,
-                          right);
+                          {showsBytes() ? tr("%1\n%2").arg(name, bytes) : name, name}, TextStyle::Caption,
+                          scene_.theme.text, right);
         }
     }
 
