@@ -19,6 +19,13 @@ EventStream::~EventStream() {
     thread_.join();
 }
 
+void EventStream::publish(std::span<Event> batch) {
+    constexpr std::size_t kMaxWaiting = 1u << 14;  // well below the point at which the queue drops messages
+    while (lossless_ && queue_.waiting() > kMaxWaiting)
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    queue_.publish(batch);
+}
+
 void EventStream::write(const std::string& bytes) {
     for (std::size_t done = 0; done < bytes.size() && !broken_;) {
         const ssize_t written = ::write(descriptor_, bytes.data() + done, bytes.size() - done);

@@ -216,6 +216,8 @@ void EngineService::begin(const StartRun& start) {
             warn("This run is not being recorded: " + created.error());
     }
     running_ = *spec;
+    // A large model trains nothing and is run for its timeline, which comes in one burst.
+    events_.setLossless(traitsOf(running_).represented.has_value());
     control_ = std::make_shared<RunControl>(static_cast<int>(spec->workers), ranksAreFibers(*spec));
     control_->setSpeed(speed_);
     auto events = std::make_unique<RunEvents>(events_, viewers_, std::move(recorder));

@@ -583,6 +583,24 @@ class TestHints : public QObject {
         QCOMPARE(messagesOf(report), report.steps * 2 * (2 + 2) * 4);
     }
 
+    void large_gpt3() {
+        const Report plain = reportOf(preset_->spec());
+        QCOMPARE(plain.largeModel->gpus, 1024);
+        QCOMPARE(plain.bottleneck.kind, BottleneckKind::Bubble);
+        percent(plain.bottleneck.fraction, 22, 1.5);
+        preset_->set("Chunks", "4");
+        percent(1 - reportOf(preset_->spec()).seconds / plain.seconds, 15, 1.5);
+    }
+
+    void large_llama3() {
+        const Report sharded = reportOf(preset_->spec());
+        QCOMPARE(sharded.largeModel->gpus, 16 * 1024);
+        percent(sharded.largeModel->mfu, 40, 3);
+        QVERIFY(sharded.memory->fits);
+        preset_->set("ZeRO stage", "0");
+        QVERIFY(!reportOf(preset_->spec()).memory->fits);
+    }
+
     void hybrid_mesh() {
         const RunSpec spec = brief(preset_->spec());
         compareWeights(train(spec), train(unsplit(spec)), 1e-4);

@@ -240,7 +240,7 @@ class TestLargeModel : public QObject {
                  BottleneckKind::Bubble);
         const Report slowNetwork = simulate(gpt2(
             {"workers=1", "algorithm.chunks=1", "algorithm.data=64", "cluster.gpu.machine_gbit_per_s=1"}));
-        QVERIFY2(slowNetwork.bottleneck.text.starts_with("ZeRO's transfers"),
+        QVERIFY2(slowNetwork.bottleneck.text.starts_with("The ZeRO transfers"),
                  slowNetwork.bottleneck.text.c_str());
     }
 

@@ -103,6 +103,24 @@ void sketchMesh(Sketch& sketch) {
     for (int corner = 0; corner < 8; ++corner) sketch.dot(at(corner), 7, sketch.theme.accent);
 }
 
+/// Pipeline stages as stacks of machines with eight GPUs each. The first GPU of a stage is the simulated one.
+void sketchGpuStages(Sketch& sketch, int stages) {
+    const double pitch = 212.0 / stages, cell = (pitch - 20) / 8;
+    const int machines = static_cast<int>(78 / (cell + 7));
+    for (int stage = 0; stage < stages; ++stage) {
+        const double left = -100 + stage * pitch, width = 8 * cell + 8;
+        sketch.frame({left, -42, width, 84}, sketch.theme.line, 4);
+        if (stage > 0) sketch.arrow({left - 11, 0}, {left - 1, 0}, sketch.theme.forward);
+        for (int machine = 0; machine < machines; ++machine) {
+            const double top = -36 + machine * 76.0 / machines;
+            sketch.box({left + 4, top + cell, 8 * cell - 1, 1.5}, sketch.theme.communication, 0);
+            for (int gpu = 0; gpu < 8; ++gpu)
+                sketch.box({left + 4 + gpu * cell, top, cell - 1, cell - 1},
+                           faded(sketch.theme.accent, machine + gpu == 0 ? 255 : 110), 0.5);
+        }
+    }
+}
+
 /// Two groups of four workers, joined by one slow link.
 void sketchTwoGroups(Sketch& sketch, bool racks) {
     sketch.line({-24, 0}, {24, 0}, sketch.theme.fault, 3);
@@ -210,6 +228,8 @@ bool sketchWidePicture(Sketch& sketch, const RunSpec& spec) {
         sketchServing(sketch, spec);
     else if (const auto sharding = traitsOf(spec).sharding)
         sketchZero(sketch, spec, *sharding);
+    else if (traitsOf(spec).represented)
+        sketchGpuStages(sketch, mesh.pipeline > 8 ? 4 : 3);
     else if (mesh.tensor > 1 && mesh.pipeline * mesh.data > 1)
         sketchMesh(sketch);
     else if (mesh.tensor > 1)

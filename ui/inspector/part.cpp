@@ -81,7 +81,8 @@ auto& valueOfLink(Link& link, PartSetting quantity) {
 }  // namespace
 
 bool linksAreModelled(const RunSpec& spec) {
-    return (spec.runOn == RunOn::Virtual || spec.cluster.shaped) && !spec.cluster.times.messageMs;
+    return (spec.runOn == RunOn::Virtual || spec.cluster.shaped) && !spec.cluster.times.messageMs &&
+           !traitsOf(spec).represented;
 }
 
 QString linkAdjustmentIn(const RunSpec& spec) {

@@ -47,6 +47,9 @@ ValueSlider::Scale inspectorScale(PartSetting quantity, const RunSpec& spec) {
 }
 
 QString scopeOfPart(const Part& part, const RunSpec& spec) {
+    if (traitsOf(spec).represented)
+        return part.link ? tr("The network's bandwidth is in the GPU settings.")
+                         : tr("Applies to all GPUs of this stage.");
     if (part.kind == Part::Kind::ServerLink) return tr("Workers without their own values also use these.");
     if (part.kind == Part::Kind::Uplink) return tr("Applies to all links between racks.");
     if (part.kind == Part::Kind::Clients) return tr("The link settings apply to all clients.");
@@ -155,7 +158,7 @@ void PartEditor::showSlider(PartSetting quantity) {
     const bool ofWorker = part_->kind == Part::Kind::Worker, isLive = liveTarget(quantity).has_value();
     // A compact popover leaves more of the picture visible. The worker's links have their own.
     const bool compact = ofWorker && (popover_.theme().sparse || context_.isLive());
-    const bool hasLinks = spec.workers + serversOf(spec) > 1 && !compact;
+    const bool hasLinks = spec.workers + serversOf(spec) > 1 && !compact && !traitsOf(spec).represented;
     const bool hasDevices = part_->kind == Part::Kind::Clients && !spec.cluster.devices.empty();
     const QString why = isLive ? QString() : part_->whyFixed(spec);
     ValueSlider& slider = popover_.slider(quantity);

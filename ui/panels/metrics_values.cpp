@@ -11,6 +11,7 @@
 #include "engine/algorithms/federated/federated.h"
 #include "engine/algorithms/theory/step_cost.h"
 #include "engine/report/step_preview.h"
+#include "engine/scale/plan_estimate.h"
 #include "ui/draw/number_text.h"
 #include "ui/draw/outcome_words.h"
 #include "ui/store/run_forks.h"
@@ -269,8 +270,34 @@ HeadlineMetric stepTimeMetric(const RunSpec& spec, const MetricNumbers& measured
     return metric;
 }
 
+/// Nothing about a large model is measured, so the notes compare its simulated steps with the plan.
+HeadlineMetrics largeModelMetrics(const LargeRun& run, std::optional<double> simulated) {
+    const double planned = estimatePlan(run).stepSeconds();
+    const auto metric = [&](const QStringList& names, const auto& textOf, const QString& meaning) {
+        const QStringList notes = simulated ? QStringList{tr("plan %1").arg(textOf(planned)), tr("estimated")}
+                                            : QStringList{tr("estimated")};
+        const QString tip =
+            tr("%1 It is an estimate from the planner's cost model, not a measurement.").arg(meaning);
+        return HeadlineMetric{names, textOf(simulated.value_or(planned)), notes, tip, simulated.has_value()};
+    };
+    const auto mfu = [&](double seconds) { return headlinePercent(mfuOf(run, seconds)); };
+    const auto tokens = [&](double seconds) {
+        const double rate = static_cast<double>(run.plan.globalBatch() * run.model.sequence) / seconds;
+        return rate >= 999'500 ? tr("%1 M").arg(significantText(rate / 1e6))
+               : rate >= 999.5 ? tr("%1 k").arg(significantText(rate / 1e3))
+                               : significantText(rate);
+    };
+    return {metric({tr("Est. step time"), tr("Step time")}, durationText, tr("The duration of one step.")),
+            metric({tr("Est. MFU"), tr("MFU")}, mfu,
+                   tr("Model FLOPs utilisation: the model's arithmetic as a fraction of the GPUs' peak "
+                      "throughput.")),
+            metric({tr("Est. tokens/s"), tr("Tokens/s")}, tokens,
+                   tr("The tokens per second of all GPUs together."))};
+}
+
 HeadlineMetrics chosenMetrics(const RunSpec& spec, const MetricNumbers& measured,
                               const MetricNumbers& theory) {
+    if (const auto large = largeRunOf(spec)) return largeModelMetrics(*large, measured.stepSeconds);
     if (serves(spec)) return servingMetrics(measured.serving, theory.serving);
     const bool rounds = traitsOf(spec).hasClients();
     return {
@@ -312,6 +339,7 @@ HeadlineMetrics measuredMetrics(const RunStore& store) {
 
 HeadlineMetrics predictedMetrics(const ResolvedRun& run) {
     const RunSpec& spec = run.spec();
+    if (const auto large = largeRunOf(spec)) return largeModelMetrics(*large, std::nullopt);
     MetricNumbers theory;
     try {
         theory = predictedNumbers(previewPrediction(run));

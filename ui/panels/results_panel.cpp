@@ -77,6 +77,10 @@ void ResultsPanel::addRows(const Report& report) {
         addServingRows(*report.serving);
         return add("parameters", tr("Parameters"), wholeText, report.parameters);
     }
+    if (const auto& large = report.largeModel) {
+        add("mfu", tr("Estimated MFU"), percentText, large->mfu);
+        add("tokens_per_second", tr("Estimated tokens/s"), wholeText, large->tokensPerSecond);
+    }
     // The pipeline metrics come first, so that they can be read without scrolling.
     if (report.stages) addStageRows(*report.stages);
     if (report.samplesPerSecond > 0)
@@ -89,8 +93,8 @@ void ResultsPanel::addRows(const Report& report) {
                "compared "
                "with theory."));
     add("parameters", tr("Parameters"), wholeText, report.parameters);
-    add("payload_bytes", tr("Payload sent"), bytesText, report.traffic.payloadBytes,
-        comparable ? predictedPayload(theory, report.steps) : std::nullopt);
+    add("payload_bytes", report.largeModel ? tr("Sent by one GPU per stage") : tr("Payload sent"), bytesText,
+        report.traffic.payloadBytes, comparable ? predictedPayload(theory, report.steps) : std::nullopt);
 }
 
 void ResultsPanel::addStageRows(const StagesReport& stages) {
@@ -164,7 +168,8 @@ QLayout* ResultsPanel::makeTable(std::span<const Row> rows) const {
     grid->setVerticalSpacing(theme_.space(1));
     const bool predicts = std::ranges::any_of(rows, [](const Row& row) { return !row.predicted.isEmpty(); });
     const int columns = !predicts ? 2 : theme_.sparse ? 3 : 4;
-    const QStringList heads{QString(), tr("Measured"), tr("Predicted"), tr("Difference")};
+    const QStringList heads{QString(), traitsOf(store_.spec()).represented ? tr("Simulated") : tr("Measured"),
+                            tr("Predicted"), tr("Difference")};
     for (int column = 1; column < columns; ++column)
         grid->addWidget(styledLabel(heads[column], TextStyle::Caption), 0, column, Qt::AlignRight);
     int line = 1;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "engine/algorithms/representative.h"
 #include "ui/store/step_history.h"
 
 namespace rondo::ui {
@@ -38,6 +39,8 @@ void StageHistory::reset() {
     playedOver_ = false;
     const RunSpec& spec = store_.spec();
     if (!store_.hasRun() || !stagesOf(spec)) return;
+    // Combined spans do not say which micro-batches a stage holds.
+    if (const auto large = largeRunOf(spec); large && passesPerSpan(large->plan) > 1) return;
     try {
         const ModelPlan& model = store_.resolved().model();
         plan_ = planStages(spec, model);
@@ -93,6 +96,7 @@ StageTimes StageHistory::measuredTimes() const {
 }
 
 void StageHistory::playIdeal() {
+    if (traitsOf(store_.spec()).represented) return;  // such a run is itself the cost model's schedule
     const std::int64_t planned = store_.started()->plannedSteps;
     const auto steps = planned > 0 ? std::optional(planned) : std::nullopt;
     if (!idealIsMeasured()) {

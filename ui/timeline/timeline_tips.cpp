@@ -50,7 +50,7 @@ QString singleSpanTip(const TimelineScene& scene, const SpanLane& lane, const La
     QString tip = span.phase == Phase::Wait ? tr("%1 %2").arg(rank, waitWords(lane, span, scene.names()))
                                             : tr("%1: %2\n%3").arg(rank, name, durationText(span.seconds()));
     if (span.step != kNone && !scene.predicted) tip += tr("\nStep %1").arg(stepNumber(span.step));
-    if (span.bucket < 0) return tip;
+    if (span.bucket < 0 || traitsOf(scene.store->spec()).represented) return tip;
     const auto shards = ShardNames::of(scene.store->resolved());
     if (!shards) return tip + tr("\nBucket %1").arg(span.bucket);
     if (span.phase == Phase::Synchronise) return tip;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "ui/draw/large_words.h"
 #include "ui/draw/phases.h"
 #include "ui/draw/rank_words.h"
 #include "ui/tr.h"
@@ -54,7 +55,7 @@ QStringList TransferLabels::label(int rank, const LaneSpan& span) {
     if (shards_ && span.bucket >= 0) return shardWordings(*shards_, span);
     const QString text = span.phase == Phase::Synchronise ? name(rank, span) : QString();
     if (text.isEmpty()) return {};
-    if (span.bucket == kNone) return {text};
+    if (span.bucket == kNone || traitsOf(store_.spec()).represented) return {text};
     return {tr("%1, bucket %2").arg(text).arg(span.bucket), text};
 }
 
@@ -62,6 +63,7 @@ QString TransferLabels::name(int rank, const LaneSpan& transfer) {
     if (store_.transferIncludesWaiting()) return {};
     if (shards_) return transfer.bucket < 0 ? QString() : shardWordings(*shards_, transfer).front();
     const AlgorithmTraits traits = traitsOf(store_.spec());
+    if (traits.represented) return largeTransferName(transfer.bucket);
     if (traits.collective && !traits.shardsModel()) return tr("all-reduce");
 
     std::int64_t sent = 0, received = 0, longest = 0;

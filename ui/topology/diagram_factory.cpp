@@ -1,7 +1,9 @@
+#include "engine/scale/parallel_plan.h"
 #include "ui/topology/data_parallel_diagram.h"
 #include "ui/topology/diagram.h"
 #include "ui/topology/federated_diagram.h"
 #include "ui/topology/gossip_diagram.h"
+#include "ui/topology/large_model_diagram.h"
 #include "ui/topology/mesh_diagram.h"
 #include "ui/topology/pipeline_diagram.h"
 #include "ui/topology/serving_diagram.h"
@@ -11,6 +13,7 @@ namespace rondo::ui {
 
 std::unique_ptr<Diagram> makeDiagram(const DiagramScene& scene) {
     const AlgorithmTraits traits = traitsOf(scene.spec());
+    if (largeRunOf(scene.spec())) return makeLargeModelDiagram(scene);
     if (traits.layout == RankLayout::Dispatcher) return makeServingDiagram(scene);
     if (traits.sharding) return makeZeroDiagram(scene);
     if (traits.hasClients()) return makeFederatedDiagram(scene);

@@ -43,7 +43,6 @@ GpuStageCard::Rows GpuStageCard::rowsIn(const QRectF& box, double unit) {
     rows.bytes = take(Qt::BottomEdge, 1.15, 0.1, 0.9);
     rows.memory = take(Qt::BottomEdge, 0.65, 0.35, 0);
     rows.layers = take(Qt::TopEdge, 1.1, 0.1, 1.5);
-    rows.bar = take(Qt::BottomEdge, 0.35, 0.15, 3);
     rows.phase = take(Qt::BottomEdge, 1.2, 0.2, 1.3);
     rows.gpus = take(Qt::BottomEdge, 1.1, 0.1, 2.5);
     rows.machines = rest.adjusted(0, 0.1 * unit, 0, -0.1 * unit);
@@ -86,7 +85,7 @@ void GpuStageCard::paintStatic(QPainter& painter) const {
     bar.labelled = false;
     bar.paint(painter, rows_.memory, theme);
     caption(rows_.bytes,
-            {tr("%1 per GPU").arg(peakText(fullest_)), peakText(fullest_),
+            {tr("Memory per GPU: %1").arg(peakText(fullest_)), peakText(fullest_),
              bytesText(static_cast<double>(fullest_.peak))},
             fullest_.fits() ? theme.text : theme.faultText);
 }
@@ -102,8 +101,7 @@ void GpuStageCard::paintLive(QPainter& painter, const QColor& tensorLink, const 
     const Phase phase = scene_.showsMoment() ? phaseOf(node_.rank) : Phase::Forward;
     block_.paint(painter, theme,
                  {phase == Phase::Wait ? theme.line : theme.colourOf(phase), tensorLink, network});
-    paintTimeSplit(painter);
-    if (scene_.showsMoment() && !rows_.phase.isEmpty()) paintPhase(painter);
+    if (!rows_.phase.isEmpty()) scene_.showsMoment() ? paintPhase(painter) : paintTimeSplit(painter);
 }
 
 void GpuStageCard::paintTimeSplit(QPainter& painter) const {
@@ -112,12 +110,6 @@ void GpuStageCard::paintTimeSplit(QPainter& painter) const {
     if (shares == TimeSplit{}) return;
     const bool bubble = scene_.bottleneck.kind == BottleneckKind::Bubble,
                slow = scene_.isBottleneck(node_.rank);
-    if (const QRectF& bar = rows_.bar; !bar.isEmpty()) {
-        paintBusyBar(painter, theme, bar, shares.compute + shares.transfer, theme.communication, bubble);
-        painter.fillRect(QRectF(bar.topLeft(), QSizeF(shares.compute * bar.width(), bar.height())),
-                         slow ? theme.fault : theme.forward);
-    }
-    if (scene_.showsMoment() || rows_.phase.isEmpty()) return;
     const QString percent = percentLabel(bubble ? shares.waiting : shares.compute);
     const QStringList wordings =
         bubble ? QStringList{tr("%1 idle").arg(percent), percent}

@@ -26,7 +26,7 @@ class GpuStageCard {
 
   private:
     struct Rows {
-        QRectF name, layers, machines, gpus, phase, bar, memory, bytes;
+        QRectF name, layers, machines, gpus, phase, memory, bytes;
     };
     static Rows rowsIn(const QRectF& box, double unit);
     QStringList layerWordings() const;

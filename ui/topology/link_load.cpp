@@ -51,7 +51,7 @@ double slowdownAt(std::span<const FaultHappened> degradations, LinkId link, doub
 
 bool hasKnownBandwidth(const RunSpec& spec) {
     return (spec.runOn == RunOn::Virtual || spec.cluster.shaped) && spec.cluster.devices.empty() &&
-           !spec.cluster.times.messageMs;
+           !spec.cluster.times.messageMs && !traitsOf(spec).represented;
 }
 
 LinkLoad::LinkLoad(const RunSpec& spec, std::span<const Message> messages, double begin, double end,

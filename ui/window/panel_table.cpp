@@ -22,6 +22,7 @@
 #include "ui/panels/results_panel.h"
 #include "ui/panels/serving_panel.h"
 #include "ui/panels/staleness_panel.h"
+#include "ui/planner/step_parts_view.h"
 #include "ui/room/class_panel.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/topology/topology_view.h"
@@ -68,7 +69,9 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
     const auto compression = [&store, &kept](Focus&) { return new CompressionPanel(store, kept); };
     const auto schedules = [engine](Focus&) { return new RacePanel(engine); };
     const auto classes = [&room](Focus&) { return new ClassPanel(room); };
-    const auto hasLinks = [](const RunSpec& spec) { return traitsOf(spec).layout != RankLayout::Alone; };
+    const auto hasLinks = [](const RunSpec& spec) {
+        return traitsOf(spec).layout != RankLayout::Alone && !traitsOf(spec).represented;
+    };
     const auto hasSteps = [](const RunSpec& spec) { return !serves(spec); };
     const auto hasWeights = [](const RunSpec& spec) { return !spec.weights.modelled; };
     std::vector<Panel> panels;
@@ -81,10 +84,12 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
     add("topology", {}, Picture, ofRun<TopologyView>(store));
     add("curves", {}, Curves, curves);
     add("load", {}, Curves, ofRun<LoadView>(store));
+    add("stepParts", {}, Curves, ofRun<StepPartsView>(store));
     add("timeline", tr("Timeline"), Lower, ofRun<TimelineView>(store));
     add("serving", tr("Serving"), Lower, serving);
     add("clients", tr("Clients"), Lower, ofRun<ClientPanel>(store));
-    add("schedules", tr("Schedules"), Lower, schedules);
+    add("schedules", tr("Schedules"), Lower, schedules,
+        [](const RunSpec& spec) { return RacePanel::concerns(spec) && !StepPartsView::concerns(spec); });
     add("consensus", tr("Consensus"), Lower, ofRun<ConsensusView>(store));
     add("staleness", tr("Staleness"), Lower, ofRun<StalenessPanel>(store));
     add("compression", tr("Compression"), Lower, compression);

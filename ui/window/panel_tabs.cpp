@@ -62,7 +62,7 @@ const Panel* PanelTabs::find(const QString& name) const {
     return nullptr;
 }
 
-/// Either of the two panels of curves stands for the one that suits the run.
+/// Each of the panels of curves stands for the one that suits the run.
 const Panel& PanelTabs::current(const Panel& panel) const {
     if (panel.place != PanelPlace::Curves) return panel;
     return *std::ranges::find(table_, curves_->currentWidget(), &Panel::widget);
@@ -91,7 +91,8 @@ QWidget* PanelTabs::inFront(const Panel& panel) const {
 }
 
 void PanelTabs::showServing(bool on) {
-    curves_->setCurrentIndex(on ? 1 : 0);
+    const RunSpec& spec = store_.hasRun() ? store_.spec() : document_.validSpec();
+    curves_->setCurrentIndex(on ? 1 : traitsOf(spec).represented ? 2 : 0);
 }
 
 void PanelTabs::setTheme(const Theme& theme) {

@@ -145,7 +145,7 @@ Delay predictLargeModelDelay(const RunSpec& spec) {
     longest.consider({BottleneckKind::Link,
                       {},
                       time.dataTransfer,
-                      run.plan.zero > 0 ? "ZeRO's transfers between the replicas are the bottleneck"
+                      run.plan.zero > 0 ? "The ZeRO transfers between the replicas are the bottleneck"
                                         : "The gradient all-reduce between the replicas is the bottleneck"});
     return longest.delay();
 }
