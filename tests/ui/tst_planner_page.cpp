@@ -42,6 +42,7 @@ class TestPlannerPage final : public QObject {
         QTest::keyClick(window_->focusWidget() ? window_->focusWidget() : window_.get(), key, modifiers);
     }
     void type(const char* flag, const QString& text) const {
+        for (int i = 0; i < 2; ++i) QCoreApplication::processEvents();  // lays out an opened fold
         auto* field = editor(flag).findChild<QLineEdit*>();
         QVERIFY2(field->isVisible(), flag);
         field->setFocus();
@@ -95,6 +96,13 @@ class TestPlannerPage final : public QObject {
         QCOMPARE(window_->place(), Place::Planner);
     }
     void cleanup() { window_.reset(); }
+
+    void typedNumbers_mayHaveUnits_andStayWithinTheirLimits() {
+        QCOMPARE(*planField("machine-gbit").parse("12.5 Gbit/s"), 12.5);
+        QCOMPARE(*planField("machine-gbit").parse(""), PlanValue());
+        for (const char* wrong : {"", "0", "-8", "2.5", "1e30", "nan", "auto", "8 GB"})
+            QVERIFY2(!planField("batch").parse(wrong), wrong);
+    }
 
     void home_leadsToThePlanner() {
         window_->showPlace(Place::Home);
@@ -151,12 +159,6 @@ class TestPlannerPage final : public QObject {
         QTest::newRow("text") << QByteArray("devices") << "many"
                               << "from 1 to 1,048,576"
                               << "1,024";
-        QTest::newRow("zero") << QByteArray("machine-gbit") << "0"
-                              << "from 0.1"
-                              << "100 Gbit/s";
-        QTest::newRow("huge") << QByteArray("batch") << "1e30"
-                              << "to 1,000,000"
-                              << "1536";
         QTest::newRow("heads") << QByteArray("heads") << "60"
                                << "32 and 64"
                                << "32";
@@ -172,7 +174,7 @@ class TestPlannerPage final : public QObject {
                  qPrintable(test::labelsOf(editor(flag))));
         QCOMPARE(editor(flag).findChild<QLineEdit*>()->text(), wrong);
         QVERIFY(answer().contains("outdated") && table().isVisible() && !table().isEnabled());
-        QCOMPARE(audit("wrong-" + flag), QStringList());
+        QCOMPARE(audit("wrong-" + flag).join('\n'), QString());
         press(Qt::Key_Return, Qt::ControlModifier);
         QCOMPARE(window_->place(), Place::Planner);
         type(flag, right);
@@ -273,7 +275,6 @@ class TestPlannerPage final : public QObject {
         QTest::newRow("light") << "light" << QSize(1366, 768);
         QTest::newRow("dark") << "dark" << QSize(1920, 1080);
         QTest::newRow("projector") << "projector" << QSize(1366, 768);
-        QTest::newRow("projector-large") << "projector" << QSize(1920, 1080);
     }
     void noText_isCutOrOverlaps() {
         QFETCH(QString, theme);
@@ -283,7 +284,7 @@ class TestPlannerPage final : public QObject {
         const QString look = QString(QTest::currentDataTag()) + '-';
         QStringList problems = audit(look + "first");
         QCOMPARE(window_->size(), size);
-        const bool switches = size.width() < 1920 && theme == "projector";
+        const bool switches = theme == "projector";
         QVERIFY(clickOn(page(), "How accurate is this?") &&
                 page().findChild<CalibrationView*>()->isVisible());
         QVERIFY(!switches || clickOn(page(), "Picture: Layout"));

@@ -34,7 +34,7 @@ PlanDetails::PlanDetails()
 void PlanDetails::setTheme(const Theme& theme) {
     theme_ = theme;
     layout()->setContentsMargins(theme.space(3), theme.space(2), theme.space(3), theme.space(1));
-    layout()->setSpacing(theme.space(1));
+    layout()->setSpacing(theme.space(theme.sparse ? 1 : 2));
     row_->setSpacing(theme.space(7));
     switch_->setFixedWidth(theme.space(46));
     for (PlanPicture* picture : pictures_) picture->setTheme(theme);

@@ -17,16 +17,28 @@ bool tensorGroupsLeaveMachines(const LargeRun& run) {
     return run.plan.gpus() > run.gpu.perMachine && run.gpu.perMachine % run.plan.tensor != 0;
 }
 
-/// A row for each stage, with its first GPUs side by side in the order of their ranks.
-class StageGrid {
+/// Without a pipeline, a row for each machine shows more than the one row of the only stage.
+bool hasRowPerMachine(const LargeRun& run) {
+    constexpr std::int64_t kMaxInRow = 8;
+    return run.plan.pipeline == 1 && run.gpu.perMachine <= kMaxInRow &&
+           run.plan.gpus() % run.gpu.perMachine == 0 && !tensorGroupsLeaveMachines(run);
+}
+
+/// A row for each stage or machine, with its first GPUs side by side in the order of their ranks.
+class GpuGrid {
   public:
-    StageGrid(QPainter& painter, const QRectF& box, const LargeRun& run, const Theme& theme)
-        : painter_(painter), theme_(theme), plan_(run.plan), perMachine_(run.gpu.perMachine), box_(box) {
+    GpuGrid(QPainter& painter, const QRectF& box, const LargeRun& run, const Theme& theme)
+        : painter_(painter),
+          theme_(theme),
+          plan_(run.plan),
+          perMachine_(run.gpu.perMachine),
+          byMachine_(hasRowPerMachine(run)),
+          box_(box) {
         const double line = metrics_.height();
-        left_ = box.left() + metrics_.horizontalAdvance(tr("Stage %1").arg(plan_.pipeline)) + theme.space(2);
-        top_ = box.top() + line + 2;
+        left_ = box.left() + metrics_.horizontalAdvance(rowName(allRows())) + theme.space(2);
+        top_ = box.top() + (byMachine_ ? 1 : line + 2);
         const double whole = box.right() - left_;
-        columns_ = perStage();
+        columns_ = perRow();
         if (static_cast<double>(columns_) * theme.space(3) > whole) {
             const double beside = metrics_.horizontalAdvance(moreText(0)) + theme.space(1);
             columns_ =
@@ -34,36 +46,40 @@ class StageGrid {
             if (columns_ > perMachine_) columns_ -= columns_ % perMachine_;
             across_ = (whole - beside) / static_cast<double>(columns_);
         } else {
-            across_ = std::min<double>(theme.space(8), whole / static_cast<double>(columns_));
+            across_ =
+                std::min<double>(theme.space(byMachine_ ? 10 : 8), whole / static_cast<double>(columns_));
         }
         const double height = box.bottom() - top_;
-        rows_ =
-            std::clamp<std::int64_t>(static_cast<std::int64_t>(height / theme.space(7)), 1, plan_.pipeline);
+        rows_ = std::clamp<std::int64_t>(static_cast<std::int64_t>(height / theme.space(byMachine_ ? 8 : 7)),
+                                         1, allRows());
         down_ = std::min<double>(theme.space(10), height / static_cast<double>(rows_));
-        side_ = std::floor(std::min(across_ * 0.62, down_ * 0.42));
+        side_ = std::floor(std::min(across_ * 0.62, down_ * (byMachine_ ? 0.56 : 0.42)));
     }
 
     void paint() {
         for (std::int64_t row = 0; row < rows_; ++row) paintMachines(row);
         for (std::int64_t row = 0; row < rows_; ++row) paintLinks(row);
         for (std::int64_t row = 0; row < rows_; ++row) paintGpus(row);
-        paintReplicaNames();
+        if (!byMachine_) paintReplicaNames();
     }
 
   private:
-    std::int64_t perStage() const { return plan_.tensor * plan_.data; }
-    /// The last row is the last stage, even if those before it are left out.
-    std::int64_t stageOf(std::int64_t row) const {
-        return row > 0 && row == rows_ - 1 ? plan_.pipeline - 1 : row;
+    std::int64_t perRow() const { return byMachine_ ? perMachine_ : plan_.tensor * plan_.data; }
+    std::int64_t allRows() const { return plan_.gpus() / perRow(); }
+    QString rowName(std::int64_t index) const {
+        return (byMachine_ ? tr("Machine %1") : tr("Stage %1")).arg(index);
     }
+    /// The last row is the last stage or machine, even if those before it are left out.
+    std::int64_t indexOf(std::int64_t row) const { return row > 0 && row == rows_ - 1 ? allRows() - 1 : row; }
     std::int64_t machineOf(std::int64_t row, std::int64_t column) const {
-        return (stageOf(row) * perStage() + column) / perMachine_;
+        return (indexOf(row) * perRow() + column) / perMachine_;
     }
     QPointF centreOf(std::int64_t row, std::int64_t column) const {
         return {std::round(left_ + across_ * (static_cast<double>(column) + 0.5)),
                 std::round(top_ + down_ * (static_cast<double>(row) + 0.5))};
     }
-    QString moreText(std::int64_t shown) const { return '+' + countText(perStage() - shown); }
+    QPointF gpuSize() const { return {byMachine_ ? std::floor(across_ * 0.78) : side_, side_}; }
+    QString moreText(std::int64_t shown) const { return '+' + countText(perRow() - shown); }
 
     /// A machine that holds several whole stages is one box around their rows.
     void paintMachines(std::int64_t row) {
@@ -79,18 +95,18 @@ class StageGrid {
             if (fills(row, machine) && fills(row - 1, machine)) return;
             std::int64_t lastRow = row;
             while (fills(row, machine) && fills(lastRow + 1, machine)) ++lastRow;
-            const QPointF margin(std::floor(across_ / 2) - 0.5, std::floor(down_ * 0.36) + 0.5);
+            const QPointF margin(std::floor(across_ / 2) - 1, std::floor(down_ * 0.4) + 0.5);
             painter_.drawRoundedRect(QRectF(centreOf(row, first) - margin, centreOf(lastRow, last) + margin),
                                      4, 4);
         }
     }
 
     void paintLinks(std::int64_t row) {
-        const bool skips = row > 0 && stageOf(row) != stageOf(row - 1) + 1;
+        const bool skips = row > 0 && indexOf(row) != indexOf(row - 1) + 1;
         for (std::int64_t column = 0; column < columns_; ++column) {
             const QPointF centre = centreOf(row, column);
             painter_.setPen(QPen(theme_.line, 1, skips ? Qt::DotLine : Qt::SolidLine));
-            if (row > 0) painter_.drawLine(centreOf(row - 1, column), centre);
+            if (row > 0 && !byMachine_) painter_.drawLine(centreOf(row - 1, column), centre);
             if (column % plan_.tensor == 0) continue;
             const bool leaves = machineOf(row, column) != machineOf(row, column - 1);
             painter_.setPen(QPen(leaves ? theme_.fault : theme_.communication, side_ * (leaves ? 1.4 : 0.45),
@@ -102,17 +118,27 @@ class StageGrid {
     void paintGpus(std::int64_t row) {
         painter_.setPen(Qt::NoPen);
         painter_.setBrush(theme_.forward);
-        const QPointF half(side_ / 2, side_ / 2);
+        const QPointF half = gpuSize() / 2;
         for (std::int64_t column = 0; column < columns_; ++column)
             painter_.drawRoundedRect(QRectF(centreOf(row, column) - half, centreOf(row, column) + half), 2,
                                      2);
         const double baseline = std::round(centreOf(row, 0).y() + metrics_.capHeight() / 2);
+        if (byMachine_) paintReplicaNumbers(row);
         painter_.setPen(theme_.text);
-        painter_.drawText(QPointF(box_.left(), baseline), tr("Stage %1").arg(stageOf(row)));
-        if (columns_ == perStage()) return;
+        painter_.drawText(QPointF(box_.left(), baseline), rowName(indexOf(row)));
+        if (columns_ == perRow()) return;
         const QString more = moreText(columns_);
         painter_.setPen(theme_.mutedText);
         painter_.drawText(QPointF(box_.right() - metrics_.horizontalAdvance(more), baseline), more);
+    }
+
+    void paintReplicaNumbers(std::int64_t row) {
+        painter_.setPen(Theme::inkOn(theme_.forward));
+        for (std::int64_t column = 0; column < columns_; ++column) {
+            const QString number = QString::number((indexOf(row) * perRow() + column) / plan_.tensor);
+            const QPointF offset(-metrics_.horizontalAdvance(number) / 2, metrics_.capHeight() / 2);
+            if (-2 * offset.x() <= gpuSize().x()) painter_.drawText(centreOf(row, column) + offset, number);
+        }
     }
 
     /// Each replica is named above its GPUs. Narrow ones only get their number, and not each of them.
@@ -139,6 +165,7 @@ class StageGrid {
     const Theme& theme_;
     const ParallelPlan& plan_;
     const std::int64_t perMachine_;
+    const bool byMachine_;
     const QRectF box_;
     const QFontMetricsF metrics_{captionFont(theme_)};
     std::int64_t rows_ = 1, columns_ = 1;
@@ -169,12 +196,14 @@ QString PlanLayoutPicture::caption() const {
 }
 
 void PlanLayoutPicture::paintBody(QPainter& painter, const QRectF& box) const {
-    std::vector<Swatch> legend{{tr("GPU"), theme().forward}, {tr("Machine"), theme().border}};
+    std::vector<Swatch> legend{
+        {hasRowPerMachine(run()) ? tr("GPU, with its replica") : tr("GPU"), theme().forward},
+        {tr("Machine"), theme().border}};
     if (run().plan.tensor > 1) legend.push_back({tr("Tensor group"), theme().communication});
     if (tensorGroupsLeaveMachines(run())) legend.push_back({tr("Network"), theme().fault});
     const double legendHeight = swatchRowWidth(legend, theme()) <= box.width() ? theme().space(5) : 0;
     painter.setRenderHint(QPainter::Antialiasing);
-    StageGrid(painter, box.adjusted(0, 0, 0, -legendHeight), run(), theme()).paint();
+    GpuGrid(painter, box.adjusted(0, 0, 0, -legendHeight), run(), theme()).paint();
     if (legendHeight > 0)
         paintSwatchRow(painter, box.adjusted(0, box.height() - legendHeight, 0, 0), legend, theme());
 }

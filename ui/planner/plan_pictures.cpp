@@ -3,6 +3,7 @@
 #include <QFontMetricsF>
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <set>
 
 #include "engine/planner/plan_text.h"
@@ -19,9 +20,64 @@ namespace {
 /// At most `count` stages, evenly spread from the first to the last, with the fullest among them.
 std::set<std::int64_t> sampledStages(std::int64_t stages, std::int64_t fullest, std::int64_t count) {
     std::set<std::int64_t> shown{fullest};
+    if (count > 1) shown.insert(0);
     for (std::int64_t i = count - 1; i >= 0 && std::ssize(shown) < count; --i)
         shown.insert(i * (stages - 1) / std::max<std::int64_t>(1, count - 1));
     return shown;
+}
+
+struct WaterfallRow {
+    QString name, value;
+    double fraction;  ///< of the whole length
+    std::function<void(const QRectF&)> paintBar;
+};
+
+/// Each bar starts where the one above it ends, so that together they show the total. If not all rows fit,
+/// the smallest are left out. Returns the area of the bars.
+QRectF paintWaterfall(QPainter& painter, const QRectF& box, std::vector<WaterfallRow> rows,
+                      const Theme& theme) {
+    const QFontMetricsF metrics(painter.font());
+    while (rows.size() > 1 && static_cast<double>(rows.size()) * metrics.ascent() * 1.1 > box.height())
+        rows.erase(std::ranges::min_element(rows, {}, &WaterfallRow::fraction));
+    const double pitch = std::min<double>(theme.space(9), box.height() / static_cast<double>(rows.size()));
+    const double thickness = std::round(pitch * 0.66);
+    double names = 0, values = theme.space(9);
+    for (const WaterfallRow& row : rows) {
+        names = std::max(names, metrics.horizontalAdvance(row.name));
+        values = std::max(values, metrics.horizontalAdvance(row.value));
+    }
+    const double left = std::round(box.left() + names + theme.space(2));
+    const double length = std::round(box.right() - left - values - theme.space(2));
+    double top = box.top(), before = 0;
+    for (const WaterfallRow& row : rows) {
+        const double baseline = std::round(top + (pitch + metrics.capHeight()) / 2);
+        const QRectF track(left, std::round(top + (pitch - thickness) / 2), length, thickness);
+        painter.fillRect(track, theme.raised);
+        const double width = std::max(1.0, std::round(length * row.fraction));
+        const double start = std::min(std::round(length * before), length - width);
+        if (row.fraction > 0) row.paintBar({left + start, track.top(), width, thickness});
+        painter.setPen(row.fraction > 0 ? theme.text : theme.mutedText);
+        painter.drawText(QPointF(box.left(), baseline), row.name);
+        painter.drawText(QPointF(box.right() - metrics.horizontalAdvance(row.value), baseline), row.value);
+        top += pitch;
+        before += row.fraction;
+    }
+    return {left, box.top(), length, top - box.top()};
+}
+
+void paintMemoryWaterfall(QPainter& painter, const QRectF& box, const RankMemory& memory,
+                          const Theme& theme) {
+    const auto scale = static_cast<double>(std::max(memory.peak, *memory.capacity));
+    std::vector<WaterfallRow> rows;
+    rows.reserve(std::size(kMemoryKinds));
+    for (const MemoryKind kind : kMemoryKinds) {
+        const auto bytes = static_cast<double>(peakLevel(memory)[kind]);
+        rows.push_back({memoryName(kind), bytesText(bytes), bytes / scale,
+                        [&, kind](const QRectF& bar) { painter.fillRect(bar, memoryColour(kind, theme)); }});
+    }
+    const QRectF bars = paintWaterfall(painter, box, std::move(rows), theme);
+    const double x = bars.left() + bars.width() * static_cast<double>(*memory.capacity) / scale;
+    paintCapacityLine(painter, {x, bars.top(), x, bars.bottom()}, !memory.fits(), theme);
 }
 
 }  // namespace
@@ -70,33 +126,12 @@ QString PlanTimePicture::caption() const {
 }
 
 void PlanTimePicture::paintBody(QPainter& painter, const QRectF& box) const {
-    std::vector<StepPart> parts = stepPartsOf(estimate().time, theme());
-    const QFontMetricsF metrics(painter.font());
-    // If not all rows fit, the smallest parts are left out.
-    while (parts.size() > 1 && static_cast<double>(parts.size()) * metrics.ascent() * 1.1 > box.height())
-        parts.erase(std::ranges::min_element(parts, {}, &StepPart::seconds));
-    const double pitch = std::min<double>(theme().space(7), box.height() / static_cast<double>(parts.size()));
-    const double thickness = std::round(pitch * 0.66), step = estimate().stepSeconds();
-    double names = 0;
-    for (const StepPart& part : parts) names = std::max(names, metrics.horizontalAdvance(part.name));
-    const double left = std::round(box.left() + names + theme().space(2));
-    const double length = box.right() - left - theme().space(10);
-    double top = box.top(), before = 0;
-    // Each bar starts where the one above it ends, so together they add up to the step.
-    for (const StepPart& part : parts) {
-        const double baseline = std::round(top + (pitch + metrics.capHeight()) / 2);
-        const QRectF track(left, std::round(top + (pitch - thickness) / 2), length, thickness);
-        painter.fillRect(track, theme().raised);
-        const double width = std::max(1.0, std::round(length * part.seconds / step));
-        const double start = std::min(std::round(length * before / step), length - width);
-        if (part.seconds > 0) part.paint(painter, {left + start, track.top(), width, thickness}, theme());
-        const QString percent = planPercentText(part.seconds / step);
-        painter.setPen(part.seconds > 0 ? theme().text : theme().mutedText);
-        painter.drawText(QPointF(box.left(), baseline), part.name);
-        painter.drawText(QPointF(box.right() - metrics.horizontalAdvance(percent), baseline), percent);
-        top += pitch;
-        before += part.seconds;
-    }
+    std::vector<WaterfallRow> rows;
+    const double step = estimate().stepSeconds();
+    for (const StepPart& part : stepPartsOf(estimate().time, theme()))
+        rows.push_back({part.name, planPercentText(part.seconds / step), part.seconds / step,
+                        [&painter, part, this](const QRectF& bar) { part.paint(painter, bar, theme()); }});
+    paintWaterfall(painter, box, std::move(rows), theme());
 }
 
 PlanMemoryPicture::PlanMemoryPicture() : PlanPicture(tr("Memory per GPU")) {}
@@ -125,8 +160,9 @@ QString PlanMemoryPicture::caption() const {
 void PlanMemoryPicture::paintBody(QPainter& painter, const QRectF& box) const {
     const std::int64_t stages = run().plan.pipeline;
     const RankMemory& fullest = estimate().memory;
+    if (stages == 1) return paintMemoryWaterfall(painter, box, fullest, theme());
     MemoryLegend legend;
-    if (stages <= 2) legend.values = peakLevel(fullest);
+    if (stages == 2) legend.values = peakLevel(fullest);
     const double legendHeight = legend.heightFor(box.width(), theme());
     const QRectF bars = box.adjusted(0, 2, 0, -legendHeight - theme().space(1));
     const QFontMetricsF metrics(painter.font());

@@ -195,7 +195,7 @@ void PlanTable::sizeColumns() {
                                   &ParallelPlan::microBatch, &ParallelPlan::chunks})
             largest.plan.*choice = std::max({largest.plan.*choice, one.plan.*choice, std::int64_t{88}});
     const QFontMetrics metrics(titleFont(theme));
-    constexpr int kPadding = 16, kCountColumns = 5;
+    constexpr int kPadding = 21, kCountColumns = 5;
     int rest = viewport()->width();
     for (int i = 0; const PlanColumn& column : planColumns()) {
         const QString title = model_->headerData(i, Qt::Horizontal, Qt::DisplayRole).toString();

@@ -21,6 +21,7 @@ QString largeCountText(std::int64_t count) {
 }
 
 QString planPercentText(double fraction) {
+    if (fraction > 0 && fraction < 0.0005) return QStringLiteral("<0.1%");
     return QString::number(100 * fraction, 'f', fraction > 0 && fraction < 0.0095 ? 1 : 0) + '%';
 }
 

@@ -152,7 +152,7 @@ void PlannerForm::showFold(const Fold& fold) {
 void PlannerForm::setTheme(const Theme& theme) {
     theme_ = theme;
     column_->setContentsMargins(theme.space(3), theme.space(2), theme.space(3), theme.space(1));
-    column_->setSpacing(theme.space(1));
+    column_->setSpacing(theme.sparse ? theme.space(1) : theme.space(3) / 2);
     modelNote_->setTheme(theme);
     for (PlanEditor* editor : editors_) editor->setTheme(theme);
     for (const Fold& fold : folds_) {

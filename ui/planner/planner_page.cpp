@@ -39,7 +39,6 @@ PlannerPage::PlannerPage(PlannerDocument& document)
       upper_(new QWidget) {
     setObjectName(QStringLiteral("plannerPage"));
     setAcceptDrops(true);
-    setFocusProxy(&results_->table());
     answer_->setObjectName(QStringLiteral("plannerAnswer"));
     answer_->setWordWrap(true);
     answer_->setTextInteractionFlags(Qt::TextSelectableByMouse);
@@ -70,6 +69,7 @@ void PlannerPage::setTheme(const Theme& theme) {
     results_->setTheme(theme);
     details_->setTheme(theme);
     details_->setMinimumHeight(theme.space(42));
+    details_->parentWidget()->setMaximumHeight(theme.space(80));
     upper_->layout()->setContentsMargins(theme.space(2), theme.space(2), theme.space(2), theme.space(1));
     upper_->layout()->setSpacing(theme.space(2));
     banner_->layout()->setContentsMargins(theme.space(3), theme.space(1), theme.space(3), theme.space(1));

@@ -99,7 +99,8 @@ void PlannerPlace::setShown(bool shown) {
     addTabStops(controls_.get(), stops);
     addTabStops(page_.get(), stops);
     for (std::size_t i = 1; i < stops.size(); ++i) QWidget::setTabOrder(stops[i - 1], stops[i]);
-    if (window_.window.focusWidget() != window_.bar.placeTabs()) page_->setFocus();
+    if (window_.window.focusWidget() != window_.bar.placeTabs())
+        controls_->findChild<QPushButton*>()->setFocus();
 }
 
 void PlannerPlace::askForConfig() {

@@ -130,6 +130,7 @@ void TopBar::fitToWidth() {
     wordmark_->setVisible(wide);
     restyle(*places_, "narrow", !wide);
     places_->setIconSize(places_->iconSize());  // makes QTabBar lay out its tabs again
+    static_cast<QHBoxLayout*>(controls_->layout())->setStretchFactor(name_, wide ? 3 : 4);
     replay_->setVisible(wide);
     for (QToolButton* button : {step_, stop_}) {
         button->setToolButtonStyle(wide ? Qt::ToolButtonTextOnly : Qt::ToolButtonIconOnly);
