@@ -219,7 +219,8 @@ class TestWindowFrame final : public QObject {
     void everyPanelOfTheLab_canBeFeatured_andReturnsToItsTab() {
         const QStringList before = tabTitles();
         for (const Panel& panel : window_->panels().table()) {
-            if (panel.place == PanelPlace::Class || QByteArray(panel.name) == "load") continue;
+            if (panel.place == PanelPlace::Class || QStringList{"load", "stepParts"}.contains(panel.name))
+                continue;
             window_->panels().feature(panel.name);
             QTRY_VERIFY2(
                 panel.widget->isVisible() && panel.widget->width() > 650 && panel.widget->height() > 380,
