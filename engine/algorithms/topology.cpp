@@ -109,9 +109,10 @@ struct TopologyBuilder {
                 linksOf(Collective::Hierarchical, n, size, maxLinks)};
     }
 
-    RunTopology operator()(const LocalSgdAlgorithm&) const {
-        return (*this)(AllReduceAlgorithm{});
-    }  // TEMPORARY
+    RunTopology operator()(const LocalSgdAlgorithm& algorithm) const {
+        return {std::string(traitsOf(spec).title) + " with " + counted(algorithm.period, "local step") + ", " + workers,
+                linksOf(Collective::Ring, n, 0, maxLinks)};
+    }
 
     RunTopology operator()(const LargeModelAlgorithm& algorithm) const {
         const std::int64_t gpus = algorithm.data * algorithm.tensor * n;

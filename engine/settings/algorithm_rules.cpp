@@ -94,7 +94,7 @@ void checkGossip(const GossipAlgorithm& algorithm, const RunSpec& spec, RuleChec
 const char* whyEqualSplit(const RunSpec& spec) {
     const AlgorithmTraits traits = traitsOf(spec);
     if (traits.hasClients()) return "clients train on their own data and share no batch";
-    if (!traits.replicasAgree) return "gossip workers update their own weights, so the result would change";
+    if (!traits.replicasAgree) return "each worker updates its own weights, so the result would change";
     if (!traits.unequalBatches)
         return traits.shardsModel() && traits.mesh.data == 1
                    ? "with model parallelism all workers process the same samples"

@@ -1,4 +1,4 @@
-// What the pictures of federated learning, pipelines, meshes, gossip and serving claim.
+// What the pictures of federated learning, pipelines, meshes, gossip, local SGD and serving claim.
 #include <QImage>
 #include <QRegularExpression>
 #include <QSignalSpy>
@@ -294,6 +294,28 @@ class TestStrategyDiagrams final : public QObject {
         QVERIFY(layout().linkOf({2, 0}));
     }
 
+    void localSgd_showsThePlaceInThePeriod_andTheDrift() {
+        std::vector<Event> events{startOf(specOf(LocalSgdAlgorithm{20}, 2))};
+        for (int step = 0; step < 27; ++step) {
+            const auto offset = static_cast<float>((step + 1) % 20);
+            events.emplace_back(StepCompleted{.stamp = {.at = at(step + 1)}, .step = step});
+            events.emplace_back(WeightsProjected{{.at = at(step + 1)}, step + 1, {-offset, offset}});
+        }
+        store_->apply(events);
+        QVERIFY2(texts().contains("Local step 7 of 20"), qPrintable(text()));
+        QVERIFY2(text().contains("mean weights (up to 19"), qPrintable(text()));
+        focus_->setCursor(2.5);
+        QVERIFY(texts().contains("Local step 3 of 20"));
+        focus_->setCursor(19.9);
+        QCOMPARE(view_->diagram().status().first(), QString("Synchronising after step 20"));
+    }
+
+    void localSgd_beforeARun_labelsItsDriftAsASketch() {
+        preview(specOf(LocalSgdAlgorithm{20, OuterNesterov{}}, 4));
+        QCOMPARE(view_->diagram().title().last(), QString("DiLoCo"));
+        QVERIFY(texts().contains("20 local steps") && text().contains("Sketch"));
+    }
+
     void serving_showsTheQueueAndReplicasOfTheMoment() {
         store_->apply(test::ServedRun{.busier = 10}.events());
         QVERIFY(texts().contains("5 waiting · peak 50"));
@@ -326,6 +348,7 @@ class TestStrategyDiagrams final : public QObject {
             QTest::addRow("federated %d", n)
                 << specOf(FederatedAlgorithm{.clients = {.clients = n, .fraction = 1}}, 1);
             QTest::addRow("tensor %d", n) << specOf(TensorAlgorithm{}, n);
+            QTest::addRow("local SGD %d", n) << specOf(LocalSgdAlgorithm{500}, n);
             RunSpec pipeline = specOf(PipelineAlgorithm{}, n);
             pipeline.model = MlpModel{std::vector<std::int64_t>(63, 8)};
             QTest::addRow("pipeline %d", n) << pipeline;

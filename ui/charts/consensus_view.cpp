@@ -9,6 +9,7 @@
 
 #include "ui/draw/chart_text.h"
 #include "ui/draw/number_text.h"
+#include "ui/charts/drift_plot.h"
 
 namespace rondo::ui {
 
@@ -17,6 +18,12 @@ namespace {
 // More markers would overlap.
 constexpr std::size_t kMostMarked = 60;
 constexpr double kConnected = 1 - 1e-9;  ///< with a larger second eigenvalue the graph is not connected
+
+/// Evaluations of local SGD usually follow a synchronisation, where the distance is 0. Its drift says more.
+std::optional<DriftPlot> driftOf(const RunStore& store, std::optional<double> cursor) {
+    const DriftPlot drift{store, traitsOf(store.spec()).stepsPerRound, store.workers(), 100, cursor};
+    return drift.period > 1 && drift.isMeasured() ? std::optional(drift) : std::nullopt;
+}
 
 }  // namespace
 
@@ -27,7 +34,7 @@ ConsensusView::ConsensusView(const RunStore& store, Focus& focus, QWidget* paren
     setAccessibleName(tr("Consensus distance"));
     setToolTip(tr("Root mean square distance of the workers' weights from their mean"));
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
-        if (changes.reset || changes.state || changes.has<ConsensusMeasured>()) update();
+        if (changes.reset || changes.state || changes.has<ConsensusMeasured, WeightsProjected>()) update();
     });
     connect(&focus_, &Focus::cursorChanged, this, [this] { update(); });
 }
@@ -87,6 +94,8 @@ void ConsensusView::paintEvent(QPaintEvent*) {
     QPainter painter(this);
     painter.fillRect(rect(), theme_.panel);
     painter.setRenderHint(QPainter::Antialiasing);
+    if (const auto drift = driftOf(store_, focus_.cursor()))
+        return drift->paint(painter, rect().adjusted(theme_.space(2), theme_.space(1), -theme_.space(2), 0), theme_);
     paintHead(painter);
     const PlotFrame frame = this->frame();
     if (store_.all<ConsensusMeasured>().empty()) return paintEmpty(painter);
@@ -194,7 +203,7 @@ void ConsensusView::paintCursor(QPainter& painter, const PlotFrame& frame) const
 void ConsensusView::mouseMoveEvent(QMouseEvent* event) {
     const PlotFrame frame = this->frame();
     const auto& measured = store_.all<ConsensusMeasured>();
-    if (measured.empty() || !frame.area.contains(event->position())) return focus_.setCursor({});
+    if (measured.empty() || driftOf(store_, {}) || !frame.area.contains(event->position())) return focus_.setCursor({});
     const double step = frame.xAt(event->position().x());
     const auto nearest = std::min_element(
         measured.begin(), measured.end(),

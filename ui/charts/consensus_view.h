@@ -12,7 +12,7 @@ namespace rondo::ui {
 
 /// The consensus distance: how far the workers' weights are from their mean at every evaluation, on a
 /// logarithmic axis, beside how fast the graph of their links should make them agree. For runs in which
-/// workers have weights of their own. Thread: GUI only.
+/// workers have weights of their own. For local SGD it shows their drift (drift_plot.h). Thread: GUI only.
 class ConsensusView final : public QWidget {
     Q_OBJECT
   public:

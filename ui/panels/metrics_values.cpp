@@ -17,6 +17,7 @@
 #include "ui/store/run_forks.h"
 #include "ui/store/run_store.h"
 #include "ui/tr.h"
+#include "ui/store/local_steps.h"
 
 namespace rondo::ui {
 
@@ -30,7 +31,7 @@ struct MetricNumbers {
     bool ofFastestWorker = false;  ///< `stepSeconds`; theory has that of the slowest
 };
 
-constexpr std::size_t kRecentSteps = 9;  ///< that a live value is taken from
+constexpr std::int64_t kRecentSteps = 9;  ///< that a live value is taken from
 constexpr int kSampledWorkers = 64;
 
 bool isOutsideOfSteps(Phase phase) {
@@ -84,15 +85,17 @@ std::optional<double> predictedEfficiency(const ResolvedRun& run, double stepSec
 void takeRecentSteps(MetricNumbers& numbers, const RunStore& store) {
     const std::span<const StepPoint> all = ownSteps(store);
     if (all.empty()) return;
-    const auto recent = all.last(std::min(all.size(), kRecentSteps));
+    const std::int64_t period = traitsOf(store.spec()).stepsPerRound;
+    const auto recent = latestPeriods(all, period, kRecentSteps);
     // The median, because a step that is followed by an evaluation takes longer.
     std::vector<double> seconds;
     for (const StepPoint& step : recent) seconds.push_back(step.seconds - step.begin);
     std::ranges::sort(seconds);
-    numbers.stepSeconds = seconds[(seconds.size() - 1) / 2];
+    numbers.stepSeconds = period > 1 ? (recent.back().seconds - recent.front().begin) / static_cast<double>(recent.size())
+                                     : seconds[(seconds.size() - 1) / 2];
     const StepPoint before = all.size() < store.steps().size() ? *(all.data() - 1) : StepPoint{.step = -1};
     numbers.stepBytes =
-        static_cast<double>(all.back().payloadBytes - before.payloadBytes) / (all.back().step - before.step);
+        static_cast<double>(recent.back().payloadBytes - before.payloadBytes) / (recent.back().step - before.step);
     if (store.eventsDropped() == 0)
         numbers.efficiency = recentEfficiency(store, recent.front(), recent.back());
 }

@@ -29,6 +29,7 @@ std::size_t stepsToShow(const RunStore& store) {
     const AlgorithmTraits traits = traitsOf(store.spec());
     if (!traits.flushes) return 2;
     if (traits.shardsModel()) return 1;
+    if (traits.stepsPerRound > 1) return static_cast<std::size_t>(2 * traits.stepsPerRound);
     // Each round samples other clients, and each of them needs a lane.
     if (traits.hasClients()) return store.lanes().size() > kFewClients ? 1 : 2;
     return traits.synchrony == Synchrony::Synchronous ? 3 : 5;

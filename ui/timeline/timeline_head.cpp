@@ -24,6 +24,7 @@ QStringList predictedWordings(const RunStore& store, double seconds) {
     const auto timed = [&](const QString& what) { return QStringList{tr("%1: %2").arg(what, time), time}; };
     if (serves(store.spec())) return timed(tr("One batch"));
     if (traitsOf(store.spec()).hasClients()) return timed(tr("One round"));
+    if (traitsOf(store.spec()).stepsPerRound > 1) return timed(tr("One period"));
     const auto hasLaterStep = [](const SpanLane& lane) { return lane.spans().back().step > 0; };
     if (std::ranges::any_of(store.lanes(), hasLaterStep)) return timed(tr("First steps"));
     // A server staggers its workers, for example, so that later steps are shorter than the first.

@@ -64,6 +64,7 @@ QString TransferLabels::name(int rank, const LaneSpan& transfer) {
     if (shards_) return transfer.bucket < 0 ? QString() : shardWordings(*shards_, transfer).front();
     const AlgorithmTraits traits = traitsOf(store_.spec());
     if (traits.represented) return largeTransferName(transfer.bucket);
+    if (traits.stepsPerRound > 1) return tr("synchronise");
     if (traits.collective && !traits.shardsModel()) return tr("all-reduce");
 
     std::int64_t sent = 0, received = 0, longest = 0;

@@ -8,6 +8,7 @@
 #include "ui/topology/pipeline_diagram.h"
 #include "ui/topology/serving_diagram.h"
 #include "ui/topology/zero_diagram.h"
+#include "ui/topology/local_sgd_diagram.h"
 
 namespace rondo::ui {
 
@@ -18,6 +19,7 @@ std::unique_ptr<Diagram> makeDiagram(const DiagramScene& scene) {
     if (traits.sharding) return makeZeroDiagram(scene);
     if (traits.hasClients()) return makeFederatedDiagram(scene);
     if (traits.layout == RankLayout::Neighbours) return makeGossipDiagram(scene);
+    if (traits.stepsPerRound > 1) return makeLocalSgdDiagram(scene);
     if (traits.shardsLayers && traits.mesh.data * traits.mesh.tensor == 1) return makePipelineDiagram(scene);
     if (traits.shardsModel()) return makeMeshDiagram(scene);
     return makeDataParallelDiagram(scene);
