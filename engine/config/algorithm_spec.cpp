@@ -26,12 +26,11 @@ void describeAdaptive(SpecVisitor& v, double& learningRate, double& beta1, doubl
            RealLimits::belowOne());
 }
 
-void describeOuter(SpecVisitor& v, double& learningRate, double& momentum) {
-    v.real({"learning_rate", "Outer learning rate",
-            "Scales the workers' mean change since the last synchronisation"},
-           learningRate, RealLimits::positive());
-    v.real({"momentum", "Outer momentum", "Momentum factor of the outer optimiser"}, momentum,
-           RealLimits::belowOne());
+/// The help differs by kind, so that choosing another kind starts from that kind's defaults.
+void describeOuter(SpecVisitor& v, double& learningRate, std::string_view rateHelp, double& momentum,
+                   std::string_view momentumHelp) {
+    v.real({"learning_rate", "Outer learning rate", rateHelp}, learningRate, RealLimits::positive());
+    v.real({"momentum", "Outer momentum", momentumHelp}, momentum, RealLimits::belowOne());
 }
 
 constexpr std::string_view kZeroStageHelp =
@@ -200,11 +199,11 @@ void ZeroAlgorithm::describe(SpecVisitor& v) {
 }
 
 void OuterSgd::describe(SpecVisitor& v) {
-    describeOuter(v, learningRate, momentum);
+    describeOuter(v, learningRate, "Scales the workers' mean change since the last synchronisation; 1 averages their weights", momentum, "Momentum factor of the outer optimiser");
 }
 
 void OuterNesterov::describe(SpecVisitor& v) {
-    describeOuter(v, learningRate, momentum);
+    describeOuter(v, learningRate, "Scales the workers' mean change since the last synchronisation; DiLoCo uses 0.7", momentum, "Nesterov momentum factor of the outer optimiser; DiLoCo uses 0.9");
 }
 
 void LocalSgdAlgorithm::describe(SpecVisitor& v) {

@@ -297,6 +297,28 @@ class TestHints : public QObject {
         percent(reportOf(runs[3]).testAccuracy, numbers.at(3), 2);
     }
 
+    void local_sgd() {
+        const std::vector<double> numbers = stated();
+        const Report rarely = reportOf(preset_->spec());
+        preset_->set("Local steps", "1");
+        const Report always = reportOf(preset_->spec());
+        for (const Report* run : {&rarely, &always}) percentWithin(run->testAccuracy, numbers.at(1), numbers.at(2));
+        QCOMPARE(payloadOf(always), std::llround(numbers.at(4)) * payloadOf(rarely));
+        about(always.seconds / rarely.seconds, numbers.at(5), 0.05);
+    }
+
+    void diloco() {
+        const std::vector<double> numbers = stated();
+        const Report nesterov = reportOf(preset_->spec());
+        preset_->set("Outer optimiser", "Local SGD");
+        QVERIFY(preset_->spec().algorithm == AlgorithmSpec(LocalSgdAlgorithm{25}));
+        const Report averaged = reportOf(preset_->spec());
+        percentWithin(nesterov.testAccuracy, numbers.at(1), numbers.at(2));
+        percentWithin(averaged.testAccuracy, numbers.at(3), numbers.at(4));
+        more(*nesterov.testAccuracy, *averaged.testAccuracy + 0.01);
+        QCOMPARE(payloadOf(averaged), payloadOf(nesterov));
+    }
+
     void hand_drawn_gossip() {
         const RunSpec spec = preset_->spec();
         about(std::log(2.0) / -std::log(*predict(spec).secondEigenvalue), 9.4, 0.05);

@@ -48,9 +48,9 @@ class LocalSgdDiagram final : public Diagram {
 
     QStringList status() const override {
         const auto now = position();
-        if (!now) return {tr("One synchronisation every %1 steps").arg(countText(period_)), tr("H = %1").arg(countText(period_))};
-        if (now->synchronises) return {tr("Synchronising after step %1").arg(countText(now->step + 1)), tr("Synchronising")};
-        return {localStepText(*now)};
+        if (now && now->synchronises) return {tr("Synchronising after step %1").arg(countText(now->step + 1)), tr("Synchronising")};
+        if (now && bar_.isEmpty()) return {localStepText(*now)};
+        return {tr("One synchronisation every %1 steps").arg(countText(period_)), tr("H = %1").arg(countText(period_))};
     }
 
     QStringList legend() const override {
