@@ -110,7 +110,8 @@ struct TopologyBuilder {
     }
 
     RunTopology operator()(const LocalSgdAlgorithm& algorithm) const {
-        return {std::string(traitsOf(spec).title) + " with " + counted(algorithm.period, "local step") + ", " + workers,
+        return {std::string(traitsOf(spec).title) + " with " + counted(algorithm.period, "local step") +
+                    ", " + workers,
                 linksOf(Collective::Ring, n, 0, maxLinks)};
     }
 

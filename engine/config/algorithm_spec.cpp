@@ -199,11 +199,15 @@ void ZeroAlgorithm::describe(SpecVisitor& v) {
 }
 
 void OuterSgd::describe(SpecVisitor& v) {
-    describeOuter(v, learningRate, "Scales the workers' mean change since the last synchronisation; 1 averages their weights", momentum, "Momentum factor of the outer optimiser");
+    describeOuter(v, learningRate,
+                  "Scales the workers' mean change since the last synchronisation; 1 averages their weights",
+                  momentum, "Momentum factor of the outer optimiser");
 }
 
 void OuterNesterov::describe(SpecVisitor& v) {
-    describeOuter(v, learningRate, "Scales the workers' mean change since the last synchronisation; DiLoCo uses 0.7", momentum, "Nesterov momentum factor of the outer optimiser; DiLoCo uses 0.9");
+    describeOuter(v, learningRate,
+                  "Scales the workers' mean change since the last synchronisation; DiLoCo uses 0.7", momentum,
+                  "Nesterov momentum factor of the outer optimiser; DiLoCo uses 0.9");
 }
 
 void LocalSgdAlgorithm::describe(SpecVisitor& v) {

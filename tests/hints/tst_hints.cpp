@@ -302,7 +302,8 @@ class TestHints : public QObject {
         const Report rarely = reportOf(preset_->spec());
         preset_->set("Local steps", "1");
         const Report always = reportOf(preset_->spec());
-        for (const Report* run : {&rarely, &always}) percentWithin(run->testAccuracy, numbers.at(1), numbers.at(2));
+        for (const Report* run : {&rarely, &always})
+            percentWithin(run->testAccuracy, numbers.at(1), numbers.at(2));
         QCOMPARE(payloadOf(always), std::llround(numbers.at(4)) * payloadOf(rarely));
         about(always.seconds / rarely.seconds, numbers.at(5), 0.05);
     }

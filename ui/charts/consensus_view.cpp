@@ -7,9 +7,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "ui/charts/drift_plot.h"
 #include "ui/draw/chart_text.h"
 #include "ui/draw/number_text.h"
-#include "ui/charts/drift_plot.h"
 
 namespace rondo::ui {
 
@@ -95,7 +95,8 @@ void ConsensusView::paintEvent(QPaintEvent*) {
     painter.fillRect(rect(), theme_.panel);
     painter.setRenderHint(QPainter::Antialiasing);
     if (const auto drift = driftOf(store_, focus_.cursor()))
-        return drift->paint(painter, rect().adjusted(theme_.space(2), theme_.space(1), -theme_.space(2), 0), theme_);
+        return drift->paint(painter, rect().adjusted(theme_.space(2), theme_.space(1), -theme_.space(2), 0),
+                            theme_);
     paintHead(painter);
     const PlotFrame frame = this->frame();
     if (store_.all<ConsensusMeasured>().empty()) return paintEmpty(painter);
@@ -203,7 +204,8 @@ void ConsensusView::paintCursor(QPainter& painter, const PlotFrame& frame) const
 void ConsensusView::mouseMoveEvent(QMouseEvent* event) {
     const PlotFrame frame = this->frame();
     const auto& measured = store_.all<ConsensusMeasured>();
-    if (measured.empty() || driftOf(store_, {}) || !frame.area.contains(event->position())) return focus_.setCursor({});
+    if (measured.empty() || driftOf(store_, {}) || !frame.area.contains(event->position()))
+        return focus_.setCursor({});
     const double step = frame.xAt(event->position().x());
     const auto nearest = std::min_element(
         measured.begin(), measured.end(),

@@ -27,7 +27,8 @@ DriftLines measuredDrift(std::span<const WeightsProjected> all, std::int64_t fir
         const std::size_t count = std::min(kMaxDriftLines, one->positions.size());
         lines.resize(std::max(lines.size(), count));
         for (std::size_t line = 0; line < count; ++line)
-            if (const float offset = one->positions[line * one->positions.size() / count]; std::isfinite(offset))
+            if (const float offset = one->positions[line * one->positions.size() / count];
+                std::isfinite(offset))
                 lines[line] << QPointF(one->step, offset);
     }
     return lines;
@@ -57,12 +58,14 @@ double widestOffset(const DriftLines& lines) {
 }
 
 /// A band at each synchronisation, and the step of as many as have room for it.
-void paintSynchronisations(QPainter& painter, const PlotFrame& frame, std::int64_t period, const Theme& theme) {
+void paintSynchronisations(QPainter& painter, const PlotFrame& frame, std::int64_t period,
+                           const Theme& theme) {
     const QFontMetricsF metrics(painter.font());
     double freeUntil = frame.area.right() + theme.space(2);
     for (auto step = static_cast<std::int64_t>(frame.xHigh); step > frame.xLow; step -= period) {
         const double x = frame.xOf(static_cast<double>(step));
-        painter.fillRect(QRectF(x - 2, frame.area.top(), 4, frame.area.height()), faded(theme.communication, 130));
+        painter.fillRect(QRectF(x - 2, frame.area.top(), 4, frame.area.height()),
+                         faded(theme.communication, 130));
         const QString text = tr("step %1").arg(countText(step));
         const double width = metrics.horizontalAdvance(text);
         const double right = std::min(x + width / 2, frame.area.right() + 2);
@@ -77,7 +80,8 @@ void paintDriftLines(QPainter& painter, const PlotFrame& frame, const DriftLines
     for (std::size_t line = 0; line < lines.size(); ++line) {
         QPolygonF pixels = lines[line];
         for (QPointF& point : pixels) point = {frame.xOf(point.x()), frame.yOf(point.y())};
-        painter.setPen(QPen(measured ? theme.forward : theme.line, theme.lineWidth, Qt::SolidLine, Qt::RoundCap, Qt::RoundJoin));
+        painter.setPen(QPen(measured ? theme.forward : theme.line, theme.lineWidth, Qt::SolidLine,
+                            Qt::RoundCap, Qt::RoundJoin));
         painter.drawPolyline(pixels);
     }
 }
@@ -95,22 +99,27 @@ void DriftPlot::paint(QPainter& painter, const QRectF& box, const Theme& theme) 
     const auto& steps = run.steps();
     const auto shown = cursor ? stepIndexAt(steps, *cursor) : std::nullopt;
     const std::int64_t step = steps.empty() ? 0 : steps[shown.value_or(steps.size() - 1)].step;
-    const std::int64_t periods = std::clamp<std::int64_t>(static_cast<std::int64_t>(area.width()) / theme.space(8), 1, maxPeriods);
+    const std::int64_t periods =
+        std::clamp<std::int64_t>(static_cast<std::int64_t>(area.width()) / theme.space(8), 1, maxPeriods);
     const std::int64_t last = std::max(step / period + 1, std::min<std::int64_t>(periods, 3)) * period;
     const std::int64_t first = std::max<std::int64_t>(0, last - periods * period);
     const bool measured = isMeasured();
     const DriftLines lines = measured ? measuredDrift(run.all<WeightsProjected>(), first, last)
                                       : sketchedDrift(workers, period, first, last);
     const double widest = widestOffset(lines);
-    const PlotFrame frame{area, static_cast<double>(first), static_cast<double>(last), -1.08 * widest, 1.08 * widest};
+    const PlotFrame frame{area, static_cast<double>(first), static_cast<double>(last), -1.08 * widest,
+                          1.08 * widest};
 
     painter.save();
     painter.setFont(captionFont(theme));
     painter.setPen(theme.mutedText);
     const QStringList headings =
-        measured ? QStringList{tr("Each worker's offset from the mean weights (up to %1)").arg(significantText(widest)),
-                               tr("Offset from the mean weights (up to %1)").arg(significantText(widest)), tr("Offset from the mean weights"), tr("Drift")}
-                 : QStringList{tr("Sketch: each worker's offset from the mean weights"), tr("Sketch of the drift")};
+        measured ? QStringList{tr("Each worker's offset from the mean weights (up to %1)")
+                                   .arg(significantText(widest)),
+                               tr("Offset from the mean weights (up to %1)").arg(significantText(widest)),
+                               tr("Offset from the mean weights"), tr("Drift")}
+                 : QStringList{tr("Sketch: each worker's offset from the mean weights"),
+                               tr("Sketch of the drift")};
     painter.drawText(QRectF(box.topLeft(), QSizeF(box.width(), row)), Qt::AlignVCenter,
                      firstFitting(headings, painter.font(), box.width()));
     painter.fillRect(area, theme.raised);
@@ -118,7 +127,8 @@ void DriftPlot::paint(QPainter& painter, const QRectF& box, const Theme& theme) 
     paintSynchronisations(painter, frame, period, theme);
     paintDriftLines(painter, frame, lines, measured, theme);
     if (shown)
-        painter.fillRect(QRectF(frame.xOf(static_cast<double>(step + 1)) - 1, area.top(), 2, area.height()), theme.accent);
+        painter.fillRect(QRectF(frame.xOf(static_cast<double>(step + 1)) - 1, area.top(), 2, area.height()),
+                         theme.accent);
     painter.restore();
 }
 

@@ -11,7 +11,7 @@ namespace rondo::ui {
 /// How the workers of local SGD drift apart and snap back: a line for each worker's offset from their mean
 /// weights (WeightsProjected), and a mark at each synchronisation.
 struct DriftPlot {
-    const RunStore& run;           ///< may be empty
+    const RunStore& run;  ///< may be empty
     std::int64_t period = 1;
     int workers = 1;
     std::int64_t maxPeriods = 3;   ///< fewer are shown if they would be too narrow

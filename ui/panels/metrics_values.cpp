@@ -14,10 +14,10 @@
 #include "engine/scale/plan_estimate.h"
 #include "ui/draw/number_text.h"
 #include "ui/draw/outcome_words.h"
+#include "ui/store/local_steps.h"
 #include "ui/store/run_forks.h"
 #include "ui/store/run_store.h"
 #include "ui/tr.h"
-#include "ui/store/local_steps.h"
 
 namespace rondo::ui {
 
@@ -91,11 +91,12 @@ void takeRecentSteps(MetricNumbers& numbers, const RunStore& store) {
     std::vector<double> seconds;
     for (const StepPoint& step : recent) seconds.push_back(step.seconds - step.begin);
     std::ranges::sort(seconds);
-    numbers.stepSeconds = period > 1 ? (recent.back().seconds - recent.front().begin) / static_cast<double>(recent.size())
-                                     : seconds[(seconds.size() - 1) / 2];
+    numbers.stepSeconds =
+        period > 1 ? (recent.back().seconds - recent.front().begin) / static_cast<double>(recent.size())
+                   : seconds[(seconds.size() - 1) / 2];
     const StepPoint before = all.size() < store.steps().size() ? *(all.data() - 1) : StepPoint{.step = -1};
-    numbers.stepBytes =
-        static_cast<double>(recent.back().payloadBytes - before.payloadBytes) / (recent.back().step - before.step);
+    numbers.stepBytes = static_cast<double>(recent.back().payloadBytes - before.payloadBytes) /
+                        (recent.back().step - before.step);
     if (store.eventsDropped() == 0)
         numbers.efficiency = recentEfficiency(store, recent.front(), recent.back());
 }

@@ -4,11 +4,11 @@
 #include "ui/topology/federated_diagram.h"
 #include "ui/topology/gossip_diagram.h"
 #include "ui/topology/large_model_diagram.h"
+#include "ui/topology/local_sgd_diagram.h"
 #include "ui/topology/mesh_diagram.h"
 #include "ui/topology/pipeline_diagram.h"
 #include "ui/topology/serving_diagram.h"
 #include "ui/topology/zero_diagram.h"
-#include "ui/topology/local_sgd_diagram.h"
 
 namespace rondo::ui {
 

@@ -5,8 +5,8 @@
 #include <map>
 
 #include "ui/store/fault_times.h"
-#include "ui/store/run_forks.h"
 #include "ui/store/local_steps.h"
+#include "ui/store/run_forks.h"
 
 namespace rondo::ui {
 
@@ -79,7 +79,8 @@ RunInterval intervalToMeasure(const RunStore& store, std::optional<double> curso
     const std::size_t last = cursor ? stepIndexAt(steps, *cursor).value_or(0) : steps.size() - 1;
     if (const std::int64_t period = traitsOf(store.spec()).stepsPerRound; period > 1) {
         const auto rest = static_cast<std::size_t>(period - 1 - steps[last].step % period);
-        const auto whole = latestPeriods(steps.first(std::min(steps.size(), last + 1 + rest)), period, wanted);
+        const auto whole =
+            latestPeriods(steps.first(std::min(steps.size(), last + 1 + rest)), period, wanted);
         return {whole.front().begin, whole.back().seconds, whole.back().step - whole.front().step + 1};
     }
     const std::size_t first = last - std::min(last, static_cast<std::size_t>(wanted - 1));

@@ -36,35 +36,43 @@ class LocalSgdDiagram final : public Diagram {
     void paintLive(QPainter& painter, LabelPlacer& labels) const override {
         if (!bar_.isEmpty()) paintPeriod(painter);
         if (!plot_.isEmpty())
-            DriftPlot{scene_.run(), period_, scene_.workers(), 3, scene_.focus.cursor()}.paint(painter, plot_, scene_.theme);
+            DriftPlot{scene_.run(), period_, scene_.workers(), 3, scene_.focus.cursor()}.paint(painter, plot_,
+                                                                                               scene_.theme);
         ring_->paintLive(painter, labels);
     }
 
     QStringList title() const override {
         const QString name = QString::fromStdString(std::string(traitsOf(scene_.spec()).title));
-        const int workers = scene_.hasRun() ? scene_.run().places().workersAt(scene_.moment()) : scene_.workers();
+        const int workers =
+            scene_.hasRun() ? scene_.run().places().workersAt(scene_.moment()) : scene_.workers();
         return {tr("%1 · %2").arg(name, countedText(workers, tr("1 worker"), tr("%1 workers"))), name};
     }
 
     QStringList status() const override {
         const auto now = position();
-        if (now && now->synchronises) return {tr("Synchronising after step %1").arg(countText(now->step + 1)), tr("Synchronising")};
+        if (now && now->synchronises)
+            return {tr("Synchronising after step %1").arg(countText(now->step + 1)), tr("Synchronising")};
         if (now && bar_.isEmpty()) return {localStepText(*now)};
-        return {tr("One synchronisation every %1 steps").arg(countText(period_)), tr("H = %1").arg(countText(period_))};
+        return {tr("One synchronisation every %1 steps").arg(countText(period_)),
+                tr("H = %1").arg(countText(period_))};
     }
 
     QStringList legend() const override {
         if (scene_.workers() == 1) return {tr("A single worker sends nothing")};
-        return {tr("The workers' weights drift apart during the local steps, and snap back at each synchronisation"),
+        return {tr("The workers' weights drift apart during the local steps, and snap back at each "
+                   "synchronisation"),
                 tr("Weights drift apart, and snap back at each synchronisation")};
     }
 
     QString tipAt(QPointF point) const override {
         if (bar_.contains(point))
-            return tr("One period. The widths show how its time divides between computing and synchronising.");
+            return tr(
+                "One period. The widths show how its time divides between computing and synchronising.");
         if (!plot_.contains(point)) return ring_->tipAt(point);
-        return tr("Each line is one worker's offset from the mean weights, in the direction of largest disagreement. "
-                  "It is measured when real weights are trained in simulation or on threads.");
+        return tr(
+            "Each line is one worker's offset from the mean weights, in the direction of largest "
+            "disagreement. "
+            "It is measured when real weights are trained in simulation or on threads.");
     }
 
     bool showsTimeSplit() const override { return true; }
@@ -126,13 +134,15 @@ class LocalSgdDiagram final : public Diagram {
 
         const QString steps = now ? localStepText(*now) : tr("%1 local steps").arg(countText(period_));
         const QRectF left = names.adjusted(0, 0, -0.55 * names.width(), 0);
-        paintNodeText(painter, scene_, left, {steps}, TextStyle::Title, theme.text, Qt::AlignLeft | Qt::AlignVCenter);
+        paintNodeText(painter, scene_, left, {steps}, TextStyle::Title, theme.text,
+                      Qt::AlignLeft | Qt::AlignVCenter);
         QStringList wordings{tr("Synchronisation")};
         if (time.transfer > 0)
             wordings = QStringList{tr("Synchronisation: %1 of the time").arg(percentLabel(synchronising)),
-                                   tr("Synchronisation: %1").arg(percentLabel(synchronising))} + wordings;
-        paintNodeText(painter, scene_, names.adjusted(left.width(), 0, 0, 0), wordings, TextStyle::Title, theme.text,
-                      Qt::AlignRight | Qt::AlignVCenter);
+                                   tr("Synchronisation: %1").arg(percentLabel(synchronising))} +
+                       wordings;
+        paintNodeText(painter, scene_, names.adjusted(left.width(), 0, 0, 0), wordings, TextStyle::Title,
+                      theme.text, Qt::AlignRight | Qt::AlignVCenter);
     }
 
     /// A cell for each step, or one bar if the cells would be too narrow. The first `done` are filled.
@@ -141,7 +151,8 @@ class LocalSgdDiagram final : public Diagram {
         const double pitch = box.width() / static_cast<double>(period_);
         if (pitch < 5) {
             paintRoundedBox(painter, box, 3, empty);
-            return paintRoundedBox(painter, {box.topLeft(), QSizeF(pitch * static_cast<double>(done), box.height())}, 3, filled);
+            return paintRoundedBox(
+                painter, {box.topLeft(), QSizeF(pitch * static_cast<double>(done), box.height())}, 3, filled);
         }
         for (int cell = 0; cell < period_; ++cell)
             paintRoundedBox(painter, {box.left() + cell * pitch, box.top(), pitch - 2, box.height()}, 2,
