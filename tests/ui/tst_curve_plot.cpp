@@ -133,6 +133,26 @@ class tst_curve_plot : public QObject {
         QCOMPARE(plot.scene().compared[0][Backdoor].line.back().y, 0.99);
     }
 
+    void aScheduledLearningRate_isPlottedBelowTheLoss_alsoWhenKept() {
+        Drawn plot;
+        plot.store.apply(withSettings(ComparedRun{}, [](RunSpec& spec) {
+            spec.optimizer = SgdOptimizer{0.5};
+            spec.rateSchedule = {10, RateSchedule::Step, 50, 0.1};
+        }));
+        for (const QSize size : {QSize(348, 310), QSize(706, 420)}) {
+            plot.resize(size);
+            QVERIFY(plot.says("Learning rate") && plot.says("Test accuracy"));
+            QVERIFY(plot.chart(Loss).frame.area.bottom() < plot.chart(Rate).header.top());
+            QCOMPARE(plot.chart(Loss).frame.xOf(50), plot.chart(Rate).frame.xOf(50));
+        }
+        plot.kept.keep(plot.store);
+        plot.store.clear();
+        const std::vector<CurveXY>& rates = plot.scene().compared[0][Rate].line;
+        QCOMPARE(rates.at(4).y, 0.25);
+        QCOMPARE(rates.at(59).y, 0.5);
+        QCOMPARE(rates.at(60).y, 0.05);
+    }
+
     void projector_showsTwoPlots_andNeverDropsTheBackdoor() {
         Drawn plot;
         plot.view.setTheme(Theme::projector());

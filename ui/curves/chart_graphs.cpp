@@ -59,7 +59,8 @@ ChartGraphs::ChartGraphs(QCustomPlot& plot, const CurveChart& chart, Along along
     y.setScaleType(frame.yIsPower ? QCPAxis::stLogarithmic : QCPAxis::stLinear);
     y.setRange(frame.yIsPower ? QCPRange(std::pow(10, frame.yLow), std::pow(10, frame.yHigh))
                               : QCPRange(0, frame.yHigh));
-    const int down = std::clamp(static_cast<int>(frame.area.height() / theme.space(5)), 1, 6);
+    const int down = std::clamp(static_cast<int>(frame.area.height() / theme.space(5)),
+                                quantity_ == CurveQuantity::Rate ? 2 : 1, 6);
     y.setTicker(QSharedPointer<ChartTicker>::create(
         down, frame.yIsPower, [chart](double value, double step) { return chart.yTickText(value, step); }));
     rect_->update(QCPLayoutElement::upPreparation);  // CurveCanvas places it, so no layout computes its ticks

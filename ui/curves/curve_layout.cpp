@@ -110,12 +110,19 @@ void CurveCanvas::layOutCharts(const QRectF& space) const {
 
     std::vector<CurveQuantity> quantities = wantedQuantities();
     const bool sideBySide = space.width() >= theme_.space(120) && space.width() > 1.7 * space.height();
+    // Beside the other plots the learning rate would take too much room, so it is a strip below the loss.
+    const double stripHeight = std::max(header + labels + 3 * line, space.height() / 3);
+    const bool rateStrip =
+        sideBySide && space.height() >= 2 * stripHeight && std::erase(quantities, CurveQuantity::Rate) > 0;
     const double fit = sideBySide ? space.width() / theme_.space(58)
                                   : (space.height() - labels) / (header + 2.5 * line + gap);
     quantities.resize(std::clamp<std::size_t>(
         static_cast<std::size_t>(std::max(0.0, fit)), 1,
         theme_.sparse ? std::min<std::size_t>(2, quantities.size()) : quantities.size()));
     std::ranges::sort(quantities);
+
+    const auto count = static_cast<double>(quantities.size());
+    if (rateStrip) quantities.push_back(CurveQuantity::Rate);
 
     scene_.charts.clear();
     double gutter = 0;
@@ -125,13 +132,14 @@ void CurveCanvas::layOutCharts(const QRectF& space) const {
         chart.frame.xHigh = 1.01 * rightEnd();
         gutter = std::max(gutter, chart.gutter(theme_));
     }
-    const auto count = static_cast<double>(quantities.size());
     const bool labelEach = sideBySide || space.height() / count >= 8 * line;
     const double across = sideBySide ? (space.width() + 3 * gap) / count : 0;
     const double down = sideBySide ? 0 : (space.height() + gap - (labelEach ? 0 : labels - gap)) / count;
     QRectF box(space.topLeft(),
                sideBySide ? QSizeF(across - 3 * gap, space.height()) : QSizeF(space.width(), down - gap));
     for (CurveChart& chart : scene_.charts) {
+        const bool isStrip = rateStrip && chart.quantity == CurveQuantity::Rate;
+        if (isStrip) box = QRectF(space.left(), space.bottom() - stripHeight, box.width(), stripHeight);
         chart.header = QRectF(box.topLeft(), QSizeF(box.width(), header));
         chart.labelsX = labelEach || &chart == &scene_.charts.back();
         const double above =
@@ -139,6 +147,10 @@ void CurveCanvas::layOutCharts(const QRectF& space) const {
         chart.frame.area = box.adjusted(gutter, above, -theme_.space(2), labelEach ? -labels : -gap).toRect();
         box.translate(across, down);
     }
+    if (!rateStrip) return;
+    CurveChart& aboveStrip = scene_.charts.front();
+    aboveStrip.labelsX = false;
+    aboveStrip.frame.area.setBottom(std::floor(space.bottom() - stripHeight - gap));
 }
 
 }  // namespace rondo::ui

@@ -194,7 +194,8 @@ void LanePainter::chooseType(QPainter& painter, double rowHeight) {
 
 void LanePainter::paintLabel(QPainter& painter, const LaneSpan& span, const QRectF& box,
                              const TransferLabel& transferLabel) {
-    const bool numbered = numbersPasses_ && span.microBatch != kNone && isPass(span.phase);
+    const bool numbered = numbersPasses_ && span.microBatch != kNone && isPass(span.phase) &&
+                          (!backwardIsByLayer_ || span.phase == Phase::Forward || span.fused);
     const double digits = box.width() / type_->digit;
     if (!numbered && digits < (span.bucket == kNone ? 4 : 2.5)) return;
     painter.setPen(inks_[static_cast<std::size_t>(span.phase)]);

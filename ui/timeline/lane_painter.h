@@ -32,6 +32,8 @@ class LanePainter {
 
     /// False if there is only one micro-batch, whose number would say nothing. Passes are named instead.
     void setNumbersPasses(bool numbers) { numbersPasses_ = numbers; }
+    /// Leaves out the numbers of a backward pass that has a span for each layer.
+    void setBackwardIsByLayer(bool byLayer) { backwardIsByLayer_ = byLayer; }
     /// A box for each span. `row` covers the time of `window`. Use paintColumns() if needsColumns(). Labels
     /// keep clear of the lowest `covered` pixels.
     void paintSpans(QPainter& painter, std::span<const LaneSpan> spans, const TimeWindow& window,
@@ -71,7 +73,7 @@ class LanePainter {
 
     const Theme& theme_;
     double pixelRatio_;
-    bool numbersPasses_ = true;
+    bool numbersPasses_ = true, backwardIsByLayer_ = false;
     std::array<QColor, kPhases> inks_, idealColours_;
     QPixmap hatch_;
     std::map<int, Caps> caps_;   ///< by height
