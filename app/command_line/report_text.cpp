@@ -147,14 +147,11 @@ std::string timeSplitRow(const Report& report) {
 }
 
 /// What a large model runs on, and its throughput if the time of a step is known.
-std::string largeModelRows(const RunSpec& spec, Metric samplesPerSecond) {
-    const auto run = largeRunOf(spec);
-    if (!run) return {};
-    std::string text = row("model", std::string(titleOf(run->model)) + " on " +
-                                        groupedDigits(run->plan.gpus()) + " × " + run->gpu.title) +
-                       row("plan", describePlan(run->plan));
-    if (samplesPerSecond > 0) {
-        const LargeModelReport throughput = throughputOf(*run, *samplesPerSecond);
+std::string largeModelRows(const LargeRun& run, const LargeModelReport& throughput) {
+    std::string text = row("model", std::string(titleOf(run.model)) + " on " +
+                                        groupedDigits(run.plan.gpus()) + " × " + run.gpu.title) +
+                       row("plan", describePlan(run.plan));
+    if (throughput.mfu > 0) {
         text += row("estimated MFU", formatText("%.1f%%", 100 * throughput.mfu)) +
                 row("estimated speed", withUnit(throughput.tokensPerSecond, " tokens/s", 3));
     }
@@ -270,7 +267,8 @@ std::string reportText(const Report& report) {
         text += row("test accuracy", asPercent(report.testAccuracy)) +
                 row("test loss", printed("%.4f", report.testLoss)) +
                 row("train loss", printed("%.4f", report.trainLoss));
-    text += largeModelRows(report.spec, report.samplesPerSecond);
+    if (const auto large = largeRunOf(report.spec))
+        text += largeModelRows(*large, report.largeModel.value_or(LargeModelReport{}));
     const bool simulated = report.spec.runOn == RunOn::Virtual;
     text += row(simulated ? "simulated time" : "time", timeText(report, predicted));
     if (simulated) text += row("wall-clock time", printed("%.2f s", report.wallSeconds));
@@ -317,7 +315,8 @@ std::string predictionText(const Prediction& p, const ResolvedRun& run) {
         return text + row("mean latency", meanOrBounds(p.serving->latencyMs)) +
                row("mean queue delay", meanOrBounds(p.serving->waitMs)) + loadRows(*p.serving) + total +
                memoryRows(p.memory, run.spec());
-    text += largeModelRows(run.spec(), p.samplesPerSecond);
+    if (const auto large = largeRunOf(run.spec()))
+        text += largeModelRows(*large, throughputOf(*large, p.samplesPerSecond.value_or(0)));
     if (p.steps) text += row("steps", std::to_string(*p.steps));
     const std::int64_t period = traitsOf(run.spec()).stepsPerRound;
     if (p.steps && period > 1) text += row("synchronisations", std::to_string(*p.steps / period));

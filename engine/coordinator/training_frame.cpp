@@ -4,6 +4,7 @@
 #include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/checkpoint/federated_resume.h"
+#include "engine/checkpoint/resume.h"
 #include "engine/core/plain_number.h"
 #include "engine/core/text.h"
 #include "engine/ranks/shared_run.h"
@@ -12,6 +13,17 @@
 #include "engine/report/time_split.h"
 
 namespace rondo {
+
+namespace {
+
+/// `samples` and `seconds` are the totals of the run that continued from the checkpoint.
+double samplesPerSecondSince(const Checkpoint& checkpoint, std::int64_t samples, double seconds) {
+    const StepTimes before = stepTimes(checkpoint.progress);
+    const auto trained = static_cast<double>(samples - checkpoint.progress.samples);
+    return trained > 0 ? trained / (seconds - secondsOf(before.ended - before.began)) : 0;
+}
+
+}  // namespace
 
 void TrainingFrame::beginTraining(Runtime& clock) {
     if (!traits_.lockStep()) control_.makeIndependent();
@@ -56,8 +68,13 @@ void TrainingFrame::measure(std::vector<WorldFigures> finished, FiguresOfRanks l
     // As long as no step is complete, only ranks in other processes count the time of steps.
     if (report.steps > 0 || ranksAreProcesses(spec_)) report.seconds = secondsOfSteps(figures);
     if (report.seconds > 0) report.samplesPerSecond = static_cast<double>(samples) / report.seconds;
-    if (const auto large = largeRunOf(spec_))
-        report.largeModel = throughputOf(*large, report.samplesPerSecond);
+    if (const auto large = largeRunOf(spec_)) {
+        // MFU is relative to this run's GPUs, so it leaves out steps that may have run on others.
+        const bool changed = resumed_ && (report.branch || resumed_->spec.cluster.gpu != spec_.cluster.gpu);
+        report.largeModel =
+            throughputOf(*large, changed ? samplesPerSecondSince(*resumed_, samples, report.seconds)
+                                         : report.samplesPerSecond);
+    }
     measureInto(report, figures, worlds.workers());
     measureMemory(*report.memory, {spec_, {data_->train.shape, data_->train.size()}}, worldSizes, figures);
     if (traits_.hasClients() && spec_.runOn == RunOn::Virtual)

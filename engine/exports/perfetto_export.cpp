@@ -8,12 +8,14 @@
 #include <utility>
 #include <vector>
 
+#include "engine/algorithms/large_transfer.h"
 #include "engine/core/svg.h"
 #include "engine/events/pass_messages.h"
 #include "engine/exports/exported_shards.h"
 #include "engine/exports/perfetto_format.h"
 #include "engine/exports/run_export.h"
 #include "engine/exports/span_name.h"
+#include "engine/settings/run_spec_json.h"
 
 namespace rondo {
 
@@ -78,7 +80,7 @@ class PerfettoExport final : public RunExport {
 
     void take(const Event& event) override {
         if (const auto* started = std::get_if<RunStarted>(&event))
-            describeRun(nameOfRun(*started)), shards_ = shardNamesOf(*started);
+            start(*started);
         else if (const auto* span = std::get_if<Span>(&event))
             keep(*span);
         else if (const auto* message = std::get_if<Message>(&event))
@@ -206,9 +208,18 @@ class PerfettoExport final : public RunExport {
         while (!open.empty()) close(open.back());
     }
 
+    void start(const RunStarted& started) {
+        describeRun(nameOfRun(started));
+        shards_ = shardNamesOf(started);
+        const auto spec = parseRunSpec(started.spec);
+        largeModel_ = spec && traitsOf(*spec).represented;
+    }
+
     /// ZeRO's slices name their layer: "forward fc2", "all-gather fc2".
     std::string_view wordsFor(const Slice& slice) {
         const std::string_view phase = exportedName(slice.phase, slice.fused, slice.transferOnly);
+        if (const auto transfer = largeTransferOf(slice.bucket); transfer && largeModel_)
+            return nameOf(*transfer);
         if (!shards_ || slice.bucket < 0 || slice.phase == Phase::Wait) return phase;
         const std::string name = shards_->name(slice.bucket);
         return *shardWords_.insert(slice.phase == Phase::Synchronise ? name : std::string(phase) + ' ' + name)
@@ -270,7 +281,7 @@ class PerfettoExport final : public RunExport {
     void noteIndices(pbf_builder<TrackEvent>& event, const auto& item) const {
         if (item.step != kNone) note(event, Note::Step, std::int64_t{item.step} + 1);
         if (item.microBatch != kNone) note(event, Note::MicroBatch, item.microBatch);
-        if (item.bucket != kNone && !shards_) note(event, Note::Bucket, item.bucket);
+        if (item.bucket != kNone && !shards_ && !largeModel_) note(event, Note::Bucket, item.bucket);
         if (item.chunk != kNone) note(event, Note::Chunk, item.chunk);
     }
 
@@ -323,7 +334,7 @@ class PerfettoExport final : public RunExport {
             describe(group + i, group, std::string(kRankTracks[i]), static_cast<int>(i));
     }
 
-    bool runDescribed_ = false;
+    bool runDescribed_ = false, largeModel_ = false;
     std::optional<ShardNames> shards_;
     std::unordered_set<std::string> shardWords_;  ///< keeps the words that `names_` points to
     std::unordered_set<std::int32_t> described_;

@@ -62,11 +62,10 @@ Report simulate(const RunSpec& spec, TrainingOptions options = {}) {
     return simulate(spec, sink, std::move(options));
 }
 
-RunSpec randomPlan(Random& random) {
+RunSpec randomPlan(RunSpec spec, Random& random) {
     const auto among = [&](std::initializer_list<std::int64_t> values) {
         return values.begin()[random.below(values.size())];
     };
-    RunSpec spec = gpt2();
     spec.model = modelSpecOf(namedModels()[random.below(namedModels().size())].model);
     spec.cluster.gpu.kind = among({0, 1}) ? GpuKind::A100With80Gb : GpuKind::H100With80Gb;
     spec.cluster.gpu.machineGbitPerS = among({25, 100, 800, 3200});
@@ -119,11 +118,12 @@ class TestLargeModel : public QObject {
     }
 
     void simulatedStep_isWithinFivePercentOfThePlan() {
+        const RunSpec base = gpt2();
         Random random(37);
         double worst = 0;
         QStringList outliers;
         for (int tried = 0; tried < 300;) {
-            const RunSpec spec = randomPlan(random);
+            const RunSpec spec = randomPlan(base, random);
             const ResolvedRun resolved = resolveRun(spec);
             if (!validate(resolved).empty()) continue;
             ++tried;
@@ -255,6 +255,10 @@ class TestLargeModel : public QObject {
         QCOMPARE(resumed.traffic, whole.traffic);
         QCOMPARE(resumed.timeSplit, whole.timeSplit);
         QCOMPARE(resumed.samplesPerSecond, whole.samplesPerSecond);
+        const RunSpec faster = gpt2({"cluster.gpu.kind=h100-80gb"});
+        const Report moved =
+            simulate(faster, {.resume = std::make_shared<Checkpoint>(valueOrThrow(readCheckpoint(file)))});
+        compareClosely(moved.largeModel->mfu, simulate(faster).largeModel->mfu, 1e-9, "MFU on other GPUs");
         QVERIFY_THROWS_EXCEPTION(BadInput, readModel(file, std::nullopt));
     }
 
