@@ -49,6 +49,7 @@ class TestMemoryView : public QObject {
   private Q_SLOTS:
     void manyRanks_shareABarUnlessTheyDiffer() {
         RunSpec spec = withCapacity(ParameterServerAlgorithm{}, 4096);
+        spec.batch = 1;
         spec.cluster.overrides = {{.worker = 7, .memoryGb = 0.001}};
         QStringList labels;
         for (const MemoryRow& row : memoryRows(spec, MemoryLedger(resolveRun(spec)).ranks(), 8))
@@ -101,7 +102,7 @@ class TestMemoryView : public QObject {
         QCOMPARE(lab.spec().cluster.overrides,
                  (std::vector<WorkerOverride>{{.worker = 1, .memoryGb = 0.003}}));
         QVERIFY(view->isVisible());
-        QVERIFY(view->accessibleDescription().startsWith("Does not fit. Worker 1 needs 340 kB more"));
+        QVERIFY(view->accessibleDescription().startsWith("Does not fit. Worker 1 needs 340\u00a0kB more"));
 
         QTRY_VERIFY(buttonStartingWith(*view, "ZeRO stage 1"));
         QTest::mouseClick(buttonStartingWith(*view, "ZeRO stage 1"), Qt::LeftButton);

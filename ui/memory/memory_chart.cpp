@@ -220,8 +220,9 @@ void MemoryChart::paintAreas(QPainter& painter) const {
         const bool crossed =
             showsCapacity() && std::abs(frame_.yOf(static_cast<double>(*capacity_)) - band.center().y()) <
                                    2 * QFontMetricsF(painter.font()).height();
+        const double torn = frame_.yLow > below - bytes ? theme_.space(1) : 0;
         if (!crossed)
-            labelChartBox(painter, band.adjusted(theme_.space(1), 0, 0, 0), {memoryName(kind)},
+            labelChartBox(painter, band.adjusted(theme_.space(1), 0, 0, -torn), {memoryName(kind)},
                           Theme::inkOn(colour), Qt::AlignLeft);
     }
     if (frame_.yLow > 0) paintAxisBreak(painter, frame_.area, theme_);
@@ -237,7 +238,7 @@ void MemoryChart::paintBlocks(QPainter& painter) const {
         painter.drawRect(block.box);
         const QString name = chartLayerName(run_, block.layer);
         const QStringList wordings =
-            block.gradients ? QStringList{tr("%1 gradients").arg(name), tr("%1 grad").arg(name), tr("grad")}
+            block.gradients ? QStringList{tr("%1 gradients").arg(name), tr("%1 grad").arg(name), name}
                             : QStringList{tr("%1 gathered").arg(name), name};
         if (!block.box.intersects(capacityLabelBox()))
             labelChartBox(painter, block.box, wordings, Theme::inkOn(colour));

@@ -9,9 +9,35 @@
 
 #include "engine/settings/validate.h"
 #include "ui/draw/controls.h"
+#include "ui/draw/number_text.h"
+#include "ui/draw/rank_words.h"
 #include "ui/memory/memory_verdict.h"
+#include "ui/tr.h"
 
 namespace rondo::ui {
+
+namespace {
+
+/// What the rank is doing at a moment, and what it holds for that.
+QString memoryMomentTip(const MemoryCurve& curve, double seconds, const ResolvedRun& run) {
+    const MemoryPass& pass = curve.segmentAt(seconds).pass;
+    const MemoryLevel level = curve.levelAt(seconds);
+    QStringList lines{memoryPassText(pass, run)};
+    const auto add = [&lines](const QString& name, std::int64_t bytes) {
+        if (bytes > 0) lines << tr("%1: %2").arg(name, bytesText(static_cast<double>(bytes)));
+    };
+    if (pass.gatheredBytes > 0)
+        add(tr("Gathered parameters of %1").arg(layersText(run.model(), pass.gatheredLayers)),
+            pass.gatheredBytes);
+    add(tr("Unsharded gradients of %1")
+            .arg(layersText(run.model(), {pass.unshardedLayer, pass.unshardedLayer + 1})),
+        pass.unshardedGradients);
+    add(memoryName(MemoryKind::Activations), level[MemoryKind::Activations]);
+    add(tr("Total"), level.total());
+    return lines.join(u'\n');
+}
+
+}  // namespace
 
 MemoryView::MemoryView(const RunStore& store, Focus& focus, QWidget* parent)
     : QWidget(parent), store_(store), focus_(focus), shown_(store), verdict_(new MemoryVerdict(this)) {
@@ -166,13 +192,14 @@ bool MemoryView::event(QEvent* event) {
     if (event->type() == QEvent::Show || event->type() == QEvent::Resize) invalidate(Stale::Layout);
     if (event->type() != QEvent::ToolTip) return QWidget::event(event);
     const auto* help = static_cast<QHelpEvent*>(event);
-    const auto index = bars_.rowAt(help->pos());
-    const MemoryRow* row = index ? &bars_.rows()[*index] : nullptr;
-    QToolTip::showText(
-        help->globalPos(),
-        row ? plainTip(memoryRankName(ledger_->run().spec(), row->fullest) + u'\n' + memoryTip(row->memory))
-            : QString(),
-        this);
+    QString tip;
+    if (const auto index = bars_.rowAt(help->pos())) {
+        const MemoryRow& row = bars_.rows()[*index];
+        tip = memoryRankName(ledger_->run().spec(), row.fullest) + u'\n' + memoryTip(row.memory);
+    } else if (chart_ && chart_->area().contains(help->pos())) {
+        tip = memoryMomentTip(chart_->curve(), chart_->frame().xAt(help->pos().x()), ledger_->run());
+    }
+    QToolTip::showText(help->globalPos(), plainTip(tip), this);
     return true;
 }
 
