@@ -151,7 +151,7 @@ class TestVSchedules : public QObject {
         for (const char* text : {"\xEF\xBB\xBF"
                                  "0F0,(0F1;0B0)OVERLAP_F_B,,0B1,\r\n,1F0,1B0,1F1,1B1\r\n\r\n",
                                  "\"0F0\";\"(0F1;0B0)OVERLAP_F_B\";\"0B1\"\n;;;\n1F0;1B0;1F1;1B1",
-                                 "0f0 , (0F1; 0B0) overlap_f_b , 0B1 # first\n1F0\t1B0\t1F1\t1B1",
+                                 "0f0 , (0F1, 0B0) overlap_f_b , 0B1 # first\n1F0\t1B0\t1F1\t1B1",
                                  "0F0 (0F1;0B0)OVERLAP_F_B 0B1 / 1F0  1B0 1F1 1B1"}) {
             const auto read = importSchedule(text);
             QVERIFY2(read && sameOrder(read->schedule, expected) && read->notes.empty(), text);

@@ -134,7 +134,7 @@ QString theoryWords(const Racer& racer) {
     };
     const QString bubble = shareText(racer.track.total(racer.track.end()).bubble()),
                   cost = durationText(racer.played.cost * 1e-3);
-    if (const ClosedForm* line = formula("bubble of total time"))
+    if (const ClosedForm* line = formula("bubble of total time"); line && line->formula != "0")
         lines << tr("Bubble %1 = %2").arg(text(line->formula), beside(shareText(line->value), bubble));
     else
         lines << tr("Bubble %1").arg(bubble);

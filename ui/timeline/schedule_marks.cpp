@@ -22,13 +22,20 @@ QRectF markedBox(std::int64_t begin, std::int64_t end, const QRectF& row, const 
     return {QPointF(xOf(begin), row.top()), QPointF(xOf(end), row.bottom())};
 }
 
+/// Where a line to `other` leaves the box, clear of its label. Without room between the lanes, it joins the
+/// lower edges.
+QPointF edgeFacing(const QRectF& box, const QRectF& other) {
+    constexpr double minGap = 6;
+    return {box.center().x() - 0.5, box.top() - other.bottom() >= minGap ? box.top() + 1 : box.bottom() - 1};
+}
+
 void paintChunkPath(QPainter& painter, const QPolygonF& path, const Theme& theme) {
     const double width = theme.sparse ? 2.5 : 1.75;
     for (const bool halo : {true, false}) {
         const QColor colour = halo ? theme.panel : theme.text;
         painter.setPen(QPen(colour, halo ? width + 2 : width, halo ? Qt::SolidLine : Qt::DashLine,
                             Qt::FlatCap, Qt::RoundJoin));
-        painter.drawPolyline(path);
+        painter.drawLines(path);
         painter.setPen(QPen(colour, 2.4 * width + (halo ? 2 : 0), Qt::SolidLine, Qt::RoundCap));
         painter.drawPoints(path);
     }
@@ -105,7 +112,7 @@ std::vector<QRectF> ScheduleMarks::pairFrames(const StageLane& lane, const TimeW
     return frames;
 }
 
-/// A path joins the lower edges of the boxes, which keeps it clear of their labels.
+/// Each path is a list of lines, given by their two ends.
 std::vector<QPolygonF> ScheduleMarks::paths(std::span<const StageLane> lanes,
                                             const TimeWindow& window) const {
     std::map<std::pair<int, int>, std::map<int, QRectF>> boxes;  // by step and micro-batch, then by part
@@ -120,9 +127,11 @@ std::vector<QPolygonF> ScheduleMarks::paths(std::span<const StageLane> lanes,
     for (const auto& [step, byPart] : boxes) {
         QPolygonF path;
         double widest = 0;
+        const QRectF* previous = nullptr;
         for (const auto& [part, box] : byPart) {
             if (box.isEmpty()) continue;
-            path << QPointF(box.center().x() - 0.5, box.bottom() - 1);
+            if (previous) path << edgeFacing(*previous, box) << edgeFacing(box, *previous);
+            previous = &box;
             widest = std::max(widest, box.width());
         }
         if (path.size() > 1 && widest >= kMinPathBoxWidth) paths.push_back(std::move(path));

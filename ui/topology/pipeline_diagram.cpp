@@ -13,7 +13,7 @@ namespace rondo::ui {
 
 namespace {
 
-constexpr double kTurnUnits = 1.2;  // the width of the arrow at the turn of a V
+constexpr double kTurnUnits = 1.4;  // the width of the arrow at the turn of a V
 
 class PipelineDiagram final : public Diagram {
   public:
@@ -195,10 +195,13 @@ class PipelineDiagram final : public Diagram {
 
     /// The last stage hands its activations from one chunk to the other, without a message.
     void paintTurn(QPainter& painter) const {
-        const double x = layout().nodes.back().box.right() + 3;
-        paintArrow(painter,
-                   {{}, {x, heightOfChunk(0)}, {x, heightOfChunk(1)}, {kTurnUnits * scene_.unit(), 0}},
-                   {scene_.theme.forward, scene_.theme.lineWidth});
+        const Theme& theme = scene_.theme;
+        const double left = layout().nodes.back().box.right() + 3, right = left + kTurnUnits * scene_.unit();
+        const double top = heightOfChunk(0), bottom = heightOfChunk(1);
+        if (bottom <= top) return;  // the card is too low to list its chunks
+        painter.setPen(QPen(theme.forward, theme.lineWidth, Qt::SolidLine, Qt::RoundCap, Qt::RoundJoin));
+        painter.drawPolyline(QPolygonF{{left, top}, {right, top}, {right, bottom}});
+        paintArrow(painter, {{}, {right, bottom}, {left, bottom}}, {theme.forward, theme.lineWidth});
     }
 
     /// A handle rests between two cards. Its other stops lie between the layers that these cards list.

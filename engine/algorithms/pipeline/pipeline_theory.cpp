@@ -105,7 +105,8 @@ class Theory {
                     (backwardWeight_ > forward_ && !same(forward_, backwardWeight_)))
                     return std::nullopt;
                 return Bubble{(p_ - 1) * (forward_ + 2 * backwardInput_ - backwardWeight_) / 2,
-                              "(p − 1)(F + 2B − W) / (2 · step time)",
+                              same(forward_, backwardWeight_) ? "(p − 1) / (3m + p − 1)"
+                                                              : "(p − 1)(F + 2B − W) / (2 · step time)",
                               "(p − 1)(F + 2B − W) / (2m·(F + B + W))",
                               "m·(F + B + W) + (p − 1)(F + 2B − W)/2", kDualPipe};
         }

@@ -28,6 +28,8 @@ std::string wordInCell(std::string_view cell) {
     for (std::size_t i = 0; i < cell.size(); ++i)
         if (cell.substr(i).starts_with(kNoBreakSpaceInCell))
             ++i;
+        else if (word.starts_with('(') && (cell[i] == ',' || cell[i] == '\t'))
+            word += ';';  // a spreadsheet has replaced the semicolon of a pair with its own separator
         else if (std::string_view(" \t\"'").find(cell[i]) == std::string_view::npos)
             word += static_cast<char>(std::toupper(static_cast<unsigned char>(cell[i])));
     return word;
