@@ -7,9 +7,9 @@
 #include <algorithm>
 #include <cmath>
 
-#include "ui/charts/drift_plot.h"
 #include "ui/draw/chart_text.h"
 #include "ui/draw/number_text.h"
+#include "ui/topology/drift_plot.h"
 
 namespace rondo::ui {
 

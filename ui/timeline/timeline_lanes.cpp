@@ -17,6 +17,18 @@ namespace rondo::ui {
 
 namespace {
 
+/// The transfers with room for a label. A synchronisation of local SGD keeps its box among columns of steps.
+std::vector<LaneSpan> wideTransfers(std::span<const LaneSpan> spans, const TimeWindow& window, double width) {
+    constexpr std::size_t kMaxSearched = 20'000;
+    constexpr double kMinPixels = 24;
+    std::vector<LaneSpan> wide;
+    if (spans.size() > kMaxSearched) return wide;
+    const std::int64_t shortest = nsOf(window.length() * kMinPixels / width);
+    for (const LaneSpan& span : spans)
+        if (span.phase == Phase::Synchronise && span.end - span.begin >= shortest) wide.push_back(span);
+    return wide;
+}
+
 bool hasSeveralMicroBatches(const RunSpec& spec, const StageHistory& stages) {
     return stages.any() ? stages.plan().microBatches() > 1 || stages.plan().streams()
                         : serves(spec) || spec.accumulation > 1;
@@ -121,6 +133,9 @@ void TimelineLanes::drawSpans(QPainter& painter) {
                 return scene_.sums->timesOf(*lane, from, to);
             };
             painter_->paintColumns(painter, edges, times, window, place);
+            if (traitsOf(store.spec()).stepsPerRound > 1)
+                painter_->paintSpans(painter, wideTransfers(spans, window, place.width()), window, place,
+                                     label);
             continue;
         }
         drawBoxes(painter, row, spans, label);

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <optional>
 
-#include "ui/charts/drift_plot.h"
 #include "ui/draw/number_text.h"
 #include "ui/topology/diagram_key.h"
+#include "ui/topology/drift_plot.h"
 #include "ui/topology/rack_diagram.h"
 #include "ui/topology/ring_diagram.h"
 #include "ui/tr.h"

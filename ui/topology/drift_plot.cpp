@@ -1,4 +1,4 @@
-#include "ui/charts/drift_plot.h"
+#include "ui/topology/drift_plot.h"
 
 #include <QPolygonF>
 #include <algorithm>
