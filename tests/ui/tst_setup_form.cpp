@@ -37,9 +37,14 @@ class TestSetupForm final : public QObject {
         document_.reset();
     }
 
-    void everyRow_hasAnEditor() {
+    void everyRow_hasAnEditor_andGpusOnlyWithALargeModel() {
         for (const FormRow& row : formRows(document_->validSpec()))
-            QVERIFY2(form_->editor(row.path) || row.path == "cluster", row.path.c_str());
+            QVERIFY2((form_->editor(row.path) || row.path == "cluster") != isWithin(row.path, "cluster.gpu"),
+                     row.path.c_str());
+        document_->chooseStrategy(Strategy::LargeModel);
+        for (const FormRow& row : formRows(document_->validSpec()))
+            if (isWithin(row.path, "cluster.gpu") || isWithin(row.path, "algorithm"))
+                QVERIFY2(form_->editor(row.path), row.path.c_str());
     }
 
     void sessionWithReleasedNames_isEditedUnderTheStandardOnes() {

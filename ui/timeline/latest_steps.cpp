@@ -28,7 +28,7 @@ std::size_t stepsToShow(const RunStore& store) {
     constexpr std::size_t kFewClients = 12;
     const AlgorithmTraits traits = traitsOf(store.spec());
     if (!traits.flushes) return 2;
-    if (traits.shardsModel()) return 1;
+    if (traits.shardsModel() || traits.sharding) return 1;
     if (traits.stepsPerRound > 1) return static_cast<std::size_t>(2 * traits.stepsPerRound);
     // Each round samples other clients, and each of them needs a lane.
     if (traits.hasClients()) return store.lanes().size() > kFewClients ? 1 : 2;
