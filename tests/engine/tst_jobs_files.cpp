@@ -160,8 +160,9 @@ class TestJobsFiles : public QObject {
             R"(jobs.0={"devices": 2, "run": {"optimizer": {"kind": "adam"}, "stop": {"steps": 1},
             "model": {"kind": "mlp", "weights": "shape_only", "megabytes": 100}}})";
         QVERIFY(near(required(smallPlan({run})).jobs[0].memoryGb, 0.3, 1e-4));
-        QVERIFY(near(required(smallPlan({run, "jobs.0.run.algorithm.kind=tensor"})).jobs[0].stateBytes, 150e6,
-                     1e5));
+        // Both ranks hold the whole output layer, which has 1% of the parameters.
+        QVERIFY(near(required(smallPlan({run, "jobs.0.run.algorithm.kind=tensor"})).jobs[0].stateBytes,
+                     151.5e6, 1e5));
     }
 
     void formRows_havePathsThatCanBeSet() {

@@ -98,7 +98,7 @@ MemoryChart::MemoryChart(MemoryCurve curve, const ResolvedRun& run, std::optiona
     if (minTop == 0 && changing > 0 && changing / frame_.yHigh * frame_.area.height() < 6 * line) {
         const double lowest = std::min(standing, static_cast<double>(capacity.value_or(peak)));
         const double range = static_cast<double>(top) - lowest;
-        frame_.yLow = std::max(0.0, lowest - 0.14 * range);
+        frame_.yLow = lowest < standing && lowest < range ? 0 : std::max(0.0, lowest - 0.14 * range);
         frame_.yHigh = static_cast<double>(top) + 0.04 * range;
     }
     traceAreas();
@@ -170,7 +170,8 @@ QRectF MemoryChart::gatheredBlock(int layer) const {
 
 std::vector<QRectF> MemoryChart::inkedAreas() const {
     std::vector<QRectF> areas{QRectF(area_.topLeft(), QPointF(frame_.area.left(), area_.bottom())),
-                              QRectF(strip_.topLeft(), area_.bottomRight()), capacityLabelBox()};
+                              QRectF(strip_.topLeft(), area_.bottomRight()), capacityLabelBox(),
+                              gradientsKeyBox()};
     for (qsizetype i = 1; i < total_.size(); ++i)
         if (total_[i].x() > total_[i - 1].x())
             areas.emplace_back(QPointF(total_[i - 1].x(), std::min(total_[i - 1].y(), total_[i].y())),
@@ -228,9 +229,37 @@ void MemoryChart::paintAreas(QPainter& painter) const {
     if (frame_.yLow > 0) paintAxisBreak(painter, frame_.area, theme_);
 }
 
+/// The key to the lighter blocks, in a free upper corner. Empty if there is none, or if no block needs it.
+QRectF MemoryChart::gradientsKeyBox() const {
+    if (std::ranges::none_of(blocks_, &Block::gradients)) return {};
+    const QFontMetricsF metrics(captionFont(theme_));
+    const QSizeF size(theme_.space(5) + metrics.horizontalAdvance(tr("Unsharded gradients")),
+                      metrics.height());
+    const double capacity =
+        showsCapacity() ? frame_.yOf(static_cast<double>(*capacity_)) : frame_.area.bottom();
+    for (const double top : {area_.top(), capacity + 2})
+        for (const double left : {frame_.area.left() + theme_.space(1), frame_.area.right() - size.width()}) {
+            const QRectF box(QPointF(left, top), size);
+            bool free = !box.intersects(capacityLabelBox()) && (capacity < top || capacity > box.bottom());
+            for (qsizetype i = 1; i < total_.size() && free; ++i)
+                free = total_[i].x() < left || total_[i - 1].x() > box.right() ||
+                       std::min(total_[i - 1].y(), total_[i].y()) > box.bottom();
+            if (free) return box;
+        }
+    return {};
+}
+
 void MemoryChart::paintBlocks(QPainter& painter) const {
     const QColor parameters = memoryColour(MemoryKind::Buffers, theme_);
     const QColor gradients = mixed(parameters, Qt::white, 0.55);
+    if (const QRectF key = gradientsKeyBox(); !key.isEmpty()) {
+        const double side = theme_.space(5) / 2.0;
+        painter.fillRect(key, theme_.panel);
+        painter.fillRect(QRectF(key.left(), key.center().y() - side / 2, side, side), gradients);
+        painter.setPen(theme_.mutedText);
+        painter.drawText(key.adjusted(theme_.space(4), 0, 0, 0), Qt::AlignLeft | Qt::AlignVCenter,
+                         tr("Unsharded gradients"));
+    }
     for (const Block& block : blocks_) {
         const QColor& colour = block.gradients ? gradients : parameters;
         painter.setBrush(colour);
@@ -240,7 +269,9 @@ void MemoryChart::paintBlocks(QPainter& painter) const {
         const QStringList wordings =
             block.gradients ? QStringList{tr("%1 gradients").arg(name), tr("%1 grad").arg(name), name}
                             : QStringList{tr("%1 gathered").arg(name), name};
-        if (!block.box.intersects(capacityLabelBox()))
+        const bool crossed = showsCapacity() && std::abs(frame_.yOf(static_cast<double>(*capacity_)) -
+                                                         block.box.center().y()) < theme_.fontPixels / 2.0;
+        if (!crossed && !block.box.intersects(capacityLabelBox()))
             labelChartBox(painter, block.box, wordings, Theme::inkOn(colour));
     }
 }

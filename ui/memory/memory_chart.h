@@ -49,6 +49,7 @@ class MemoryChart {
     bool showsCapacity() const { return capacity_ && static_cast<double>(*capacity_) <= frame_.yHigh; }
     QRectF capacityLabelBox() const;
     QString capacityLabel() const;
+    QRectF gradientsKeyBox() const;
     void paintAxes(QPainter& painter) const;
     void paintAreas(QPainter& painter) const;
     void paintBlocks(QPainter& painter) const;
