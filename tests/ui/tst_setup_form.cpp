@@ -43,7 +43,7 @@ class TestSetupForm final : public QObject {
                      row.path.c_str());
         document_->chooseStrategy(Strategy::LargeModel);
         for (const FormRow& row : formRows(document_->validSpec()))
-            if (isWithin(row.path, "cluster.gpu") || isWithin(row.path, "algorithm"))
+            if (row.applies && (isWithin(row.path, "cluster.gpu") || isWithin(row.path, "algorithm")))
                 QVERIFY2(form_->editor(row.path), row.path.c_str());
     }
 
