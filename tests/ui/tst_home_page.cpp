@@ -139,7 +139,7 @@ class TestHomePage final : public QObject {
         CoursePage course(kResources, progressOf());
         show(course);
         const QList<Card*> cards = cardsOf(course);
-        QCOMPARE(cards.size(), 14);
+        QCOMPARE(cards.size(), 16);
         QVERIFY(cards[0]->content().lesson->finished && !cards[1]->content().lesson->finished);
         QCOMPARE(cards[7]->content().lesson->action, "Continue");
         QVERIFY(cards[7]->accessibleDescription().startsWith("Page 3 of "));
@@ -191,13 +191,13 @@ class TestHomePage final : public QObject {
     }
 
     void searchWithoutExamples_offersTheGlossaryAndOtherQueries() {
-        home_->setSearch("FSDP");
+        home_->setSearch("label leakage");
         QCOMPARE(cardsOf(*home_).size(), 1);
-        QVERIFY(cardsOf(*home_)[0]->content().subtitle.contains("does not implement"));
+        QVERIFY(cardsOf(*home_)[0]->content().title == "Label leakage");
         QSignalSpy term(home_.get(), &HomePage::termChosen),
             suggested(home_.get(), &HomePage::searchSuggested);
         QVERIFY(home_->openFirstHit());
-        QVERIFY(term.size() == 1 && term[0][0].toString().contains("FSDP"));
+        QVERIFY(term.size() == 1 && term[0][0].toString() == "Label leakage");
         for (const char* nonsense : {"<b>qqq", "?!", "%1 %2 qqq"}) {
             home_->setSearch(nonsense);
             QVERIFY(titles().isEmpty() && !home_->openFirstHit());
@@ -208,20 +208,20 @@ class TestHomePage final : public QObject {
         QVERIFY(titles().contains("Data parallelism") && !home_->openFirstHit());
     }
 
-    void keyboard_reachesEveryExample_withSevenTabStops() {
+    void keyboard_reachesEveryExample_withEightTabStops() {
         home_->focusFirst();
         QWidget* first = QApplication::focusWidget();
         int stops = 0;
         do press(Qt::Key_Tab);
         while (++stops < 100 && QApplication::focusWidget() != first);
-        QCOMPARE(stops, 7);
-        for (int i = 0; i < 5; ++i) press(Qt::Key_Tab);
+        QCOMPARE(stops, 8);
+        for (int i = 0; i < 6; ++i) press(Qt::Key_Tab);
         for (const Qt::Key key : {Qt::Key_Right, Qt::Key_Right, Qt::Key_Tab, Qt::Key_Down, Qt::Key_Right})
             press(key);
         QSignalSpy chosen(home_.get(), &HomePage::presetChosen);
         press(Qt::Key_Return);
         QCOMPARE(chosen.size(), 1);
-        QCOMPARE(chosen[0][0].value<Preset>().title, "Frozen layers");
+        QCOMPARE(chosen[0][0].value<Preset>().title, "PipeDream");
         QWidget* focused = QApplication::focusWidget();
         QCOMPARE(focused->visibleRegion().boundingRect(), focused->rect());
     }

@@ -80,7 +80,7 @@ class TestPlannerPage final : public QObject {
         QCOMPARE(printed["plans"][0]["step_seconds"].toDouble(), list().plans[0].estimate.stepSeconds());
     }
     QStringList audit(const QString& name) const {
-        for (int i = 0; i < 3; ++i) QCoreApplication::processEvents();
+        for (int i = 0; i < 8; ++i) QCoreApplication::processEvents();  // one for each nested layout
         test::keepPicture(*window_, "planner-" + name);
         QStringList problems = test::textProblems(*window_);
         for (QString& problem : problems) problem.prepend(name + ": ");

@@ -33,12 +33,14 @@ QString peakOrExcessText(const RankedPlan& one) {
 const std::vector<PlanColumn>& planColumns() {
     using P = const RankedPlan&;
     static const std::vector<PlanColumn> columns{
-        {tr("Tensor"), "t", tr("Tensor ranks (t)"), "1", [](P p) { return countText(p.plan.tensor); }},
-        {tr("Pipeline"), "p", tr("Pipeline stages (p)"), "1", [](P p) { return countText(p.plan.pipeline); }},
-        {tr("Data"), "d", tr("Data-parallel replicas (d)"), "1", [](P p) { return countText(p.plan.data); }},
-        {tr("Micro-batch"), "b", tr("Sequences in a micro-batch (b)"), "1",
+        {tr("Tensor t"), "t", tr("Tensor ranks (t)"), "1", [](P p) { return countText(p.plan.tensor); }},
+        {tr("Pipeline p"), "p", tr("Pipeline stages (p)"), "1",
+         [](P p) { return countText(p.plan.pipeline); }},
+        {tr("Data d"), "d", tr("Data-parallel replicas (d)"), "1",
+         [](P p) { return countText(p.plan.data); }},
+        {tr("Micro-batch b"), "b", tr("Sequences in a micro-batch (b)"), "1",
          [](P p) { return countText(p.plan.microBatch); }},
-        {tr("Chunks"), "v", tr("Chunks per stage (v)"), "1", [](P p) { return countText(p.plan.chunks); }},
+        {tr("Chunks v"), "v", tr("Chunks per stage (v)"), "1", [](P p) { return countText(p.plan.chunks); }},
         {tr("ZeRO"), tr("ZeRO"), tr("The ZeRO stage"), "0", [](P p) { return countText(p.plan.zero); }},
         {tr("Recompute"), tr("Recompute"), tr("Activation recomputation"), tr("Selective"),
          [](P p) { return recomputationNames()[static_cast<int>(p.plan.layers.recompute)]; }},
@@ -47,12 +49,12 @@ const std::vector<PlanColumn>& planColumns() {
         {tr("MFU"), tr("MFU"),
          tr("Model FLOPs utilisation: the fraction of the GPUs' peak that the model uses"), "0.8%",
          [](P p) { return planPercentText(p.estimate.mfu); }},
-        {tr("Where the time goes"),
+        {tr("Time breakdown"),
          tr("Time"),
          tr("The parts of one step"),
          {},
          [](P p) { return stepPartsText(p.estimate.time); }},
-        {tr("Memory per GPU"),
+        {tr("GPU memory"),
          tr("Memory"),
          tr("The fullest stage; the dashed line is the capacity"),
          {},
@@ -188,7 +190,7 @@ void PlanTable::jumpTo(std::size_t plan) {
 void PlanTable::sizeColumns() {
     if (!model_->planned) return;
     const Theme& theme = model_->theme;
-    model_->setBrief(width() < theme.space(250));
+    model_->setBrief(width() < theme.space(259));
     RankedPlan largest;
     for (const RankedPlan& one : model_->planned->list.plans)
         for (const auto choice : {&ParallelPlan::tensor, &ParallelPlan::pipeline, &ParallelPlan::data,
