@@ -90,7 +90,7 @@ struct OpPlan {
     // Floating-point operations for one sample; a multiplication and its addition are two.
     double forwardFlops = 0, backwardInputFlops = 0, backwardWeightFlops = 0;
     std::int64_t outputElements = 0;  ///< floats of one sample in its result
-    std::int64_t keptElements = 0;    ///< these and intermediate results, which the backward pass needs
+    std::int64_t keptElements = 0;    ///< these and intermediate results
 
     std::int64_t parameters() const;
 };
@@ -108,7 +108,7 @@ struct LayerPlan {
     double backwardInputFlops() const;
     double backwardWeightFlops() const;
     std::int64_t outputElements() const { return ops.empty() ? 0 : ops.back().outputElements; }
-    std::int64_t activationElements() const;  ///< floats of one sample that are kept for backward
+    std::int64_t activationElements() const;  ///< floats of one sample that its operations produce
 };
 
 /// A model as a list of layers, from which LibTorch computes it and from which costs are estimated without

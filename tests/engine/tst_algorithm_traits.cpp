@@ -17,6 +17,12 @@ RunSpec runWith(const AlgorithmSpec& algorithm) {
     spec.model = MlpModel{{16, 16, 16, 16}};
     spec.stop.steps = 10;
     if (traitsOf(spec).layout == RankLayout::Alone) spec.workers = 1;
+    if (traitsOf(spec).represented) {
+        spec.runOn = RunOn::Virtual;
+        spec.model = GptModel{};
+        spec.weights.modelled = true;
+        spec.optimizer = AdamOptimizer{};
+    }
     return spec;
 }
 
@@ -34,7 +40,10 @@ std::vector<AlgorithmSpec> everyAlgorithm() {
             TensorAlgorithm{},
             HybridAlgorithm{.data = 1, .stages = {}},
             FederatedAlgorithm{},
-            LargeBatchAlgorithm{}};
+            LargeBatchAlgorithm{},
+            ZeroAlgorithm{},
+            LocalSgdAlgorithm{},
+            LargeModelAlgorithm{}};
 }
 
 class TestAlgorithmTraits : public QObject {

@@ -60,7 +60,7 @@ class TestRunSpec : public QObject {
     void unknownNames_areListedBesideTheKnownOnes_data() {
         addProblemColumns();
         addProblem("unknown key", R"({"stop":{"steps":1},"batchsize":3})",
-                   "batchsize: unknown setting, expected one of algorithm, attack, batch,");
+                   "batchsize: unknown setting, expected one of accumulation, algorithm, attack, batch,");
         addProblem("unknown key inside", R"({"stop":{"step":1}})",
                    "stop.step: unknown setting, expected one of accuracy, epochs, rounds, seconds, steps");
         addProblem("key of another kind", R"({"stop":{"steps":1},"model":{"kind":"cnn","hidden":[3]}})",
