@@ -42,9 +42,9 @@ class DeliveryObserver {
 /// lane.
 class TrafficMeter {
   public:
-    void count(Rank to, std::int64_t payloadBytes, std::int64_t wireBytes) {
+    void count(Rank to, std::int64_t payloadBytes, std::int64_t wireBytes, std::int64_t messages = 1) {
         if (!last_ || lastTo_ != to) last_ = &sentTo_[lastTo_ = to];
-        *last_ += {payloadBytes, wireBytes, 1};
+        *last_ += {payloadBytes, wireBytes, messages};
         payloadBytes_ += payloadBytes;
     }
     const std::map<Rank, LinkTraffic>& sentTo() const { return sentTo_; }

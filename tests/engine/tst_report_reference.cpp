@@ -53,7 +53,8 @@ std::vector<Section> sections() {
               "Steps that each worker completed. A federated run counts its rounds, and a serving run its "
               "batches."},
              {"rounds", "integer", "",
-              "Communication rounds: `steps` times the algorithm's synchronisations per step."},
+              "Communication rounds: `steps` times the algorithm's synchronisations per step. With local "
+              "SGD, the synchronisations that took place."},
              {"test_accuracy", "number", "0 to 1",
               "Accuracy on the test set at the last evaluation. In a serving run, the accuracy of the "
               "responses.",
@@ -148,7 +149,9 @@ std::vector<Section> sections() {
          "start-up. Parameter servers have the ranks after the workers. In a federated run the ranks are the "
          "clients, followed by the server.",
          {
-             {"traffic", "object", "", "Bytes and messages of the whole run."},
+             {"traffic", "object", "",
+              "Bytes and messages of the whole run. With `large_model`, they are those of one GPU per "
+              "stage."},
              {"traffic.payload_bytes", "integer", "bytes", "Payload that all ranks sent."},
              {"traffic.wire_bytes", "integer", "bytes", "Payload plus the transport's framing."},
              {"traffic.messages", "integer", "", "Messages that all ranks sent."},
@@ -385,7 +388,8 @@ std::vector<Section> sections() {
               "absent unless `seconds` is only a bound"},
              {"predicted.samples_per_second", "number", "1/s", "Throughput."},
              {"predicted.step_seconds", "number", "s",
-              "Time of one step, with computation and communication overlapped where the algorithm does so."},
+              "Time of one step, with computation and communication overlapped where the algorithm does so. "
+              "With local SGD, all figures per step are means over a period."},
              {"predicted.compute_seconds", "number", "s",
               "Forward pass, backward pass and update of one step on the slowest rank."},
              {"predicted.collective_seconds", "number", "s",

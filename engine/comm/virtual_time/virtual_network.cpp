@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 #include <deque>
+#include <numeric>
 #include <unordered_map>
 
 #include "engine/comm/communicator.h"
@@ -322,6 +323,7 @@ void VirtualNetwork::finishRing(const OpenRing& ring, Lane lane, FirstRingBytes 
         bytes[rank.index()] = firstBytes(rank.value);
         holds[rank.index()] = model_.idleTime(Rank{0}, Rank{1}, bytes[rank.index()]) - latency;
     }
+    const std::int64_t allBytes = std::accumulate(bytes.begin(), bytes.end(), std::int64_t{0});
     const auto ends =
         ringTimes(ring.entered, holds, latency, [&](std::size_t i, Picoseconds from, Picoseconds to) {
             const Rank rank{static_cast<std::int32_t>(i)};
@@ -330,9 +332,8 @@ void VirtualNetwork::finishRing(const OpenRing& ring, Lane lane, FirstRingBytes 
     for (Rank rank{0}; rank.value < n; ++rank.value) {
         // A rank sends every chunk but the one that its right neighbour starts with.
         const Rank right{(rank.value + 1) % n};
-        TrafficMeter& meter = endOf(rank, lane).meter;
-        for (std::size_t origin = 0; origin < bytes.size(); ++origin)
-            if (origin != right.index()) meter.count(right, bytes[origin], bytes[origin]);
+        const std::int64_t sent = allBytes - bytes[right.index()];
+        endOf(rank, lane).meter.count(right, sent, sent, n - 1);
         const RingEnd& end = ends[rank.index()];
         startAt(rank, {end.sent, end.received});
         scheduler_.wakeAt(std::max(end.sent, end.received), rank.value, ring.fibers[rank.index()]);
