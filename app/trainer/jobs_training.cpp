@@ -10,6 +10,7 @@
 #include "app/trainer/run_files.h"
 #include "engine/core/scope_exit.h"
 #include "engine/core/text.h"
+#include "engine/model/learning_rates.h"
 
 namespace rondo::cli {
 
@@ -35,6 +36,9 @@ class InterruptedTraining {
   private:
     TrainingResult trainUntil(std::int64_t steps, const std::string& checkpoint) {
         RunSpec leg = spec_;
+        // A leg ends early, but its cosine still ends with the job.
+        if (annealsUntilEnd(spec_) && spec_.stop.steps > spec_.rateSchedule.warmupSteps)
+            leg.rateSchedule.decaySteps = spec_.stop.steps;
         leg.stop.steps = steps;
         RunControl control(static_cast<int>(leg.workers), ranksAreFibers(leg));
         const std::stop_callback onStop(stop_, [&] { control.stop(); });

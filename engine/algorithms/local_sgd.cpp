@@ -13,7 +13,8 @@ void LocalSgd::train(DataParallelWorker& worker) const {
         worker.forward();
         worker.backward();
         worker.scaleForMean();
-        worker.update();
+        // If the all-reduce of this step has failed before, the weights already include its update.
+        if (!outer || !outer->awaitsSum()) worker.update();
         if ((std::int64_t{worker.step().value} + 1) % period_ == 0)
             worker.synchronise([&](Communicator& comm) {
                 const Values delta = outer ? outer->delta(worker.weights()) : worker.weights();

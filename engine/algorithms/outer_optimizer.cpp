@@ -22,6 +22,7 @@ void OuterOptimizer::begin(Values weights, Step first) {
 }
 
 Values OuterOptimizer::delta(Values weights) {
+    awaitsSum_ = true;
     if (weights.onlyCounted()) return weights;
     delta_.resize(shared_.size());
     std::ranges::transform(shared_, weights.floats(), delta_.begin(), std::minus());
@@ -29,6 +30,7 @@ Values OuterOptimizer::delta(Values weights) {
 }
 
 void OuterOptimizer::update(int workers, Values weights) {
+    awaitsSum_ = false;
     rounds_ = rounds_.value_or(0) + 1;
     if (weights.onlyCounted()) return;
     for (float& sum : delta_) sum /= static_cast<float>(workers);
@@ -49,6 +51,7 @@ void OuterOptimizer::save(RankState& state) const {
     if (!shared_.empty()) state.floats.emplace_back("outer.shared", shared_);
     if (!velocity_.empty()) state.floats.emplace_back("outer.momentum", velocity_);
     if (rounds_) state.counts.emplace_back("outer.rounds", *rounds_);
+    if (awaitsSum_) state.counts.emplace_back("outer.awaits_sum", 1);
 }
 
 void OuterOptimizer::restore(const RankState& state) {
@@ -56,6 +59,7 @@ void OuterOptimizer::restore(const RankState& state) {
     const auto shared = reader.floats("shared", parameters_),
                velocity = reader.floats("momentum", parameters_);
     const auto rounds = reader.count("rounds", 0);
+    const bool awaitsSum = reader.count("awaits_sum", 1).has_value();
     reader.end("the outer optimiser");
     if (!shared && state.stepsDone > 0 && !state.floats.empty())
         throw BadInput(Problem{"outer.shared", "the shared weights of local SGD are missing"});
@@ -64,6 +68,7 @@ void OuterOptimizer::restore(const RankState& state) {
     if (shared) shared_.assign(shared->begin(), shared->end());
     if (velocity) velocity_.assign(velocity->begin(), velocity->end());
     rounds_ = rounds;
+    awaitsSum_ = awaitsSum;
 }
 
 std::unique_ptr<OuterOptimizer> makeOuterOptimizer(const RunSpec& spec, const ModelPlan& model) {

@@ -30,6 +30,8 @@ class OuterOptimizer {
     Values delta(Values weights);
     /// Updates θ with that buffer's sum over `workers` workers, and copies θ to `weights`.
     void update(int workers, Values weights);
+    /// True between delta() and update(), also in a state that was saved then.
+    bool awaitsSum() const { return awaitsSum_; }
 
     void save(RankState& state) const;
     /// Throws BadInput if the state has entries of another size, or has local weights but no θ.
@@ -42,6 +44,7 @@ class OuterOptimizer {
     const float rate_, momentum_;
     std::vector<float> shared_, velocity_, delta_;
     std::optional<std::int64_t> rounds_;
+    bool awaitsSum_ = false;
 };
 
 /// Null unless the run uses local SGD.

@@ -56,9 +56,12 @@ FloatRange ShardLayout::inShard(int layer, Rank rank) const {
 }
 
 std::vector<Rank> ShardLayout::ring(int layer, Rank member) const {
-    std::vector<Rank> ranks;
-    ranks.reserve(static_cast<std::size_t>(groupSize()));
-    for (int place = 0; place < groupSize(); ++place) ranks.push_back(ownerOf(layer, place + 1, member));
+    const int size = groupSize(), end = member.value - member.value % size + size;
+    std::vector<Rank> ranks(static_cast<std::size_t>(size));
+    for (int next = ownerOf(layer, 1, member).value; Rank & rank : ranks) {
+        rank = Rank{next < end ? next : next - size};
+        ++next;
+    }
     return ranks;
 }
 

@@ -1,6 +1,7 @@
 #include "engine/checkpoint/sharded_state.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "engine/checkpoint/resume.h"
 #include "engine/core/text.h"
@@ -49,9 +50,15 @@ RankState shardOfState(const RankState& whole, const ShardLayout& layout, Rank r
 }
 
 RankState stateOfRank(const Checkpoint& checkpoint, const RunSpec& spec, const ModelPlan& model, Rank rank) {
-    RankState state = stateFor(checkpoint, static_cast<int>(spec.workers), serversOf(spec), rank);
-    if (const auto layout = shardLayoutOf(spec, model)) return shardOfState(state, *layout, rank);
-    return state;
+    const auto layout = shardLayoutOf(spec, model);
+    if (!layout) return stateFor(checkpoint, static_cast<int>(spec.workers), serversOf(spec), rank);
+    // All tensors are in the common state. A copy of it for each rank could exceed the memory that ZeRO
+    // saves.
+    RankState shard = shardOfState(checkpoint.states.common, *layout, rank);
+    shard.stepsDone = checkpoint.stepsDone;
+    if (rank.value < checkpoint.states.workers)
+        std::ranges::copy(checkpoint.states.own.at(rank.index()).counts, std::back_inserter(shard.counts));
+    return shard;
 }
 
 void addShardToState(const RankState& shard, const ShardLayout& layout, Rank rank, RankState& whole) {

@@ -130,6 +130,11 @@ WorldStart World::startFromWorkers() {
         if (!shards_ && !member.lost && member.endState &&
             (member.server || isCurrent(member.endState->state)))
             next.keepStates.push_back(member.id);
+    const auto isBehind = [done](const Member& member) {
+        return !member.lost && !member.killed && member.endState && member.endState->state.stepsDone < done;
+    };
+    if (traits_.stepsPerRound > 1 && std::ranges::any_of(members_, isBehind))
+        addWhy("slower workers skip ahead to step " + std::to_string(done));
     next.runBegan = began();
     next.before = progressAfter(done);
     next.first = Step{static_cast<std::int32_t>(done)};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/coordinator/world.h"
+#include "engine/report/step_meters.h"
 
 namespace rondo {
 
@@ -75,6 +76,12 @@ void World::keepLatestWeights(std::int64_t stepsDone) {
     std::vector<float> weights(static_cast<std::size_t>(run_.model.parameters()));
     if (stages_ || shards_) {
         for (const auto& worker : remote_) worker->putPart(weights);
+    } else if (run_.monitor.meansOverWorkers()) {
+        ConsensusMeter meter(static_cast<int>(remote_.size()));
+        for (const auto& worker : remote_) {
+            if (worker->ownWeights().size() != static_cast<std::size_t>(run_.model.parameters())) return;
+            if (auto consensus = meter.add(0, worker->ownWeights())) weights = std::move(consensus->mean);
+        }
     } else {
         const std::span<const float> own = remote_.front()->ownWeights();
         if (own.size() != weights.size()) return;

@@ -107,9 +107,8 @@ void checkModel(const ResolvedRun& run, RuleCheck& check) {
     check.require(
         !lenet || lenet->norm != Norm::Batch || supportsBatchNorm(spec), "model.norm",
         "these settings would corrupt the running statistics of batch normalisation; use group or none. "
-        "batch needs algorithm.kind single, all_reduce, local_sgd or map_reduce, gossip without compression "
-        "or attacks, "
-        "or "
+        "batch needs algorithm.kind single, all_reduce, zero, local_sgd or map_reduce, gossip without "
+        "compression or attacks, or "
         "plain FedAvg (server.kind average; no correction, proximal_mu, buffer, late updates, compression, "
         "weight decay or optimizer.kind nesterov)");
     check.require(

@@ -95,9 +95,6 @@ struct StageFigures {
     std::int64_t parameters = 0;  ///< of all its tensor ranks together
     double seconds = 0;           ///< forward and backward of one micro-batch
     double peakActivations = 0;   ///< in micro-batches
-    std::int64_t activationBytes =
-        0;  ///< at that peak: values kept for the backward pass, and inputs kept for recompute
-    std::int64_t weightBytes = 0;  ///< weights, gradients and the optimiser's state, of all versions
 };
 std::vector<StageFigures> stageFigures(const RunSpec& spec, const ModelPlan& model, const StagePlan& plan);
 

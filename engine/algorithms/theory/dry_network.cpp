@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <limits>
 #include <stdexcept>
 
 #include "engine/comm/ring_shortcut.h"
@@ -82,6 +83,25 @@ class DryNetwork::Endpoint final : public Communicator, public RingShortcut, pub
     const Lane lane_;
 };
 
+namespace {
+
+/// The N−1 steps of a ring in linear time: t'[i] = (N−1)·S/β + the maximum over k < N of t[i−k] + kα.
+void advanceOverEqualLinks(std::vector<double>& clocks, double sending, double latency) {
+    constexpr double kNoRank = -std::numeric_limits<double>::infinity();
+    const std::size_t n = clocks.size();
+    const auto hops = [latency](std::size_t count) { return static_cast<double>(count) * latency; };
+    std::vector<double> later(n + 1, kNoRank);
+    for (std::size_t i = n; i-- > 0;) later[i] = std::max(later[i + 1], clocks[i] - hops(i));
+    double earlier = kNoRank;
+    for (std::size_t i = 0; i < n; ++i) {
+        earlier = std::max(earlier, clocks[i] - hops(i));
+        clocks[i] =
+            static_cast<double>(n - 1) * sending + hops(i) + std::max(earlier, later[i + 1] + hops(n));
+    }
+}
+
+}  // namespace
+
 DryNetwork::DryNetwork(Runtime& runtime, const ClusterSpec& cluster, std::int64_t maxCost)
     : runtime_(runtime),
       links_(cluster),
@@ -118,6 +138,11 @@ void DryNetwork::advance(std::vector<double>& clocks, std::span<const Rank> memb
         sending[i] = bytes / link.bytesPerSecond;
         arriving[i] = link.seconds(bytes);
     }
+    const auto allEqual = [](const std::vector<double>& times) {
+        return std::ranges::count(times, times[0]) == std::ssize(times);
+    };
+    if (jitter_ == 0 && allEqual(sending) && allEqual(arriving))
+        return advanceOverEqualLinks(clocks, sending[0], arriving[0] - sending[0]);
     const auto jitter = [this] { return jitter_ > 0 ? jitter_ * random_.uniform() : 0.0; };
     double* const clock = clocks.data();
     const double *const send = sending.data(), *const arrive = arriving.data();
