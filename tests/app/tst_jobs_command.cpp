@@ -83,7 +83,8 @@ class TestJobsCommand : public QObject {
         QFETCH(QByteArray, algorithm);
         const QString run = written(
             "run.json", R"({"run_on": "simulated", "workers": 2, "data": {"kind": "moons", "train": 500},
-            "model": {"kind": "mlp", "hidden": [8]}, "optimizer": {"kind": "adam"}, "cluster": {"times": {"forward_ms": 100}},
+            "model": {"kind": "mlp", "hidden": [8]}, "optimizer": {"kind": "adam", "schedule": "cosine"},
+            "cluster": {"times": {"forward_ms": 100}},
             "stop": {"steps": 60}, "algorithm": )" +
                             algorithm + "}");
         const QString file =

@@ -244,6 +244,16 @@ class TestLocalSgd : public QObject {
         QVERIFY(endsInAgreement(report));
     }
 
+    /// The survivors have made the step whose all-reduce fails, and must not make it again.
+    void aLostWorker_makesNoLocalStepCountTwice() {
+        RunSpec spec = dilocoSpec(6, RunOn::Processes);
+        spec.split = SameSplit{};  // so the number of workers has no effect
+        spec.algorithm = LocalSgdAlgorithm{.period = 1};
+        const double undisturbed = *Coordinated(spec).train().report.updateL2;
+        spec.faults = {{.kind = FaultKind::Kill, .worker = 1, .atStep = 3}};
+        QVERIFY(std::abs(*Coordinated(spec).train().report.updateL2 / undisturbed - 1) < 1e-4);
+    }
+
     void outerOptimiser_mayBeGivenByItsName() {
         const auto outerOf = [](const std::string& outer) {
             const auto spec = runSpecFrom(boost::json::parse(

@@ -253,6 +253,29 @@ void descent(Sketch& sketch, const RunSpec& spec) {
     for (int step = 0; step < 5; ++step) sketch.dot(at(-40 + 2.7 * step), 3.2, sketch.theme.fault);
 }
 
+/// The learning rate over the steps: a warm-up, then a cosine decay.
+void rateSchedule(Sketch& sketch, const RunSpec&) {
+    QPainterPath rate({-42, 30});
+    rate.lineTo(-22, -30);
+    rate.cubicTo(10, -30, 10, 30, 42, 30);
+    sketch.line({-44, 33}, {44, 33}, sketch.theme.line);
+    sketch.stroke(rate, sketch.theme.accent, 2.5);
+}
+
+/// Two workers' weights drift apart and meet again; an outer optimiser then carries them further.
+void localSteps(Sketch& sketch, const RunSpec& spec) {
+    const bool momentum = is<OuterNesterov>(std::get<LocalSgdAlgorithm>(spec.algorithm).outer);
+    const double period = momentum ? 44 : 29;
+    for (double left = -44; left < 40; left += period) {
+        const QPointF end(left + (momentum ? 24 : period), 0);
+        for (const double side : {-26.0, 26.0}) {
+            sketch.line({left, 0}, {end.x(), side}, sketch.theme.forward, 2);
+            sketch.line({end.x(), side}, end, sketch.theme.communication, 2);
+        }
+        if (momentum) sketch.arrow(end, {left + period, 0}, sketch.theme.accent, 2);
+    }
+}
+
 Motif ofClients(const ThumbnailSubject& subject) {
     const RunSpec& spec = subject.spec;
     const auto* lenet = std::get_if<LenetModel>(&spec.model);
@@ -299,6 +322,12 @@ Motif ofWorkers(const ThumbnailSubject& subject) {
     if (subject.varies("algorithm.kind") || (allReduce && allReduce->collective == Collective::Tree))
         return ring;
     if (subject.feature == QLatin1String("chunks")) return chunks;
+    if (is<LocalSgdAlgorithm>(spec.algorithm)) return localSteps;
+    if (spec.rateSchedule != RateScheduleSpec{}) return rateSchedule;
+    if (spec.accumulation > 1)
+        return [](Sketch& sketch, const RunSpec&) {
+            lanes(sketch, {"FBFBFBFBTT", "FBFBFBFBTT", "FBFBFBFBTT", "FBFBFBFBTT"});
+        };
     if (is<PowerSgdCompression>(spec.compression)) return lowRank;
     if (is<TopKCompression>(spec.compression)) return topK;
     if (!is<NoCompression>(spec.compression)) return sparseMatrix;
