@@ -93,8 +93,9 @@ ImportedModel modelOfOptions(const PlanOptions& options) {
         });
     model.layers = options.layers.value_or(model.layers);
     model.width = options.width.value_or(model.width);
+    const bool grouped = model.kvHeads < model.heads;
     model.heads = options.heads.value_or(model.heads);
-    model.kvHeads = gpt ? model.heads : options.kvHeads.value_or(model.kvHeads);
+    model.kvHeads = options.kvHeads.value_or(grouped ? model.kvHeads : model.heads);
     model.mlpWidth = options.mlpWidth.value_or(gpt && options.width ? 4 * model.width : model.mlpWidth);
     model.sequence = options.sequence.value_or(model.sequence);
     model.vocabulary = options.vocabulary.value_or(model.vocabulary);

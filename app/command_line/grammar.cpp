@@ -228,7 +228,7 @@ void addPlan(Grammar& cli) {
     cli.option("--nvlink-gb-per-s", plan.nvlinkGbPerS,
                "Your own device: the bus bandwidth of an all-reduce within a machine, in GB/s");
 
-    heading("Plan (the planner searches those of --tp to --recompute that you leave out)");
+    heading("Plan (omit any option from --tp to --recompute to let the planner choose it)");
     cli.option("--batch", plan.batch, "The global batch in sequences. Default: 8 per GPU");
     cli.option("--tp", plan.tensor, "Tensor-parallel degree (t)");
     cli.option("--pp", plan.pipeline, "Pipeline stages (p)");

@@ -157,7 +157,7 @@ void addUnusedOfAlgorithm(const RunSpec& spec, UnusedList& unused) {
         unused.add(!sharding->optimizer(), {"algorithm.shard_group"}, " in stage 0, which shards nothing");
         unused.add(sharding->ranks == 1,
                    {"algorithm.stage", "algorithm.prefetch", "algorithm.reshard_after_forward"},
-                   ", because a group of one worker has nobody to shard its state with");
+                   ", because sharding needs at least two workers in a group");
     }
     unused.add(traits.stepsPerRound > 1 && spec.stop.steps && *spec.stop.steps < traits.stepsPerRound,
                {"algorithm.period", "algorithm.outer.*"},

@@ -195,7 +195,8 @@ class RunPlanner {
 
     static void measureMemory(const ResolvedRun& run, PlannedRun& planned) {
         const MemoryLedger ledger(run);
-        for (Rank rank{0}; rank.index() < ledger.ranks().size(); ++rank.value) {
+        // Parameter servers run on the CPU, so they need no device memory.
+        for (Rank rank{0}; rank.value < run.spec().workers; ++rank.value) {
             const MemoryLevel standing = ledger.standing(rank);
             const std::int64_t state = standing.total() - standing[MemoryKind::Gradients];
             planned.stateBytes = std::max(planned.stateBytes, static_cast<double>(state));

@@ -52,29 +52,20 @@ class PlanSearch {
     enum class Rule { Heads, Layers, Devices, Batch, MicroBatch, Chunks };
 
     void reject(Rule rule, std::int64_t value, Problem problem) {
-        rejected_[rule].insert(value);
-        failures_.try_emplace(rule, std::move(problem));
+        // The fewest replicas allow the most batch sizes, and a real pipeline explains the chunks best.
+        std::set<std::int64_t>& values = rejected_[rule];
+        if (values.empty() || (rule == Rule::Batch && value < *values.begin()) ||
+            (rule == Rule::Chunks && *values.rbegin() == 1))
+            failures_.insert_or_assign(rule, std::move(problem));
+        values.insert(value);
     }
 
     void chooseTensor(const ParallelPlan& plan) {
-        if (auto problem = tensorProblem(request_.model, plan.tensor, names_))
+        if (auto problem = tensorProblem(request_.model, plan.tensor, request_.devices, names_))
             return reject(Rule::Heads, plan.tensor, std::move(*problem));
-        if (request_.devices % plan.tensor != 0) {
-            PlanValues valid = validTensorDegrees(request_.model);
-            std::erase_if(valid, [&](std::int64_t tensor) { return request_.devices % tensor != 0; });
-            return rejectForDevices(names_.tensor, plan.tensor, "the " + counted(request_.devices, "GPU"),
-                                    valid);
-        }
         const PlanValues stages = divisorsOf(request_.devices / plan.tensor);
         for (const std::int64_t pipeline : request_.pipeline ? PlanValues{*request_.pipeline} : stages)
             choosePipeline({.tensor = plan.tensor, .pipeline = pipeline}, stages);
-    }
-
-    void rejectForDevices(std::string_view where, std::int64_t value, const std::string& what,
-                          const PlanValues& valid) {
-        failures_.try_emplace(Rule::Devices,
-                              Problem{std::string(where), std::to_string(value) + " does not divide " + what +
-                                                              nearestValidText(value, valid)});
     }
 
     void choosePipeline(ParallelPlan plan, PlanValues stages) {
@@ -83,11 +74,11 @@ class PlanSearch {
         const std::int64_t groups = request_.devices / plan.tensor;
         if (groups % plan.pipeline != 0) {
             std::erase_if(stages, [&](std::int64_t count) { return count > request_.model.layers; });
-            return rejectForDevices(names_.pipeline, plan.pipeline,
-                                    plan.tensor == 1 ? "the " + counted(groups, "GPU")
-                                                     : "the " + counted(groups, "group") + " of " +
-                                                           counted(plan.tensor, "tensor rank"),
-                                    stages);
+            const std::string what =
+                plan.tensor == 1 ? counted(groups, "GPU")
+                                 : counted(groups, "group") + " of " + counted(plan.tensor, "tensor rank");
+            return reject(Rule::Devices, plan.tensor,
+                          doesNotDivide(names_.pipeline, plan.pipeline, "the " + what, stages));
         }
         plan.data = groups / plan.pipeline;
         if (request_.batch % plan.data != 0)
@@ -171,7 +162,9 @@ class PlanSearch {
         add(Rule::Batch, "d",
             "The global batch of " + counted(request_.batch, "sequence") +
                 " cannot be divided evenly among these replicas.");
-        add(Rule::MicroBatch, "d", "The micro-batch size does not suit each replica's part of the batch.");
+        add(Rule::MicroBatch, "d",
+            "The micro-batch size must divide each replica's batch into at most " +
+                counted(RunLimits::microBatches, "micro-batch") + ".");
         add(Rule::Chunks, "p",
             "Interleaving needs at least 2 stages, a layer for each chunk, and a number of micro-batches "
             "that is a multiple of p.");
@@ -182,7 +175,7 @@ class PlanSearch {
     const PlanFieldNames& names_;
     std::vector<ParallelPlan> plans_;
     std::map<Rule, std::set<std::int64_t>> rejected_;
-    std::map<Rule, Problem> failures_;  ///< the first of each rule
+    std::map<Rule, Problem> failures_;  ///< one for each rule
 };
 
 }  // namespace

@@ -89,7 +89,9 @@ std::string adviceIfNothingFits(const PlanRequest& request, const PlanList& list
                    describePlan(other->plans.front().plan) + ".";
     if (const std::int64_t devices = devicesThatFit(free))
         return text + " The model fits on " + groupedDigits(devices) + " GPUs.";
-    return text + " Use shorter sequences, FlashAttention, or GPUs with more memory.";
+    return text + (nearest.plan.layers.flashAttention
+                       ? " Use shorter sequences or GPUs with more memory."
+                       : " Use shorter sequences, FlashAttention, or GPUs with more memory.");
 }
 
 }  // namespace rondo

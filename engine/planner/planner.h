@@ -19,7 +19,7 @@ struct PlanRequest {
     std::int64_t devices = 8;
     std::int64_t batch = 64;  ///< the global batch, in sequences
 
-    // The planner tries all values of those that are empty.
+    // The planner tries every value of each choice that is left empty.
     std::optional<std::int64_t> tensor, pipeline, microBatch, chunks, zero;
     std::optional<Recomputation> recompute;
     // These are never searched. If they are empty, sequence parallelism is on except with full recomputation,

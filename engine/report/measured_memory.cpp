@@ -5,6 +5,7 @@
 
 #include "engine/control/world_settings.h"
 #include "engine/memory/memory_ledger.h"
+#include "engine/report/memory_remedies.h"
 #include "engine/settings/validate.h"
 
 namespace rondo {
@@ -50,6 +51,7 @@ void measureMemory(MemoryReport& memory, const ResolvedRun& run, const std::set<
     std::vector<std::string> remedies = std::move(memory.remedies);
     memory = judgeMemory(largest, std::move(ranks));
     memory.remedies = std::move(remedies);
+    if (worldSizes.size() > 1) addRemedies(memory, run);
 }
 
 }  // namespace rondo

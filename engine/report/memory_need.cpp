@@ -40,7 +40,9 @@ std::vector<MemoryNeed> memoryFor(const RunSpec& spec, const ModelPlan& model, s
         return {{"model", parameters, 8 * static_cast<double>(model.parameters())}};
     const MemoryLedger ledger({spec, {model.input, samples}});
     double owned = 0, activations = 0;
-    for (const RankMemory& rank : std::span(ledger.ranks()).first(static_cast<std::size_t>(ranksHere))) {
+    const std::span all(ledger.ranks());  // a host of all workers also runs the servers
+    for (const RankMemory& rank :
+         ranksHere == spec.workers ? all : all.first(static_cast<std::size_t>(ranksHere))) {
         owned += static_cast<double>(rank.owned() + (traits.sharding ? rank.buffers : 0));
         activations += static_cast<double>(rank.activations);
     }

@@ -189,16 +189,14 @@ std::optional<MemoryRemedy> combinedRemedy(const ResolvedRun& run, JudgedRemedy 
 }
 
 /// The capacity is rounded up to two significant digits.
-MemoryRemedy largerDevices(const ResolvedRun& run) {
-    const MemoryLedger ledger(run);
+MemoryRemedy largerDevices(RunSpec spec, const std::vector<RankMemory>& ranks) {
     std::int64_t needed = 0, unit = 1;
-    for (const RankMemory& rank : ledger.ranks())
+    for (const RankMemory& rank : ranks)
         if (!rank.fits()) needed = std::max(needed, rank.peak);
     while (needed > 100 * unit) unit *= 10;
     const std::int64_t capacity = (needed + unit - 1) / unit * unit;
     const double gigabytes = static_cast<double>(capacity) / 1e9;
-    RunSpec spec = run.spec();
-    std::vector<RankMemory> others = ledger.ranks();
+    std::vector<RankMemory> others = ranks;
     for (WorkerOverride& own : spec.cluster.overrides) {
         RankMemory& rank = others[static_cast<std::size_t>(own.worker)];
         if (own.memoryGb && !rank.fits()) own.memoryGb = gigabytes;
@@ -224,7 +222,7 @@ std::vector<MemoryRemedy> memoryRemedies(const ResolvedRun& run) {
     if (!singles.empty() && !singles.front().remedy.fits)
         if (auto combined = combinedRemedy(run, singles.front())) remedies.push_back(*std::move(combined));
     for (const JudgedRemedy& single : singles) remedies.push_back(single.remedy);
-    remedies.push_back(largerDevices(run));
+    remedies.push_back(largerDevices(run.spec(), MemoryLedger(run).ranks()));
     for (MemoryRemedy& remedy : remedies)
         remedy.title.front() =
             static_cast<char>(std::toupper(static_cast<unsigned char>(remedy.title.front())));
@@ -232,9 +230,15 @@ std::vector<MemoryRemedy> memoryRemedies(const ResolvedRun& run) {
 }
 
 void addRemedies(MemoryReport& report, const ResolvedRun& run) {
-    report.remedies.clear();
     if (report.fits) return;
-    for (const MemoryRemedy& remedy : memoryRemedies(run)) report.remedies.push_back(remedy.sentence());
+    // The changes are judged with equal shares of the data and the original workers. That says nothing about
+    // a run whose peak comes from an unequal share, or from the loss of workers.
+    const bool asPlanned =
+        judgeRemedy(run, {}).remedy.peak == report.perRank[fullestRank(report.perRank).index()].peak;
+    report.remedies.clear();
+    for (const MemoryRemedy& remedy :
+         asPlanned ? memoryRemedies(run) : std::vector{largerDevices(run.spec(), report.perRank)})
+        report.remedies.push_back(remedy.sentence());
 }
 
 std::string memoryWarning(const MemoryReport& report) {

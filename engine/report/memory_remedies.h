@@ -20,10 +20,10 @@ struct MemoryRemedy {
     std::string sentence() const;
 };
 
-/// For each way of saving memory, the smallest change with which the run fits, such as the lowest ZeRO stage
-/// or the fewest workers. If no single change is enough, the first remedy combines several. Changes that help
-/// but are not enough come after those that are, and the last remedy is always a larger device. Each peak is
-/// that of the ledger for the changed settings. Empty if the run fits.
+/// For each way of saving memory, the first change with which the run fits, such as the lowest ZeRO stage
+/// or the first doubling of the workers. If no single change is enough, the first remedy combines several.
+/// Changes that help but are not enough come after those that are, and the last remedy is always a larger
+/// device. Each peak is that of the ledger for the changed settings. Empty if the run fits.
 ///
 /// The settings must be valid. Cost: up to a few hundred ledgers.
 std::vector<MemoryRemedy> memoryRemedies(const ResolvedRun& run);

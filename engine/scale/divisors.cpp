@@ -31,4 +31,10 @@ std::string nearestMultiplesText(std::int64_t value, std::int64_t factor) {
     return nearestValidText(value, std::span(multiples).subspan(below > 0 ? 0 : 1));
 }
 
+Problem doesNotDivide(std::string_view where, std::int64_t value, const std::string& what,
+                      std::span<const std::int64_t> valid) {
+    return {std::string(where),
+            std::to_string(value) + " does not divide " + what + nearestValidText(value, valid)};
+}
+
 }  // namespace rondo

@@ -3,7 +3,10 @@
 #include <cstdint>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
+
+#include "engine/core/result.h"
 
 namespace rondo {
 
@@ -15,5 +18,9 @@ std::vector<std::int64_t> divisorsOf(std::int64_t number);
 std::string nearestValidText(std::int64_t value, std::span<const std::int64_t> valid);
 /// The same for the positive multiples of `factor`.
 std::string nearestMultiplesText(std::int64_t value, std::int64_t factor);
+
+/// "5 does not divide `what`", with the nearest of the `valid` values.
+Problem doesNotDivide(std::string_view where, std::int64_t value, const std::string& what,
+                      std::span<const std::int64_t> valid);
 
 }  // namespace rondo

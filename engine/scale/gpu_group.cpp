@@ -8,7 +8,8 @@ namespace rondo {
 
 namespace {
 
-/// Of one step of a collective. An all-reduce of 1 MiB on eight A100s takes 93 µs for its 14 steps.
+/// The latency of one step of a collective. An all-reduce of 1 MiB on eight A100s takes 93 µs for its 14
+/// steps.
 constexpr double kHopSeconds = 6e-6;
 
 double nicBandwidth(const Gpu& gpu) {

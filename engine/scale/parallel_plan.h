@@ -34,12 +34,16 @@ struct ParallelPlan {
     bool operator==(const ParallelPlan&) const = default;
 };
 
-/// All that the memory and the time of a training step depend on.
+/// The inputs of the memory and time estimates.
 struct LargeRun {
     LanguageModel model;
     Gpu gpu;
     ParallelPlan plan;
 
+    /// True if some group of tensor ranks lies on more than one machine.
+    bool tensorSpansMachines() const {
+        return plan.gpus() > gpu.perMachine && gpu.perMachine % plan.tensor != 0;
+    }
     /// The transformer layers in a part. The first part also has the embedding, and the last one the output
     /// layer. If the layers do not divide evenly, the parts at the two ends have one fewer.
     std::int64_t layersOfPart(std::int64_t part) const;

@@ -10,20 +10,6 @@
 
 namespace rondo {
 
-namespace {
-
-Problem doesNotDivide(std::string_view where, std::int64_t value, const std::string& what,
-                      const std::vector<std::int64_t>& valid) {
-    return {std::string(where),
-            std::to_string(value) + " does not divide " + what + nearestValidText(value, valid)};
-}
-
-}  // namespace
-
-std::vector<std::int64_t> validTensorDegrees(const LanguageModel& model) {
-    return divisorsOf(std::gcd(std::gcd(model.heads, model.kvHeads), model.mlpWidth));
-}
-
 Problems shapeProblems(const LanguageModel& model, const PlanFieldNames& names) {
     if (model.width % model.heads != 0)
         return {doesNotDivide(names.heads, model.heads, "the width of " + std::to_string(model.width),
@@ -34,14 +20,17 @@ Problems shapeProblems(const LanguageModel& model, const PlanFieldNames& names) 
     return {};
 }
 
-std::optional<Problem> tensorProblem(const LanguageModel& model, std::int64_t tensor,
+std::optional<Problem> tensorProblem(const LanguageModel& model, std::int64_t tensor, std::int64_t devices,
                                      const PlanFieldNames& names) {
     const auto refuse = [&](const std::string& what) {
-        return doesNotDivide(names.tensor, tensor, what, validTensorDegrees(model));
+        const std::int64_t common =
+            std::gcd(std::gcd(model.heads, model.kvHeads), std::gcd(model.mlpWidth, devices));
+        return doesNotDivide(names.tensor, tensor, what, divisorsOf(common));
     };
     if (model.heads % tensor != 0) return refuse("the " + counted(model.heads, "attention head"));
     if (model.kvHeads % tensor != 0) return refuse("the " + counted(model.kvHeads, "key-value head"));
     if (model.mlpWidth % tensor != 0) return refuse("the MLP width of " + std::to_string(model.mlpWidth));
+    if (devices % tensor != 0) return refuse("the " + counted(devices, "GPU"));
     return std::nullopt;
 }
 
@@ -75,7 +64,7 @@ std::optional<Problem> chunksProblem(const LanguageModel& model, const ParallelP
 
 Problems planProblems(const LanguageModel& model, const ParallelPlan& plan, const PlanFieldNames& names) {
     Problems problems;
-    if (auto problem = tensorProblem(model, plan.tensor, names)) problems.push_back(std::move(*problem));
+    if (auto problem = tensorProblem(model, plan.tensor, 0, names)) problems.push_back(std::move(*problem));
     auto ofStages = pipelineProblem(model, plan.pipeline, names);
     if (!ofStages) ofStages = chunksProblem(model, plan, names);
     if (ofStages) problems.push_back(std::move(*ofStages));

@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <optional>
 #include <string_view>
-#include <vector>
 
 #include "engine/core/result.h"
 #include "engine/scale/parallel_plan.h"
@@ -22,14 +21,12 @@ Problems shapeProblems(const LanguageModel& model, const PlanFieldNames& names);
 Problems planProblems(const LanguageModel& model, const ParallelPlan& plan, const PlanFieldNames& names);
 
 // The single rules, which the planner applies as it makes its choices.
-std::optional<Problem> tensorProblem(const LanguageModel& model, std::int64_t tensor,
+/// `devices` is the number of GPUs, or 0 if it follows from the plan.
+std::optional<Problem> tensorProblem(const LanguageModel& model, std::int64_t tensor, std::int64_t devices,
                                      const PlanFieldNames& names);
 std::optional<Problem> pipelineProblem(const LanguageModel& model, std::int64_t pipeline,
                                        const PlanFieldNames& names);
 std::optional<Problem> chunksProblem(const LanguageModel& model, const ParallelPlan& plan,
                                      const PlanFieldNames& names);
-
-/// The tensor-parallel degrees that divide the heads and the MLP, in ascending order.
-std::vector<std::int64_t> validTensorDegrees(const LanguageModel& model);
 
 }  // namespace rondo

@@ -1,6 +1,7 @@
 #include "engine/compress/gradient_codec.h"
 #include "engine/core/functions.h"
 #include "engine/core/text.h"
+#include "engine/scale/divisors.h"
 #include "engine/settings/rules.h"
 
 namespace rondo {
@@ -53,12 +54,8 @@ void checkAllReduce(const AllReduceAlgorithm& algorithm, const RunSpec& spec, Ru
 void checkZero(const ZeroAlgorithm& algorithm, const RunSpec& spec, RuleCheck& check) {
     const std::int64_t size = algorithm.shardGroup;
     if (algorithm.stage == 0 || size == 0 || spec.workers % size == 0) return;
-    std::int64_t below = size, above = size;
-    while (spec.workers % below != 0) --below;
-    while (above < spec.workers && spec.workers % above != 0) ++above;
-    check.require(false, "algorithm.shard_group", counted(spec.workers, "worker"),
-                  " cannot be divided into groups of ", size, "; use ", below,
-                  size < spec.workers ? " or " + std::to_string(above) : "");
+    check.problems.push_back(doesNotDivide(
+        "algorithm.shard_group", size, "the " + counted(spec.workers, "worker"), divisorsOf(spec.workers)));
 }
 
 void checkServers(const ParameterServerAlgorithm& algorithm, const RunSpec& spec, RuleCheck& check) {

@@ -6,6 +6,7 @@
 #include "engine/config/spec_visitor.h"
 #include "engine/core/clock.h"
 #include "engine/core/text.h"
+#include "engine/scale/divisors.h"
 #include "engine/scale/plan_estimate.h"
 #include "engine/scale/plan_rules.h"
 #include "engine/settings/released_names.h"
@@ -87,26 +88,21 @@ void checkLargeModelOptions(const RunSpec& spec, RuleCheck& check) {
                   "all replicas of large_model are identical; use equal");
 }
 
-/// "3 or 4": the divisors of `number` next to `wanted`, as far as they are allowed micro-batch counts.
-std::string nearestMicroBatchCounts(std::int64_t number, std::int64_t wanted) {
-    std::int64_t below = wanted, above = wanted;
-    while (number % below != 0) --below;
-    while (above <= RunLimits::microBatches && number % above != 0) ++above;
-    return std::to_string(below) + (above <= RunLimits::microBatches ? " or " + std::to_string(above) : "");
-}
-
 void checkPlan(const RunSpec& spec, const LargeRun& run, RuleCheck& check) {
     const ParallelPlan& plan = run.plan;
-    if (spec.batch % plan.microBatches != 0)
-        return check.require(false, "algorithm.micro_batches", plan.microBatches,
-                             " does not divide a replica's batch of ", counted(spec.batch, "sequence"),
-                             "; use ", nearestMicroBatchCounts(spec.batch, plan.microBatches));
+    if (spec.batch % plan.microBatches != 0) {
+        std::vector<std::int64_t> valid = divisorsOf(spec.batch);
+        std::erase_if(valid, [](std::int64_t count) { return count > RunLimits::microBatches; });
+        return addProblems(check,
+                           {doesNotDivide("algorithm.micro_batches", plan.microBatches,
+                                          "a replica's batch of " + counted(spec.batch, "sequence"), valid)});
+    }
     addProblems(check, planProblems(run.model, plan, kPlanSettings));
     if (!check.problems.empty()) return;
     const double seconds = estimatePlan(run).stepSeconds();
     check.require(seconds < secondsOf(kLongestRun), "batch", "one step would take about ",
                   roundedNumber(seconds / 86'400, 3),
-                  " days, but simulated time ends after 50; use a smaller batch or more GPUs");
+                  " days, but simulated time ends after 50 days; use a smaller batch or more GPUs");
 }
 
 }  // namespace

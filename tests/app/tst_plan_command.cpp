@@ -52,7 +52,7 @@ class TestPlanCommand : public QObject {
             QTest::newRow(options) << options << message;
         };
         row("--model gpt3 --devices 40 --tp 5",
-            "--tp: 5 does not divide the 96 attention heads; the nearest valid values are 4 and 6");
+            "--tp: 5 does not divide the 96 attention heads; the nearest valid values are 4 and 8");
         row("--model gpt5", "llama3-405b");
         row("--layers 2 --width 64", "--heads: missing");
         row("--model gpt2 --layers 5000", "--layers: 5000, expected");

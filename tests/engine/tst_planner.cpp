@@ -228,7 +228,7 @@ class TestPlanner : public QObject {
             return list ? QString() : QString::fromStdString(list.error());
         };
         QCOMPARE(refusal({.devices = 40, .tensor = 5}),
-                 "tp: 5 does not divide the 96 attention heads; the nearest valid values are 4 and 6");
+                 "tp: 5 does not divide the 96 attention heads; the nearest valid values are 4 and 8");
         QCOMPARE(refusal({.model = named("llama3-8b"), .devices = 16, .tensor = 16}),
                  "tp: 16 does not divide the 8 key-value heads; the nearest valid value is 8");
         QCOMPARE(refusal({.devices = 64, .tensor = 6}),
@@ -244,6 +244,7 @@ class TestPlanner : public QObject {
                  "pp: 128 stages are more than the model's 96 layers; use at most 96");
         QVERIFY(refusal({.batch = 6, .tensor = 2, .pipeline = 4, .microBatch = 1, .chunks = 2})
                     .endsWith("use 1 chunk, or 8 micro-batches"));
+        QVERIFY(refusal({.model = named("gpt2"), .devices = 1024, .batch = 100}).endsWith("96 and 128"));
         QVERIFY(refusal({.model = gpt(2, 100, 7)}).endsWith("the nearest valid values are 5 and 10"));
         QVERIFY(refusal({.model = gpt(2, 100, 0)}).startsWith("heads: 0, expected"));
         QVERIFY(refusal({.devices = 1 << 30}).startsWith("devices: 1073741824, expected"));

@@ -284,7 +284,8 @@ class TestLargeModel : public QObject {
         };
         row("algorithm.tensor=5", "algorithm.tensor: 5 does not divide the 12 attention heads");
         row("algorithm.micro_batches=5",
-            "algorithm.micro_batches: 5 does not divide a replica's batch of 16 sequences; use 4 or 8");
+            "algorithm.micro_batches: 5 does not divide a replica's batch of 16 sequences; the nearest valid "
+            "values are 4 and 8");
         row("workers=13", "workers: 13 stages");
         row("algorithm.chunks=9", "algorithm.chunks: ");
         row("model.heads=7", "model.heads: ");

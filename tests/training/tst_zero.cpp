@@ -377,9 +377,9 @@ class TestZero : public QObject {
     }
 
     void impossibleSettings_areRefusedWithTheNearestValidOnes() {
-        QCOMPARE(
-            textOf(validate(oddSpec(ZeroAlgorithm{.shardGroup = 4}))),
-            std::string("algorithm.shard_group: 6 workers cannot be divided into groups of 4; use 3 or 6"));
+        QCOMPARE(textOf(validate(oddSpec(ZeroAlgorithm{.shardGroup = 4}))),
+                 std::string("algorithm.shard_group: 4 does not divide the 6 workers; the nearest valid "
+                             "values are 3 and 6"));
         QVERIFY(textOf(validate(oddSpec(ZeroAlgorithm{.shardGroup = 8}))).ends_with("; use 6"));
         RunSpec spec = oddSpec(ZeroAlgorithm{});
         spec.compression = TopKCompression{};

@@ -1,26 +1,11 @@
 #include "ui/inspector/memory_scale.h"
 
-#include <QRegularExpression>
-#include <cmath>
-
 #include "ui/draw/number_text.h"
 #include "ui/inspector/part.h"
+#include "ui/setup/field_text.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
-
-namespace {
-
-std::optional<double> typedGigabytes(const QString& text) {
-    static const QRegularExpression kForm(QStringLiteral(R"(^\s*(\d*\.?\d+)\s*(?:([kmgt])b?)?\s*$)"));
-    const QRegularExpressionMatch parts = kForm.match(text.toLower());
-    const QString unit = parts.captured(2);
-    const auto power = unit.isEmpty() ? 2 : QStringLiteral("kmgt").indexOf(unit);
-    const double gigabytes = parts.captured(1).toDouble() * std::pow(1e3, static_cast<double>(power)) / 1e6;
-    return gigabytes >= 1e-6 && gigabytes <= 1e6 ? std::optional(gigabytes) : std::nullopt;
-}
-
-}  // namespace
 
 ValueSlider::Scale memoryScale(bool mayBeUnlimited) {
     const QString unlimited = tr("Unlimited");
@@ -33,7 +18,7 @@ ValueSlider::Scale memoryScale(bool mayBeUnlimited) {
         [unlimited, mayBeUnlimited](const QString& text) {
             return mayBeUnlimited && unlimited.startsWith(text.trimmed(), Qt::CaseInsensitive)
                        ? std::optional(kUnlimitedMemoryGb)
-                       : typedGigabytes(text);
+                       : gigabytesIn(text);
         },
         tr("Enter a capacity, such as 512 MB or 16 GB.")};
     if (mayBeUnlimited) scale.stops.push_back(kUnlimitedMemoryGb);

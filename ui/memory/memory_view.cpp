@@ -128,7 +128,11 @@ void MemoryView::readLedger() {
 void MemoryView::readCurve() {
     if (!ledger_) return;
     std::optional<StepCurve> recorded;
-    if (store_.hasRun() && !shown_.showsPreview())
+    // The ledger has the original shards, so it does not describe a step after ZeRO has resharded.
+    const bool resharded =
+        store_.hasRun() && traitsOf(store_.spec()).sharding &&
+        store_.places().workersAt(focus_.cursor().value_or(store_.duration())) != store_.spec().workers;
+    if (store_.hasRun() && !shown_.showsPreview() && !resharded)
         recorded = recordedCurve(*ledger_, store_, selectedRank(), focus_.cursor());
     curve_ = recorded ? *std::move(recorded) : predictedCurve(*ledger_, selectedRank());
 }

@@ -24,7 +24,10 @@ class MemoryView final : public QWidget {
     /// True for ZeRO, and for settings that do not fit.
     static bool asksForAttention(const ResolvedRun& run);
     void setTheme(const Theme& theme);
-    void setPreview(const ResolvedRun& run) { shown_.setPreview(run); }
+    void setPreview(const ResolvedRun& run) {
+        shown_.setPreview(run);
+        invalidate(Stale::Layout);  // a remedy holds all settings, so it must follow every edit
+    }
     void mirror(const MemoryView& shown);
     QSize pictureSize() const;
     Sheet sheet();

@@ -273,7 +273,9 @@ void RaceSetup::adopt(const PipelineSchedule& schedule) {
     next.microBatches = std::min(schedule.microBatches, RaceSettings::kMostMicroBatches);
     enterRacer(next, ScheduleChoice::Hand);
     const bool sameShape = next.stages == settings_.stages && next.microBatches == settings_.microBatches;
-    if (!sameShape || !Racer::of(ScheduleChoice::Hand, next).ok()) {  // the run's model doesn't suit it
+    // Stop following a run whose model does not suit the schedule, or whose own order would replace it.
+    const bool runHasOrder = next.run && stagesOf(*next.run)->schedule == ScheduleChoice::Hand;
+    if (!sameShape || runHasOrder || !Racer::of(ScheduleChoice::Hand, next).ok()) {
         next.run.reset();
         const QSignalBlocker quiet(follow_);
         follow_->setChecked(false);

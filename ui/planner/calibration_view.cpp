@@ -103,10 +103,9 @@ void CalibrationView::paintExplanation(QPainter& painter) const {
     };
     write(tr("Checked against published training runs"), TextStyle::Title);
     for (const bool fitted : {true, false}) write(errorText(fitted), TextStyle::Body, fitted);
-    write(
-        tr("Each GPU has three fitted constants, which are the same for all models. Expect larger errors on "
-           "other clusters and software."),
-        TextStyle::Caption);
+    write(tr("Three constants are fitted for the A100 and one for the H100. They are the same for all "
+             "models. Expect larger errors on other clusters and software."),
+          TextStyle::Caption);
     write(tr("On the dashed line, the estimate equals the measurement. Point at a run to see its source. The "
              "manual's page on large models lists what is not modelled."),
           TextStyle::Caption);

@@ -12,16 +12,11 @@ namespace rondo::ui {
 
 namespace {
 
-/// True if some group of tensor ranks lies on more than one machine.
-bool tensorGroupsLeaveMachines(const LargeRun& run) {
-    return run.plan.gpus() > run.gpu.perMachine && run.gpu.perMachine % run.plan.tensor != 0;
-}
-
 /// Without a pipeline, a row for each machine shows more than the one row of the only stage.
 bool hasRowPerMachine(const LargeRun& run) {
     constexpr std::int64_t kMaxInRow = 8;
     return run.plan.pipeline == 1 && run.gpu.perMachine <= kMaxInRow &&
-           run.plan.gpus() % run.gpu.perMachine == 0 && !tensorGroupsLeaveMachines(run);
+           run.plan.gpus() % run.gpu.perMachine == 0 && !run.tensorSpansMachines();
 }
 
 /// A row for each stage or machine, with its first GPUs side by side in the order of their ranks.
@@ -190,7 +185,7 @@ QString PlanLayoutPicture::caption() const {
         return tr("All GPUs are in one machine, so all transfers use NVLink.");
     if (plan.tensor == 1)
         return tr("No layer is split by tensor parallelism, so no activations are all-reduced.");
-    if (tensorGroupsLeaveMachines(run()))
+    if (run().tensorSpansMachines())
         return tr("Tensor groups span machines, so the all-reduces of every layer cross the network.");
     return tr("Each tensor group stays inside a machine, so the all-reduces of every layer use NVLink.");
 }
@@ -200,7 +195,7 @@ void PlanLayoutPicture::paintBody(QPainter& painter, const QRectF& box) const {
         {hasRowPerMachine(run()) ? tr("GPU, with its replica") : tr("GPU"), theme().forward},
         {tr("Machine"), theme().border}};
     if (run().plan.tensor > 1) legend.push_back({tr("Tensor group"), theme().communication});
-    if (tensorGroupsLeaveMachines(run())) legend.push_back({tr("Network"), theme().fault});
+    if (run().tensorSpansMachines()) legend.push_back({tr("Network"), theme().fault});
     const double legendHeight = swatchRowWidth(legend, theme()) <= box.width() ? theme().space(5) : 0;
     painter.setRenderHint(QPainter::Antialiasing);
     GpuGrid(painter, box.adjusted(0, 0, 0, -legendHeight), run(), theme()).paint();

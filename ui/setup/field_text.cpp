@@ -1,7 +1,9 @@
 #include "ui/setup/field_text.h"
 
+#include <QRegularExpression>
 #include <QStringList>
 #include <charconv>
+#include <cmath>
 #include <utility>
 
 #include "engine/core/typed_input.h"
@@ -34,6 +36,15 @@ QString shortCountText(std::int64_t count) {
         if (const double scaled = static_cast<double>(count) / unit; scaled >= 0.9995)
             return QString::number(scaled, 'f', scaled < 9.95 ? 1 : 0) + suffix;
     return QString::number(count);
+}
+
+std::optional<double> gigabytesIn(const QString& text) {
+    static const QRegularExpression kForm(QStringLiteral(R"(^(.*?)\s*(?:([kmgt])b?)?\s*$)"));
+    const QRegularExpressionMatch parts = kForm.match(text.toLower());
+    const TypedNumber number = typedNumber(parts.captured(1).toStdString(), false);
+    const auto unit = parts.captured(2).isEmpty() ? 2 : QStringLiteral("kmgt").indexOf(parts.captured(2));
+    const double gigabytes = number.sure() ? number.value() * std::pow(1e3, unit) / 1e6 : 0;
+    return gigabytes >= 1e-6 && gigabytes <= 1e6 ? std::optional(gigabytes) : std::nullopt;
 }
 
 QString gigabytesText(double gigabytes) {

@@ -11,6 +11,8 @@ namespace rondo::ui {
 QString shortCountText(std::int64_t count);
 /// A capacity as it would be typed: "500 MB", "80 GB".
 QString gigabytesText(double gigabytes);
+/// Reads such a capacity; a bare number is in GB. Empty if it is not one, or is outside 1 kB to 1 PB.
+std::optional<double> gigabytesIn(const QString& text);
 
 /// A value as text for a field.
 QString fieldText(const boost::json::value& value);

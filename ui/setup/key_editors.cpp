@@ -4,7 +4,6 @@
 #include <QCheckBox>
 #include <QHBoxLayout>
 #include <QLineEdit>
-#include <QRegularExpression>
 #include <QSlider>
 #include <algorithm>
 #include <cmath>
@@ -71,16 +70,8 @@ ValueSlider::Scale withOpenStop(ValueSlider::Scale scale, const QString& name) {
     return scale;
 }
 
-ValueSlider::Scale memoryScale(const FormRow& row, std::vector<double> stops) {
-    const auto parse = [low = row.low, high = row.high](const QString& text) -> std::optional<double> {
-        static const QRegularExpression kForm(QStringLiteral(R"(^(.*?)\s*(?:([kmgt])b?)?\s*$)"));
-        const QRegularExpressionMatch parts = kForm.match(text.toLower());
-        const auto number = positiveNumberIn(parts.captured(1));
-        const auto unit = parts.captured(2).isEmpty() ? 2 : QStringLiteral("kmgt").indexOf(parts.captured(2));
-        const double gigabytes = number.value_or(0) * std::pow(1e3, unit) / 1e6;
-        return gigabytes >= low && gigabytes <= high ? std::optional(gigabytes) : std::nullopt;
-    };
-    return {std::move(stops), gigabytesText, parse, tr("Enter a capacity, such as 500 MB or 80 GB.")};
+ValueSlider::Scale capacityScale(std::vector<double> stops) {
+    return {std::move(stops), gigabytesText, gigabytesIn, tr("Enter a capacity, such as 500 MB or 80 GB.")};
 }
 
 ValueSlider::Scale countScale(const FormRow& row, std::vector<double> stops) {
@@ -99,11 +90,11 @@ ValueSlider::Scale keySliderScale(const FormRow& row, const QString& label) {
         scale.stops = {10, 25, 50, 100, 200, 400, 800, 1600, 3200, 6400};
         return scale;
     }
-    if (label == tr("GPU memory")) return memoryScale(row, {16, 24, 32, 40, 48, 80, 96, 141, 192});
+    if (label == tr("GPU memory")) return capacityScale({16, 24, 32, 40, 48, 80, 96, 141, 192});
     if (row.path == "cluster.memory_gb")
-        return withOpenStop(memoryScale(row, {0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 4,
-                                              8, 16, 24, 40, 80}),
-                            tr("Unlimited"));
+        return withOpenStop(
+            capacityScale({0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 4, 8, 16, 24, 40, 80}),
+            tr("Unlimited"));
     if (row.path == "algorithm.shard_group")
         return withOpenStop(countScale(row, {1, 2, 4, 8, 16, 32}), tr("All workers"));
     if (row.path == "algorithm.period") return countScale(row, {1, 2, 5, 10, 20, 50, 100, 200, 500, 1000});

@@ -112,13 +112,12 @@ class LargeModelDiagram final : public Diagram {
                time_.*transfer ==
                    std::max({time_.tensorTransfer, time_.pipelineTransfer, time_.dataTransfer});
     }
-    bool tensorSpansMachines() const { return run_.plan.tensor > run_.gpu.perMachine; }
     QColor tensorColour() const {
         return limits(&StepBreakdown::tensorTransfer) ? scene_.theme.fault : scene_.theme.communication;
     }
     QColor networkColour() const {
         const bool slow = limits(&StepBreakdown::dataTransfer) ||
-                          (tensorSpansMachines() && limits(&StepBreakdown::tensorTransfer));
+                          (run_.tensorSpansMachines() && limits(&StepBreakdown::tensorTransfer));
         return slow ? scene_.theme.fault : scene_.theme.mutedText;
     }
 
@@ -160,8 +159,8 @@ class LargeModelDiagram final : public Diagram {
         };
         std::vector<KeyEntry> entries{{tr("Simulated GPU"), representative}};
         if (plan.tensor > 1)
-            entries.push_back(arrowKey((tensorSpansMachines() ? tr("%1 tensor ranks across machines")
-                                                              : tr("%1 tensor ranks on NVLink"))
+            entries.push_back(arrowKey((run_.tensorSpansMachines() ? tr("%1 tensor ranks across machines")
+                                                                   : tr("%1 tensor ranks on NVLink"))
                                            .arg(plan.tensor),
                                        {.colour = tensorColour(), .width = 3, .head = false}));
         if (plan.data * plan.tensor > run_.gpu.perMachine)

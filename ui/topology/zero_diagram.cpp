@@ -182,6 +182,10 @@ class ZeroDiagram final : public Diagram {
         workers_ = std::max(1, workers);
         RunSpec spec = scene_.spec();
         spec.workers = workers_;
+        for (WorkerOverride& own : spec.cluster.overrides)
+            own.worker = presentRankOf(static_cast<int>(own.worker));
+        std::erase_if(spec.cluster.overrides,
+                      [this](const WorkerOverride& own) { return own.worker < 0 || own.worker >= workers_; });
         try {
             const ResolvedRun run = scene_.resolved().with(spec);
             const ShardLayout shards(run.model(), *traitsOf(spec).sharding, workers_);

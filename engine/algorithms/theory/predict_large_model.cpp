@@ -135,7 +135,7 @@ Delay predictLargeModelDelay(const RunSpec& spec) {
     longest.consider({BottleneckKind::Link,
                       {},
                       time.tensorTransfer,
-                      run.plan.tensor > run.gpu.perMachine
+                      run.tensorSpansMachines()
                           ? "Tensor parallelism across machines is the bottleneck"
                           : "The transfers between the tensor ranks are the bottleneck"});
     longest.consider({BottleneckKind::Link,
