@@ -181,7 +181,8 @@ void addChoiceFields(std::vector<PlanField>& all) {
          whole, 1, kMaxPlannedBatch},
         [](auto& r) { return &r.microBatch; });
     add({"chunks", tr("Chunks per stage (v)"),
-         tr("More than one chunk interleaves the schedule, which shrinks the bubble."), whole, 1, 1024},
+         tr("More than one chunk interleaves the schedule, which shrinks the bubble."), whole, 1,
+         kMaxPlannedChunks},
         [](auto& r) { return &r.chunks; });
     add(optionField("zero", tr("ZeRO stage"),
                     tr("Stage 1 shards the optimiser state over the replicas, 2 also the gradients, and 3 "
