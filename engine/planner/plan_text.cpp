@@ -7,6 +7,8 @@
 #include "engine/config/spec_visitor.h"
 #include "engine/core/format_text.h"
 #include "engine/core/quantity_text.h"
+#include "engine/planner/plan_search.h"
+#include "engine/scale/stage_memory.h"
 
 namespace rondo {
 
@@ -14,9 +16,16 @@ namespace {
 
 constexpr PlanFieldNames kUnnamedFields{};
 
+/// Looks only at memory, which is much faster than ranking the plans.
 bool anyPlanFits(const PlanRequest& request) {
-    const auto list = planTraining(request, kUnnamedFields);
-    return list && list->fitting > 0;
+    const auto found = searchPlans(request, kUnnamedFields);
+    LargeRun run = largeRunOf(request, {});
+    return found && std::ranges::any_of(found->plans, [&run](const ParallelPlan& plan) {
+               run.plan = plan;
+               for (std::int64_t stage = 0; stage < plan.pipeline; ++stage)
+                   if (!memoryOfStage(run, stage).fits()) return false;
+               return true;
+           });
 }
 
 /// The first of twice, four times … 64 times the GPUs on which a plan fits, or 0.
@@ -83,10 +92,9 @@ std::string adviceIfNothingFits(const PlanRequest& request, const PlanList& list
     PlanRequest free = request;
     free.tensor = free.pipeline = free.microBatch = free.chunks = free.zero = std::nullopt;
     free.recompute = std::nullopt;
-    if (free != request)
-        if (const auto other = planTraining(free, kUnnamedFields); other && other->fitting > 0)
-            return text + " Other choices fit on these GPUs, such as " +
-                   describePlan(other->plans.front().plan) + ".";
+    if (free != request && anyPlanFits(free))
+        return text + " Other choices fit on these GPUs, such as " +
+               describePlan(planTraining(free, kUnnamedFields)->plans.front().plan) + ".";
     if (const std::int64_t devices = devicesThatFit(free))
         return text + " The model fits on " + groupedDigits(devices) + " GPUs.";
     return text + (nearest.plan.layers.flashAttention

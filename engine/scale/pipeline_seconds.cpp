@@ -1,6 +1,7 @@
 #include "engine/scale/pipeline_seconds.h"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "engine/scale/passes_in_flight.h"
@@ -9,67 +10,76 @@ namespace rondo {
 
 namespace {
 
-/// The time from the start of a step until a stage has ended its last backward pass and all earlier stages
-/// have passed its gradient on, if the stage is the bottleneck: it waits only in the warm-up and the
-/// cool-down.
+/// The time of the pipeline if one stage is the bottleneck, and so waits only in the warm-up and the
+/// cool-down. `before` and `after` are the times of a micro-batch in the earlier and in the later stages.
 double pipelineSecondsThrough(const ParallelPlan& plan, std::span<const PartSeconds> parts,
-                              std::int64_t stage) {
+                              std::int64_t stage, double before, double after) {
     const std::int64_t p = plan.pipeline, v = plan.chunks, inFlight = passesInFlight(plan, stage);
     const auto chunk = [&](std::int64_t index) { return parts[static_cast<std::size_t>(index * p + stage)]; };
-    const auto sum = [&](std::int64_t first, std::int64_t end) {
-        double seconds = 0;
-        for (std::int64_t part = first; part < end; ++part)
-            seconds += parts[static_cast<std::size_t>(part)].both();
-        return seconds;
-    };
     double busy = 0;
     for (std::int64_t c = 0; c < v; ++c) busy += static_cast<double>(plan.microBatches) * chunk(c).both();
 
-    // The first micro-batch must go through the later stages and come back. Meanwhile the stage makes further
-    // forward passes. The same happens with backward passes at the end.
-    const double roundTrip = sum((v - 1) * p + stage + 1, v * p);
+    // While the first micro-batch goes through the later stages and comes back, the stage makes further
+    // forward passes, p of each chunk. The same happens with backward passes at the end.
     PartSeconds meanwhile;
-    for (std::int64_t pass = (v - 1) * p + 1; pass < inFlight; ++pass) {
-        meanwhile.forward += chunk(pass / p % v).forward;
-        meanwhile.backward += chunk(pass / p % v).backward;
+    for (std::int64_t group = v - 1; group * p < inFlight; ++group) {
+        const auto passes = static_cast<double>(std::min(p, inFlight - group * p) - (group == v - 1 ? 1 : 0));
+        meanwhile.forward += passes * chunk(group % v).forward;
+        meanwhile.backward += passes * chunk(group % v).backward;
     }
-    const double warmUp = std::max(0.0, roundTrip - meanwhile.forward),
-                 coolDown = std::max(0.0, roundTrip - meanwhile.backward);
+    const double warmUp = std::max(0.0, after - meanwhile.forward),
+                 coolDown = std::max(0.0, after - meanwhile.backward);
     const bool onePhase = inFlight == plan.microBatches * v;
-    return sum(0, stage) + busy + (onePhase ? std::max(warmUp, coolDown) : warmUp + coolDown);
+    return before + busy + (onePhase ? std::max(warmUp, coolDown) : warmUp + coolDown);
 }
 
-/// Plays the schedule for this many micro-batches. Without the spans and diagnostics of
-/// playSchedule, it is fast enough for a search over hundreds of plans.
+/// Plays the schedule for this many micro-batches. Without the spans and diagnostics of playSchedule, it is
+/// fast enough for a search over thousands of plans.
 double playedSeconds(ParallelPlan plan, std::span<const PartSeconds> parts, std::int64_t microBatches) {
-    const std::int64_t p = plan.pipeline, v = plan.chunks, last = plan.parts() - 1;
     plan.microBatches = microBatches;
+    const auto p = static_cast<std::size_t>(plan.pipeline), m = static_cast<std::size_t>(microBatches);
+    struct OrderedPass {
+        std::size_t microBatch, firstPart;  ///< the part that stage 0 has in this chunk
+    };
+    std::vector<OrderedPass> order;  // of the forward passes; backward passes take the chunks in reverse
+    order.reserve(m * static_cast<std::size_t>(plan.chunks));
+    for (std::size_t round = 0; round < m; round += p)
+        for (std::size_t part = 0; part < parts.size(); part += p)
+            for (std::size_t i = round; i < std::min(m, round + p); ++i) order.push_back({i, part});
+
     struct StageClock {
-        std::int64_t forwards = 0, backwards = 0;
+        std::size_t forwards = 0, backwards = 0;
         double now = 0;
     };
-    std::vector<StageClock> clocks(static_cast<std::size_t>(p));
-    // When each micro-batch left each part; negative until it has.
-    std::vector<PartSeconds> ends(parts.size() * static_cast<std::size_t>(plan.microBatches), {-1, -1});
-    const auto advance = [&](std::int64_t stage, StageClock& clock) {
-        const bool forward = clock.forwards < plan.microBatches * v &&
-                             clock.forwards - clock.backwards < passesInFlight(plan, stage);
-        std::int64_t& place = forward ? clock.forwards : clock.backwards;
-        if (place == plan.microBatches * v) return false;
-        const std::int64_t chunk = place / p % v, part = (forward ? chunk : v - 1 - chunk) * p + stage;
-        const auto at = static_cast<std::size_t>((place / (p * v) * p + place % p) * plan.parts() + part);
-        const double ready =
-            forward ? (part > 0 ? ends[at - 1].forward : 0) : (part < last ? ends[at + 1].backward : 0);
-        if (ready < 0) return false;
-        const auto pass = forward ? &PartSeconds::forward : &PartSeconds::backward;
-        ends[at].*pass = clock.now = std::max(clock.now, ready) + parts[static_cast<std::size_t>(part)].*pass;
+    std::vector<StageClock> clocks(p);
+    // Each micro-batch makes its passes one after the other: how many it has made, and when the last one
+    // ended.
+    std::vector<std::pair<std::size_t, double>> progress(m);
+    const auto advance = [&](std::size_t stage, std::size_t inFlight) {
+        StageClock& clock = clocks[stage];
+        const bool forward = clock.forwards < order.size() && clock.forwards - clock.backwards < inFlight;
+        std::size_t& place = forward ? clock.forwards : clock.backwards;
+        if (place == order.size()) return false;
+        const std::size_t part =
+            (forward ? order[place].firstPart : parts.size() - p - order[place].firstPart) + stage;
+        auto& [made, ended] = progress[order[place].microBatch];
+        if (made != (forward ? part : 2 * parts.size() - 1 - part)) return false;
+        ended = clock.now =
+            std::max(clock.now, ended) + (forward ? parts[part].forward : parts[part].backward);
+        ++made;
         ++place;
         return true;
     };
-    for (bool moved = true; moved;) {
-        moved = false;
-        for (std::int64_t stage = 0; stage < p; ++stage)
-            while (advance(stage, clocks[static_cast<std::size_t>(stage)])) moved = true;
+    const auto catchUp = [&](std::size_t stage) {
+        const auto inFlight =
+            static_cast<std::size_t>(passesInFlight(plan, static_cast<std::int64_t>(stage)));
+        while (advance(stage, inFlight)) {
+        }
+    };
+    while (clocks.front().backwards <
+           order.size()) {  // forward passes go up the stages, and backward passes down
+        for (std::size_t stage = 0; stage < p; ++stage) catchUp(stage);
+        for (std::size_t stage = p; stage-- > 0;) catchUp(stage);
     }
     return clocks.front().now;
 }
@@ -98,9 +108,16 @@ double pipelineSeconds(const ParallelPlan& plan, std::span<const PartSeconds> pa
                      round = seconds - playedSeconds(plan, parts, played - p);
         return seconds + round * static_cast<double>(plan.microBatches - played) / static_cast<double>(p);
     }
-    double seconds = 0;
-    for (std::int64_t stage = 0; stage < plan.pipeline; ++stage)
-        seconds = std::max(seconds, pipelineSecondsThrough(plan, parts, stage));
+    const auto firstChunks = parts.first(static_cast<std::size_t>(p)),
+               lastChunks = parts.last(static_cast<std::size_t>(p));
+    double seconds = 0, before = 0, after = 0;
+    for (const PartSeconds& part : lastChunks) after += part.both();
+    for (std::size_t stage = 0; stage < firstChunks.size(); ++stage) {
+        after -= lastChunks[stage].both();
+        seconds = std::max(
+            seconds, pipelineSecondsThrough(plan, parts, static_cast<std::int64_t>(stage), before, after));
+        before += firstChunks[stage].both();
+    }
     return seconds;
 }
 
