@@ -14,7 +14,7 @@
 #include "tests/support/runs/traced_run.h"
 #include "tests/support/test_main.h"
 
-namespace tst_memory_of_tensors {
+namespace tst_tensor_memory {
 
 using namespace rondo;
 using namespace rondo::test;
@@ -42,7 +42,7 @@ double bytesHeldByLoss(const Replica& replica, std::int64_t samples) {
 
 }  // namespace
 
-class TestMemoryOfTensors : public QObject {
+class TestTensorMemory : public QObject {
     Q_OBJECT
   private Q_SLOTS:
     void activations_areWhatAutogradKeeps_data() {
@@ -119,8 +119,8 @@ class TestMemoryOfTensors : public QObject {
     }
 };
 
-RONDO_TEST(TestMemoryOfTensors)
+RONDO_TEST(TestTensorMemory)
 
-}  // namespace tst_memory_of_tensors
+}  // namespace tst_tensor_memory
 
-#include "tst_memory_of_tensors.moc"
+#include "tst_tensor_memory.moc"
