@@ -96,7 +96,7 @@ std::string adviceIfNothingFits(const PlanRequest& request, const PlanList& list
         return text + " Other choices fit on these GPUs, such as " +
                describePlan(planTraining(free, kUnnamedFields)->plans.front().plan) + ".";
     if (const std::int64_t devices = devicesThatFit(free))
-        return text + " The model fits on " + groupedDigits(devices) + " GPUs.";
+        return text + " With " + groupedDigits(devices) + " GPUs, the model would fit.";
     return text + (nearest.plan.layers.flashAttention
                        ? " Use shorter sequences or GPUs with more memory."
                        : " Use shorter sequences, FlashAttention, or GPUs with more memory.");

@@ -218,7 +218,7 @@ class TestPlanner : public QObject {
                             .recompute = Recomputation::Full};
         const PlanList list = *planTraining(request, kNames);
         QVERIFY(list.plans.size() == 1 && list.fitting == 0 && list.plans[0].estimate.stepSeconds() > 0);
-        QVERIFY(adviceIfNothingFits(request, list).ends_with("The model fits on 64 GPUs."));
+        QVERIFY(adviceIfNothingFits(request, list).ends_with("With 64 GPUs, the model would fit."));
     }
 
     void impossiblePlans_areRefusedWithTheNearestValidValues() {

@@ -279,7 +279,7 @@ HeadlineMetrics largeModelMetrics(const LargeRun& run, std::optional<double> sim
     const double planned = estimatePlan(run).stepSeconds();
     const auto metric = [&](const QStringList& names, const auto& textOf, const QString& meaning) {
         const QStringList notes = simulated ? QStringList{tr("plan %1").arg(textOf(planned)), tr("estimated")}
-                                            : QStringList{tr("estimated")};
+                                            : QStringList{tr("from the plan"), tr("estimated")};
         const QString tip =
             tr("%1 It is an estimate from the planner's cost model, not a measurement.").arg(meaning);
         return HeadlineMetric{names, textOf(simulated.value_or(planned)), notes, tip, simulated.has_value()};

@@ -101,10 +101,10 @@ void CalibrationView::paintExplanation(QPainter& painter) const {
         painter.drawText(box, Qt::TextWordWrap, text);
         rest.setTop(rest.top() + height + theme_.space(2));
     };
-    write(tr("Checked against published training runs"), TextStyle::Title);
+    write(tr("Calibrated on published training runs"), TextStyle::Title);
     for (const bool fitted : {true, false}) write(errorText(fitted), TextStyle::Body, fitted);
     write(tr("Three constants are fitted for the A100 and one for the H100. They are the same for all "
-             "models. Expect larger errors on other clusters and software."),
+             "models. Runs that were not fitted have larger errors."),
           TextStyle::Caption);
     write(tr("On the dashed line, the estimate equals the measurement. Point at a run to see its source. The "
              "manual's page on large models lists what is not modelled."),

@@ -30,7 +30,7 @@ class GpuGrid {
           byMachine_(hasRowPerMachine(run)),
           box_(box) {
         const double line = metrics_.height();
-        left_ = box.left() + metrics_.horizontalAdvance(rowName(allRows())) + theme.space(2);
+        left_ = box.left() + metrics_.horizontalAdvance(rowName(allRows(), allRows() > 2)) + theme.space(2);
         top_ = box.top() + (byMachine_ ? 1 : line + 2);
         const double whole = box.right() - left_;
         columns_ = perRow();
@@ -61,8 +61,9 @@ class GpuGrid {
   private:
     std::int64_t perRow() const { return byMachine_ ? perMachine_ : plan_.tensor * plan_.data; }
     std::int64_t allRows() const { return plan_.gpus() / perRow(); }
-    QString rowName(std::int64_t index) const {
-        return (byMachine_ ? tr("Machine %1") : tr("Stage %1")).arg(index);
+    QString rowName(std::int64_t index, bool afterGap) const {
+        const QString name = (byMachine_ ? tr("Machine %1") : tr("Stage %1")).arg(index);
+        return afterGap ? tr("… %1").arg(name) : name;
     }
     /// The last row is the last stage or machine, even if those before it are left out.
     std::int64_t indexOf(std::int64_t row) const { return row > 0 && row == rows_ - 1 ? allRows() - 1 : row; }
@@ -120,7 +121,7 @@ class GpuGrid {
         const double baseline = std::round(centreOf(row, 0).y() + metrics_.capHeight() / 2);
         if (byMachine_) paintReplicaNumbers(row);
         painter_.setPen(theme_.text);
-        painter_.drawText(QPointF(box_.left(), baseline), rowName(indexOf(row)));
+        painter_.drawText(QPointF(box_.left(), baseline), rowName(indexOf(row), indexOf(row) != row));
         if (columns_ == perRow()) return;
         const QString more = moreText(columns_);
         painter_.setPen(theme_.mutedText);
@@ -192,7 +193,7 @@ QString PlanLayoutPicture::caption() const {
 
 void PlanLayoutPicture::paintBody(QPainter& painter, const QRectF& box) const {
     std::vector<Swatch> legend{
-        {hasRowPerMachine(run()) ? tr("GPU, with its replica") : tr("GPU"), theme().forward},
+        {hasRowPerMachine(run()) ? tr("GPU (replica number)") : tr("GPU"), theme().forward},
         {tr("Machine"), theme().border}};
     if (run().plan.tensor > 1) legend.push_back({tr("Tensor group"), theme().communication});
     if (run().tensorSpansMachines()) legend.push_back({tr("Network"), theme().fault});

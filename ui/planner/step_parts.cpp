@@ -20,9 +20,9 @@ std::vector<StepPart> stepPartsOf(const StepBreakdown& time, const Theme& theme)
     const auto transfer = [&](double paleness) { return mixed(theme.communication, Qt::white, paleness); };
     return {{tr("Compute"), time.compute, theme.forward},
             {tr("Recomputation"), time.recompute, theme.recompute},
-            {tr("Tensor transfers"), time.tensorTransfer, transfer(0)},
-            {tr("Pipeline transfers"), time.pipelineTransfer, transfer(0.62)},
-            {tr("Replica transfers"), time.dataTransfer, transfer(0.36)},
+            {tr("TP communication"), time.tensorTransfer, transfer(0)},
+            {tr("PP communication"), time.pipelineTransfer, transfer(0.62)},
+            {tr("DP communication"), time.dataTransfer, transfer(0.36)},
             {tr("Pipeline bubble"), time.bubble, theme.wait, true},
             {tr("Update"), time.update, theme.update}};
 }

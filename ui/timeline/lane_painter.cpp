@@ -213,7 +213,9 @@ void LanePainter::paintLabel(QPainter& painter, const LaneSpan& span, const QRec
     const QString full = span.chunk == kNone ? number : number + u'.' + QString::number(span.chunk);
     if (digits >= 20 && drawIfItFits(painter, box, phaseName(span.phase, span.fused) + u' ' + full, 8))
         return;
-    if (span.chunk == kNone || !drawIfItFits(painter, box, full, 6)) drawIfItFits(painter, box, number, 2);
+    // Equally wide spans get the same kind of label, although some digits are narrower than others.
+    if (span.chunk == kNone || digits < 5 || !drawIfItFits(painter, box, full, 6))
+        drawIfItFits(painter, box, number, 2);
 }
 
 bool LanePainter::drawIfItFits(QPainter& painter, const QRectF& box, const QString& text, double margin) {

@@ -35,6 +35,19 @@ std::size_t stepsToShow(const RunStore& store) {
     return traits.synchrony == Synchrony::Synchronous ? 3 : 5;
 }
 
+/// In a pipeline without a bubble, the first stage begins a step before the last stage has ended the previous
+/// one.
+double beginOnFirstLane(const RunStore& store, const StepPoint& step) {
+    if (!traitsOf(store.spec()).shardsLayers || !traitsOf(store.spec()).flushes || store.lanes().empty())
+        return step.begin;
+    const auto nanoseconds = [](double seconds) { return std::llround(seconds * 1e9); };
+    for (const LaneSpan& span :
+         store.lanes().front().visible(nanoseconds(2 * step.begin - step.seconds), nanoseconds(step.begin)))
+        if (span.step == step.step && isPass(span.phase))
+            return std::min(step.begin, static_cast<double>(span.begin) * 1e-9);
+    return step.begin;
+}
+
 }  // namespace
 
 void LatestSteps::count(const RunStore::Changes& changes) {
@@ -55,7 +68,7 @@ TimeWindow LatestSteps::window(const RunStore& store) const {
 
     std::size_t count = stepsToShow(store);
     if (open && count > 1) --count;
-    const double begin = steps[steps.size() - std::min(count, steps.size())].begin;
+    const double begin = beginOnFirstLane(store, steps[steps.size() - std::min(count, steps.size())]);
     double end = last.seconds;
     if (open) end = std::max(store.reached(), store.over() ? end : end + (last.seconds - last.begin));
     return {begin, std::max(end, begin + TimeWindow::kShortest)};

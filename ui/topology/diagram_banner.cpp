@@ -54,7 +54,8 @@ QStringList undiagnosedWordings(const DiagramScene& scene, bool predicting) {
     if (scene.run().state() == RunState::Preparing) return {tr("Preparing the run…")};
     if (serves(scene.spec()))
         return {tr("The bottleneck appears here when the run finishes."), tr("Measuring…")};
-    return {tr("Measuring the first step…")};
+    return {traitsOf(scene.spec()).represented ? tr("Simulating the first step…")
+                                               : tr("Measuring the first step…")};
 }
 
 QStringList failureWordings(const RunStore& run) {

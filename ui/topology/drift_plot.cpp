@@ -116,8 +116,8 @@ void DriftPlot::paint(QPainter& painter, const QRectF& box, const Theme& theme) 
     const QStringList headings =
         measured ? QStringList{tr("Each worker's offset from the mean weights (up to %1)")
                                    .arg(significantText(widest)),
-                               tr("Offset from the mean weights (up to %1)").arg(significantText(widest)),
-                               tr("Offset from the mean weights"), tr("Drift")}
+                               tr("Weight drift from the mean (up to %1)").arg(significantText(widest)),
+                               tr("Weight drift from the mean"), tr("Drift")}
                  : QStringList{tr("Sketch: each worker's offset from the mean weights"),
                                tr("Sketch of the drift")};
     painter.drawText(QRectF(box.topLeft(), QSizeF(box.width(), row)), Qt::AlignVCenter,

@@ -77,7 +77,7 @@ class ZeroDiagram final : public Diagram {
         if (std::ssize(layout().nodes) < workers_)
             return {tr("Each stripe is a layer. A stack of workers shows the shard of its first worker"),
                     tr("Each stripe is a layer")};
-        return {tr("Each stripe is a layer, and the coloured part is what the worker owns"),
+        return {tr("Each stripe is a layer, and the filled column is the worker's own shard"),
                 tr("Each stripe is a layer")};
     }
 
@@ -271,10 +271,11 @@ class ZeroDiagram final : public Diagram {
         const QRectF bands = bandsIn(node.box);
         const QRectF header(QPointF(bands.left() - 2, node.box.top() + 1), bands.topRight() + QPointF(2, -1));
         const QString range = rangeLabel(node);
-        const QStringList name{node.count > 1 ? tr("Workers %1").arg(range) : scene_.nameOf(node.rank),
-                               range};
         const bool sharesLine =
             memory && showsBytes() && !hasFooter(node.box) && header.width() >= 6.5 * scene_.unit();
+        QStringList name{node.count > 1 ? tr("Workers %1").arg(range) : scene_.nameOf(node.rank), range};
+        // Where the names only just fit, all cards get their number, whatever its width.
+        if (sharesLine && header.width() < 8.5 * scene_.unit()) name.removeFirst();
         const QRectF nameBox = sharesLine ? header.adjusted(2, 0, -3.1 * scene_.unit(), 0) : header;
         paintNodeText(painter, scene_, nameBox, name, TextStyle::Title, theme.text,
                       sharesLine ? Qt::AlignLeft | Qt::AlignVCenter : Qt::AlignCenter);
