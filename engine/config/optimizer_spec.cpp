@@ -41,7 +41,7 @@ void NesterovOptimizer::describe(SpecVisitor& v) {
 void RateScheduleSpec::describe(SpecVisitor& v) {
     const RateScheduleSpec defaults;
     v.integer({.key = "warmup_steps",
-               .label = "Warm-up",
+               .label = "Warm-up steps",
                .help = "Steps over which the learning rate rises linearly to its full value",
                .unit = "steps",
                .newer = true},

@@ -11,7 +11,10 @@ bool World::lostShards() {
     noteKilled();
     if (!over_) halt(why_, kAnswerWithin);
     if (noWorkerAnswered()) return true;
-    joinedShards_ = joinShardsAfter(stepsDone());
+    const std::int64_t done = stepsDone();
+    joinedShards_ = joinShardsAfter(done);
+    // One group may have ended a step that the others have not applied yet.
+    if (!joinedShards_ && done > first_.value) joinedShards_ = joinShardsAfter(done - 1);
     // If nobody is gone, the connections have failed, which end() reports.
     const auto gone = [](const Member& m) { return m.lost || m.killed; };
     return !joinedShards_ && std::ranges::any_of(members_, gone);

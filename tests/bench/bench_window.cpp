@@ -1,6 +1,6 @@
 // Frame times of the whole window during live runs with 1,024 ranks, and the time from an edit or a lesson's
 // control to its repainted preview, each against its limit. Run it by hand, alone on the machine:
-// QT_QPA_PLATFORM=offscreen build/tests/bench_window [lessons]
+// QT_QPA_PLATFORM=offscreen build/tests/bench_window [planner|lessons]
 #include <QApplication>
 #include <QElapsedTimer>
 #include <QThread>
@@ -15,6 +15,7 @@
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/window/lesson_guide.h"
+#include "ui/window/planner_place.h"
 
 namespace {
 
@@ -93,6 +94,25 @@ void measureLessons() {
     printTimes("control", all, kEditLimitMs);
 }
 
+/// Moves the Planner through cluster sizes for some models, including sizes on which nothing fits.
+void measurePlanner() {
+    const test::WindowFolder folder;
+    const auto window = folder.open(false);
+    window->resize(1920, 1080);
+    window->showPlace(Place::Planner);
+    window->show();
+    PlannerDocument& planner = window->planner().document();
+    planner.change(planField("batch"), 1536);
+    std::vector<double> times;
+    for (const char* model : {"gpt2", "gpt3", "llama3-70b", "llama3-405b"}) {
+        planner.chooseModel(findNamedModel(model)->model);
+        for (const int gpus : {8, 16, 64, 96, 256, 384, 512, 1024, 1536, 3072, 8192, 16'384})
+            times.push_back(millisecondsUntilPainted([&] { planner.change(planField("devices"), gpus); }));
+    }
+    std::puts("planner");
+    printTimes("edit", times, kEditLimitMs);
+}
+
 std::vector<double> editTimes(MainWindow& window) {
     std::vector<double> times;
     for (int i = 1; i <= 20; ++i)
@@ -115,6 +135,8 @@ void runForAWhile(MainWindow& window) {
 int main(int argc, char** argv) {
     TimedApplication application(argc, argv);
     QApplication::setStyle(QStringLiteral("Fusion"));
+    measurePlanner();
+    if (QApplication::arguments().contains(QStringLiteral("planner"))) return 0;
     measureLessons();
     if (QApplication::arguments().contains(QStringLiteral("lessons"))) return 0;
     const std::pair<const char*, const char*> runs[]{

@@ -59,7 +59,8 @@ class TestAlgorithmTraits : public QObject {
             QCOMPARE(traits.hasClients(), clientsOf(spec) != nullptr);
             QCOMPARE(traits.shardsLayers, stagesOf(spec) != nullptr);
             QCOMPARE(traits.servers > 0, !traits.serverMessage.empty());
-            QCOMPARE(traits.exchange.empty(), traits.collective.has_value());
+            // Local SGD has an all-reduce, but not of the gradients.
+            QCOMPARE(traits.exchange.empty(), traits.collective.has_value() && traits.replicasAgree);
         }
         QCOMPARE(titles.size(), std::variant_size_v<AlgorithmSpec>);
     }

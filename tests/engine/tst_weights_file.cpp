@@ -12,6 +12,7 @@
 
 #include "engine/checkpoint/start_weights.h"
 #include "engine/checkpoint/weights_file.h"
+#include "engine/model/language_model.h"
 #include "tests/support/test_main.h"
 
 namespace tst_weights_file {
@@ -94,7 +95,8 @@ class TestWeightsFile final : public QObject {
     void writtenModel_isReadBackWithoutItsSettings_data() {
         QTest::addColumn<int>("model");
         for (std::size_t i = 0; i < std::variant_size_v<ModelSpec>; ++i)
-            QTest::newRow(KindsOf<ModelSpec>::names[i].data()) << static_cast<int>(i);
+            if (!languageModelOf(alternativeAt<ModelSpec>(i)))  // those are shape-only
+                QTest::newRow(KindsOf<ModelSpec>::names[i].data()) << static_cast<int>(i);
     }
     void writtenModel_isReadBackWithoutItsSettings() {
         QFETCH(int, model);

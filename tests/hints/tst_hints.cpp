@@ -360,7 +360,7 @@ class TestHints : public QObject {
     void warm_up() {
         const std::vector<double> numbers = stated();  // the accuracy with a warm-up, 0, and without one
         percentWithin(reportOf(preset_->spec()).testAccuracy, numbers.at(0), 100);
-        preset_->set("Warm-up", "0");
+        preset_->set("Warm-up steps", "0");
         percentWithin(reportOf(preset_->spec()).testAccuracy, 0, numbers.at(2));
     }
 

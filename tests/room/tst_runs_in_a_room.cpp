@@ -179,6 +179,8 @@ class TestRunsInARoom : public QObject {
     void everyPreset_runsInARoom_orIsRefusedWithTheReason() {
         // Settings that only a modelled cluster can have.
         const QMap<QString, QString> refusals{{"break-send-first", "algorithm.collective: send_first"},
+                                              {"large-gpt3", "use simulated"},
+                                              {"large-llama3", "use simulated"},
                                               {"thousand-workers", "model.weights: shape_only"}};
         WorldLog sink;
         RoomOfWorkers all(kWorkers, sink);

@@ -247,7 +247,8 @@ class TestLocalSgd : public QObject {
     /// The survivors have made the step whose all-reduce fails, and must not make it again.
     void aLostWorker_makesNoLocalStepCountTwice() {
         RunSpec spec = dilocoSpec(6, RunOn::Processes);
-        spec.split = SameSplit{};  // so the number of workers has no effect
+        spec.batch = 98;  // three workers cover all samples, so their number has no effect
+        spec.optimizer = SgdOptimizer{};
         spec.algorithm = LocalSgdAlgorithm{.period = 1};
         const double undisturbed = *Coordinated(spec).train().report.updateL2;
         spec.faults = {{.kind = FaultKind::Kill, .worker = 1, .atStep = 3}};

@@ -81,7 +81,7 @@ QString layersText(const ModelPlan& model, const LayerRange& part) {
     const auto name = [&](int layer) {
         return QString::fromStdString(model.layers[static_cast<std::size_t>(layer)].name);
     };
-    if (part.end - part.first > 2) return QStringLiteral("%1 … %2").arg(name(part.first), name(part.end - 1));
+    if (part.end - part.first > 2) return QStringLiteral("%1–%2").arg(name(part.first), name(part.end - 1));
     QStringList names;
     for (int layer = part.first; layer < part.end; ++layer) names << name(layer);
     return names.join(QStringLiteral(", "));

@@ -10,6 +10,7 @@
 #include "ui/draw/widgets.h"
 #include "ui/panels/metrics_values.h"
 #include "ui/store/run_forks.h"
+#include "ui/tr.h"
 
 namespace rondo::ui {
 
@@ -17,6 +18,11 @@ namespace {
 
 QString rateOfSamples(double value) {
     return value >= 1000 ? wholeText(value) : numberText(value, 0.1);
+}
+
+/// All digits of a large model's count would not fit beside its label.
+QString parameterCountText(double count) {
+    return count >= 1e9 ? tr("%1 billion").arg(significantText(count / 1e9)) : wholeText(count);
 }
 
 }  // namespace
@@ -92,7 +98,7 @@ void ResultsPanel::addRows(const Report& report) {
             tr("The totals include the steps that this branch shares with its parent, so they are not "
                "compared "
                "with theory."));
-    add("parameters", tr("Parameters"), wholeText, report.parameters);
+    add("parameters", tr("Parameters"), parameterCountText, report.parameters);
     add("payload_bytes", report.largeModel ? tr("Sent by one GPU per stage") : tr("Payload sent"), bytesText,
         report.traffic.payloadBytes, comparable ? predictedPayload(theory, report.steps) : std::nullopt);
 }

@@ -118,9 +118,8 @@ class StageTable::Figures final : public QWidget {
             font.setBold(slow);
             painter.setFont(font);
             const QString number = QString::number(i);
-            const QString layers = QString(row.layers).replace(QStringLiteral(" … "), QStringLiteral("–"));
             drawRow(painter, line,
-                    firstThatFits({number + QStringLiteral("  ") + layers, number}, font,
+                    firstThatFits({number + QStringLiteral("  ") + row.layers, number}, font,
                                   static_cast<int>(cell(line, 0).width()) - 8),
                     row);
         }

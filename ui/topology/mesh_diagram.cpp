@@ -241,10 +241,8 @@ class MeshDiagram final : public Diagram {
                       {(stage.count > 1 ? tr("Stages %1") : tr("Stage %1")).arg(range), range},
                       TextStyle::Title, scene_.theme.text);
         if (hasLayerLine() && stage.count == 1)
-            paintNodeText(
-                painter, scene_, line.translated(0, 1.1 * scene_.unit()),
-                {QString(words_->layers[stage.rank]).replace(QStringLiteral(" … "), QStringLiteral("–"))},
-                TextStyle::Caption, scene_.theme.mutedText);
+            paintNodeText(painter, scene_, line.translated(0, 1.1 * scene_.unit()),
+                          {words_->layers[stage.rank]}, TextStyle::Caption, scene_.theme.mutedText);
     }
 
     /// Above each rank, a weight matrix with the columns that the rank holds.
