@@ -4,6 +4,7 @@
 #include <QTest>
 #include <sstream>
 
+#include "engine/model/language_model.h"
 #include "engine/tensors/replica.h"
 #include "engine/tensors/torch_script.h"
 #include "tests/support/test_main.h"
@@ -18,7 +19,8 @@ class TestTorchScript final : public QObject {
     void everyModel_computesTheSame_data() {
         QTest::addColumn<int>("model");
         for (std::size_t i = 0; i < std::variant_size_v<ModelSpec>; ++i)
-            QTest::newRow(KindsOf<ModelSpec>::names[i].data()) << static_cast<int>(i);
+            if (!languageModelOf(alternativeAt<ModelSpec>(i)))  // those are shape-only
+                QTest::newRow(KindsOf<ModelSpec>::names[i].data()) << static_cast<int>(i);
         QTest::newRow("lenet, batch") << -1;
         QTest::newRow("lenet, group") << -2;
         QTest::newRow("layers with norms") << -3;

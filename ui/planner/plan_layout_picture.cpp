@@ -30,7 +30,7 @@ class GpuGrid {
           byMachine_(hasRowPerMachine(run)),
           box_(box) {
         const double line = metrics_.height();
-        left_ = box.left() + metrics_.horizontalAdvance(rowName(allRows(), allRows() > 2)) + theme.space(2);
+        left_ = box.left() + metrics_.horizontalAdvance(rowName(allRows())) + theme.space(2);
         top_ = box.top() + (byMachine_ ? 1 : line + 2);
         const double whole = box.right() - left_;
         columns_ = perRow();
@@ -61,9 +61,8 @@ class GpuGrid {
   private:
     std::int64_t perRow() const { return byMachine_ ? perMachine_ : plan_.tensor * plan_.data; }
     std::int64_t allRows() const { return plan_.gpus() / perRow(); }
-    QString rowName(std::int64_t index, bool afterGap) const {
-        const QString name = (byMachine_ ? tr("Machine %1") : tr("Stage %1")).arg(index);
-        return afterGap ? tr("… %1").arg(name) : name;
+    QString rowName(std::int64_t index) const {
+        return (byMachine_ ? tr("Machine %1") : tr("Stage %1")).arg(index);
     }
     /// The last row is the last stage or machine, even if those before it are left out.
     std::int64_t indexOf(std::int64_t row) const { return row > 0 && row == rows_ - 1 ? allRows() - 1 : row; }
@@ -118,10 +117,16 @@ class GpuGrid {
         for (std::int64_t column = 0; column < columns_; ++column)
             painter_.drawRoundedRect(QRectF(centreOf(row, column) - half, centreOf(row, column) + half), 2,
                                      2);
+        if (indexOf(row) != row) {  // three dots stand for the rows that are left out
+            painter_.setBrush(theme_.text);
+            for (const double x : {1.0, 2.5, 4.0})
+                painter_.drawEllipse(
+                    QPointF(box_.left() + x * theme_.space(1), centreOf(row, 0).y() - down_ / 2), 1.3, 1.3);
+        }
         const double baseline = std::round(centreOf(row, 0).y() + metrics_.capHeight() / 2);
         if (byMachine_) paintReplicaNumbers(row);
         painter_.setPen(theme_.text);
-        painter_.drawText(QPointF(box_.left(), baseline), rowName(indexOf(row), indexOf(row) != row));
+        painter_.drawText(QPointF(box_.left(), baseline), rowName(indexOf(row)));
         if (columns_ == perRow()) return;
         const QString more = moreText(columns_);
         painter_.setPen(theme_.mutedText);
