@@ -252,7 +252,8 @@ class TestLocalSgd : public QObject {
         spec.algorithm = LocalSgdAlgorithm{.period = 1};
         const double undisturbed = *Coordinated(spec).train().report.updateL2;
         spec.faults = {{.kind = FaultKind::Kill, .worker = 1, .atStep = 3}};
-        QVERIFY(std::abs(*Coordinated(spec).train().report.updateL2 / undisturbed - 1) < 1e-4);
+        // That step lacks the lost worker's samples. A seventh step would add over 10%.
+        QVERIFY(std::abs(*Coordinated(spec).train().report.updateL2 / undisturbed - 1) < 0.03);
     }
 
     void outerOptimiser_mayBeGivenByItsName() {
