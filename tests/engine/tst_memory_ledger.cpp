@@ -21,8 +21,9 @@ using namespace rondo;
 namespace {
 
 constexpr std::int64_t kModel = 796'840;  ///< the bytes of 2NN
-constexpr std::int64_t kFc1 = 4 * 157'000, kFc2 = 4 * 40'200;
-constexpr std::int64_t kSample = 4 * (784 + 200 + 200 + 10);
+constexpr std::int64_t kFloat = sizeof(float);
+constexpr std::int64_t kFc1 = kFloat * 157'000, kFc2 = kFloat * 40'200;
+constexpr std::int64_t kSample = kFloat * (784 + 200 + 200 + 10);
 
 RunSpec twoNn(AlgorithmSpec algorithm, std::int64_t workers = 4) {
     RunSpec spec;
@@ -96,7 +97,7 @@ class TestMemoryLedger : public QObject {
         }
         // The first layer's parameters and gradients are whole when only its own activations are left.
         const RankMemory sharded = ledgerOf(twoNn(ZeroAlgorithm{})).front();
-        QCOMPARE(sharded.peak, sharded.owned() + 2 * kFc1 + 32 * 4 * 784);
+        QCOMPARE(sharded.peak, sharded.owned() + 2 * kFc1 + kFloat * 32 * 784);
         QCOMPARE(ledgerOf(twoNn(ZeroAlgorithm{.shardGroup = 2})).back().owned(), 2 * kModel);
     }
 
@@ -128,7 +129,7 @@ class TestMemoryLedger : public QObject {
         QCOMPARE(ledgerOf(spec)[0].activations, 8 * kSample);
         spec.weights.frozen = 1;
         spec.compression = TopKCompression{};
-        const std::int64_t trained = kModel - kFc1, kept = 8 * 4 * (200 + 200 + 10);
+        const std::int64_t trained = kModel - kFc1, kept = kFloat * 8 * (200 + 200 + 10);
         QCOMPARE(ledgerOf(spec)[0],
                  (RankMemory{kModel, trained, 2 * trained, kept, trained, kModel + 4 * trained + kept}));
     }
@@ -148,7 +149,8 @@ class TestMemoryLedger : public QObject {
     }
 
     void pipelineStage_keepsWhatItsScheduleHasInFlight() {
-        constexpr std::int64_t kMicroBatch = 4 * 4 * 200, kInput = 4 * 4 * 100, kWeights = 4 * 2 * 10'100;
+        constexpr std::int64_t kMicroBatch = kFloat * 4 * 200, kInput = kFloat * 4 * 100,
+                               kWeights = kFloat * 2 * 10'100;
         QCOMPARE(ledgerOf(deepPipeline(ScheduleChoice::GPipe))[1].activations, 8 * kMicroBatch);
         QCOMPARE(ledgerOf(deepPipeline(ScheduleChoice::OneFOneB))[1].activations, 3 * kMicroBatch);
         QCOMPARE(ledgerOf(deepPipeline(ScheduleChoice::GPipe, true))[1].activations,
@@ -163,7 +165,7 @@ class TestMemoryLedger : public QObject {
         RunSpec spec = twoNn(AllReduceAlgorithm{}, 2);
         spec.task = Task::Serve;
         spec.batching.maxBatch = 8;
-        constexpr std::int64_t kBatch = 8 * 4 * (784 + 200);
+        constexpr std::int64_t kBatch = kFloat * 8 * (784 + 200);
         const RankMemory worker{kModel, 0, 0, kBatch, 0, kModel + kBatch};
         QCOMPARE(ledgerOf(spec), (std::vector{worker, worker, RankMemory{}}));
     }

@@ -267,10 +267,10 @@ class TestLargeModel : public QObject {
         // Three steps would pass the end of the default dataset.
         const Report ring = simulate(gpt2(
             {R"(algorithm={"kind": "all_reduce"})", "workers=8", "batch=400", "cluster.device_gflops=1e5"}));
-        QCOMPARE(ring.traffic.payloadBytes, 3 * 2 * 7 * kBytes);
+        QCOMPARE(ring.traffic.payloadBytes, kBytes * 3 * 2 * 7);
         compareClosely(ring.samplesPerSecond, 3 * 3200 / ring.seconds, 1e-12, "samples");
         const Report zero = simulate(gpt2({R"(algorithm={"kind": "zero", "stage": 3})", "workers=8"}));
-        QCOMPARE(zero.traffic.payloadBytes, 3 * 3 * 7 * kBytes);
+        QCOMPARE(zero.traffic.payloadBytes, kBytes * 3 * 3 * 7);
         const Report stages =
             simulate(gpt2({R"(algorithm={"kind": "pipeline"})", R"(model={"kind": "llama"})"}));
         QCOMPARE(stages.traffic.payloadBytes, std::int64_t{3} * 2 * 3 * 16 * 8192 * 4096 * 4);

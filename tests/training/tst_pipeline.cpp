@@ -260,8 +260,8 @@ class TestPipeline : public QObject {
         QCOMPARE(bytes(0), std::int64_t{8 * 4 * 4} * first);
         QCOMPARE(bytes(1), std::int64_t{8 * 4 * 4} * second);
         stagesIn(spec).recompute = true;
-        QCOMPARE(bytes(0), std::int64_t{4 * 4} * (first + 7 * 784));
-        QCOMPARE(bytes(1), std::int64_t{4 * 4} * (second + 7 * 23));
+        QCOMPARE(bytes(0), (first + std::int64_t{7} * 784) * 4 * 4);
+        QCOMPARE(bytes(1), (second + std::int64_t{7} * 23) * 4 * 4);
     }
 
     void modelledWeights_takeTheSameTimeAndBytes() {

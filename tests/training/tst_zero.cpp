@@ -268,7 +268,7 @@ class TestZero : public QObject {
             for (const Message& message : eventsOfKind<Message>(events))
                 collectives.emplace(ShardLabel::of(message.bucket).work,
                                     ShardLabel::of(message.bucket).layer);
-            QCOMPARE(collectives.size(), std::size_t{3 * 5});
+            QCOMPARE(collectives.size(), std::size_t{3} * 5);
         }
     }
 

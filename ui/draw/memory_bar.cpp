@@ -104,7 +104,7 @@ QString memoryName(MemoryKind kind, bool brief) {
 }
 
 QString peakText(const RankMemory& memory) {
-    const QString peak = ledgerBytesText(memory.peak);
+    QString peak = ledgerBytesText(memory.peak);
     if (!memory.capacity) return peak;
     return memory.fits() ? tr("%1 of %2").arg(peak, ledgerBytesText(*memory.capacity))
                          : tr("%1, %2 over").arg(peak, ledgerBytesText(memory.peak - *memory.capacity));

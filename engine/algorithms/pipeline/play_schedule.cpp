@@ -131,7 +131,7 @@ class ScheduleSimulation {
         if (op.pass != Pass::Backward && op.pass != Pass::BackwardWeight) return;
         ++gradients_[lane];
         if (microBatchesAnUpdate_ > 0 && !times_.updates.empty() &&
-            gradients_[lane] % (learningChunks(schedule_, stage) * microBatchesAnUpdate_) == 0)
+            gradients_[lane] % (std::int64_t{learningChunks(schedule_, stage)} * microBatchesAnUpdate_) == 0)
             free_[lane] += times_.updates[lane];
     }
 

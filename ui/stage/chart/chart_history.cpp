@@ -34,8 +34,11 @@ double measuredWithEvaluation(const RunStore& store, int step, double Kind::*fie
 
 double liveHistoryValue(const RunStore& store, const Evaluated& test, const std::string& key) {
     if (key == "step") return test.step;
-    if (key == "round")
-        return test.step * traitsOf(store.spec()).roundsPerStep / traitsOf(store.spec()).stepsPerRound;
+    if (key == "round") {
+        const AlgorithmTraits traits = traitsOf(store.spec());
+        const std::int64_t completed = std::int64_t{test.step} * traits.roundsPerStep / traits.stepsPerRound;
+        return static_cast<double>(completed);
+    }
     if (key == "seconds") return secondsOf(test.stamp.at);
     if (key == "payload_bytes") return static_cast<double>(test.payloadBytes);
     if (key == "test_accuracy") return test.testAccuracy;
