@@ -94,9 +94,7 @@ bool areIrregular(std::span<const PartSeconds> parts) {
     return differ(&PartSeconds::forward) || differ(&PartSeconds::backward);
 }
 
-}  // namespace
-
-double pipelineSeconds(const ParallelPlan& plan, std::span<const PartSeconds> parts) {
+double computePipelineSeconds(const ParallelPlan& plan, std::span<const PartSeconds> parts) {
     constexpr std::int64_t kPlayedRounds = 4;
     const std::int64_t p = plan.pipeline, played = kPlayedRounds * p;
     // With one chunk and many micro-batches, the slowest stage decides even if the parts are irregular.
@@ -119,6 +117,28 @@ double pipelineSeconds(const ParallelPlan& plan, std::span<const PartSeconds> pa
         before += firstChunks[stage].both();
     }
     return seconds;
+}
+
+}  // namespace
+
+double pipelineSeconds(const ParallelPlan& plan, std::span<const PartSeconds> parts) {
+    // In a search, consecutive plans often differ only in their ZeRO stage, which leaves the passes as they
+    // are.
+    thread_local struct {
+        std::int64_t stages = 0, microBatches = 0;
+        std::vector<PartSeconds> parts;
+        double seconds = 0;
+    } last;
+    const auto same = [](const PartSeconds& a, const PartSeconds& b) {
+        return a.forward == b.forward && a.backward == b.backward;
+    };
+    if (last.stages != plan.pipeline || last.microBatches != plan.microBatches ||
+        !std::ranges::equal(last.parts, parts, same))
+        last = {plan.pipeline,
+                plan.microBatches,
+                {parts.begin(), parts.end()},
+                computePipelineSeconds(plan, parts)};
+    return last.seconds;
 }
 
 }  // namespace rondo
