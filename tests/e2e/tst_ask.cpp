@@ -131,10 +131,11 @@ class TestAsk final : public QObject {
         window_->panels().show({"mistakes"});
         auto& list = *mistakes.findChild<SampleList*>();
         QTRY_VERIFY_WITH_TIMEOUT(list.count() > 0, 60'000);  // read with low priority
+        const auto lastDrawn = asked;
         QTest::mouseClick(list.viewport(), Qt::LeftButton, {}, list.visualItemRect(list.item(0)).center());
         QVERIFY(ask.isVisible());
         const ModelExamined& look = *examined(window_->store());
-        QTest::qWait(60);
+        QTRY_VERIFY(asked > lastDrawn);
         QTRY_VERIFY(!bars.answers().empty() && bars.answers().front().question == asked);
         QCOMPARE(likeliest(bars.answers().front().shares), look.answers[0]);
         QVERIFY(std::abs(bars.answers().front().shares[static_cast<std::size_t>(look.answers[0])] -
