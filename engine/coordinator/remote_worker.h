@@ -14,7 +14,7 @@ namespace rondo {
 /// A worker in another process, as known from its messages.
 class RemoteWorker final : public MonitoredWorker {
   public:
-    /// `plan` is null unless the model is in parts, and `shards` is empty without ZeRO.
+    /// `plan` is null without model parallelism, and `shards` is empty without ZeRO.
     RemoteWorker(Rank rank, const RunSpec& spec, const ModelPlan& model, const StagePlan* plan,
                  const std::optional<ShardLayout>& shards);
 
@@ -37,7 +37,7 @@ class RemoteWorker final : public MonitoredWorker {
     const Rank rank_;
     const RunSpec& spec_;
     const ModelPlan& plan_;
-    std::vector<ModelPart> parts_;       ///< of a model in parts, by chunk
+    std::vector<ModelPart> parts_;       ///< with model parallelism, by chunk
     std::optional<ShardLayout> shards_;  ///< of the parameters
     std::int64_t expected_ = 0;
     Nanoseconds firstBegan_{0}, ended_{0};

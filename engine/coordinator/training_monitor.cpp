@@ -39,7 +39,7 @@ StepTotals::Before totalsBefore(const Checkpoint& checkpoint) {
 namespace {
 constexpr double kUnknown = std::numeric_limits<double>::quiet_NaN();
 
-/// Whether the workers' weights are projected after so many steps. A period of local steps is sampled at its
+/// True if the workers' weights are projected after this step. A period of local steps is sampled at its
 /// quarters, and just before and after its synchronisation.
 bool showsDrift(std::int64_t stepsDone, std::int64_t period) {
     if (period == 1) return WeightProjector::isDue(stepsDone);

@@ -78,7 +78,7 @@ class TrainingMonitor {
     void continueRounds(std::int64_t steps, std::int64_t rounds) {
         extraRounds_ += rounds - roundsAfter(steps);
     }
-    /// The synchronisations in the first so many steps.
+    /// The number of synchronisations up to this step.
     std::int64_t roundsAfter(std::int64_t steps) const {
         return steps * traits_.roundsPerStep / traits_.stepsPerRound + extraRounds_;
     }

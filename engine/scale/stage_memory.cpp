@@ -55,10 +55,6 @@ std::int64_t unshardedBytes(const LargeRun& run, std::int64_t stageParameters) {
 
 }  // namespace
 
-std::int64_t layerActivationBytes(const LanguageModel& model, const ParallelPlan& plan) {
-    return wholeBytes(LayerActivations(model, plan).kept);
-}
-
 std::int64_t partActivationBytes(const LargeRun& run, std::int64_t part) {
     return wholeBytes(LayerActivations(run.model, run.plan).kept *
                       static_cast<double>(run.layersOfPart(part)));

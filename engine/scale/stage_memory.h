@@ -7,10 +7,8 @@
 
 namespace rondo {
 
-/// The bytes that one transformer layer keeps on one GPU for the backward pass of one micro-batch. For a GPT
-/// these are the formulas of Korthikanti et al. 2022, table 2.
-std::int64_t layerActivationBytes(const LanguageModel& model, const ParallelPlan& plan);
-/// The same for all layers of a part: what a forward pass adds and its backward pass frees.
+/// The bytes that the layers of a part keep on one GPU for the backward pass of one micro-batch. For a GPT
+/// they follow Korthikanti et al. 2022, table 2.
 std::int64_t partActivationBytes(const LargeRun& run, std::int64_t part);
 
 /// The ledger of each GPU of a stage: 16-bit parameters and gradients, and 12 bytes of optimiser state per

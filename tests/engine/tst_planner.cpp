@@ -69,7 +69,8 @@ class TestPlanner : public QObject {
 
     void activationsOfALayer_equalKorthikantisTable() {
         const auto bytes = [](std::int64_t tensor, bool sequence, Recomputation recompute) {
-            return layerActivationBytes(named("gpt3"), {.tensor = tensor, .layers = {recompute, sequence}});
+            return partActivationBytes(
+                onA100(gpt(1, 12'288, 96), {.tensor = tensor, .layers = {recompute, sequence}}), 0);
         };
         QCOMPARE(bytes(1, false, Recomputation::None), 2'868'903'936);
         QCOMPARE(bytes(8, false, Recomputation::None), 578'813'952);

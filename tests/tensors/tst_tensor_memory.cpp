@@ -61,7 +61,7 @@ class TestTensorMemory : public QObject {
     }
     void activations_areWhatAutogradKeeps() {
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-        QSKIP("The sanitizers have a heap of their own");
+        QSKIP("Sanitizers replace the allocator whose statistics this test reads");
 #endif
         QFETCH(ModelSpec, model);
         QFETCH(int, frozen);

@@ -58,8 +58,7 @@ MemoryView::MemoryView(const RunStore& store, Focus& focus, QWidget* parent)
 }
 
 bool MemoryView::asksForAttention(const ResolvedRun& run) {
-    const AlgorithmTraits traits = traitsOf(run.spec());
-    if (traits.sharding && !traits.represented) return true;
+    if (traitsOf(run.spec()).sharding) return true;
     return hasCapacity(run.spec()) && !std::ranges::all_of(MemoryLedger(run).ranks(), &RankMemory::fits);
 }
 
