@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(rondo VERSION 0.2.0 LANGUAGES CXX DESCRIPTION "A desktop lab for distributed machine learning")
+project(rondo VERSION 0.3.0 LANGUAGES CXX DESCRIPTION "A desktop lab for distributed machine learning")
 
 option(RONDO_UI "Build the desktop (needs Qt Widgets and QCustomPlot)" ON)
 option(RONDO_TESTS "Build the tests" ON)
@@ -13,9 +13,14 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE Release CACHE STRING "" FORCE)
 endif()
-find_program(CCACHE ccache)
+# Only the first configuration looks for ccache: finding it later would change every command and recompile everything.
+if(NOT DEFINED CACHE{CCACHE})
+    find_program(CCACHE ccache)
+endif()
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-    set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
+    # These settings let ccache reuse objects that were compiled with a precompiled header.
+    set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
+        CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1 ${CCACHE})
 endif()
 # GCC 12 is wrong about std::string in both (bugs 105651 and 105329).
 add_compile_options(-Wall -Wextra -Wpedantic -Wno-missing-field-initializers -Wno-restrict -Wno-stringop-overflow)
@@ -92,3 +97,11 @@ if(RONDO_TESTS)
     find_package(Qt6 6.4 REQUIRED COMPONENTS Core Test)
     add_subdirectory(tests)
 endif()
+
+include(app/setup/unity_units.cmake)
+foreach(target rondo_engine rondo_engine_cold rondo_training rondo_net rondo_ui
+        engine_tests tensors_tests training_tests app_tests ui_tests)
+    if(CMAKE_UNITY_BUILD AND TARGET ${target})
+        rondo_units_by_folder(${target})
+    endif()
+endforeach()
