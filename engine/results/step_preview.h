@@ -14,8 +14,8 @@ namespace rondo {
 // cached result, so only the first call for the same settings costs anything.
 
 /// RunStarted with previewPrediction(), then the spans and messages of the run's first step, made by the
-/// algorithm's own code (theory/dry_ranks.h). It shows a round of a federated run, one batch per replica for
-/// serving, and a few steps where workers or stages don't wait for each other at the end of a step.
+/// algorithm's own code (estimate/dry_ranks.h). It shows a round of a federated run, one batch per replica
+/// for serving, and a few steps where workers or stages don't wait for each other at the end of a step.
 ///
 /// It differs from the run in three ways. A data-parallel backward pass has one span per gradient bucket, not
 /// two per layer. Rings of more than 32 ranks and steps with very many messages have no Message events.

@@ -19,7 +19,7 @@ constexpr const char* k2bw = "Narayanan et al. 2021, PipeDream-2BW";
 constexpr const char* kMegatron = "Narayanan et al. 2021, Megatron-LM";
 constexpr const char* kOneRound = "interleaved 1F1B with m < p";
 constexpr const char* kZeroBubble = "Qi et al. 2023";
-constexpr const char* kDualPipe = "DeepSeek-AI 2024, DualPipeV";
+constexpr const char* kDualPipe = "Sea AI Lab 2025, DualPipeV";
 
 /// The idle time of a stage, as a number and as formulas.
 struct Bubble {

@@ -112,7 +112,7 @@ struct PipelineSchedule {
 ///                  of the update before the last don't exist yet when a batch begins
 ///   zb_v           two chunks a stage in a V, and a split backward pass (Qi et al. 2023): no bubble if
 ///                  F = B = W and m ≥ 2p−1, with p activations on every stage
-///   dualpipe_v     the same placement, with overlapped forward and backward passes (DeepSeek-AI 2024); needs
+///   dualpipe_v     the same placement, with overlapped forward and backward passes (Sea AI Lab 2025); needs
 ///                  m ≥ 2p. Both V schedules have two chunks whether `chunks` is 1 or 2
 /// With vanilla each stage waits for its gradient; frozen stages don't, so they run ahead. Problems name the
 /// wrong argument: numbers below 1, chunks with a schedule that has none, no part left to train.

@@ -12,7 +12,7 @@ namespace rondo {
 /// ZB-V (Qi et al. 2023, section 6), for any number of micro-batches.
 std::vector<PipelineOp> zbVOrder(int stages, int microBatches, int stage);
 
-/// DualPipeV (DeepSeek-AI 2024, halved as by Qi et al. 2025). Needs at least 2p micro-batches.
+/// DualPipeV (Sea AI Lab 2025), which is half of DeepSeek's DualPipe. Needs at least 2p micro-batches.
 std::vector<PipelineOp> dualPipeVOrder(int stages, int microBatches, int stage);
 
 }  // namespace rondo

@@ -8,7 +8,7 @@ namespace rondo {
 
 /// A way to train replicas of the whole model. Stateless: one object serves all ranks at once, on threads, in
 /// simulated time or over a network. Its properties are in settings/spec/algorithm_traits.h, its costs in
-/// theory/step_cost.h and its links in topology.h.
+/// estimate/step_cost.h and its links in topology.h.
 class DataParallelAlgorithm {
   public:
     virtual ~DataParallelAlgorithm() = default;
