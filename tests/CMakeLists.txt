@@ -100,4 +100,11 @@ rondo_test(web/test_page /usr/bin/python3 -B ${RONDO_WEB_TESTS}/test_page.py ${P
 # One short trial, which checks the counts but not the speed.
 rondo_test(web/voters /usr/bin/python3 -B ${RONDO_WEB_TESTS}/voters.py ${PROJECT_BINARY_DIR} --trials 1 --seconds 0.5)
 set_tests_properties(web/test_page web/voters PROPERTIES SKIP_RETURN_CODE 77)
+
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS slow.txt)
+file(STRINGS slow.txt slow_tests REGEX "^[^#]")
+if(NOT RONDO_UI)
+    list(FILTER slow_tests EXCLUDE REGEX "^(ui|e2e|hints)/")
+endif()
+set_tests_properties(${slow_tests} PROPERTIES LABELS slow)
 add_subdirectory(fuzz)
