@@ -7,10 +7,13 @@
 #include "app/command_line/report_text.h"
 #include "engine/algorithms/doubts.h"
 #include "engine/algorithms/federated/privacy_summary.h"
+#include "engine/base/json/json_fields.h"
 #include "engine/data/client_split.h"
 #include "engine/data/data_files.h"
 #include "engine/estimate/predict.h"
+#include "engine/estimate/predict_delay.h"
 #include "engine/results/memory_remedies.h"
+#include "engine/results/step_preview.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/spec/data_paths.h"
 #include "engine/training/checkpoint/model_data.h"
@@ -62,12 +65,26 @@ void checkModelFiles(const RunSpec& spec, const SampleShape& shape, const DataSc
     }
 }
 
-/// Reads and splits the data as a run would, so that both refuse the same files. Fills in `schema`.
-Prediction predictWithData(const ResolvedRun& run, DataSchema& schema) {
+struct PredictedOutcome {
+    Prediction prediction;
+    Bottleneck bottleneck;  ///< without a text if only a run can tell
+    DataSchema schema = {};
+};
+
+Bottleneck predictBottleneck(const ResolvedRun& run, Prediction prediction,
+                             std::span<const std::int64_t> amounts) {
+    if (const auto samples = run.data().trainSamples; samples && run.spec().runOn == RunOn::Virtual)
+        prediction.delay = predictDelay(run.spec(), run.model(), *samples, amounts, prediction.steps);
+    return previewVerdict(run, prediction).bottleneck;
+}
+
+/// Reads and splits the data as a run would, so that both refuse the same files.
+PredictedOutcome predictWithData(const ResolvedRun& run) {
     const RunSpec& spec = run.spec();
     if (!canLoad(spec)) {
         checkModelFiles(spec, run.data().shape, nullptr);
-        return predict(run);
+        const Prediction prediction = predict(run);
+        return {prediction, predictBottleneck(run, prediction, {})};
     }
     const auto loaded = loadData(spec, {});
     const Dataset& data = *loaded;
@@ -75,11 +92,13 @@ Prediction predictWithData(const ResolvedRun& run, DataSchema& schema) {
     const ClientSplit split =
         federated ? splitAmongClients(spec, data.train) : splitAmongWorkers(spec, data.train);
     checkModelFiles(spec, data.train.shape, &data.schema);
-    schema = data.schema;
     if (const std::string unused = unusedSamplesText(split, data, federated ? "client" : "worker");
         !unused.empty())
         std::fprintf(stderr, "warning: %s\n", unused.c_str());
-    return predict(spec, data.train.size(), data.train.shape, split.amounts());
+    const Prediction prediction = predict(spec, data.train.size(), data.train.shape, split.amounts());
+    return {prediction,
+            predictBottleneck({spec, {data.train.shape, data.train.size()}}, prediction, split.amounts()),
+            data.schema};
 }
 
 }  // namespace
@@ -87,11 +106,11 @@ Prediction predictWithData(const ResolvedRun& run, DataSchema& schema) {
 int predictCommand(const PredictOptions& options) {
     const ResolvedRun run = resolveRun(load(options.settings));
     const RunSpec& spec = run.spec();
-    DataSchema schema;
-    Prediction p = predictWithData(run, schema);
+    auto [p, bottleneck, schema] = predictWithData(run);
     addRemedies(*p.memory, run);
     if (options.json) {
         boost::json::object json = toJson(p);
+        if (!bottleneck.text.empty()) JsonFieldWriter{json}("bottleneck", bottleneck);
         if (isFromFiles(spec.data) && !schema.classes.empty()) json["data"] = toJson(schema);
         for (const Problem& doubt : doubtsAbout(run))
             std::fprintf(stderr, "warning: %s\n", doubt.what.c_str());
@@ -100,6 +119,7 @@ int predictCommand(const PredictOptions& options) {
         return kDone;
     }
     std::string text = predictionText(p, run);
+    if (!bottleneck.text.empty()) text += bottleneck.text + '\n';
     for (const Problem& doubt : doubtsAbout(run)) text += doubt.what + '\n';
     if (p.serverSees) text += *p.serverSees + ".\n";
     if (const auto privacy = p.steps ? summarisePrivacy(spec, *p.steps) : std::nullopt)

@@ -1,12 +1,14 @@
 #include "engine/estimate/predict_delay.h"
 
 #include <algorithm>
+#include <functional>
 #include <numeric>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
 #include "engine/estimate/dry_run.h"
+#include "engine/estimate/longest_delay.h"
 #include "engine/estimate/predict_large_model.h"
 #include "engine/estimate/predict_rounds.h"
 
@@ -65,10 +67,13 @@ ClusterSpec withUnlimitedBandwidth(ClusterSpec cluster) {
 /// the bubble cost what the repaired cluster would gain without them, unless a straggler hides them.
 class WhatIf {
   public:
-    WhatIf(const RunSpec& spec, const ModelPlan& model, DryRun& dryRun, bool unevenShards)
+    using MakeDryRun = std::function<DryRun(const RunSpec&)>;
+
+    WhatIf(const RunSpec& spec, const ModelPlan& model, MakeDryRun makeDryRun, bool unevenShards)
         : spec_(spec),
           modelBytes_(4 * static_cast<double>(model.trainedParameters())),
-          dryRun_(dryRun),
+          makeDryRun_(std::move(makeDryRun)),
+          dryRun_(makeDryRun_(spec)),
           unevenShards_(unevenShards),
           speed_(spec, 1, [](const WorkerOverride& own) { return own.speed; }),
           bandwidth_(
@@ -97,10 +102,10 @@ class WhatIf {
         if (traits_.mesh.pipeline > 1 && spec_.runOn == RunOn::Virtual) considerPipeline(longest);
         longest.consider(bandwidth());
         longest.consider({DelayKind::Latency, std::nullopt, saving(withoutLatency(repairedExcept(nullptr))),
-                          "Network latency is the bottleneck, not bandwidth"});
+                          "Network latency is the largest overhead, not bandwidth"});
         if (traits_.servers > 0)
             longest.consider({DelayKind::Server, firstServer(), perStep(repaired->computing.back()),
-                              "The server's optimiser step is the bottleneck"});
+                              "The server's optimiser step is the largest overhead"});
         return longest.delay();
     }
 
@@ -194,7 +199,7 @@ class WhatIf {
             if (const double racks = saving(cluster); racks > all / 2)
                 return {DelayKind::Link, std::nullopt, racks,
                         "The " + formatBandwidth(spec_.cluster.groups.gbitPerS) +
-                            " links between the racks are the bottleneck"};
+                            " links between the racks are the largest overhead"};
         }
         const int servers = traits_.servers;
         // A server has N/K times the traffic of a worker.
@@ -203,9 +208,9 @@ class WhatIf {
             return {DelayKind::Server, firstServer(), all, describeServerLinks()};
         if (traits_.star && spec_.workers > 2)
             return {DelayKind::Link, 0, all,
-                    "All traffic passes through worker 0, so its link is the bottleneck"};
+                    "All traffic passes through worker 0, so its link is the largest overhead"};
         return {DelayKind::Link, std::nullopt, all,
-                "The " + formatBandwidth(nicRate(bandwidth_.typical())) + " links are the bottleneck"};
+                "The " + formatBandwidth(nicRate(bandwidth_.typical())) + " links are the largest overhead"};
     }
 
     std::string describeServerLinks() const {
@@ -219,30 +224,51 @@ class WhatIf {
         const std::string workers = groupedDigits(spec_.workers) + " workers";
         return links + (replying >= kSaturated * perStep(actualSeconds_)
                             ? " saturated by " + workers
-                            : " the bottleneck, shared by " + workers);
+                            : " the largest overhead, shared by " + workers);
     }
 
     void considerPipeline(LongestDelay& longest) {
         const auto ideal = dryRun_.on(withoutLatency(withUnlimitedBandwidth(repairedExcept(nullptr))), true);
         if (!ideal) return;
-        const std::int32_t busiest = busiestWorker(spec_, *ideal);
-        const double most = ideal->computing[static_cast<std::size_t>(busiest)];
         const double mean = std::accumulate(ideal->computing.begin(), ideal->computing.end(), 0.0) /
                             static_cast<double>(spec_.workers);
+        const Delay imbalance = stageImbalance(*ideal, mean);
         // An outlier that matters has become the slowest stage, whichever stage has the most work.
-        if (!longest.found())
-            longest.consider({DelayKind::Worker, busiest, perStep(most - mean),
-                              stageName(busiest) + " is the bottleneck, with " +
-                                  roundedNumber(most / mean, 2) + "× the average work"});
-        longest.consider({DelayKind::Bubble, std::nullopt, perStep(ideal->seconds - most),
-                          "The pipeline bubble is the bottleneck"});
+        if (!longest.found()) longest.consider(imbalance);
+        longest.consider({DelayKind::Bubble, std::nullopt,
+                          perStep(ideal->seconds - mean) - imbalance.stepSeconds,
+                          "The pipeline bubble is the largest overhead"});
+    }
+
+    /// What partitioning the layers by time would gain. If that does not help, what equal stages would gain.
+    Delay stageImbalance(const DryRun::Estimate& estimate, double meanWork) {
+        constexpr double kNegligible = 0.01;
+        const std::int32_t busiest = busiestWorker(spec_, estimate);
+        const auto workOf = [&](std::int64_t rank) {
+            return estimate.computing[static_cast<std::size_t>(rank)] / meanWork;
+        };
+        if (!(workOf(busiest) > 1 + kNegligible)) return {};
+        const std::string cause = stageName(busiest) + " is the bottleneck, with " +
+                                  roundedNumber(workOf(busiest), 2) + "× the average work";
+
+        ClusterSpec cluster = repairedExcept(nullptr);
+        RunSpec balanced = spec_;
+        balanced.cluster = cluster;
+        stagesOf(balanced)->cut = CutBy::Time;
+        stagesOf(balanced)->cutAt.clear();
+        if (const auto better = makeDryRun_(balanced).on(cluster, true);
+            better && better->seconds < (1 - kNegligible) * repairedSeconds_)
+            return {DelayKind::Worker, busiest, perStep(repairedSeconds_ - better->seconds), cause};
+        for (WorkerOverride& own : cluster.overrides) own.speed *= std::max(kNegligible, workOf(own.worker));
+        return {DelayKind::Worker, busiest, std::max(0.0, gain(cluster)), cause};
     }
 
     const RunSpec& spec_;
     const AlgorithmTraits traits_ = traitsOf(spec_);
     const bool splitsBySpeed_ = spec_.batchSplit == BatchSplit::Speed;
     const double modelBytes_;
-    DryRun& dryRun_;
+    const MakeDryRun makeDryRun_;
+    DryRun dryRun_;
     const bool unevenShards_;
     const WorkerProperty speed_, bandwidth_, latency_;  ///< latencies are negated
     double actualSeconds_ = 0, repairedSeconds_ = 0;
@@ -266,9 +292,11 @@ std::optional<Delay> predictDelay(const RunSpec& spec, const ModelPlan& model, s
         for (WorkerOverride& own : simulated.cluster.overrides) own.speed = 1;
     }
     if (!amounts.empty()) trainSamples = std::accumulate(amounts.begin(), amounts.end(), std::int64_t{0});
-    DryRun dryRun(simulated, model, trainSamples, amounts, steps, kSimulatedSteps);
+    const auto makeDryRun = [&](const RunSpec& variant) {
+        return DryRun(variant, model, trainSamples, amounts, steps, kSimulatedSteps);
+    };
     const bool uneven = !amounts.empty() && std::ranges::max(amounts) > std::ranges::min(amounts) + 1;
-    return WhatIf(simulated, model, dryRun, uneven).longestDelay();
+    return WhatIf(simulated, model, makeDryRun, uneven).longestDelay();
 }
 
 }  // namespace rondo

@@ -8,6 +8,7 @@
 #include "engine/algorithms/representative.h"
 #include "engine/base/plain_number.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
+#include "engine/estimate/longest_delay.h"
 #include "engine/estimate/scale/plan_estimate.h"
 #include "engine/model/language_model_plan.h"
 
@@ -131,22 +132,24 @@ Delay predictLargeModelDelay(const RunSpec& spec) {
     const Delay slowStage = slowStageDelay(spec, run, time.seconds());
     LongestDelay longest(time.seconds() + slowStage.stepSeconds);
     longest.consider(slowStage);
-    longest.consider({BottleneckKind::Bubble, {}, time.bubble, "The pipeline bubble is the bottleneck"});
+    longest.consider(
+        {BottleneckKind::Bubble, {}, time.bubble, "The pipeline bubble is the largest overhead"});
     longest.consider({BottleneckKind::Link,
                       {},
                       time.tensorTransfer,
                       run.tensorSpansMachines()
-                          ? "Tensor parallelism across machines is the bottleneck"
-                          : "The transfers between the tensor ranks are the bottleneck"});
+                          ? "Tensor parallelism across machines is the largest overhead"
+                          : "The transfers between the tensor ranks are the largest overhead"});
     longest.consider({BottleneckKind::Link,
                       {},
                       time.pipelineTransfer,
-                      "The messages between the stages are the bottleneck"});
+                      "The messages between the stages are the largest overhead"});
     longest.consider({BottleneckKind::Link,
                       {},
                       time.dataTransfer,
-                      run.plan.zero > 0 ? "The ZeRO transfers between the replicas are the bottleneck"
-                                        : "The gradient all-reduce between the replicas is the bottleneck"});
+                      run.plan.zero > 0
+                          ? "The ZeRO transfers between the replicas are the largest overhead"
+                          : "The gradient all-reduce between the replicas is the largest overhead"});
     return longest.delay();
 }
 

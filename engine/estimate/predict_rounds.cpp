@@ -6,6 +6,7 @@
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/algorithms/federated/federated.h"
 #include "engine/comm/collectives/collectives.h"
+#include "engine/estimate/longest_delay.h"
 
 namespace rondo {
 
@@ -52,9 +53,9 @@ class RoundDelays {
         stragglers(slowDevices_, BottleneckKind::Worker, "slower devices or more samples");
         stragglers(slowLinks_, BottleneckKind::Link, "slow links");
         longest.consider({BottleneckKind::Link, std::nullopt, transfer_ / rounds,
-                          "The clients' bandwidth is the bottleneck"});
+                          "The clients' bandwidth is the largest overhead"});
         longest.consider({BottleneckKind::Latency, std::nullopt, latency_ / rounds,
-                          "Network latency is the bottleneck, not bandwidth"});
+                          "Network latency is the largest overhead, not bandwidth"});
         return longest.delay();
     }
 

@@ -14,23 +14,42 @@
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/comm/cluster_links.h"
+#include "engine/estimate/longest_delay.h"
+#include "engine/estimate/planner/plan_text.h"
 #include "engine/estimate/predict.h"
 #include "engine/inference/serving/saturation.h"
 #include "engine/inference/serving/serving_parts.h"
-#include "engine/results/large_model_report.h"
 #include "engine/results/report.h"
-#include "engine/results/time_split.h"
+#include "engine/results/verdict.h"
 
 namespace rondo {
 
 namespace {
 
-std::string othersWait(std::int64_t count, const std::string& noun) {
+std::string othersWait(std::int64_t count) {
     constexpr std::array kWords{"two", "three", "four", "five", "six", "seven", "eight", "nine"};
-    if (count == 1) return "The other " + noun + " waits";
+    if (count == 1) return "The other worker waits";
     return "The other " +
-           (count < 10 ? kWords.at(static_cast<std::size_t>(count - 2)) : groupedDigits(count)) + " " + noun +
-           "s wait";
+           (count < 10 ? kWords.at(static_cast<std::size_t>(count - 2)) : groupedDigits(count)) +
+           " workers wait";
+}
+
+std::string overheadName(const MinorDelay& delay) {
+    const std::string worker = "worker " + std::to_string(delay.rank.value_or(0));
+    switch (delay.kind) {
+        case BottleneckKind::Worker:
+            return "waiting for " + worker;
+        case BottleneckKind::Link:
+            return delay.rank ? worker + "'s link" : "limited bandwidth";
+        case BottleneckKind::Server:
+            return "waiting for the server";
+        case BottleneckKind::Latency:
+            return "network latency";
+        case BottleneckKind::Bubble:
+            return "the pipeline bubble";
+        default:
+            return "sharing the CPU";
+    }
 }
 
 std::string describeFault(const FaultHappened& fault, bool ofClient) {
@@ -57,12 +76,13 @@ std::string describeFault(const FaultHappened& fault, bool ofClient) {
 class TrainingDiagnosis {
   public:
     TrainingDiagnosis(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured,
-                      std::span<const TimeSplit> split)
+                      std::span<const TimeSplit> split, const TimeShares& shares)
         : spec_(spec),
           traits_(traitsOf(spec)),
           prediction_(prediction),
           measured_(measured),
           split_(split),
+          shares_(shares),
           steps_(static_cast<double>(measured.steps)),
           step_(measured.seconds / steps_),
           longest_(step_) {
@@ -76,7 +96,7 @@ class TrainingDiagnosis {
     Bottleneck result() {
         double explained = considerFaults();
         if (prediction_.delay) {
-            longest_.consider(*prediction_.delay);
+            longest_.consider(limitedToIdleTime(*prediction_.delay));
             explained += prediction_.delay->stepSeconds;
         }
         const auto workers = std::ssize(computing_);
@@ -90,33 +110,66 @@ class TrainingDiagnosis {
             considerStraggler();
             considerWaiting(step_ - busiest_ - explained);
         }
+        if (!longest_.found() && shares_.bubble) considerBubble(*shares_.bubble * step_);
+        if (!longest_.found()) return {.text = describeWithoutBottleneck()};
         const Delay& delay = longest_.delay();
-        if (!longest_.found()) {
-            if (const auto large = largeRunOf(spec_)) return {.text = describeHeadroomOf(*large)};
-            const bool computeBound = !traits_.hasClients() && busiest_ >= step_ / 2;
-            return {.text = computeBound ? "The run is compute-bound. Computation takes " +
-                                               formatPercent(busiest_ / step_) + " of the time."
-                                         : "No single worker or link limits this run."};
-        }
-        const double fraction = std::min(1.0, delay.stepSeconds / step_);
-        return {delay.kind, delay.rank, fraction, delay.cause + ". " + effectOf(delay, fraction) + "."};
+        const double fraction = fractionOf(delay.kind, delay.stepSeconds);
+        std::string text = delay.cause + ". " + effectOf(delay, fraction);
+        // On shared cores, the time of a computation includes the wait for a core.
+        if (shares_.compute && delay.kind != BottleneckKind::Cpu)
+            text += ", and computation takes " + formatPercent(*shares_.compute);
+        return {delay.kind, delay.rank, fraction, text + "."};
     }
 
   private:
-    std::string effectOf(const Delay& delay, double fraction) const {
+    double fractionOf(BottleneckKind kind, double seconds) const {
+        return kind == BottleneckKind::Bubble && shares_.bubble ? *shares_.bubble
+                                                                : std::min(1.0, seconds / step_);
+    }
+
+    /// A prediction is for the average step, but in these steps only a faster worker can shorten the
+    /// computation.
+    Delay limitedToIdleTime(Delay delay) const {
+        const double idle = (1 - shares_.compute.value_or(0)) * step_;
+        if (delay.kind != BottleneckKind::Worker) delay.stepSeconds = std::min(delay.stepSeconds, idle);
+        if (delay.minor) delay.minor->stepSeconds = std::min(delay.minor->stepSeconds, idle);
+        return delay;
+    }
+
+    void considerBubble(double seconds) {
+        longest_.consider(
+            {BottleneckKind::Bubble, std::nullopt, seconds, "The pipeline bubble is the largest overhead"});
+    }
+
+    std::string percentOfTime(double fraction) const {
         // Faults, local steps and sampled clients make the steps differ.
         const bool regular = traits_.lockStep() && traits_.stepsPerRound == 1 && !traits_.hasClients() &&
                              measured_.faults.empty();
-        const std::string period = regular ? " of every step" : " of the time";
+        return formatPercent(fraction) + (regular ? " of every step" : " of the time");
+    }
+
+    std::string describeWithoutBottleneck() const {
+        if (!shares_.compute) return "No single worker or link limits this run.";
+        const std::string takes = " takes " + percentOfTime(*shares_.compute) + ".";
+        if (const auto large = largeRunOf(spec_))
+            return "By this estimate, computation" + takes + " " + largestOverhead(estimatePlan(*large).time);
+        const std::optional<MinorDelay>& minor = longest_.delay().minor;
+        if (!minor) return "Computation" + takes;
+        return "Computation" + takes + " The largest overhead is " + overheadName(*minor) + ", at " +
+               formatPercent(fractionOf(minor->kind, minor->stepSeconds)) + ".";
+    }
+
+    std::string effectOf(const Delay& delay, double fraction) const {
         const auto workers = std::ssize(computing_);
-        if (const auto waiting = waitingOfOthers(delay))
-            return othersWait(workers - 1, traits_.mesh.pipeline == workers ? "stage" : "worker") + " for " +
-                   formatPercent(*waiting) + period;
+        if (delay.kind == BottleneckKind::Bubble) return "It takes " + percentOfTime(fraction);
+        // A pipeline's stages wait even without a straggler, so their waiting is not its cost.
+        if (const auto waiting = traits_.mesh.pipeline == 1 ? waitingOfOthers(delay) : std::nullopt)
+            return othersWait(workers - 1) + " for " + percentOfTime(*waiting);
         // This is less than the time in transfers, which includes their latency.
         if (delay.kind == BottleneckKind::Link && !delay.rank && prediction_.delay &&
             prediction_.delay->cause == delay.cause)
-            return "Unlimited bandwidth would save " + formatPercent(fraction) + period;
-        return "This costs " + formatPercent(fraction) + period;
+            return "Unlimited bandwidth would save " + percentOfTime(fraction);
+        return "This costs " + percentOfTime(fraction);
     }
 
     /// The fraction of the time for which the others wait, if one worker holds them all up about equally.
@@ -224,9 +277,8 @@ class TrainingDiagnosis {
         const int servers = traits_.servers;
         const auto workers = static_cast<std::int32_t>(computing_.size());
         if (workers + servers == 1 || (traits_.hasClients() && spec_.runOn == RunOn::Virtual)) return;
-        if (traits_.mesh.pipeline > 1)
-            longest_.consider(
-                {BottleneckKind::Bubble, std::nullopt, seconds, "The pipeline bubble is the bottleneck"});
+        if (traits_.mesh.pipeline > 1 && shares_.bubble.value_or(1) * step_ >= seconds / 2)
+            considerBubble(seconds);
         else if (servers > 0)
             longest_.consider({BottleneckKind::Server, workers, seconds, "The workers wait for the server"});
         else if (spec_.runOn == RunOn::Threads)
@@ -234,7 +286,7 @@ class TrainingDiagnosis {
                                "The threads spend CPU time on synchronising and copying gradients"});
         else
             longest_.consider({BottleneckKind::Link, std::nullopt, seconds,
-                               "Communication between the workers is the bottleneck"});
+                               "Communication between the workers is the largest overhead"});
     }
 
     const RunSpec& spec_;
@@ -242,6 +294,7 @@ class TrainingDiagnosis {
     const Prediction& prediction_;
     const MeasuredInterval& measured_;
     const std::span<const TimeSplit> split_;  ///< by rank; may be empty
+    const TimeShares shares_;
     const double steps_, step_;
     LongestDelay longest_;
     std::vector<double> computing_;  ///< by worker
@@ -364,30 +417,23 @@ bool computesIn(Phase phase) {
 }
 
 Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured) {
-    return diagnose(spec, prediction, measured, {});
+    return diagnose(spec, prediction, measured, {}, timeSharesOf(spec, measured, {}));
 }
 
 Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured,
-                    std::span<const TimeSplit> split) {
+                    std::span<const TimeSplit> split, const TimeShares& shares) {
     if (serves(spec) && measured.seconds > 0)
         return ServingDiagnosis(spec, measured, {}).result(prediction, {});
     if (measured.steps <= 0 || !(measured.seconds > 0)) return {.text = "No steps have been timed."};
-    return TrainingDiagnosis(spec, prediction, measured, split).result();
+    return TrainingDiagnosis(spec, prediction, measured, split, shares).result();
 }
 
 Bottleneck diagnose(const Report& report, const Prediction& prediction) {
-    MeasuredInterval measured{.seconds = report.seconds, .steps = report.steps, .faults = report.faults};
-    for (const auto& phases : report.phases) {
-        double& computing = measured.computing.emplace_back();
-        for (const auto& [phase, seconds] : phases) {
-            if (computesIn(phase)) computing += seconds;
-            if (phase == Phase::Preprocess) measured.begin = std::max(measured.begin, seconds);
-        }
-    }
+    const MeasuredInterval measured = intervalOf(report);
     if (serves(report.spec) && report.seconds > 0)
         return ServingDiagnosis(report.spec, measured, report.serving.value_or(ServingFigures{}))
             .result(prediction, report.links);
-    return diagnose(report.spec, prediction, measured, report.timeSplit);
+    return diagnose(report.spec, prediction, measured, report.timeSplit, timeSharesOf(report));
 }
 
 std::optional<std::int64_t> sharedCores(const RunSpec& spec) {

@@ -40,8 +40,8 @@ struct MeasuredInterval {
 bool computesIn(Phase phase);
 
 /// The diagnosis behind the report and the window's Why tab: the cause that costs the most time, if it
-/// reaches its threshold (delay.h). The causes in a simulated cluster come from `prediction.delay`. Faults,
-/// real machines and shared cores are judged from the measurements.
+/// reaches its threshold (longest_delay.h). The causes in a simulated cluster come from `prediction.delay`.
+/// Faults, real machines and shared cores are judged from the measurements.
 Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured);
 Bottleneck diagnose(const Report& report, const Prediction& prediction);
 

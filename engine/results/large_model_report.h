@@ -10,7 +10,4 @@ namespace rondo {
 /// `samplesPerSecond` counts the sequences of all replicas, and may be 0.
 LargeModelReport throughputOf(const LargeRun& run, double samplesPerSecond);
 
-/// The report's sentence if no overhead is large enough to be the bottleneck.
-std::string describeHeadroomOf(const LargeRun& run);
-
 }  // namespace rondo

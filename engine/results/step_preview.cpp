@@ -13,7 +13,6 @@
 #include "engine/estimate/predict_rounds.h"
 #include "engine/inference/serving/queue_theory.h"
 #include "engine/results/step_trace.h"
-#include "engine/results/time_split.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
@@ -24,7 +23,7 @@ struct RunPreview {
     RunSpec spec;
     DataFacts data;
     Prediction prediction = {};
-    Bottleneck bottleneck = {};
+    SpeedVerdict verdict = {};
     std::optional<StepTrace> trace = {};
 };
 
@@ -35,24 +34,41 @@ bool hasUnknownShards(const RunSpec& spec) {
            !(std::holds_alternative<IidSplit>(spec.split) || std::holds_alternative<ShardsSplit>(spec.split));
 }
 
-/// Diagnoses the traced steps as if they had been measured and had taken `stepSeconds` each.
-Bottleneck diagnoseTrace(const RunPreview& preview, double stepSeconds) {
-    const StepTrace& trace = *preview.trace;
-    std::vector<TimeSplit> split(
-        static_cast<std::size_t>(watchedRanks(preview.spec) + traitsOf(preview.spec).servers));
+std::optional<double> meanStepSeconds(const Prediction& prediction) {
+    if (prediction.seconds && prediction.steps > 0)
+        return *prediction.seconds / static_cast<double>(*prediction.steps);
+    return prediction.stepSeconds;
+}
+
+/// Diagnoses one step of `stepSeconds`, in which the ranks divide their time as they do in the trace.
+SpeedVerdict diagnoseTrace(const RunSpec& spec, const Prediction& prediction, const StepTrace& trace,
+                           double stepSeconds) {
+    // The traced steps have full batches, so they may be longer than the mean step.
+    const double scale = (prediction.stepSeconds > 0 ? stepSeconds / *prediction.stepSeconds : 1) /
+                         static_cast<double>(trace.steps);
+    std::vector<TimeSplit> split(static_cast<std::size_t>(watchedRanks(spec) + traitsOf(spec).servers));
     for (const Event& event : trace.events) {
         const auto* span = std::get_if<Span>(&event);
         if (!span || span->lane != Lane::Compute || span->phase == Phase::Wait) continue;
         TimeSplit& rank = split.at(span->stamp.rank.index());
-        (computesIn(span->phase) ? rank.compute : rank.transfer) += secondsOf(span->stamp.at - span->begin);
+        (computesIn(span->phase) ? rank.compute : rank.transfer) +=
+            scale * secondsOf(span->stamp.at - span->begin);
     }
-    MeasuredInterval measured{.seconds = stepSeconds * static_cast<double>(trace.steps),
-                              .steps = trace.steps};
+    MeasuredInterval measured{.seconds = stepSeconds, .steps = 1};
     for (TimeSplit& rank : split) {
         rank.waiting = std::max(0.0, measured.seconds - rank.compute - rank.transfer);
         measured.computing.push_back(rank.compute);
     }
-    return diagnose(preview.spec, preview.prediction, measured, split);
+    const TimeShares shares = timeSharesOf(spec, measured, split);
+    return {diagnose(spec, prediction, measured, split, shares), shares, split};
+}
+
+/// Without a trace, the prediction's `delay` is all there is to judge by.
+SpeedVerdict diagnoseDelay(const RunSpec& spec, const Prediction& prediction) {
+    const auto seconds = meanStepSeconds(prediction);
+    if (!seconds || !prediction.delay) return {};
+    const MeasuredInterval step{.seconds = *seconds, .steps = 1};
+    return {diagnose(spec, prediction, step), timeSharesOf(spec, step, {})};
 }
 
 void previewTraining(RunPreview& preview, const ResolvedRun& run) {
@@ -66,6 +82,8 @@ void previewTraining(RunPreview& preview, const ResolvedRun& run) {
     preview.trace = traceSteps(run, steps, true);
     if (!preview.trace) {
         preview.prediction = predictQuickly(run, std::nullopt);
+        if (traits.represented) preview.prediction.delay = predictDelay(spec, run.model(), 0, {}, steps);
+        preview.verdict = diagnoseDelay(spec, preview.prediction);
         return;
     }
 
@@ -78,22 +96,23 @@ void previewTraining(RunPreview& preview, const ResolvedRun& run) {
     if (const auto samples = run.data().trainSamples; samples && cost <= kMaxFullCost) {
         prediction = predict(run);
         prediction.delay = predictDelay(spec, run.model(), *samples, {}, prediction.steps);
-        stepSeconds = prediction.stepSeconds.value_or(stepSeconds);
-        if (prediction.seconds && prediction.steps > 0)
-            stepSeconds = *prediction.seconds / static_cast<double>(*prediction.steps);
+        stepSeconds = meanStepSeconds(prediction).value_or(stepSeconds);
     } else {
         // A server staggers its workers and a pipeline fills, so later steps are faster than the first.
         const auto longer =
-            traits.servers > 0 || stepsOverlap ? traceSteps(run, steps + 1, false) : std::nullopt;
+            traits.servers > 0 || stepsOverlap || (traits.mesh.pipeline > 1 && !traits.represented)
+                ? traceSteps(run, steps + 1, false)
+                : std::nullopt;
         const double later = longer ? longer->seconds - traced : stepSeconds;
         prediction = predictQuickly(run, StepSeconds{traced - static_cast<double>(steps - 1) * later, later});
-        if (cost * steps <= kMaxDelayCost)
+        // A large model's delay is a closed form.
+        if (traits.represented || cost * steps <= kMaxDelayCost)
             prediction.delay = predictDelay(spec, run.model(), meshOf(spec).data * spec.batch, {}, steps);
     }
     if (hasUnknownShards(spec) && !prediction.stepSeconds && !prediction.seconds)
         prediction.delay.reset();
     else
-        preview.bottleneck = diagnoseTrace(preview, stepSeconds);
+        preview.verdict = diagnoseTrace(spec, prediction, *preview.trace, stepSeconds);
 }
 
 void previewRounds(RunPreview& preview, const ResolvedRun& run) {
@@ -110,7 +129,8 @@ void previewRounds(RunPreview& preview, const ResolvedRun& run) {
     if (!rounds) return;
     preview.prediction = predictQuickly(run, StepSeconds{rounds->roundSeconds, rounds->roundSeconds});
     preview.prediction.delay = rounds->delay;
-    preview.bottleneck = diagnose(spec, preview.prediction, {.seconds = rounds->roundSeconds, .steps = 1});
+    preview.verdict.bottleneck =
+        diagnose(spec, preview.prediction, {.seconds = rounds->roundSeconds, .steps = 1});
 }
 
 void previewServing(RunPreview& preview, const ResolvedRun& run) {
@@ -125,13 +145,13 @@ void previewServing(RunPreview& preview, const ResolvedRun& run) {
     const std::string arrivals =
         "requests arrive at " + roundedNumber(std::round(100 * load)) + "% of capacity";
     if (load < kSaturatedLoad)
-        preview.bottleneck.text = run.spec().requests.arrivals == Arrivals::Burst
-                                      ? "On average " + arrivals + ", but a burst may build a queue."
-                                      : "There is no bottleneck, because " + arrivals + ".";
+        preview.verdict.bottleneck.text = run.spec().requests.arrivals == Arrivals::Burst
+                                              ? "On average " + arrivals + ", but a burst may build a queue."
+                                              : "There is no bottleneck, because " + arrivals + ".";
     else
-        preview.bottleneck = {BottleneckKind::Worker, std::nullopt, std::min(1.0, load),
-                              "The replicas are saturated, because " + arrivals +
-                                  (theory.overload.empty() ? "." : ". The queue keeps growing.")};
+        preview.verdict.bottleneck = {BottleneckKind::Worker, std::nullopt, std::min(1.0, load),
+                                      "The replicas are saturated, because " + arrivals +
+                                          (theory.overload.empty() ? "." : ". The queue keeps growing.")};
 }
 
 RunPreview makePreview(const ResolvedRun& run) {
@@ -191,9 +211,19 @@ std::vector<Event> previewStep(const ResolvedRun& run) {
     return events;
 }
 
-Bottleneck previewBottleneck(const ResolvedRun& run) {
+SpeedVerdict previewVerdict(const ResolvedRun& run) {
     const auto preview = previewIfPossible(run);
-    return preview ? preview->bottleneck : Bottleneck{};
+    return preview ? preview->verdict : SpeedVerdict{};
+}
+
+SpeedVerdict previewVerdict(const ResolvedRun& run, const Prediction& prediction) {
+    const RunSpec& spec = run.spec();
+    const auto seconds = meanStepSeconds(prediction);
+    if (!seconds || !prediction.delay) return previewVerdict(run);
+    const auto preview =
+        hasUnknownShards(spec) || traitsOf(spec).hasClients() ? nullptr : previewIfPossible(run);
+    return preview && preview->trace ? diagnoseTrace(spec, prediction, *preview->trace, *seconds)
+                                     : diagnoseDelay(spec, prediction);
 }
 
 Prediction previewPrediction(const ResolvedRun& run) {

@@ -5,12 +5,12 @@
 #include "engine/estimate/predict.h"
 #include "engine/events/event.h"
 #include "engine/model/resolved_run.h"
-#include "engine/results/bottleneck.h"
+#include "engine/results/verdict.h"
 
 namespace rondo {
 
 // What a run will do, quickly enough to follow a slider: without LibTorch, without reading data, and with
-// bounded work. The settings must be valid. Faults are ignored. Thread: any. The three functions share one
+// bounded work. The settings must be valid. Faults are ignored. Thread: any. These functions share one
 // cached result, so only the first call for the same settings costs anything.
 
 /// RunStarted with previewPrediction(), then the spans and messages of the run's first step, made by the
@@ -28,7 +28,9 @@ std::vector<Event> previewStep(const ResolvedRun& run);
 
 /// What will limit the run. Its text is empty if that can't be known beforehand. Above about 600 ranks it
 /// is judged from the first step alone, and names a straggler but no single link.
-Bottleneck previewBottleneck(const ResolvedRun& run);
+SpeedVerdict previewVerdict(const ResolvedRun& run);
+/// The same from a full prediction with its `delay`, which has no such limit and knows the shards' sizes.
+SpeedVerdict previewVerdict(const ResolvedRun& run, const Prediction& prediction);
 
 /// predict() with its `delay`. On all but small clusters the times are extrapolated from the first steps.
 /// Throws like predict().

@@ -22,9 +22,4 @@ std::vector<TimeSplit> splitTime(const FiguresOfRanks& ranks, double seconds);
 std::vector<TimeSplit> splitClientTime(const Report& report, const ModelPlan& model,
                                        std::span<const std::int64_t> samples);
 
-/// diagnose() of bottleneck.h for an interval whose time split is known, by rank. If one worker holds up the
-/// others, the text then says how long they wait.
-Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured,
-                    std::span<const TimeSplit> split);
-
 }  // namespace rondo

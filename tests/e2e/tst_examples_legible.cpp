@@ -1,8 +1,10 @@
-// No text is elided, clipped or overlapping: in every example, before, during and after its run. Each example
-// is checked at 1366×768 in the light and projector themes, which are the tightest, and in one of the four
-// other looks; the exhaustive variant checks all six. To look at the examples, set RONDO_SCREENSHOTS to a
-// folder: each then runs to its end, and the window is saved there in all looks.
+// No text is elided, clipped or overlapping, and the banner, the metrics and the timeline agree: in every
+// example, before, during and after its run. Each example is checked at 1366×768 in the light and projector
+// themes, which are the tightest, and in one of the four other looks; the exhaustive variant checks all six.
+// To look at the examples, set RONDO_SCREENSHOTS to a folder: each then runs to its end, and the window is
+// saved there in all looks.
 #include <QDir>
+#include <QRegularExpression>
 #include <QTabWidget>
 #include <QTest>
 
@@ -14,6 +16,10 @@
 #include "ui/pages/lab/panel_tabs.h"
 #include "ui/run/settings/presets.h"
 #include "ui/views/panels/message_bar.h"
+#include "ui/views/panels/metrics_card.h"
+#include "ui/views/panels/preset_hint.h"
+#include "ui/views/timeline/timeline_view.h"
+#include "ui/views/topology/topology_view.h"
 
 namespace tst_examples_legible {
 
@@ -42,6 +48,32 @@ class TestExamplesLegible final : public QObject {
     void audit(const QString& what) {
         QCoreApplication::processEvents();
         for (const QString& problem : test::textProblems(*window_)) problems_ << what + ": " + problem;
+    }
+    /// Every view that states a figure states the same one.
+    void auditAgreement(const QString& when) {
+        const auto& topology = window_->panels().get<TopologyView>();
+        QVERIFY(QTest::qWaitFor([&] { return !topology.bannerText().startsWith("Predicting"); }, 60'000));
+        auto& timeline = window_->panels().get<TimelineView>();
+        QStringList texts{topology.bannerText(), window_->findChild<MetricsCard*>()->words()};
+        if (!timeline.isVisible()) timeline.resize(timeline.sizeHint());
+        for (const test::PaintedText& painted : test::TextRecorder::record(timeline)) texts << painted.text;
+        const QString all = texts.join('\n');
+        const auto statements = [&](const QString& before) {
+            QStringList values;
+            for (const auto& match :
+                 QRegularExpression("(?:" + before + R"() (<?\d+(\.\d+)?))").globalMatch(all))
+                values << match.captured(1);
+            if (values.count(values.value(0)) != values.size())
+                problems_ << when + ": the figures disagree in " + all;
+            return values.size();
+        };
+        statements("omputation takes|Efficiency:");
+        statements("makes each \\w+|Compression:");
+        statements("has spent ε =|Privacy loss ε:");
+        const auto bubbles =
+            statements("Bubble:?|bubble, at|bubble takes|bubble is the largest overhead. It takes");
+        if (bubbles == 1 && texts[1].contains("Bubble"))
+            problems_ << when + ": the timeline has no bubble in " + all;
     }
     void auditTabs(const QString& what) {
         LowerTabs& tabs = *window_->panels().tabs();
@@ -78,6 +110,9 @@ class TestExamplesLegible final : public QObject {
     void auditMessages() {
         for (MessageBar& bar = window_->messages(); bar.count() > 0; bar.dismiss())
             inEveryLook([&](const QString& look) {
+                if (bar.isCollapsedWarning() &&
+                    !window_->findChild<PresetHint*>()->findChild<QLabel*>()->isVisible())
+                    problems_ << look + ": a warning replaces the hint";
                 if (bar.severity() != Severity::Error) return audit("with a message, " + look);
                 for (const QString& problem : test::textProblems(bar)) problems_ << look + ": " + problem;
             });
@@ -140,6 +175,7 @@ class TestExamplesLegible final : public QObject {
         window_->openFirst(file);
         window_->showPlace(Place::Lab);
         inEveryLook([&](const QString& look) { audit("before the run, " + look); });
+        auditAgreement("before the run");
         // One example asks for a folder of data first.
         if (!std::holds_alternative<IdxData>(window_->document().readable().spec().data)) {
             RunController& controller = window_->controller();
@@ -149,10 +185,18 @@ class TestExamplesLegible final : public QObject {
                 QVERIFY(QTest::qWaitFor(
                     [&] { return controller.state() == State::Paused || !controller.busy(); }, 60'000));
             }
+            QVERIFY(QTest::qWaitFor(
+                [&] {
+                    const RunStore& store = window_->store();
+                    return serves(store.spec()) || store.over() || !store.steps().empty();
+                },
+                60'000));
             audit("paused");
+            auditAgreement("paused");
             screenshots_.isEmpty() ? controller.stop() : controller.resume();
             QVERIFY(reaches(State::Idle));
             QVERIFY(window_->store().hasRun());
+            auditAgreement("after the run");
             auditMessages();
             inEveryLook([&](const QString& look) {
                 audit("after the run, " + look);

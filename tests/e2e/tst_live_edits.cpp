@@ -3,6 +3,7 @@
 #include "tests/support/window/inspected_window.h"
 #include "ui/run/store/step_history.h"
 #include "ui/views/charts/bandwidth_view.h"
+#include "ui/views/panels/metrics_card.h"
 #include "ui/views/timeline/timeline_view.h"
 
 namespace tst_live_edits {
@@ -17,10 +18,10 @@ class TestLiveEdits final : public QObject {
     std::unique_ptr<Lab> lab_;
 
     /// Makes three steps, and returns the simulated time of the last one.
-    double stepSeconds() {
+    double stepSeconds(int steps = 3) {
         RunController& controller = lab_->window->controller();
         const auto& store = lab_->window->store();
-        for (int i = 0; i < 3; ++i) {
+        for (int i = 0; i < steps; ++i) {
             const std::size_t before = controller.busy() ? store.steps().size() : 0;
             controller.step(lab_->spec());
             const auto done = [&] {
@@ -59,6 +60,22 @@ class TestLiveEdits final : public QObject {
         QCOMPARE(lab_->popover.slider(PartSetting::Speed).value(), 1.0);
         for (const FaultHappened& fault : lab_->window->store().faults())
             QVERIFY(std::isfinite(fault.seconds));
+    }
+
+    void bannerAndMetrics_followAFaultWithinTwoSteps() {
+        const auto shownStepTime = [&] {
+            return lab_->window->findChild<MetricsCard*>()->metrics()[0].value;
+        };
+        stepSeconds(16);
+        lab_->click(1);
+        lab_->type(PartSetting::Speed, "0.25");
+        stepSeconds(2);
+        QVERIFY2(lab_->picture.bannerText().startsWith("Worker 1 is a straggler"),
+                 qPrintable(lab_->picture.bannerText()));
+        lab_->undoStack().undo();
+        const double usual = stepSeconds(2);
+        QVERIFY2(!lab_->picture.bannerText().contains("orker 1"), qPrintable(lab_->picture.bannerText()));
+        QVERIFY(near(shownStepTime().chopped(3).toDouble(), 1000 * usual));
     }
 
     void slowLink_isReset_andLatencyWaitsForTheNextRun() {

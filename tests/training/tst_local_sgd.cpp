@@ -168,10 +168,10 @@ class TestLocalSgd : public QObject {
         spec.evaluateEvery = 0;
         spec.cluster.times = {.forwardMs = 1};
         QCOMPARE(train(spec).report.bottleneck.kind, BottleneckKind::Link);
-        QCOMPARE(previewBottleneck(resolveRun(spec)).kind, BottleneckKind::Link);
+        QCOMPARE(previewVerdict(resolveRun(spec)).bottleneck.kind, BottleneckKind::Link);
         spec.algorithm = LocalSgdAlgorithm{200};
         QCOMPARE(train(spec).report.bottleneck.kind, BottleneckKind::None);
-        QCOMPARE(previewBottleneck(resolveRun(spec)).kind, BottleneckKind::None);
+        QCOMPARE(previewVerdict(resolveRun(spec)).bottleneck.kind, BottleneckKind::None);
     }
 
     void projectedWeights_driftApartAndSnapBack() {

@@ -115,8 +115,9 @@ class TestTimeSplit : public QObject {
             COMPARE_SECONDS(report.timeSplit[rank].transfer, 10 * 2 * (latency + bytes / 1.25e8), 1e-9);
             QVERIFY(report.timeSplit[rank].waiting > 0.95 * report.seconds);
         }
-        QCOMPARE(report.bottleneck.text, std::string("Worker 0's 10 Mbit/s link is the bottleneck. The other "
-                                                     "five workers wait for 99% of every step."));
+        QVERIFY(
+            report.bottleneck.text.starts_with("Worker 0's 10 Mbit/s link is the bottleneck. The other five "
+                                               "workers wait for 99% of every step, and computation takes "));
     }
 
     void straggler_isTheBottleneck_ifAFasterServerWouldHardlyHelp() {
@@ -196,12 +197,12 @@ class TestTimeSplit : public QObject {
             const double excess = predicted.at(rank).transfer - report.timeSplit[rank].transfer;
             QVERIFY2(excess > -2 * 250e-6 && excess < 78 * 50e-6 + 1e-6, qPrintable(QString::number(excess)));
         }
-        QCOMPARE(previewBottleneck(resolveRun(spec)).rank, std::optional(7));
+        QCOMPARE(previewVerdict(resolveRun(spec)).bottleneck.rank, std::optional(7));
     }
 
     void previewBottleneck_isThatOfTheRun() {
         const RunSpec spec = serverWithSlowLink();
-        const Bottleneck predicted = previewBottleneck(resolveRun(spec)),
+        const Bottleneck predicted = previewVerdict(resolveRun(spec)).bottleneck,
                          measured = train(spec).report.bottleneck;
         QCOMPARE(predicted.text, measured.text);
         QCOMPARE(predicted.rank, measured.rank);
@@ -216,7 +217,7 @@ class TestTimeSplit : public QObject {
     void realMachinesAndDeadlocks_haveNoPreview() {
         RunSpec spec = smallSpec(RunOn::Threads, 4, 8);
         QVERIFY(previewStep(resolveRun(spec)).empty());
-        QCOMPARE(previewBottleneck(resolveRun(spec)), Bottleneck{});
+        QCOMPARE(previewVerdict(resolveRun(spec)).bottleneck, Bottleneck{});
         spec.runOn = RunOn::Virtual;
         spec.algorithm = AllReduceAlgorithm{.collective = Collective::SendFirst};
         QVERIFY(previewStep(resolveRun(spec)).empty());

@@ -11,6 +11,14 @@
 
 namespace rondo::ui {
 
+QString stepTitle(const RunSpec& spec, int step) {
+    return (traitsOf(spec).hasClients() ? tr("Round %1") : tr("Step %1")).arg(countText(stepNumber(step)));
+}
+
+QString compressionRatioText(double ratio) {
+    return numberText(ratio, ratio >= 9.95 ? 1 : 0.1) + QChar(0x00d7);
+}
+
 QString epsilonText(double epsilon) {
     return std::isfinite(epsilon) ? numberText(epsilon, 0.01) : QStringLiteral("∞");
 }
@@ -30,13 +38,33 @@ QString byStageText(const std::vector<double>& values) {
     return all ? text : QStringLiteral("%1 … %2").arg(text, QString::number(values.back(), 'g', 4));
 }
 
-QString bubbleTheoryText(const ResolvedRun& run) {
-    std::optional<ClosedForm> form;
+namespace {
+
+std::optional<ClosedForm> bubbleFormula(const ResolvedRun& run) {
     try {
-        form = bubbleTheory(run);
+        return bubbleTheory(run);
     } catch (const BadInput&) {
-        // A file's data may have another shape than the settings promise.
+        return std::nullopt;  // a file's data may have another shape than the settings promise
     }
+}
+
+}  // namespace
+
+std::optional<double> textbookBubble(const ResolvedRun& run) {
+    const auto form = bubbleFormula(run);
+    return form ? std::optional(form->value) : std::nullopt;
+}
+
+QString bubbleMeaning(const ResolvedRun& run) {
+    if (traitsOf(run.spec()).represented)
+        return tr("The estimated fraction of a step in which a stage waits for other stages.");
+    return (tr("The fraction of a step in which a stage is idle, averaged over the stages.") + u'\n' +
+            bubbleTheoryText(run))
+        .trimmed();
+}
+
+QString bubbleTheoryText(const ResolvedRun& run) {
+    const auto form = bubbleFormula(run);
     if (!form) return {};
     const MeshShape mesh = meshOf(run.spec());
     const StagesSpec& stages = *stagesOf(run.spec());

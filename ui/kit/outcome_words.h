@@ -9,14 +9,20 @@
 
 namespace rondo::ui {
 
-QString lossText(double loss);        ///< "0.172"; in words when it is not finite
-QString epsilonText(double epsilon);  ///< what privacy has spent: "2.60"; "∞" without noise
+QString lossText(double loss);                     ///< "0.172"; in words when it is not finite
+QString stepTitle(const RunSpec& spec, int step);  ///< "Step 12" or "Round 12"
+QString compressionRatioText(double ratio);        ///< "2.0×", "500×"
+QString epsilonText(double epsilon);               ///< what privacy has spent: "2.60"; "∞" without noise
 
 /// "4, 3, 2, 1", of many stages "8, 7, 6 … 1".
 QString byStageText(const std::vector<double>& values);
 /// "Theory: (p − 1) / (m + p − 1) = 27.3%" with its symbols; empty for schedules without a published
 /// formula.
 QString bubbleTheoryText(const ResolvedRun& run);
+/// The value of that formula, such as (p − 1) / (m + p − 1).
+std::optional<double> textbookBubble(const ResolvedRun& run);
+/// The definition of the measured bubble and the formula, for a tooltip.
+QString bubbleMeaning(const ResolvedRun& run);
 
 /// The formula for the bytes of a step, with its symbols explained; empty where nothing is exchanged.
 QString formulaOf(const RunSpec& spec);

@@ -41,7 +41,8 @@ bool NoticeOverlay::eventFilter(QObject* watched, QEvent* event) {
     const QEvent::Type type = event->type();
     const bool barChanged =
         type == QEvent::LayoutRequest || type == QEvent::ShowToParent || type == QEvent::HideToParent;
-    const bool rowToggled = watched == row_ && (type == QEvent::Show || type == QEvent::Hide);
+    const bool rowToggled = watched == row_ && (type == QEvent::Show || type == QEvent::Hide ||
+                                                type == QEvent::DynamicPropertyChange);
     if (watched == &messages_ ? barChanged : type == QEvent::Resize || rowToggled) place();
     return false;
 }
@@ -62,9 +63,13 @@ QSize NoticeOverlay::toastSize(int maxWidth) const {
 }
 
 void NoticeOverlay::place() {
-    const QRect row = rowRect();
+    QRect row = rowRect();
     const bool hasBar = !messages_.isHidden(), hasToast = !toast_->isHidden();
     const Theme& theme = themeOf(stage_);
+    const bool sharesRow =
+        !row.isEmpty() && row_->property("hasHint").toBool() && messages_.isCollapsedWarning();
+    if (sharesRow)
+        row.setLeft(row.right() - std::max(theme.space(56), theme.sparse ? 0 : row.width() * 11 / 20));
     const int margin = theme.space(5), maxWidth = std::min(theme.space(170), stage_.width() - 2 * margin);
     int bottom = stage_.height() - margin;
     const auto put = [&](QWidget& notice, QSize size, bool inRow) {
@@ -81,7 +86,7 @@ void NoticeOverlay::place() {
     if (hasBar) put(messages_, {barInRow ? row.width() : maxWidth, messages_.sizeHint().height()}, barInRow);
     restyle(*toast_, "inRow", toastInRow);
     if (hasToast) put(*toast_, toastSize(toastInRow ? row.width() : maxWidth), toastInRow);
-    Q_EMIT rowCovered(hasBar || hasToast);
+    Q_EMIT rowCovered(sharesRow ? row.width() + theme.space(2) : hasBar || hasToast ? stage_.width() : 0);
 }
 
 }  // namespace rondo::ui

@@ -13,6 +13,7 @@ class MessageBar;
 
 /// Places the message bar and a toast so that neither moves anything: over a row that is reserved for them,
 /// or above the bottom of the window while that row is out of sight. If both are shown, the bar gets the row.
+/// A warning stays until it is closed, so it takes only a part of a row whose `hasHint` property is true.
 class NoticeOverlay final : public QObject {
     Q_OBJECT
   public:
@@ -24,7 +25,7 @@ class NoticeOverlay final : public QObject {
     void showToast(const QString& text);
 
   Q_SIGNALS:
-    void rowCovered(bool on);
+    void rowCovered(int pixels);  ///< from its right end
 
   protected:
     bool eventFilter(QObject* watched, QEvent* event) override;

@@ -118,7 +118,7 @@ void MainWindow::makeFrame() {
     topologies_ = new TopologyMenu(document_, glossary_, this);
     presetsMenu_ = new PresetsMenu(places_.resources + QStringLiteral("/runs"), this);
     transport_ = new Transport(*this, controller_, store_, document_, *series_);
-    metrics_ = new MetricsCard(store_);
+    metrics_ = new MetricsCard(store_, focus_);
     lab_ = new LabPage({.form = form_, .hint = presets_->hint(), .metrics = metrics_, .panels = panels_},
                        session_);
     frame_ =

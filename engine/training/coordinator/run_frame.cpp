@@ -421,8 +421,10 @@ TrainingResult RunFrame::end() {
         options_.live->finish({static_cast<std::int32_t>(result_.report.steps), result_.weights});
     result_.report.notices = sink_.sentences();
     result_.report.eventsDropped = sink_.dropped() - droppedBefore_;
-    result_.report.bottleneck = result_.report.branch ? diagnoseSince(*resumed_, result_.report, prediction_)
-                                                      : diagnose(result_.report, prediction_);
+    // The prediction describes only the steps that were made with the present settings.
+    const bool forked = result_.report.branch || (resumed_ && forkOfResumed(*resumed_, spec_));
+    result_.report.bottleneck = forked ? diagnoseSince(*resumed_, result_.report, prediction_)
+                                       : diagnose(result_.report, prediction_);
     RunEnded ended;
     ended.stamp = stamp();
     ended.state = result_.report.status;

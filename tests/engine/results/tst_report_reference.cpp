@@ -379,7 +379,8 @@ std::vector<Section> sections() {
         {"Predictions",
          "`predicted` holds what theory expects for the settings, as `rondo-cli predict --json` prints it. A "
          "key is absent if there is no prediction for it; times are predicted only for a simulated cluster. "
-         "For a serving run, `predicted` can also have the keys of [inference serving](#inference-serving).",
+         "For a serving run, `predicted` can also have the keys of [inference serving](#inference-serving). "
+         "`predict` also prints the `bottleneck` of a simulated run, without its faults.",
          {
              {"predicted", "object", "",
               "The predictions. It is empty if the run failed before they were made."},
@@ -421,6 +422,12 @@ std::vector<Section> sections() {
               "absent if no single rank is the cause"},
              {"predicted.delay.step_seconds", "number", "s", "Time that the cause costs in an average step."},
              {"predicted.delay.cause", "string", "", "The cause in words."},
+             {"predicted.delay.minor", "object", "", "The largest overhead of a run without a bottleneck.",
+              "only if `kind` is `none` and it takes at least 1% of the time"},
+             {"predicted.delay.minor.kind", "string", "", "As `predicted.delay.kind`."},
+             {"predicted.delay.minor.rank", "integer", "", "As `predicted.delay.rank`.",
+              "absent if no single rank is the cause"},
+             {"predicted.delay.minor.step_seconds", "number", "s", "As `predicted.delay.step_seconds`."},
              {"predicted.cores", "integer", "",
               "The CPU cores that all ranks share. Only a run adds it, not `predict`.",
               "absent if the ranks are simulated or on several machines"},

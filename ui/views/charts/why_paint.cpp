@@ -86,7 +86,7 @@ void WhyView::paintSplits(QPainter& painter) const {
     double nameWidth = 0;
     for (const RankSplit& one : splits_)
         nameWidth = std::max(nameWidth, metrics.horizontalAdvance(rankName(one.rank, names)));
-    const auto bottleneck = bottleneckSoFar(store_).rank;
+    const auto bottleneck = verdicts_->verdict().bottleneck.rank;
     for (std::size_t i = 0; i < splits_.size(); ++i) {
         const QRectF row = splitRow(i);
         const int rank = splits_[i].rank;

@@ -33,23 +33,14 @@ std::vector<Span> spansIn(const RunStore& store, Nanoseconds begin, Nanoseconds 
     return spans;
 }
 
-MeasuredInterval measuredIn(const RunStore& store, const StepPoint& step, std::span<const Span> spans) {
-    MeasuredInterval measured{
-        .begin = step.begin, .seconds = step.seconds - step.begin, .steps = 1, .faults = store.faults()};
-    const int ranks = store.workers() + serversOf(store.spec());
-    measured.computing.resize(static_cast<std::size_t>(std::max(0, ranks)));
-    for (const Span& span : spans)
-        if (computesIn(span.phase) && span.stamp.rank.value < ranks)
-            measured.computing[span.stamp.rank.index()] +=
-                std::max(0.0, std::min(secondsOf(span.stamp.at), step.seconds) -
-                                  std::max(secondsOf(span.begin), step.begin));
-    return measured;
-}
-
 }  // namespace
 
 WhyView::WhyView(const RunStore& store, Focus& focus, QWidget* parent)
-    : Themed(parent), store_(store), focus_(focus), sums_(store) {
+    : Themed(parent),
+      store_(store),
+      focus_(focus),
+      verdicts_(VerdictFeed::shared(store, focus)),
+      sums_(store) {
     setAttribute(Qt::WA_OpaquePaintEvent);
     setAccessibleName(tr("Time split by rank and critical path"));
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
@@ -59,7 +50,7 @@ WhyView::WhyView(const RunStore& store, Focus& focus, QWidget* parent)
         }
         if (changes.reset || changes.state || changes.has<StepCompleted, ServingMeasured>()) update();
     });
-    connect(&focus_, &Focus::cursorChanged, this, [this] { update(); });
+    connect(verdicts_.get(), &VerdictFeed::changed, this, [this] { update(); });
     connect(&focus_, &Focus::selectionChanged, this, [this] { update(); });
 }
 
@@ -75,13 +66,10 @@ void WhyView::trace() {
         step_ = -1;
         path_.clear();
         blame_.clear();
-        stepDiagnosis_.clear();
     } else if (step->step != step_) {
         traceStep(*step);
     }
-    const QString ofRun =
-        store_.result() ? QString::fromStdString(store_.result()->bottleneck.text) : QString();
-    words_ = (step && focus_.cursor()) || ofRun.isEmpty() ? stepDiagnosis_ : ofRun;
+    words_ = QString::fromStdString(verdicts_->verdict().bottleneck.text);
     setAccessibleDescription(words_);
 }
 
@@ -97,8 +85,8 @@ void WhyView::measureSplits() {
     // client was not sampled as waiting, which would hide how the clients differ.
     const bool reported = !step && store_.result() && !RankNames::of(store_).clients && !isBranch(store_);
     splits_.clear();
-    for (const int rank :
-         sampleOfRanks(ranks, notableRanks(store_, focus_.rank(), bottleneckSoFar(store_).rank), rows)) {
+    for (const int rank : sampleOfRanks(
+             ranks, notableRanks(store_, focus_.rank(), verdicts_->verdict().bottleneck.rank), rows)) {
         const auto index = static_cast<std::size_t>(rank);
         splits_.push_back({rank, reported && index < store_.result()->timeSplit.size()
                                      ? store_.result()->timeSplit[index]
@@ -116,8 +104,6 @@ void WhyView::traceStep(const StepPoint& step) {
     const double microseconds = store_.virtualTime() ? store_.spec().cluster.link.latencyUs : 0;
     path_ = criticalPath(spans, messages, begin, end, Nanoseconds{std::llround(1000 * microseconds)});
     blame_ = blameIn(path_);
-    stepDiagnosis_ = QString::fromStdString(
-        diagnose(store_.spec(), store_.prediction(), measuredIn(store_, step, spans)).text);
 }
 
 QString WhyView::nameOf(Rank rank, Rank peer) const {

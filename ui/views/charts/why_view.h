@@ -7,6 +7,7 @@
 #include "ui/kit/sheet.h"
 #include "ui/kit/themed.h"
 #include "ui/run/store/focus.h"
+#include "ui/run/store/verdict_feed.h"
 #include "ui/views/timeline/lane_sums.h"
 
 namespace rondo::ui {
@@ -63,13 +64,14 @@ class WhyView final : public Themed<QWidget> {
 
     const RunStore& store_;
     Focus& focus_;
+    const std::shared_ptr<const VerdictFeed> verdicts_;
     AreaSums sums_;
     int step_ = -1;  ///< that was traced
     std::vector<PathPart> path_;
     std::vector<Blame> blame_;
     std::vector<RankSplit> splits_;
     std::size_t ranks_ = 0;  ///< of which splits_ is a sample
-    QString words_, stepDiagnosis_;
+    QString words_;
 };
 
 }  // namespace rondo::ui

@@ -92,6 +92,9 @@ struct RunFields {
         if constexpr (std::remove_cvref_t<decltype(io)>::reads)
             if (io.rest().empty()) return;  // written before there were branches
         forks(io, run.forks);
+        if constexpr (std::remove_cvref_t<decltype(io)>::reads)
+            if (io.rest().empty()) return;  // written without the mean bubble
+        optional(io, run.meanBubble, [&](double& v) { io.value(v); });
     }
 
   private:

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "engine/algorithms/topology.h"
+#include "ui/run/store/run_verdict.h"
 #include "ui/run/store/step_history.h"
 #include "ui/tr.h"
 #include "ui/views/curves/kept_runs.h"
@@ -137,6 +138,7 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
     }
     takeOtherCurves(run, store);
     if (store.result()) takeReport(run, *store.result());
+    if (run.bubble) run.meanBubble = verdictAt(store, std::nullopt).shares.bubble;
     if (serves(run.spec)) {
         run.serving = servingFigures(store);
         run.predictedServing = store.prediction().serving;

@@ -42,6 +42,8 @@ struct KeptRun {
     std::optional<double> backdoorAccuracy, epsilon;          ///< as in the report
     std::optional<double> bubble, activations;  ///< of a pipeline; of the stage that keeps the most of them
     std::vector<Fork> forks;                    ///< of a branch
+    std::optional<double>
+        meanBubble;  ///< TimeShares::bubble, whereas `bubble` is the report's bubble_fraction
 
     /// Empty when there is no run, or it has no step and no answer yet.
     static std::optional<KeptRun> of(const RunStore& store);

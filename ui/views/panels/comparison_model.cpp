@@ -142,7 +142,7 @@ std::optional<double> ComparisonModel::figure(const KeptRun& run, int column) co
         case Epsilon:
             return run.epsilon;
         case Bubble:
-            return run.bubble;
+            return run.meanBubble ? run.meanBubble : run.bubble;
         case Activations:
             return run.activations;
         case SecondsToTarget:

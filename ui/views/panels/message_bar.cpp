@@ -100,6 +100,10 @@ Severity MessageBar::severity() const {
     return messages_.empty() ? Severity::Information : messages_.back().severity;
 }
 
+bool MessageBar::isCollapsedWarning() const {
+    return severity() == Severity::Warning && messages_.back().button.isEmpty() && !expanded_;
+}
+
 void MessageBar::onMessagesChanged() {
     if (count() < 2) more_->setChecked(false);
     refresh();
@@ -176,15 +180,19 @@ int MessageBar::listHeight() {
     return list->layout()->heightForWidth(std::max(1, scroll_->width()));
 }
 
-/// If not even the first sentence fits the row, the whole message is shown.
+/// If not even the first sentence fits the row, a warning is abbreviated, and any other message is shown
+/// whole.
 void MessageBar::fitWording() {
     const auto showWording = [this](const QString& wording) {
         front_->setText(wording);
         front_->setToolTip(wording == text() ? QString() : plainTip(text()));
         more_->setVisible(count() > 1 || expanded_ || wording != text());
     };
+    QStringList wordings = leadingSentences(text());
+    if (isCollapsedWarning())
+        wordings << wordings.last().section(QStringLiteral(": "), 0, 0) << tr("Warning");
     if (rowHeight_ > 0 && !expanded_ && severity() != Severity::Error)
-        for (const QString& wording : leadingSentences(text())) {
+        for (const QString& wording : wordings) {
             showWording(wording);
             if (listHeight() <= rowHeight_ - 2 * frameWidth()) return;
         }

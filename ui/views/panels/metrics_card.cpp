@@ -4,12 +4,12 @@
 
 namespace rondo::ui {
 
-MetricsCard::MetricsCard(const RunStore& store, QWidget* parent)
-    : MetricsRow(parent), store_(store), shown_(store) {
+MetricsCard::MetricsCard(const RunStore& store, const Focus& focus, QWidget* parent)
+    : MetricsRow(parent), store_(store), verdicts_(VerdictFeed::shared(store, focus)), shown_(store) {
+    connect(verdicts_.get(), &VerdictFeed::changed, this, &MetricsCard::invalidate);
     connect(&shown_, &ShownRun::changed, this, &MetricsCard::invalidate);
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
-        if (changes.reset || changes.state || changes.has<StepCompleted, ServingMeasured, TrustMeasured>())
-            invalidate();
+        if (changes.reset || changes.has<ServingMeasured>()) invalidate();
     });
 }
 
@@ -29,9 +29,9 @@ void MetricsCard::invalidate() {
 }
 
 HeadlineMetrics MetricsCard::currentMetrics() const {
-    if (!shown_.showsPreview()) return measuredMetrics(store_);
+    if (!shown_.showsPreview()) return measuredMetrics(store_, verdicts_->verdict());
     if (showsPredictions_) return predictedMetrics(*shown_.preview());
-    return store_.hasRun() ? measuredMetrics(store_) : blankMetrics(*shown_.preview());
+    return store_.hasRun() ? measuredMetrics(store_, verdicts_->verdict()) : blankMetrics(*shown_.preview());
 }
 
 const HeadlineMetrics& MetricsCard::metrics() const {

@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "ui/run/store/shown_run.h"
+#include "ui/run/store/verdict_feed.h"
 #include "ui/views/panels/metrics_row.h"
 
 namespace rondo::ui {
@@ -12,7 +13,7 @@ namespace rondo::ui {
 class MetricsCard final : public MetricsRow {
     Q_OBJECT
   public:
-    explicit MetricsCard(const RunStore& store, QWidget* parent = nullptr);
+    MetricsCard(const RunStore& store, const Focus& focus, QWidget* parent = nullptr);
     void setPreview(const ResolvedRun& next) { shown_.setPreview(next); }
     /// False where a prediction would give away the answer, as in a lesson: then only runs are shown.
     void setShowsPredictions(bool shows);
@@ -25,6 +26,7 @@ class MetricsCard final : public MetricsRow {
     HeadlineMetrics currentMetrics() const;
 
     const RunStore& store_;
+    const std::shared_ptr<const VerdictFeed> verdicts_;
     ShownRun shown_;
     bool showsPredictions_ = true;
     mutable std::optional<HeadlineMetrics> metrics_;  ///< computed when it is needed

@@ -1,12 +1,8 @@
 #include "ui/views/panels/metrics_values.h"
 
 #include <algorithm>
-#include <cmath>
 #include <optional>
-#include <set>
 #include <span>
-#include <utility>
-#include <vector>
 
 #include "engine/algorithms/federated/federated.h"
 #include "engine/estimate/scale/plan_estimate.h"
@@ -16,7 +12,7 @@
 #include "ui/kit/outcome_words.h"
 #include "ui/run/store/local_steps.h"
 #include "ui/run/store/run_forks.h"
-#include "ui/run/store/run_store.h"
+#include "ui/run/store/run_verdict.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -27,106 +23,35 @@ namespace {
 struct MetricNumbers {
     std::optional<double> stepSeconds, stepBytes, efficiency, bubble, compression, epsilon, updates;
     ServingFigures serving;
+    std::optional<int> step;       ///< at the cursor
     bool ofWholeRun = false;       ///< else of the latest steps
     bool ofFastestWorker = false;  ///< `stepSeconds`; theory has that of the slowest
 };
 
-constexpr std::int64_t kRecentSteps = 9;  ///< that a live value is taken from
-constexpr int kSampledWorkers = 64;
-
-bool isOutsideOfSteps(Phase phase) {
-    return phase == Phase::Evaluate || phase == Phase::Preprocess;
-}
-
-std::optional<double> computeFraction(double compute, double time) {
-    return compute > 0 && time > 0 ? std::optional(std::min(1.0, compute / time)) : std::nullopt;
-}
-
-std::optional<double> recentEfficiency(const RunStore& store, const StepPoint& first, const StepPoint& last) {
-    const auto from = static_cast<std::int64_t>(first.begin * 1e9);
-    const auto to = static_cast<std::int64_t>(last.seconds * 1e9);
-    double compute = 0, time = 0;
-    for (int rank = 0; rank < store.workers(); rank += store.workers() / kSampledWorkers + 1) {
-        const SpanLane* lane = laneOf(store, rank, Lane::Compute);
-        if (!lane) continue;
-        time += static_cast<double>(to - from);
-        for (const LaneSpan& span : lane->visible(from, to)) {
-            const auto inside =
-                std::max<std::int64_t>(0, std::min(span.end, to) - std::max(span.begin, from));
-            if (computesIn(span.phase)) compute += static_cast<double>(inside);
-            if (isOutsideOfSteps(span.phase)) time -= static_cast<double>(inside);
-        }
-    }
-    return computeFraction(compute, time);
-}
-
-std::optional<double> reportedEfficiency(const Report& report, int workers) {
-    const auto count = std::min(report.phases.size(), static_cast<std::size_t>(workers));
-    double compute = 0;
-    for (std::size_t rank = 0; rank < count; ++rank)
-        for (const auto& [phase, seconds] : report.phases[rank])
-            if (computesIn(phase)) compute += seconds;
-    return computeFraction(compute, report.seconds * static_cast<double>(count));
-}
-
-std::optional<double> predictedEfficiency(const ResolvedRun& run, double stepSeconds) {
-    // The preview of an asynchronous run has several steps, so this counts the steps of each worker.
-    double compute = 0;
-    std::set<std::pair<int, int>> workerSteps;
-    for (const Event& event : previewStep(run)) {
-        const auto* span = std::get_if<Span>(&event);
-        if (!span || span->stamp.rank.value >= run.spec().workers || !computesIn(span->phase)) continue;
-        compute += secondsOf(span->stamp.at - span->begin);
-        if (span->step != kNone) workerSteps.emplace(span->stamp.rank.value, span->step);
-    }
-    return computeFraction(compute, stepSeconds * static_cast<double>(workerSteps.size()));
-}
-
-void takeRecentSteps(MetricNumbers& numbers, const RunStore& store) {
+/// The mean over all steps so far, because a step may be counted before all of its bytes are.
+std::optional<double> bytesPerStep(const RunStore& store) {
+    if (const auto& report = store.result(); report && report->steps > 0 && !isBranch(store))
+        return static_cast<double>(report->traffic.payloadBytes) / static_cast<double>(report->steps);
     const std::span<const StepPoint> all = ownSteps(store);
-    if (all.empty()) return;
-    const std::int64_t period = traitsOf(store.spec()).stepsPerRound;
-    const auto recent = latestPeriods(all, period, kRecentSteps);
-    // The median, because a step that is followed by an evaluation takes longer.
-    std::vector<double> seconds;
-    for (const StepPoint& step : recent) seconds.push_back(step.seconds - step.begin);
-    std::ranges::sort(seconds);
-    numbers.stepSeconds =
-        period > 1 ? (recent.back().seconds - recent.front().begin) / static_cast<double>(recent.size())
-                   : seconds[(seconds.size() - 1) / 2];
+    if (all.empty()) return std::nullopt;
+    const StepPoint& last = latestPeriods(all, traitsOf(store.spec()).stepsPerRound, 1).back();
     const StepPoint before = all.size() < store.steps().size() ? *(all.data() - 1) : StepPoint{.step = -1};
-    numbers.stepBytes = static_cast<double>(recent.back().payloadBytes - before.payloadBytes) /
-                        (recent.back().step - before.step);
-    if (store.eventsDropped() == 0)
-        numbers.efficiency = recentEfficiency(store, recent.front(), recent.back());
+    return static_cast<double>(last.payloadBytes - before.payloadBytes) / (last.step - before.step);
 }
 
-void takeReportedNumbers(MetricNumbers& numbers, const Report& report, int workers) {
-    if (report.steps <= 0 || !(report.seconds > 0)) return;
-    const auto steps = static_cast<double>(report.steps);
-    numbers.ofWholeRun = true;
-    numbers.stepSeconds = report.seconds / steps;
-    numbers.stepBytes = static_cast<double>(report.traffic.payloadBytes) / steps;
-    if (const auto efficiency = reportedEfficiency(report, workers)) numbers.efficiency = efficiency;
-    if (report.stages) numbers.bubble = report.stages->bubbleFraction;
-    if (report.compression) numbers.compression = report.compression->ratio();
-    if (report.epsilon) numbers.epsilon = report.epsilon;
-}
-
-MetricNumbers measuredNumbers(const RunStore& store) {
-    MetricNumbers numbers;
-    numbers.serving = servingFigures(store).value_or(ServingFigures{});
-    takeRecentSteps(numbers, store);
-    if (const auto& sent = store.all<CompressionMeasured>(); !sent.empty() && sent.back().encodedBytes > 0)
-        numbers.compression =
-            static_cast<double>(sent.back().denseBytes) / static_cast<double>(sent.back().encodedBytes);
-    if (const auto& trust = store.all<TrustMeasured>(); !trust.empty() && !std::isnan(trust.back().epsilon))
-        numbers.epsilon = trust.back().epsilon;
+MetricNumbers measuredNumbers(const RunStore& store, const RunVerdict& verdict) {
+    MetricNumbers numbers{.stepSeconds = verdict.stepSeconds,
+                          .stepBytes = bytesPerStep(store),
+                          .efficiency = verdict.shares.compute,
+                          .bubble = verdict.shares.bubble,
+                          .compression = verdict.compressionRatio,
+                          .epsilon = verdict.epsilon,
+                          .serving = servingFigures(store).value_or(ServingFigures{}),
+                          .step = verdict.interval.steps == 1 ? verdict.step : std::nullopt,
+                          .ofWholeRun = verdict.ofWholeRun && verdict.stepSeconds,
+                          .ofFastestWorker = countsFastestWorker(store)};
     if (const ClientHistory::Round& round = store.clients().round(); round.all() > 0)
         numbers.updates = round.counted + round.masked;
-    // A branch's report includes the steps of its parent, which had other settings.
-    if (store.result() && !isBranch(store)) takeReportedNumbers(numbers, *store.result(), store.workers());
-    numbers.ofFastestWorker = countsFastestWorker(store);
     return numbers;
 }
 
@@ -136,15 +61,10 @@ MetricNumbers predictedNumbers(const Prediction& prediction) {
     if (!numbers.stepSeconds && prediction.seconds && prediction.steps > 0)
         numbers.stepSeconds = *prediction.seconds / static_cast<double>(*prediction.steps);
     if (!prediction.sentPerStep.empty()) numbers.stepBytes = static_cast<double>(prediction.payloadPerStep());
-    if (prediction.parts) numbers.bubble = prediction.parts->bubbleFraction;
     numbers.compression = prediction.compressionRatio;
     numbers.epsilon = prediction.epsilon;
     numbers.serving = prediction.serving.value_or(ServingFigures{});
     return numbers;
-}
-
-QString ratioText(double ratio) {
-    return numberText(ratio, ratio >= 9.95 ? 1 : 0.1) + QChar(0x00d7);
 }
 
 QString perSecondText(double rate) {
@@ -201,8 +121,9 @@ HeadlineMetrics servingMetrics(const ServingFigures& measured, const ServingFigu
 }
 
 /// What limits or distinguishes this kind of run.
-MetricChoice characteristicMetric(const RunSpec& spec, const MetricNumbers& measured,
+MetricChoice characteristicMetric(const ResolvedRun& run, const MetricNumbers& measured,
                                   const MetricNumbers& theory) {
+    const RunSpec& spec = run.spec();
     if (measured.epsilon || theory.epsilon)
         return {{tr("Privacy loss ε"), tr("ε")},
                 measured.epsilon,
@@ -214,18 +135,16 @@ MetricChoice characteristicMetric(const RunSpec& spec, const MetricNumbers& meas
         return {{tr("Compression"), tr("Ratio")},
                 measured.compression,
                 theory.compression,
-                ratioText,
+                compressionRatioText,
                 {},
                 tr("The size of a dense gradient divided by its compressed size.")};
-    if (meshOf(spec).pipeline > 1 && (measured.bubble || theory.bubble))
-        return {
-            {tr("Bubble")},
-            measured.bubble,
-            theory.bubble,
-            shortPercentText,
-            {},
-            tr("The bubble fraction: the part of a step in which the stage with the longest span from first "
-               "to last pass does not compute. The timeline shows the idle time of all stages.")};
+    if (meshOf(spec).pipeline > 1)
+        return {{tr("Bubble")},
+                measured.bubble,
+                measured.bubble ? textbookBubble(run) : theory.bubble,
+                shortPercentText,
+                {},
+                bubbleMeaning(run)};
     if (traitsOf(spec).hasClients())
         return {{tr("Updates")},  measured.updates,
                 theory.updates,   wholeText,
@@ -247,6 +166,7 @@ HeadlineMetric stepTimeMetric(const RunSpec& spec, const MetricNumbers& measured
                         durationText,
                         {},
                         rounds ? tr("The duration of one round.") : tr("The duration of one step.")};
+    if (measured.step) choice.names.prepend(stepTitle(spec, *measured.step));
     if (measured.ofWholeRun) {
         choice.names.prepend(rounds ? tr("Mean round time") : tr("Mean step time"));
         choice.names.insert(1, rounds ? tr("Mean round") : tr("Mean step"));
@@ -294,8 +214,9 @@ HeadlineMetrics largeModelMetrics(const LargeRun& run, std::optional<double> sim
                    tr("The tokens per second of all GPUs together."))};
 }
 
-HeadlineMetrics chosenMetrics(const RunSpec& spec, const MetricNumbers& measured,
+HeadlineMetrics chosenMetrics(const ResolvedRun& run, const MetricNumbers& measured,
                               const MetricNumbers& theory) {
+    const RunSpec& spec = run.spec();
     if (const auto large = largeRunOf(spec)) return largeModelMetrics(*large, measured.stepSeconds);
     if (serves(spec)) return servingMetrics(measured.serving, theory.serving);
     const bool rounds = traitsOf(spec).hasClients();
@@ -310,7 +231,7 @@ HeadlineMetrics chosenMetrics(const RunSpec& spec, const MetricNumbers& measured
             rounds ? tr("The bytes that the server and the clients send in one round.")
                    : tr("The bytes that all ranks together send in one step, including what they forward.")}
             .made(),
-        characteristicMetric(spec, measured, theory).made()};
+        characteristicMetric(run, measured, theory).made()};
 }
 
 }  // namespace
@@ -327,13 +248,14 @@ QString communicationFormulaText(const RunSpec& spec) {
     return formula.isEmpty() ? formula : tr("Communication time in theory: %1").arg(formula);
 }
 
-HeadlineMetrics measuredMetrics(const RunStore& store) {
+HeadlineMetrics measuredMetrics(const RunStore& store, const RunVerdict& verdict) {
     MetricNumbers theory = predictedNumbers(store.prediction());
     // The report's mean includes shorter steps at the end of an epoch, so theory has to as well.
-    if (const auto& report = store.result(); report && report->steps > 0 && !isBranch(store))
+    if (const auto& report = store.result();
+        verdict.ofWholeRun && report && report->steps > 0 && !isBranch(store))
         if (const auto seconds = predictedSeconds(store.prediction(), *report))
             theory.stepSeconds = *seconds / static_cast<double>(report->steps);
-    return chosenMetrics(store.spec(), measuredNumbers(store), theory);
+    return chosenMetrics(store.resolved(), measuredNumbers(store, verdict), theory);
 }
 
 HeadlineMetrics predictedMetrics(const ResolvedRun& run) {
@@ -342,14 +264,14 @@ HeadlineMetrics predictedMetrics(const ResolvedRun& run) {
     MetricNumbers theory;
     try {
         theory = predictedNumbers(previewPrediction(run));
-        if (traitsOf(spec).hasClients())
-            theory.updates = static_cast<double>(updatesPerRound(spec));
-        else if (theory.stepSeconds && !theory.bubble && !theory.compression)
-            theory.efficiency = predictedEfficiency(run, *theory.stepSeconds);
+        if (traitsOf(spec).hasClients()) theory.updates = static_cast<double>(updatesPerRound(spec));
+        const TimeShares shares = previewVerdict(run).shares;
+        theory.efficiency = shares.compute;
+        theory.bubble = shares.bubble;
     } catch (const BadInput&) {
         // The model does not fit the data, which the form reports.
     }
-    return chosenMetrics(spec, {}, theory);
+    return chosenMetrics(run, {}, theory);
 }
 
 HeadlineMetrics blankMetrics(const ResolvedRun& run) {

@@ -8,6 +8,7 @@
 namespace rondo::ui {
 
 class RunStore;
+struct RunVerdict;
 
 /// One large number of the metrics card. The lists hold alternative wordings, longest first.
 struct HeadlineMetric {
@@ -20,8 +21,8 @@ struct HeadlineMetric {
 using HeadlineMetrics = std::array<HeadlineMetric, 3>;
 
 /// The three numbers that describe the run best. One that has not been measured yet is the run's prediction,
-/// and its note says so. Cost: the spans of the latest steps of a few workers.
-HeadlineMetrics measuredMetrics(const RunStore& store);
+/// and its note says so.
+HeadlineMetrics measuredMetrics(const RunStore& store, const RunVerdict& verdict);
 /// The same numbers for settings that have not run.
 HeadlineMetrics predictedMetrics(const ResolvedRun& run);
 /// Only their names.

@@ -79,8 +79,9 @@ void PresetHint::setFallback(const QString& text) {
     refresh();
 }
 
-void PresetHint::setCovered(bool on) {
-    words_->setHidden(on);
+void PresetHint::setCovered(int pixels) {
+    words_->setHidden(pixels > 0 && pixels + 2 * more_->sizeHint().width() > textArea_->width());
+    textArea_->layout()->setContentsMargins(0, 0, words_->isHidden() ? 0 : pixels, 0);
 }
 
 QStringList PresetHint::sweep() const {
@@ -105,6 +106,7 @@ QStringList PresetHint::wordings() const {
 
 void PresetHint::refresh() {
     compare_->setVisible(!sweep().isEmpty());
+    textArea_->setProperty("hasHint", !text().isEmpty());
     restyle(*text_, "note", showsNote());
     text_->setWordings(wordings());
 }

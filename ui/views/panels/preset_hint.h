@@ -34,8 +34,8 @@ class PresetHint final : public QWidget {
     void setFallback(const QString& text);
     /// The part of the line that is not taken by the comparison's button.
     QWidget& textArea() const { return *textArea_; }
-    /// Leaves the text area empty while a message lies over it.
-    void setCovered(bool on);
+    /// Leaves the right end of the text area empty while a message lies over it.
+    void setCovered(int pixels);
     /// The example's hint; empty if the settings are not an example's.
     QString text() const;
     /// The runs that the example compares, in the syntax of `rondo-cli run --sweep`; empty for a single run.

@@ -9,6 +9,7 @@
 #include "ui/kit/outcome_words.h"
 #include "ui/kit/widgets.h"
 #include "ui/run/store/run_forks.h"
+#include "ui/run/store/run_verdict.h"
 #include "ui/tr.h"
 #include "ui/views/panels/metrics_values.h"
 
@@ -105,9 +106,12 @@ void ResultsPanel::addRows(const Report& report) {
 
 void ResultsPanel::addStageRows(const StagesReport& stages) {
     const Prediction::Parts theory = store_.prediction().parts.value_or(Prediction::Parts{});
-    add("bubble_fraction", tr("Bubble fraction"), percentText, stages.bubbleFraction, theory.bubbleFraction,
-        tr("The fraction of time that the longest stage is idle between its first and last pass of a step, "
-           "averaged over all steps. The timeline shows the idle time of every stage."));
+    add("mean_bubble", tr("Bubble"), percentText, verdictAt(store_, std::nullopt).shares.bubble,
+        textbookBubble(store_.resolved()), bubbleMeaning(store_.resolved()));
+    add("bubble_fraction", tr("Longest stage idle"), percentText, stages.bubbleFraction,
+        theory.bubbleFraction,
+        tr("The fraction of time in which the longest stage does not compute between its first and last pass "
+           "of a step. The report calls it bubble_fraction."));
     const auto addByStage = [&](const char* key, const QString& name, const QString& what,
                                 const std::vector<double>& measured, const std::vector<double>& predicted) {
         if (measured.empty()) return;

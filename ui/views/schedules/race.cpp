@@ -195,6 +195,9 @@ Racer Racer::of(ScheduleChoice choice, const RaceSettings& settings) {
     racer.batchBubble = played->meanBubble();
     racer.played = std::move(played->whole);
     racer.track = RaceTrack::of(schedule, racer.played, 1e-3);
+    for (const double milliseconds : times.updates) racer.updateSeconds.push_back(milliseconds * 1e-3);
+    racer.updates = settings.batches * (schedule.weights == WeightUse::Stashed ? schedule.microBatches : 1);
+    racer.track.countUpdates(racer.updateSeconds, racer.updates);
     if (kind)
         racer.theory = pipelineTheory({*kind, stages, schedule.microBatches, schedule.chunks, mean,
                                        settings.recompute, settings.batches});

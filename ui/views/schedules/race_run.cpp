@@ -140,6 +140,7 @@ Racer measured(const Racer& racer, const RaceRun& run) {
     }
     shown.played.makespan = run.track.end() * 1e3;
     shown.played.cost = run.track.cost() * 1e3;
+    shown.track.countUpdates(shown.updateSeconds, shown.updates);
     if (run.bubble) shown.batchBubble = *run.bubble;
     return shown;
 }

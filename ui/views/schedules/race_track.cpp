@@ -64,6 +64,16 @@ RaceTrack RaceTrack::of(const PipelineSchedule& schedule, const PlayedSchedule& 
     return RaceTrack(std::move(stages), schedule.chunks);
 }
 
+void RaceTrack::countUpdates(const std::vector<double>& seconds, int count) {
+    for (std::size_t stage = 0; stage < std::min(seconds.size(), lanes_.size()); ++stage) {
+        Lane& lane = lanes_[stage];
+        if (lane.spans.empty()) continue;
+        lane.updating = seconds[stage] * count;
+        lastUpdate_ =
+            std::max(lastUpdate_, lane.spans.back().end - lane.spans.front().begin + seconds[stage] - cost_);
+    }
+}
+
 std::vector<RaceTrack::Held> RaceTrack::heldFrom(Changes changes) {
     // Sorted by difference too: at the same moment memory is freed before it is taken.
     std::sort(changes.begin(), changes.end());
@@ -107,6 +117,10 @@ StageMoment RaceTrack::at(int stage, double seconds) const {
         moment.busy = lane.busyBefore[at] + std::min(seconds, span.end) - span.begin;
     }
     moment.waited = std::max(0.0, std::min(seconds, last) - first - moment.busy);
+    if (seconds >= std::min(last, end_)) {
+        moment.busy += lane.updating;
+        moment.waited = std::max(0.0, moment.waited + lastUpdate_ - lane.updating);
+    }
     if (const Held* held = heldAt(lane.held, seconds)) {
         moment.held = held->held;
         moment.peak = held->peak;

@@ -39,6 +39,10 @@ class RaceTrack {
     /// `unit`: seconds for one unit of the times in `played`.
     static RaceTrack of(const PipelineSchedule& schedule, const PlayedSchedule& played, double unit);
 
+    /// Counts each stage's optimiser steps as computation once its passes are over, as a run's bubble does.
+    /// `seconds` is the time of one, by stage; the last of the `count` follows the stage's last pass.
+    void countUpdates(const std::vector<double>& seconds, int count);
+
     int stages() const { return static_cast<int>(lanes_.size()); }
     int chunks() const { return chunks_; }
     const std::vector<RaceSpan>& spans(int stage) const { return lanes_[place(stage)].spans; }
@@ -63,6 +67,7 @@ class RaceTrack {
         std::vector<RaceSpan> spans;
         std::vector<double> busyBefore;  ///< of each span
         std::vector<Held> held;
+        double updating = 0;  ///< seconds in all
     };
     using Changes = std::vector<std::pair<double, double>>;  ///< time and difference
     static std::size_t place(int stage) { return static_cast<std::size_t>(stage); }
@@ -74,6 +79,7 @@ class RaceTrack {
     std::vector<double> borders_;
     int chunks_ = 1;
     double end_ = 0, cost_ = 0;
+    double lastUpdate_ = 0;  ///< what the last optimiser step adds to the cost
 };
 
 }  // namespace rondo::ui

@@ -172,12 +172,12 @@ QString measuredWords(const Racer& computed, const RaceRun& run) {
     QStringList lines;
     if (run.bubble)
         lines << (isSynchronous(computed.choice)
-                      ? tr("Bubble of the slowest stage %1, predicted %2")
+                      ? tr("Longest stage idle %1, predicted %2")
                             .arg(percentText(*run.bubble), percentText(computed.batchBubble))
                   : computed.batches == 1
-                      ? tr("Bubble of the slowest stage %1; %2 for a single batch")
+                      ? tr("Longest stage idle %1; %2 for a single batch")
                             .arg(percentText(*run.bubble), percentText(computed.played.bubbleRate))
-                      : tr("Bubble of the slowest stage %1; %3 for %2 batches alone")
+                      : tr("Longest stage idle %1; %3 for %2 batches alone")
                             .arg(percentText(*run.bubble))
                             .arg(computed.batches)
                             .arg(percentText(computed.played.bubbleRate)));

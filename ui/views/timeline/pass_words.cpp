@@ -53,18 +53,6 @@ QString waitWords(const SpanLane& lane, const LaneSpan& wait, const RankNames& n
     return words;
 }
 
-QString idleWords(double measured, std::optional<double> ideal) {
-    return ideal ? tr("Idle %1, ideal %2").arg(bubbleText(measured), bubbleText(*ideal))
-                 : tr("Idle %1").arg(bubbleText(measured));
-}
-
-QString idleMeaning(const StageHistory& stages) {
-    return tr("The fraction of the visible steps in which a stage neither computes nor transfers, averaged "
-              "over %1 "
-              "stages. The bubble fraction in the results is that of one stage over the whole run.")
-        .arg(stages.plan().mesh.pipeline);
-}
-
 QString idealWords(const StageHistory& stages) {
     return stages.idealIsMeasured()
                ? tr("The ideal schedule uses this run's mean pass times (after the first step), with no "
@@ -78,14 +66,9 @@ QString activationsWords(double microBatches) {
     return microBatches == 1 ? tr("1 micro-batch") : tr("%1 micro-batches").arg(number);
 }
 
-QString stageSummary(const StageHistory& stages, const BubbleShares& bubbles, int rank) {
+QString stageSummary(const StageHistory& stages, std::optional<double> idle, int rank) {
     QString words = tr("Stage %1 of %2").arg(stages.stageOf(rank)).arg(stages.plan().mesh.pipeline);
-    if (static_cast<std::size_t>(rank) < bubbles.ranks.size()) {
-        const auto& own = bubbles.ranks[static_cast<std::size_t>(rank)];
-        words += QLatin1Char('\n') + idleWords(own.measured, own.ideal) +
-                 (bubbles.steps == 1 ? tr(" in the visible step")
-                                     : tr(" over %1 visible steps").arg(bubbles.steps));
-    }
+    if (idle) words += tr("\nIdle for %1 of the time").arg(shortPercentText(*idle));
     const StageMemory& memory = stages.memoryOf(rank);
     words += tr("\nPeak stored activations: %1").arg(activationsWords(memory.share(memory.peak())));
     if (memory.hasVersions()) words += tr("\nPeak weight versions: %1").arg(memory.peak().versions);

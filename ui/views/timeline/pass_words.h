@@ -14,14 +14,10 @@ QString passName(const LaneSpan& span, bool transferIncludesWaiting = false);
 /// "waits 3.2 ms for the activations of micro-batch 3 from stage 1". The pass after the wait determines what
 /// it waits for.
 QString waitWords(const SpanLane& lane, const LaneSpan& wait, const RankNames& names);
-/// "Idle 27.3%, ideal 25.0%".
-QString idleWords(double measured, std::optional<double> ideal);
-/// How the bubble is measured, for tool tips.
-QString idleMeaning(const StageHistory& stages);
 /// How the ideal schedule is computed, for tool tips.
 QString idealWords(const StageHistory& stages);
 /// The position of a stage, its bubble and its memory.
-QString stageSummary(const StageHistory& stages, const BubbleShares& bubbles, int rank);
+QString stageSummary(const StageHistory& stages, std::optional<double> idle, int rank);
 /// "3 micro-batches", "1 micro-batch", "2.5 micro-batches".
 QString activationsWords(double microBatches);
 

@@ -44,13 +44,6 @@ std::vector<int> sampleOfRanks(std::span<const int> ranks, std::span<const int> 
     return {chosen.begin(), chosen.end()};
 }
 
-Bottleneck bottleneckSoFar(const RunStore& store) {
-    if (store.result()) return store.result()->bottleneck;
-    const auto& delay = store.prediction().delay;
-    return delay ? Bottleneck{.kind = delay->kind, .rank = delay->rank, .text = delay->cause + '.'}
-                 : Bottleneck{};
-}
-
 std::vector<int> notableRanks(const RunStore& store, std::optional<int> selected,
                               std::optional<int> bottleneck) {
     constexpr std::size_t kMaxFaults = 3;

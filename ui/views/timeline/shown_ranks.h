@@ -18,8 +18,6 @@ std::vector<int> ranksActiveIn(const RunStore& store, const TimeWindow& window);
 /// their importance, and then others at equal distances. The result is ascending.
 std::vector<int> sampleOfRanks(std::span<const int> ranks, std::span<const int> wanted, std::size_t count);
 
-/// The bottleneck according to a run's report, or to its prediction until there is a report.
-Bottleneck bottleneckSoFar(const RunStore& store);
 /// The ranks that a sample should include: the selected one, the bottleneck, a server and some with faults.
 std::vector<int> notableRanks(const RunStore& store, std::optional<int> selected,
                               std::optional<int> bottleneck);

@@ -1,7 +1,6 @@
 #include "ui/views/timeline/stage_history.h"
 
 #include <algorithm>
-#include <limits>
 
 #include "engine/algorithms/representative.h"
 #include "ui/run/store/step_history.h"
@@ -9,9 +8,6 @@
 namespace rondo::ui {
 
 namespace {
-
-// More steps would change no visible digit, and take longer than a frame.
-constexpr int kMostStepsLookedAt = 4096;
 
 PassTimes timesFrom(const PassMeans& means) {
     PassTimes times;
@@ -76,7 +72,6 @@ void StageHistory::follow() {
         OfRank& rank = ranks_[static_cast<std::size_t>(lane.rank())];
         rank.ledger.follow(lane);
         rank.memory.follow(lane);
-        rank.sums.follow(lane);
     }
     playIdeal();
 }
@@ -136,64 +131,6 @@ std::pair<std::int64_t, std::int64_t> StageHistory::timeFor(const StageStep& ste
         return stage.begin == step.begin && stage.end == step.end;
     });
     return timesFor(pipeline, !plan_->streams())[static_cast<std::size_t>(own - pipeline.begin())];
-}
-
-BubbleShares StageHistory::bubbles(std::int64_t from, std::int64_t to) const {
-    BubbleShares shares;
-    if (!any()) return shares;
-    // Steps that begin and end within the range on every stage.
-    std::int64_t first = std::numeric_limits<std::int64_t>::min(),
-                 last = std::numeric_limits<std::int64_t>::max();
-    const std::int64_t middle = from + (to - from) / 2;
-    std::int64_t over = kNone;  // the step over the middle, when none lies within the range
-    for (const OfRank& rank : ranks_) {
-        const auto steps = rank.ledger.between(from, to);
-        std::size_t begin = 0, end = steps.size();
-        while (begin < end && steps[begin].begin < from) ++begin;
-        while (end > begin && steps[end - 1].end > to) --end;
-        first = begin < end ? std::max<std::int64_t>(first, steps[begin].step)
-                            : std::numeric_limits<std::int64_t>::max();
-        last = begin < end ? std::min<std::int64_t>(last, steps[end - 1].step) : kNone;
-        for (const StageStep& step : steps)
-            if (step.begin <= middle && middle < step.end) over = step.step;
-        if (begin == end) break;
-    }
-    if (first > last) {
-        if (over == kNone) return shares;
-        first = last = over;
-    }
-    shares.steps = static_cast<int>(last - first + 1);
-    std::vector<StageShare> sums;
-    for (std::size_t rank = 0; rank < ranks_.size(); ++rank) {
-        const OfRank& own = ranks_[rank];
-        const SpanLane* lane = laneOf(store_, static_cast<int>(rank), Lane::Compute);
-        const StageStep *begins = own.ledger.step(static_cast<int>(first)),
-                        *ends = own.ledger.step(static_cast<int>(last)),
-                        *next = own.ledger.step(static_cast<int>(last) + 1);
-        if (!lane || !begins || !ends) return {};
-        const std::int64_t begin = timeFor(*begins, static_cast<int>(rank)).first,
-                           end = next ? timeFor(*next, static_cast<int>(rank)).first
-                                      : timeFor(*ends, static_cast<int>(rank)).second;
-        sums.push_back(shareOf(own.sums.between(*lane, begin, end), end - begin));
-    }
-    shares.measured = meanIdleShare(sums);
-    for (const StageShare& sum : sums) shares.ranks.push_back({idleShare(sum), {}});
-    // The ideal schedule lacks the all-reduce between replicas, so its shares would be of a shorter step.
-    if (!ideal_ || plan_->mesh.data > 1) return shares;
-
-    std::vector<StageShare> ideals(static_cast<std::size_t>(plan_->mesh.pipeline));
-    const std::int64_t stride = std::max<std::int64_t>(1, (last - first + 1) / kMostStepsLookedAt);
-    for (std::int64_t step = first; step <= last; step += stride)
-        for (std::size_t stage = 0; stage < ideals.size(); ++stage) {
-            const StageShare& one = ideal_->step(static_cast<int>(step)).shares[stage];
-            ideals[stage].time += one.time;
-            ideals[stage].busy += one.busy;
-        }
-    shares.ideal = meanIdleShare(ideals);
-    for (std::size_t rank = 0; rank < ranks_.size(); ++rank)
-        shares.ranks[rank].ideal =
-            idleShare(ideals[static_cast<std::size_t>(stageOf(static_cast<int>(rank)))]);
-    return shares;
 }
 
 }  // namespace rondo::ui

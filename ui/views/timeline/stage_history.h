@@ -5,24 +5,9 @@
 
 #include "ui/run/store/run_store.h"
 #include "ui/views/timeline/ideal_schedule.h"
-#include "ui/views/timeline/lane_sums.h"
 #include "ui/views/timeline/stage_memory.h"
 
 namespace rondo::ui {
-
-/// The bubbles of the steps in a stretch of time: the share of the time that a stage has for a step
-/// (stage_statistics.h) in which it waits. The report's bubble_fraction differs: it is that of the slowest
-/// stage, without the time between steps.
-struct BubbleShares {
-    struct Stage {
-        double measured = 0;
-        std::optional<double> ideal;
-    };
-    std::vector<Stage> ranks;     ///< by rank
-    double measured = 0;          ///< mean over all ranks
-    std::optional<double> ideal;  ///< of the same steps
-    int steps = 0;                ///< the number of steps
-};
 
 /// What each stage of a pipeline did in a run, and what its ideal schedule would have been. Empty for other
 /// runs. Thread: GUI only.
@@ -48,15 +33,11 @@ class StageHistory {
     std::optional<std::int64_t> beginOf(int step, int rank) const;
     /// Begin and end, ns, of the time that a rank's stage has for a step, as far as it is known.
     std::pair<std::int64_t, std::int64_t> timeFor(const StageStep& step, int rank) const;
-    /// For the steps within [from, to), ns, or else for the one over its middle. Of very many steps, some
-    /// thousands at equal distances.
-    BubbleShares bubbles(std::int64_t from, std::int64_t to) const;
 
   private:
     struct OfRank {
         StageStatistics ledger;
         StageMemory memory;
-        LaneSums sums;
     };
     /// The times of all stages in this rank's pipeline for a step, as far as they are known.
     std::vector<StageStep> pipelineOf(int rank, int step) const;

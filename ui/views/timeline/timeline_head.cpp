@@ -81,16 +81,12 @@ std::vector<TimelineHead::Note> TimelineHead::notes() const {
         notes.push_back({predictedWordings(*scene_.store, scene_.end()), theme.text,
                          notices.empty() ? QString() : QString::fromStdString(notices.front().text)});
     }
-    if (const BubbleShares& bubbles = stages_.bubbles(); bubbles.steps > 0) {
-        const QString words = idleWords(bubbles.measured, bubbles.ideal);
-        QString tip = words + u'\n' + idleMeaning(stages_.history());
-        if (bubbles.ideal) tip += u'\n' + idealWords(stages_.history());
-        const QString measured = bubbleText(bubbles.measured);
-        QStringList wordings{tr("Mean idle time in view: %1").arg(measured), tr("Mean idle %1").arg(measured),
-                             idleWords(bubbles.measured, {})};
-        if (bubbles.ideal && bubbleText(*bubbles.ideal) != measured)
-            wordings.prepend(tr("%1, ideal %2").arg(wordings.front(), bubbleText(*bubbles.ideal)));
-        notes.push_back({wordings, theme.text, tip});
+    if (const auto bubble = scene_.verdict.shares.bubble) {
+        QStringList wordings{tr("Bubble %1").arg(shortPercentText(*bubble))};
+        if (scene_.textbookBubble)
+            wordings.prepend(
+                tr("%1, theory %2").arg(wordings.front(), shortPercentText(*scene_.textbookBubble)));
+        notes.insert(notes.begin(), {wordings, theme.text, scene_.bubbleMeaning});
     }
     const auto all = static_cast<qint64>(std::max<std::size_t>(
         ranksWithSpans(*scene_.store).size(), static_cast<std::size_t>(scene_.store->clients().count())));

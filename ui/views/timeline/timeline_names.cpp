@@ -20,7 +20,7 @@ QFont rankNameFont(const TimelineScene& scene) {
 
 std::set<int> markedRanks(const TimelineScene& scene) {
     std::set<int> ranks;
-    if (scene.bottleneck.rank) ranks.insert(*scene.bottleneck.rank);
+    if (scene.verdict.bottleneck.rank) ranks.insert(*scene.verdict.bottleneck.rank);
     for (const FaultHappened* fault : visibleFaults(scene)) ranks.insert(fault->stamp.rank.value);
     return ranks;
 }

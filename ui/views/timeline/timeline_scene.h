@@ -5,6 +5,7 @@
 #include <bitset>
 #include <memory>
 
+#include "engine/results/verdict.h"
 #include "ui/kit/rank_words.h"
 #include "ui/kit/theme.h"
 #include "ui/run/store/focus.h"
@@ -22,7 +23,10 @@ struct TimelineScene {
     const Focus& focus;
     const RunStore* store = nullptr;  ///< the run, or the predicted step
     std::unique_ptr<AreaSums> sums;   ///< of `store`
-    Bottleneck bottleneck;
+    SpeedVerdict verdict;
+    // Both need the pipeline's schedule, which takes too long to make for every frame.
+    std::optional<double> textbookBubble;
+    QString bubbleMeaning;
     bool predicted = false;
     bool following = true;  ///< the window moves with the latest steps
     bool exported = false;  ///< it is drawn for an image, without controls

@@ -27,7 +27,6 @@ QString storedPeakText(const QString& count) {
 void TimelineStages::reset() {
     history_.emplace(*scene_.store);
     history_->reset();
-    bubbles_ = {};
 }
 
 bool TimelineStages::follow() {
@@ -68,7 +67,6 @@ void TimelineStages::addSwatches(std::vector<Swatch>& legend) const {
 }
 
 void TimelineStages::paintBehindLanes(QPainter& painter, LanePainter& lanePainter) {
-    bubbles_ = history_->bubbles(nsOf(scene_.window.begin), nsOf(scene_.window.end) + 1);
     if (!history_->any()) return;
     paintBubbles(painter, lanePainter);
     paintIdealSchedules(painter, lanePainter);
@@ -187,7 +185,10 @@ QString TimelineStages::tipAt(QPoint point) const {
     if (!found || !history_->isStage(found->rank)) return {};
     const LaneRow& row = *found;
     if (point.x() < lanes.left()) {
-        QString words = stageSummary(*history_, bubbles_, row.rank);
+        std::optional<double> idle;
+        if (const auto& splits = scene_.verdict.timeSplit; row.rank < std::ssize(splits))
+            idle = idleFractionOf(scene_.store->spec(), splits[static_cast<std::size_t>(row.rank)]);
+        QString words = stageSummary(*history_, idle, row.rank);
         const RankNames names = scene_.names();
         if (!names.stages) words.prepend(rankName(row.rank, names) + QStringLiteral(": "));
         if (history_->ideal()) words += QLatin1Char('\n') + idealWords(*history_);

@@ -22,14 +22,13 @@ class TimelineStages {
     /// Reads new events. True when all lanes have to be drawn again.
     bool follow();
     const StageHistory& history() const { return *history_; }
-    const BubbleShares& bubbles() const { return bubbles_; }  ///< of the visible part
 
     /// A second line for the name of a stage, with its peak of stored activations; empty for other ranks.
     QString detailsOf(int rank) const;
     int detailsWidth() const;  ///< 0 without stages
     /// Adds the visible memory and ideal schedule to the legend.
     void addSwatches(std::vector<Swatch>& legend) const;
-    /// Everything behind the spans; measures the bubbles first.
+    /// Everything behind the spans.
     void paintBehindLanes(QPainter& painter, LanePainter& lanePainter);
     /// For names, ideal schedules and memory; empty elsewhere.
     QString tipAt(QPoint point) const;
@@ -52,7 +51,6 @@ class TimelineStages {
 
     const TimelineScene& scene_;
     std::optional<StageHistory> history_;
-    BubbleShares bubbles_;
 };
 
 }  // namespace rondo::ui

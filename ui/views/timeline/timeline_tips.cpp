@@ -19,7 +19,8 @@ QString rulerTip(const TimelineScene& scene, double seconds) {
 }
 
 QString bottleneckTip(const TimelineScene& scene, int rank) {
-    return scene.bottleneck.rank == rank ? QString::fromStdString(scene.bottleneck.text) : QString();
+    return scene.verdict.bottleneck.rank == rank ? QString::fromStdString(scene.verdict.bottleneck.text)
+                                                 : QString();
 }
 
 QString columnTip(const TimelineScene& scene, const SpanLane& lane, double seconds) {

@@ -9,6 +9,7 @@
 
 #include "engine/results/step_preview.h"
 #include "ui/kit/chart_text.h"
+#include "ui/kit/outcome_words.h"
 #include "ui/kit/strokes.h"
 #include "ui/run/store/run_forks.h"
 #include "ui/views/timeline/shown_ranks.h"
@@ -19,6 +20,7 @@ TimelineView::TimelineView(const RunStore& store, Focus& focus, QWidget* parent)
     : Themed(parent),
       run_(store),
       focus_(focus),
+      verdicts_(VerdictFeed::shared(store, focus)),
       shown_(store),
       scene_{.widget = *this, .focus = focus},
       stages_(scene_),
@@ -36,6 +38,7 @@ TimelineView::TimelineView(const RunStore& store, Focus& focus, QWidget* parent)
            "spans once one is selected. The bracket keys follow a span's message. Drag with Shift to sum up "
            "an interval."));
     connect(&run_, &RunStore::changed, this, &TimelineView::onChanged);
+    connect(verdicts_.get(), &VerdictFeed::changed, this, &TimelineView::onVerdict);
     connect(&shown_, &ShownRun::changed, this, &TimelineView::onShownChanged);
     connect(&focus_, &Focus::cursorChanged, this, &TimelineView::onCursor);
     connect(&focus_, &Focus::selectionChanged, this, &TimelineView::layoutLanes);
@@ -97,7 +100,10 @@ void TimelineView::showStore(const RunStore& store) {
     scene_.store = &store;
     scene_.sums = std::make_unique<AreaSums>(store);
     scene_.predicted = &store == &prediction_;
-    scene_.bottleneck = scene_.predicted ? previewBottleneck(*shown_.preview()) : bottleneckSoFar(store);
+    scene_.verdict =
+        scene_.predicted ? previewVerdict(*shown_.preview()) : SpeedVerdict(verdicts_->verdict());
+    scene_.textbookBubble = textbookBubble(store.resolved());
+    scene_.bubbleMeaning = bubbleMeaning(store.resolved());
     scene_.phases.reset();
     area_.select({});
     chosen_.choose({});
@@ -123,7 +129,7 @@ std::vector<int> TimelineView::ranksToShow() const {
     // Thin lanes without names are better than a sample, except on a projector.
     const int minPitch = scene_.theme.sparse ? 2 * LaneLayout::kMinPitch - 2 : LaneLayout::kMinPitch;
     if (ranks.size() <= static_cast<std::size_t>(height / minPitch)) return ranks;
-    return sampleOfRanks(ranks, notableRanks(store, focus_.rank(), scene_.bottleneck.rank), named);
+    return sampleOfRanks(ranks, notableRanks(store, focus_.rank(), scene_.verdict.bottleneck.rank), named);
 }
 
 void TimelineView::layoutLanes() {
@@ -149,7 +155,6 @@ void TimelineView::onChanged(const RunStore::Changes& changes) {
     if (changes.has<MemberChanged>()) update();
     const bool more = changes.has<Span, StepCompleted>(), faults = changes.has<FaultHappened>();
     if (!more && !faults && !changes.state) return;
-    if (changes.state) scene_.bottleneck = bottleneckSoFar(run_);
     latest_.count(changes);
     if (stages_.follow()) scene_.lanesChanged = true;
     if (scene_.following) followNow();
@@ -160,6 +165,12 @@ void TimelineView::onChanged(const RunStore::Changes& changes) {
     if (faults || changes.state || lanesLaidOut_ != run_.lanes().size() ||
         (nearTheEnd && scene_.names().clients))
         layoutLanes();
+    update();
+}
+
+void TimelineView::onVerdict() {
+    if (scene_.predicted) return;
+    scene_.verdict = verdicts_->verdict();
     update();
 }
 
@@ -179,8 +190,9 @@ void TimelineView::followNow() {
 }
 
 void TimelineView::showBottleneckFault() {
-    if (!scene_.following || !scene_.store->result() || !scene_.bottleneck.rank) return;
-    if (const auto window = stepsAtFirstFault(*scene_.store, *scene_.bottleneck.rank)) moveTo(*window);
+    if (!scene_.following || !scene_.store->result() || !scene_.verdict.bottleneck.rank) return;
+    if (const auto window = stepsAtFirstFault(*scene_.store, *scene_.verdict.bottleneck.rank))
+        moveTo(*window);
 }
 
 void TimelineView::follow() {

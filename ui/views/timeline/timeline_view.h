@@ -5,6 +5,7 @@
 
 #include "ui/kit/themed.h"
 #include "ui/run/store/shown_run.h"
+#include "ui/run/store/verdict_feed.h"
 #include "ui/views/timeline/latest_steps.h"
 #include "ui/views/timeline/timeline_parts.h"
 
@@ -83,6 +84,7 @@ class TimelineView final : public Themed<QWidget> {
     void onChanged(const RunStore::Changes& changes);
     void onShownChanged();
     void onCursor();
+    void onVerdict();
     bool wantsPrediction() const { return showsPredictions_ && shown_.showsPreview(); }
     void predictStep();
     void showStore(const RunStore& store);
@@ -117,6 +119,7 @@ class TimelineView final : public Themed<QWidget> {
 
     const RunStore& run_;
     Focus& focus_;
+    const std::shared_ptr<const VerdictFeed> verdicts_;
     ShownRun shown_;
     RunStore prediction_;
     bool showsPredictions_ = true, predictionStale_ = false;

@@ -4,6 +4,7 @@
 
 #include "engine/algorithms/robustness/robust_aggregation.h"
 #include "ui/kit/number_text.h"
+#include "ui/kit/outcome_words.h"
 #include "ui/tr.h"
 #include "ui/views/topology/federated_round.h"
 
@@ -73,15 +74,16 @@ QStringList failureWordings(const RunStore& run) {
     return wordings << failed;
 }
 
-QStringList bottleneckWordings(const DiagramScene& scene) {
+QStringList bottleneckWordings(const DiagramScene& scene, std::optional<int> step) {
     const QString text = QString::fromStdString(scene.bottleneck.text);
     QStringList wordings{text, firstSentenceOf(text)};
     if (scene.bottleneck.kind != BottleneckKind::None)
         wordings << tr("Limited by %1").arg(bottleneckNoun(scene));
     else
         wordings << (serves(scene.spec()) ? tr("Not saturated on average") : tr("No bottleneck"));
-    if (!scene.hasRun())
-        for (QString& wording : wordings) wording = tr("Predicted: %1").arg(midSentence(wording));
+    if (scene.hasRun() && !step) return wordings;
+    const QString leadIn = !scene.hasRun() ? tr("Predicted") : stepTitle(scene.spec(), *step);
+    for (QString& wording : wordings) wording = tr("%1: %2").arg(leadIn, midSentence(wording));
     return wordings;
 }
 
@@ -134,9 +136,43 @@ QStringList findingWordings(const DiagramScene& scene, const Diagram& diagram) {
     return QStringList{tr("%1 %2").arg(wordings.first(), diverged)} + wordings;
 }
 
+QStringList privacyWordings(const DiagramScene& scene, const RunVerdict& verdict) {
+    const QString method = tr("Differential privacy clips each update and adds noise.");
+    if (!scene.hasRun() || !verdict.epsilon) return {method, tr("Differential privacy adds noise.")};
+    const QString spent = epsilonText(*verdict.epsilon);
+    return {tr("%1 It has spent ε = %2.").arg(method, spent),
+            tr("Differential privacy has spent ε = %1.").arg(spent)};
+}
+
+/// What the run is about if that is not its speed; empty otherwise.
+QStringList subjectWordings(const DiagramScene& scene, const RunVerdict& verdict) {
+    const RunSpec& spec = scene.spec();
+    const AlgorithmTraits traits = traitsOf(spec);
+    // A fault or a slow worker is there to be watched, whereas some federated client is always the slowest.
+    const bool hasCulprit = scene.bottleneck.rank && scene.bottleneck.kind != BottleneckKind::Server &&
+                            (!traits.hasClients() || !scene.run().faults().empty());
+    if (!traits.trains || hasCulprit) return {};
+    if (std::holds_alternative<DifferentialPrivacySpec>(spec.privacy)) return privacyWordings(scene, verdict);
+    if (std::holds_alternative<SecureAggregationSpec>(spec.privacy))
+        return {tr("With secure aggregation, the server sees only the sum of the updates."),
+                tr("The server sees only the sum.")};
+    const auto ratio =
+        scene.hasRun() ? verdict.compressionRatio : scene.events().prediction().compressionRatio;
+    if (ratio > 1 && !std::holds_alternative<NoCompression>(spec.compression))
+        return {(traits.hasClients() ? tr("Compression makes each update %1 smaller.")
+                                     : tr("Compression makes each gradient %1 smaller."))
+                    .arg(compressionRatioText(*ratio))};
+    if (std::holds_alternative<IidSplit>(spec.split)) return {};
+    if (traits.trainsLocally() || traits.layout == RankLayout::Neighbours || traits.stepsPerRound > 1)
+        return {tr("The data is non-IID, so local training pulls the models apart."),
+                tr("Non-IID data pulls the models apart.")};
+    return {};
+}
+
 }  // namespace
 
-DiagramBanner DiagramBanner::of(const DiagramScene& scene, const Diagram& diagram, bool predicting) {
+DiagramBanner DiagramBanner::of(const DiagramScene& scene, const Diagram& diagram, const RunVerdict& verdict,
+                                bool predicting) {
     if (scene.hasRun() && scene.run().state() == RunState::Failed)
         return {failureWordings(scene.run()), true};
     const QStringList findings = findingWordings(scene, diagram);
@@ -144,13 +180,15 @@ DiagramBanner DiagramBanner::of(const DiagramScene& scene, const Diagram& diagra
         if (findings.isEmpty()) return {undiagnosedWordings(scene, predicting)};
         return {findings, true};
     }
-    const QStringList bottleneck = bottleneckWordings(scene);
-    if (findings.isEmpty()) return {bottleneck, scene.bottleneck.kind != BottleneckKind::None};
+    const QStringList bottleneck = bottleneckWordings(scene, verdict.step);
+    const QStringList headlines = findings.isEmpty() ? subjectWordings(scene, verdict) : findings;
+    if (headlines.isEmpty()) return {bottleneck, scene.bottleneck.kind != BottleneckKind::None};
     const QString sentence = firstSentenceOf(bottleneck.first());
-    const QString speed = scene.hasRun() ? tr("As for speed, %1").arg(midSentence(sentence)) : sentence;
+    const QString speed =
+        scene.hasRun() && !verdict.step ? tr("As for speed, %1").arg(midSentence(sentence)) : sentence;
     QStringList wordings;
-    for (const QString& finding : findings.mid(0, 2)) wordings << tr("%1 %2").arg(finding, speed);
-    return {wordings + findings, true};
+    for (const QString& headline : headlines.mid(0, 2)) wordings << tr("%1 %2").arg(headline, speed);
+    return {wordings + headlines, !findings.isEmpty()};
 }
 
 }  // namespace rondo::ui

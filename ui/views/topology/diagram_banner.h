@@ -2,6 +2,7 @@
 
 #include <QStringList>
 
+#include "ui/run/store/run_verdict.h"
 #include "ui/views/topology/diagram.h"
 
 namespace rondo::ui {
@@ -13,7 +14,8 @@ struct DiagramBanner {
     bool alert = false;
 
     /// `predicting`: a prediction is on its way.
-    static DiagramBanner of(const DiagramScene& scene, const Diagram& diagram, bool predicting);
+    static DiagramBanner of(const DiagramScene& scene, const Diagram& diagram, const RunVerdict& verdict,
+                            bool predicting);
 };
 
 }  // namespace rondo::ui

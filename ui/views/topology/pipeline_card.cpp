@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/results/verdict.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/phases.h"
 #include "ui/tr.h"
@@ -146,7 +147,8 @@ void StageCard::paintPass(QPainter& painter) const {
     }
     if (!scene_.hasRun() || !scene_.showsMoment() || node_.count > 1) {
         if (!known) return;
-        const QString percent = shortPercentText(bubble ? shares.waiting : shares.compute);
+        const QString percent =
+            shortPercentText(bubble ? idleFractionOf(scene_.spec(), shares) : shares.compute);
         return paintNodeText(painter, scene_, pass_.adjusted(-2, 0, 2, 0),
                              {(bubble ? tr("%1 idle") : tr("%1 busy")).arg(percent), percent},
                              TextStyle::Caption, bubble || slow ? theme.faultText : theme.mutedText);

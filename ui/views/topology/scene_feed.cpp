@@ -10,7 +10,6 @@ namespace rondo::ui {
 
 namespace {
 
-constexpr int kMeasureEveryMs = 400;
 constexpr qint64 kWatchableStepMs = 700;  ///< of wall-clock time; quicker steps are summarised
 
 bool sameStrategy(const RunSpec& a, const RunSpec& b) {
@@ -20,18 +19,13 @@ bool sameStrategy(const RunSpec& a, const RunSpec& b) {
 }  // namespace
 
 SceneFeed::SceneFeed(const RunStore& store, const Focus& focus)
-    : store_(store), shown_(store), scene_{.focus = focus} {
-    nextMeasurement_.setSingleShot(true);
-    nextMeasurement_.setInterval(kMeasureEveryMs);
-    connect(&nextMeasurement_, &QTimer::timeout, this, &SceneFeed::measure);
+    : store_(store), verdicts_(VerdictFeed::shared(store, focus)), shown_(store), scene_{.focus = focus} {
     connect(&shown_, &ShownRun::changed, this, [this] {
         if (shown_.showsPreview() || !scene_.hasRun()) chooseSubject();
     });
     connect(&store, &RunStore::changed, this, &SceneFeed::onEvents);
-    connect(&focus, &Focus::cursorChanged, this, [this] {
-        if (scene_.hasRun() &&
-            (!scene_.focus.cursor() || intervalToMeasure(store_, scene_.focus.cursor()) != interval_))
-            measure();
+    connect(verdicts_.get(), &VerdictFeed::changed, this, [this] {
+        if (scene_.hasRun()) measure();
     });
     chooseSubject();
 }
@@ -84,13 +78,11 @@ void SceneFeed::chooseSubject() {
 }
 
 void SceneFeed::forgetMeasurements() {
-    nextMeasurement_.stop();
     scene_.bottleneck = {};
     scene_.load = {};
     scene_.timeSplit.clear();
     scene_.predictedStep = nullptr;
     predictedStep_.reset();
-    interval_ = {};
 }
 
 void SceneFeed::onEvents(const RunStore::Changes& changes) {
@@ -100,29 +92,24 @@ void SceneFeed::onEvents(const RunStore::Changes& changes) {
         scene_.fast = sinceStep_.restart() < kWatchableStepMs * static_cast<qint64>(fresh);
         stepsSeen_ += fresh;
     }
-    if (changes.state || changes.has<RunEnded>() || (interval_.steps == 0 && changes.has<StepCompleted>()))
-        measure();
-    else if (changes.has<StepCompleted, Span, Message>() && !nextMeasurement_.isActive())
-        nextMeasurement_.start();
 }
 
 void SceneFeed::measure() {
-    nextMeasurement_.stop();
-    interval_ = measureScene(scene_);
+    showVerdict(scene_, verdict());
     Q_EMIT measured();
 }
 
 void SceneFeed::predict() {
     struct Outcome {
         std::vector<Event> step;
-        Bottleneck bottleneck;
+        SpeedVerdict verdict;
     };
     const auto outcome = std::make_shared<Outcome>();
     const auto work = [outcome, run = scene_.preview] {
         try {
-            *outcome = {previewStep(run), previewBottleneck(run)};
+            *outcome = {previewStep(run), previewVerdict(run)};
         } catch (const std::exception& error) {  // the settings may be invalid, which the form reports
-            outcome->bottleneck.text = std::string("There is no prediction: ") + error.what();
+            outcome->verdict.bottleneck.text = std::string("There is no prediction: ") + error.what();
         }
         return Problems{};
     };
@@ -130,7 +117,7 @@ void SceneFeed::predict() {
         const auto step = std::make_shared<RunStore>();
         step->apply(outcome->step);
         const auto previous = std::exchange(predictedStep_, step);  // the obsolete diagram still refers to it
-        showPredictedStep(scene_, *step, outcome->bottleneck);
+        showPredictedStep(scene_, *step, outcome->verdict);
         Q_EMIT subjectChanged();
     });
 }

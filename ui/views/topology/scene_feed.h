@@ -2,18 +2,17 @@
 
 #include <QElapsedTimer>
 #include <QObject>
-#include <QTimer>
 #include <memory>
 
 #include "ui/kit/side_job.h"
 #include "ui/run/store/shown_run.h"
+#include "ui/run/store/verdict_feed.h"
 #include "ui/views/topology/diagram_scene.h"
-#include "ui/views/topology/interval_metrics.h"
 
 namespace rondo::ui {
 
-/// Keeps a DiagramScene up to date. It chooses between the run and the preview, measures a live run a few
-/// times a second, and predicts a preview on another thread. Thread: GUI only.
+/// Keeps a DiagramScene up to date. It chooses between the run and the preview, follows the run's verdict,
+/// and predicts a preview on another thread. Thread: GUI only.
 class SceneFeed final : public QObject {
     Q_OBJECT
   public:
@@ -24,6 +23,7 @@ class SceneFeed final : public QObject {
     void setPreview(const ResolvedRun& next);
     void setShowsPredictions(bool on);
     void mirror(const SceneFeed& shown);
+    const RunVerdict& verdict() const { return verdicts_->verdict(); }
     bool isPredicting() const { return predictor_.pending(); }
     /// True if an edit of the picture would apply to the settings in the form.
     bool showsSettings() const;
@@ -40,12 +40,11 @@ class SceneFeed final : public QObject {
     void forgetMeasurements();
 
     const RunStore& store_;
+    const std::shared_ptr<const VerdictFeed> verdicts_;
     ShownRun shown_;
     DiagramScene scene_;
     std::shared_ptr<const RunStore> predictedStep_;
     SideJob predictor_;
-    RunInterval interval_;  ///< that was measured
-    QTimer nextMeasurement_;
     QElapsedTimer sinceStep_;
     quint64 stepsSeen_ = 0;
 };

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "ui/run/store/run_forks.h"
-
 namespace rondo::ui {
 
 namespace {
@@ -26,37 +24,19 @@ double steadyEndOf(const RunStore& predicted) {
 
 }  // namespace
 
-RunInterval measureScene(DiagramScene& scene) {
-    const RunStore& store = scene.run();
-    const auto& report = store.result();
-    RunInterval interval = intervalToMeasure(store, scene.focus.cursor());
-    scene.timeSplit = timeSplitIn(store, interval);
-    if (report && !report->bottleneck.text.empty()) {
-        scene.bottleneck = report->bottleneck;
-    } else if (interval.steps > 0 && !scene.timeSplit.empty()) {
-        MeasuredInterval measuredSteps{
-            interval.begin, interval.end - interval.begin, interval.steps, {}, store.faults()};
-        for (const TimeSplit& split : scene.timeSplit) measuredSteps.computing.push_back(split.compute);
-        const int ranks = store.places().workersAt(interval.end) + scene.servers();
-        measuredSteps.computing.resize(static_cast<std::size_t>(ranks));
-        scene.bottleneck = diagnose(store.spec(), store.prediction(), measuredSteps);
-    }
-    if (store.over() && !scene.focus.cursor()) {
-        interval.begin = forkSeconds(store);
-        // A report numbers the ranks of the last generation, which are only the places if there was no other.
-        if (report && !report->timeSplit.empty() && store.worlds().size() <= 1 && !isBranch(store))
-            scene.timeSplit = report->timeSplit;
-    }
-    scene.load = linkLoadIn(store, interval);
-    return interval;
+void showVerdict(DiagramScene& scene, const RunVerdict& verdict) {
+    scene.bottleneck = verdict.bottleneck;
+    scene.timeSplit = verdict.timeSplit;
+    scene.load = linkLoadIn(scene.run(), verdict.interval);
 }
 
-void showPredictedStep(DiagramScene& scene, const RunStore& step, const Bottleneck& bottleneck) {
+void showPredictedStep(DiagramScene& scene, const RunStore& step, const SpeedVerdict& verdict) {
     const RunInterval whole{0, steadyEndOf(step)};
     scene.predictedStep = step.hasRun() ? &step : nullptr;
-    scene.bottleneck = bottleneck;
+    scene.bottleneck = verdict.bottleneck;
     scene.load = linkLoadIn(step, whole);
-    scene.timeSplit = timeSplitIn(step, whole);
+    // Unlike the first step, the verdict describes a pipeline that has filled.
+    scene.timeSplit = verdict.shares.bubble ? verdict.timeSplit : timeSplitIn(step, whole);
 }
 
 }  // namespace rondo::ui

@@ -7,10 +7,9 @@
 
 namespace rondo::ui {
 
-/// Measures `scene.run()`: the step at the time cursor, the latest steps of a live run, or all of a finished
-/// one. Returns that interval.
-RunInterval measureScene(DiagramScene& scene);
+/// Fills in the bottleneck, the time split and the link load of the scene's run.
+void showVerdict(DiagramScene& scene, const RunVerdict& verdict);
 /// `step` holds the events of previewStep(), and must outlive its use in the scene.
-void showPredictedStep(DiagramScene& scene, const RunStore& step, const Bottleneck& bottleneck);
+void showPredictedStep(DiagramScene& scene, const RunStore& step, const SpeedVerdict& verdict);
 
 }  // namespace rondo::ui

@@ -105,7 +105,9 @@ class TopologyView final : public Themed<QWidget> {
 
     const DiagramScene& scene() const { return feed_.scene(); }
     const DiagramLayout& shapes() const { return diagram_->layout(); }
-    DiagramBanner banner() const { return DiagramBanner::of(scene(), *diagram_, feed_.isPredicting()); }
+    DiagramBanner banner() const {
+        return DiagramBanner::of(scene(), *diagram_, feed_.verdict(), feed_.isPredicting());
+    }
 
     // topology_view.cpp
     void rebuild();

@@ -25,10 +25,12 @@ QString said(const MetricsCard& card) {
 
 class tst_metrics_card : public QObject {
     Q_OBJECT
+    Focus focus_;
+
   private Q_SLOTS:
     void beforeARun_everyNumberIsLabelledAsPredicted_andFollowsEdits() {
         RunStore store;
-        MetricsCard card(store);
+        MetricsCard card(store, focus_);
         RunSpec spec = RingRun{}.spec();
         card.setPreview(resolveRun(spec));
         QCOMPARE(card.metrics()[0].value, durationText(*predict(spec).stepSeconds));
@@ -42,7 +44,7 @@ class tst_metrics_card : public QObject {
 
     void withoutPredictions_onlyARunGivesNumbers() {
         RunStore store;
-        MetricsCard card(store);
+        MetricsCard card(store, focus_);
         card.setPreview(resolveRun(RingRun{}.spec()));
         card.setShowsPredictions(false);
         QCOMPARE(said(card).count(": – (not run yet)"), 3);
@@ -54,14 +56,14 @@ class tst_metrics_card : public QObject {
 
     void realThreads_haveNoPredictedTime() {
         RunStore store;
-        MetricsCard card(store);
+        MetricsCard card(store, focus_);
         card.setPreview(resolveRun(RingRun{.virtualTime = false}.spec()));
         QVERIFY2(said(card).startsWith("Step time: – (no prediction)"), qPrintable(said(card)));
     }
 
     void duringARun_numbersComeFromItsEvents() {
         RunStore store;
-        MetricsCard card(store);
+        MetricsCard card(store, focus_);
         store.apply(RingRun{.ended = false}.all());
         QCOMPARE(said(card), QString("Step time: 12 ms (theory 11.5 ms)\nTotal traffic: 1.92 MB (per "
                                      "step)\nEfficiency: 77% (compute / step)"));
@@ -69,7 +71,7 @@ class tst_metrics_card : public QObject {
 
     void afterARun_numbersComeFromItsReport_untilAnEdit() {
         RunStore store;
-        MetricsCard card(store);
+        MetricsCard card(store, focus_);
         const test::ComparedRun run{.report = R"({"status": "finished", "steps": 100, "seconds": 4})"};
         card.setPreview(resolveRun(run.spec()));
         store.apply(run.events());
@@ -80,7 +82,7 @@ class tst_metrics_card : public QObject {
 
     void stepTime_explainsItsPredictionWithTheCostFormula() {
         RunStore store;
-        MetricsCard card(store);
+        MetricsCard card(store, focus_);
         card.setPreview(resolveRun(RingRun{}.spec()));
         QVERIFY2(card.metrics()[0].tip.contains(u"2(N−1)(α + S/(Nβ))"), qPrintable(card.metrics()[0].tip));
     }
@@ -93,7 +95,7 @@ class tst_metrics_card : public QObject {
         std::vector<Event> events = run.all();
         std::get<RunStarted>(events.front()).spec = toText(spec);
         RunStore store;
-        MetricsCard card(store);
+        MetricsCard card(store, focus_);
         store.apply(events);
         QVERIFY2(said(card).startsWith("Step time: 12 ms (fastest worker)"), qPrintable(said(card)));
     }
@@ -116,7 +118,7 @@ class tst_metrics_card : public QObject {
         QFETCH(QString, example);
         QFETCH(QString, name);
         RunStore store;
-        MetricsCard card(store);
+        MetricsCard card(store, focus_);
         const auto spec = loadRunSpec(RONDO_ROOT "/resources/runs/" + example.toStdString() + ".json");
         QVERIFY(spec.ok());
         card.setPreview(resolveRun(*spec));

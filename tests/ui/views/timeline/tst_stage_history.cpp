@@ -4,7 +4,9 @@
 #include "engine/algorithms/pipeline/schedule_stream.h"
 #include "tests/support/samples/pipeline_run.h"
 #include "tests/support/test_main.h"
+#include "ui/run/store/run_verdict.h"
 #include "ui/run/store/step_history.h"
+#include "ui/views/timeline/lane_sums.h"
 #include "ui/views/timeline/pass_words.h"
 #include "ui/views/timeline/stage_history.h"
 #include "ui/views/timeline/stage_memory.h"
@@ -40,20 +42,18 @@ class tst_stage_history : public QObject {
         store.apply(run.all(6));
         stages.reset();
         QVERIFY(stages.any());
-        const BubbleShares all = stages.bubbles(-1, 6 * run.length + 1);
-        QCOMPARE(all.steps, 6);
+        QVERIFY(std::abs(stages.ideal()->step(2).bubble() - run.played.bubbleRate) < 1e-6);
         // In this run each step waits for the whole step before; in the ideal one only for the same stage's.
-        const double whole = 5 * static_cast<double>(run.length) * 1e-9 + run.played.cost;
-        const double waits = 1 - 6 * run.played.busy.front() / whole;
-        QVERIFY2(std::abs(all.measured - waits) < 1e-6, qPrintable(QString::number(all.measured - waits)));
-        QVERIFY(all.ideal && std::abs(*all.ideal - run.played.bubbleRate) < 1e-6);
-        // All stages are equal, so each waits as long as the others.
-        for (const BubbleShares::Stage& stage : all.ranks) {
-            QVERIFY(std::abs(stage.measured - waits) < 1e-6);
-            QVERIFY(std::abs(*stage.ideal - run.played.bubbleRate) < 1e-6);
+        const double length = static_cast<double>(run.length) * 1e-9,
+                     idle = 1 - run.played.busy.front() / length;
+        for (const auto cursor : {std::optional<double>(), std::optional(2.5 * length)}) {
+            const RunVerdict verdict = verdictAt(store, cursor);
+            QCOMPARE(verdict.interval.steps, cursor ? 1 : store.over() ? 6 : 5);
+            QVERIFY(std::abs(*verdict.shares.bubble - idle) < 1e-6);
+            // All stages are equal, so each waits as long as the others.
+            for (const TimeSplit& stage : verdict.timeSplit)
+                QVERIFY(std::abs(idleFractionOf(store.spec(), stage) - idle) < 1e-6);
         }
-        // A moment within one step has the bubble of that step.
-        QCOMPARE(stages.bubbles(run.length / 4, run.length / 2).steps, 1);
     }
 
     void idealSchedule_liesOnTheMeasuredSpansOfTypedInTimes_data() {
@@ -325,7 +325,7 @@ class tst_stage_history : public QObject {
         stages.reset();
         QVERIFY(!stages.any());
         QVERIFY(!stages.isStage(0));
-        QCOMPARE(stages.bubbles(0, 100).steps, 0);
+        QVERIFY(!verdictAt(store, {}).shares.bubble);
     }
 
     void textOfAWait_namesItsMessageAndSender() {

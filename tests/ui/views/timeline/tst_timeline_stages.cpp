@@ -64,8 +64,7 @@ class tst_timeline_stages : public QObject {
         const QString tip = view_->tipAt({20, rowMiddle(3)});
         QVERIFY2(tip.startsWith(QStringLiteral("Stage 3 of 4\n")), qPrintable(tip));
         QVERIFY2(tip.contains(QStringLiteral("Peak stored activations: 4 micro-batches")), qPrintable(tip));
-        QVERIFY2(tip.contains(QStringLiteral("Idle")) && tip.contains(QStringLiteral("ideal")),
-                 qPrintable(tip));
+        QVERIFY2(tip.contains(QStringLiteral("Idle for 44%")), qPrintable(tip));
     }
 
     void pointerOverTheIdealLane_showsTheIdealPass() {

@@ -249,7 +249,7 @@ class tst_topology_view : public QObject {
         store.apply(run.start());
         QCOMPARE(view.bannerText(), QString("Measuring the first step…"));
         store.apply(run.step(0));
-        QVERIFY2(view.bannerText().contains("ottleneck"), qPrintable(view.bannerText()));
+        QVERIFY2(view.bannerText().contains("links are the largest overhead"), qPrintable(view.bannerText()));
     }
 
     void preview_isDrawnWithoutARun() {

@@ -70,7 +70,7 @@ void RunDiagram::takeEvents() {
         scene_.shownRun = store_->hasRun() ? store_.get() : nullptr;
         // While a run is live, its workers' rings are enough to show progress, and cheap to keep up to date.
         if (store_->over())
-            measureScene(scene_);
+            showVerdict(scene_, verdictAt(*store_, std::nullopt));
         else
             scene_.timeSplit = timeSplitIn(*store_, intervalToMeasure(*store_, std::nullopt));
         replayed_ = intervalToReplay(*store_);

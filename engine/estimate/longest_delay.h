@@ -1,0 +1,42 @@
+#pragma once
+
+#include <utility>
+
+#include "engine/estimate/delay.h"
+
+namespace rondo {
+
+/// A delay is the bottleneck if it takes this fraction of the run. The threshold is higher for costs that
+/// every distributed run has than for a single rank that holds up the others.
+inline double thresholdOf(const Delay& delay) {
+    return delay.rank && delay.kind != BottleneckKind::Server ? 0.1 : 0.2;
+}
+
+/// Keeps the longest of the delays that reach their threshold; of equal ones, the first. As long as none
+/// does, it keeps the longest of the others in Delay::minor.
+class LongestDelay {
+  public:
+    explicit LongestDelay(double stepSeconds) : stepSeconds_(stepSeconds) {}
+    void consider(Delay delay) {
+        if (delay.stepSeconds < thresholdOf(delay) * stepSeconds_)
+            considerMinor(delay.minor.value_or(MinorDelay{delay.kind, delay.rank, delay.stepSeconds}));
+        else if (delay.stepSeconds > kTolerance * longest_.stepSeconds)
+            longest_ = std::move(delay);
+    }
+    bool found() const { return longest_.kind != BottleneckKind::None; }
+    const Delay& delay() const { return longest_; }
+
+  private:
+    static constexpr double kTolerance = 1.000001, kNegligibleFraction = 0.01;
+
+    void considerMinor(const MinorDelay& minor) {
+        const double toExceed =
+            longest_.minor ? longest_.minor->stepSeconds : kNegligibleFraction * stepSeconds_;
+        if (!found() && minor.stepSeconds > kTolerance * toExceed) longest_.minor = minor;
+    }
+
+    double stepSeconds_;
+    Delay longest_;
+};
+
+}  // namespace rondo

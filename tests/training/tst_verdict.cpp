@@ -1,0 +1,67 @@
+// The figures of a run's verdict mean what the manual says, and the preview has the same ones.
+#include <QTest>
+
+#include "engine/base/quantity.h"
+#include "engine/data/data_files.h"
+#include "engine/results/step_preview.h"
+#include "engine/settings/run_spec_json.h"
+#include "tests/places.h"
+#include "tests/support/runs/small_runs.h"
+#include "tests/support/test_main.h"
+
+namespace tst_verdict {
+
+using namespace rondo;
+using namespace rondo::test;
+
+RunSpec shortExample(const std::string& name) {
+    RunSpec spec = *loadRunSpec(RONDO_ROOT "/resources/runs/" + name + ".json");
+    spec.stop = {.steps = std::min<std::int64_t>(4, *spec.stop.steps)};
+    return spec;
+}
+
+class TestVerdict : public QObject {
+    Q_OBJECT
+  private Q_SLOTS:
+    void preview_saysWhatTheRunSays_data() {
+        QTest::addColumn<QString>("overhead");
+        QTest::newRow("first-run") << "links";
+        QTest::newRow("pipeline-gpipe") << "bubble";
+        QTest::newRow("pipeline-interleaved") << "bubble";
+        QTest::newRow("large-llama3") << "Tensor-parallel";
+    }
+    void preview_saysWhatTheRunSays() {
+        QFETCH(QString, overhead);
+        const RunSpec spec = shortExample(QTest::currentDataTag());
+        const Report report = train(spec).report;
+        const auto text = QString::fromStdString(report.bottleneck.text);
+        QCOMPARE(QString::fromStdString(previewVerdict(resolveRun(spec)).bottleneck.text), text);
+        QVERIFY2(text.contains(overhead), qPrintable(text));
+        QVERIFY(text.contains(
+            QString::fromStdString("omputation takes " + formatPercent(*timeSharesOf(report).compute))));
+    }
+
+    void bubble_isTheTextbooksWithFreeMessages_andIncludesWaitingForThem() {
+        RunSpec spec = shortExample("pipeline-gpipe");
+        compareClosely(*timeSharesOf(train(spec).report).bubble, 3.0 / 11, 1e-6, "(p − 1) / (m + p − 1)");
+        spec.cluster.times.messageMs = 0.5;
+        compareClosely(*timeSharesOf(train(spec).report).bubble, 12.0 / 36, 1e-6,
+                       "six messages on the critical path");
+    }
+
+    void costOfUnequalStages_isWhatBalancingGains() {
+        RunSpec spec = shortExample("pipeline-unbalanced");
+        const Report unequal = train(spec).report;
+        QCOMPARE(unequal.bottleneck.rank, std::optional(3));
+        stagesOf(spec)->cut = CutBy::Time;
+        stagesOf(spec)->cutAt.clear();
+        compareClosely(unequal.bottleneck.fraction, 1 - train(spec).report.seconds / unequal.seconds, 0.01,
+                       "the gain");
+    }
+};
+
+RONDO_TEST(TestVerdict)
+
+}  // namespace tst_verdict
+
+#include "tst_verdict.moc"

@@ -1,0 +1,191 @@
+#include "ui/run/store/run_verdict.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "ui/run/store/fault_times.h"
+#include "ui/run/store/local_steps.h"
+#include "ui/run/store/run_forks.h"
+
+namespace rondo::ui {
+
+namespace {
+
+double overlapSeconds(const LaneSpan& span, std::int64_t begin, std::int64_t end) {
+    return 1e-9 * static_cast<double>(
+                      std::max<std::int64_t>(0, std::min(span.end, end) - std::max(span.begin, begin)));
+}
+
+TimeSplit splitOfLanes(const SpanLane& compute, const SpanLane* network, std::int64_t begin,
+                       std::int64_t end) {
+    TimeSplit split;
+    double accounted = 0;
+    for (const LaneSpan& span : compute.visible(begin, end)) {
+        const double seconds = overlapSeconds(span, begin, end);
+        if (computesIn(span.phase)) split.compute += seconds;
+        if (span.phase == Phase::Synchronise) split.transfer += seconds;
+        if (span.phase != Phase::Wait) accounted += seconds;
+    }
+    for (const LaneSpan& span : network ? network->visible(begin, end) : std::span<const LaneSpan>()) {
+        if (span.phase != Phase::Synchronise) continue;
+        const std::int64_t from = std::max(begin, span.begin), to = std::min(end, span.end);
+        double exposed = overlapSeconds(span, begin, end);
+        for (const LaneSpan& other : compute.visible(from, to))
+            if (other.phase != Phase::Wait) exposed -= overlapSeconds(other, from, to);
+        split.transfer += std::max(0.0, exposed);
+        accounted += std::max(0.0, exposed);
+    }
+    split.waiting = std::max(0.0, 1e-9 * static_cast<double>(end - begin) - accounted);
+    return split;
+}
+
+/// The number of steps at the end of `steps` since a fault began or ended or the workers changed; at least
+/// one.
+std::ptrdiff_t stepsSinceChange(const RunStore& store, std::span<const StepPoint> steps) {
+    double since = 0;
+    const auto consider = [&](double change) {
+        if (change < steps.back().seconds) since = std::max(since, change);
+    };
+    for (const FaultTime& fault : timesOf(store.faults())) {
+        consider(fault.begin);
+        consider(fault.end);
+    }
+    if (store.worlds().size() > 1) consider(secondsOf(store.worlds().back().stamp.at));
+    return std::max<std::ptrdiff_t>(
+        1, steps.end() - std::ranges::lower_bound(steps, since, {}, &StepPoint::begin));
+}
+
+/// The splits of the workers that are present at `seconds`, and then those of the servers. A worker keeps its
+/// index if it can, because the diagnosis names it by that.
+std::vector<TimeSplit> splitsOfPresentRanks(const RunStore& store, std::vector<TimeSplit> byPlace,
+                                            double seconds) {
+    const int servers = serversOf(store.spec()), workers = store.places().workersAt(seconds);
+    int spare = store.workers() + servers + store.places().joined();
+    byPlace.resize(static_cast<std::size_t>(spare));
+    const auto isWorker = [&](int place) {
+        const int rank = store.places().rankAt(place, seconds).value;
+        return rank != kNone && rank < workers;
+    };
+    const auto takeSpareWorker = [&] {
+        while (spare > 0 && !isWorker(--spare)) continue;
+        return spare;
+    };
+    std::vector<TimeSplit> present;
+    for (int place = 0; place < workers && place < std::ssize(byPlace); ++place)
+        present.push_back(byPlace[static_cast<std::size_t>(isWorker(place) ? place : takeSpareWorker())]);
+    std::copy_n(byPlace.begin() + store.workers(), servers, std::back_inserter(present));
+    return present;
+}
+
+void measureFromSpans(RunVerdict& verdict, const RunStore& store) {
+    const auto [begin, end, steps] = verdict.interval;
+    verdict.timeSplit = timeSplitIn(store, verdict.interval);
+    if (steps == 0) return;
+    MeasuredInterval measured{begin, end - begin, steps, {}, store.faults()};
+    // A split leaves out its rank's evaluations, during which the others wait.
+    for (const auto& [compute, transfer, waiting] : verdict.timeSplit)
+        if (compute > 0) measured.seconds = std::min(measured.seconds, compute + transfer + waiting);
+    verdict.stepSeconds = measured.seconds / static_cast<double>(steps);
+    if (verdict.timeSplit.empty()) return;
+    const std::vector<TimeSplit> present = splitsOfPresentRanks(store, verdict.timeSplit, end);
+    for (const TimeSplit& split : present) measured.computing.push_back(split.compute);
+    const bool complete = store.eventsDropped() == 0;  // missing spans would count as waiting
+    if (complete) verdict.shares = timeSharesOf(store.spec(), measured, present);
+    verdict.bottleneck =
+        diagnose(store.spec(), store.prediction(), measured,
+                 complete ? std::span(present) : std::span<const TimeSplit>(), verdict.shares);
+}
+
+void takeFromReport(RunVerdict& verdict, const RunStore& store, const Report& report) {
+    if (!report.bottleneck.text.empty()) verdict.bottleneck = report.bottleneck;
+    // A report numbers the ranks of the last generation, which are only the places if there was no other.
+    if (!report.timeSplit.empty() && store.worlds().size() <= 1) verdict.timeSplit = report.timeSplit;
+    if (report.steps <= 0 || !(report.seconds > 0)) return;
+    verdict.stepSeconds = report.seconds / static_cast<double>(report.steps);
+    if (const TimeShares shares = timeSharesOf(report); shares.compute) verdict.shares = shares;
+    if (report.compression) verdict.compressionRatio = report.compression->ratio();
+    if (report.epsilon) verdict.epsilon = report.epsilon;
+}
+
+/// The latest event of a kind up to `seconds`, or else the first; null if there is none.
+template <class Kind>
+const Kind* latestEventUpTo(const RunStore& store, double seconds) {
+    const std::vector<Kind>& events = store.all<Kind>();
+    if (events.empty()) return nullptr;
+    return &*std::prev(std::partition_point(events.begin() + 1, events.end(), [seconds](const Kind& event) {
+        return secondsOf(event.stamp.at) <= seconds;
+    }));
+}
+
+}  // namespace
+
+RunInterval intervalToMeasure(const RunStore& store, std::optional<double> cursor) {
+    const std::span<const StepPoint> steps = ownSteps(store);
+    if (steps.empty()) {
+        constexpr std::ptrdiff_t kMessages = 2048;
+        const auto& messages = store.messages();
+        const double end = cursor.value_or(store.duration());
+        const auto last = std::ranges::find_if(
+            messages, [end](const Message& one) { return secondsOf(one.stamp.at) > end; });
+        const bool many = serves(store.spec()) && last - messages.begin() > kMessages;
+        return {many ? secondsOf((last - kMessages)->begin) : 0, end};
+    }
+    // An asynchronous step is a single worker's update, so it takes one for each worker to see them all.
+    const bool lockStep = traitsOf(store.spec()).lockStep();
+    const int workers = std::max(1, store.workers());
+    const int affordable = (cursor ? 1 : std::clamp(128 / workers, 1, 16)) * (lockStep ? 1 : workers);
+    // A pipeline's latest step may overlap the next one, whose spans have not arrived yet.
+    const bool unsettled = meshOf(store.spec()).pipeline > 1 && !store.over() && steps.size() > 1;
+    const std::size_t last = cursor ? *stepIndexAt(steps, *cursor) : steps.size() - (unsettled ? 2 : 1);
+    const auto wanted = std::min<std::ptrdiff_t>(affordable, stepsSinceChange(store, steps.first(last + 1)));
+    if (const std::int64_t period = traitsOf(store.spec()).stepsPerRound; period > 1) {
+        const auto rest = static_cast<std::size_t>(period - 1 - steps[last].step % period);
+        const auto whole =
+            latestPeriods(steps.first(std::min(steps.size(), last + 1 + rest)), period, wanted);
+        return {whole.front().begin, whole.back().seconds, whole.back().step - whole.front().step + 1};
+    }
+    const std::size_t first = last - std::min(last, static_cast<std::size_t>(wanted - 1));
+    return {steps[first].begin, steps[last].seconds, steps[last].step - steps[first].step + 1};
+}
+
+std::vector<TimeSplit> timeSplitIn(const RunStore& store, const RunInterval& interval) {
+    std::vector<TimeSplit> splits;
+    const std::int64_t begin = std::llround(interval.begin * 1e9), end = std::llround(interval.end * 1e9);
+    for (const SpanLane& lane : store.lanes()) {
+        if (lane.lane() != Lane::Compute) continue;
+        splits.resize(static_cast<std::size_t>(lane.rank()) + 1);
+        if (begin < lane.forgottenBefore().value_or(begin))
+            return {};  // missing spans would count as waiting
+        splits.back() = splitOfLanes(lane, laneOf(store, lane.rank(), Lane::Communication), begin, end);
+    }
+    return splits;
+}
+
+RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor) {
+    const std::span<const StepPoint> steps = ownSteps(store);
+    RunVerdict verdict;
+    verdict.interval = intervalToMeasure(store, cursor);
+    verdict.ofWholeRun = store.over() && !cursor;
+    if (cursor && !steps.empty()) verdict.step = steps[*stepIndexAt(steps, *cursor)].step;
+    const double until = cursor ? verdict.interval.end : store.duration();
+    if (const auto* sent = latestEventUpTo<CompressionMeasured>(store, until))
+        verdict.compressionRatio = CompressionReport{sent->denseBytes, sent->encodedBytes}.ratio();
+    if (const auto* trust = latestEventUpTo<TrustMeasured>(store, until);
+        trust && !std::isnan(trust->epsilon))
+        verdict.epsilon = trust->epsilon;
+
+    // The report of a branch includes its parent's steps, and the report of a failed run an unfinished step.
+    const auto& report = store.result();
+    const bool reported =
+        verdict.ofWholeRun && report && !isBranch(store) && store.state() != RunState::Failed;
+    if (verdict.ofWholeRun && !reported && !steps.empty())
+        verdict.interval = {steps.front().begin, steps.back().seconds,
+                            steps.back().step - steps.front().step + 1};
+    measureFromSpans(verdict, store);
+    if (reported) takeFromReport(verdict, store, *report);
+    if (report && verdict.bottleneck.text.empty()) verdict.bottleneck = report->bottleneck;
+    if (verdict.ofWholeRun) verdict.interval.begin = forkSeconds(store);
+    return verdict;
+}
+
+}  // namespace rondo::ui

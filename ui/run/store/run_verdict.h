@@ -1,0 +1,35 @@
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "engine/results/verdict.h"
+#include "ui/run/store/run_store.h"
+
+namespace rondo::ui {
+
+/// A stretch of a run, in run seconds.
+struct RunInterval {
+    double begin = 0, end = 0;
+    std::int64_t steps = 0;
+    bool operator==(const RunInterval&) const = default;
+};
+
+/// The step at `cursor`, or else the latest few steps since a fault began or ended: fewer for more ranks, so
+/// that measuring them stays cheap. A run without steps gets the time of its latest messages.
+RunInterval intervalToMeasure(const RunStore& store, std::optional<double> cursor);
+/// By rank. A transfer that overlaps with computation counts as compute, as in the report.
+std::vector<TimeSplit> timeSplitIn(const RunStore& store, const RunInterval& interval);
+
+/// What the banner, the metrics and the timeline say about a run.
+struct RunVerdict : SpeedVerdict {
+    RunInterval interval;
+    bool ofWholeRun = false;            ///< for a branch, of all its own steps
+    std::optional<int> step;            ///< at the cursor
+    std::optional<double> stepSeconds;  ///< the mean, without evaluations
+    std::optional<double> compressionRatio, epsilon;
+};
+/// Of intervalToMeasure(), or of the whole run if it is over and there is no cursor.
+RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor);
+
+}  // namespace rondo::ui
