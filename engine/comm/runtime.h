@@ -48,6 +48,9 @@ class Runtime {
     virtual Picoseconds now() const = 0;
     /// Whether the run is slowed down so that a user can watch it: events should then be sent at once.
     virtual bool slowed() const { return false; }
+    /// Called when all ranks have finished a step. A slowed run waits here and then computes the next step at
+    /// once, so that a viewer knows the whole step while it is shown.
+    virtual void completeStep() {}
     /// Lets modelled time pass on the calling lane. Does nothing outside of virtual time, where work takes
     /// real time.
     virtual void charge(Picoseconds duration) = 0;

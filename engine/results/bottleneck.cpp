@@ -118,6 +118,9 @@ class TrainingDiagnosis {
         // On shared cores, the time of a computation includes the wait for a core.
         if (shares_.compute && delay.kind != BottleneckKind::Cpu)
             text += ", and computation takes " + formatPercent(*shares_.compute);
+        if (const Delay& fault = longestFault_.delay(); longestFault_.found() && fault.cause != delay.cause)
+            text += ". The fault of " + std::string(traits_.hasClients() ? "client " : "worker ") +
+                    std::to_string(*fault.rank) + " costs " + formatPercent(fault.stepSeconds / step_);
         return {delay.kind, delay.rank, fraction, text + "."};
     }
 
@@ -247,6 +250,7 @@ class TrainingDiagnosis {
         for (auto& [key, delay] : delays) {
             delay.stepSeconds = std::min(delay.stepSeconds, lost);
             longest_.consider(delay);
+            longestFault_.consider(delay);
         }
         return std::min(all, lost);
     }
@@ -297,7 +301,8 @@ class TrainingDiagnosis {
     const TimeShares shares_;
     const double steps_, step_;
     LongestDelay longest_;
-    std::vector<double> computing_;  ///< by worker
+    LongestDelay longestFault_{step_};  ///< is named even if another cause costs more
+    std::vector<double> computing_;     ///< by worker
     double busiest_ = 0;
 };
 

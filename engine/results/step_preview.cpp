@@ -34,6 +34,12 @@ bool hasUnknownShards(const RunSpec& spec) {
            !(std::holds_alternative<IidSplit>(spec.split) || std::holds_alternative<ShardsSplit>(spec.split));
 }
 
+/// True for the schedules whose first stage begins a step before the others have ended the previous one.
+bool hasStaggeredStages(const RunSpec& spec) {
+    const StagesSpec* stages = stagesOf(spec);
+    return stages && (stages->schedule == ScheduleChoice::ZbH2 || stages->schedule == ScheduleChoice::ZbV);
+}
+
 std::optional<double> meanStepSeconds(const Prediction& prediction) {
     if (prediction.seconds && prediction.steps > 0)
         return *prediction.seconds / static_cast<double>(*prediction.steps);
@@ -99,10 +105,9 @@ void previewTraining(RunPreview& preview, const ResolvedRun& run) {
         stepSeconds = meanStepSeconds(prediction).value_or(stepSeconds);
     } else {
         // A server staggers its workers and a pipeline fills, so later steps are faster than the first.
-        const auto longer =
-            traits.servers > 0 || stepsOverlap || (traits.mesh.pipeline > 1 && !traits.represented)
-                ? traceSteps(run, steps + 1, false)
-                : std::nullopt;
+        const auto longer = traits.servers > 0 || stepsOverlap || hasStaggeredStages(spec)
+                                ? traceSteps(run, steps + 1, false)
+                                : std::nullopt;
         const double later = longer ? longer->seconds - traced : stepSeconds;
         prediction = predictQuickly(run, StepSeconds{traced - static_cast<double>(steps - 1) * later, later});
         // A large model's delay is a closed form.

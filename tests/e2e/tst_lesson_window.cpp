@@ -16,6 +16,8 @@
 #include "ui/views/inference/ask_panel.h"
 #include "ui/views/inference/pad.h"
 #include "ui/views/panels/message_bar.h"
+#include "ui/views/timeline/scrubber.h"
+#include "ui/views/topology/topology_view.h"
 
 namespace tst_lesson_window {
 
@@ -114,7 +116,7 @@ setting: workers=2
 ```
 
 ## Its run
-Show: timeline
+Show: chunks
 
 ```run
 ask: Press Run
@@ -291,6 +293,9 @@ class TestLessonWindow final : public QObject {
         window_->openLesson(folder_->write("panels.md", kLessonOfFormat1));
         QVERIFY(student().player().step() == Step::Apply);
         QVERIFY(test::comesToShow(student().screen(), "Workers: "));
+        playUpTo(1);
+        QTRY_VERIFY(student().screen().findChild<Scrubber*>() &&
+                    student().screen().findChild<TopologyView*>());
         playUpTo(2);
         QCOMPARE(window_->store().spec().workers, 2);
         QTRY_VERIFY(student().screen().findChild<AskPanel*>());

@@ -35,7 +35,6 @@
 #include "ui/views/charts/update_view.h"
 #include "ui/views/classroom/class_board.h"
 #include "ui/views/classroom/class_panel.h"
-#include "ui/views/collectives/chunk_view.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/inference/ask_panel.h"
 #include "ui/views/inference/mistakes_panel.h"
@@ -408,26 +407,6 @@ void tst_screenshots::lowerPanels_data() {
 void tst_screenshots::lowerPanels() {
     const Theme& colours = dressed(windowSheet);
     const QSize size(1366, theme_ == QLatin1String("projector") ? 260 : 225);
-
-    RunStore none;
-    const auto chunks = [&](Collective collective, int workers, std::size_t done, const QString& name) {
-        ChunkView view(none);
-        setTheme(view, colours);
-        RunSpec spec;
-        spec.workers = workers;
-        spec.algorithm = AllReduceAlgorithm{.collective = collective};
-        spec.cluster.groups.size = collective == Collective::Hierarchical ? 4 : 0;
-        view.setPreview(resolveRun(spec));
-        view.resize(size);
-        view.show();
-        view.setDone(done);
-        save(view, name, size);
-    };
-    chunks(Collective::Ring, 4, 2, QStringLiteral("chunks_ring"));
-    chunks(Collective::Ring, 16, 20, QStringLiteral("chunks_ring_16"));
-    chunks(Collective::HalvingDoubling, 6, 3, QStringLiteral("chunks_halving"));
-    chunks(Collective::Tree, 8, 2, QStringLiteral("chunks_tree"));
-    chunks(Collective::Hierarchical, 8, 4, QStringLiteral("chunks_groups"));
 
     KeptRuns kept;
     test::ComparedRun{.height = 1.5}.keepIn(kept);

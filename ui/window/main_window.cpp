@@ -36,6 +36,7 @@
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/metrics_card.h"
 #include "ui/views/panels/preset_hint.h"
+#include "ui/views/timeline/scrubber.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/window/frame.h"
 #include "ui/window/menus.h"
@@ -119,6 +120,8 @@ void MainWindow::makeFrame() {
     presetsMenu_ = new PresetsMenu(places_.resources + QStringLiteral("/runs"), this);
     transport_ = new Transport(*this, controller_, store_, document_, *series_);
     metrics_ = new MetricsCard(store_, focus_);
+    scrubber_ = new Scrubber(store_, focus_);
+    panels_->tabs()->addControls(scrubber_);
     lab_ = new LabPage({.form = form_, .hint = presets_->hint(), .metrics = metrics_, .panels = panels_},
                        session_);
     frame_ =

@@ -38,6 +38,7 @@ class LeftoverRun;
 class LessonGuide;
 class MessageBar;
 class MetricsCard;
+class Scrubber;
 class PageSwitcher;
 class PictureMenu;
 class PlannerPlace;
@@ -181,6 +182,7 @@ class MainWindow final : public QMainWindow {
     PresetsMenu* presetsMenu_ = nullptr;
     Transport* transport_ = nullptr;
     MetricsCard* metrics_ = nullptr;
+    Scrubber* scrubber_ = nullptr;
     LabPage* lab_ = nullptr;
     Frame* frame_ = nullptr;
     Brancher* brancher_ = nullptr;

@@ -14,6 +14,7 @@
 #include "ui/pages/lab/picture_menu.h"
 #include "ui/pages/runs/recorded_runs.h"
 #include "ui/pages/speed_button.h"
+#include "ui/views/timeline/scrubber.h"
 #include "ui/window/frame.h"
 #include "ui/window/home_places.h"
 #include "ui/window/main_window.h"
@@ -58,6 +59,14 @@ void MainWindow::makeMenus() {
     view->addAction(tr("S&earch"), home_, &HomePlaces::startSearch)->setShortcut(Qt::CTRL | Qt::Key_K);
     view->addSeparator();
     panels_->fillMenu(*view->addMenu(tr("P&anels")));
+    QAction* scrub = view->addAction(tr("Scru&bber"), this, [this] {
+        showPlace(Place::Lab);
+        if (!scrubber_->isVisible()) lab_->enlarge({});
+        if (!scrubber_->isEnabled())
+            showStatus(tr("Press Run or Step first. The scrubber then moves through that run."));
+        scrubber_->takeKeyboard();
+    });
+    scrub->setShortcut(Qt::CTRL | Qt::Key_3);
     lab_->fillMenu(*view);
     view->addSeparator();
     view_ = new ViewMenu(*this, session_, focus_);

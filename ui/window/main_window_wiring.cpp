@@ -20,6 +20,7 @@
 #include "ui/pages/shared_cluster/cluster_place.h"
 #include "ui/run/settings/layer_measurement.h"
 #include "ui/run/settings/setup_form.h"
+#include "ui/run/sources/playback.h"
 #include "ui/run/store/machine_names.h"
 #include "ui/views/charts/bandwidth_view.h"
 #include "ui/views/classroom/join_card.h"
@@ -46,6 +47,10 @@ void MainWindow::connectRuns() {
     connect(&controller_, &RunController::message, this, [this](Severity severity, const QString& text) {
         if (!lessons_->expectsFailure()) messages_->show(severity, text);
     });
+    auto* playback = new Playback(store_, focus_, this);
+    connect(&controller_, &RunController::frozenChanged, playback, &Playback::setFrozen);
+    connect(&controller_, &RunController::stateChanged, this,
+            [this, playback] { playback->setPace(controller_.pace()); });
     connect(&controller_, &RunController::stateChanged, comparison_, &Comparison::refresh);
     connect(&controller_, &RunController::stateChanged, this, &MainWindow::showNote);
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
@@ -93,6 +98,7 @@ void MainWindow::connectFiles() {
     for (const auto replaced : {&SettingsFiles::takenFromRun, &SettingsFiles::replaced})
         connect(files_, replaced, form_, &SetupForm::showTop);
     connect(files_, &SettingsFiles::takenFromRun, this, &MainWindow::resetPanels);
+    connect(files_, &SettingsFiles::recordingChosen, this, [this] { transport_->setNextSpeed(0); });
     connect(files_, &SettingsFiles::opening, recording_, &LastRecording::forget);
     connect(files_, &SettingsFiles::recordingChosen, this, [this] { showPlace(Place::Lab); });
     connect(files_, &SettingsFiles::comparisonChosen, comparisonFiles_, &ComparisonFiles::open);

@@ -22,6 +22,8 @@ class Pace {
         from_ = now;
         start_ = Wall::now();
     }
+    /// For the time that the run has been paused.
+    void postpone(Wall::duration by) { start_ += by; }
     double speed() const { return speed_; }
     bool limits() const { return speed_ > 0; }
     /// Long ago where there is no limit.

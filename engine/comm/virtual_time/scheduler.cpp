@@ -121,18 +121,19 @@ void Scheduler::obeyCommands() {
         visitor->atStandstill();
 }
 
+void Scheduler::waitForCommand() {
+    const auto since = Pace::Wall::now();
+    control_->waitForCommand(commandsSeen_);
+    pace_.postpone(Pace::Wall::now() - since);
+    obeyCommands();
+}
+
 void Scheduler::paceTo(Picoseconds time) {
     obeyCommands();
-    bool frozen = false;
-    while (!cancelled_ && control_->frozen()) {
-        frozen = true;
-        control_->waitForCommand(commandsSeen_);
-        obeyCommands();
-    }
-    if (frozen) pace_.restart(now_);
+    while (!cancelled_ && control_->frozen()) waitForCommand();
     if (cancelled_ || !pace_.limits()) return;
     if (now_ < time && time <= hurryUntil_) return pace_.restart(time);
-    const auto due = pace_.due(time);
+    const auto due = pace_.due(aheadOf_.value_or(time));
     if (due <= Pace::Wall::now()) return;
     const bool commanded = control_->waitForCommandUntil(commandsSeen_, due);
     if (commanded) paceTo(time);
@@ -140,10 +141,8 @@ void Scheduler::paceTo(Picoseconds time) {
 
 void Scheduler::idle() {
     if (parked_ && control_) {
-        const std::uint64_t seen = commandsSeen_;
-        control_->waitForCommand(seen);
-        obeyCommands();
-        return;
+        waitForCommand();
+        return pace_.restart(now_);  // the viewer has had time to show the last step
     }
     std::string waits, ownLane;
     for (const Activity& activity : activities_) {

@@ -5,6 +5,7 @@
 #include <exception>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -37,6 +38,9 @@ class Scheduler {
     Picoseconds now() const { return now_; }
     /// Events up to `time` ignore the speed limit.
     void hurryUntil(Picoseconds time) { hurryUntil_ = time; }
+    /// Later events wait only until the present time is due, up to the next call.
+    void runAhead() { aheadOf_ = now_; }
+    bool runsAhead() const { return aheadOf_.has_value(); }
     bool slowed() const { return pace_.limits() && pace_.speed() < 1; }
 
     /// A new fiber, ready at the present time. `name` is used in deadlock messages.
@@ -96,6 +100,7 @@ class Scheduler {
     void resume(FiberId id);
     void fetchAhead() const;
     void stopCurrent();
+    void waitForCommand();
     void paceTo(Picoseconds time);
     void unpark();
     void obeyCommands();
@@ -115,6 +120,7 @@ class Scheduler {
 
     Pace pace_;
     Picoseconds hurryUntil_{0};
+    std::optional<Picoseconds> aheadOf_;
     std::uint64_t commandsSeen_ = 0;
 };
 

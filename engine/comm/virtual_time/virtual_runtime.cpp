@@ -110,6 +110,7 @@ class FiberRuntime final : public GuestRuntime {
     bool sideLaneOverlaps() const override { return true; }
     Picoseconds now() const override { return scheduler_.now(); }
     bool slowed() const override { return scheduler_.slowed(); }
+    void completeStep() override { scheduler_.runAhead(); }
 
     void start(std::function<void(Rank)> body, std::function<void()> onEnd) override {
         body_ = std::move(body);
@@ -144,6 +145,7 @@ class FiberRuntime final : public GuestRuntime {
 
     bool enterStep(Rank rank, Step step) override {
         if (!control_) return true;
+        if (!scheduler_.runsAhead()) scheduler_.runAhead();
         RunControl::Gate gate = RunControl::Gate::Closed;
         scheduler_.parkUntil(
             [&] { return (gate = control_->tryEnter(rank, step)) != RunControl::Gate::Closed; });

@@ -324,6 +324,7 @@ void TorchWorker::publishCompression(const CompressionTally& tally) {
 }
 
 void TorchWorker::publish(const StepTotals::Completed& completed) {
+    shared_.runtime.completeStep();
     if (!completed.newBatchSizes.empty())
         shared_.sink.publish(divisionOf(completed, sequence_.stamp(nanosecondsOf(shared_.runtime.now()))));
     shared_.sink.publish(eventOf(completed, epochOf(shared_.spec, batches_, completed.step),

@@ -224,6 +224,17 @@ class TestVirtualTime : public QObject {
         QCOMPARE(sink.sent, 2);
     }
 
+    void slowedRun_computesAStepAheadOfItsTime() {
+        RunControl control(1, true);
+        control.setSpeed(1e-6);  // the step would take days
+        const auto runtime = makeVirtualRuntime(1, {}, 1, control);
+        runtime->run([&](Rank rank) {
+            QVERIFY(runtime->enterStep(rank, Step{0}));
+            runtime->charge(picosecondsOf(1.0));
+        });
+        QCOMPARE(secondsOf(runtime->now()), 1.0);
+    }
+
     void speed_pacesVirtualTime() {
         RunControl control(1, true);
         control.setSpeed(0.01);

@@ -337,12 +337,12 @@ class TestMainWindow final : public QObject {
                 if (tabs->isTabVisible(i)) names << tabs->tabText(i);
             return names;
         };
-        QVERIFY(shown().contains("Chunks") && !shown().contains("Consensus"));
+        QVERIFY(!shown().contains("Consensus"));
         window->document().change("algorithm", boost::json::object{{"kind", "gossip"}}, false);
-        QVERIFY(!shown().contains("Chunks") && shown().contains("Consensus"));
-        QTest::keyClick(window.get(), Qt::Key_3, Qt::ControlModifier);  // asked for, it comes all the same
-        QVERIFY(shown().contains("Chunks"));
-        QCOMPARE(tabs->tabText(tabs->currentIndex()), QString("Chunks"));
+        QVERIFY(!shown().contains("Staleness") && shown().contains("Consensus"));
+        QTest::keyClick(window.get(), Qt::Key_5, Qt::ControlModifier);  // asked for, it comes all the same
+        QVERIFY(shown().contains("Staleness"));
+        QCOMPARE(tabs->tabText(tabs->currentIndex()), QString("Staleness"));
     }
 
     void everyControl_isReachedByTab() {

@@ -274,7 +274,7 @@ class TestWindowFrame final : public QObject {
         }
     }
 
-    void message_takesTheRowOfTheHint_untilItGoes() {
+    void warning_sharesTheRowOfTheHint_andOtherMessagesTakeIt() {
         test::chooseExample(*window_, "Parameter server vs. ring");
         MessageBar& bar = window_->messages();
         const QString story = QString("This is a long story. ").repeated(20).trimmed();
@@ -289,7 +289,7 @@ class TestWindowFrame final : public QObject {
         };
         const QWidget* hint = child<PresetHint>()->findChild<QLabel*>();
         bar.show(Severity::Warning, story);
-        QVERIFY(!coversCards() && !showsAll() && !hint->isVisible());
+        QVERIFY(!coversCards() && !showsAll() && hint->isVisible());
         QCOMPARE(test::textProblems(*window_), QStringList());
         QTest::mouseClick(bar.findChild<QToolButton*>("moreMessages"), Qt::LeftButton);
         QVERIFY(coversCards() && showsAll());

@@ -6,6 +6,7 @@
 #include "ui/kit/segmented_control.h"
 #include "ui/kit/widgets.h"
 #include "ui/pages/course/poll_chart.h"
+#include "ui/run/sources/playback.h"
 #include "ui/run/sources/run_controller.h"
 #include "ui/run/store/machine_names.h"
 #include "ui/tr.h"
@@ -97,6 +98,7 @@ void StudentStage::makeRunViews() {
     topology_ = new TopologyView(store, focus_);
     curves_ = new CurvePlot(store, focus_);
     timeline_ = new TimelineView(store, focus_);
+    new Playback(store, focus_, topology_);
     topology_->setInvites(false);
     timeline_->setInvites(false);
     auto* above = new QHBoxLayout;

@@ -11,6 +11,7 @@
 #include "ui/run/settings/field_text.h"
 #include "ui/run/settings/json_paths.h"
 #include "ui/run/sources/run_controller.h"
+#include "ui/views/timeline/scrubber.h"
 
 namespace rondo::ui {
 
@@ -89,13 +90,17 @@ void LessonPanel::refresh() {
 
 void LessonPanel::replacePanel(std::shared_ptr<const RunStore> store) {
     delete panel();
+    delete findChild<Scrubber*>();
+    focus_.setPlayhead({});
     panel_.reset();
     panelTheme_.clear();
     focus_.clear();
     names_ = std::make_unique<ClassNames>();
     store_ = std::move(store);
     if (!store_) return;
-    panel_ = panelNamed(scene().view.option("name"), *store_, focus_, kept_, *names_, parts_.room,
+    // The topology with a scrubber shows a collective chunk by chunk.
+    const std::string name = scene().view.option("name");
+    panel_ = panelNamed(name == "chunks" ? "topology" : name, *store_, focus_, kept_, *names_, parts_.room,
                         parts_.engine, {unavailable_, unavailable_, unavailable_});
     if (!panel_) return;
     if (panel_->setShowsPredictions) panel_->setShowsPredictions(false);
@@ -103,6 +108,7 @@ void LessonPanel::replacePanel(std::shared_ptr<const RunStore> store) {
     if (panel_->setPreview) panel_->setPreview(scene().runs.front().settings);
     connectToModel(*panel_->widget, parts_.controller);
     column_->addWidget(panel_->widget, 1);
+    if (name == "chunks") column_->addWidget(new Scrubber(*store_, focus_));
     panel_->widget->show();
 }
 

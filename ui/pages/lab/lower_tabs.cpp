@@ -1,8 +1,12 @@
 #include "ui/pages/lab/lower_tabs.h"
 
+#include <QBoxLayout>
 #include <QMenu>
 #include <QTabBar>
 #include <QToolButton>
+
+#include "ui/kit/cards.h"
+#include "ui/kit/themed.h"
 
 namespace rondo::ui {
 
@@ -20,7 +24,15 @@ LowerTabs::LowerTabs(QWidget* parent) : QTabWidget(parent), more_(new QToolButto
     more_->setFocusPolicy(Qt::StrongFocus);
     more_->setPopupMode(QToolButton::InstantPopup);
     more_->setMenu(new QMenu(more_));
-    setCornerWidget(more_);
+    auto* corner = new QWidget;
+    gaplessBox(QBoxLayout::LeftToRight, corner, kCardGap)->addWidget(more_);
+    setCornerWidget(corner);
+}
+
+void LowerTabs::addControls(QWidget* controls) {
+    controls_ = controls;
+    cornerWidget()->layout()->addWidget(controls);
+    fit();
 }
 
 QMenu& LowerTabs::overflow() const {
@@ -57,12 +69,18 @@ void LowerTabs::showTabsOf(const QList<QWidget*>& pages) {
 }
 
 void LowerTabs::fit() {
+    int room = width() - more_->sizeHint().width();
+    if (controls_) {
+        const Theme& theme = themeOf(*this);
+        controls_->setFixedWidth(std::clamp(width() * 2 / 5, theme.space(70), theme.space(140)));
+        room -= kCardGap + controls_->width();
+    }
     QList<QWidget*> shown = offered_;
     if (shown.indexOf(currentWidget()) < 0) shown.prepend(currentWidget());
     const auto dropLast = [&] { shown.removeAt(shown.size() - (shown.last() == currentWidget() ? 2 : 1)); };
     while (shown.size() > maxTabs_) dropLast();
     showTabsOf(shown);
-    while (shown.size() > 1 && tabBar()->sizeHint().width() > width() - more_->sizeHint().width()) {
+    while (shown.size() > 1 && tabBar()->sizeHint().width() > room) {
         dropLast();
         showTabsOf(shown);
     }

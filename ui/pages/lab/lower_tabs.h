@@ -20,6 +20,8 @@ class LowerTabs final : public QTabWidget {
     void setTitle(QWidget* page, const QString& title);
     /// The offered pages that have no tab of their own.
     QMenu& overflow() const;
+    /// Puts controls that apply to all tabs at the end of the tab bar.
+    void addControls(QWidget* controls);
 
   protected:
     void resizeEvent(QResizeEvent* event) override;
@@ -31,6 +33,7 @@ class LowerTabs final : public QTabWidget {
     QList<QWidget*> offered_;
     int maxTabs_ = 8;
     QToolButton* more_;
+    QWidget* controls_ = nullptr;
 };
 
 }  // namespace rondo::ui

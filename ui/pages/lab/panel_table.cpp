@@ -12,7 +12,6 @@
 #include "ui/views/charts/update_view.h"
 #include "ui/views/charts/why_view.h"
 #include "ui/views/classroom/class_panel.h"
-#include "ui/views/collectives/chunk_view.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/inference/ask_panel.h"
 #include "ui/views/inference/curious_panel.h"
@@ -93,7 +92,6 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
     add("consensus", tr("Consensus"), Lower, ofRun<ConsensusView>(store));
     add("staleness", tr("Staleness"), Lower, ofRun<StalenessPanel>(store));
     add("compression", tr("Compression"), Lower, compression);
-    add("chunks", tr("Chunks"), Lower, ofRun<ChunkView>(store));
     add("updates", tr("Updates"), Lower, ofRun<UpdateView>(store));
     add("compare", tr("Compare"), Lower, compare);
     add("results", tr("Results"), Lower, ofRun<ResultsPanel>(store));

@@ -14,8 +14,9 @@ namespace {
 
 constexpr int kMaxLowerTabs = 7, kMaxProjectorTabs = 3;
 
-/// The panels behind Ctrl+1 to Ctrl+9, Ctrl+0 and then Ctrl+Shift+1 onwards. Users rely on this order.
-constexpr std::array kPanelShortcuts{"timeline",  "compare",   "chunks",  "compression", "staleness",
+/// The panels behind Ctrl+1 to Ctrl+9, Ctrl+0 and then Ctrl+Shift+1 onwards. Users rely on this order. Ctrl+3
+/// belongs to the scrubber.
+constexpr std::array kPanelShortcuts{"timeline",  "compare",   "",        "compression", "staleness",
                                      "consensus", "schedules", "class",   "clients",     "ask",
                                      "mistakes",  "serving",   "updates", "curious",     "bandwidth",
                                      "stepTime",  "why",       "results", "data",        "memory"};

@@ -1,5 +1,6 @@
 #include "ui/pages/lab/transport.h"
 
+#include <QMenu>
 #include <QMessageBox>
 #include <QPushButton>
 #include <QStatusBar>
@@ -40,6 +41,7 @@ Transport::Transport(QMainWindow& window, RunController& controller, const RunSt
     connect(actions_.reset, &QAction::triggered, this, &Transport::reset);
     connect(actions_.replay, &QAction::triggered, this, &Transport::replay);
     connect(bar_->speedButton(), &SpeedButton::speedChanged, this, &Transport::onSpeedChosen);
+    connect(bar_->speedButton()->menu(), &QMenu::triggered, this, [this] { nextSpeed_ = 0; });
     connect(bar_->runName(), &RunName::renamed, &document_, &SettingsDocument::rename);
     connect(&controller_, &RunController::stateChanged, this, &Transport::refresh);
     connect(&controller_, &RunController::runEnded, this, &Transport::refresh);
@@ -55,10 +57,8 @@ void Transport::setLeftoverRun(const QString& name) {
 }
 
 void Transport::setNextSpeed(double factor) {
-    if (speedInUse_)
-        nextSpeed_ = factor;
-    else
-        bar_->speedButton()->setSpeed(factor);
+    nextSpeed_ = factor;
+    if (!speedInUse_) bar_->speedButton()->setSpeed(factor);
 }
 
 void Transport::onStore(const RunStore::Changes& changes) {
@@ -147,8 +147,7 @@ void Transport::onSpeedChosen(double factor) {
 
 void Transport::refreshSpeed() {
     const bool inUse = controller_.busy() || controller_.playing() || series_.underWay();
-    if (std::exchange(speedInUse_, inUse) && !inUse)
-        bar_->speedButton()->setSpeed(std::exchange(nextSpeed_, 0));
+    if (std::exchange(speedInUse_, inUse) && !inUse) bar_->speedButton()->setSpeed(nextSpeed_);
     if (controller_.watching())
         return bar_->speedButton()->setAvailable(false, tr("The host of the class sets the speed"));
     const bool replay = controller_.source() == RunController::Source::Replay;

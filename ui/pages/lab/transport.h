@@ -25,7 +25,8 @@ class Transport final : public QObject {
     void setLeftoverRun(const QString& name);
     /// Whether the latest live run is a lesson's, which has its own name.
     void setLessonRun(bool on) { lessonRun_ = on; }
-    /// Sets the speed now or, during a live run, as soon as that has ended.
+    /// Sets the speed now or, during a live run, as soon as that has ended. It applies to all further runs,
+    /// until the user chooses another.
     void setNextSpeed(double factor);
 
   Q_SIGNALS:

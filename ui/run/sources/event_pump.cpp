@@ -33,11 +33,6 @@ void EventPump::take(std::span<const Event> events) {
     wake();
 }
 
-void EventPump::take(double now, std::vector<Span> underWay) {
-    underWay_.emplace(now, std::move(underWay));
-    wake();
-}
-
 void EventPump::restartStream() {
     reader_ = BlockReader();
     damaged_ = false;
@@ -45,17 +40,16 @@ void EventPump::restartStream() {
 
 void EventPump::discardWaiting() {
     waiting_.clear();
-    underWay_.reset();
     taken_ = 0;
     frame_.stop();
 }
 
 void EventPump::flush() {
-    while (waiting() > 0 || underWay_) handOver();
+    while (waiting() > 0) handOver();
 }
 
 void EventPump::wake() {
-    if ((waiting() > 0 || underWay_) && !frame_.isActive()) frame_.start();
+    if (waiting() > 0 && !frame_.isActive()) frame_.start();
 }
 
 void EventPump::handOver() {
@@ -76,11 +70,6 @@ void EventPump::handOver() {
         waiting_.clear();
         taken_ = 0;
         frame_.stop();
-    }
-    // Spans under way come first, because some of them may end in this batch.
-    if (last && underWay_) {
-        const auto [now, spans] = *std::exchange(underWay_, std::nullopt);
-        store_.setUnderWay(now, spans);
     }
     if (count > 0) store_.apply(batch);
     if (waiting() == 0) Q_EMIT drained();

@@ -26,9 +26,6 @@ class EventPump final : public QObject {
     /// Bytes of a `.rondo` stream, in pieces of any size.
     void feed(std::span<const char> bytes);
     void take(std::span<const Event> events);
-    /// The spans under way at `now` (run seconds), which only a player knows. They reach the store after the
-    /// events that came before.
-    void take(double now, std::vector<Span> underWay);
     /// A new stream of bytes begins: damage of the old one no longer matters, its decoded events stay.
     void restartStream();
     /// Drops all events that have not reached the store.
@@ -57,7 +54,6 @@ class EventPump final : public QObject {
     std::size_t taken_ = 0;  ///< events of `waiting_` that the store has already
     QTimer frame_;
     bool damaged_ = false;
-    std::optional<std::pair<double, std::vector<Span>>> underWay_;
 };
 
 }  // namespace rondo::ui

@@ -1,7 +1,6 @@
 #include "ui/run/sources/player.h"
 
 #include <algorithm>
-#include <set>
 
 namespace rondo::ui {
 
@@ -15,6 +14,10 @@ Player::Player(EventPump& pump, QObject* parent) : QObject(parent), pump_(pump) 
 void Player::load(std::vector<Event> events) {
     frame_.stop();
     events_ = std::move(events);
+    stepEnds_.clear();
+    for (const Event& event : events_)
+        if (const auto* step = std::get_if<StepCompleted>(&event))
+            stepEnds_.push_back(secondsOf(step->stamp.at));
     due_ = given_ = 0;
     position_ = 0;
 }
@@ -38,22 +41,6 @@ void Player::refill() {
     if (count == 0) return;
     pump_.take(std::span(events_).subspan(given_, count));
     given_ += count;
-}
-
-void Player::tellUnderWay() {
-    if (given_ < due_) return;  // the store does not have all due events yet
-    // Find the next span to end in each lane, if it has begun. The search is limited: a span that lasts
-    // longer than so many events is shown only when it ends.
-    constexpr std::size_t kMostAhead = 20'000;
-    std::vector<Span> underWay;
-    std::set<std::pair<int, Lane>> seen;
-    const std::size_t end = std::min(events_.size(), due_ + kMostAhead);
-    for (std::size_t i = due_; i < end; ++i) {
-        const auto* span = std::get_if<Span>(&events_[i]);
-        if (!span || !seen.emplace(span->stamp.rank.value, span->lane).second) continue;
-        if (secondsOf(span->begin) < position_) underWay.push_back(*span);
-    }
-    pump_.take(std::min(position_, duration()), std::move(underWay));
 }
 
 void Player::showAll() {
@@ -102,7 +89,6 @@ void Player::step() {
             ++end;
     }
     giveUpTo(end);
-    tellUnderWay();
     Q_EMIT changed();
 }
 
@@ -115,12 +101,13 @@ void Player::advance() {
     position_ += static_cast<double>(sinceFrame_.nsecsElapsed()) * 1e-9 * speed_;
     sinceFrame_.start();
     std::size_t end = due_;
+    const auto stepEnd = std::ranges::lower_bound(stepEnds_, position_);
+    const double horizon = stepEnd == stepEnds_.end() ? position_ : *stepEnd;
     const auto isDue = [&](std::size_t i) {
-        return std::holds_alternative<RunEnded>(events_[i]) || secondsOfEvent(i) <= position_;
+        return std::holds_alternative<RunEnded>(events_[i]) || secondsOfEvent(i) <= horizon;
     };
     while (end < events_.size() && isDue(end)) ++end;
     giveUpTo(end);
-    tellUnderWay();
     if (!atEnd()) return;
     frame_.stop();
     Q_EMIT changed();

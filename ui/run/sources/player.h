@@ -10,8 +10,8 @@
 namespace rondo::ui {
 
 /// Plays a recording into the store through the pump, as a live run would arrive. Events that are due go to
-/// the pump a frame's worth at a time, so that the recording is in memory only once. A recording has each
-/// span at its end; the player also finds those that are under way, and passes them on. Thread: GUI only.
+/// the pump a frame's worth at a time, so that the recording is in memory only once. As in a slowed run, all
+/// events of a step are due when it begins. Thread: GUI only.
 class Player final : public QObject {
     Q_OBJECT
   public:
@@ -40,13 +40,13 @@ class Player final : public QObject {
     void advance();
     void giveUpTo(std::size_t end);
     void refill();
-    void tellUnderWay();
     double secondsOfEvent(std::size_t index) const;
 
     EventPump& pump_;
     std::vector<Event> events_;
-    std::size_t due_ = 0;    ///< the index of the first event that lies in the future
-    std::size_t given_ = 0;  ///< the index of the first event that the pump doesn't have; at most due_
+    std::vector<double> stepEnds_;  ///< run seconds
+    std::size_t due_ = 0;           ///< the index of the first event that lies in the future
+    std::size_t given_ = 0;         ///< the index of the first event that the pump doesn't have; at most due_
     double position_ = 0, speed_ = 1;
     QTimer frame_;
     QElapsedTimer sinceFrame_;

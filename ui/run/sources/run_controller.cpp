@@ -56,9 +56,12 @@ RunController::RunController(RunStore& store, EngineProcess::Program program, QS
     });
 }
 
+double RunController::pace() const {
+    return source_ == Source::Replay || (source_ == Source::Live && store_.virtualTime()) ? speed_ : 0;
+}
+
 bool RunController::slowed() const {
-    if (speed_ <= 0 || speed_ >= 1) return false;
-    return source_ == Source::Replay || (source_ == Source::Live && store_.virtualTime());
+    return pace() > 0 && pace() < 1;
 }
 
 void RunController::setState(State state) {
@@ -102,6 +105,7 @@ void RunController::start(const RunSpec& spec, StartRun command) {
 
 void RunController::pause() {
     if (watching() || (state_ != State::Running && state_ != State::Preparing)) return;
+    Q_EMIT frozenChanged(true);
     if (source_ == Source::Replay) return player_.pause();
     engine_.send(PauseRun{});
     if (state_ != State::Preparing) return;
@@ -111,6 +115,7 @@ void RunController::pause() {
 
 void RunController::resume() {
     if (watching()) return;
+    Q_EMIT frozenChanged(false);
     if (source_ == Source::Replay) return player_.play();
     if (state_ == State::Paused) engine_.send(ResumeRun{});
     if (!willPause()) return;
@@ -121,6 +126,7 @@ void RunController::resume() {
 
 void RunController::step(const RunSpec& specWhenIdle) {
     if (watching()) return;
+    Q_EMIT frozenChanged(false);
     if (source_ == Source::Replay) return player_.step();
     if (state_ == State::Idle) {
         // The engine runs commands in their order: the new run makes one step and pauses.
@@ -135,6 +141,7 @@ void RunController::step(const RunSpec& specWhenIdle) {
 
 void RunController::replay() {
     if (live() || watching()) return;
+    Q_EMIT frozenChanged(false);
     if (source_ == Source::Replay) return player_.play();
     if (!file_.isEmpty()) openRecording(file_, true);
 }

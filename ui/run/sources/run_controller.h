@@ -97,6 +97,8 @@ class RunController final : public QObject {
     /// Preparing, with a pause requested; state() becomes Paused once the run has paused.
     bool willPause() const { return state_ == State::Preparing && willPause_; }
     double speed() const { return speed_; }
+    /// speed() if it applies to the run on the screen; otherwise 0.
+    double pace() const;
     /// A recording is being played, or will be once it is read.
     bool playing() const { return playWhenLoaded_ || (source_ == Source::Replay && busy()); }
     bool slowed() const;  ///< a modelled run or a recording that is slower than as fast as possible
@@ -109,6 +111,9 @@ class RunController final : public QObject {
 
   Q_SIGNALS:
     void stateChanged();
+    /// True when the user pauses; false when they resume or step. A run that has made one step is paused too,
+    /// but that step has yet to be shown.
+    void frozenChanged(bool frozen);
     void message(rondo::ui::Severity severity, const QString& text);
     /// Events of the training process about its room, whatever is shown.
     void roomEvents(const std::vector<rondo::Event>& events);

@@ -4,10 +4,26 @@
 
 namespace rondo::ui {
 
+std::optional<double> Focus::cursor() const {
+    return playhead_ && playhead_->mode == Playhead::Mode::Held ? instant() : cursor_;
+}
+
+std::optional<double> Focus::instant() const {
+    return cursor_ || !playhead_ ? cursor_ : playhead_->seconds;
+}
+
 void Focus::setCursor(std::optional<double> seconds) {
     if (cursor_ == seconds) return;
     cursor_ = seconds;
     Q_EMIT cursorChanged();
+    Q_EMIT instantChanged();
+}
+
+void Focus::setPlayhead(std::optional<Playhead> playhead) {
+    const std::optional<double> before = cursor();
+    if (std::exchange(playhead_, playhead) == playhead) return;
+    if (cursor() != before) Q_EMIT cursorChanged();
+    Q_EMIT instantChanged();
 }
 
 void Focus::selectRank(std::optional<int> rank) {
@@ -44,6 +60,7 @@ void Focus::mirror(const Focus& other) {
     setMachines(other.machines_);
     hideLiars(other.liarsHidden_);
     setCursor(other.cursor_);
+    setPlayhead(other.playhead_);
     selectRank(other.rank_);
     if (other.link_) selectLink(other.link_);
     selectStep(other.step_);

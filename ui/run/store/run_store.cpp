@@ -54,7 +54,6 @@ void RunStore::take(const Kind& event, Changes&) {
 void RunStore::apply(std::span<const Event> batch) {
     if (batch.empty()) return;
     Changes changes;
-    double before = run_.duration;
     for (const Event& event : batch) {
         ++run_.told[event.index()];
         changes.kinds |= std::uint64_t{1} << event.index();
@@ -73,47 +72,13 @@ void RunStore::apply(std::span<const Event> batch) {
             event);
         run_.duration = std::max(run_.duration, secondsAt(stampOf(event)));
     }
-    if (changes.reset) before = 0;
-    if (run_.duration > before) {
-        // Multiples of the golden ratio are spread evenly over [0, 1), however many of them there are.
-        const double place = std::fmod(++run_.batches * 0.6180339887498949, 1.0);
-        run_.liveMoment = before + place * (run_.duration - before);
-    }
     run_.eventsSeen += batch.size();
     Q_EMIT changed(changes);
 }
 
-void RunStore::setUnderWay(double now, std::vector<Span> spans) {
-    if (!hasRun() || run_.ended) return;
-    for (Span& span : spans) span = run_.places.placed(span);
-    std::erase_if(spans, [](const Span& span) {
-        return span.stamp.rank.value < 0 || span.stamp.rank.value >= kMostRanks;
-    });
-    std::sort(spans.begin(), spans.end(), [](const Span& a, const Span& b) {
-        return std::pair(a.stamp.rank.value, a.lane) < std::pair(b.stamp.rank.value, b.lane);
-    });
-    for (const Span& span : spans) {
-        run_.phases |= 1u << static_cast<int>(span.phase);
-        laneOf(span.stamp.rank.value, span.lane);
-    }
-    run_.underWay = std::move(spans);
-    run_.duration = std::max(run_.duration, now);
-    Changes changes;
-    changes.add<Span>();
-    Q_EMIT changed(changes);
-}
-
-const Span* RunStore::underWay(int rank, Lane lane) const {
-    if (over()) return nullptr;
-    const auto it = std::partition_point(run_.underWay.begin(), run_.underWay.end(), [&](const Span& span) {
-        return std::pair(span.stamp.rank.value, span.lane) < std::pair(rank, lane);
-    });
-    return it != run_.underWay.end() && it->stamp.rank.value == rank && it->lane == lane ? &*it : nullptr;
-}
-
 double RunStore::reached() const {
     const double known = run_.steps.points().empty() ? 0 : run_.steps.points().back().seconds;
-    return std::max({known, run_.openStepEnd, run_.underWay.empty() || over() ? 0 : run_.duration});
+    return std::max(known, run_.openStepEnd);
 }
 
 void RunStore::clear() {
@@ -162,7 +127,6 @@ void RunStore::take(const RunEnded& event, Changes& changes) {
     run_.ended = true;
     run_.state = event.state;
     run_.report = QByteArray::fromStdString(event.report);
-    run_.underWay.clear();
     run_.result = readReport(event.report);
     if (run_.result && run_.trust.any()) run_.trust.end(run_.result->leftOut);
     changes.state = true;
@@ -198,8 +162,6 @@ void RunStore::take(const WorldChanged& event, Changes&) {
     for (FaultHappened& fault : listOf<FaultHappened>())
         fault.seconds =
             std::min(fault.seconds, std::max(0.0, secondsAt(event.stamp) - secondsAt(fault.stamp)));
-    // Spans under way were placed by the old numbers, which servers no longer have.
-    if (run_.places.servers() > 0) run_.underWay.clear();
     // All ranks connect anew: the rates of the old links no longer hold.
     run_.relayed.clear();
     run_.meters.clear();
@@ -260,7 +222,6 @@ void RunStore::take(const Span& event, Changes&) {
     run_.splitBackward |= event.phase == Phase::BackwardInput && !event.fused;
     run_.transferIncludesWaiting |= event.phase == Phase::Synchronise && !event.transferOnly;
     laneOf(rank, event.lane).add(LaneSpan::of(event));
-    if (event.step != kNone) dataOf(rank).step = event.step;
     if (event.step > (run_.steps.points().empty() ? kNone : run_.steps.points().back().step))
         run_.openStepEnd = std::max(run_.openStepEnd, secondsAt(event.stamp));
 }
@@ -279,9 +240,6 @@ void RunStore::take(const Message& event, Changes&) {
     const auto bytes = static_cast<double>(event.payloadBytes);
     const auto capacity = run_.capacities.of(id);
     run_.totalRate.add(capacity ? std::max(begin, arrival - bytes / *capacity) : begin, arrival, bytes);
-    OfRank& to = dataOf(id.to);
-    to.received = std::max(to.received, event.stamp.at.count());
-    if (event.step != kNone) to.step = event.step;
 }
 
 void RunStore::take(const StepCompleted& event, Changes&) {
@@ -332,44 +290,6 @@ SpanLane& RunStore::laneOf(int rank, Lane lane) {
         dataOf(run_.lanes[i].rank()).lanes[static_cast<int>(run_.lanes[i].lane())] = static_cast<int>(i);
     }
     return run_.lanes[static_cast<std::size_t>(at)];
-}
-
-double RunStore::liveMoment() const {
-    return run_.underWay.empty() ? run_.liveMoment : run_.duration;
-}
-
-std::optional<LaneSpan> RunStore::spanNow(int rank) const {
-    if (over()) return {};
-    const auto moment = static_cast<std::int64_t>(liveMoment() * 1e9);
-    // Between two known spans a worker is still at work; a client may not have been chosen.
-    const bool alwaysWorks = !traitsOf(spec()).hasClients();
-    const auto under = [&](Lane which) -> std::optional<LaneSpan> {
-        if (const Span* span = underWay(rank, which)) return LaneSpan::of(*span);
-        const SpanLane* lane = run_.underWay.empty() ? ui::laneOf(*this, rank, which) : nullptr;
-        if (!lane) return {};
-        if (alwaysWorks) {
-            const auto now = spanUnder(*lane, moment, run_.ranks[static_cast<std::size_t>(rank)].received);
-            // Replicas that answer have forward passes only, and wait between them.
-            return now && serves(spec()) && now->phase != Phase::Forward ? std::nullopt : now;
-        }
-        const LaneSpan* known = lane->at(moment);
-        return known ? std::optional(*known) : std::nullopt;
-    };
-    const auto compute = under(Lane::Compute), exchange = under(Lane::Communication);
-    // A rank that waits while one of its messages travels is synchronising.
-    return exchange && (!compute || compute->phase == Phase::Wait) ? exchange : compute;
-}
-
-std::optional<Phase> RunStore::currentPhase(int rank) const {
-    if (const auto now = spanNow(rank)) return now->phase;
-    const SpanLane* lane = ui::laneOf(*this, rank, Lane::Compute);
-    return lane && !traitsOf(spec()).hasClients() ? std::optional(Phase::Wait) : std::nullopt;
-}
-
-int RunStore::currentStep(int rank) const {
-    if (const auto now = spanNow(rank); now && now->step != kNone) return now->step;
-    if (rank < 0 || static_cast<std::size_t>(rank) >= run_.ranks.size()) return kNone;
-    return run_.ranks[static_cast<std::size_t>(rank)].step;
 }
 
 double stepsPerEpoch(const RunStore& store) {

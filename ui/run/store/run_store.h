@@ -5,7 +5,6 @@
 #include <QString>
 #include <array>
 #include <cstdint>
-#include <limits>
 #include <map>
 #include <optional>
 #include <set>
@@ -83,9 +82,6 @@ class RunStore final : public QObject {
 
     /// A RunStarted in the batch forgets the run before. Emits changed() once.
     void apply(std::span<const Event> batch);
-    /// The spans that have begun and not ended at `now` (run seconds). Only the player of a recording knows
-    /// them. Valid until the next call.
-    void setUnderWay(double now, std::vector<Span> spans);
     void clear();
     /// No more events of this run will come, although no RunEnded has: its process died, or its recording is
     /// cut off.
@@ -109,9 +105,6 @@ class RunStore final : public QObject {
     double duration() const { return run_.duration; }  ///< run seconds of the latest event
     /// Run seconds up to which the latest step is known, finished or not.
     double reached() const;
-    /// The span of a lane that lasts at `duration()`; nullptr when that is not known: a live run publishes a
-    /// span when it has ended.
-    const Span* underWay(int rank, Lane lane) const;
 
     /// All events of a kind, in the order in which they came; of more than `Remembered::events` the latest.
     template <class Kind>
@@ -149,15 +142,6 @@ class RunStore final : public QObject {
     const LinkCapacities& capacities() const { return run_.capacities; }
     const RateHistory& totalRate() const { return run_.totalRate; }
 
-    /// The moment, in run seconds, at which the cards of workers show them. A live run sends its events a
-    /// step at a time, so the latest known moment is always the end of a step. Instead, successive calls of
-    /// apply() choose moments spread evenly over what their batches cover.
-    double liveMoment() const;
-    /// The phase of a rank at liveMoment(), as the timeline has it. A rank that waits while its
-    /// communication lane transfers data is in Synchronise.
-    std::optional<Phase> currentPhase(int rank) const;
-    int currentStep(int rank) const;
-
     /// Some span of this run was in this phase.
     bool hadPhase(Phase phase) const { return run_.phases >> static_cast<int>(phase) & 1u; }
     /// Backward passes of this run are split into the part for the input and the part for the weights.
@@ -178,9 +162,7 @@ class RunStore final : public QObject {
 
   private:
     struct OfRank {
-        std::int64_t received = std::numeric_limits<std::int64_t>::min();  ///< its latest message, ns
-        int step = kNone;                                                  ///< the latest known
-        int lanes[2] = {kNone, kNone};                                     ///< indices in `lanes`, by Lane
+        int lanes[2] = {kNone, kNone};  ///< indices in `lanes`, by Lane
     };
     /// All that is forgotten when another run starts.
     struct OfRun {
@@ -220,10 +202,7 @@ class RunStore final : public QObject {
         RateHistory totalRate;
 
         double duration = 0;
-        double openStepEnd = 0;      ///< latest end of the spans of the step that is not finished
-        std::vector<Span> underWay;  ///< by rank and lane
-        double liveMoment = 0;
-        std::uint32_t batches = 0;  ///< that brought time forward
+        double openStepEnd = 0;  ///< latest end of the spans of the step that is not finished
     };
 
     /// Keeps the event and nothing else: what most kinds need.
@@ -265,7 +244,6 @@ class RunStore final : public QObject {
     void forgetOldSpans();
     SpanLane& laneOf(int rank, Lane lane);
     OfRank& dataOf(int rank);
-    std::optional<LaneSpan> spanNow(int rank) const;
 
     const Remembered most_;
     OfRun run_;

@@ -89,10 +89,4 @@ class LaneFollower {
     std::uint64_t insertions_ = 0;
 };
 
-/// The span of a lane at a moment; none in a gap. A live run publishes a span only when it has ended. So
-/// after the last known span this assumes what followed the same span in the previous step; in the first
-/// step, what usually follows, or synchronisation if the rank has `received` a message (ns, the latest)
-/// since. Cost: O(log spans), and the spans of a step, 4,096 at most.
-std::optional<LaneSpan> spanUnder(const SpanLane& lane, std::int64_t moment, std::int64_t received);
-
 }  // namespace rondo::ui

@@ -10,7 +10,7 @@ namespace rondo::ui {
 
 inline constexpr double kMinChunkFont = 8;  ///< pixels; smaller text is left out
 
-/// Paints the cells and messages of an all-reduce, in the Lab and in lessons. A cell has a slot for each
+/// Paints the cells and messages of an all-reduce. A cell has a slot for each
 /// worker, which is filled if the cell's sum includes that worker. A fully reduced cell has a tick.
 struct ChunkPainter {
     QPainter& painter;

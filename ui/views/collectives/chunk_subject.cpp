@@ -2,12 +2,10 @@
 
 #include <algorithm>
 
-#include "engine/algorithms/topology.h"
 #include "engine/base/result.h"
 #include "engine/comm/collectives/chunk_history.h"
 #include "engine/comm/collectives/collective_cost.h"
 #include "engine/model/bucket_plan.h"
-#include "ui/kit/number_text.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -15,22 +13,6 @@ namespace rondo::ui {
 namespace {
 
 constexpr int kShownOfMany = 8;  ///< ranks, when the run has too many to tell apart
-constexpr int kAsIf = 4;         ///< ranks, when the run has only one
-
-QString picture(const RunSpec& spec) {
-    return QString::fromStdString(topologyOf(spec).description);
-}
-
-/// Why the run has no all-reduce to show; empty if it has one.
-QString whyNone(const RunSpec& spec) {
-    const AlgorithmTraits traits = traitsOf(spec);
-    QString why = QString::fromStdString(std::string(traits.exchange));
-    if (traits.collective && spec.workers < 2)
-        why = tr("A single worker exchanges nothing.");
-    else if (traits.collective && !std::holds_alternative<NoCompression>(spec.compression))
-        why = tr("Compressed gradients use a different exchange: %1.").arg(picture(spec));
-    return why.isEmpty() ? why : tr("%1 Choose a collective above to see how an all-reduce works.").arg(why);
-}
 
 std::int64_t largestBucket(const ResolvedRun& run) {
     std::int64_t most = 0;
@@ -42,13 +24,8 @@ std::int64_t largestBucket(const ResolvedRun& run) {
 /// Limits how many workers are shown, and in which groups.
 void limitRanks(ChunkSubject& subject, std::int64_t workers) {
     subject.ranks = static_cast<int>(std::min<std::int64_t>(workers, kMostChunkRanks + 1));
-    if (workers < 2) {
-        subject.ranks = kAsIf;
-        subject.note = tr("Shown for %1 workers.").arg(kAsIf);
-    } else if (workers > kMostChunkRanks) {
+    if (workers > kMostChunkRanks) {
         subject.ranks = kShownOfMany;
-        subject.note =
-            tr("Showing %2 of the %1 workers, with times for %2.").arg(countText(workers)).arg(kShownOfMany);
         std::erase_if(subject.cluster.overrides,
                       [](const WorkerOverride& one) { return one.worker >= kShownOfMany; });
         // Groups that contain all ranks, or don't divide them, would not show what groups do.
@@ -59,43 +36,27 @@ void limitRanks(ChunkSubject& subject, std::int64_t workers) {
 
 }  // namespace
 
-ChunkSubject chunkSubjectOf(const ResolvedRun& run, std::optional<Collective> instead) {
+ChunkSubject chunkSubjectOf(const ResolvedRun& run) {
     const RunSpec& spec = run.spec();
     ChunkSubject subject;
     subject.cluster = spec.cluster;
-    if (!instead) subject.why = whyNone(spec);
-    if (!subject.why.isEmpty()) return subject;
+    const std::optional<Collective> chosen = traitsOf(spec).collective;
+    if (!chosen || spec.workers < 2 || !std::holds_alternative<NoCompression>(spec.compression))
+        return subject;
     try {
         subject.elements = largestBucket(run);
-    } catch (const BadInput& error) {
-        subject.why = QString::fromStdString(error.what());
+    } catch (const BadInput&) {
         return subject;
     }
-    Collective collective = instead.value_or(traitsOf(spec).collective.value_or(Collective::Ring));
+    Collective collective = *chosen;
     const int workers = static_cast<int>(spec.workers);
     if (collective == Collective::Auto)
         collective = fastestCollective(4.0 * static_cast<double>(subject.elements),
                                        networkTermsOf(spec.cluster, workers));
     limitRanks(subject, spec.workers);
-    if (collective == Collective::Hierarchical &&
-        !canRun(collective, networkTermsOf(subject.cluster, subject.ranks))) {
-        subject.why =
-            tr("Hierarchical all-reduce needs groups of equal size. Choose a group size that divides %1 "
-               "workers.")
-                .arg(subject.ranks);
-        return subject;
-    }
-    if (collective == Collective::SendFirst) {
-        subject.why = tr("%1: each worker waits for the next worker to receive, so no round ever ends (a "
-                         "deadlock).")
-                          .arg(picture(spec));
-        return subject;
-    }
-    if (spec.runOn != RunOn::Virtual) {
-        if (!subject.note.isEmpty()) subject.note += QLatin1Char(' ');
-        subject.note += tr("Times are for the simulated cluster, not for this computer.");
-    }
-    subject.collective = collective;
+    const bool lacksGroups = collective == Collective::Hierarchical &&
+                             !canRun(collective, networkTermsOf(subject.cluster, subject.ranks));
+    if (!lacksGroups && collective != Collective::SendFirst) subject.collective = collective;
     return subject;
 }
 

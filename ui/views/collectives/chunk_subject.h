@@ -7,20 +7,17 @@
 
 namespace rondo::ui {
 
-/// The all-reduce that is shown chunk by chunk, or why there is none.
+/// The all-reduce that is shown chunk by chunk.
 struct ChunkSubject {
-    std::optional<Collective> collective;  ///< one that chunkHistory can record
+    std::optional<Collective> collective;  ///< one that chunkHistory can record; empty if the run has none
     int ranks = 0;
     std::int64_t elements = 0;  ///< of the vector that is summed: the run's largest bucket
     ClusterSpec cluster;
-    QString why;   ///< why there is none; else empty
-    QString note;  ///< how it differs from the run's own exchange; empty when it doesn't
     bool operator==(const ChunkSubject&) const = default;
 };
 
-/// The exchange of a run with these settings; or with `instead`, what that collective would do between its
-/// workers, whatever the algorithm. The settings must be valid.
-ChunkSubject chunkSubjectOf(const ResolvedRun& run, std::optional<Collective> instead = {});
+/// The exchange of a run with these settings. The settings must be valid.
+ChunkSubject chunkSubjectOf(const ResolvedRun& run);
 
 /// For example "halving-doubling".
 QString collectiveName(Collective collective);

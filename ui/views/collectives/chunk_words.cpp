@@ -1,8 +1,5 @@
 #include "ui/views/collectives/chunk_words.h"
 
-#include <algorithm>
-#include <numeric>
-
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
 
@@ -134,24 +131,6 @@ RoundWords roundWords(const ChunkHistory& history, Collective collective, int gr
     if (done == history.rounds.size())
         round.action += QLatin1Char(' ') + tr("Now every worker holds the full sum.");
     return round;
-}
-
-QString vectorWords(const ChunkHistory& history) {
-    const auto [least, most] = std::minmax_element(history.chunkBytes.begin(), history.chunkBytes.end());
-    const auto all = std::accumulate(history.chunkBytes.begin(), history.chunkBytes.end(), std::int64_t{0});
-    const auto text = [](std::int64_t bytes) { return bytesText(static_cast<double>(bytes)); };
-    if (history.chunks() == 1) return tr("A bucket of %1, in one piece").arg(text(all));
-    const QString each =
-        text(*least) == text(*most) ? text(*most) : tr("%1 to %2").arg(text(*least), text(*most));
-    return tr("A bucket of %1 in %2 chunks of %3").arg(text(all)).arg(history.chunks()).arg(each);
-}
-
-QString doneWords(const ChunkHistory& history, int rank, std::size_t done) {
-    const auto& row = history.rowsAfter(done)[static_cast<std::size_t>(rank)];
-    const auto count = std::count(row.begin(), row.end(), history.complete());
-    if (history.chunks() == 1) return count == 1 ? tr("done") : tr("not done");
-    if (count == history.chunks()) return tr("all done");
-    return tr("%1 of %2 done").arg(count).arg(history.chunks());
 }
 
 }  // namespace rondo::ui

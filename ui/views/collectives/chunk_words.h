@@ -16,10 +16,4 @@ struct RoundWords {
 /// hierarchical collective.
 RoundWords roundWords(const ChunkHistory& history, Collective collective, int groupSize, std::size_t done);
 
-/// "Bucket of 796 kB in 8 chunks of 99.6 kB".
-QString vectorWords(const ChunkHistory& history);
-
-/// The text at the end of a row: "1 of 8 done".
-QString doneWords(const ChunkHistory& history, int rank, std::size_t done);
-
 }  // namespace rondo::ui

@@ -56,6 +56,10 @@ CurveCanvas::CurveCanvas(const RunStore& store, Focus& focus, QWidget* parent)
     curves_->follow(store_);
     connect(&store_, &RunStore::changed, this, &CurveCanvas::onChanged);
     connect(&focus_, &Focus::cursorChanged, this, &CurveCanvas::redrawOverlay);
+    connect(&focus_, &Focus::instantChanged, this, [this, shown = std::optional<std::size_t>()]() mutable {
+        const auto step = focus_.instant() ? stepIndexAt(store_.steps(), *focus_.instant()) : std::nullopt;
+        if (std::exchange(shown, step) != step || settings_.options.along == Along::Seconds) redrawOverlay();
+    });
     connect(&focus_, &Focus::liarsHiddenChanged, this, [this] { invalidate(true); });
 }
 

@@ -106,8 +106,8 @@ void CurveCanvas::paintForeground(QPainter& painter, const CurveChart& chart) co
     chart.paintEnd(painter, scene_.current);
     painter.restore();
     if (chart.quantity == CurveQuantity::Loss) chart.paintFlags(painter, runs, theme());
-    if (const auto index = focus_.cursor() ? stepIndexAt(store_.steps(), *focus_.cursor()) : std::nullopt) {
-        const double x = settings_.options.along == Along::Seconds ? *focus_.cursor() : xOfStep(*index);
+    if (const auto index = focus_.instant() ? stepIndexAt(store_.steps(), *focus_.instant()) : std::nullopt) {
+        const double x = settings_.options.along == Along::Seconds ? *focus_.instant() : xOfStep(*index);
         const double pixel = std::min(std::round(chart.frame.xOf(x)), area.right());
         painter.fillRect(QRectF(pixel, area.top(), 1, area.height()), theme().accent);
     }

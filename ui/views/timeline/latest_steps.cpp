@@ -2,13 +2,10 @@
 
 #include <algorithm>
 #include <cmath>
-#include <utility>
 
 namespace rondo::ui {
 
 namespace {
-
-constexpr int kBatchesOfAWatchableStep = 6;
 
 TimeWindow latestBatches(const RunStore& store) {
     constexpr std::size_t kBatches = 24;
@@ -50,27 +47,20 @@ double beginOnFirstLane(const RunStore& store, const StepPoint& step) {
 
 }  // namespace
 
-void LatestSteps::count(const RunStore::Changes& changes) {
-    if (changes.has<StepCompleted>())
-        batchesInLastStep_ = std::exchange(batchesInStep_, 0);
-    else if (changes.has<Span>())
-        ++batchesInStep_;
-}
-
-TimeWindow LatestSteps::window(const RunStore& store) const {
+TimeWindow latestSteps(const RunStore& store, std::optional<double> playhead) {
     if (serves(store.spec())) return latestBatches(store);
-    const auto& steps = store.steps();
+    std::span<const StepPoint> steps = store.steps();
     if (steps.empty()) return {0, std::max(store.duration(), TimeWindow::kShortest)};
+    if (playhead) steps = steps.first(*stepIndexAt(steps, *playhead) + 1);
     const StepPoint& last = steps.back();
-    const bool watchable = std::max(batchesInStep_, batchesInLastStep_) >= kBatchesOfAWatchableStep;
-    const bool unfinished = store.reached() > last.seconds && store.state() != RunState::Finished;
-    const bool open = store.over() ? unfinished && store.state() != RunState::Stopped : watchable;
+    const bool brokeOff =
+        store.over() && store.state() != RunState::Finished && store.state() != RunState::Stopped;
+    const bool open = brokeOff && steps.size() == store.steps().size() && store.reached() > last.seconds;
 
     std::size_t count = stepsToShow(store);
     if (open && count > 1) --count;
     const double begin = beginOnFirstLane(store, steps[steps.size() - std::min(count, steps.size())]);
-    double end = last.seconds;
-    if (open) end = std::max(store.reached(), store.over() ? end : end + (last.seconds - last.begin));
+    const double end = open ? store.reached() : last.seconds;
     return {begin, std::max(end, begin + TimeWindow::kShortest)};
 }
 

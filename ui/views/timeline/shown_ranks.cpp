@@ -25,10 +25,7 @@ std::vector<int> ranksActiveIn(const RunStore& store, const TimeWindow& window) 
     // A span that only touches an edge belongs to the neighbouring round.
     const double margin = window.length() / 1000;
     const std::int64_t from = nsOf(window.begin + margin), to = nsOf(window.end - margin);
-    return ranksOfLanes(store, [&](const SpanLane& lane) {
-        const Span* open = store.underWay(lane.rank(), lane.lane());
-        return !lane.visible(from, to).empty() || (open && open->begin.count() < to);
-    });
+    return ranksOfLanes(store, [&](const SpanLane& lane) { return !lane.visible(from, to).empty(); });
 }
 
 std::vector<int> sampleOfRanks(std::span<const int> ranks, std::span<const int> wanted, std::size_t count) {

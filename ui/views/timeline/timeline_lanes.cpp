@@ -51,8 +51,6 @@ void paintMarksOfPipelines(QPainter& painter, const TimelineScene& scene, const 
 }
 
 bool communicatesAt(const RunStore& store, int rank, std::int64_t ns) {
-    if (const Span* open = store.underWay(rank, Lane::Communication); open && open->begin.count() <= ns)
-        return open->phase == Phase::Synchronise;
     const SpanLane* lane = laneOf(store, rank, Lane::Communication);
     return lane && std::ranges::any_of(lane->visible(ns, ns + 1),
                                        [](const LaneSpan& span) { return span.phase == Phase::Synchronise; });
@@ -149,11 +147,6 @@ void TimelineLanes::drawBoxes(QPainter& painter, const LaneRow& row, std::span<c
     const LaneRow* next = &row == &scene_.layout.rows.back() ? nullptr : &row + 1;
     const int covered = next && next->overlay ? next->height : 0;
     std::vector<LaneSpan> boxes(spans.begin(), spans.end());
-    if (const Span* open = store.underWay(row.rank, row.lane)) {
-        LaneSpan soFar = LaneSpan::of(*open);
-        soFar.end = std::min(soFar.end, nsOf(store.duration()));
-        if (soFar.end > nsOf(scene_.window.begin)) boxes.push_back(soFar);
-    }
     // A transfer that blocks the computation is in both lanes of a rank, and is drawn only in the lower one.
     // A gap in a stage's lane would read as a bubble.
     if (next && next->rank == row.rank && !next->overlay && !stages_.history().isStage(row.rank) &&

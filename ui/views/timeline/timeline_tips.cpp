@@ -67,12 +67,7 @@ QString laneTipAt(const TimelineScene& scene, const TimelineStages& stages, cons
     const auto visible = lane.visible(nsOf(scene.window.begin), nsOf(scene.window.end));
     if (needsColumns(visible.size(), scene.lanes().width())) return columnTip(scene, lane, seconds);
     if (const LaneSpan* span = spanAtPoint(scene, point)) return singleSpanTip(scene, lane, *span);
-    const Span* open = scene.store->underWay(lane.rank(), lane.lane());
-    if (!open || seconds < secondsOf(open->begin) || seconds > scene.store->duration())
-        return stages.idleTip(lane, seconds);
-    return tr("%1: %2, in progress")
-        .arg(rankName(lane.rank(), scene.names()),
-             passName(LaneSpan::of(*open), scene.store->transferIncludesWaiting()));
+    return stages.idleTip(lane, seconds);
 }
 
 }  // namespace

@@ -40,7 +40,7 @@ TimelineView::TimelineView(const RunStore& store, Focus& focus, QWidget* parent)
     connect(&run_, &RunStore::changed, this, &TimelineView::onChanged);
     connect(verdicts_.get(), &VerdictFeed::changed, this, &TimelineView::onVerdict);
     connect(&shown_, &ShownRun::changed, this, &TimelineView::onShownChanged);
-    connect(&focus_, &Focus::cursorChanged, this, &TimelineView::onCursor);
+    connect(&focus_, &Focus::instantChanged, this, &TimelineView::onCursor);
     connect(&focus_, &Focus::selectionChanged, this, &TimelineView::layoutLanes);
     showStore(run_);
 }
@@ -104,10 +104,10 @@ void TimelineView::showStore(const RunStore& store) {
         scene_.predicted ? previewVerdict(*shown_.preview()) : SpeedVerdict(verdicts_->verdict());
     scene_.textbookBubble = textbookBubble(store.resolved());
     scene_.bubbleMeaning = bubbleMeaning(store.resolved());
+    settledUntil_ = 0;
     scene_.phases.reset();
     area_.select({});
     chosen_.choose({});
-    latest_.reset();
     stages_.reset();
     layoutLanes();
     follow();
@@ -155,17 +155,20 @@ void TimelineView::onChanged(const RunStore::Changes& changes) {
     if (changes.has<MemberChanged>()) update();
     const bool more = changes.has<Span, StepCompleted>(), faults = changes.has<FaultHappened>();
     if (!more && !faults && !changes.state) return;
-    latest_.count(changes);
     if (stages_.follow()) scene_.lanesChanged = true;
     if (scene_.following) followNow();
     if (changes.state) showBottleneckFault();
     // Spans arrive up to a step late, so the visible part may still change near the end of the run.
-    const bool nearTheEnd = scene_.following || scene_.window.end >= run_.duration() * 0.98;
+    const bool nearTheEnd =
+        scene_.window.end >=
+        std::exchange(settledUntil_, run_.steps().empty() ? 0 : run_.steps().back().begin) -
+            scene_.window.length();
     if (nearTheEnd) scene_.lanesChanged = true;
     if (faults || changes.state || lanesLaidOut_ != run_.lanes().size() ||
         (nearTheEnd && scene_.names().clients))
         layoutLanes();
-    update();
+    if (scene_.lanesChanged) update();
+    update(0, 0, width(), scene_.lanes().top());  // the overview of the whole run
 }
 
 void TimelineView::onVerdict() {
@@ -174,19 +177,31 @@ void TimelineView::onVerdict() {
     update();
 }
 
+void TimelineView::showPlayhead() {
+    const auto playhead = focus_.playhead();
+    if (std::exchange(shownPlayhead_, playhead) == playhead || scene_.predicted) return;
+    if (scene_.following) followNow();
+    const TimeWindow& shown = scene_.window;
+    if (playhead && playhead->mode == Playhead::Mode::Held &&
+        (playhead->seconds < shown.begin || playhead->seconds > shown.end))
+        moveTo(shown.panned(playhead->seconds - (shown.begin + shown.end) / 2));
+}
+
 void TimelineView::onCursor() {
+    showPlayhead();
     const auto updateLine = [&](double seconds) {
         const double x = std::clamp<double>(scene_.xOf(seconds), 0, width());
         update(static_cast<int>(x) - 2, 0, 5, height());
     };
     if (shownCursor_) updateLine(*shownCursor_);
-    shownCursor_ = focus_.cursor();
+    shownCursor_ = focus_.instant();
     if (shownCursor_) updateLine(*shownCursor_);
     update(scene_.ruler());
 }
 
 void TimelineView::followNow() {
-    setWindow(scene_.predicted ? TimeWindow{0, scene_.end()} : latest_.window(run_));
+    const auto playhead = focus_.playhead() ? std::optional(focus_.playhead()->seconds) : std::nullopt;
+    setWindow(scene_.predicted ? TimeWindow{0, scene_.end()} : latestSteps(run_, playhead));
 }
 
 void TimelineView::showBottleneckFault() {
@@ -282,11 +297,14 @@ void TimelineView::paintSelection(QPainter& painter) const {
 }
 
 void TimelineView::paintCursor(QPainter& painter) const {
-    if (!focus_.cursor() || scene_.predicted) return;
+    if (!focus_.instant() || scene_.predicted) return;
     const QRect lanes = scene_.lanes();
-    const double x = std::round(scene_.xOf(*focus_.cursor()));
-    if (x >= lanes.left() && x <= lanes.right())
-        painter.fillRect(QRectF(x, lanes.top(), 1, scene_.ruler().top() - lanes.top()), scene_.theme.accent);
+    const double x = std::round(scene_.xOf(*focus_.instant()));
+    if (x < lanes.left() || x > lanes.right()) return;
+    // The edges keep the line visible on spans of any colour.
+    const QRectF line(x - 1, lanes.top(), 2, scene_.ruler().top() - lanes.top());
+    painter.fillRect(line.adjusted(-1, 0, 1, 0), scene_.theme.panel);
+    painter.fillRect(line, scene_.theme.accent);
 }
 
 }  // namespace rondo::ui

@@ -83,6 +83,7 @@ class TimelineView final : public Themed<QWidget> {
 
     void onChanged(const RunStore::Changes& changes);
     void onShownChanged();
+    void showPlayhead();
     void onCursor();
     void onVerdict();
     bool wantsPrediction() const { return showsPredictions_ && shown_.showsPreview(); }
@@ -129,11 +130,12 @@ class TimelineView final : public Themed<QWidget> {
     TimelineHead head_;
     TimelineArea area_;
     ChosenSpan chosen_;
-    LatestSteps latest_;
     std::size_t lanesLaidOut_ = 0;
     bool invites_ = true;
     bool tipShown_ = false;
     std::optional<double> shownCursor_;
+    std::optional<Playhead> shownPlayhead_;
+    double settledUntil_ = 0;  ///< in run seconds, the start of the latest step when events last arrived
 
     Drag drag_ = Drag::None;
     QPoint pressed_, dragged_;

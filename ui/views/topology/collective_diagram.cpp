@@ -14,14 +14,12 @@ CollectiveDiagram::CollectiveDiagram(const DiagramScene& scene, ExchangePlan pla
 
 const ExchangePlan& CollectiveDiagram::plan() const {
     const RunStore& run = scene_.run();
-    if (scene_.hasRun())
-        plan_.ranks = std::max(1, run.places().workersAt(scene_.focus.cursor().value_or(run.duration())));
+    if (scene_.hasRun()) plan_.ranks = std::max(1, run.places().workersAt(scene_.moment()));
     return plan_;
 }
 
 const ExchangeFrame& CollectiveDiagram::frame() const {
-    const FrameKey key{scene_.animationMs, scene_.focus.cursor(), scene_.events().eventsSeen(),
-                       scene_.paused};
+    const FrameKey key{scene_.focus.instant(), scene_.events().eventsSeen()};
     if (std::exchange(frameKey_, key) != key) frame_ = replay_.frame(plan());
     return frame_;
 }
@@ -40,15 +38,15 @@ QStringList CollectiveDiagram::title() const {
 QStringList CollectiveDiagram::status() const {
     if (const auto round = frame().round; round && *round < plan().rounds()) {
         const QString text = plan().describe(*round);
-        if (scene_.hasRun() && scene_.focus.cursor()) return {text};
+        if (scene_.showsMoment()) return {text};
         const QString note = !scene_.hasRun() ? tr("predicted")
-                             : animates()     ? tr("slow motion")
+
                                               : tr("snapshot");
         return {tr("%1 (%2)").arg(text, note), text};
     }
     const int rounds = plan().rounds();
     if (rounds == 0) return {};
-    if (!frame().transfers.empty() && frame().transfers.back().round == rounds - 1)
+    if (frame().complete)
         return {plan().mapReduce ? tr("The driver has the sum") : tr("Every worker has the sum")};
     return {tr("%1 communication steps per exchange").arg(countText(rounds)),
             tr("%1 communication steps").arg(countText(rounds))};
@@ -61,11 +59,6 @@ std::optional<std::vector<TravellingMessage>> CollectiveDiagram::messages() cons
         if (transfer.progress < 1)
             travelling.push_back({transfer.message, transfer.progress, colourOf(transfer.message)});
     return travelling;
-}
-
-bool CollectiveDiagram::animates() const {
-    return scene_.hasRun() && !scene_.run().over() && !scene_.paused && !scene_.focus.cursor() &&
-           plan().rounds() > 0 && !scene_.run().messages().empty();
 }
 
 void CollectiveDiagram::paintWorkers(QPainter& painter, LabelPlacer& labels) const {

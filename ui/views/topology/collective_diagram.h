@@ -14,7 +14,6 @@ class CollectiveDiagram : public Diagram {
     QStringList status() const override;
     bool showsTimeSplit() const override { return true; }
     std::optional<std::vector<TravellingMessage>> messages() const override;
-    bool animates() const override;
 
   protected:
     /// For the workers that are present at the time cursor.
@@ -28,10 +27,8 @@ class CollectiveDiagram : public Diagram {
 
   private:
     struct FrameKey {
-        std::int64_t animationMs = -1;
-        std::optional<double> cursor = {};
+        std::optional<double> instant = {};
         quint64 events = 0;
-        bool paused = false;
         bool operator==(const FrameKey&) const = default;
     };
     // Caches: painting asks for the frame several times.

@@ -13,6 +13,19 @@ std::vector<TravellingMessage> messagesInFlight(const RunStore& run, double seco
     return travelling;
 }
 
+std::vector<TravellingMessage> Diagram::travellingMessages() const {
+    std::vector<TravellingMessage> travelling;
+    if (auto chosen = messages())
+        travelling = std::move(*chosen);
+    else if (scene_.showsMoment())
+        travelling = messagesInFlight(scene_.run(), scene_.moment());
+    std::erase_if(travelling, [this](const TravellingMessage& one) {
+        const FaultHappened* fault = scene_.faultOf(LinkId{one.message.from.value, one.message.to.value});
+        return fault && fault->kind == FaultKind::CutLink;
+    });
+    return travelling;
+}
+
 std::optional<QPointF> Diagram::pointOn(LinkId link, double progress) const {
     const DiagramLink* line = layout_.linkOf(link);
     if (!line) return std::nullopt;

@@ -64,11 +64,11 @@ class Diagram {
     virtual QString tipAt(QPointF) const { return {}; }
     /// Where a message is drawn. By default it follows its link in layout(), and is hidden without one.
     virtual std::optional<QPointF> pointOn(LinkId link, double progress) const;
-    /// The messages to draw now, if the diagram chooses them itself. By default the view animates each
-    /// message as it arrives, or shows those in flight at the time cursor.
+    /// The messages to draw now, if the diagram chooses them itself. By default the view shows those in
+    /// flight at the scene's moment.
     virtual std::optional<std::vector<TravellingMessage>> messages() const { return std::nullopt; }
-    /// True while the picture changes with `scene.animationMs` alone, so that it needs regular frames.
-    virtual bool animates() const { return false; }
+    /// messages() or that default, without those that wait at a cut link.
+    std::vector<TravellingMessage> travellingMessages() const;
 
   protected:
     virtual DiagramLayout arrange(const QRectF& area) = 0;

@@ -8,6 +8,7 @@
 
 #include "ui/kit/faults.h"
 #include "ui/kit/number_text.h"
+#include "ui/kit/outcome_words.h"
 #include "ui/kit/strokes.h"
 #include "ui/tr.h"
 #include "ui/views/topology/diagram_painting.h"
@@ -18,7 +19,7 @@ namespace {
 
 /// The latest fault in effect, and what follows from it.
 QStringList faultNoteWordings(const DiagramScene& scene) {
-    const double moment = scene.focus.cursor().value_or(scene.run().duration());
+    const double moment = scene.moment();
     const FaultHappened* latest = nullptr;
     int active = 0;
     for (const FaultHappened& fault : scene.run().faults()) {
@@ -32,6 +33,21 @@ QStringList faultNoteWordings(const DiagramScene& scene) {
     if (active > 1) name = tr("%1 (and %2 more)").arg(name).arg(active - 1);
     const QString effect = whatFollows(scene.spec(), *latest).section(QStringLiteral(": "), 1);
     return {effect.isEmpty() ? name : tr("%1: %2").arg(name, effect), name};
+}
+
+/// The diagram's status, with a note if the picture is a replay. The note is left out last.
+QStringList statusWordings(const DiagramScene& scene, const Diagram& diagram) {
+    const auto playhead = scene.focus.playhead();
+    const auto index = stepIndexAt(scene.run().steps(), scene.moment());
+    if (!index || scene.focus.cursor() || !playhead || playhead->mode != Playhead::Mode::Replay)
+        return diagram.status();
+    const QStringList notes{
+        tr("Slow replay of %1").arg(stepTitle(scene.spec(), scene.run().steps()[*index].step).toLower()),
+        tr("Replay")};
+    QStringList wordings;
+    for (const QString& note : notes)
+        for (const QString& status : diagram.status()) wordings << tr("%1 · %2").arg(status, note);
+    return wordings + notes;
 }
 
 /// Paints the colours of the workers' rings from the left of `row`, if they fit, and returns the width used.
@@ -85,14 +101,15 @@ DiagramFrame DiagramFrame::of(const QRectF& view, const Theme& theme, bool hasKe
     return frame;
 }
 
-void DiagramFrame::paintHeading(QPainter& painter, const Theme& theme, const Diagram& diagram) const {
+void DiagramFrame::paintHeading(QPainter& painter, const DiagramScene& scene, const Diagram& diagram) const {
+    const Theme& theme = scene.theme;
     const QRectF row = heading.adjusted(theme.space(1), 0, -theme.space(1), 0);
     painter.setFont(titleFont(theme));
     painter.setPen(theme.text);
     const double used = paintFittingText(painter, row, diagram.title(), Qt::AlignLeft | Qt::AlignVCenter);
     painter.setFont(captionFont(theme));
     painter.setPen(theme.mutedText);
-    paintFittingText(painter, row.adjusted(used + theme.space(4), 0, 0, 0), diagram.status(),
+    paintFittingText(painter, row.adjusted(used + theme.space(4), 0, 0, 0), statusWordings(scene, diagram),
                      Qt::AlignRight | Qt::AlignVCenter);
 }
 

@@ -62,7 +62,7 @@ QStringList activityWordings(const DiagramScene& scene, const DiagramNode& node)
 
 /// The picture of a whole run also names a worker's last fault that is over: "4× slower for 500 ms".
 QStringList pastFaultWordings(const DiagramScene& scene, int rank) {
-    if (!scene.hasRun() || !scene.run().over() || scene.focus.cursor()) return {};
+    if (!scene.hasRun() || !scene.run().over() || scene.focus.instant()) return {};
     const auto& faults = scene.run().faults();
     const auto last = std::find_if(faults.rbegin(), faults.rend(),
                                    [rank](const FaultHappened& fault) { return strikes(fault, rank); });

@@ -25,7 +25,7 @@ bool slowsDownNic(const WorkerOverride& own, const LinkSpec& usual) {
 template <class Target>
 const FaultHappened* faultInEffect(const DiagramScene& scene, Target target) {
     const FaultHappened* found = nullptr;
-    const double moment = scene.focus.cursor().value_or(scene.run().duration());
+    const double moment = scene.moment();
     for (const FaultHappened& fault : scene.run().faults())
         if (strikes(fault, target) && activeAt(fault, moment) && (!found || found->kind != FaultKind::Kill))
             found = &fault;
@@ -62,20 +62,17 @@ std::vector<int> DiagramScene::workerRanks() const {
 }
 
 bool DiagramScene::showsMoment() const {
-    return hasRun() && (focus.cursor() || (!run().over() && !fast && !paused));
+    return hasRun() && focus.instant();
 }
 
 double DiagramScene::moment() const {
-    if (!showsMoment()) return run().duration();
-    return focus.cursor().value_or(run().liveMoment());
+    return showsMoment() ? *focus.instant() : run().duration();
 }
 
 std::optional<LaneSpan> DiagramScene::spanOf(int rank) const {
     const auto spanIn = [&](Lane which) -> std::optional<LaneSpan> {
-        if (const Span* open = focus.cursor() ? nullptr : run().underWay(rank, which))
-            return LaneSpan::of(*open);
         const SpanLane* lane = laneOf(run(), rank, which);
-        const LaneSpan* span = lane ? lane->at(static_cast<std::int64_t>(moment() * 1e9)) : nullptr;
+        const LaneSpan* span = lane ? lane->at(std::llround(moment() * 1e9)) : nullptr;
         return span ? std::optional(*span) : std::nullopt;
     };
     const auto compute = spanIn(Lane::Compute);
@@ -86,10 +83,9 @@ std::optional<LaneSpan> DiagramScene::spanOf(int rank) const {
 
 Activity DiagramScene::activityOf(int rank) const {
     if (!laneOf(run(), rank, Lane::Compute)) return Activity::Unknown;
-    std::optional<Phase> phase = focus.cursor() ? std::nullopt : run().currentPhase(rank);
-    if (const auto span = phase ? std::nullopt : spanOf(rank)) phase = span->phase;
-    if (phase.value_or(Phase::Wait) == Phase::Wait) return Activity::Waiting;
-    return phase == Phase::Synchronise ? Activity::Transferring : Activity::Computing;
+    const auto span = spanOf(rank);
+    if (!span || span->phase == Phase::Wait) return Activity::Waiting;
+    return span->phase == Phase::Synchronise ? Activity::Transferring : Activity::Computing;
 }
 
 TimeSplit DiagramScene::sharesOf(int rank, int count) const {
@@ -113,7 +109,7 @@ QString DiagramScene::nameOf(int rank) const {
 }
 
 bool DiagramScene::isPresent(int rank) const {
-    return !hasRun() || run().places().rankAt(rank, focus.cursor().value_or(run().duration())).value != kNone;
+    return !hasRun() || run().places().rankAt(rank, moment()).value != kNone;
 }
 
 bool DiagramScene::isByzantine(int rank) const {

@@ -27,11 +27,8 @@ struct DiagramScene {
     Bottleneck bottleneck = {};               ///< measured, or predicted for a preview
     LinkLoad load = {};                       ///< measured, or predicted for a preview
     std::vector<TimeSplit> timeSplit = {};    ///< by rank, over the same interval as `load`
-    bool fast = false;                        ///< a live run whose steps are too quick to follow
-    bool paused = false;                      ///< the run, or its replay, stands still
     bool editable = false;                    ///< handles and hints for editing are shown
     bool showsPredictions = true;             ///< false: a preview shows only what the settings say
-    std::int64_t animationMs = 0;             ///< a clock that only runs while the run does
     /// In a lesson: nodes are larger, labels are fewer, and links show `traffic` instead of `load`.
     bool onStage = false;
     StepTraffic traffic = {};    ///< only on the stage
@@ -50,9 +47,9 @@ struct DiagramScene {
     double unit() const { return theme.fontPixels * 1.25; }  ///< about the height of a line of text
     double maxNodeSize() const { return (onStage ? 4.6 : 3.2) * unit(); }
 
-    /// True at the time cursor and in a slow live run. Otherwise the picture summarises many steps.
+    /// True at the time cursor or the playhead. Otherwise the picture summarises many steps.
     bool showsMoment() const;
-    /// In run seconds: the time cursor, the present of a live run, or the end.
+    /// In run seconds: the time cursor, the playhead, or the end.
     double moment() const;
     std::optional<LaneSpan> spanOf(int rank) const;  ///< at moment()
     Activity activityOf(int rank) const;             ///< at moment()

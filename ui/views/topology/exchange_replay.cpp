@@ -10,27 +10,13 @@ namespace rondo::ui {
 
 ExchangeFrame ExchangeReplay::frame(const ExchangePlan& plan) {
     const RunStore& events = scene_.events();
-    const int rounds = plan.rounds();
-    if (rounds == 0 || events.messages().empty()) return {};
-    if (scene_.hasRun() && scene_.focus.cursor()) {
-        const auto index = stepIndexAt(events.steps(), scene_.moment());
-        const int step = index ? events.steps()[*index].step : latestStep();
-        if (step != step_) load(step, plan);
-        return frameAtTime(scene_.moment());
-    }
-    const bool moves = scene_.hasRun() && !events.over() && !scene_.paused;
-    // After the last round, the result stays on the screen for the length of one more.
-    const std::int64_t loopMs = kRoundMs * (rounds + 1), loop = scene_.animationMs / loopMs;
-    const bool lacksMessages =
-        (transfers_.empty() && events.eventsDropped() == 0) || events.steps().size() < 2 || !moves;
-    if ((moves ? loop != loop_ : step_ != latestStep()) ||
-        (lacksMessages && messagesSeen_ != events.messagesEver()))
-        load(latestStep(), plan);
-    loop_ = loop;
-    const auto round = static_cast<int>(scene_.animationMs % loopMs / kRoundMs);
-    if (moves) return frameInRound(round, static_cast<double>(scene_.animationMs % kRoundMs) / kRoundMs);
-    if (scene_.hasRun() && !events.over()) return frameInRound(std::min(round, rounds - 1), 0.5);
-    return frameInRound(plan.stages().front().rounds * 3 / 5, 0.5);
+    if (plan.rounds() == 0 || events.messages().empty()) return {};
+    if (!scene_.showsMoment() && scene_.isBlocked(0)) return {};
+    const auto index = scene_.showsMoment() ? stepIndexAt(events.steps(), scene_.moment()) : std::nullopt;
+    const int step = index ? events.steps()[*index].step : latestStep();
+    if (step != step_ || (!settled_ && messagesSeen_ != events.messagesEver())) load(step, plan);
+    return scene_.showsMoment() ? frameAtTime(scene_.moment())
+                                : frameInRound(plan.stages().front().rounds * 3 / 5);
 }
 
 int ExchangeReplay::latestStep() const {
@@ -42,13 +28,14 @@ int ExchangeReplay::latestStep() const {
         return complete ? complete->step : steps.back().step;
     }
     // While ranks are still publishing, some messages of the latest step may be missing.
-    const bool settled = events.over() || scene_.paused || steps.size() == 1;
+    const bool settled = events.over() || steps.size() == 1;
     return steps[steps.size() - (settled ? 1 : 2)].step;
 }
 
 void ExchangeReplay::load(int step, const ExchangePlan& plan) {
     step_ = step;
     messagesSeen_ = scene_.events().messagesEver();
+    settled_ = !scene_.events().steps().empty() && step < scene_.events().steps().back().step;
     transfers_.clear();
     // A message's round follows from how many came before it, so a step with gaps cannot be shown.
     const RunStore& events = scene_.events();
@@ -70,6 +57,9 @@ ExchangeFrame ExchangeReplay::frameAtTime(double seconds) const {
     const auto end = std::ranges::partition_point(
         transfers_, [seconds](const auto& transfer) { return secondsOf(transfer.message.begin) <= seconds; });
     ExchangeFrame frame;
+    frame.complete = !transfers_.empty() && std::ranges::all_of(transfers_, [seconds](const auto& transfer) {
+        return secondsOf(transfer.message.stamp.at) <= seconds;
+    });
     for (auto it = transfers_.begin(); it != end; ++it) {
         if (it->message.bucket != std::prev(end)->message.bucket) continue;
         const double sent = secondsOf(it->message.begin), arrived = secondsOf(it->message.stamp.at);
@@ -80,13 +70,13 @@ ExchangeFrame ExchangeReplay::frameAtTime(double seconds) const {
     return frame;
 }
 
-ExchangeFrame ExchangeReplay::frameInRound(int round, double progress) const {
+ExchangeFrame ExchangeReplay::frameInRound(int round) const {
     const auto largest = std::ranges::max_element(
         transfers_, {}, [](const auto& transfer) { return transfer.message.payloadBytes; });
     ExchangeFrame frame;
     for (const ExchangeFrame::Transfer& transfer : transfers_) {
         if (transfer.message.bucket != largest->message.bucket || transfer.round > round) continue;
-        frame.transfers.push_back({transfer.message, transfer.round, transfer.round < round ? 1 : progress});
+        frame.transfers.push_back({transfer.message, transfer.round, transfer.round < round ? 1 : 0.5});
         if (transfer.round == round) frame.round = round;
     }
     return frame;

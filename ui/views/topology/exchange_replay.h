@@ -17,15 +17,13 @@ struct ExchangeFrame {
     };
     std::vector<Transfer> transfers;  ///< those of one bucket that have begun
     std::optional<int> round;         ///< the one under way
+    bool complete = false;            ///< all messages of the step have arrived
 };
 
-/// Chooses the instant of a collective that a diagram shows. At the time cursor it is that moment. A live run
-/// is too fast to watch, so a recent step is replayed in slow motion, one round at a time. A finished run and
-/// a preview stand still in the middle of a round.
+/// A collective at the scene's moment. A scene without one, such as a finished run or a preview, gets a
+/// snapshot from the middle of a round.
 class ExchangeReplay {
   public:
-    static constexpr std::int64_t kRoundMs = 800;
-
     explicit ExchangeReplay(const DiagramScene& scene) : scene_(scene) {}
     /// The store's messages are only searched when another step is needed.
     ExchangeFrame frame(const ExchangePlan& plan);
@@ -34,13 +32,13 @@ class ExchangeReplay {
     void load(int step, const ExchangePlan& plan);
     int latestStep() const;
     ExchangeFrame frameAtTime(double seconds) const;
-    ExchangeFrame frameInRound(int round, double progress) const;
+    ExchangeFrame frameInRound(int round) const;
 
     const DiagramScene& scene_;
     std::vector<ExchangeFrame::Transfer> transfers_;  ///< of all buckets, by the time they were sent
     std::optional<int> step_;
-    std::int64_t loop_ = -1;
     quint64 messagesSeen_ = 0;
+    bool settled_ = false;  ///< a later step had ended when this one was loaded, so no message can be missing
 };
 
 }  // namespace rondo::ui

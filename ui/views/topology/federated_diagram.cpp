@@ -151,7 +151,7 @@ class FederatedDiagram final : public Diagram {
     QRectF boxOf(int client) const { return grid_.boxOf(slotOf(client)); }
 
     const ClientHistory& history() const { return scene_.run().clients(); }
-    FederatedRound round() const { return FederatedRound::at(scene_.run(), scene_.focus.cursor()); }
+    FederatedRound round() const { return FederatedRound::at(scene_.run(), scene_.focus.instant()); }
     std::span<const std::int32_t> samplesOf(int client) const {
         return client < history().count() ? history().samplesOf(client) : std::span<const std::int32_t>();
     }
@@ -255,7 +255,7 @@ class FederatedDiagram final : public Diagram {
 
     /// A cross over a killed client, and the mark of a fault on any other whose device or link has one now.
     void paintFaultsOfClients(QPainter& painter) const {
-        const double moment = scene_.focus.cursor().value_or(scene_.run().duration());
+        const double moment = scene_.moment();
         for (const FaultHappened& fault : scene_.run().faults()) {
             const int slot = slotOf(fault.stamp.rank.value);
             if (slot == grid_.shown || !activeAt(fault, moment)) continue;
@@ -331,7 +331,7 @@ class FederatedDiagram final : public Diagram {
     QStringList privacyWordings() const {
         const auto& measured = scene_.run().all<TrustMeasured>();
         const auto after = std::partition_point(measured.begin(), measured.end(), [this](const auto& one) {
-            return !scene_.focus.cursor() || secondsOf(one.stamp.at) <= *scene_.focus.cursor();
+            return !scene_.focus.instant() || secondsOf(one.stamp.at) <= *scene_.focus.instant();
         });
         if (after == measured.begin() || !std::isfinite(std::prev(after)->epsilon))
             return {tr("Differential privacy")};

@@ -107,7 +107,7 @@ class GossipDiagram final : public Diagram {
     /// The graph is built anew whenever workers leave or join a run.
     int presentWorkers() const {
         if (!scene_.hasRun()) return scene_.workers();
-        return scene_.run().places().workersAt(scene_.focus.cursor().value_or(scene_.run().duration()));
+        return scene_.run().places().workersAt(scene_.moment());
     }
     bool isCrowded() const { return placed_.radius < 0.55 * scene_.unit() || graph_.workers() > kMaxNodes; }
 
@@ -140,7 +140,7 @@ class GossipDiagram final : public Diagram {
     const WeightsProjected* projection() const {
         const auto& all = scene_.run().all<WeightsProjected>();
         if (all.empty()) return nullptr;
-        const std::optional<double> cursor = scene_.focus.cursor();
+        const std::optional<double> cursor = scene_.focus.instant();
         if (!cursor) return &all.back();
         return &*std::prev(std::partition_point(all.begin() + 1, all.end(), [&](const WeightsProjected& one) {
             return secondsOf(one.stamp.at) <= *cursor;

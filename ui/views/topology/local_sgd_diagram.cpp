@@ -36,8 +36,8 @@ class LocalSgdDiagram final : public Diagram {
     void paintLive(QPainter& painter, LabelPlacer& labels) const override {
         if (!bar_.isEmpty()) paintPeriod(painter);
         if (!plot_.isEmpty())
-            DriftPlot{scene_.run(), period_, scene_.workers(), 3, scene_.focus.cursor()}.paint(painter, plot_,
-                                                                                               scene_.theme);
+            DriftPlot{scene_.run(), period_, scene_.workers(), 3, scene_.focus.instant()}.paint(
+                painter, plot_, scene_.theme);
         ring_->paintLive(painter, labels);
     }
 

@@ -10,8 +10,6 @@ namespace rondo::ui {
 
 namespace {
 
-constexpr qint64 kWatchableStepMs = 700;  ///< of wall-clock time; quicker steps are summarised
-
 bool sameStrategy(const RunSpec& a, const RunSpec& b) {
     return a.task == b.task && a.workers == b.workers && a.algorithm == b.algorithm && a.serving == b.serving;
 }
@@ -23,7 +21,9 @@ SceneFeed::SceneFeed(const RunStore& store, const Focus& focus)
     connect(&shown_, &ShownRun::changed, this, [this] {
         if (shown_.showsPreview() || !scene_.hasRun()) chooseSubject();
     });
-    connect(&store, &RunStore::changed, this, &SceneFeed::onEvents);
+    connect(&store, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
+        if (changes.reset) chooseSubject();
+    });
     connect(verdicts_.get(), &VerdictFeed::changed, this, [this] {
         if (scene_.hasRun()) measure();
     });
@@ -41,9 +41,6 @@ void SceneFeed::setShowsPredictions(bool on) {
 void SceneFeed::mirror(const SceneFeed& shown) {
     shown_.mirror(shown.shown_);
     scene_.showsPredictions = shown.scene_.showsPredictions;
-    scene_.fast = shown.scene_.fast;
-    scene_.paused = shown.scene_.paused;
-    scene_.animationMs = shown.scene_.animationMs;
     if (scene_.hasRun()) return;
     predictor_.cancel();
     predictedStep_ = shown.predictedStep_;
@@ -68,9 +65,6 @@ void SceneFeed::chooseSubject() {
     if (!keepsPrediction) forgetMeasurements();
     scene_.shownRun = showsRun ? &store_ : nullptr;
     if (shown_.preview()) scene_.preview = *shown_.preview();
-    scene_.fast = showsRun && (serves(store_.spec()) || !store_.steps().empty());
-    stepsSeen_ = store_.stepHistory().ever();
-    sinceStep_.start();
     predictor_.cancel();
     if (scene_.showsPredictions && !showsRun && shown_.preview()) predict();
     Q_EMIT subjectChanged();
@@ -83,15 +77,6 @@ void SceneFeed::forgetMeasurements() {
     scene_.timeSplit.clear();
     scene_.predictedStep = nullptr;
     predictedStep_.reset();
-}
-
-void SceneFeed::onEvents(const RunStore::Changes& changes) {
-    if (changes.reset) return chooseSubject();
-    if (!scene_.hasRun()) return;
-    if (const quint64 fresh = store_.stepHistory().ever() - stepsSeen_; fresh > 0) {
-        scene_.fast = sinceStep_.restart() < kWatchableStepMs * static_cast<qint64>(fresh);
-        stepsSeen_ += fresh;
-    }
 }
 
 void SceneFeed::measure() {

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <QElapsedTimer>
 #include <QObject>
 #include <memory>
 
@@ -34,7 +33,6 @@ class SceneFeed final : public QObject {
 
   private:
     void chooseSubject();
-    void onEvents(const RunStore::Changes& changes);
     void measure();
     void predict();
     void forgetMeasurements();
@@ -45,8 +43,6 @@ class SceneFeed final : public QObject {
     DiagramScene scene_;
     std::shared_ptr<const RunStore> predictedStep_;
     SideJob predictor_;
-    QElapsedTimer sinceStep_;
-    quint64 stepsSeen_ = 0;
 };
 
 }  // namespace rondo::ui

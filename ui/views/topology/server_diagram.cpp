@@ -201,7 +201,7 @@ QString ServerDiagram::progressText() const {
         const auto staleness = meanStalenessOf(run);
         return staleness ? tr("mean staleness %1").arg(*staleness, 0, 'f', 1) : QString();
     }
-    const auto index = scene_.focus.cursor() ? stepIndexAt(run.steps(), scene_.moment()) : std::nullopt;
+    const auto index = scene_.focus.instant() ? stepIndexAt(run.steps(), scene_.moment()) : std::nullopt;
     if (!index || run.messages().empty() || run.messages().front().step > run.steps()[*index].step) return {};
     const int step = run.steps()[*index].step;
     const double moment = scene_.moment();

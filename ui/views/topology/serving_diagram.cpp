@@ -60,7 +60,7 @@ class ServingDiagram final : public Diagram {
         const ServingLoad load = this->load();
         if (load.basis == Basis::Predicted) return {load.busy ? tr("Predicted means") : QString()};
         if (load.basis == Basis::Mean) return {tr("Means over the whole run"), tr("Means")};
-        if (const auto cursor = scene_.focus.cursor()) return {tr("At %1").arg(durationText(*cursor))};
+        if (const auto cursor = scene_.focus.instant()) return {tr("At %1").arg(durationText(*cursor))};
         return {tr("%1 requests served").arg(countText(scene_.run().serving().answered()))};
     }
 

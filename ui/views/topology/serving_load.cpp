@@ -51,7 +51,7 @@ ServingLoad ServingLoad::of(const DiagramScene& scene, const std::optional<Servi
         load.peakQueue = std::max(load.peakQueue, static_cast<double>(point.waiting));
     takeServingMeans(load, servingFigures(run).value_or(ServingFigures{}));
     const ServingPoint& latest = history.points().back();
-    if (const std::optional<double> cursor = scene.focus.cursor(); cursor || !run.over()) {
+    if (const std::optional<double> cursor = scene.focus.instant(); cursor || !run.over()) {
         const ServingPoint* point = cursor ? history.at(*cursor) : nullptr;
         takeServingPoint(load, point ? *point : latest);
         return load;

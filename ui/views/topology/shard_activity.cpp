@@ -82,13 +82,4 @@ ShardActivity::Moment ShardActivity::at(std::int64_t moment) const {
     return now;
 }
 
-std::vector<std::int64_t> ShardActivity::changes() const {
-    std::vector<std::int64_t> times;
-    for (const LaneSpan& span : computations_) times.insert(times.end(), {span.begin, span.end});
-    for (const Collective& one : collectives_) times.insert(times.end(), {one.begin, one.end});
-    std::ranges::sort(times);
-    times.erase(std::unique(times.begin(), times.end()), times.end());
-    return times;
-}
-
 }  // namespace rondo::ui

@@ -36,8 +36,6 @@ class ShardActivity {
 
     Moment at(std::int64_t moment) const;
     std::span<const Collective> collectives() const { return collectives_; }
-    /// The ascending times at which a computation or a collective begins or ends.
-    std::vector<std::int64_t> changes() const;
 
   private:
     /// A temporary copy of a whole layer.

@@ -26,51 +26,32 @@ void appendSpansOfStep(const SpanLane& lane, int step, std::vector<LaneSpan>& fo
 ShardReplay::ShardReplay(const DiagramScene& scene, ShardLayout layout)
     : scene_(scene), layout_(std::move(layout)) {}
 
-bool ShardReplay::animates() const {
-    return scene_.hasRun() && !scene_.run().over() && !scene_.paused && !scene_.focus.cursor() &&
-           !scene_.run().lanes().empty();
-}
-
 void ShardReplay::update() {
     const RunStore& events = scene_.events();
-    const bool atCursor = scene_.hasRun() && scene_.focus.cursor();
-    const bool replays = scene_.hasRun() && !events.over() && !atCursor;
-    const bool loopIsOver = scene_.animationMs - loopBeganMs_ >= kBeatMs * (std::ssize(beats_) - 1);
-    const auto index = atCursor ? stepIndexAt(events.steps(), scene_.moment()) : std::nullopt;
-    const int step = index                             ? events.steps()[*index].step
-                     : replays && step_ && !loopIsOver ? *step_
-                                                       : latestStep();
-    // Ranks may still be publishing the spans of the latest step.
-    const bool mayHaveGrown =
-        eventsSeen_ != events.eventsSeen() && (events.steps().empty() || step >= events.steps().back().step);
-    if (step != step_ || mayHaveGrown) load(step);
-    if (loopIsOver) loopBeganMs_ = scene_.animationMs;
-    moment_ = atCursor ? std::llround(scene_.moment() * 1e9) : replays ? slowMotionMoment() : stillMoment();
+    const auto index = scene_.showsMoment() ? stepIndexAt(events.steps(), scene_.moment()) : std::nullopt;
+    const int step = index ? events.steps()[*index].step : latestStep();
+    if (step != step_ || (!settled_ && eventsSeen_ != events.eventsSeen())) load(step);
+    moment_ = scene_.showsMoment() ? std::llround(scene_.moment() * 1e9) : stillMoment();
 }
 
 int ShardReplay::latestStep() const {
     const RunStore& events = scene_.events();
     const auto& steps = events.steps();
     if (steps.empty()) return events.messages().empty() ? 0 : events.messages().back().step;
-    const bool settled = events.over() || scene_.paused || steps.size() == 1;
+    const bool settled = events.over() || steps.size() == 1;
     return steps[steps.size() - (settled ? 1 : 2)].step;
 }
 
 void ShardReplay::load(int step) {
-    constexpr std::int64_t kMaxBeats = 400;
     step_ = step;
     eventsSeen_ = scene_.events().eventsSeen();
+    settled_ = !scene_.events().steps().empty() && step < scene_.events().steps().back().step;
     activities_.clear();
     messages_.clear();
     for (const Message& message : scene_.events().messages())
         if (message.step == step) messages_.push_back(message);
     leader_ = 0;
     while (leader_ + 1 < scene_.workers() && !scene_.isPresent(leader_)) ++leader_;
-    const std::vector<std::int64_t> changes = activityOf(leader_).changes();
-    beats_.clear();
-    for (const std::int64_t time : changes)
-        if (beats_.empty() || time - beats_.back() > (changes.back() - changes.front()) / kMaxBeats)
-            beats_.push_back(time);
 }
 
 const ShardActivity& ShardReplay::activityOf(int rank) {
@@ -82,13 +63,6 @@ const ShardActivity& ShardReplay::activityOf(int rank) {
             appendSpansOfStep(*lane, *step_, spans);
     const auto* zero = std::get_if<ZeroAlgorithm>(&scene_.spec().algorithm);
     return found->second = ShardActivity(std::move(spans), layout_, !zero || zero->reshardAfterForward);
-}
-
-std::int64_t ShardReplay::slowMotionMoment() const {
-    const std::int64_t elapsed = std::max<std::int64_t>(0, scene_.animationMs - loopBeganMs_);
-    const auto beat = static_cast<std::size_t>(elapsed / kBeatMs);
-    if (beat + 1 >= beats_.size()) return beats_.empty() ? 0 : beats_.back();
-    return beats_[beat] + (beats_[beat + 1] - beats_[beat]) * (elapsed % kBeatMs) / kBeatMs;
 }
 
 /// In the second collective of the kind that tells most: with prefetch, it overlaps the first computation.

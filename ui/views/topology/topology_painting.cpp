@@ -51,7 +51,7 @@ void TopologyView::paintEvent(QPaintEvent*) {
     paintSelection(painter);
     paintMessages(painter, labels);
     paintEditing(painter);
-    frame_.paintHeading(painter, theme, *diagram_);
+    frame_.paintHeading(painter, scene(), *diagram_);
     frame_.paintBanner(painter, theme, banner());
     frame_.paintFooter(painter, scene(), *diagram_, hint(), !addWorker_->isHidden());
     if (hasFocus()) paintFocusFrame(painter, rect(), theme);
@@ -82,7 +82,7 @@ void TopologyView::paintMessages(QPainter& painter, LabelPlacer& labels) {
     const Theme& theme = scene().theme;
     std::optional<QPointF> selected;
     int painted = 0;
-    for (const TravellingMessage& one : travellingMessages()) {
+    for (const TravellingMessage& one : diagram_->travellingMessages()) {
         const auto point = diagram_->pointOn({one.message.from.value, one.message.to.value}, one.progress);
         if (!point) continue;
         if (one.message == selectedMessage_) selected = point;

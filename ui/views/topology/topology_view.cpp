@@ -12,7 +12,6 @@ namespace rondo::ui {
 namespace {
 
 constexpr int kMaxEditableGossipWorkers = 64;
-constexpr std::size_t kMaxMessagesPerBatch = 1024;
 
 QToolButton* workerCountButton(const QString& name, const QString& key, QWidget* parent) {
     auto* button = new QToolButton(parent);
@@ -40,15 +39,11 @@ TopologyView::TopologyView(const RunStore& store, Focus& focus, QWidget* parent)
       focus_(focus),
       feed_(store, focus),
       removeWorker_(workerCountButton(tr("Remove a worker"), tr("−"), this)),
-      addWorker_(workerCountButton(tr("Add a worker"), tr("+"), this)),
-      messagesTaken_(store.messagesEver()) {
+      addWorker_(workerCountButton(tr("Add a worker"), tr("+"), this)) {
     setFocusPolicy(Qt::StrongFocus);
     setMouseTracking(true);
     setAttribute(Qt::WA_OpaquePaintEvent);
     setAccessibleName(tr("Topology: workers and links"));
-    clock_.start();
-    frameTimer_.setInterval(kFrameMs);
-    connect(&frameTimer_, &QTimer::timeout, this, &TopologyView::onFrame);
     connect(addWorker_, &QToolButton::clicked, this, &TopologyView::addWorkerWanted);
     connect(removeWorker_, &QToolButton::clicked, this, [this] {
         const int rank = focus_.rank().value_or(kNone);
@@ -58,6 +53,7 @@ TopologyView::TopologyView(const RunStore& store, Focus& focus, QWidget* parent)
     connect(&feed_, &SceneFeed::measured, this, &TopologyView::refresh);
     connect(&store_, &RunStore::changed, this, &TopologyView::onChanged);
     connect(&focus_, &Focus::cursorChanged, this, &TopologyView::refresh);
+    connect(&focus_, &Focus::instantChanged, this, &TopologyView::onInstant);
     connect(&focus_, &Focus::selectionChanged, this, &TopologyView::refresh);
     connect(&focus_, &Focus::machinesChanged, this, &TopologyView::relayout);
     connect(&focus_, &Focus::liarsHiddenChanged, this, &TopologyView::relayout);
@@ -85,13 +81,8 @@ void TopologyView::setShowsPredictions(bool on) {
 }
 
 void TopologyView::setPaused(bool on) {
-    if (std::exchange(feed_.scene().paused, on) == on) return;
-    if (on) {
-        dots_.hold(clock_.elapsed());
-    } else {
-        dots_.letGo(clock_.elapsed());
-        selectedMessage_.reset();
-    }
+    if (std::exchange(paused_, on) == on) return;
+    if (!on) selectedMessage_.reset();
     refresh();
 }
 
@@ -106,8 +97,6 @@ void TopologyView::mirror(const TopologyView& shown) {
     invites_ = false;
     feed_.mirror(shown.feed_);
     selectedMessage_ = shown.selectedMessage_;
-    dots_ = shown.dots_;
-    clock_ = shown.clock_;
     relayout();
 }
 
@@ -154,7 +143,6 @@ void TopologyView::resizeEvent(QResizeEvent*) {
 }
 
 void TopologyView::rebuild() {
-    dots_.clear();
     selectedMessage_.reset();
     diagram_ = makeDiagram(scene());
     relayout();
@@ -162,8 +150,7 @@ void TopologyView::rebuild() {
 
 TopologyView::LayoutInputs TopologyView::layoutInputs() const {
     const RunStore& run = scene().run();
-    return {scene().outliers(), run.places().workersAt(focus_.cursor().value_or(run.duration())),
-            invites_ && feed_.showsSettings()};
+    return {scene().outliers(), run.places().workersAt(scene().moment()), invites_ && feed_.showsSettings()};
 }
 
 void TopologyView::relayout() {
@@ -184,10 +171,6 @@ void TopologyView::relayout() {
 void TopologyView::refresh() {
     if (layoutInputs() != laidOutFor_ || diagram_->isOutdated()) relayout();
     describeForScreenReaders();
-    if (!frameTimer_.isActive() && (diagram_->animates() || !dots_.idle())) {
-        lastFrameMs_ = clock_.elapsed();
-        frameTimer_.start();
-    }
     update();
 }
 
@@ -224,54 +207,21 @@ void TopologyView::describeForScreenReaders() {
 }
 
 void TopologyView::onChanged(const RunStore::Changes& changes) {
-    if (changes.reset) {
-        messagesTaken_ = 0;
-        feed_.scene().animationMs = 0;
-    }
     if (!scene().hasRun()) return;
     if (diagram_->follow(changes) || diagram_->isOutdated()) relayout();
-    if (changes.has<Message>()) launchDots();
-    const bool startsMoving = !frameTimer_.isActive() && changes.has<Message>();
-    if (changes.state || startsMoving || changes.has<FaultHappened, WorldChanged, LiarsDescribed>())
-        refresh();
+    if (changes.state || changes.has<FaultHappened, WorldChanged, LiarsDescribed>()) refresh();
     update();
 }
 
-void TopologyView::launchDots() {
-    const std::span<const Message> messages = store_.messages();
-    const auto fresh =
-        std::min<quint64>({store_.messagesEver() - messagesTaken_, messages.size(), kMaxMessagesPerBatch});
-    // A recording that is loaded as a whole has no present traffic.
-    const bool history = messagesTaken_ == 0 && store_.over();
-    messagesTaken_ = store_.messagesEver();
-    if (history || !isVisible() || diagram_->messages()) return;
-    std::vector<Message> drawn;
-    for (const Message& message : messages.last(static_cast<std::size_t>(fresh)))
-        if (diagram_->pointOn({message.from.value, message.to.value}, 0)) drawn.push_back(message);
-    dots_.arrived(drawn, clock_.elapsed());
-}
-
-void TopologyView::onFrame() {
-    const qint64 now = clock_.elapsed(), passed = now - std::exchange(lastFrameMs_, now);
-    const bool animates = diagram_->animates() && isVisible();
-    if (animates && !scene().paused) feed_.scene().animationMs += passed;
-    if (!animates && (dots_.at(now).empty() ? dots_.idle() : dots_.still(now))) frameTimer_.stop();
+void TopologyView::onInstant() {
+    if (layoutInputs() != laidOutFor_ || diagram_->isOutdated()) relayout();
     update();
-}
-
-std::vector<TravellingMessage> TopologyView::travellingMessages() {
-    if (auto chosen = diagram_->messages()) return std::move(*chosen);
-    if (const auto cursor = focus_.cursor()) return messagesInFlight(scene().run(), *cursor);
-    std::vector<TravellingMessage> travelling;
-    for (const MessageDots::Dot& dot : dots_.at(clock_.elapsed()))
-        travelling.push_back({*dot.message, dot.progress});
-    return travelling;
 }
 
 std::vector<std::pair<QPointF, Message>> TopologyView::messagesHeld() {
     std::vector<std::pair<QPointF, Message>> held;
-    if (!scene().hasRun() || !(scene().paused || focus_.cursor())) return held;
-    for (const TravellingMessage& one : travellingMessages())
+    if (!scene().hasRun() || !(paused_ || focus_.cursor())) return held;
+    for (const TravellingMessage& one : diagram_->travellingMessages())
         if (const auto point =
                 diagram_->pointOn({one.message.from.value, one.message.to.value}, one.progress))
             held.emplace_back(*point, one.message);

@@ -1,8 +1,6 @@
 #pragma once
 
-#include <QElapsedTimer>
 #include <QPixmap>
-#include <QTimer>
 #include <QWidget>
 #include <memory>
 #include <optional>
@@ -11,7 +9,7 @@
 
 #include "ui/kit/themed.h"
 #include "ui/views/topology/diagram_frame.h"
-#include "ui/views/topology/message_dots.h"
+#include "ui/views/topology/message_words.h"
 #include "ui/views/topology/scene_feed.h"
 
 class QToolButton;
@@ -35,7 +33,7 @@ class TopologyView final : public Themed<QWidget> {
     void setPreview(const ResolvedRun& next);
     /// False in a lesson, where a predicted bottleneck, load or time split would give away the answer.
     void setShowsPredictions(bool on);
-    /// Messages stay on their links while the run is paused.
+    /// Messages can be selected while the run is paused.
     void setPaused(bool on);
     void setWorkerButtons(bool canAdd, bool canRemove);
     /// Shows what `shown` shows, without controls and hints, for an exported image.
@@ -117,9 +115,7 @@ class TopologyView final : public Themed<QWidget> {
     void placeButtons();
     void describeForScreenReaders();
     void onChanged(const RunStore::Changes& changes);
-    void launchDots();
-    void onFrame();
-    std::vector<TravellingMessage> travellingMessages();
+    void onInstant();
 
     // topology_painting.cpp
     LabelPlacer paintBackground(QPainter& painter) const;
@@ -152,18 +148,12 @@ class TopologyView final : public Themed<QWidget> {
     QPixmap background_;            ///< null if it must be painted again
     LabelPlacer backgroundLabels_;  ///< with what the background has reserved
     QToolButton *removeWorker_, *addWorker_;
-    bool invites_ = true;
+    bool invites_ = true, paused_ = false;
 
     std::optional<NewEdge> newEdge_;
     std::optional<HeldBoundary> heldBoundary_;
     bool pressedOnSelection_ = false;
     std::optional<Message> selectedMessage_;
-
-    MessageDots dots_;
-    quint64 messagesTaken_ = 0;
-    QElapsedTimer clock_;
-    qint64 lastFrameMs_ = 0;
-    QTimer frameTimer_;  ///< runs only while something moves
 };
 
 }  // namespace rondo::ui

@@ -59,9 +59,9 @@ class ZeroDiagram final : public Diagram {
         if (parts.isEmpty()) return {};
         QString text = parts.join(QStringLiteral(" + "));
         text[0] = text[0].toUpper();
-        if (scene_.hasRun() && scene_.focus.cursor()) return {text, parts.back()};
+        if (scene_.showsMoment()) return {text, parts.back()};
         const QString note = !scene_.hasRun() ? tr("predicted")
-                             : animates()     ? tr("slow motion")
+
                                               : tr("snapshot");
         return {tr("%1 (%2)").arg(text, note), text, parts.back()};
     }
@@ -107,8 +107,6 @@ class ZeroDiagram final : public Diagram {
         state_->replay.update();
         return state_->replay.messages();
     }
-
-    bool animates() const override { return state_ && state_->replay.animates(); }
 
   protected:
     DiagramLayout arrange(const QRectF& whole) override {
@@ -162,14 +160,13 @@ class ZeroDiagram final : public Diagram {
         ShardReplay replay;
     };
 
-    double cursorOrEnd() const { return scene_.focus.cursor().value_or(scene_.run().duration()); }
     int groupSize() const { return state_ ? state_->replay.layout().groupSize() : 1; }
     bool isHybrid() const { return groupSize() > 1 && groupSize() < workers_ && workers_ % groupSize() == 0; }
     /// False while a lesson asks the student to predict them.
     bool showsBytes() const { return scene_.hasRun() || scene_.showsPredictions; }
     /// Ranks are renumbered when a worker leaves.
     int presentRankOf(int rank) const {
-        return scene_.hasRun() ? scene_.run().places().rankAt(rank, cursorOrEnd()).value : rank;
+        return scene_.hasRun() ? scene_.run().places().rankAt(rank, scene_.moment()).value : rank;
     }
     const RankMemory* memoryOf(int rank) const {
         const auto index = static_cast<std::size_t>(presentRankOf(rank));
@@ -178,7 +175,7 @@ class ZeroDiagram final : public Diagram {
 
     void followWorld() {
         const int workers =
-            scene_.hasRun() ? scene_.run().places().workersAt(cursorOrEnd()) : scene_.workers();
+            scene_.hasRun() ? scene_.run().places().workersAt(scene_.moment()) : scene_.workers();
         if (workers_ == std::max(1, workers)) return;
         workers_ = std::max(1, workers);
         RunSpec spec = scene_.spec();

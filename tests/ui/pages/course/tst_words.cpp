@@ -109,7 +109,7 @@ class TestWords final : public QObject {
     void lessons_knowEveryPanel() {
         const test::WindowFolder folder;
         const auto window = folder.open(false);
-        std::set<std::string> panels;
+        std::set<std::string> panels{"chunks"};  // LessonPanel shows the topology with a scrubber for it
         for (const QWidget* widget : window->findChildren<QWidget*>())
             if (const QVariant name = widget->property("view"); name.isValid())
                 panels.insert(name.toString().toStdString());

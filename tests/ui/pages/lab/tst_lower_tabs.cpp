@@ -10,8 +10,6 @@
 #include "tests/support/test_main.h"
 #include "tests/support/window/menu_entries.h"
 #include "tests/support/window/window_folder.h"
-#include "ui/views/collectives/chunk_grid.h"
-#include "ui/views/collectives/chunk_view.h"
 #include "ui/views/inference/ask_panel.h"
 #include "ui/views/inference/mistakes_panel.h"
 #include "ui/views/panels/compression_panel.h"
@@ -42,8 +40,6 @@ class tst_lower_tabs : public QObject {
     void cleanup() { window_.reset(); }
 
     void keys_openEachTab() {
-        press(Qt::Key_3);
-        QVERIFY(pane<ChunkView>()->isVisible());
         press(Qt::Key_4);
         QVERIFY(pane<CompressionPanel>()->isVisible());
         press(Qt::Key_5);
@@ -70,28 +66,6 @@ class tst_lower_tabs : public QObject {
             QVERIFY2(named.contains(tabs->tabText(i)), qPrintable(tabs->tabText(i)));
     }
 
-    void chunks_takeTheArrowKeysAtOnce() {
-        press(Qt::Key_3);
-        auto* chunks = pane<ChunkView>();
-        QCOMPARE(window_->focusWidget(), static_cast<QWidget*>(pane<ChunkGrid>()));
-        QVERIFY(chunks->rounds() > 0);
-        QTest::keyClick(window_->focusWidget(), Qt::Key_Right);
-        QCOMPARE(chunks->done(), std::size_t{1});
-        QTest::keyClick(window_->focusWidget(), Qt::Key_End);
-        QCOMPARE(chunks->done(), chunks->rounds());
-    }
-
-    void chunks_followTheForm() {
-        press(Qt::Key_3);
-        auto* chunks = pane<ChunkView>();
-        window_->document().change("workers", 6, false);
-        QCOMPARE(chunks->rounds(), std::size_t{10});
-        window_->document().change("algorithm.collective", "tree", false);
-        QCOMPARE(chunks->rounds(), std::size_t{6});
-        window_->document().undoStack().undo();
-        QCOMPARE(chunks->rounds(), std::size_t{10});
-    }
-
     void schedules_followTheForm_andCanHaveMoreRoom() {
         press(Qt::Key_7);
         auto* race = pane<RacePanel>();
@@ -107,14 +81,6 @@ class tst_lower_tabs : public QObject {
         for (auto* one : race->findChildren<QToolButton*>())
             if (one->text() == QLatin1String("Enlarge")) one->click();
         QTRY_COMPARE(race->height(), before);
-    }
-
-    void chunksWithAndWithoutPicture_changeNoSplitter() {
-        press(Qt::Key_3);
-        const QRect before = pane<ChunkView>()->geometry();
-        window_->document().change("algorithm", boost::json::object{{"kind", "gossip"}}, false);
-        QCOMPARE(pane<ChunkView>()->rounds(), std::size_t{0});
-        QCOMPARE(pane<ChunkView>()->geometry(), before);
     }
 
     void window_fitsASmallScreenInEveryTheme_data() {

@@ -117,31 +117,19 @@ class TestRecordings final : public QObject {
         QCOMPARE(store.steps().back().step, steps - 1);
     }
 
-    void slowReplay_showsThePresentPhase() {
+    void slowReplay_givesEachStepWholeWhenItBegins() {
         RunStore store;
         EventPump pump(store);
         Player player(pump);
-        auto events = test::RingRun{.steps = 2}.all();
+        auto events = test::RingRun{.steps = 3}.all();
         sortByTime(events);
-        std::set<Phase> shown;
-        bool truthful = true;
-        connect(&store, &RunStore::changed, this, [&] {
-            const auto now = static_cast<std::int64_t>(store.duration() * 1e9);
-            for (const Lane lane : {Lane::Compute, Lane::Communication}) {
-                if (const Span* span = store.underWay(0, lane))
-                    truthful &= span->begin.count() <= now && now <= span->stamp.at.count();
-            }
-            if (store.underWay(0, Lane::Compute)) shown.insert(*store.currentPhase(0));
-        });
         player.load(events);
-        player.setSpeed(0.02);
+        player.setSpeed(1e-9);
         player.play();
+        QTRY_COMPARE(store.steps().size(), std::size_t{1});
+        QVERIFY(player.playing() && !store.ended());
+        player.setSpeed(1);
         QTRY_VERIFY(store.ended());
-        QVERIFY(truthful);
-        // A rank that waits while messages travel is synchronising.
-        for (const Phase phase : {Phase::Forward, Phase::BackwardInput, Phase::Synchronise})
-            QVERIFY(shown.contains(phase));
-        QVERIFY(!store.underWay(0, Lane::Compute));
     }
 
     void rewindAmidALongRecording_showsItsStart() {

@@ -149,23 +149,6 @@ class tst_chunk_picture : public QObject {
         for (std::size_t i = 0; i < std::size(phases); ++i)
             QCOMPARE(wordsOf(Collective::Hierarchical, 8, i + 1).phase, phases[i]);
     }
-
-    void vector_isDescribedWithItsChunks() {
-        QCOMPARE(vectorWords(chunkHistory(Collective::Ring, kElements, 8, {})).replace(QChar(0xa0), ' '),
-                 QString("A bucket of 3.20 MB in 8 chunks of 400 kB"));
-        QCOMPARE(vectorWords(chunkHistory(Collective::Tree, kElements, 8, {})).replace(QChar(0xa0), ' '),
-                 QString("A bucket of 3.20 MB, in one piece"));
-    }
-
-    void endOfARow_countsFinishedChunks() {
-        const auto ring = chunkHistory(Collective::Ring, kElements, 4, {});
-        QCOMPARE(doneWords(ring, 2, 0), QString("0 of 4 done"));
-        QCOMPARE(doneWords(ring, 2, 3), QString("1 of 4 done"));
-        QCOMPARE(doneWords(ring, 2, 6), QString("all done"));
-        const auto tree = chunkHistory(Collective::Tree, kElements, 4, {});
-        QCOMPARE(doneWords(tree, 3, 2), QString("not done"));
-        QCOMPARE(doneWords(tree, 0, 2), QString("done"));
-    }
 };
 
 RONDO_TEST(tst_chunk_picture)

@@ -186,9 +186,9 @@ class TestComparisonFile final : public QObject {
             const auto sum = crc32(0, reinterpret_cast<const Bytef*>(fields.data()), static_cast<uInt>(size));
             folder_->write("runs.rondocmp", good.substr(0, 16) + little(static_cast<std::uint32_t>(size)) +
                                                 little(static_cast<std::uint32_t>(sum)) + fields);
-            QVERIFY2(
-                readComparison(path()).ok() == QList<std::size_t>({1, 6, 8, 10, 12}).contains(whole - size),
-                qPrintable(QString::number(size)));
+            QVERIFY2(readComparison(path()).ok() ==
+                         QList<std::size_t>({1, 2, 7, 9, 11, 13}).contains(whole - size),
+                     qPrintable(QString::number(size)));
         }
     }
 

@@ -162,31 +162,18 @@ class tst_timeline_view : public QObject {
         QVERIFY(!focus_->cursor());
     }
 
-    void stepThatIsPlayed_isInSightBeforeItIsOver() {
-        const double now = store_->steps().back().seconds + 0.004;
-        const QImage before = view_->grab().toImage();
-        Span span;
-        span.stamp = {1, Rank{2}, 0, Nanoseconds{static_cast<std::int64_t>((now + 0.003) * 1e9)}};
-        span.phase = Phase::Forward;
-        span.step = 30;
-        span.begin = Nanoseconds{static_cast<std::int64_t>((now - 0.003) * 1e9)};
-        for (int frame = 10; frame >= 0; --frame) store_->setUnderWay(now - frame * 1e-4, {span});
-        QVERIFY(view_->window().end >= now);
-        // Spans that are still in the future aren't drawn.
-        const QImage image = view_->grab().toImage();
-        const auto coloured = [&](double from, double to) {
-            const int left = view_->ruler().left(), width = view_->ruler().width();
-            for (int x = left + static_cast<int>(view_->window().xOf(from, width));
-                 x < left + view_->window().xOf(to, width); ++x) {
-                for (int y = 60; y < 190; ++y)
-                    if (image.pixelColor(std::min(x, image.width() - 1), y) == Theme::light().forward)
-                        return true;
-            }
-            return false;
+    void playhead_staysInSight() {
+        const auto shows = [&](double seconds) {
+            return view_->window().begin <= seconds && seconds < view_->window().end;
         };
-        QVERIFY(image != before);
-        QVERIFY(coloured(now - 0.002, now - 0.0005));
-        QVERIFY(!coloured(now + 0.0005, view_->window().end));
+        const double early = store_->steps()[5].begin + 0.004, late = store_->steps()[20].begin;
+        focus_->setPlayhead(Playhead{early, Playhead::Mode::Replay});
+        QVERIFY(shows(early) && !shows(late));
+        QTest::keyClick(view_.get(), Qt::Key_W);  // once zoomed, only the user moves the timeline
+        focus_->setPlayhead(Playhead{late, Playhead::Mode::Replay});
+        QVERIFY(!shows(late));
+        focus_->setPlayhead(Playhead{late, Playhead::Mode::Held});
+        QVERIFY(shows(late));
     }
 
     void tooltip_closesWhenItsSpanHasMoved() {

@@ -10,6 +10,7 @@
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"
+#include "ui/views/topology/interval_metrics.h"
 #include "ui/views/topology/rank_groups.h"
 #include "ui/views/topology/ring_diagram.h"
 #include "ui/views/topology/topology_view.h"

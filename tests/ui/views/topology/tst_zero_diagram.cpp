@@ -61,7 +61,9 @@ class TestZeroDiagram final : public QObject {
             store.apply(previewStep(run));
             const ShardActivity activity(spansOf(store, 1), plan.layout, algorithm.reshardAfterForward);
             std::int64_t floats = -1;
-            for (const std::int64_t time : activity.changes()) {
+            std::set<std::int64_t> changes;
+            for (const LaneSpan& span : spansOf(store, 1)) changes.insert({span.begin, span.end});
+            for (const std::int64_t time : changes) {
                 const ShardActivity::Moment now = activity.at(time);
                 floats = 0;
                 for (int layer = 0; layer < plan.layout.layers(); ++layer)

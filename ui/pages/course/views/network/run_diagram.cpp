@@ -48,7 +48,6 @@ RunDiagram::RunDiagram(const StageRun& run)
       state_(run.state),
       scene_{.focus = focus_,
              .preview = run.settings,
-             .fast = true,
              .showsPredictions = run.state == StageRun::State::Predicted,
              .onStage = true} {
     focus_.hideLiars(state_ == StageRun::State::Missing);
@@ -143,9 +142,8 @@ std::vector<QRectF> RunDiagram::paint(QPainter& painter) const {
     labels.paint(painter, theme, {captions(), captionRow, {LabelSide::Centre}});
     diagram_->paintStatic(painter, labels);
     diagram_->paintLive(painter, labels);
-    if (const auto cursor = focus_.cursor()) {
-        const auto chosen = diagram_->messages();
-        for (const TravellingMessage& one : chosen ? *chosen : messagesInFlight(*store_, *cursor))
+    if (scene_.showsMoment()) {
+        for (const TravellingMessage& one : diagram_->travellingMessages())
             if (const auto at =
                     diagram_->pointOn({one.message.from.value, one.message.to.value}, one.progress))
                 paintMessageDot(painter, *at, theme.communication, theme);

@@ -1,0 +1,91 @@
+#include "ui/run/sources/playback.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "ui/run/sources/event_pump.h"
+#include "ui/run/store/run_forks.h"
+
+namespace rondo::ui {
+
+Playback::Playback(const RunStore& store, Focus& focus, QObject* parent)
+    : QObject(parent), store_(store), focus_(focus) {
+    frames_.setInterval(EventPump::kFrameMs);
+    connect(&frames_, &QTimer::timeout, this, [this] {
+        advance(static_cast<double>(sinceFrame_.restart()) / 1000);
+        if (!store_.hasRun() || (store_.over() && !isIn(Playhead::Mode::Live))) frames_.stop();
+    });
+    connect(&store, &RunStore::changed, this, &Playback::onEvents);
+}
+
+void Playback::setFrozen(bool frozen) {
+    run_.frozen = frozen;
+    if (!frozen && isIn(Playhead::Mode::Held)) focus_.setPlayhead({});
+}
+
+void Playback::onEvents(const RunStore::Changes& changes) {
+    if (changes.reset) {
+        run_ = {};
+        focus_.setPlayhead({});
+    }
+    if (changes.state) run_.lastArrival = run_.clock;
+    if (changes.has<EventsDropped>()) run_.incompleteUntil = run_.clock + kReplaySeconds;
+    // The user is waiting to see a fault, or the one step that they have asked for.
+    const bool stepped = changes.has<StepCompleted>() && store_.state() == RunState::Paused;
+    if ((stepped || changes.has<FaultHappened, WorldChanged>()) && isIn(Playhead::Mode::Replay) &&
+        !run_.frozen)
+        focus_.setPlayhead({});
+    if (changes.has<StepCompleted>() && !store_.steps().empty()) {
+        const double end = store_.steps().back().seconds, waited = run_.clock - run_.lastArrival;
+        run_.measuredSpeed = waited > 0 && !stepped ? (end - run_.lastStepEnd) / waited : 0;
+        run_.lastArrival = run_.clock;
+        run_.lastStepEnd = end;
+    }
+    if (store_.over()) advance(0);
+    if (frames_.isActive()) return;
+    sinceFrame_.start();
+    frames_.start();
+}
+
+void Playback::advance(double wallSeconds) {
+    run_.clock += wallSeconds;
+    if (isIn(Playhead::Mode::Held) || (run_.frozen && !store_.over())) return;
+    focus_.setPlayhead(nextPlayhead(wallSeconds));
+}
+
+std::optional<Playhead> Playback::nextPlayhead(double wallSeconds) {
+    using enum Playhead::Mode;
+    if (ownSteps(store_).empty() || serves(store_.spec())) return std::nullopt;
+    if (isIn(Replay) && !store_.over()) {
+        const double next = focus_.playhead()->seconds +
+                            (run_.replayed.end - run_.replayed.begin) * wallSeconds / kReplaySeconds;
+        if (next < run_.replayed.end) return Playhead{next, Replay};
+    }
+    const StepPoint& latest = store_.steps().back();
+    const RunInterval interval = intervalToMeasure(store_, latest.begin);
+    const double length = interval.end - interval.begin;
+    if (!store_.over()) {
+        run_.speed = pace_ > 0 ? pace_ : run_.measuredSpeed;
+        if (run_.speed <= 0 || length < kMinWatchableStep * run_.speed) return startReplay(interval);
+    }
+
+    // A playhead that has fallen a little behind catches up, and one that is far behind jumps.
+    const bool follows = isIn(Live) && focus_.playhead()->seconds > latest.begin - 2 * length;
+    const double now = follows ? focus_.playhead()->seconds : latest.begin;
+    const double next = now + (now < latest.begin ? 2 : 1) * run_.speed * wallSeconds;
+    const bool showsLastStep = follows && store_.state() == RunState::Finished && next < latest.seconds;
+    if (store_.over() && !showsLastStep) return std::nullopt;
+    // At the very end of a step, the first ranks are already in the next one.
+    return Playhead{std::min(next, std::lerp(latest.begin, latest.seconds, 0.999)), Live};
+}
+
+/// Without a step that is new and complete there is no playhead, so the picture shows what holds up the run.
+std::optional<Playhead> Playback::startReplay(const RunInterval& interval) {
+    const bool beforeFault =
+        !store_.faults().empty() && secondsOf(store_.faults().back().stamp.at) >= interval.end;
+    if (interval == run_.replayed || beforeFault || run_.clock < run_.incompleteUntil) return std::nullopt;
+    run_.replayed = interval;
+    return Playhead{interval.begin, Playhead::Mode::Replay};
+}
+
+}  // namespace rondo::ui

@@ -1,0 +1,17 @@
+#pragma once
+
+#include <optional>
+
+#include "ui/run/store/run_store.h"
+
+namespace rondo::ui {
+
+/// What the playhead steps by. It stops halfway through a message or a phase, or where a step begins.
+enum class PlayheadUnit { Message, Phase, Step };
+
+/// The nearest stop after or before `seconds` of the run; empty if there is none. With a `rank`, only its
+/// messages and phases count.
+std::optional<double> nextPlayheadStop(const RunStore& store, double seconds, PlayheadUnit unit,
+                                       bool forwards, std::optional<int> rank);
+
+}  // namespace rondo::ui

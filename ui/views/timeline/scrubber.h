@@ -1,0 +1,47 @@
+#pragma once
+
+#include <QActionGroup>
+#include <QWidget>
+
+#include "ui/kit/themed.h"
+#include "ui/run/store/focus.h"
+#include "ui/views/timeline/playhead_stops.h"
+
+class QSlider;
+class QToolButton;
+
+namespace rondo::ui {
+
+/// Moves and holds the playhead: a slider over the whole run, and buttons that step by message, phase or
+/// step. Left and Right step, Up and Down choose by what, Page Up and Page Down go by steps, Home goes to the
+/// start, and End releases the playhead. Thread: GUI only.
+class Scrubber final : public Themed<QWidget> {
+    Q_OBJECT
+  public:
+    Scrubber(const RunStore& store, Focus& focus, QWidget* parent = nullptr);
+    void takeKeyboard();
+
+  protected:
+    void themeChanged() override;
+    bool eventFilter(QObject* watched, QEvent* event) override;
+
+  private:
+    QToolButton* addButton(const QString& name, const QString& keys);
+    PlayheadUnit unit() const;
+    void chooseNextUnit(int direction);
+    bool actOnKey(int key);
+    void step(PlayheadUnit by, bool forwards);
+    void hold(double seconds);
+    bool isHeld() const;
+    /// In run seconds, the last instant that is known for all ranks.
+    double end() const;
+    void refresh();
+
+    const RunStore& store_;
+    Focus& focus_;
+    QActionGroup units_{this};  ///< in the order of PlayheadUnit
+    QToolButton *back_ = nullptr, *unit_ = nullptr, *forward_ = nullptr, *release_ = nullptr;
+    QSlider* slider_ = nullptr;
+};
+
+}  // namespace rondo::ui
