@@ -110,8 +110,8 @@ class TestExamplesLegible final : public QObject {
     void auditMessages() {
         for (MessageBar& bar = window_->messages(); bar.count() > 0; bar.dismiss())
             inEveryLook([&](const QString& look) {
-                if (bar.isCollapsedWarning() &&
-                    !window_->findChild<PresetHint*>()->findChild<QLabel*>()->isVisible())
+                const auto* hint = window_->findChild<PresetHint*>()->findChild<QLabel*>();
+                if (bar.isCollapsedWarning() && (!hint->isVisible() || hint->text().isEmpty()))
                     problems_ << look + ": a warning replaces the hint";
                 if (bar.severity() != Severity::Error) return audit("with a message, " + look);
                 for (const QString& problem : test::textProblems(bar)) problems_ << look + ": " + problem;

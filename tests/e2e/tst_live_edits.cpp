@@ -1,8 +1,12 @@
 // Editing on the picture during a run: what acts on the run, what waits for the next one, and undo.
+#include <QPushButton>
+#include <QStatusBar>
+
 #include "tests/support/test_main.h"
 #include "tests/support/window/inspected_window.h"
 #include "ui/run/store/step_history.h"
 #include "ui/views/charts/bandwidth_view.h"
+#include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/metrics_card.h"
 #include "ui/views/timeline/timeline_view.h"
 
@@ -117,6 +121,28 @@ class TestLiveEdits final : public QObject {
         lab_->click(2);
         Lab::chooseInMenu(*lab_->window->findChild<TimelineView*>(), "Crash and restart");
         QVERIFY(lab_->spec().faults.size() == 1 && lab_->spec().faults[0].worker == 2);
+    }
+
+    void kill_endsTheRunWithOneMessage_whoseButtonContinuesIt() {
+        RunSpec spec = Lab::cluster(AllReduceAlgorithm{});
+        spec.stop.steps = 8;
+        lab_->window->messages().dismissAll();
+        lab_->load(spec);
+        stepSeconds();
+        lab_->click(2);
+        lab_->press(Action::Kill);
+        MainWindow& window = *lab_->window;
+        window.controller().resume();
+        QTRY_VERIFY_WITH_TIMEOUT(!window.controller().busy(), 120'000);
+        QCOMPARE(window.messages().count(), 1);
+        QCOMPARE(window.messages().text(), "Worker 2 was killed, so the others cannot finish step 4.");
+        QVERIFY(window.statusBar()->currentMessage().isEmpty() &&
+                !lab_->picture.bannerText().contains("killed"));
+        window.messages().findChild<QPushButton*>()->click();
+        QTRY_VERIFY_WITH_TIMEOUT(window.store().result() && window.store().state() == RunState::Finished,
+                                 120'000);
+        QCOMPARE(window.store().spec().workers, 5);
+        QCOMPARE(window.store().result()->steps, 8);
     }
 };
 

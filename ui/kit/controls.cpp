@@ -184,8 +184,9 @@ void dress(QTableView& table, const Theme& theme) {
     QPalette palette = paletteOf(theme);
     palette.setColor(QPalette::Base, theme.panel);
     table.setPalette(palette);
-    table.verticalHeader()->setDefaultSectionSize(theme.fontPixels * 7 / 4);
+    // The minimum comes first, or rows would keep the height of a larger theme.
     table.verticalHeader()->setMinimumSectionSize(theme.fontPixels * 7 / 4);
+    table.verticalHeader()->setDefaultSectionSize(theme.fontPixels * 7 / 4);
 }
 
 }  // namespace rondo::ui

@@ -16,7 +16,10 @@ void MenuSwap::setSwapped(bool on) {
     for (int i = 0; i < std::ssize(hidden_); ++i) {
         QAction* leaving = bar.actions().at(i);
         bar.insertMenu(leaving, std::exchange(hidden_[i], leaving->menu()));
-        bar.removeAction(leaving);
+        // A larger font briefly moves the menus into the bar's overflow menu, where their shortcuts would
+        // stay active.
+        for (QObject* owner : leaving->associatedObjects())
+            if (auto* widget = qobject_cast<QWidget*>(owner)) widget->removeAction(leaving);
         for (QAction* entry : hidden_[i]->actions()) {
             if (!window_.actions().contains(entry)) continue;
             window_.removeAction(entry);

@@ -2,7 +2,6 @@
 #include <QMenuBar>
 #include <QPushButton>
 
-#include "ui/kit/themed.h"
 #include "ui/pages/classroom/hosted_class.h"
 #include "ui/pages/course/learn_menu.h"
 #include "ui/pages/course/lesson_guide.h"
@@ -80,9 +79,8 @@ void MainWindow::makeMenus() {
     connect(learn_, &QMenu::aboutToShow, this, offerEarlierWork, Qt::SingleShotConnection);
     connect(learn_, &LearnMenu::homeWanted, this, [this] { showPlace(Place::Home); });
     QMenu* help = menuBar()->addMenu(tr("&Help"));
-    help->addAction(tr("&Manual"), this, [this] {
-        (new ManualWindow(places_.resources + "/manual", themeOf(*this), this))->show();
-    });
+    help->addAction(tr("&Manual"), this,
+                    [this] { (new ManualWindow(places_.resources + "/manual", this))->show(); });
     fillHelpMenu(*help, *this);
 }
 

@@ -8,6 +8,7 @@
 #include "ui/pages/course/learn_menu.h"
 #include "ui/pages/course/lesson_guide.h"
 #include "ui/pages/course/lesson_screen.h"
+#include "ui/pages/lab/brancher.h"
 #include "ui/pages/lab/comparison.h"
 #include "ui/pages/lab/comparison_files.h"
 #include "ui/pages/lab/lab_page.h"
@@ -45,7 +46,10 @@ namespace rondo::ui {
 
 void MainWindow::connectRuns() {
     connect(&controller_, &RunController::message, this, [this](Severity severity, const QString& text) {
-        if (!lessons_->expectsFailure()) messages_->show(severity, text);
+        if (lessons_->expectsFailure()) return;
+        const bool endsRun = severity == Severity::Error && controller_.busy() && store_.ended();
+        if (endsRun) statusBar()->clearMessage();
+        if (!endsRun || !brancher_->explainKill()) messages_->show(severity, text);
     });
     auto* playback = new Playback(store_, focus_, this);
     connect(&controller_, &RunController::frozenChanged, playback, &Playback::setFrozen);
@@ -165,6 +169,7 @@ void MainWindow::connectClass() {
         showNote();
     });
     connect(trainingPlace_, &TrainingPlace::classWanted, this, showClass);
+    connect(trainingPlace_, &TrainingPlace::runWanted, starter_, &RunStarter::run);
     connect(hosted_, &HostedClass::panelWanted, this, showClass);
     connect(hosted_, &HostedClass::statusMessage, this, &MainWindow::showStatus);
     connect(joined_, &JoinedClass::cardsWanted, this, showClass);

@@ -26,29 +26,28 @@ QString manualPage(const QString& path) {
 
 }  // namespace
 
-ManualWindow::ManualWindow(const QString& folder, const Theme& theme, QWidget* parent)
-    : QDialog(parent),
+ManualWindow::ManualWindow(const QString& folder, QWidget* parent)
+    : Themed(parent),
       folder_(folder),
-      theme_(theme),
+      search_(new QLineEdit(this)),
       pages_(new QListWidget(this)),
       text_(new QTextBrowser(this)) {
     setAttribute(Qt::WA_DeleteOnClose);
     setWindowTitle(tr("Rondo manual"));
-    resize((QSize(92, 64) * theme.fontPixels).boundedTo(parent->size() * 0.94));
-    auto* search = new QLineEdit(this);
-    search->setPlaceholderText(tr("Search the manual"));
-    search->setAccessibleName(search->placeholderText());
+    resize((QSize(92, 64) * theme().fontPixels).boundedTo(parent->size() * 0.94));
+    search_->setPlaceholderText(tr("Search the manual"));
+    search_->setAccessibleName(search_->placeholderText());
     pages_->setAccessibleName(tr("Pages"));
     text_->setAccessibleName(tr("Page"));
     text_->setOpenLinks(false);
     auto* grid = new QGridLayout(this);
-    grid->addWidget(search, 0, 0);
+    grid->addWidget(search_, 0, 0);
     grid->addWidget(pages_, 1, 0);
     grid->addWidget(text_, 0, 1, 2, 1);
     grid->setColumnStretch(1, 1);
-    pages_->setFixedWidth(16 * theme.fontPixels);
-    setTabOrder(search, pages_);
-    search->setFocus();
+    pages_->setFixedWidth(16 * theme().fontPixels);
+    setTabOrder(search_, pages_);
+    search_->setFocus();
 
     QStringList files{"README.md"};
     for (const auto& link :
@@ -61,30 +60,42 @@ ManualWindow::ManualWindow(const QString& folder, const Theme& theme, QWidget* p
         page->setData(kPageFileRole, file);
         page->setData(kPageTextRole, text);
     }
-    connect(search, &QLineEdit::textChanged, this, [this](const QString& term) {
+    connect(search_, &QLineEdit::textChanged, this, [this](const QString& term) {
         for (int row = 0; row < pages_->count(); ++row)
             pages_->item(row)->setHidden(
                 !mentionsTerm(pages_->item(row)->data(kPageTextRole).toString(), term));
     });
-    connect(pages_, &QListWidget::currentItemChanged, this, [this, search](const QListWidgetItem* page) {
-        if (!page) return;
-        showMarkdown(*text_, page->data(kPageTextRole).toString(), theme_);
-        // Images are scaled here, because Qt would scale them without smoothing.
-        for (const QTextFormat& format : text_->document()->allFormats()) {
-            const QString name = format.toImageFormat().name();
-            if (name.isEmpty()) continue;
-            QImage image =
-                QImage(folder_.filePath(name))
-                    .scaledToWidth(qRound((width() - 23 * theme_.fontPixels) * devicePixelRatioF()),
-                                   Qt::SmoothTransformation);
-            image.setDevicePixelRatio(devicePixelRatioF());
-            text_->document()->addResource(QTextDocument::ImageResource, name, image);
-        }
-        text_->document()->setDocumentMargin(theme_.fontPixels);
-        text_->find(search->text());
-    });
+    connect(pages_, &QListWidget::currentItemChanged, this, &ManualWindow::showPage);
     connect(text_, &QTextBrowser::anchorClicked, this, &ManualWindow::follow);
     pages_->setCurrentRow(0);
+}
+
+void ManualWindow::themeChanged() {
+    pages_->setFixedWidth(16 * theme().fontPixels);
+    const int firstVisible = text_->cursorForPosition({0, 0}).position();
+    showPage();
+    QTextCursor cursor(text_->document());
+    cursor.setPosition(firstVisible);
+    text_->moveCursor(QTextCursor::End);  // so that scrolling back leaves the same line at the top
+    text_->setTextCursor(cursor);
+}
+
+void ManualWindow::showPage() {
+    const QListWidgetItem* page = pages_->currentItem();
+    if (!page) return;
+    showMarkdown(*text_, page->data(kPageTextRole).toString(), theme());
+    // Images are scaled here, because Qt would scale them without smoothing.
+    for (const QTextFormat& format : text_->document()->allFormats()) {
+        const QString name = format.toImageFormat().name();
+        if (name.isEmpty()) continue;
+        QImage image = QImage(folder_.filePath(name))
+                           .scaledToWidth(qRound((width() - 23 * theme().fontPixels) * devicePixelRatioF()),
+                                          Qt::SmoothTransformation);
+        image.setDevicePixelRatio(devicePixelRatioF());
+        text_->document()->addResource(QTextDocument::ImageResource, name, image);
+    }
+    text_->document()->setDocumentMargin(theme().fontPixels);
+    text_->find(search_->text());
 }
 
 void ManualWindow::follow(const QUrl& link) {

@@ -3,25 +3,30 @@
 #include <QDialog>
 #include <QDir>
 
-#include "ui/kit/theme.h"
+#include "ui/kit/themed.h"
 
+class QLineEdit;
 class QListWidget;
 class QTextBrowser;
 
 namespace rondo::ui {
 
 /// Shows the manual: the pages that its README.md links to, with a search over their text. Thread: GUI only.
-class ManualWindow final : public QDialog {
+class ManualWindow final : public Themed<QDialog> {
     Q_OBJECT
   public:
-    ManualWindow(const QString& folder, const Theme& theme, QWidget* parent);
+    ManualWindow(const QString& folder, QWidget* parent);
+
+  protected:
+    void themeChanged() override;
 
   private:
+    void showPage();
     /// `link`: a page's file name, optionally followed by # and the anchor of a heading.
     void follow(const QUrl& link);
 
     const QDir folder_;
-    const Theme theme_;
+    QLineEdit* search_;
     QListWidget* pages_;
     QTextBrowser* text_;
 };

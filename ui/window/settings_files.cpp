@@ -270,11 +270,13 @@ void SettingsFiles::startNew() {
 }
 
 void SettingsFiles::openByDialog() {
+    const QString own = QStringLiteral("*.json *.rondo *.%1").arg(kComparisonSuffix);
+    const QString datasets = QStringLiteral("*.csv *.tsv *.arff *.npz *.npy *.zip");
     const QString file = QFileDialog::getOpenFileName(
-        &window_, tr("Open settings, a recording or a comparison"), session_.folder(),
-        tr("Settings, recordings, comparisons (*.json *.rondo *.%1);;Datasets (*.csv *.tsv *.arff *.npz "
-           "*.npy *.zip);;All files (*)")
-            .arg(kComparisonSuffix));
+        &window_, tr("Open settings, a recording, a comparison or a dataset"), session_.folder(),
+        tr("Supported files (%1 %2);;Settings, recordings, comparisons (%1);;Datasets (%2);;All files (*)")
+            .arg(own, datasets),
+        nullptr, QFileDialog::HideNameFilterDetails);
     if (!file.isEmpty()) open(file);
 }
 

@@ -15,7 +15,7 @@ using namespace rondo::ui;
 class TestManualWindow : public QObject {
     Q_OBJECT
     QWidget parent_;
-    ManualWindow* window_ = new ManualWindow(RONDO_ROOT "/resources/manual", Theme::light(), &parent_);
+    ManualWindow* window_ = new ManualWindow(RONDO_ROOT "/resources/manual", &parent_);
 
     QStringList pagesFor(const QString& term) {
         window_->findChild<QLineEdit*>()->setText(term);
@@ -46,7 +46,7 @@ class TestManualWindow : public QObject {
                      .isNull());
     }
     void missingManual_saysWhichFileIsMissing() {
-        const auto* empty = new ManualWindow("/no/such/folder", Theme::light(), &parent_);
+        const auto* empty = new ManualWindow("/no/such/folder", &parent_);
         QVERIFY(empty->findChild<QTextBrowser*>()->toPlainText().contains("/no/such/folder/README.md"));
     }
 };

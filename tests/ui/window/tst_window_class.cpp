@@ -1,6 +1,7 @@
 // The class of this computer in the window: settings that need its machines, and machines that leave or join.
 #include <QAbstractButton>
 #include <QMessageBox>
+#include <QPushButton>
 #include <QStatusBar>
 #include <QTest>
 
@@ -119,13 +120,26 @@ class tst_window_class final : public QObject {
         QVERIFY(question());
     }
 
-    void runInVirtualTime_staysHere_withAMessage() {
+    void tooFewMachines_areOfferedForTheRun() {
+        window_->document().load(labSpec(4));
+        receive({madeRoom(), madeMember(1, "a"), madeMember(2, "b")});
+        window_->startRun();
+        auto* offer = window_->messages().findChild<QPushButton*>();
+        QCOMPARE(offer->text(), "Train on 2 machines");
+        offer->click();
+        QTRY_COMPARE(window_->document().validSpec().workers, 2);
+        QCOMPARE(window_->place(), Place::Lab);
+    }
+
+    void simulatedRun_asksToo() {
         RunSpec spec = labSpec(2);
         spec.runOn = RunOn::Virtual;
         window_->document().load(spec);
         receive({madeRoom(), madeMember(1, "a")});
         window_->startRun();
-        QVERIFY(!question() && window_->controller().busy());
+        QVERIFY(question() && !window_->controller().busy());
+        answer(false);
+        QVERIFY(window_->controller().busy());
         QVERIFY(window_->statusBar()->currentMessage().startsWith("This run is simulated on this computer"));
     }
 

@@ -5,11 +5,13 @@
 
 #include "engine/training/checkpoint/resume.h"
 #include "ui/kit/controls.h"
+#include "ui/kit/number_text.h"
 #include "ui/kit/themed.h"
 #include "ui/pages/lab/branch_sheet.h"
 #include "ui/pages/lab/panel_tabs.h"
 #include "ui/pages/lab/run_starter.h"
 #include "ui/run/store/run_forks.h"
+#include "ui/run/store/run_verdict.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/curves/run_family.h"
 #include "ui/views/panels/message_bar.h"
@@ -38,6 +40,8 @@ Brancher::Brancher(const Parts& parts)
     connect(&controller, &RunController::runEnded, this, &Brancher::onRunEnded);
     connect(&controller.store(), &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (changes.reset) close();
+        if (changes.reset && !killMessage_.isEmpty())
+            parts_.messages.withdraw(std::exchange(killMessage_, {}));
         if (changes.has<RunStarted>()) onBranchStarted();
         if (changes.reset || changes.state || changes.has<StepCompleted>()) refresh();
     });
@@ -106,7 +110,10 @@ void Brancher::open(int step) {
         sheet_ = new BranchSheet(&parts_.lab);
         applyTheme(*sheet_);
         connect(sheet_, &BranchSheet::stepChanged, this, [this](int to) { parts_.focus.selectStep(to - 1); });
-        connect(sheet_, &BranchSheet::runWanted, this, &Brancher::request);
+        connect(sheet_, &BranchSheet::runWanted, this, [this] {
+            parts_.panels.feature(QStringLiteral("curves"));
+            request(sheet_->choice());
+        });
         connect(sheet_, &BranchSheet::closeWanted, this, &Brancher::close);
         connect(sheet_, &BranchSheet::resized, this, &Brancher::place);
     }
@@ -135,8 +142,34 @@ void Brancher::place() {
     sheet_->move(std::max(0, left), std::max(0, std::min(corner.y(), lab.height() - sheet_->height() - gap)));
 }
 
-void Brancher::request() {
-    requested_ = sheet_->choice();
+bool Brancher::explainKill() {
+    const RunStore& store = parts_.controller.store();
+    const std::vector<std::int64_t> killed = fatallyKilledWorkers(store);
+    if (killed.empty()) return false;
+    BranchChoice choice{store.steps().empty() ? 0 : store.steps().back().step + 1, store.spec(), killed};
+    for (const FaultHappened& fault : store.faults())
+        if (fault.kind == FaultKind::Kill) choice.step = std::min<std::int64_t>(choice.step, fault.step);
+    const bool one = killed.size() == 1;
+    const QString who = one ? tr("Worker %1").arg(killed.front()) : tr("%1 workers").arg(killed.size());
+    killMessage_ = (one ? tr("%1 was killed, so the others cannot finish step %2.")
+                        : tr("%1 were killed, so the others cannot finish step %2."))
+                       .arg(who, countText(choice.step + 1));
+
+    const auto survivors = branchSettings(store.spec(), choice);
+    const std::string obstacle = survivors ? whyNoBranch(store.spec()) : survivors.problems().front().what;
+    if (!obstacle.empty())
+        killMessage_ += u' ' + tr("The run cannot resume: %1.").arg(QString::fromStdString(obstacle));
+    if (obstacle.empty() && choice.step > 0 && !parts_.controller.recordingFile().isEmpty())
+        parts_.messages.offer(
+            killMessage_, tr("Continue without %1").arg(who.toLower()), [this, choice] { request(choice); },
+            Severity::Error);
+    else
+        parts_.messages.show(Severity::Error, killMessage_);
+    return true;
+}
+
+void Brancher::request(const BranchChoice& choice) {
+    requested_ = choice;
     parentFile_ = parts_.controller.recordingFile();
     close();
     // A paused run ends here, and a replay shows the rest of its recording.
@@ -154,7 +187,6 @@ void Brancher::startWhenParentIsOver() {
     if (controller.busy() || !controller.store().over()) return;
     keepShownRun();
     const BranchChoice choice = *std::exchange(requested_, {});
-    parts_.panels.feature(QStringLiteral("curves"));
     parts_.starter.runBranch(parentFile_, choice);
 }
 

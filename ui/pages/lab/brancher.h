@@ -37,6 +37,9 @@ class Brancher final : public QObject {
     explicit Brancher(const Parts& parts);
     /// For the Run menu. While it is disabled, its tooltip gives the reason.
     QAction& action() const { return *action_; }
+    /// If killed workers have ended the run, shows a message that offers to continue without them, and
+    /// returns true.
+    bool explainKill();
 
   protected:
     bool eventFilter(QObject* watched, QEvent* event) override;
@@ -49,7 +52,7 @@ class Brancher final : public QObject {
     void open(int step);
     void close();
     void place();
-    void request();
+    void request(const BranchChoice& choice);
     void startWhenParentIsOver();
     void onBranchStarted();
     void onRunEnded();
@@ -60,6 +63,7 @@ class Brancher final : public QObject {
     BranchSheet* sheet_ = nullptr;  ///< made when it is first opened
     int contextStep_ = 0;           ///< under the pointer when a context menu opened
     std::optional<BranchChoice> requested_;
+    QString killMessage_;
     QString parentFile_;  ///< of the branch that is requested or in progress
 };
 

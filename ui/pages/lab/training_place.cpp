@@ -3,6 +3,7 @@
 #include <QMessageBox>
 #include <QPushButton>
 
+#include "ui/kit/number_text.h"
 #include "ui/views/classroom/room_words.h"
 #include "ui/views/panels/message_bar.h"
 
@@ -34,7 +35,18 @@ bool TrainingPlace::ready() {
     if (spec.runOn != RunOn::Lab) return true;
     missing_ = whyNoLab(room_, static_cast<int>(spec.workers));
     if (missing_.isEmpty()) return true;
-    messages_.show(Severity::Error, missing_);
+    if (const auto fewer =
+            room_.open() && room_.ready() > 0 ? labOfferOf(spec, room_.ready()).settings : std::nullopt) {
+        const auto accept = [this, workers = static_cast<int>(fewer->workers)] {
+            document_.setWorkers(workers);
+            Q_EMIT runWanted();
+        };
+        messages_.offer(missing_,
+                        countedText(fewer->workers, tr("Train on 1 machine"), tr("Train on %1 machines")),
+                        accept, Severity::Error);
+    } else {
+        messages_.show(Severity::Error, missing_);
+    }
     Q_EMIT classWanted();
     return false;
 }
@@ -46,7 +58,9 @@ void TrainingPlace::choose(const std::function<void()>& begin) {
     if (settled || spec.runOn == RunOn::Lab || !room_.open() || room_.ready() == 0) return begin();
     const LabOffer offer = labOfferOf(spec, room_.ready());
     if (!offer.settings) return begin();  // these settings can't train on the class
-    if (answeredFor_ == code && !code.isEmpty()) return apply(begin);
+    // An example may be about its simulated cluster, so it never moves to the class unasked.
+    const bool asksAgain = onClass_ && spec.runOn == RunOn::Virtual;
+    if (answeredFor_ == code && !code.isEmpty() && !asksAgain) return apply(begin);
     const auto* asked = window_.findChild<QMessageBox*>(kPlaceQuestion);
     if (!asked || !asked->isVisible()) ask(offer.words, code, begin);
 }
@@ -55,7 +69,7 @@ void TrainingPlace::ask(const QString& question, const QString& code, const std:
     auto* box = new QMessageBox(QMessageBox::Question, tr("Train on the class?"), question,
                                 QMessageBox::Cancel, &window_);
     box->setObjectName(kPlaceQuestion);
-    box->setInformativeText(tr("Rondo asks once per class. You can change it later under Cluster."));
+    box->setInformativeText(tr("You can change this later under Cluster."));
     box->setAttribute(Qt::WA_DeleteOnClose);
     QPushButton* there = box->addButton(tr("On the &class's machines"), QMessageBox::AcceptRole);
     QPushButton* here = box->addButton(tr("On &this computer"), QMessageBox::ActionRole);

@@ -13,7 +13,8 @@ namespace rondo::ui {
 class MessageBar;
 
 /// Where the next run trains while a class is open here: on its machines or on this computer. The user is
-/// asked once for a class; the answer holds for its later settings too. Thread: GUI only.
+/// asked once for a class; the answer holds for its later settings too, but simulated ones move to the class
+/// only after another question. Thread: GUI only.
 class TrainingPlace final : public QObject {
     Q_OBJECT
   public:
@@ -29,6 +30,8 @@ class TrainingPlace final : public QObject {
   Q_SIGNALS:
     /// Machines are missing; the Class panel shows how they join.
     void classWanted();
+    /// The user has chosen to train on the machines that are there.
+    void runWanted();
 
   private:
     void ask(const QString& question, const QString& code, const std::function<void()>& begin);

@@ -127,8 +127,12 @@ void SettingsDocument::commit(const State& start, json::value requested, const s
         return isWithin(problem.where, path) || isWithin(path, problem.where);
     });
     RunSpec next = read.spec;
-    if (withDefaults) applyStrategyDefaults(readable_, next);
+    OwnSettings own = start.own;
+    if (withDefaults && strategyOf(next) != strategyOf(readable_.spec()))
+        next = own.changeStrategy(readable_, next);
+    const RunSpec unadjusted = next;
     if (isRead) next = adjusted(before, std::move(next), path);
+    own.noteAdjustment(unadjusted, next);
     const QString sentence = next == read.spec ? QString() : adjustmentSentence(read.spec, next);
 
     NameSource source = start.nameSource;
@@ -141,7 +145,7 @@ void SettingsDocument::commit(const State& start, json::value requested, const s
         source = NameSource::Automatic;
     if (isRead && source == NameSource::Automatic) next.name = automaticName(next).toStdString();
 
-    State after{withDifferences(std::move(requested), read.spec, next), source};
+    State after{withDifferences(std::move(requested), read.spec, next), source, std::move(own)};
     if (after == state_) return;
     gesture_ = typing ? std::optional(Gesture{path, start}) : std::nullopt;
     history_.push(state_, std::move(after),
@@ -270,7 +274,7 @@ QString SettingsDocument::save(const QString& file) {
     if (!problem.isEmpty()) return problem;
     file_ = QFileInfo(file).absoluteFilePath();
     endTyping();
-    if (placed != json()) set({placed, state_.nameSource});
+    if (placed != json()) set({placed, state_.nameSource, state_.own});
     saved_ = json();
     Q_EMIT titleChanged();
     return {};

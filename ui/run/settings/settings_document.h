@@ -11,6 +11,7 @@
 #include "engine/settings/form.h"
 #include "ui/kit/undo_history.h"
 #include "ui/run/settings/json_paths.h"
+#include "ui/run/settings/own_settings.h"
 #include "ui/run/settings/run_name.h"
 #include "ui/run/settings/strategies.h"
 
@@ -52,7 +53,7 @@ class SettingsDocument final : public QObject {
     void setWorkers(int count, bool typing = false) { change("workers", count, typing); }
     /// Removes one worker with its overrides, faults and edges, and renumbers the later ones.
     void removeWorker(int worker);
-    /// Switches the strategy and applies its defaults (strategies.h).
+    /// Switches the strategy, takes back the previous one's adjustments and applies its own defaults.
     void chooseStrategy(Strategy strategy);
     void chooseAlgorithm(const AlgorithmSpec& algorithm);
 
@@ -93,6 +94,7 @@ class SettingsDocument final : public QObject {
     struct State {
         boost::json::value json;
         NameSource nameSource = NameSource::Example;
+        OwnSettings own = {};
         bool operator==(const State&) const = default;
     };
     /// Typing or dragging that is under way.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "ui/run/store/fault_times.h"
 #include "ui/run/store/local_steps.h"
@@ -161,6 +162,11 @@ std::vector<TimeSplit> timeSplitIn(const RunStore& store, const RunInterval& int
     return splits;
 }
 
+const Report* reportOfOwnSteps(const RunStore& store) {
+    return store.result() && !isBranch(store) && store.state() != RunState::Failed ? &*store.result()
+                                                                                   : nullptr;
+}
+
 RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor) {
     const std::span<const StepPoint> steps = ownSteps(store);
     RunVerdict verdict;
@@ -174,10 +180,8 @@ RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor) {
         trust && !std::isnan(trust->epsilon))
         verdict.epsilon = trust->epsilon;
 
-    // The report of a branch includes its parent's steps, and the report of a failed run an unfinished step.
     const auto& report = store.result();
-    const bool reported =
-        verdict.ofWholeRun && report && !isBranch(store) && store.state() != RunState::Failed;
+    const bool reported = verdict.ofWholeRun && reportOfOwnSteps(store);
     if (verdict.ofWholeRun && !reported && !steps.empty())
         verdict.interval = {steps.front().begin, steps.back().seconds,
                             steps.back().step - steps.front().step + 1};
@@ -186,6 +190,17 @@ RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor) {
     if (report && verdict.bottleneck.text.empty()) verdict.bottleneck = report->bottleneck;
     if (verdict.ofWholeRun) verdict.interval.begin = forkSeconds(store);
     return verdict;
+}
+
+std::vector<std::int64_t> fatallyKilledWorkers(const RunStore& store) {
+    const AlgorithmTraits traits = traitsOf(store.spec());
+    const bool survivesKills =
+        !traits.trains || traits.hasClients() || !traits.lockStep() || store.worlds().size() > 1;
+    if (store.state() != RunState::Failed || survivesKills) return {};
+    std::set<std::int64_t> killed;
+    for (const FaultHappened& fault : store.faults())
+        if (fault.kind == FaultKind::Kill) killed.insert(fault.stamp.rank.value);
+    return {killed.begin(), killed.end()};
 }
 
 }  // namespace rondo::ui

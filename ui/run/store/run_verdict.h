@@ -21,6 +21,10 @@ RunInterval intervalToMeasure(const RunStore& store, std::optional<double> curso
 /// By rank. A transfer that overlaps with computation counts as compute, as in the report.
 std::vector<TimeSplit> timeSplitIn(const RunStore& store, const RunInterval& interval);
 
+/// The run's report, or null if its totals include other work: a branch's parent, or a failed run's
+/// unfinished step.
+const Report* reportOfOwnSteps(const RunStore& store);
+
 /// What the banner, the metrics and the timeline say about a run.
 struct RunVerdict : SpeedVerdict {
     RunInterval interval;
@@ -31,5 +35,8 @@ struct RunVerdict : SpeedVerdict {
 };
 /// Of intervalToMeasure(), or of the whole run if it is over and there is no cursor.
 RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor);
+
+/// The workers whose loss has ended the run, in ascending order; empty if it has not failed for that reason.
+std::vector<std::int64_t> fatallyKilledWorkers(const RunStore& store);
 
 }  // namespace rondo::ui

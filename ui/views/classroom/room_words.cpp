@@ -136,10 +136,11 @@ bool onlyHere(const RoomChanged& place) {
 }
 
 LabOffer labOfferOf(const RunSpec& spec, int ready) {
-    if (spec.runOn == RunOn::Virtual) return {{}, elsewhereWords(spec, ready)};
     RunSpec there = spec;
     there.runOn = RunOn::Lab;
     there.workers = std::min<std::int64_t>(spec.workers, ready);
+    std::erase_if(there.cluster.overrides,
+                  [&](const WorkerOverride& own) { return own.worker >= there.workers; });
     if (const Problems problems = validate(there); !problems.empty())
         return {{},
                 elsewhereWords(spec, ready) + QLatin1Char(' ') +

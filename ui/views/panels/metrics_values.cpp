@@ -30,7 +30,7 @@ struct MetricNumbers {
 
 /// The mean over all steps so far, because a step may be counted before all of its bytes are.
 std::optional<double> bytesPerStep(const RunStore& store) {
-    if (const auto& report = store.result(); report && report->steps > 0 && !isBranch(store))
+    if (const Report* report = reportOfOwnSteps(store); report && report->steps > 0)
         return static_cast<double>(report->traffic.payloadBytes) / static_cast<double>(report->steps);
     const std::span<const StepPoint> all = ownSteps(store);
     if (all.empty()) return std::nullopt;

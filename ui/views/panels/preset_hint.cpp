@@ -101,7 +101,7 @@ QStringList PresetHint::wordings() const {
     if (showsNote()) return leadingSentences(note_);
     if (text().isEmpty()) return leadingSentences(fallback_);
     if (forNextRun_) return leadingSentences(tr("For the next run: %1. %2").arg(preset_.title, text()));
-    return leadingSentences(text());
+    return leadingSentences(text()) << preset_.subtitle;
 }
 
 void PresetHint::refresh() {

@@ -188,7 +188,7 @@ ScheduleView::Gauge ScheduleView::bubbleOf(const StageMoment& moment) const {
     Gauge gauge;
     gauge.share = moment.bubble();
     gauge.hatched = true;
-    gauge.text = percentText(moment.bubble());
+    gauge.text = shortPercentText(moment.bubble());
     return gauge;
 }
 

@@ -173,8 +173,9 @@ QStringList subjectWordings(const DiagramScene& scene, const RunVerdict& verdict
 
 DiagramBanner DiagramBanner::of(const DiagramScene& scene, const Diagram& diagram, const RunVerdict& verdict,
                                 bool predicting) {
-    if (scene.hasRun() && scene.run().state() == RunState::Failed)
-        return {failureWordings(scene.run()), true};
+    // The picture marks a killed worker, and a message explains it.
+    if (!fatallyKilledWorkers(scene.run()).empty()) return {{tr("The run ended early.")}};
+    if (scene.run().state() == RunState::Failed) return {failureWordings(scene.run()), true};
     const QStringList findings = findingWordings(scene, diagram);
     if (scene.bottleneck.text.empty()) {
         if (findings.isEmpty()) return {undiagnosedWordings(scene, predicting)};

@@ -27,7 +27,7 @@ QStringList faultNoteWordings(const DiagramScene& scene) {
         if (!latest || fault.stamp.at >= latest->stamp.at) latest = &fault;
         ++active;
     }
-    if (!latest) return {};
+    if (!latest || (latest->kind == FaultKind::Kill && !fatallyKilledWorkers(scene.run()).empty())) return {};
     QString name = faultName(*latest, scene.names());
     name[0] = name[0].toUpper();
     if (active > 1) name = tr("%1 (and %2 more)").arg(name).arg(active - 1);

@@ -281,6 +281,30 @@ class TestSetupAdjustment final : public QObject {
         QFETCH(QString, what);
         QTEST(problemSentence({where.toStdString(), what.toStdString()}), "shown");
     }
+
+    void returningToAStrategy_restoresWhatRondoAdjusted() {
+        for (const Strategy other : {Strategy::Pipeline, Strategy::Federated, Strategy::Zero,
+                                     Strategy::Single, Strategy::LargeModel, Strategy::Serving}) {
+            document_->startNew();
+            const QString before = document_->text();
+            for (const Strategy next : {other, Strategy::Pipeline, Strategy::AllReduce})
+                document_->chooseStrategy(next);
+            QCOMPARE(document_->text().split('\n'), before.split('\n'));
+        }
+    }
+
+    void leavingAStrategy_keepsWhatTheUserEdited_alsoAfterUndo() {
+        document_->startNew();
+        const RunSpec before = spec();
+        document_->chooseStrategy(Strategy::Pipeline);
+        QVERIFY(spec().model != before.model && spec().batch != before.batch);
+        document_->change("batch", 256, false);
+        document_->chooseStrategy(Strategy::AllReduce);
+        document_->undoStack().undo();
+        document_->chooseStrategy(Strategy::Gossip);
+        QVERIFY(spec().model == before.model && spec().cluster == before.cluster);
+        QCOMPARE(spec().batch, 256);
+    }
 };
 
 RONDO_TEST(TestSetupAdjustment)
