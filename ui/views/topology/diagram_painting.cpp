@@ -1,10 +1,13 @@
 #include "ui/views/topology/diagram_painting.h"
 
+#include <QPixmapCache>
 #include <QPolygonF>
+#include <QWidget>
 #include <algorithm>
 #include <cmath>
 
 #include "ui/kit/number_text.h"
+#include "ui/kit/strokes.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -67,6 +70,56 @@ void paintTimeRing(QPainter& painter, const QRectF& box, const TimeSplit& shares
     paintArc(1 - shares.waiting, shares.waiting, hatch);
     paintArc(0, shares.compute, penOf(activityColour(theme, Activity::Computing)));
     paintArc(shares.compute, shares.transfer, penOf(activityColour(theme, Activity::Transferring)));
+}
+
+/// A worker without its number and marks.
+void paintDisc(QPainter& painter, const DiagramScene& scene, const DiagramNode& node, const TimeSplit& shares,
+               const QColor& fill) {
+    const Theme& theme = scene.theme;
+    const bool present = scene.isPresent(node.rank);
+    const QColor ground = fill.isValid() && present ? fill : theme.panel;
+    painter.setBrush(ground);
+    painter.setPen(QPen(theme.line, 1.2));
+    for (int copy = node.count > 1 ? 2 : 0; copy > 0; --copy)
+        painter.drawEllipse(
+            node.box.translated(QPointF(1, -1) * (copy * kStackDepth / 2 * node.box.width())));
+
+    const bool hasRing = shares != TimeSplit{};
+    if (hasRing || ground != theme.panel)
+        painter.setPen(Qt::NoPen);
+    else
+        painter.setPen(QPen(theme.line, 2, present ? Qt::SolidLine : Qt::DashLine));
+    painter.drawEllipse(node.box);
+    if (scene.onStage && present && !hasRing && !fill.isValid()) {
+        painter.setPen(QPen(theme.mutedText, theme.lineWidth));
+        painter.setBrush(theme.raised);
+        painter.drawEllipse(node.box);
+    }
+    if (hasRing) paintTimeRing(painter, node.box, shares, scene);
+}
+
+/// Antialiased rings are the slowest part of a frame, and they rarely change while the playhead moves.
+void paintCachedDisc(QPainter& painter, const DiagramScene& scene, const DiagramNode& node,
+                     const TimeSplit& shares) {
+    const double ratio = painter.device()->devicePixelRatioF();
+    const QRect area = grownBy(node.box, 2 + kStackDepth * node.box.width()).toAlignedRect();
+    QString key = QStringLiteral("disc ") + scene.theme.name + (node.count > 1 ? u'+' : u'1');
+    for (const double part : {ratio, node.box.x() - area.x(), node.box.y() - area.y(), node.box.width(),
+                              node.box.height(), shares.compute, shares.transfer})
+        key += u' ' + QString::number(qRound(200 * part));
+    QPixmap disc;
+    if (!QPixmapCache::find(key, &disc)) {
+        disc = QPixmap(area.size() * ratio);
+        disc.setDevicePixelRatio(ratio);
+        disc.fill(Qt::transparent);
+        QPainter cache(&disc);
+        cache.setRenderHint(QPainter::Antialiasing);
+        cache.translate(-area.topLeft());
+        paintDisc(cache, scene, node, shares, {});
+        cache.end();
+        QPixmapCache::insert(key, disc);
+    }
+    painter.drawPixmap(area.topLeft(), disc);
 }
 
 /// "Worker" above the number. Returns false if the node is too small for both.
@@ -196,26 +249,12 @@ void paintWorker(QPainter& painter, const DiagramScene& scene, const DiagramNode
     const Theme& theme = scene.theme;
     if (scene.onStage && isKilled(scene, node)) return paintKilledWorker(painter, scene, node);
     const bool present = scene.isPresent(node.rank);
-    const QColor ground = fill.isValid() && present ? fill : theme.panel;
-    painter.setBrush(ground);
-    painter.setPen(QPen(theme.line, 1.2));
-    for (int copy = node.count > 1 ? 2 : 0; copy > 0; --copy)
-        painter.drawEllipse(
-            node.box.translated(QPointF(1, -1) * (copy * kStackDepth / 2 * node.box.width())));
-
     const TimeSplit shares = present && !fill.isValid() ? ringSharesOf(scene, node) : TimeSplit{};
-    const bool hasRing = shares != TimeSplit{};
-    if (hasRing || ground != theme.panel)
-        painter.setPen(Qt::NoPen);
+    const auto* widget = dynamic_cast<const QWidget*>(painter.device());
+    if (shares != TimeSplit{} && !scene.onStage && widget && takesPixels(painter, *widget))
+        paintCachedDisc(painter, scene, node, shares);
     else
-        painter.setPen(QPen(theme.line, 2, present ? Qt::SolidLine : Qt::DashLine));
-    painter.drawEllipse(node.box);
-    if (scene.onStage && present && !hasRing && !fill.isValid()) {
-        painter.setPen(QPen(theme.mutedText, theme.lineWidth));
-        painter.setBrush(theme.raised);
-        painter.drawEllipse(node.box);
-    }
-    if (hasRing) paintTimeRing(painter, node.box, shares, scene);
+        paintDisc(painter, scene, node, shares, fill);
     // A bold digit on a middle tone reads better in white, although black has slightly more contrast.
     paintNodeNumber(painter, scene, node,
                     !present         ? theme.mutedText
