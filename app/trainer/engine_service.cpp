@@ -195,7 +195,8 @@ void EngineService::begin(const StartRun& start) {
     TrainingOptions options;
     options.run = run_;
     options.live = &live_;
-    options.checkpoints = {start.checkpointFile, start.checkpointEvery};
+    options.checkpoints = {
+        .file = start.checkpointFile, .every = start.checkpointEvery, .resumedFile = start.resumeFile};
     try {
         if (Problems problems = checkOutputsOf(*spec, {{"checkpoint", start.checkpointFile}});
             !problems.empty())

@@ -44,7 +44,7 @@ TrainingOptions trainingOptions(const RunSpec& spec, const CheckpointOptions& op
     if (options.every > 0 && options.file.empty())
         throw BadInput(Problem{"--checkpoint-every", "saving every " + counted(options.every, "step") +
                                                          " needs --checkpoint FILE"});
-    training.checkpoints = {options.file, options.every};
+    training.checkpoints = {.file = options.file, .every = options.every, .resumedFile = options.resume};
     training.resume = checkpointIn(options.resume);
     requireCheckpoints(spec, training);
     return training;

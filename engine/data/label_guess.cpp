@@ -14,7 +14,7 @@ namespace rondo {
 
 namespace {
 
-/// The limit for text, and for numbers that count from 0 or 1. These are less likely to be a quantity.
+/// The limit for text and for whole numbers in the last column. These are less likely to be a quantity.
 constexpr std::size_t kFewNamedClasses = 50;
 
 /// The different values of a column, as far as they could be classes.
@@ -24,6 +24,7 @@ struct ColumnValues {
     std::size_t classes = 0;    ///< without those
     std::size_t most = 0;       ///< times that the most frequent one occurs
     bool isText = false;
+    bool isWhole = false;
     bool isEnumeration = false;  ///< whole numbers from 0 or 1 on, without a gap
 
     explicit ColumnValues(const TableColumn& column) : rows(column.size()), isText(column.hasWords()) {
@@ -39,6 +40,8 @@ struct ColumnValues {
         }
         different = std::max(column.words.size(), times.size());
         classes = different - static_cast<std::size_t>(std::ranges::count(missingWords, true));
+        isWhole =
+            std::ranges::all_of(times, [](const auto& one) { return one.first == std::floor(one.first); });
         double next = times.contains(0) ? 0 : 1;
         isEnumeration =
             !isText && std::ranges::all_of(times, [&](const auto& one) { return one.first == next++; });
@@ -58,6 +61,12 @@ bool othersArePixels(std::span<const TableColumn> cells, std::span<const std::si
 
 bool isNamedLikeComment(const std::string& name) {
     return hasNameAmong(name, {"comment", "comments", "note", "notes", "remark", "remarks", "description"});
+}
+
+bool isNamedLikeQuantity(const std::string& name) {
+    return hasNameAmong(
+        name, {"age", "amount", "count", "days", "duration", "height", "hours", "income", "minutes", "points",
+               "price", "quantity", "salary", "score", "total", "weight", "year", "years"});
 }
 
 class LabelSearch {
@@ -107,8 +116,14 @@ class LabelSearch {
         if (values.rows < kFewRows) return true;
         if (values.mostlyEmpty()) return false;
         if (label_ != kept_.back()) return label_ == kept_.front() && values.areFew();
-        return values.areFew() ||
-               (values.fitLabel() && values.isEnumeration && values.classes <= kFewNamedClasses);
+        if (!values.fitLabel() || values.classes < 2) return false;
+        const bool few = values.classes <= kFewNamedClasses;
+        if (values.isText || values.areFew() || (few && values.isEnumeration)) return true;
+        // Whole numbers may be the codes of classes.
+        constexpr std::size_t kMinRowsPerClass = 10;
+        const ColumnSchema& column = columns_[label_];
+        return values.isWhole && column.type != ColumnType::Date && !isNamedLikeQuantity(column.name) &&
+               (few || values.isEnumeration || values.filled >= kMinRowsPerClass * values.classes);
     }
     void preferFewValues() {
         // A numeric "target" is meant as the label even if it is a quantity. The error then explains binning.

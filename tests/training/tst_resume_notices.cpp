@@ -110,12 +110,12 @@ class TestResumeNotices : public QObject {
         QCOMPARE(readReport(boost::json::serialize(toJson(report)))->notices, report.notices);
     }
 
-    void stopAtOrBeforeTheCheckpoint_isNotFinished() {
+    void stopAtOrBeforeTheCheckpoint_isFinished_withANotice() {
         for (const QStringList& settings : {QStringList{}, {kFederated}, {kStale}})
             for (const char* stop : {"stop.steps=2", "stop.steps=4"}) {
                 const Report report = reportOf(specWith(settings + QStringList{stop}),
                                                {.resume = savedAfterFourSteps(settings)});
-                QCOMPARE(report.status, RunState::Stopped);
+                QCOMPARE(report.status, RunState::Finished);
                 QCOMPARE(report.steps, 4);
                 VERIFY_FACTS(noticesOf(report), "There is nothing left to train…already has 4…");
             }

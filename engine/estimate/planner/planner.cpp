@@ -36,7 +36,7 @@ Problems requestLimitProblems(PlanRequest request, const PlanFieldNames& names) 
     return problems;
 }
 
-/// Refuses a search that would take more than a few seconds.
+/// Refuses a search that would take more than about half a minute.
 std::optional<Problem> searchSizeProblem(const std::vector<ParallelPlan>& plans,
                                          const PlanFieldNames& names) {
     const std::string remedy = "; narrow the search by choosing " + std::string(names.pipeline) + ", " +

@@ -49,7 +49,7 @@ struct PlanList {
 
 inline constexpr std::int64_t kMaxPlannedBatch = 1'000'000, kMaxPlannedChunks = 64;
 /// The most plans that a search compares, and the most pipeline passes that it simulates for them.
-inline constexpr std::int64_t kMaxSearchedPlans = 100'000, kMaxSearchedPasses = 1'000'000'000;
+inline constexpr std::int64_t kMaxSearchedPlans = 100'000, kMaxSearchedPasses = 20'000'000'000;
 
 /// Lists the plans for a request, which usually takes some milliseconds. Problems, named by `names`: a value
 /// or the search past its limit, an invalid shape, or fixed choices that leave no valid plan, with the

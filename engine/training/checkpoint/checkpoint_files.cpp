@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <exception>
+#include <filesystem>
 
 #include "engine/base/text.h"
 #include "engine/training/checkpoint/sharded_state.h"
@@ -85,8 +86,16 @@ void CheckpointFiles::end(const std::vector<Save>& open, bool failed,
         if (save.asked) files.push_back(save.file);
     if (!rule_.file.empty() && !failed) files.push_back(rule_.file);
     std::optional<Checkpoint> last;
-    if (!files.empty() && !failed) last = atEnd();
-    if (last) complete(*last);
+    if (unchanged_) {
+        last = *unchanged_;
+        std::erase_if(files, [this](const std::string& file) {
+            std::error_code missing;
+            return std::filesystem::equivalent(file, rule_.resumedFile, missing);
+        });
+    } else if (!files.empty() && !failed) {
+        last = atEnd();
+        if (last) complete(*last);
+    }
     if (last && rule_.take) return rule_.take(*std::move(last));
     for (const std::string& file : files)
         if (last)

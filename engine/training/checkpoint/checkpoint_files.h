@@ -3,6 +3,7 @@
 #include <condition_variable>
 #include <deque>
 #include <functional>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -67,6 +68,7 @@ struct CheckpointRule {
     std::function<void(const std::string&)> onFailure = {};
     /// If set, gets each checkpoint instead of the file, on any thread.
     std::function<void(Checkpoint)> take = {};
+    std::string resumedFile = {};  ///< that the run continues; empty if there is none
 };
 
 /// Writes the checkpoints of a run and publishes a notice for each that the user should know of.
@@ -83,6 +85,9 @@ class CheckpointFiles {
         schema_ = schema;
         input_ = input;
     }
+    /// For a resumed run that trains nothing: end() leaves the resumed file alone, and gives other files this
+    /// checkpoint as it is.
+    void keepUnchanged(std::shared_ptr<const Checkpoint> resumed) { unchanged_ = std::move(resumed); }
     void write(const Save& save, Checkpoint checkpoint) {
         complete(checkpoint);
         if (rule_.take) return rule_.take(std::move(checkpoint));
@@ -104,6 +109,7 @@ class CheckpointFiles {
     const std::vector<float> initialWeights_;
     std::optional<DataSchema> schema_;
     std::optional<SampleShape> input_;
+    std::shared_ptr<const Checkpoint> unchanged_;
     const Tell tell_;
     mutable std::mutex mutex_;
     std::string latest_;

@@ -153,7 +153,7 @@ void LocalRun::runToEnd(std::int64_t plannedSteps) {
         if (mayReplay(*exact, spec_, plannedSteps) && train(plannedSteps, true)) return;
         resumed_ = saved;
     }
-    if (resumed_) warnOfRestart(plannedSteps);
+    if (resumed_) warnOfRestart();
     train(plannedSteps, false);
 }
 

@@ -11,7 +11,9 @@
 #include "engine/algorithms/robustness/attacks.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/algorithms/updates/private_round.h"
+#include "engine/base/plain_number.h"
 #include "engine/base/platform/memory.h"
+#include "engine/base/quantity.h"
 #include "engine/data/batch_plan.h"
 #include "engine/data/dataset.h"
 #include "engine/data/schema_text.h"
@@ -135,7 +137,8 @@ RunFrame::RunFrame(const RunSpec& spec, RunControl& control, EventSink& sink, co
       servers_(traits_.servers),
       first_{static_cast<std::int32_t>(resumed_ ? resumed_->stepsDone : 0)},
       sequence_{options.run, Rank{kNone}},
-      droppedBefore_(sink.dropped()) {}
+      droppedBefore_(sink.dropped()),
+      asSaved_(options.resume) {}
 
 double RunFrame::wallSeconds() const {
     const auto now = std::chrono::steady_clock::now();
@@ -248,20 +251,17 @@ void RunFrame::publishResumeNotices() {
             text += change + (&change == &branch->report.changes.back() ? "." : ", ");
         sink_.keep(text);
     }
-    if (hasNoStepsLeft(plannedSteps_)) {
-        const char* const unit = traits_.hasClients() ? "round" : "step";
+    if (hasNothingToTrain())
         return warn(
-            "There is nothing left to train: the checkpoint already has " + counted(first_.value, unit) +
-            ", and the run ends after " + counted(plannedSteps_, unit) +
+            "There is nothing left to train: " + metCondition_ +
             ". The stop conditions count from the start of the first run, so raise them to train further.");
-    }
     for (std::string& lost : lostStateNotices(*resumed_, spec_, branch ? branch->killedWorkers : 0))
         warn(std::move(lost));
-    if (ranksAreProcesses(spec_)) warnOfRestart(plannedSteps_);
+    if (ranksAreProcesses(spec_)) warnOfRestart();
 }
 
-void RunFrame::warnOfRestart(std::int64_t plannedSteps) {
-    if (std::string text = restartNotice(*resumed_, spec_); !text.empty() && !hasNoStepsLeft(plannedSteps))
+void RunFrame::warnOfRestart() {
+    if (std::string text = restartNotice(*resumed_, spec_); !text.empty() && !hasNothingToTrain())
         noticeFromOutside(Notice::Kind::Warning, std::move(text));
 }
 
@@ -324,6 +324,23 @@ std::string RunFrame::takeInitialWeights() {
     return {};
 }
 
+std::string RunFrame::conditionMetByCheckpoint() const {
+    const char* const unit = traits_.hasClients() ? "round" : "step";
+    if (plannedSteps_ > 0 && plannedSteps_ <= first_.value)
+        return "the checkpoint already has " + counted(first_.value, unit) + ", and the run ends after " +
+               counted(plannedSteps_, unit);
+    if (options_.branch || options_.checkpoints.take || first_.value == 0)
+        return {};  // a branch, or the replay that leads to it
+    for (const HistoryEntry& entry : resumed_->progress.history)
+        if (spec_.stop.accuracy && entry.testAccuracy >= spec_.stop.accuracy)
+            return "the run had already reached " + formatPercent(*spec_.stop.accuracy) +
+                   " test accuracy after " + counted(entry.step, unit);
+    const StepTimes times = stepTimes(resumed_->progress);
+    if (spec_.stop.seconds && secondsOf(times.ended - times.began) >= *spec_.stop.seconds)
+        return "the run has already trained for " + plainNumber(*spec_.stop.seconds) + " s";
+    return {};
+}
+
 /// Checks the checkpoint and plans the steps that are left.
 void RunFrame::checkResume() {
     Problems problems = resumeProblems(*resumed_, spec_, result_.model);
@@ -335,6 +352,11 @@ void RunFrame::checkResume() {
         plannedSteps(withBudgetAsRounds(spec_, spent), data_->train.size(),
                      [&](std::int64_t epochs) { return std::optional(batches.stepsUntil(epochs)); });
     plannedSteps_ = steps.value_or(0);
+    metCondition_ = conditionMetByCheckpoint();
+    if (hasNothingToTrain()) {
+        plannedSteps_ = first_.value;
+        control_.endAtNextBorder();  // ranks in other processes plan their own steps
+    }
     if (!prediction_.epsilon) return;
     prediction_.epsilon = accountantOf(spec_, spent)->after(std::max(plannedSteps_, resumed_->stepsDone));
     result_.report.predicted = toJson(prediction_);
@@ -491,6 +513,7 @@ bool RunFrame::beginSaving(std::function<void(Rank, const Save&)> give) {
             [this](Notice::Kind kind, std::string text) { noticeFromOutside(kind, std::move(text)); });
         if (!data_->asFirstEdition) files_->describeData(result_.report.data, data_->train.shape);
         const CheckpointRule& rule = options_.checkpoints;
+        if (hasNothingToTrain() && !options_.branch && !rule.take) files_->keepUnchanged(asSaved_);
         control_.saveAtBorders(first_, rule.file.empty() ? 0 : rule.every, rule.file, std::move(give));
         return true;
     }

@@ -52,11 +52,9 @@ class RunFrame {
     /// As `notice`, for threads that can't ask for the run time.
     void noticeFromOutside(Notice::Kind kind, std::string text);
     /// Says what changes because a resumed run does not replay the timing before its checkpoint.
-    void warnOfRestart(std::int64_t plannedSteps);
-    /// True if a resumed run had made all of its planned steps before the checkpoint.
-    bool hasNoStepsLeft(std::int64_t plannedSteps) const {
-        return plannedSteps > 0 && plannedSteps <= first_.value;
-    }
+    void warnOfRestart();
+    /// True if a resumed run had met a stop condition before its checkpoint.
+    bool hasNothingToTrain() const { return !metCondition_.empty(); }
     /// Prepares for checkpoints. `give` is called for each worker at the border of a save, before the worker
     /// passes it. False: such a run can't have any; requests are answered with the reason.
     bool beginSaving(std::function<void(Rank, const Save&)> give);
@@ -95,6 +93,7 @@ class RunFrame {
     void readAsItWas();
     std::string takeInitialWeights();
     void checkResume();
+    std::string conditionMetByCheckpoint() const;
     void publishStart();
     void publishPast();
     void publishHistory();
@@ -106,6 +105,9 @@ class RunFrame {
     std::optional<std::chrono::steady_clock::time_point> began_;
     std::int64_t plannedSteps_ = 0;      // 0: until a condition is met
     const std::uint64_t droppedBefore_;  // by earlier runs with the same sink
+    const std::shared_ptr<const Checkpoint>
+        asSaved_;               ///< the resumed checkpoint, with any state that these settings drop
+    std::string metCondition_;  ///< a clause about the stop condition that it has met, if any
 };
 
 }  // namespace rondo

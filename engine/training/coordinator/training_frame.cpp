@@ -93,8 +93,7 @@ void TrainingFrame::conclude(std::int64_t plannedSteps, const std::exception_ptr
         report.trainLoss = report.history.back().trainLoss;
         report.backdoorAccuracy = report.history.back().backdoorAccuracy;
     }
-    const bool reachedPlan =
-        plannedSteps > 0 && report.steps >= plannedSteps && !hasNoStepsLeft(plannedSteps);
+    const bool reachedPlan = hasNothingToTrain() || (plannedSteps > 0 && report.steps >= plannedSteps);
     report.status = reachedPlan || monitor_->conditionMet() ? RunState::Finished : RunState::Stopped;
     if (const auto most = roundsInBudget(spec_, monitor_->earlierPrivacy()); most && report.steps >= *most)
         notice(Notice::Kind::Information,

@@ -106,6 +106,21 @@ class TestSchema : public QObject {
         QCOMPARE(schemaOf({.path = table("bold,width,letter", 200, row)}).label, "letter");
     }
 
+    void lastColumn_withCodesOrManyNames_staysTheLabel_unlessACheckpointHasAnother() {
+        const auto wards = [&](const QString& name, const QString& prefix, int classes) {
+            return table("x,sex," + name, 600, [&](int i) {
+                return noise(i) + (i % 7 < 3 ? ",F," : ",M,") + prefix + QString::number(101 + i % classes);
+            });
+        };
+        QCOMPARE(schemaOf({.path = wards("ward", "", 12)}).label, "ward");
+        QCOMPARE(schemaOf({.path = wards("ward", "", 60)}).label, "ward");
+        QCOMPARE(schemaOf({.path = wards("ward", "wing", 60)}).label, "ward");
+        QCOMPARE(schemaOf({.path = wards("price", "", 40)}).label, "sex");
+        const CsvData data{.path = wards("ward", "", 12)};
+        const DataSchema saved = schemaOf({.path = data.path, .label = "sex"});
+        QCOMPARE(loadDataset(withGuessesOf(saved, data), 1).schema.fingerprint, saved.fingerprint);
+    }
+
     void target_thatIsAQuantity_isNotReplacedByAnotherColumn() {
         QVERIFY_EXCEPTION_THROWN(schemaOf({.path = students("hours,passed,target")}), BadInput);
     }

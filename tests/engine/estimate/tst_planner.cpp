@@ -264,6 +264,12 @@ class TestPlanner : public QObject {
         QVERIFY(refusal({.devices = 1 << 30}).startsWith("devices: 1073741824, expected"));
     }
 
+    void aSearchOfBillionsOfPasses_isAnswered() {
+        const auto list =
+            planTraining({.model = gpt(960, 15'360, 120), .devices = 15'360, .batch = 15'360}, kNames);
+        QVERIFY(list && !list->plans.empty());
+    }
+
     void aSearchPastItsLimit_isRefused_untilItIsNarrowed() {
         PlanRequest request{.model = gpt(960, 30'720, 240), .devices = 967'680, .batch = 967'680};
         const auto refused = planTraining(request, kNames);
