@@ -159,10 +159,8 @@ void TimelineView::onChanged(const RunStore::Changes& changes) {
     if (scene_.following) followNow();
     if (changes.state) showBottleneckFault();
     // Spans arrive up to a step late, so the visible part may still change near the end of the run.
-    const bool nearTheEnd =
-        scene_.window.end >=
-        std::exchange(settledUntil_, run_.steps().empty() ? 0 : run_.steps().back().begin) -
-            scene_.window.length();
+    const bool nearTheEnd = scene_.window.end + scene_.window.length() >= settledUntil_;
+    if (!run_.steps().empty()) settledUntil_ = run_.steps().back().begin;
     if (nearTheEnd) scene_.lanesChanged = true;
     if (faults || changes.state || lanesLaidOut_ != run_.lanes().size() ||
         (nearTheEnd && scene_.names().clients))
@@ -300,7 +298,7 @@ void TimelineView::paintCursor(QPainter& painter) const {
     if (!focus_.instant() || scene_.predicted) return;
     const QRect lanes = scene_.lanes();
     const double x = std::round(scene_.xOf(*focus_.instant()));
-    if (x < lanes.left() || x > lanes.right()) return;
+    if (x < lanes.left() || x > lanes.right() + 1) return;
     // The edges keep the line visible on spans of any colour.
     const QRectF line(x - 1, lanes.top(), 2, scene_.ruler().top() - lanes.top());
     painter.fillRect(line.adjusted(-1, 0, 1, 0), scene_.theme.panel);
