@@ -333,7 +333,7 @@ class TestResumedRuns : public QObject {
         const RunSpec spec = upTo(cases()[5].spec, 12);
         const TrainingResult whole = trainWith(spec, {.checkpoints = {at("end.safetensors").toStdString()}});
         TrainingResult resumed = trainWith(spec, {.resume = readFrom(at("end.safetensors"))});
-        QCOMPARE(std::exchange(resumed.report.status, RunState::Finished), RunState::Stopped);
+        QCOMPARE(resumed.report.status, RunState::Finished);
         QCOMPARE(std::exchange(resumed.report.notices, {}).size(), std::size_t{1});
         compare(whole, resumed, true);
     }

@@ -355,7 +355,9 @@ void RunFrame::checkResume() {
     metCondition_ = conditionMetByCheckpoint();
     if (hasNothingToTrain()) {
         plannedSteps_ = first_.value;
-        control_.endAtNextBorder();  // ranks in other processes plan their own steps
+        // Ranks in other processes plan their own steps. Simulated ones may still replay up to the
+        // checkpoint.
+        if (ranksAreProcesses(spec_)) control_.endAtNextBorder();
     }
     if (!prediction_.epsilon) return;
     prediction_.epsilon = accountantOf(spec_, spent)->after(std::max(plannedSteps_, resumed_->stepsDone));
