@@ -268,7 +268,10 @@ void tst_screenshots::topologies() {
     single.apply(RingRun{.workers = 1}.all());
     const QSize size(560, 430);
     shoot<TopologyView>(store, "topology", size);
-    shoot<TopologyView>(live, "topology_live", size);
+    shoot<TopologyView>(live, "topology_live", size, [&](TopologyView&) {
+        focus_.setPlayhead(Playhead{std::midpoint(live.steps().back().begin, live.steps().back().seconds)});
+    });
+    focus_.setPlayhead({});
     shoot<TopologyView>(eight, "topology_eight", size);
     shoot<TopologyView>(late, "topology_late", size);
     shoot<TopologyView>(many, "topology_many", size);
