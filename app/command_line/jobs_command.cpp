@@ -8,6 +8,7 @@
 #include "app/command_line/jobs_text.h"
 #include "app/command_line/preset_lookup.h"
 #include "app/command_line/program.h"
+#include "engine/base/plain_number.h"
 #include "engine/base/text_file.h"
 #include "engine/base/typed_input.h"
 #include "engine/settings/described.h"
@@ -57,6 +58,7 @@ JobsPlan planOfTrace(const std::string& file, std::string bytes,
     if (ofTrace.empty())
         trace.notes.front() +=
             " To choose other columns, use --set trace.arrival=COLUMN, trace.devices or trace.duration.";
+    trace.notes.push_back(trace.recorded.text([](double seconds) { return roundedNumber(seconds) + " s"; }));
     JobsPlan plan = valueOrThrow(planJobs(std::move(spec)));
     plan.notes.insert(plan.notes.begin(), trace.notes.begin(), trace.notes.end());
     return plan;

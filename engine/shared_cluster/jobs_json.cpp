@@ -10,6 +10,7 @@
 #include "engine/base/user_path.h"
 #include "engine/settings/described.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/shared_cluster/trace/trace_table.h"
 
 namespace rondo {
 
@@ -79,6 +80,7 @@ Result<json::value> loadJobsJson(const std::string& file) {
 }
 
 Result<json::value> parseJobsJson(const std::string& file, std::string bytes) {
+    if (auto problem = jsonTraceProblem(file, bytes)) return *std::move(problem);
     if (bytes.size() > kMaxJobsFileBytes)
         return Problem{file + ": jobs",
                        "the file is larger than 64 MB, which is the limit; it may list at most " +

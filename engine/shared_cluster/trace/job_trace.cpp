@@ -4,6 +4,7 @@
 #include <array>
 #include <cmath>
 #include <filesystem>
+#include <map>
 #include <numeric>
 
 #include "engine/base/plain_number.h"
@@ -13,7 +14,8 @@
 #include "engine/base/typed_input.h"
 #include "engine/data/column_guess.h"
 #include "engine/shared_cluster/trace/sacct.h"
-#include "engine/shared_cluster/trace/trace_values.h"
+#include "engine/shared_cluster/trace/trace_rows.h"
+#include "engine/shared_cluster/trace/trace_times.h"
 
 namespace rondo {
 
@@ -40,8 +42,7 @@ void requireTraceColumns(const TraceTable& trace, const TraceColumns& columns) {
     const Table& table = trace.file.table;
     std::string advice = table.hasHeader() ? "Choose from " + listOfNames(trace.names, 20)
                                            : "The table has no header, so choose its columns by number";
-    if (std::ranges::count(trace.names, "JobID") > 0)
-        advice += ", or run sacct with --parsable2 --format=JobID,JobName,Submit,Elapsed,AllocTRES";
+    if (std::ranges::count(trace.names, "JobID") > 0) advice.append(", or run ").append(kSacctCommand);
     if (const std::string name = std::filesystem::path(trace.file.path).filename();
         name.starts_with("pai_job_table") || name.starts_with("pai_instance_table"))
         advice = "Of Alibaba's tables, open pai_task_table.csv, which has the GPUs";
@@ -56,8 +57,7 @@ class TraceReader {
 
     JobTrace read() {
         requireTraceColumns(trace_, columns_);
-        if (columns_.name) names_ = readWords(trace_, *columns_.name, watch_);
-        readTimes();
+        times_ = readJobTimes(trace_, columns_, options_, watch_);
         findSteps();
         readDevices();
         const std::vector<std::size_t> rows = usableRows();
@@ -66,72 +66,76 @@ class TraceReader {
         trace.spec.name =
             plainWords(std::filesystem::path(trace_.file.path).filename().string(), kMaxTraceNameBytes);
         trace.notes = notes(rows);
+        trace.recorded = recordedOutcomeOf(times_, rows, trace.spec.jobs);
         return trace;
     }
 
   private:
-    enum Skipped { Step, NoGpu, NoDuration, NoArrival, BeyondLimit, Reasons };
+    enum Skipped { Step, NoGpu, NoDuration, NoArrival, Unfinished, Repeated, BeyondLimit, Reasons };
 
-    void readTimes() {
-        std::vector<std::size_t> moments{*columns_.arrival};
-        if (columns_.end) moments.insert(moments.end(), {*columns_.start, *columns_.end});
-        const DateOrder order =
-            options_.dateOrder == DateOrder::Auto ? dateOrderOf(trace_, moments, watch_) : options_.dateOrder;
-        const auto momentsIn = [&](std::size_t column) {
-            return readMoments(trace_, column, options_.timeUnit, order, watch_);
-        };
-        arrivals_ = momentsIn(*columns_.arrival);
-        if (columns_.duration) {
-            durations_ = readDurations(trace_, *columns_.duration, options_.durationUnit, watch_);
-            return;
-        }
-        durations_ = momentsIn(*columns_.end);
-        const TraceValues starts =
-            columns_.start == columns_.arrival ? arrivals_ : momentsIn(*columns_.start);
-        std::ranges::transform(durations_.byRow, starts.byRow, durations_.byRow.begin(), std::minus());
+    bool isFromSlurm() const {
+        return trace_.file.table.columns()[*columns_.devices].words > 0 ||
+               std::ranges::count(trace_.names, "JobID") > 0;
     }
 
-    /// Slurm lists the steps of a job below it, with the same GPUs.
     void findSteps() {
-        isStep_.resize(rowCount_);
-        const bool fromSlurm = trace_.file.table.columns()[*columns_.devices].words > 0 ||
-                               std::ranges::count(trace_.names, "JobID") > 0;
-        if (!fromSlurm) return;
-        const TableColumn ids = columns_.id ? readWords(trace_, *columns_.id, watch_) : TableColumn();
-        const std::vector<bool> steps = findJobSteps(ids.words);
-        for (std::size_t row = 0; row < rowCount_; ++row) {
-            // Without a whole ID, only the name shows that a row is a step.
-            const bool hasId = columns_.id && !ids.words[ids.codes[row]].ends_with('+');
-            isStep_[row] = (columns_.id && steps[ids.codes[row]]) ||
-                           (!hasId && (nameOf(row) == "batch" || nameOf(row) == "extern"));
-        }
+        isStep_ = isFromSlurm() ? findJobSteps(rowCount_, ids_, names_, {trace_, columns_.devices, watch_})
+                                : std::vector<bool>(rowCount_);
     }
 
     void readDevices() {
         devices_ = readDeviceCounts(trace_, *columns_.devices, isStep_, watch_);
-        if (!columns_.devicesInPercent) return;
-        devices_.format = "percent of a GPU";
+        if (columns_.devicesInPercent) devices_.format = "percent of a GPU";
         if (columns_.instances) {
             const TraceValues instances = readDeviceCounts(trace_, *columns_.instances, isStep_, watch_);
-            std::ranges::transform(devices_.byRow, instances.byRow, devices_.byRow.begin(),
-                                   std::multiplies());
-            devices_.format += ", times " + trace_.titleOf(*columns_.instances);
+            for (std::size_t row = 0; row < rowCount_; ++row)
+                if (!std::isnan(instances.byRow[row])) devices_.byRow[row] *= instances.byRow[row];
+            devices_.format +=
+                (devices_.format.empty() ? "times " : ", times ") + trace_.titleOf(*columns_.instances);
         }
-        for (double& count : devices_.byRow) count /= 100;
+        // Rounding keeps 25 × 0.28 GPUs from becoming more than 7.
+        for (double& count : devices_.byRow)
+            count = std::round(count * (columns_.devicesInPercent ? 1e7 : 1e9)) / 1e9;
     }
 
     std::string nameOf(std::size_t row) const {
-        if (!columns_.name) return {};
-        const std::string& cell = names_.words[names_.codes[row]];
+        const std::string cell(names_[row]);
         const bool isId = !cell.empty() && cell.find_first_not_of("0123456789_") == std::string::npos;
         return plainWords(isId ? "Job " + cell : cell, kMaxTraceNameBytes);
+    }
+
+    bool isUnfinished(std::size_t row) const {
+        if (columns_.state) return isUnfinishedState(states_[row]);
+        return !times_.ends.byRow.empty() && std::isnan(times_.ends.byRow[row]);
+    }
+
+    /// Joined exports list a job once for each period in which it ran. The longest of its rows is the final
+    /// one.
+    void dropRepeatedJobs(std::vector<std::size_t>& rows) {
+        const std::vector<double>& seconds = times_.durations.byRow;
+        const bool fromSlurm = isFromSlurm();  // other tables may list several tasks under one ID
+        std::map<std::tuple<std::string_view, std::string_view, double, double, double>, std::size_t> places;
+        std::vector<std::size_t> kept;
+        for (const std::size_t row : rows) {
+            const auto [place, isNew] =
+                places.try_emplace({ids_[row], names_[row], times_.arrivals.byRow[row], devices_.byRow[row],
+                                    fromSlurm ? 0 : seconds[row]},
+                                   kept.size());
+            if (isNew || !isWholeJobId(ids_[row]))
+                kept.push_back(row);
+            else if (seconds[row] > seconds[kept[place->second]])
+                kept[place->second] = row;
+        }
+        skipped_[Repeated] = rows.size() - kept.size();
+        rows = std::move(kept);
     }
 
     std::optional<Skipped> whySkipped(std::size_t row) const {
         if (isStep_[row]) return Step;
         if (!(devices_.byRow[row] > 0)) return NoGpu;
-        if (!(durations_.byRow[row] >= 1e-6)) return NoDuration;
-        return std::isnan(arrivals_.byRow[row]) ? std::optional(NoArrival) : std::nullopt;
+        if (!(times_.durations.byRow[row] >= 1e-6)) return NoDuration;
+        if (isUnfinished(row)) return Unfinished;
+        return std::isnan(times_.arrivals.byRow[row]) ? std::optional(NoArrival) : std::nullopt;
     }
 
     std::vector<std::size_t> usableRows() {
@@ -142,9 +146,11 @@ class TraceReader {
             else
                 rows.push_back(row);
         }
+        if (columns_.id) dropRepeatedJobs(rows);
         if (const auto limit = static_cast<std::size_t>(options_.maxJobs); rows.size() > limit) {
             skipped_[BeyondLimit] = rows.size() - limit;
-            std::ranges::stable_sort(rows, {}, [this](std::size_t row) { return arrivals_.byRow[row]; });
+            std::ranges::stable_sort(rows, {},
+                                     [this](std::size_t row) { return times_.arrivals.byRow[row]; });
             rows.resize(limit);
             std::ranges::sort(rows);
         }
@@ -154,19 +160,18 @@ class TraceReader {
     std::vector<JobSpec> jobsOf(const std::vector<std::size_t>& rows) const {
         // Unix times as doubles are precise to less than a microsecond.
         const auto rounded = [](double seconds) { return std::round(seconds * 1e6) / 1e6; };
-        const double first =
-            arrivals_
-                .byRow[std::ranges::min(rows, {}, [this](std::size_t row) { return arrivals_.byRow[row]; })];
+        const double first = times_.arrivals.byRow[std::ranges::min(
+            rows, {}, [this](std::size_t row) { return times_.arrivals.byRow[row]; })];
         std::vector<JobSpec> jobs;
         jobs.reserve(rows.size());
         for (const std::size_t row : rows) {
-            const double arrival = arrivals_.byRow[row] - first, seconds = durations_.byRow[row],
+            const double arrival = times_.arrivals.byRow[row] - first, seconds = times_.durations.byRow[row],
                          devices = std::ceil(devices_.byRow[row]);
             if (arrival > kMaxTraceSeconds)
                 trace_.refuseCell(row, *columns_.arrival, roundedNumber(arrival),
                                   " s after the first arrival is more than 30 years; check the time unit");
             if (seconds > kMaxTraceSeconds)
-                trace_.refuseCell(row, columns_.duration ? *columns_.duration : *columns_.end,
+                trace_.refuseCell(row, times_.fromStartToEnd ? *columns_.recordedEnd : *columns_.duration,
                                   roundedNumber(seconds), " s is more than 30 years; check the unit");
             if (devices > JobsLimits::devices)
                 trace_.refuseCell(row, *columns_.devices, roundedNumber(devices),
@@ -183,18 +188,24 @@ class TraceReader {
         const auto source = [this](std::size_t column, const TraceValues& values) {
             return trace_.titleOf(column) + (values.format.empty() ? "" : " (" + values.format + ')');
         };
-        return "Arrival is read from " + source(*columns_.arrival, arrivals_) + ", devices from " +
+        return "Arrival is read from " + source(*columns_.arrival, times_.arrivals) + ", devices from " +
                source(*columns_.devices, devices_) + ", and duration from " +
-               (columns_.duration
-                    ? source(*columns_.duration, durations_)
-                    : trace_.titleOf(*columns_.end) + " minus " + source(*columns_.start, durations_)) +
+               (times_.fromStartToEnd
+                    ? trace_.titleOf(*columns_.recordedEnd) + " minus " +
+                          source(columns_.recordedStart.value_or(*columns_.arrival), times_.durations)
+                    : source(*columns_.duration, times_.durations)) +
                '.';
     }
 
     std::string skippedText() const {
         const std::array<std::string, Reasons> reasons{
-            skipped_[Step] == 1 ? "job step" : "job steps", "without a GPU", "without a duration",
-            "without an arrival time", "after the limit of " + traceCount(options_.maxJobs) + " jobs"};
+            skipped_[Step] == 1 ? "job step" : "job steps",
+            "without a GPU",
+            "without a duration",
+            "without an arrival time",
+            "still running",
+            "listed more than once",
+            "after the limit of " + traceCount(options_.maxJobs) + " jobs"};
         std::string list;
         for (std::size_t reason = 0; reason < Reasons; ++reason)
             if (skipped_[reason] > 0)
@@ -206,15 +217,18 @@ class TraceReader {
     std::vector<std::string> notes(const std::vector<std::size_t>& rows) const {
         std::vector<std::string> notes{columnsText()};
         if (rows.size() < rowCount_) notes.push_back(skippedText());
-        if (devices_.format == "gres/gpu" && !columns_.id)
-            notes.emplace_back(
-                "The table has no JobID, so steps that srun started count as jobs unless sacct ran with -X.");
+        if (!times_.contradiction.empty()) notes.push_back(times_.contradiction);
+        if (devices_.format == "gres/gpu" &&
+            !std::ranges::all_of(rows, [this](std::size_t row) { return isWholeJobId(ids_[row]); }))
+            notes.push_back(std::string(columns_.id ? "Some job IDs are cut off" : "The table has no JobID") +
+                            ", so job steps and repeated rows may count as jobs. To avoid that, run " +
+                            std::string(kSacctCommand) + '.');
         const auto fractional = static_cast<std::size_t>(std::ranges::count_if(
             rows, [this](std::size_t row) { return devices_.byRow[row] != std::ceil(devices_.byRow[row]); }));
         if (fractional > 0)
             notes.push_back("Fractions of a GPU are rounded up for " + counted(fractional, "job") + '.');
-        if (std::ranges::none_of(rows, [this](std::size_t row) { return arrivals_.byRow[row] == 0; }) ||
-            std::ranges::any_of(rows, [this](std::size_t row) { return arrivals_.byRow[row] < 0; }))
+        if (std::ranges::none_of(rows, [this](std::size_t row) { return times_.arrivals.byRow[row] == 0; }) ||
+            std::ranges::any_of(rows, [this](std::size_t row) { return times_.arrivals.byRow[row] < 0; }))
             notes.emplace_back("Times count from the first arrival.");
         return notes;
     }
@@ -224,8 +238,10 @@ class TraceReader {
     const LoadWatch& watch_;
     const TraceColumns columns_;
     const std::size_t rowCount_ = static_cast<std::size_t>(trace_.file.table.rows());
-    TableColumn names_;
-    TraceValues arrivals_, durations_, devices_;
+    const TraceWords ids_{trace_, columns_.id, watch_}, names_{trace_, columns_.name, watch_},
+        states_{trace_, columns_.state, watch_};
+    TraceTimes times_;
+    TraceValues devices_;
     std::vector<bool> isStep_;
     std::array<std::size_t, Reasons> skipped_{};
 };

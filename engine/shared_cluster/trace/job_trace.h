@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/shared_cluster/trace/recorded_outcome.h"
 #include "engine/shared_cluster/trace/trace_options.h"
 #include "engine/shared_cluster/trace/trace_table.h"
 
@@ -12,6 +13,7 @@ namespace rondo {
 struct JobTrace {
     JobsSpec spec;                   ///< with the default cluster
     std::vector<std::string> notes;  ///< the columns that were used, and the rows that were skipped
+    RecordedOutcome recorded;
 };
 /// Throws BadInput and DataCancelled.
 JobTrace readJobTrace(const TraceTable& trace, const TraceOptions& options, const LoadWatch& watch = {});

@@ -1,8 +1,9 @@
 #include "engine/shared_cluster/trace/sacct.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
-#include <unordered_set>
+#include <vector>
 
 namespace rondo {
 
@@ -29,28 +30,80 @@ bool isDashedRule(std::string_view line) {
            line.find_first_not_of("- ") == std::string_view::npos;
 }
 
-/// Each run of dashes in `rule` marks a column.
+/// Each run of dashes in `rule` marks a column. sacct cuts long text, but a long time or number pushes the
+/// rest of its row to the right.
 std::string csvFromFixedWidth(std::string_view text, std::string_view rule) {
     std::vector<std::size_t> starts{0};
     for (std::size_t gap = rule.find(" -", rule.find('-')); gap != std::string_view::npos;
          gap = rule.find(" -", gap + 1))
         starts.push_back(gap + 1);
-    starts.push_back(std::string_view::npos);
     std::string csv;
     for (; !text.empty(); csv += '\n') {
         const std::string_view line = takeSacctField(text, '\n');
         if (isDashedRule(line)) continue;
-        for (std::size_t i = 0; i + 1 < starts.size() && starts[i] < line.size(); ++i)
-            appendSacctCell(csv, line.substr(starts[i], starts[i + 1] - starts[i]));
+        for (std::size_t i = 0, begin = 0; i < starts.size() && begin < line.size(); ++i) {
+            std::size_t end = i + 1 < starts.size() ? begin + starts[i + 1] - starts[i] : line.size();
+            const std::size_t afterNumber =
+                std::min(line.size(), line.find_first_not_of("0123456789:.-T", begin));
+            end = std::max(end, afterNumber + 1);
+            appendSacctCell(csv, line.substr(begin, end - begin));
+            begin = end;
+        }
     }
     return csv;
 }
 
-std::string csvFromDelimited(std::string_view text, char delimiter) {
+using SacctFields = std::vector<std::string_view>;
+
+SacctFields sacctFields(std::string_view line, char delimiter) {
+    SacctFields fields(static_cast<std::size_t>(std::ranges::count(line, delimiter)) + 1);
+    for (std::string_view& field : fields) field = takeSacctField(line, delimiter);
+    return fields;
+}
+
+bool suitsSacctColumn(std::string_view name, std::string_view cell) {
+    if (name.ends_with("RES")) return cell.find("cpu=") != std::string_view::npos || cell.starts_with("gpu:");
+    const bool numeric =
+        std::ranges::count(std::array{"JobID", "Submit", "Start", "End", "Elapsed"}, name) > 0;
+    return numeric && !cell.empty() && cell.find_first_not_of("0123456789:.-_T") == std::string_view::npos;
+}
+
+/// sacct does not escape a delimiter in free text. This joins the surplus fields in the text column that
+/// leaves the most other cells plausible.
+void joinSurplusFields(SacctFields& fields, const SacctFields& header) {
+    const std::size_t surplus = fields.size() - header.size();
+    const auto plausibleCells = [&](std::size_t joined) {
+        int plausible = 0;
+        for (std::size_t i = 0; i < header.size(); ++i)
+            plausible += suitsSacctColumn(header[i], fields[i > joined ? i + surplus : i]) ? 1 : 0;
+        return plausible;
+    };
+    std::optional<std::size_t> best;
+    int mostPlausible = plausibleCells(header.size()) - 1;  // the surplus may also be at the end of the line
+    for (const char* text : {"JobName", "Constraints", "Comment", "SubmitLine", "WorkDir", "AdminComment"}) {
+        const auto column = static_cast<std::size_t>(std::ranges::find(header, text) - header.begin());
+        if (column == header.size()) continue;
+        const int plausible = plausibleCells(column);
+        if (plausible <= mostPlausible) continue;
+        mostPlausible = plausible;
+        best = column;
+    }
+    if (!best) return;
+    const auto first = fields.begin() + static_cast<std::ptrdiff_t>(*best),
+               last = first + static_cast<std::ptrdiff_t>(surplus);
+    *first = {first->data(), last->data() + last->size()};
+    fields.erase(first + 1, last + 1);
+}
+
+std::string csvFromDelimited(std::string_view text, std::string_view headerLine, char delimiter) {
+    const SacctFields header = sacctFields(headerLine, delimiter);
     std::string csv;
-    for (; !text.empty(); csv += '\n')
-        for (std::string_view line = takeSacctField(text, '\n'); !line.empty();)
-            appendSacctCell(csv, takeSacctField(line, delimiter));
+    for (; !text.empty(); csv += '\n') {
+        SacctFields fields = sacctFields(takeSacctField(text, '\n'), delimiter);
+        if (fields.size() > header.size()) joinSurplusFields(fields, header);
+        if (fields.back().empty()) fields.pop_back();
+        for (const std::string_view field : fields) appendSacctCell(csv, field);
+    }
     return csv;
 }
 
@@ -77,7 +130,7 @@ std::optional<std::string> csvFromSacct(std::string_view text) {
         if (isDashedRule(line)) return csvFromFixedWidth(text, line);
         if (has(line, ",") || has(line, "\"") || !(has(line, "TRES") || has(line, "GRES"))) continue;
         for (const char delimiter : {'|', ';', '\t'})
-            if (has(line, {&delimiter, 1})) return csvFromDelimited(text, delimiter);
+            if (has(line, {&delimiter, 1})) return csvFromDelimited(text, line, delimiter);
     }
     return std::nullopt;
 }
@@ -99,18 +152,10 @@ std::optional<double> gpusInTres(std::string_view cell) {
     return complete ? std::optional(typed) : std::nullopt;
 }
 
-std::vector<bool> findJobSteps(const std::vector<std::string>& ids) {
-    const auto isDigit = [](char c) { return c >= '0' && c <= '9'; };
-    const std::unordered_set<std::string_view> known(ids.begin(), ids.end());
-    std::vector<bool> steps(ids.size());
-    for (std::size_t i = 0; i < ids.size(); ++i) {
-        const std::string_view id = ids[i];
-        const std::size_t dot = id.find('.');
-        if (dot == std::string_view::npos || !isDigit(id.front())) continue;
-        // "123.0" may also be a whole number that was written as a float.
-        steps[i] = known.contains(id.substr(0, dot)) || !std::ranges::all_of(id.substr(dot + 1), isDigit);
-    }
-    return steps;
+bool isSlurmStepName(std::string_view name) {
+    return std::ranges::any_of(std::array{"batch", "extern", "interactive"}, [name](std::string_view step) {
+        return name.ends_with('+') ? step.starts_with(name.substr(0, name.size() - 1)) : step == name;
+    });
 }
 
 }  // namespace rondo

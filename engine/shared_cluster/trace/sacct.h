@@ -3,7 +3,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace rondo {
 
@@ -17,7 +16,12 @@ std::optional<std::string> csvFromSacct(std::string_view text);
 /// no such list, or if sacct cut it off with "+" before its GPUs.
 std::optional<double> gpusInTres(std::string_view cell);
 
-/// For each of the different job IDs of a table, whether it is a step such as "123.batch" or "123.0".
-std::vector<bool> findJobSteps(const std::vector<std::string>& ids);
+/// True for the name of a step that Slurm adds itself, such as "batch", even if it is cut to "bat+".
+bool isSlurmStepName(std::string_view name);
+
+/// Without --starttime, sacct lists only the jobs since midnight.
+inline constexpr std::string_view kSacctCommand =
+    "sacct --allusers --parsable2 --starttime=now-30days "
+    "--format=JobID,JobName,Submit,Start,Elapsed,State,AllocTRES";
 
 }  // namespace rondo

@@ -12,11 +12,11 @@ namespace rondo {
 struct TraceColumns {
     using Index = std::optional<std::size_t>;
     Index arrival, devices, name;
-    Index duration, start, end;  ///< either the first, or the other two
-    Index id;                    ///< tells Slurm's job steps from jobs
-    /// Alibaba's plan_gpu is a percentage of one GPU, for each of a task's instances.
-    bool devicesInPercent = false;
-    Index instances;
+    Index duration, start, end;        ///< either the first, or the other two
+    Index recordedStart, recordedEnd;  ///< set even if there is a duration
+    Index id, state;                   ///< tell finished jobs from job steps, repeated rows and running jobs
+    bool devicesInPercent = false;     ///< Alibaba's plan_gpu is a percentage of one GPU
+    Index instances;                   ///< set if the devices are given for each of a job's workers or nodes
 
     bool complete() const { return arrival && devices && (duration || end); }
 };

@@ -9,6 +9,9 @@ void TraceOptions::describe(SpecVisitor& v) {
         v.text({"arrival", "Arrival", "The column with the time at which a job was submitted"}, arrival);
         v.text({"devices", "Devices", "The column with a job's number of GPUs, or with Slurm's TRES"},
                devices);
+        v.text({"instances", "Instances",
+                "The column with a job's number of workers or nodes, if the devices are given for each"},
+               instances);
         v.text({"duration", "Duration", "The column with a job's running time"}, duration);
         v.text({"start", "Start", "The column with a job's start, for a duration from start to end"}, start);
         v.text({"end", "End", "The column with a job's end, for a duration from start to end"}, end);

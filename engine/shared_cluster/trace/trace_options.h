@@ -17,6 +17,7 @@ constexpr auto namesOf(TimeUnit) {
 /// How a table of jobs is read. A column is given by its name or its number, and is guessed if it is empty.
 struct TraceOptions {
     std::string arrival, devices, duration, start, end, name;
+    std::string instances;  ///< "none" turns the guess off
     TimeUnit timeUnit = TimeUnit::Auto, durationUnit = TimeUnit::Auto;
     DateOrder dateOrder = DateOrder::Auto;
     std::int64_t maxJobs = JobsLimits::jobs;

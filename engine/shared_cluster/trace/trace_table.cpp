@@ -45,6 +45,25 @@ bool isTraceText(const std::string& path, std::string_view bytes) {
     return false;
 }
 
+std::optional<Problem> jsonTraceProblem(const std::string& path, std::string_view bytes) {
+    constexpr std::size_t kSniffedBytes = 1 << 16;
+    std::string text = textFrom(std::string(bytes.substr(0, kSniffedBytes)));
+    std::erase_if(text, [](char c) { return c == ' ' || c == '\t' || c == '\n'; });
+    const auto hasKey = [&](std::string_view key) {
+        return text.find('"' + std::string(key) + "\":") != std::string::npos;
+    };
+    const bool foreignKeys = std::ranges::any_of(
+        nameList("job_id", "jobid", "JobID", "submit", "submit_time", "submitted_time", "pbs_version"),
+        hasKey);
+    if (hasKey("arrival_seconds") || hasKey("devices") ||
+        !(text.starts_with("[{") || (text.starts_with('{') && foreignKeys)))
+        return std::nullopt;
+    return Problem{path,
+                   "this looks like a job trace in JSON, but Rondo reads traces only as tables. Convert it "
+                   "to CSV with the columns submit_time, gpus and duration. For Slurm, run " +
+                       std::string(kSacctCommand)};
+}
+
 std::string TraceTable::titleOf(std::size_t column) const {
     return names[column].empty() ? file.table.nameOf(column) : plainCell(names[column]);
 }
@@ -57,6 +76,7 @@ void TraceTable::refuseCell(std::size_t row, std::size_t column, std::string_vie
 
 TraceTable parseTraceTable(const std::string& path, std::string bytes, bool cut, const LoadWatch& watch) {
     TraceTable trace{{{}, path, Table(std::string())}, {}};
+    if (auto problem = jsonTraceProblem(path, bytes)) throw BadInput(*std::move(problem));
     if (bytes.size() > kMaxTraceBytes)
         trace.file.refuse("is larger than 300 MB, the limit for a table of jobs; remove rows or columns");
     const std::string kind = bytes.starts_with("PK\3\4") ? "a workbook or a zip archive" : kindOfFile(bytes);

@@ -1,6 +1,7 @@
 // Tables of jobs: their layouts, the guessed columns, and the ways to write a time.
 #include <QTest>
 
+#include "engine/shared_cluster/jobs_json.h"
 #include "engine/shared_cluster/trace/job_trace.h"
 #include "engine/shared_cluster/trace/sacct.h"
 #include "engine/shared_cluster/trace/time_cell.h"
@@ -82,6 +83,35 @@ class TestJobTraces : public QObject {
             "41|1700000100|1700000200|1700090261|cpu=8,gres/"
             "gpu=2|\n41.extern|1700000200|1700000200|1700090261||\n"
             "42|1700000145|1700000150|1700000180|cpu=1,gres/gpu=1|\n");
+        add("GPUs per instance", "num_gpu (times num_inst)",
+            "num_inst,submit_time,num_gpu,duration\n4,0,0.5,90061\n1,45,1,30\n");
+        add("GPUs per node", "times nodes", "nodes,submit,gpus_per_node,duration\n2,0,1,90061\n1,45,1,30\n");
+        add("several GPU columns", "devices from gpu_request",
+            "gpu,gpu_limit,gpu_request,submit,duration\nV100,4,2,0,90061\nT4,4,1,45,30\n");
+        add("TRES without GPUs", "devices from ReqGRES",
+            "JobID|Submit|Elapsed|AllocTRES|ReqGRES\n1|0|90061|cpu=1|gpu:2\n2|45|30|cpu=1|gpu:1\n");
+        add("cut IDs", "3 job steps.Some job IDs are cut off",
+            "JobID|Submit|Elapsed|AllocTRES\n52000417_10|0|90061|billing=1,gres/gpu=2\n"
+            "52000417_10+|0|90061|billing=1,gres/gpu=2\n52000417_10+|0|9|gres/gpu=2\n"
+            "52000418_10+|45|30|billing=1,gres/gpu=1\n52000418_10+|45|30|gres/gpu=1\n");
+        add("joined exports", "2 still running, 1 listed more than once",
+            "JobID|Submit|Elapsed|State|AllocTRES\n1|0|50|RUNNING|gres/gpu=2\n"
+            "JobID|Submit|Elapsed|State|AllocTRES\n1|0|90061|TIMEOUT|gres/gpu=2\n2|45|30|FAILED|gres/gpu=1\n"
+            "2|45|30|FAILED|gres/gpu=1\n3|50|5|RUNNING|gres/gpu=1\n");
+        add("no end yet", "1 still running",
+            "submit,gpus,elapsed,end\n0,2,90061,90061\n45,1,30,80\n50,1,5,Unknown\n");
+        add("duration with waiting", "differs from end minus start in 1 of 2 rows, so it is ignored",
+            "submit,start,end,gpus,duration\n0,0,90061,2,90061\n45,145,175,1,130\n");
+        add("suspended job", "differs from End minus Start in 2 of 2 rows.",
+            "Submit,Start,End,NGPUs,Elapsed\n0,0,99999,2,90061\n45,45,175,1,30\n");
+        add("bars in text", "devices from AllocTRES",
+            "JobID|JobName|Submit|Constraints|Elapsed|AllocTRES\n1|lr=1|wd=0|7|0||90061|cpu=1,gres/gpu=2\n"
+            "2|a|45|a100|v100|30|cpu=1,gres/gpu=1\n");
+        add("overflowing time", "devices from AllocTRES",
+            "   CPUTime Submit    Elapsed  AllocTRES \n---------- ------ ---------- ---------- \n"
+            "106-16:00:00      0 1-01:01:01 gres/gpu=2 \n  00:00:30     45   00:00:30 gres/gpu=1 \n");
+        add("PBS", "devices from Resource_List.ngpus",
+            "JobID,Submit,Elapsed,Resource_List.ngpus\n7.pbs01,0,90061,2\n8[1].batch.example,45,30,1\n");
         add("Unix milliseconds", "Unix time in milliseconds",
             "createdAt,GPUs,runtime\n1700000000500,2,25:01:01\n1700000045500,1,00:30\n");
         add("units in names", "Duration (min) (minutes)",
@@ -99,6 +129,26 @@ class TestJobTraces : public QObject {
         QString notes;
         for (const std::string& one : traceOf(text).notes) notes += QString::fromStdString(one);
         QVERIFY2(notes.contains(note), qPrintable(notes));
+    }
+
+    void withoutAHeader_stepsAndRunningJobsAreSkipped() {
+        QCOMPARE(jobsIn("7|0|60|COMPLETED|gres/gpu=2\n7.batch|0|60|COMPLETED|gres/gpu=2\n"
+                        "7.0|0|60|COMPLETED|gres/gpu=2\n8|5|9|RUNNING|gres/gpu=1\n",
+                        {.arrival = "2", .devices = "5", .duration = "3"}),
+                 "0/2/60");
+    }
+
+    void theRecordedOutcome_comesFromTheStartTimes() {
+        const RecordedOutcome recorded =
+            traceOf("submit,start,gpus,duration\n0,0,4,10\n0,10,3,10\n0,5,1,10\n").recorded;
+        QVERIFY(recorded.peakDevices == 5 && recorded.meanWaitingSeconds == 5 &&
+                recorded.meanCompletionSeconds == 15);
+        const RecordedOutcome unknown = traceOf("submit,gpus,duration\n0,4,10\n0,3,10\n").recorded;
+        QVERIFY(unknown.peakDevices == 7 && !unknown.meanWaitingSeconds);
+    }
+
+    void sacctJson_isNotMistakenForSettings() {
+        QVERIFY(parseJobsJson("a.json", R"({"jobs": [{"job_id": 5}]})").error().ends_with(kSacctCommand));
     }
 
     void timeCells_keepSecondsAndZones() {
@@ -135,6 +185,7 @@ class TestJobTraces : public QObject {
         QCOMPARE(jobsIn(text, {.devices = "cards", .maxJobs = 1}), "0/4/1");
         QCOMPARE(jobsIn("7,2,60\n9,1,30\n", {.arrival = "1", .devices = "2", .duration = "3"}),
                  "0/2/60 2/1/30");
+        QCOMPARE(jobsIn("num_inst,submit,gpus,duration\n4,0,2,9\n", {.instances = "none"}), "0/2/9");
         const QByteArray dates = "submit,gpus,duration\n1/2/2024,1,1\n1/3/2024,1,1\n";
         QCOMPARE(traceOf(dates).spec.jobs[1].arrivalSeconds, 86'400.0);
         QCOMPARE(traceOf(dates, {.dateOrder = DateOrder::DayFirst}).spec.jobs[1].arrivalSeconds,
@@ -152,7 +203,9 @@ class TestJobTraces : public QObject {
                  {"submit,gpus,duration\n0,0,5\n", "no usable jobs. Skipped 1 of 1 row: 1 without a GPU."},
                  {"submit,gpus,duration\n", "has no data rows"},
                  {"JobID|Submit|Elapsed|AllocTRES\n1|0|00:00:05|billing=1+\n", "billing=1+ is cut off"},
-                 {"JobID     State\n----- ---------\n1     COMPLETED\n", "--format=JobID,JobName,Submit"},
+                 {"JobID     State\n----- ---------\n1     COMPLETED\n",
+                  "--starttime=now-30days --format=JobID,JobName,Submit"},
+                 {R"([{"submit": 0, "gpus": 1}])", "a job trace in JSON"},
              })
             QVERIFY2(errorOf(text).contains(expected), qPrintable(expected + (" ≠ " + errorOf(text))));
         QVERIFY(errorOf("submit,gpus,duration\n0,1,5\n", {.arrival = "t"}).startsWith("trace.arrival: "));

@@ -35,6 +35,15 @@ QString hintWithoutExample(const ClusterDocument& document) {
                      "it.");
 }
 
+/// Adds what a trace recorded to the wordings of the simulated result.
+QStringList besideRecorded(const QStringList& wordings, const ClusterDocument& document) {
+    if (!document.trace()) return wordings;
+    const QString& recorded = document.trace()->recorded;
+    QStringList both;
+    for (const QString& wording : wordings) both << wording + u' ' + recorded;
+    return both << recorded << wordings;
+}
+
 }  // namespace
 
 class ClusterPage::Metrics final : public MetricsRow {
@@ -182,7 +191,8 @@ void ClusterPage::showResults() {
     hint_->setNote(current ? note() : QString());
     hint_->setFallback(hintWithoutExample(parts_.document));
     if (current)
-        showBanner({simulator.finding().text, simulator.finding().brief}, simulator.finding().warning);
+        showBanner(besideRecorded({simulator.finding().text, simulator.finding().brief}, parts_.document),
+                   simulator.finding().warning);
     else if (simulator.problems().empty())
         showBanner({tr("The cluster is being simulated.")}, false);
     else

@@ -5,6 +5,7 @@
 #include "engine/base/text_file.h"
 #include "engine/shared_cluster/trace/job_trace.h"
 #include "engine/shared_cluster/trace/trace_columns.h"
+#include "ui/pages/shared_cluster/views/cluster_style.h"
 
 namespace rondo::ui {
 
@@ -20,6 +21,7 @@ void listTraceColumns(const TraceTable& table, OpenedTrace& trace) {
     const TraceColumns guess = chooseTraceColumns(table, {});
     for (const auto& [path, column] : {std::pair{"trace.arrival", guess.arrival},
                                        {"trace.devices", guess.devices},
+                                       {"trace.instances", guess.instances},
                                        {"trace.duration", guess.duration},
                                        {"trace.start", guess.start},
                                        {"trace.end", guess.end},
@@ -38,6 +40,8 @@ TraceReading readTraceFile(const QString& file, const TraceOptions& options, con
         trace = std::make_shared<OpenedTrace>(OpenedTrace{QFileInfo(file).absoluteFilePath(), options});
         listTraceColumns(table, *trace);
         JobTrace read = readJobTrace(table, options, stop);
+        trace->recorded = QString::fromStdString(
+            read.recorded.text([](double seconds) { return elapsedText(seconds).toStdString(); }));
         read.notes.push_back(sizeClusterForJobs(read.spec));
         for (const std::string& note : read.notes) trace->summary += QString::fromStdString(note) + u' ';
         trace->summary.chop(1);

@@ -21,8 +21,9 @@ struct OpenedTrace {
     TraceOptions options;
     std::vector<Column> columns = {};
     std::map<std::string, QString> guesses =
-        {};                ///< the title of a column, by a path such as "trace.arrival"
-    QString summary = {};  ///< the notes on the jobs, or why there are none
+        {};                 ///< the title of a column, by a path such as "trace.arrival"
+    QString summary = {};   ///< the notes on the jobs, or why there are none
+    QString recorded = {};  ///< a sentence about what happened on the real cluster
 };
 
 struct TraceReading {

@@ -57,6 +57,7 @@ QWidget* TraceDialog::makeField(const FormRow& row, const OpenedTrace& trace) {
         const auto guess = trace.guesses.find(row.path);
         list->addItem(tr("Automatic: %1").arg(guess == trace.guesses.end() ? tr("none") : guess->second),
                       QString());
+        if (key == "instances") list->addItem(tr("None"), QStringLiteral("none"));
         for (const OpenedTrace::Column& column : trace.columns)
             list->addItem(column.example.isEmpty() ? column.title
                                                    : tr("%1, such as %2").arg(column.title, column.example),
