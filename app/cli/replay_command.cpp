@@ -8,6 +8,7 @@
 #include "engine/base/json/read_json.h"
 #include "engine/base/text.h"
 #include "engine/events/recording.h"
+#include "engine/results/stored_epsilon.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/report/jobs_recording.h"
 #include "engine/shared_cluster/report/jobs_report.h"
@@ -22,6 +23,7 @@ struct Summary {
     std::int64_t answers = 0;  ///< of a model that served
     double lastLoss = 0, lastTime = 0;
     std::optional<std::string> report;  // empty text: it was too big to be recorded
+    StoredEpsilonCheck epsilon;
 
     void take(const Event& event) {
         ++events;
@@ -51,6 +53,11 @@ struct Summary {
         boost::json::object ended = std::move(read.value.as_object());
         // The report counts what was dropped elsewhere while the run was made.
         ended["events_dropped"] = dropped;
+        if (!epsilon.warning().empty()) {
+            boost::json::value& notices = ended["notices"];
+            (notices.is_array() ? notices.get_array() : notices.emplace_array())
+                .emplace_back(epsilon.warning());
+        }
         return ended;
     }
     std::string text(const std::string& file) const {
@@ -84,6 +91,7 @@ int replayCommand(const ReplayOptions& options) {
     if (!options.json) progress.emplace();
     const auto end = readEvents(options.file, [&](std::vector<Event>& events) {
         for (const Event& event : events) summary.take(event);
+        summary.epsilon.annotate(events);
         if (progress) progress->publish(std::span<Event>(events));
         return true;
     });

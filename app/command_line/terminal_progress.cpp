@@ -74,7 +74,7 @@ void TerminalProgress::take(const Event& event) {
         Overloaded{
             [&](const RunStarted& e) {
                 planned_ = e.plannedSteps;
-                const auto spec = parseRunSpec(e.spec, SettingsUse::Record);
+                const auto spec = parseRunSpec(e.spec);
                 if (spec && serves(*spec)) planned_ = spec->requests.count;
                 name_ = spec ? spec->name : "Run";
                 modelled_ = spec && spec->weights.modelled;

@@ -36,4 +36,18 @@ SampleChoice drawSamples(std::int64_t samples, std::int64_t heldBack, std::int64
     return {{others, others + (train > 0 ? std::min(train, left) : left)}, {drawn.begin(), others}};
 }
 
+SampleNumbers drawFromBlocks(std::size_t samples, double fraction, std::uint64_t seed) {
+    Random random(seed);
+    SampleNumbers drawn;
+    for (;;) {
+        const auto block = static_cast<double>(drawn.size());
+        const double place =
+            std::floor(random.uniform(std::floor(block / fraction), std::floor((block + 1) / fraction)));
+        if (!(place < static_cast<double>(samples))) break;
+        drawn.push_back(static_cast<std::uint32_t>(place));
+    }
+    if (!drawn.empty() && drawn.size() == samples) drawn.pop_back();
+    return drawn;
+}
+
 }  // namespace rondo

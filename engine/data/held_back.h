@@ -22,4 +22,8 @@ struct SampleChoice {
 /// order, since people's sets are often sorted by label.
 SampleChoice drawSamples(std::int64_t samples, std::int64_t heldBack, std::int64_t train, std::uint64_t seed);
 
+/// Holds out a `fraction` of `samples`, one from each block of about 1 / fraction, and never all of them.
+/// Appending samples does not change which of the earlier ones are held out.
+SampleNumbers drawFromBlocks(std::size_t samples, double fraction, std::uint64_t seed);
+
 }  // namespace rondo

@@ -119,4 +119,9 @@ DataSpec withGuessesOf(const DataSchema& schema, DataSpec data) {
     return data;
 }
 
+DataSpec withPooledRows(DataSpec data) {
+    if (auto* table = std::get_if<CsvData>(&data)) table->use.pooledRows = true;
+    return data;
+}
+
 }  // namespace rondo

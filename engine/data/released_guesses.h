@@ -14,4 +14,8 @@ CsvData withReleasedGuesses(CsvData data);
 /// data are returned unchanged. Throws BadInput if the table cannot be read.
 DataSpec withGuessesOf(const DataSchema& schema, DataSpec data);
 
+/// Earlier releases shuffled the private rows of all clients together. This returns `data` so that it is read
+/// that way.
+DataSpec withPooledRows(DataSpec data);
+
 }  // namespace rondo

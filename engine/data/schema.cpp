@@ -1,5 +1,6 @@
 #include "engine/data/schema.h"
 
+#include <algorithm>
 #include <cmath>
 
 #include "engine/base/json/json_fields.h"
@@ -36,6 +37,7 @@ void schemaFields(auto& io, auto& schema) {
     io("classes", schema.classes);
     io.defaulted("standardised", schema.standardised);
     io.optional("from_test_rows", schema.fromTestRows);
+    io.optional("rows_by_client", schema.rowsByClient);
     io.optional("train", schema.train, 0);
     io.optional("test", schema.test, 0);
     io.optional("fingerprint", schema.fingerprint);
@@ -57,6 +59,11 @@ std::int64_t ColumnSchema::inputs() const {
 std::string DataSchema::className(std::int64_t index) const {
     return index >= 0 && index < std::ssize(classes) ? classes[static_cast<std::size_t>(index)]
                                                      : std::to_string(index);
+}
+
+bool DataSchema::poolsPrivateRows() const {
+    return fromTestRows && !rowsByClient &&
+           std::ranges::count(columns, ColumnRole::Client, &ColumnSchema::role) > 0;
 }
 
 DataSchema DataSchema::shareable() const {

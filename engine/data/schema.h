@@ -75,13 +75,16 @@ struct DataSchema {
     bool standardised = false;
     /// True under differential privacy: everything above was derived from the test rows alone.
     bool fromTestRows = false;
-    std::int64_t train = 0, test = 0;   ///< numbers of samples
-    std::string fingerprint;            ///< of all samples, in hexadecimal; empty for generated data
-    std::vector<std::string> notes;     ///< decisions that are probably right; a sentence each, no full stop
+    bool rowsByClient = false;         ///< each client's samples and their order depend on its own rows alone
+    std::int64_t train = 0, test = 0;  ///< numbers of samples
+    std::string fingerprint;           ///< of all samples, in hexadecimal; empty for generated data
+    std::vector<std::string> notes;    ///< decisions that are probably right; a sentence each, no full stop
     std::vector<std::string> warnings;  ///< doubtful guesses, each naming the setting that overrides it
 
     /// The class's name, or its number if the schema has no name for it.
     std::string className(std::int64_t label) const;
+    /// True if private rows have a client column, but were shuffled together.
+    bool poolsPrivateRows() const;
     /// The part that may be published with a model. Under differential privacy this leaves out what describes
     /// the training rows: counts, client names, notes, warnings and the fingerprint.
     DataSchema shareable() const;

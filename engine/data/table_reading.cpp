@@ -6,6 +6,7 @@
 #include <limits>
 #include <map>
 
+#include "engine/base/random.h"
 #include "engine/base/text.h"
 #include "engine/data/categories.h"
 #include "engine/data/cell_number.h"
@@ -45,6 +46,18 @@ void keepOneRowPerClient(SampleChoice& choice, std::size_t clients, const auto& 
                                "set data.test_path or choose another column"});
     choice.train.insert(choice.train.end(), added.begin(), added.end());
     choice.test = std::move(test);
+}
+
+/// Holds out a fraction of each client's rows. The draw depends only on the client's name and row count.
+SampleNumbers holdOutByClient(const TableColumn& clients, double fraction, std::uint64_t seed) {
+    std::vector<SampleNumbers> rowsOf(clients.words.size());
+    for (std::uint32_t row = 0; row < clients.codes.size(); ++row) rowsOf[clients.codes[row]].push_back(row);
+    SampleNumbers test;
+    for (std::size_t client = 0; client < rowsOf.size(); ++client)
+        for (const std::uint32_t place :
+             drawFromBlocks(rowsOf[client].size(), fraction, seedFor(seed, clients.words[client])))
+            test.push_back(rowsOf[client][place]);
+    return test;
 }
 
 /// Sets the mean and standard deviation of a column from the chosen rows. A constant column keeps a deviation
@@ -146,6 +159,9 @@ ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
         schema_.columns.push_back({column.name, static_cast<std::int64_t>(column.place)});
     ColumnChoices choices(data_, file);
     client_ = choices.client;
+    // A total number of training or test rows cannot be drawn client by client.
+    schema_.rowsByClient = client_ && data_.use.privateRows && !data_.use.pooledRows && data_.train == 0 &&
+                           (data_.test < 1 || !data_.testPath.empty());
     noteSkippedLines(schema_, file);
     if (!data_.testPath.empty()) {
         test_ = std::make_unique<TableRows>(openTable("data.test_path", data_.testPath, data_.header, most,
@@ -154,16 +170,8 @@ ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
         noteSkippedLines(schema_, test_->file());
     } else if (data_.use.privateRows) {
         // The test rows are set aside before any cell is looked at.
-        const std::int64_t count = file.table.rows();
-        SampleChoice choice = drawSamples(count, heldBackOf(count, data_.test, data_.path, "row"), 0, seed_);
-        if (client_) {
-            const TableColumn clients =
-                file.table.read(std::array{Table::Wanted{*client_, true}}, watch.stop())[0];
-            keepOneRowPerClient(choice, clients.words.size(),
-                                [&](std::uint32_t row) { return clients.codes[row]; });
-        }
-        std::vector<bool> heldOut(static_cast<std::size_t>(count));
-        for (const std::uint32_t row : choice.test) heldOut[row] = true;
+        std::vector<bool> heldOut(static_cast<std::size_t>(file.table.rows()));
+        for (const std::uint32_t row : holdOutPrivateRows(file.table, watch)) heldOut[row] = true;
         test_ = std::make_unique<TableRows>(
             TableFile{file.setting, file.path, file.table.select(heldOut, true, watch.part(0.8, 0.9))},
             schema_.columns);
@@ -175,6 +183,18 @@ ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
             "Under differential privacy, column types, categories, classes and statistics come only from the "
             "test rows, which are treated as public");
     return choices;
+}
+
+SampleNumbers TableReading::holdOutPrivateRows(const Table& table, const LoadWatch& watch) {
+    SampleChoice pooled =
+        drawSamples(table.rows(), heldBackOf(table.rows(), data_.test, data_.path, "row"), 0, seed_);
+    if (!client_) return pooled.test;
+    const TableColumn clients = table.read(std::array{Table::Wanted{*client_, true}}, watch.stop())[0];
+    if (schema_.rowsByClient)
+        if (SampleNumbers test = holdOutByClient(clients, data_.test, seed_); !test.empty()) return test;
+    schema_.rowsByClient = false;
+    keepOneRowPerClient(pooled, clients.words.size(), [&](std::uint32_t row) { return clients.codes[row]; });
+    return pooled.test;
 }
 
 void TableReading::guessColumns(const ColumnChoices& choices, const LoadWatch& watch) {
@@ -383,6 +403,8 @@ void TableReading::chooseRows(SampleChoice kept) {
     rows_ = drawSamples(count, test_ ? 0 : heldBackOf(count, data_.test, data_.path, "row"), 0, seed_);
     for (SampleNumbers* drawn : {&rows_.train, &rows_.test})
         for (std::uint32_t& row : *drawn) row = kept.train[row];
+    if (schema_.rowsByClient)
+        rows_.train = std::move(kept.train);  // each client shuffles its own in every epoch
     if (test_)
         rows_.test = std::move(kept.test);
     else if (const std::optional<std::size_t> client = client_)

@@ -33,6 +33,7 @@ class TableReading {
 
   private:
     ColumnChoices open(std::size_t most, const LoadWatch& watch);
+    SampleNumbers holdOutPrivateRows(const Table& table, const LoadWatch& watch);
     void guessColumns(const ColumnChoices& choices, const LoadWatch& watch);
     void findCategories(const ColumnChoices& choices);
     void findClasses(const ColumnChoices& choices, const SampleChoice& kept);

@@ -30,6 +30,7 @@
 #include "engine/model/accumulation.h"
 #include "engine/model/cost_model.h"
 #include "engine/model/running_statistics.h"
+#include "engine/settings/privacy_guarantee.h"
 
 namespace rondo {
 
@@ -252,7 +253,8 @@ Prediction predictFrom(const RunSpec& spec, std::optional<std::int64_t> trainSam
         p.firstCardShare = spec.cluster.link.gbitPerS / (spec.cluster.link.gbitPerS + *second);
     p.secondEigenvalue = secondEigenvalueOf(spec);
     p.maxByzantine = predictRobustness(spec).maxByzantine;
-    if (const auto privacy = accountantOf(spec); privacy && p.steps) p.epsilon = privacy->after(*p.steps);
+    if (const auto privacy = accountantOf(spec); privacy && p.steps)
+        p.epsilon = whyEpsilonIsVoid(spec).empty() ? privacy->after(*p.steps) : kUnboundedEpsilon;
     if (traits.shardsModel()) predictParts(p, spec, model, trainSamples);
     if (spec.runOn != RunOn::Virtual) return p;
     if (traits.hasClients()) {

@@ -1,12 +1,10 @@
 #include <cmath>
 #include <span>
 
-#include "engine/algorithms/federated/client_faults.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/base/text.h"
 #include "engine/settings/rules.h"
-#include "engine/settings/validate.h"
 
 namespace rondo {
 
@@ -53,45 +51,7 @@ bool trainsBatchStatistics(const ModelPlan& model) {
     return false;
 }
 
-/// One missing update can leave too few to unmask the sum, which removes all the others as well.
-void requireNoLimitsOnWork(const RunSpec& spec, RuleCheck& check) {
-    const char* const why =
-        " depends on the client's data, and under secure aggregation one missing update can cancel the whole "
-        "round, "
-        "so ε would not hold; remove ";
-    check.require(!clientsOf(spec)->deadline, "algorithm.deadline_seconds",
-                  "whether a client meets a deadline", why, "the deadline");
-    for (std::size_t i = 0; i < spec.cluster.devices.size(); ++i)
-        check.require(!spec.cluster.devices[i].batteryJoules,
-                      "cluster.devices." + std::to_string(i) + ".battery_joules",
-                      "whether a client's battery runs out", why, "the battery");
-}
-
-/// The length of a round depends on its clients' data, and with it the round in which a timed fault strikes.
-void requireUntimedFaults(const RunSpec& spec, RuleCheck& check) {
-    const char* const why =
-        "the round in which this fault costs an update depends on the other clients' data, so ε would not "
-        "hold; ";
-    const bool deadline = clientsOf(spec)->deadline.has_value();
-    for (std::size_t i = 0; i < spec.faults.size(); ++i) {
-        const FaultSpec& fault = spec.faults[i];
-        const std::string where = "faults." + std::to_string(i);
-        check.require(!fault.atSecond || !(deadline || losesClient(fault)), where + ".at_second", why,
-                      "use at_step instead");
-        check.require(!fault.forSeconds || !deadline, where + ".for_seconds", why,
-                      "remove the fault or the deadline");
-    }
-}
-
 }  // namespace
-
-Problems privacyGuaranteeProblems(const RunSpec& spec) {
-    RuleCheck check;
-    if (!std::holds_alternative<DifferentialPrivacySpec>(spec.privacy) || !traitsOf(spec).privacy) return {};
-    if (usesSecureAggregation(spec.privacy)) requireNoLimitsOnWork(spec, check);
-    requireUntimedFaults(spec, check);
-    return std::move(check.problems);
-}
 
 void checkDifferentialPrivacy(const ResolvedRun& run, RuleCheck& check) {
     const RunSpec& spec = run.spec();

@@ -90,7 +90,7 @@ bool isIndex(std::string_view text) {
 
 }  // namespace
 
-Result<ResolvedRun> resolvedRunFrom(const json::value& value, SettingsUse use) {
+Result<ResolvedRun> resolvedRunFrom(const json::value& value) {
     if (!value.is_object())
         return Problem{"", shown(value) + ", expected an object with the settings of a run"};
     RunSpec spec;
@@ -106,21 +106,21 @@ Result<ResolvedRun> resolvedRunFrom(const json::value& value, SettingsUse use) {
     DataFacts data = inspectData(spec.data);
     countClients(spec, data.clients, value);
     ResolvedRun run(std::move(spec), std::move(data));
-    problems = validate(run, use);
+    problems = validate(run);
     if (!problems.empty()) return asWritten(std::move(problems), value);
     return run;
 }
 
-Result<RunSpec> runSpecFrom(const json::value& value, SettingsUse use) {
-    const auto run = resolvedRunFrom(value, use);
+Result<RunSpec> runSpecFrom(const json::value& value) {
+    const auto run = resolvedRunFrom(value);
     if (!run) return run.problems();
     return run->spec();
 }
 
-Result<RunSpec> parseRunSpec(std::string_view text, SettingsUse use) {
+Result<RunSpec> parseRunSpec(std::string_view text) {
     const auto value = parsed(text);
     if (!value) return value.problems();
-    return runSpecFrom(*value, use);
+    return runSpecFrom(*value);
 }
 
 Result<json::value> parseSettingsFile(const std::string& file, std::string bytes) {

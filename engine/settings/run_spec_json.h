@@ -17,9 +17,9 @@ namespace rondo {
 /// numbers are read as people type them (base/typed_input.h): "All-Reduce", "0,05". Released names are
 /// accepted too, and a problem spells its path as the settings do. JSON nested deeper than kMostJsonDepth
 /// (base/json/read_json.h) is refused.
-Result<RunSpec> parseRunSpec(std::string_view text, SettingsUse use = SettingsUse::NewRun);
-Result<RunSpec> runSpecFrom(const boost::json::value& json, SettingsUse use = SettingsUse::NewRun);
-Result<ResolvedRun> resolvedRunFrom(const boost::json::value& json, SettingsUse use = SettingsUse::NewRun);
+Result<RunSpec> parseRunSpec(std::string_view text);
+Result<RunSpec> runSpecFrom(const boost::json::value& json);
+Result<ResolvedRun> resolvedRunFrom(const boost::json::value& json);
 
 /// Fills `spec` from `json`, the object with all settings. Adds a problem for every unknown key, wrong type
 /// and value outside of its limits; settings with a problem keep their default. Rules between settings are

@@ -1,8 +1,5 @@
 #include "engine/settings/validate.h"
 
-#include <algorithm>
-#include <iterator>
-
 #include "engine/data/data_files.h"
 #include "engine/estimate/stage_traffic.h"
 #include "engine/inference/serving/serving_costs.h"
@@ -35,7 +32,7 @@ Problems partitionProblems(const RunSpec& spec, const ModelPlan& model) {
 
 }  // namespace
 
-Problems validate(const ResolvedRun& run, SettingsUse use) {
+Problems validate(const ResolvedRun& run) {
     const RunSpec& spec = run.spec();
     RuleCheck check;
     try {
@@ -58,8 +55,6 @@ Problems validate(const ResolvedRun& run, SettingsUse use) {
         checkCompression(spec, check);
         checkSecureAggregation(spec, check);
         checkDifferentialPrivacy(run, check);
-        if (use == SettingsUse::NewRun)
-            std::ranges::move(privacyGuaranteeProblems(spec), std::back_inserter(check.problems));
         checkDistillation(run, check);
     }
     checkRobustness(run, check);

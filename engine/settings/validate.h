@@ -8,22 +8,14 @@
 
 namespace rondo {
 
-/// The settings in a recording or checkpoint describe a run that has happened, so they stay valid even if a
-/// later version refuses to start that run (privacyGuaranteeProblems).
-enum class SettingsUse { NewRun, Record };
-
 /// Checks the rules between settings; the limits of single settings are in engine/settings/spec. A run
 /// without problems can start, although missing files are only reported when the data is opened. Fast enough
 /// for every keystroke.
-Problems validate(const ResolvedRun& run, SettingsUse use = SettingsUse::NewRun);
+Problems validate(const ResolvedRun& run);
 /// Resolves the settings first, which reads the data's files.
 Problems validate(const RunSpec& spec);
 /// Checks that `fault` can be injected into this run at any time. Problems name it `where`.
 Problems validate(const RunSpec& spec, const FaultSpec& fault, const std::string& where);
-
-/// The settings with which one client's data could decide whether other clients' updates count, so that ε
-/// would not hold.
-Problems privacyGuaranteeProblems(const RunSpec& spec);
 
 /// Why a run cannot have checkpoints; empty for every training run.
 Problems savingProblems(const RunSpec& spec);

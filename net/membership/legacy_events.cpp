@@ -13,7 +13,7 @@ void appendForLegacyViewer(const Event& event, std::vector<Event>& out) {
         if (client->outcome == Outcome::LeftOut) client->outcome = Outcome::Refused;
         if (client->outcome == Outcome::Masked) client->outcome = Outcome::Dropped;
     } else if (const auto* started = std::get_if<RunStarted>(&event)) {
-        const auto spec = parseRunSpec(started->spec, SettingsUse::Record);
+        const auto spec = parseRunSpec(started->spec);
         const auto used = spec ? capabilitiesOf(*spec) : std::vector<const Capability*>();
         if (used.empty()) return;
         out.emplace_back(Notice{.stamp = started->stamp,

@@ -174,11 +174,11 @@ class TestResumeNotices : public QObject {
     void releasedPrivateRunWithADeadline_opens_andWarnsAboutEpsilon() {
         const Saved saved = released("private-deadline");
         RunSpec longer = saved->spec;
-        QVERIFY(!validate(longer).empty());
+        QVERIFY(validate(longer).empty());
         clientsOf(longer)->deadline.reset();
         longer.stop = {.rounds = 6};
         VERIFY_FACTS(noticesOf(reportOf(longer, {.resume = saved})),
-                     "…ε may not hold…algorithm.deadline_seconds…");
+                     "…no privacy guarantee…before the checkpoint…algorithm.deadline_seconds…");
     }
 };
 

@@ -146,7 +146,7 @@ void SettingsFiles::onRecordingOpened(const QString& file, const QString& settin
 
 /// Returns what the user should know.
 QString SettingsFiles::takeSettings(const QString& settings) {
-    const auto spec = parseRunSpec(settings.toStdString(), SettingsUse::Record);
+    const auto spec = parseRunSpec(settings.toStdString());
     if (!spec) {
         messages_.show(Severity::Warning,
                        tr("This run's settings are not valid here, so the form keeps yours.\n%1")

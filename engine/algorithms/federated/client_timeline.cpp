@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/algorithms/updates/private_round.h"
 #include "engine/base/text.h"
 
 namespace rondo {
@@ -36,6 +37,7 @@ ClientTimeline::ClientTimeline(const RunSpec& spec, std::vector<ClientLoad> load
       buffer_(traitsOf(spec).updateBuffer),
       chosen_(chosenPerRound(clients_)),
       seed_(static_cast<std::uint64_t>(spec.seed)),
+      hasRoundLimit_(hasRoundLimit(spec)),
       independently_(std::holds_alternative<DifferentialPrivacySpec>(spec.privacy)),
       secure_(secure),
       masks_(usesSecureAggregation(spec.privacy)),
@@ -189,9 +191,10 @@ void ClientTimeline::finish(const ClientTask& task, RoundPlan& plan) {
 
 void ClientTimeline::beginSampled(RoundPlan& plan) {
     const auto isLost = [this](std::int64_t number) { return faults_.lostAt(number) <= now_; };
+    // When the last battery runs out depends on that client's data, so it must not end the run.
     bool anyLeft = false;
     for (std::int64_t number = 0; number < clients_.clients && !anyLeft; ++number)
-        anyLeft = all_[static_cast<std::size_t>(number)].left > 0 && !isLost(number);
+        anyLeft = (hasRoundLimit_ || all_[static_cast<std::size_t>(number)].left > 0) && !isLost(number);
     if (!anyLeft) throw NoClientsLeft(whyNoneIsLeft());
 
     const std::vector<std::int64_t> drawn = drawClients(clients_, seed_, round_, secure_);

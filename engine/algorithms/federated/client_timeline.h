@@ -121,6 +121,7 @@ class ClientTimeline {
     const ClientsSpec clients_;
     const std::int64_t buffer_, chosen_;
     const std::uint64_t seed_;
+    const bool hasRoundLimit_;
     const bool independently_;  ///< each client is drawn for itself
     const bool secure_, masks_, simulated_;
     const std::vector<ClientLoad> loads_;

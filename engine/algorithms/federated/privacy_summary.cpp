@@ -5,6 +5,7 @@
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
+#include "engine/settings/privacy_guarantee.h"
 
 namespace rondo {
 
@@ -28,7 +29,8 @@ std::string trustUnderNoise(const DifferentialPrivacySpec& noise, std::optional<
 
 std::string trustAfterChange(double epsilon) {
     if (!std::isfinite(epsilon))
-        return "There is no (ε, δ) guarantee, because some rounds before a checkpoint had no noise.";
+        return "There is no (ε, δ) guarantee, because some rounds had no noise, or used settings or faults "
+               "that the accounting does not cover.";
     return "The privacy settings changed when the run was resumed, and ε composes the rounds of all "
            "settings. The "
            "(ε, δ) guarantee holds against anyone who sees only the global models. The server must be "
@@ -71,8 +73,10 @@ std::optional<PrivacySummary> summarisePrivacy(const RunSpec& spec, std::int64_t
     const double implied = accountantOf(spec)->after(rounds);
     const auto server = serverAccountantOf(spec);
     const bool changed = epsilon && *epsilon != implied && !(std::abs(*epsilon - implied) < 1e-9 * *epsilon);
-    if (server && !changed) summary.serverEpsilon = server->after(rounds);
+    const std::string flaw = whyEpsilonIsVoid(spec);
+    if (server && !changed && flaw.empty()) summary.serverEpsilon = server->after(rounds);
     summary.trust = changed ? trustAfterChange(*epsilon) : trustUnderNoise(*noise, summary.serverEpsilon);
+    if (!flaw.empty()) summary.trust = "There is no (ε, δ) guarantee, because " + flaw + ".";
     summary.randomness = describeRandomness(summary.secure);
     if (!summary.secure && secureRounds > 0)
         summary.randomness =

@@ -113,6 +113,11 @@ std::optional<std::int64_t> roundsInBudget(const RunSpec& spec, const PrivacyHis
     return accountantOf(spec, earlier)->maxRounds(*noise->budget);
 }
 
+bool hasRoundLimit(const RunSpec& spec) {
+    const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
+    return spec.stop.rounds || spec.stop.steps || spec.stop.epochs || (noise && noise->budget);
+}
+
 RunSpec withBudgetAsRounds(RunSpec spec, const PrivacyHistory& earlier) {
     const auto rounds = roundsInBudget(spec, earlier);
     if (!rounds) return spec;

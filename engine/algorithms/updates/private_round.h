@@ -17,7 +17,7 @@ namespace rondo {
 // by the expected number of clients, because the actual number would reveal who took part.
 //
 // Neighbouring datasets have the same clients, and differ in that one client's updates are zero. That
-// client's data therefore must not decide whether the others' updates count (privacyGuaranteeProblems).
+// client's data therefore must not decide whether the others' updates count (privacy_guarantee.h).
 //
 // privacy_summary.h says whom each variant trusts and what ε does not cover.
 
@@ -37,6 +37,8 @@ void addRound(PrivacyHistory& history, const RunSpec& spec);
 std::optional<RdpAccountant> serverAccountantOf(const RunSpec& spec);
 /// The last round that stays within the privacy budget; empty without a budget.
 std::optional<std::int64_t> roundsInBudget(const RunSpec& spec, const PrivacyHistory& earlier = {});
+/// True if a stop condition or the privacy budget limits the number of rounds.
+bool hasRoundLimit(const RunSpec& spec);
 /// The settings with their privacy budget replaced by the limit on rounds that it implies after `earlier`.
 RunSpec withBudgetAsRounds(RunSpec spec, const PrivacyHistory& earlier);
 

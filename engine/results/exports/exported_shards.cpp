@@ -6,7 +6,7 @@
 namespace rondo {
 
 std::optional<ShardNames> shardNamesOf(const RunStarted& started) {
-    const auto spec = parseRunSpec(started.spec, SettingsUse::Record);
+    const auto spec = parseRunSpec(started.spec);
     return spec && traitsOf(*spec).sharding ? ShardNames::of(resolveRun(*spec)) : std::nullopt;
 }
 

@@ -211,7 +211,7 @@ class PerfettoExport final : public RunExport {
     void start(const RunStarted& started) {
         describeRun(nameOfRun(started));
         shards_ = shardNamesOf(started);
-        const auto spec = parseRunSpec(started.spec, SettingsUse::Record);
+        const auto spec = parseRunSpec(started.spec);
         largeModel_ = spec && traitsOf(*spec).represented;
     }
 

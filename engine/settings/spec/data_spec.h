@@ -132,6 +132,9 @@ struct DataUse {
     std::string clientColumn = {};  ///< the column that names each row's client; empty if there is none
     /// True under differential privacy: the schema must not depend on the training samples.
     bool privateRows = false;
+    /// Shuffles and holds out the private rows of all clients together. Runs that were saved that way need
+    /// it.
+    bool pooledRows = false;
     bool operator==(const DataUse&) const = default;
 };
 /// Rows of a table, comma-separated or as spreadsheets save it: a label, and numbers and categories to tell

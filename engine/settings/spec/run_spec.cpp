@@ -203,8 +203,10 @@ void RunSpec::describe(SpecVisitor& v) {
 DataSpec dataOf(const RunSpec& spec) {
     const auto* byColumn = serves(spec) ? nullptr : std::get_if<ColumnSplit>(&spec.split);
     DataSpec data = spec.data;
+    const auto* table = std::get_if<CsvData>(&data);
     setUse(data, {.clientColumn = byColumn ? byColumn->column : std::string(),
-                  .privateRows = std::holds_alternative<DifferentialPrivacySpec>(spec.privacy)});
+                  .privateRows = std::holds_alternative<DifferentialPrivacySpec>(spec.privacy),
+                  .pooledRows = table && table->use.pooledRows});
     return data;
 }
 

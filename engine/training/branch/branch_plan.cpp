@@ -7,6 +7,7 @@
 #include "engine/base/functions.h"
 #include "engine/base/text.h"
 #include "engine/events/recording.h"
+#include "engine/results/stored_epsilon.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "engine/training/branch/branch_state.h"
@@ -26,12 +27,14 @@ struct PastReader {
     std::optional<Nanoseconds> firstStepBegan = {};
     std::optional<std::int64_t> firstStep = {}, workersChangedAt = {};
     std::int64_t steps = 0;
+    bool pooledRows = false;
 
     void take(const Event& event) {
         std::visit(Overloaded{
                        [this](const RunStarted& e) {
                            *this = {step, e};
                        },
+                       [this](const RunEnded& e) { pooledRows = recordedSchema(e).poolsPrivateRows(); },
                        [this](const RunBranched& e) { branches.push_back(e); },
                        [this](const FaultHappened& e) { faults.push_back(e); },
                        [this](const StepCompleted& e) {
@@ -117,7 +120,7 @@ Result<RunPast> readPast(const std::string& file, std::int64_t step) {
     if (!spec) return Problem{file, "the recorded settings cannot run here: " + spec.error()};
 
     const Lineage whole{forksOf(reader.branches), *spec, reader.started->unixMilliseconds};
-    RunPast past{whole.upTo(step), {}, std::move(reader.events), reader.firstStepBegan};
+    RunPast past{whole.upTo(step), {}, std::move(reader.events), reader.firstStepBegan, reader.pooledRows};
     for (const std::string& why : {whyNoBranch(past.lineage.spec), reader.whyStepIsUnusable()})
         if (!why.empty()) return Problem{file, why};
     if (past.lineage.forks.size() == whole.forks.size())

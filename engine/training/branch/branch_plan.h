@@ -18,6 +18,7 @@ struct RunPast {
     /// The recorded events that belong to these steps (isOfPast); empty for settings that have not run.
     std::vector<Event> events = {};
     std::optional<Nanoseconds> firstStepBegan = {};
+    bool pooledRows = false;  ///< see DataUse
 };
 
 /// True for the events that a branch at `step` takes over: losses, evaluations and warnings of divergence.

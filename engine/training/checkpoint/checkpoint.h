@@ -31,7 +31,8 @@ struct RunProgress {
     double seconds = 0, wallSeconds = 0;  ///< as in the report
     double bubbleSum = 0;                 ///< bubble fractions over the steps
     std::int64_t bubbleSteps = 0;
-    std::vector<WorldFigures> worlds;  ///< in order
+    std::vector<WorldFigures> worlds;     ///< in order
+    std::string epsilonVoidBecause = {};  ///< see privacy_guarantee.h
 };
 
 /// The state of a run between two steps, complete enough to continue with the same results. If steps overlap

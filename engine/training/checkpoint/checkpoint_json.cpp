@@ -165,8 +165,8 @@ struct CheckpointFormat : PlainJson {
         io("ranks", ranks);
     }
     static void fields(auto& io, MaybeConst<RunProgress> auto& progress) {
-        auto& [history, payloadBytes, samples, seconds, wallSeconds, bubbleSum, bubbleSteps, worlds] =
-            progress;
+        auto& [history, payloadBytes, samples, seconds, wallSeconds, bubbleSum, bubbleSteps, worlds,
+               epsilonVoidBecause] = progress;
         io("history", history);
         io("payload_bytes", payloadBytes);
         io("samples", samples);
@@ -175,6 +175,7 @@ struct CheckpointFormat : PlainJson {
         io("bubble_sum", bubbleSum);
         io("bubble_steps", bubbleSteps);
         io("worlds", worlds);
+        newer(io, "epsilon_void_because", epsilonVoidBecause);
     }
     static void fields(auto& io, MaybeConst<DataPlace> auto& place) {
         auto& [epoch, used] = place;
@@ -219,7 +220,7 @@ void require(bool valid, const std::string& where, const std::string& what) {
 }
 
 RunSpec specIn(const json::object& all, const std::string& where) {
-    auto spec = runSpecFrom(all.at("spec"), SettingsUse::Record);
+    auto spec = runSpecFrom(all.at("spec"));
     if (spec) return std::move(*spec);
     Problems problems = spec.problems();
     for (Problem& problem : problems)

@@ -7,7 +7,7 @@
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
-#include "engine/settings/validate.h"
+#include "engine/settings/privacy_guarantee.h"
 #include "engine/training/checkpoint/federated_state.h"
 #include "engine/training/checkpoint/resume.h"
 
@@ -98,10 +98,7 @@ std::vector<std::string> federatedResumeWarnings(const Checkpoint& checkpoint, c
         warnings.emplace_back(
             "Differential privacy is off from here on, so the checkpoint's ε does not hold for "
             "the resumed model.");
-    if (const Problems flaws = privacyGuaranteeProblems(checkpoint.spec); accountant && !flaws.empty())
-        warnings.push_back("ε may not hold for the rounds before the checkpoint, because they used " +
-                           flaws.front().where +
-                           ", which let one client's data decide whether other updates counted.");
+    if (!whyEpsilonIsVoid(checkpoint).empty() || !whyEpsilonIsVoid(spec).empty()) return warnings;
     if (accountant && !std::isfinite(accountant->after(checkpoint.stepsDone)))
         warnings.emplace_back("ε is infinite, because some rounds before the checkpoint had no noise.");
     else if (accountant)
@@ -109,6 +106,13 @@ std::vector<std::string> federatedResumeWarnings(const Checkpoint& checkpoint, c
             "ε includes the rounds before the checkpoint. Rounds that any other run has trained "
             "from this checkpoint spend additional privacy, which is not counted.");
     return warnings;
+}
+
+std::string whyEpsilonIsVoid(const Checkpoint& checkpoint) {
+    if (checkpoint.stepsDone == 0) return {};
+    const RunProgress& progress = checkpoint.progress;
+    if (!progress.epsilonVoidBecause.empty()) return progress.epsilonVoidBecause;
+    return whyEpsilonIsVoid(checkpoint.spec, checkpoint.schema.value_or(DataSchema()), faultsOf(progress));
 }
 
 PrivacyHistory privacyHistoryOf(const Checkpoint& checkpoint) {

@@ -18,6 +18,9 @@ Problems federatedResumeProblems(const Checkpoint& checkpoint, const RunSpec& sp
 /// Warnings for the user about what the resumed run cannot continue or guarantee.
 std::vector<std::string> federatedResumeWarnings(const Checkpoint& checkpoint, const RunSpec& spec);
 
+/// Why ε is not known to hold for the checkpoint's rounds (privacy_guarantee.h); empty if it is.
+std::string whyEpsilonIsVoid(const Checkpoint& checkpoint);
+
 /// The privacy that the checkpoint's rounds have spent; empty for runs without clients.
 PrivacyHistory privacyHistoryOf(const Checkpoint& checkpoint);
 

@@ -30,8 +30,9 @@ DataSpec asReleased(DataSpec data);
 /// recognised by its schema matching only that reading. A table whose label was guessed differently is read
 /// with the label in the schema.
 template <class Read>
-auto readAsTrained(const DataSpec& data, const std::optional<DataSchema>& schema, const Read& read) {
+auto readAsTrained(DataSpec data, const std::optional<DataSchema>& schema, const Read& read) {
     if (!schema) return read(asReleased(data));
+    if (schema->poolsPrivateRows()) data = withPooledRows(std::move(data));
     std::optional<decltype(read(data))> present;
     std::optional<BadInput> refusal;
     try {

@@ -12,6 +12,7 @@
 #include "engine/base/format_text.h"
 #include "engine/base/text.h"
 #include "engine/data/client_split.h"
+#include "engine/data/released_guesses.h"
 #include "engine/results/memory_need.h"
 #include "engine/results/recorded_run.h"
 #include "engine/training/branch/branch_state.h"
@@ -196,10 +197,11 @@ class PastRun final : public EventSink {
 };
 
 /// The parent, its ancestors and the branch all train on the same data.
-DataSource readingOnce(DataSource source) {
+DataSource readingOnce(DataSource source, bool pooledRows) {
     using Read = std::pair<DataSpec, std::shared_ptr<const Dataset>>;
-    return [source = std::move(source), last = std::make_shared<Read>()](const RunSpec& spec,
-                                                                         const LoadWatch& watch) {
+    return [source = std::move(source), pooledRows, last = std::make_shared<Read>()](RunSpec spec,
+                                                                                     const LoadWatch& watch) {
+        if (pooledRows) spec.data = withPooledRows(std::move(spec.data));
         if (!last->second || !(last->first == spec.data)) *last = {spec.data, source(spec, watch)};
         return last->second;
     };
@@ -232,7 +234,7 @@ std::vector<Event> eventsBeforeBranch(std::vector<Event> events, const std::vect
 
 std::optional<TrainingOptions> recomputePast(const BranchPlan& plan, const RunControl& control,
                                              EventSink& sink, TrainingOptions options) {
-    options.source = readingOnce(std::move(options.source));
+    options.source = readingOnce(std::move(options.source), plan.past.pooledRows);
     PastRun past(plan, sink, options);
     std::vector<Fork> forks = plan.forks;
     std::shared_ptr<const Checkpoint> start;

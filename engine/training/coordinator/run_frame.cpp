@@ -24,6 +24,7 @@
 #include "engine/results/measured.h"
 #include "engine/results/memory_need.h"
 #include "engine/results/memory_remedies.h"
+#include "engine/settings/privacy_guarantee.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "engine/training/branch/branch.h"
@@ -226,14 +227,42 @@ void RunFrame::prepare(const DataSource& source) {
     plannedSteps_ = prediction_.steps.value_or(0);
     requireCheckpoints(spec_, options_);
     if (resumed_) checkResume();
+    checkPrivacyGuarantee();
     const std::string drawn = takeInitialWeights();
     prepareMore();
     publishStart();
     if (!drawn.empty()) notice(Notice::Kind::Information, drawn);
     for (const std::string& warning : otherData) notice(Notice::Kind::Warning, warning);
+    publishPrivacyNotices();
     if (!resumed_) return;
     options_.branch ? publishPast() : publishHistory();
     publishResumeNotices();
+}
+
+void RunFrame::checkPrivacyGuarantee() {
+    if (resumed_) epsilonVoidBecause_ = whyEpsilonIsVoid(*resumed_);
+    if (epsilonVoidBecause_.empty()) epsilonVoidBecause_ = whyEpsilonIsVoid(spec_, data_->schema, {});
+    if (epsilonVoidBecause_.empty() || !prediction_.epsilon) return;
+    prediction_.epsilon = kUnboundedEpsilon;
+    result_.report.predicted = toJson(prediction_);
+}
+
+void RunFrame::publishPrivacyNotices() {
+    if (!std::holds_alternative<DifferentialPrivacySpec>(spec_.privacy)) return;
+    if (!epsilonVoidBecause_.empty()) {
+        const bool inherited = resumed_ && !whyEpsilonIsVoid(*resumed_).empty();
+        return notice(Notice::Kind::Warning, std::string(kNoGuarantee) +
+                                                 (inherited ? ". It was lost before the checkpoint" : "") +
+                                                 ", because " + epsilonVoidBecause_ + ".");
+    }
+    const auto warnOfModel = [this](const std::string& setting) {
+        notice(Notice::Kind::Warning,
+               "ε treats the model in " + setting +
+                   " as public. If it was trained on these clients' data, the privacy that it spent is not "
+                   "counted. Resume from a checkpoint to continue the count.");
+    };
+    if (!spec_.weights.startFrom.empty()) warnOfModel("model.start_from");
+    if (!spec_.distill.from.empty()) warnOfModel("distill.teacher");
 }
 
 void RunFrame::publishResumeNotices() {
@@ -443,6 +472,11 @@ void RunFrame::failed(std::string why) {
 TrainingResult RunFrame::end() {
     if (options_.live)
         options_.live->finish({static_cast<std::int32_t>(result_.report.steps), result_.weights});
+    if (result_.report.status == RunState::Failed && result_.weights.empty() &&
+        result_.report.steps > first_.value && traits_.trains && !spec_.weights.modelled)
+        noticeFromOutside(Notice::Kind::Warning,
+                          "No weights can be saved, because the run failed before a complete model was "
+                          "gathered from the workers. Set evaluate_every or save checkpoints to keep one.");
     result_.report.notices = sink_.sentences();
     result_.report.eventsDropped = sink_.dropped() - droppedBefore_;
     // The prediction describes only the steps that were made with the present settings.

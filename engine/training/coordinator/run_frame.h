@@ -55,6 +55,8 @@ class RunFrame {
     void warnOfRestart();
     /// True if a resumed run had met a stop condition before its checkpoint.
     bool hasNothingToTrain() const { return !metCondition_.empty(); }
+    /// Why ε does not hold for this run, as far as that is known at its start; empty if it does.
+    const std::string& epsilonVoidBecause() const { return epsilonVoidBecause_; }
     /// Prepares for checkpoints. `give` is called for each worker at the border of a save, before the worker
     /// passes it. False: such a run can't have any; requests are answered with the reason.
     bool beginSaving(std::function<void(Rank, const Save&)> give);
@@ -93,6 +95,8 @@ class RunFrame {
     void readAsItWas();
     std::string takeInitialWeights();
     void checkResume();
+    void checkPrivacyGuarantee();
+    void publishPrivacyNotices();
     std::string conditionMetByCheckpoint() const;
     void publishStart();
     void publishPast();
@@ -106,7 +110,8 @@ class RunFrame {
     std::int64_t plannedSteps_ = 0;      // 0: until a condition is met
     const std::uint64_t droppedBefore_;  // by earlier runs with the same sink
     const std::shared_ptr<const Checkpoint>
-        asSaved_;               ///< the resumed checkpoint, with any state that these settings drop
+        asSaved_;  ///< the resumed checkpoint, with any state that these settings drop
+    std::string epsilonVoidBecause_;
     std::string metCondition_;  ///< a clause about the stop condition that it has met, if any
 };
 

@@ -8,6 +8,7 @@
 #include "engine/results/large_model_report.h"
 #include "engine/results/measured_memory.h"
 #include "engine/results/time_split.h"
+#include "engine/settings/privacy_guarantee.h"
 #include "engine/training/checkpoint/federated_resume.h"
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/ranks/shared_run.h"
@@ -31,6 +32,7 @@ void TrainingFrame::beginTraining(Runtime& clock) {
     monitor_.emplace(spec_, *data_, clock, control_, sink_, sequence_, result_.model);
     showModel();
     monitor_->copyTo(options_.live);
+    monitor_->voidEpsilon(epsilonVoidBecause());
     if (!resumed_) monitor_->projectEqualWeights();
     BubbleMeter::Sum before;
     if (resumed_) {
@@ -82,9 +84,24 @@ void TrainingFrame::measure(std::vector<WorldFigures> finished, FiguresOfRanks l
     if (report.stages) report.stages->bubbleFraction = bubbles_->fraction();
 }
 
+/// The server counts ε as if the accounting held, so that a privacy budget still limits the rounds.
+void TrainingFrame::withdrawVoidEpsilon() {
+    Report& report = result_.report;
+    if (!report.epsilon) return;
+    if (epsilonVoidBecause().empty()) {
+        const std::string injected = whyEpsilonIsVoid(spec_, data_->schema, report.faults);
+        if (injected.empty()) return;
+        notice(Notice::Kind::Warning, std::string(kNoGuarantee) + ", because " + injected + ".");
+    }
+    report.epsilon = kUnboundedEpsilon;
+    for (HistoryEntry& entry : report.history)
+        if (entry.epsilon) entry.epsilon = kUnboundedEpsilon;
+}
+
 void TrainingFrame::conclude(std::int64_t plannedSteps, const std::exception_ptr& failure) {
     Report& report = result_.report;
     report.history = monitor_->takeHistory();
+    withdrawVoidEpsilon();
     if (failure) std::rethrow_exception(failure);
     if (!result_.weights.empty()) measureWeights(report, result_.weights, initialWeights_);
     if (!report.history.empty()) {
@@ -95,7 +112,13 @@ void TrainingFrame::conclude(std::int64_t plannedSteps, const std::exception_ptr
     }
     const bool reachedPlan = hasNothingToTrain() || (plannedSteps > 0 && report.steps >= plannedSteps);
     report.status = reachedPlan || monitor_->conditionMet() ? RunState::Finished : RunState::Stopped;
-    if (const auto most = roundsInBudget(spec_, monitor_->earlierPrivacy()); most && report.steps >= *most)
+    const auto most = roundsInBudget(spec_, monitor_->earlierPrivacy());
+    if (!most || report.steps < *most) return;
+    if (report.epsilon == kUnboundedEpsilon)
+        notice(Notice::Kind::Information, "privacy.max_epsilon ended the run after " +
+                                              counted(*most, "round") +
+                                              ", although the run has no privacy guarantee.");
+    else
         notice(Notice::Kind::Information,
                "The privacy budget is exhausted: ε = " + roundedNumber(*report.epsilon) + " after " +
                    counted(*most, "round") + ", and another round would exceed the limit of " +

@@ -30,6 +30,9 @@ class TrainingFrame : public RunFrame {
 
     std::optional<TrainingMonitor> monitor_;
     std::optional<BubbleMeter> bubbles_;
+
+  private:
+    void withdrawVoidEpsilon();
 };
 
 }  // namespace rondo

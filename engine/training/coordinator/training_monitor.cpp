@@ -7,6 +7,7 @@
 #include "engine/algorithms/robustness/data_poisoning.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/model/learning_rates.h"
+#include "engine/settings/privacy_guarantee.h"
 #include "engine/training/ranks/torch_worker.h"
 #include "engine/training/tensors/evaluator.h"
 
@@ -227,6 +228,7 @@ RunProgress TrainingMonitor::progressAt(Step border, std::vector<HistoryEntry> h
     const auto [fractions, steps] = bubbles.sum();
     progress.bubbleSum = fractions;
     progress.bubbleSteps = steps;
+    progress.epsilonVoidBecause = epsilonVoidBecause_;
     return progress;
 }
 
@@ -279,7 +281,8 @@ void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& work
     entry.testAccuracy = scores.accuracy;
     entry.testLoss = scores.loss;
     entry.consensusDistance = distance;
-    if (privacy_) entry.epsilon = privacy_->after(entry.round);
+    if (privacy_)
+        entry.epsilon = epsilonVoidBecause_.empty() ? privacy_->after(entry.round) : kUnboundedEpsilon;
     if (hasRateSchedule(spec_) && stepsDone > 0)
         entry.learningRate = LearningRates(spec_, plannedSteps_).at(stepsDone - 1);
     history_.push_back(entry);

@@ -85,6 +85,8 @@ class TrainingMonitor {
 
     /// Composes the ε of the history with the rounds before a checkpoint. Before the first step.
     void composePrivacy(PrivacyHistory earlier);
+    /// Makes ε infinite in all later evaluations and checkpoints, unless `reason` is empty.
+    void voidEpsilon(std::string reason) { epsilonVoidBecause_ = std::move(reason); }
     const PrivacyHistory& earlierPrivacy() const { return earlierPrivacy_; }
 
     /// For each rank after each step. Blocks ranks in lock-step while rank 0 evaluates. Others continue; on
@@ -183,6 +185,7 @@ class TrainingMonitor {
     DivergenceWatch divergence_;
     std::optional<Samples> marked_;  ///< test pictures with the back door's mark, once it is tried
     PrivacyHistory earlierPrivacy_;
+    std::string epsilonVoidBecause_;
     std::optional<RdpAccountant> privacy_;  ///< of clients, if noise protects it
 
     // For the speed since it was published last.

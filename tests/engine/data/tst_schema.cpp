@@ -316,6 +316,31 @@ class TestSchema : public QObject {
         }
     }
 
+    void underDifferentialPrivacy_aClientsSamplesDependOnItsOwnRows() {
+        const auto ofOthers = [&](int extraRows, bool separateTest, std::uint64_t seed) {
+            const auto row = [&](int line) {
+                const int i = line < extraRows ? 4 * (100 + line) : line - extraRows;
+                return QString::number(i % 4) + ',' + noise(i) + ',' + kindOf(i / 4);
+            };
+            CsvData data{.path = table("site,pay,kind", 200 + extraRows, row),
+                         .label = "kind",
+                         .standardise = false,
+                         .use = {"site", true}};
+            if (separateTest) data.testPath = table("site,pay,kind", 60, row);
+            const Samples train = loadDataset(data, seed).train;
+            std::vector<float> values;
+            for (std::size_t i = 0; i < train.writers.size(); ++i)
+                if (train.writers[i] != 0) values.push_back(train.values[i]);
+            return values;
+        };
+        for (const bool separateTest : {false, true})
+            for (const std::uint64_t seed : {1, 2}) {
+                const std::vector<float> before = ofOthers(0, separateTest, seed);
+                QCOMPARE(std::ssize(before), separateTest ? 150 : 120);
+                for (const int extraRows : {1, 17}) QCOMPARE(ofOthers(extraRows, separateTest, seed), before);
+            }
+    }
+
     void splitByColumn_givesEachValueAClient_evenWithASingleRow() {
         const std::string path = table("hospital,height,kind", 100, [](int i) {
             return QString::number(i < 10 ? i + 3 : i % 3) + ',' + noise(i) + ',' + kindOf(i);

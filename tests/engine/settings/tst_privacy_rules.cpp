@@ -2,7 +2,9 @@
 #include <QTest>
 
 #include "engine/settings/capabilities.h"
+#include "engine/settings/privacy_guarantee.h"
 #include "engine/settings/run_spec_json.h"
+#include "tests/support/every_setting.h"
 #include "tests/support/message_facts.h"
 #include "tests/support/test_main.h"
 
@@ -47,13 +49,6 @@ class TestPrivacyRules : public QObject {
             "model.norm: differential privacy…batch…group");
         row("masked and compressed", R"(,"secure_aggregation":true)", R"(compression={"kind":"sign"})",
             "compression.kind: secure aggregation…sign");
-        row("masked with a deadline", R"(,"secure_aggregation":true)", "algorithm.deadline_seconds=5",
-            "algorithm.deadline_seconds: …client's data…ε would not hold; remove the deadline");
-        row("masked with a battery", R"(,"secure_aggregation":true)",
-            R"(cluster.devices=[{"kind":"phone"},{"kind":"phone","battery_joules":9}])",
-            "…cluster.devices.1.battery_joules: …ε would not hold; remove the battery");
-        row("kill by the clock", "", R"(faults=[{"kind":"kill","worker":1,"at_second":2}])",
-            "faults.0.at_second: …other clients' data…use at_step instead");
         row("masked pair", R"(,"secure_aggregation":true)", "algorithm.fraction=0.02",
             "algorithm.fraction: …at least 3");
         row("secure is no boolean", R"(,"secure":"very")", "", "privacy.secure");
@@ -66,6 +61,32 @@ class TestPrivacyRules : public QObject {
         const auto read = changed(changes);
         QVERIFY(!read.ok());
         VERIFY_FACTS(read.error(), "…" + says.toStdString() + "…");
+    }
+
+    void everySettingOfAPrivateRun_isClassified() {
+        // No private run can have these kinds, or the settings under them.
+        QStringList refused{"data.kind=text", "privacy.kind=none", "privacy.kind=secure_aggregation"};
+        for (const SettingWords& setting : everySetting()) {
+            const auto isRefused = [&](const std::string& kind) {
+                return refused.contains(QString::fromStdString(kind).replace(": ", "="));
+            };
+            const std::string& path = setting.path;
+            if (path.starts_with("requests") || path.starts_with("serving") ||
+                setting.type.find("object") != std::string::npos ||
+                std::ranges::any_of(setting.under, isRefused))
+                continue;
+            if (setting.type != "kind") {
+                QVERIFY2(isClassifiedForPrivacy(path), path.c_str());
+                continue;
+            }
+            for (const std::string& choice : setting.choices) {
+                const QString kind = QString::fromStdString(path) + ".kind=" + QString::fromStdString(choice);
+                if (isClassifiedForPrivacy(kind.toStdString()) || refused.contains(kind)) continue;
+                QVERIFY2(path == "algorithm" || path == "model" || path == "defence", qPrintable(kind));
+                QVERIFY2(!changed({kind, "privacy.kind=dp"}), qPrintable(kind));
+                refused << kind;
+            }
+        }
     }
 
     void batchStatistics_thatGetNoNoise_areAccepted() {

@@ -25,7 +25,7 @@ void readFigures(RecordedRun& run) {
     }
     if (ends->started) {
         run.begun = ends->started->unixMilliseconds;
-        if (auto spec = parseRunSpec(ends->started->spec, SettingsUse::Record)) {
+        if (auto spec = parseRunSpec(ends->started->spec)) {
             run.name = QString::fromStdString(spec->name);
             run.algorithm = algorithmWords(*spec);
             run.spec = std::make_shared<const RunSpec>(std::move(*spec));

@@ -12,6 +12,7 @@
 
 #include "engine/base/random.h"
 #include "engine/events/event_blocks.h"
+#include "engine/results/stored_epsilon.h"
 
 namespace rondo::ui {
 
@@ -186,7 +187,9 @@ LoadedRecording loadInTimeOrder(const QString& file, std::size_t mostEvents, con
                 std::min(mostEvents, static_cast<std::size_t>(QFileInfo(file).size()) / kUsualBytesPerEvent));
     Gathered gathered(all, mostEvents);
     bool full = false;
+    StoredEpsilonCheck epsilon;
     const auto end = readEvents(file.toStdString(), [&](std::vector<Event>& some) {
+        epsilon.annotate(some);
         full = !gathered.take(some);
         return !full && !stop.stop_requested();
     });

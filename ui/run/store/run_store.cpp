@@ -101,7 +101,7 @@ void RunStore::take(const RunStarted& event, Changes& changes) {
     forget();
     listOf<MemberChanged>() = std::move(machines);
     run_.started = event;
-    auto parsed = parseRunSpec(event.spec, SettingsUse::Record);
+    auto parsed = parseRunSpec(event.spec);
     if (parsed) run_.resolved = resolveRun(std::move(*parsed));
     if (event.virtualTime) run_.capacities = LinkCapacities(spec());
     run_.places = RankPlaces(std::min(event.workers, kMostRanks), serversOf(spec()));

@@ -1,6 +1,7 @@
 #include "ui/views/topology/diagram_banner.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "engine/algorithms/robustness/robust_aggregation.h"
 #include "ui/kit/number_text.h"
@@ -139,6 +140,7 @@ QStringList findingWordings(const DiagramScene& scene, const Diagram& diagram) {
 QStringList privacyWordings(const DiagramScene& scene, const RunVerdict& verdict) {
     const QString method = tr("Differential privacy clips each update and adds noise.");
     if (!scene.hasRun() || !verdict.epsilon) return {method, tr("Differential privacy adds noise.")};
+    if (!std::isfinite(*verdict.epsilon)) return {tr("This run has no privacy guarantee: ε is unbounded.")};
     const QString spent = epsilonText(*verdict.epsilon);
     return {tr("%1 It has spent ε = %2.").arg(method, spent),
             tr("Differential privacy has spent ε = %1.").arg(spent)};

@@ -79,7 +79,7 @@ class TestRecordings final : public QObject {
         QCOMPARE(loaded.count() + failed.count(), 0);
     }
 
-    void releasedRun_keepsSettingsThatANewRunCannotHave() {
+    void releasedPrivateRun_keepsItsDeadline() {
         RunStore store;
         const auto end = readEvents(RONDO_ROOT "/tests/training/released/private-deadline.rondo",
                                     [&](std::vector<Event> events) {
