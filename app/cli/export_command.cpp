@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <stdexcept>
 
 #include "app/cli/commands.h"
 #include "app/command_line/program.h"
@@ -14,6 +15,7 @@
 #include "engine/events/recording.h"
 #include "engine/results/exports/jobs_export.h"
 #include "engine/results/exports/run_export.h"
+#include "engine/results/stored_epsilon.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/report/jobs_recording.h"
 
@@ -112,14 +114,14 @@ class ExportFile {
         if (!atomic_) open();
         atomic_->write(std::as_bytes(std::span(bytes)));
     }
-    /// Throws BadInput if it can't be written.
+    /// Throws std::runtime_error if it can't be written.
     void finish() {
         if (file_ == "-") return printData(forStandardOutput_);
         const Problems problems = atomic_->finish();
         if (problems.empty()) return;
         std::error_code kept;  // with other files in it the folder stays
         if (madeFolder_) fs::remove(folder_, kept);
-        throw BadInput(problems);
+        throw std::runtime_error(textOf(problems));
     }
     const std::string& name() const { return file_; }
     std::uint64_t bytes() const { return bytes_; }
@@ -128,6 +130,7 @@ class ExportFile {
     void open() {
         std::error_code error;
         if (!folder_.empty()) madeFolder_ |= fs::create_directories(folder_, error);
+        if (error == std::errc::no_space_on_device) throw std::system_error(error, folder_.string());
         if (error) throw BadInput(Problem{folder_.string(), "cannot create this folder: " + error.message()});
         atomic_ = std::make_unique<AtomicFile>(file_);
     }
@@ -222,6 +225,7 @@ int exportCommand(const ExportOptions& options) {
 
     std::unique_ptr<RunExport> run = maker.make();
     std::uint64_t events = 0, runs = 0;
+    StoredEpsilonCheck epsilon;
     const auto end = readEvents(options.file, [&](std::vector<Event>& some) {
         for (const Event& event : some) {
             // A class may have had several runs: the last one counts, as where a recording is replayed.
@@ -233,6 +237,7 @@ int exportCommand(const ExportOptions& options) {
             run->take(event);
             ++events;
         }
+        epsilon.annotate(some);
         if (const std::string bytes = run->takeBytes(); !bytes.empty()) file.write(bytes);
         return true;
     });
@@ -244,6 +249,7 @@ int exportCommand(const ExportOptions& options) {
 
     if (end->cut)
         std::fprintf(stderr, "note: %s; the events up to there were exported\n", end->cut->text().c_str());
+    if (!epsilon.warning().empty()) std::fprintf(stderr, "warning: %s\n", epsilon.warning().c_str());
     if (runs > 1)
         std::fprintf(stderr, "note: only the last of %s was exported\n", counted(runs, "run").c_str());
     return printExported(options, maker.format, file, events, end->cut);

@@ -30,7 +30,7 @@ namespace fs = std::filesystem;
 void writeLessonFile(const std::string& file, const std::string& text) {
     AtomicFile out(file);
     out.write(std::as_bytes(std::span(text)));
-    if (const Problems problems = out.finish(); !problems.empty()) throw BadInput(problems);
+    if (const Problems problems = out.finish(); !problems.empty()) throw std::runtime_error(textOf(problems));
 }
 
 /// Runs rondo-cli and returns the JSON that it prints. A run that fails on purpose still prints its report.

@@ -1,5 +1,6 @@
 #include <boost/json/object.hpp>
 #include <filesystem>
+#include <stdexcept>
 
 #include "app/cli/commands.h"
 #include "app/command_line/program.h"
@@ -43,7 +44,7 @@ int exportWeightsCommand(const ExportModelOptions& options) {
     if (Problems problems = writeWeights(out, model.spec, model.plan, model.weights, model.trained,
                                          bits == 16 ? Precision::Half : Precision::Float);
         !problems.empty())
-        throw BadInput(std::move(problems));
+        throw std::runtime_error(textOf(problems));
     const std::string said = options.json ? prettyPrint({{"to", options.to}, {"file", out}, {"bits", bits}})
                                           : out + ": " + counted(model.plan.parameters(), "parameter") +
                                                 " in fp" + std::to_string(bits);
@@ -64,7 +65,7 @@ int exportCCommand(const ExportModelOptions& options) {
     const std::string out = options.out.empty()
                                 ? newFileName(std::filesystem::path(options.file).stem().string(), ".c")
                                 : options.out;
-    if (!writeFile(out, text)) return kBadInput;
+    if (!writeFile(out, text)) return kRunFailed;
     const ModelFootprint footprint = footprintOf(model.plan, precision);
     const std::vector<DeviceInference> devices = estimateDeviceInference(footprint, model.plan.input);
     const std::string avr = avrLimitOf(model.plan, precision);

@@ -1,5 +1,7 @@
 #include "app/trainer/model_file.h"
 
+#include <stdexcept>
+
 #include "app/trainer/onnx_file.h"
 #include "engine/base/atomic_file.h"
 #include "engine/training/checkpoint/model_data.h"
@@ -16,7 +18,7 @@ void exportModel(const SavedModel& model, std::string_view kind, const std::stri
                                                 : cFileOf(model, file, Precision::Int8, rawInputs);
     AtomicFile out(file);
     out.write(std::as_bytes(std::span(bytes)));
-    if (Problems problems = out.finish(); !problems.empty()) throw BadInput(std::move(problems));
+    if (Problems problems = out.finish(); !problems.empty()) throw std::runtime_error(textOf(problems));
 }
 
 std::string_view modelKindOf(std::string_view file) {

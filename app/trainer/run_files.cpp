@@ -69,6 +69,8 @@ Problems writeModel(const std::string& file, const TrainingResult& result) {
                     file);
     } catch (const BadInput& bad) {
         return bad.problems();
+    } catch (const std::runtime_error& unwritten) {
+        return {{"", unwritten.what()}};
     }
     return {};
 }

@@ -127,6 +127,22 @@ class TestOutputs : public QObject {
             QVERIFY2(outcome.code == 1 && outcome.err.count("standard output: ") == 1, qPrintable(command));
         }
     }
+    void anExportToAFullDisk_isAFailureAndNotBadInput() {
+        QCOMPARE(cli("run s.json --quiet --weights full.safetensors").code, 0);
+        for (const QString source : {"r.rondo --to csv", "full.safetensors --to c",
+                                     "full.safetensors --to onnx", "full.safetensors --to safetensors"}) {
+            const Outcome outcome = cli("export " + source + " --out /dev/full");
+            QVERIFY2(outcome.code == 1 && outcome.err.contains("/dev/full"), qPrintable(source));
+            QCOMPARE(cli("export " + source + " --out no/folder").code, 2);
+        }
+    }
+    void aRunThatLosesItsOnlyModel_saysSoInItsReport() {
+        const Outcome outcome = cli(
+            R"(run s.json --quiet --json --weights lost.safetensors --set run_on=processes )"
+            R"(--set algorithm={"kind":"zero","stage":3} --set faults=[{"kind":"kill","worker":1,"at_step":2}])");
+        QVERIFY(outcome.code == 1 && !QFile::exists(at("lost.safetensors")));
+        QVERIFY(outcome.out.contains("No weights can be saved") && outcome.err.contains("not written"));
+    }
     void quietResume_stillSaysWhatDiffers() {
         QCOMPARE(cli("run s.json --quiet --set stop.steps=2 --checkpoint quiet.safetensors").code, 0);
         const Outcome resumed =

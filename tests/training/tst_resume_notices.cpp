@@ -78,6 +78,7 @@ class TestResumeNotices : public QObject {
         };
         row("nothing", {kTopK}, {"name=other", "evaluate_every=3"}, 0, "");
         row("nothing in SSP", {kStale}, {}, 0, "");
+        row("more workers", {}, {"workers=6"}, 1, "…global batch…from 24 to 48…set batch to 4…");
         row("rate", {}, {"optimizer.learning_rate=5"}, 1, "…optimizer.learning_rate was 0.05 and is now 5…");
         row("schedule", {"optimizer.schedule=cosine", "optimizer.decay_steps=9"},
             {R"(optimizer={"kind": "sgd", "learning_rate": 0.05})"}, 1, "…optimizer.schedule was cosine…");

@@ -83,6 +83,21 @@ void addEndedFaults(const Checkpoint& checkpoint, const RunSpec& spec, Notices& 
                           " that had not ended at the checkpoint.");
 }
 
+/// The samples in one step of all workers together; 0 with clients, whose work does not depend on the
+/// workers.
+std::int64_t globalBatchOf(const RunSpec& spec) {
+    return traitsOf(spec).hasClients() ? 0 : meshOf(spec).data * spec.batch;
+}
+
+std::string globalBatchChange(const Checkpoint& checkpoint, const RunSpec& spec) {
+    const std::int64_t before = globalBatchOf(checkpoint.spec), now = globalBatchOf(spec),
+                       replicas = meshOf(spec).data;
+    if (before == now) return {};
+    return " The global batch changes from " + std::to_string(before) + " to " + counted(now, "sample") +
+           (before % replicas == 0 ? "; set batch to " + std::to_string(before / replicas) + " to keep it."
+                                   : ".");
+}
+
 }  // namespace
 
 std::string changedSettingsNotice(const Checkpoint& checkpoint, const RunSpec& spec) {
@@ -90,7 +105,8 @@ std::string changedSettingsNotice(const Checkpoint& checkpoint, const RunSpec& s
     for (const SettingChange& change : changedTrainingSettings(checkpoint, spec))
         list +=
             (list.empty() ? "" : "; ") + change.path + " was " + change.before + " and is now " + change.now;
-    return list.empty() ? list : "The settings differ from the checkpoint's: " + list + ".";
+    if (list.empty()) return list;
+    return "The settings differ from the checkpoint's: " + list + "." + globalBatchChange(checkpoint, spec);
 }
 
 Notices lostStateNotices(const Checkpoint& checkpoint, const RunSpec& spec, std::int64_t killedWorkers) {
