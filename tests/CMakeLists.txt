@@ -95,6 +95,7 @@ endif()
 foreach(script prepare quick style)
     rondo_test(scripts/test_${script} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/scripts/test_${script}.py --verbose)
 endforeach()
+rondo_test(app/test_plan_memory /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/app/test_plan_memory.py ${PROJECT_BINARY_DIR} --verbose)
 set(RONDO_WEB_TESTS ${CMAKE_CURRENT_SOURCE_DIR}/web)
 rondo_test(web/test_page /usr/bin/python3 -B ${RONDO_WEB_TESTS}/test_page.py ${PROJECT_BINARY_DIR} --verbose)
 # One short trial, which checks the counts but not the speed.

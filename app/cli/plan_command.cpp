@@ -13,8 +13,10 @@
 #include "engine/base/text.h"
 #include "engine/base/text_columns.h"
 #include "engine/estimate/planner/calibration.h"
+#include "engine/estimate/planner/plan_advice.h"
 #include "engine/estimate/planner/plan_json.h"
 #include "engine/estimate/planner/plan_text.h"
+#include "engine/estimate/planner/recommendations.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo::cli {
@@ -47,6 +49,11 @@ boost::json::object plannedJson(const PlannedTraining& planned, std::size_t top)
                              {"fitting_plans", list.fitting},
                              {"rejected", std::move(rejected)}};
     if (list.fitting == 0) json["advice"] = adviceIfNothingFits(request, list);
+    boost::json::array& recommended = json["recommended"].emplace_array();
+    for (const Recommendation& one : recommendPlans(list))
+        recommended.push_back({{"goal", one.goal},
+                               {"text", one.method + ' ' + one.reason},
+                               {"plan", planJson(request, list.plans[one.plan])}});
     json["plans"] = std::move(plans);
     return json;
 }
@@ -87,17 +94,29 @@ std::string planTableText(std::span<const RankedPlan> plans) {
     return inColumns(lines, 1);
 }
 
+std::string answerText(const PlanRequest& request, const PlanList& list) {
+    const auto figures = [&](const PlanEstimate& estimate) {
+        const auto budget = budgetOf(request, estimate);
+        return "  " + speedText(estimate) + (budget ? " · " + budgetText(*budget) : "") + '\n';
+    };
+    const RankedPlan& first = list.plans.front();
+    std::string text;
+    if (list.plans.size() == 1) {
+        text = "Plan: " + describePlan(first.plan) + ".\n  " + largestOverhead(first.estimate.time) + '\n' +
+               figures(first.estimate);
+    } else {
+        for (const Recommendation& one : recommendPlans(list))
+            text += one.title + ": " + one.method + "\n  " + one.reason + '\n' +
+                    figures(list.plans[one.plan].estimate);
+    }
+    return list.fitting > 0 ? text : text + adviceIfNothingFits(request, list) + '\n';
+}
+
 std::string plannedText(const PlannedTraining& planned, std::size_t top) {
     const auto& [request, notes, list] = planned;
     std::string text = requestText(request);
     for (const std::string& note : notes) text.append("Note:     ").append(note).append("\n");
-    const RankedPlan& best = list.plans.front();
-    text += '\n';
-    if (list.fitting == 0)
-        text += adviceIfNothingFits(request, list) + '\n';
-    else
-        text += (list.plans.size() > 1 ? "Fastest plan: " : "Plan: ") + describePlan(best.plan) + ".\n" +
-                largestOverhead(best.estimate.time) + '\n';
+    text += '\n' + answerText(request, list);
 
     const auto shown = firstPlans(list.plans, top);
     text += '\n' + planTableText(shown) + '\n';
@@ -119,17 +138,28 @@ std::string plannedText(const PlannedTraining& planned, std::size_t top) {
 }
 
 int printMeasurements(bool json) {
-    PlanTable lines{{"Model", "GPUs", "Plan", "Measured", "Estimated", "Error", "Source"}};
+    PlanTable lines{{"Model", "GPUs", "Plan", "Measured", "Estimated", "Error", "Fit", "Source"}};
     boost::json::array rows;
-    double all = 0, megatron = 0, megatronRows = 0;
+    struct MeanError {
+        double sum = 0, rows = 0;
+        void add(double error) {
+            sum += std::abs(error);
+            ++rows;
+        }
+        double mean() const { return sum / rows; }
+    } all, megatron, fitted, leftOut;
     for (const MeasuredRun& measured : measuredRuns()) {
         const LargeRun run = largeRunOf(measured);
         const double estimated = estimatePlan(run).stepSeconds(), error = estimated / measured.seconds - 1;
-        all += std::abs(error) / static_cast<double>(measuredRuns().size());
-        if (measured.megatron) megatron += std::abs(error), ++megatronRows;
+        all.add(error);
+        if (measured.megatron) megatron.add(error);
+        if (!measured.outdated) (measured.fitted ? fitted : leftOut).add(error);
         lines.push_back({measured.title, groupedDigits(run.plan.gpus()) + " × " + run.gpu.title,
                          describePlan(run.plan), formatText("%.2f s", measured.seconds),
                          formatText("%.2f s", estimated), formatText("%+.1f%%", 100 * error),
+                         measured.fitted     ? "fitted"
+                         : measured.outdated ? "outdated"
+                                             : "left out",
                          measured.source});
         rows.push_back({{"model", measured.title},
                         {"source", measured.source},
@@ -138,16 +168,19 @@ int printMeasurements(bool json) {
                         {"plan", describePlan(run.plan)},
                         {"measured_seconds", measured.seconds},
                         {"estimated_seconds", estimated},
-                        {"fitted", measured.fitted}});
+                        {"fitted", measured.fitted},
+                        {"outdated", measured.outdated}});
     }
-    megatron /= megatronRows;
     const std::string text =
-        json ? prettyPrint(boost::json::object{
-                   {"mean_error", all}, {"megatron_mean_error", megatron}, {"runs", std::move(rows)}})
+        json ? prettyPrint(boost::json::object{{"mean_error", all.mean()},
+                                               {"megatron_mean_error", megatron.mean()},
+                                               {"fitted_mean_error", fitted.mean()},
+                                               {"left_out_mean_error", leftOut.mean()},
+                                               {"runs", std::move(rows)}})
              : inColumns(lines, 3) + formatText(
-                                         "\nMean error: %.1f%% on the Megatron-LM runs, %.1f%% on all. The "
-                                         "constants were fitted to these runs.",
-                                         100 * megatron, 100 * all);
+                                         "\nMean error: %.1f%% on the fitted runs, %.1f%% on those left out, "
+                                         "and %.1f%% on all, including the outdated ZeRO-3 runs of 2021.",
+                                         100 * fitted.mean(), 100 * leftOut.mean(), 100 * all.mean());
     std::puts(text.c_str());
     return kDone;
 }
@@ -157,10 +190,13 @@ int printMeasurements(bool json) {
 int planCommand(const PlanOptions& options) {
     if (options.measurements) return printMeasurements(options.json);
     const PlannedTraining planned = planFromOptions(options);
+    // The text begins with the recommended plans, and the JSON lists the plans by their time alone.
+    const std::size_t first =
+        options.json || planned.list.fitting == 0 ? 0 : recommendPlans(planned.list).front().plan;
     const bool saved =
         options.save.empty() ||
         writeFile(options.save,
-                  prettyPrint(settingsJsonOf(planned.request, planned.list.plans.front().plan)) + '\n');
+                  prettyPrint(settingsJsonOf(planned.request, planned.list.plans[first].plan)) + '\n');
     const std::size_t top = options.top    ? static_cast<std::size_t>(*options.top)
                             : options.json ? planned.list.plans.size()
                                            : kListedPlans;

@@ -7,6 +7,9 @@
 
 #include "engine/base/typed_input.h"
 #include "engine/estimate/planner/model_config.h"
+#include "engine/estimate/planner/model_parts.h"
+#include "engine/estimate/planner/plan_advice.h"
+#include "engine/estimate/planner/plan_text.h"
 
 namespace rondo::cli {
 
@@ -20,7 +23,8 @@ constexpr PlanFieldNames kPlanFlags{.heads = "--heads",
                                     .pipeline = "--pp",
                                     .microBatch = "--micro-batch",
                                     .chunks = "--chunks",
-                                    .zero = "--zero"};
+                                    .zero = "--zero",
+                                    .shardGroup = "--shard-group"};
 
 /// The option for a problem's place, which may be a key of the settings.
 std::string planFlagOf(std::string where) {
@@ -72,7 +76,8 @@ ImportedModel blankModel(const PlanOptions& options) {
         if (!given)
             missing.push_back({flag, "missing; give the model's shape, or choose a model with --model"});
     if (!missing.empty()) throw BadInput(std::move(missing));
-    return {{.family = llama ? LanguageModel::Family::Llama : LanguageModel::Family::Gpt,
+    return {{.parts = llama ? DecoderParts() : gptParts(),
+             .heads = *options.heads,
              .kvHeads = *options.heads,
              .sequence = 2048,
              .vocabulary = llama ? 32'000 : 50'257,
@@ -84,7 +89,7 @@ ImportedModel modelOfOptions(const PlanOptions& options) {
     ImportedModel imported =
         options.model.empty() ? blankModel(options) : namedOrImportedModel(options.model);
     LanguageModel& model = imported.model;
-    const bool gpt = model.family == LanguageModel::Family::Gpt;
+    const bool gpt = model.isGpt();
     if (gpt && options.kvHeads)
         throw BadInput(Problem{"--kv-heads", "a GPT has no grouped-query attention; use --family llama"});
     if (options.sequence)
@@ -100,7 +105,24 @@ ImportedModel modelOfOptions(const PlanOptions& options) {
     model.sequence = options.sequence.value_or(model.sequence);
     model.vocabulary = options.vocabulary.value_or(model.vocabulary);
     model.tiedEmbeddings = model.tiedEmbeddings || options.tiedEmbeddings;
+    const auto changed = withParts(model, options.parts);
+    if (!changed) throw BadInput(Problem{"--part", changed.error()});
+    model = *changed;
+    if (model.parts.positions > 0 && model.positions() > model.parts.positions)
+        imported.notes.emplace_back("The table of learned positions is extended to the sequence length.");
     return imported;
+}
+
+std::optional<double> tokenBudgetOf(const PlanOptions& options) {
+    if (options.tokens.empty()) {
+        if (options.price) throw BadInput(Problem{"--price", "the cost needs a token budget; add --tokens"});
+        return std::nullopt;
+    }
+    const TypedNumber number = typedNumber(withoutCountSuffix(options.tokens), true);
+    if (!number.sure())
+        throw BadInput(
+            Problem{"--tokens", '"' + options.tokens + "\", expected a number such as 300B or 1.4e12"});
+    return number.value();
 }
 
 }  // namespace
@@ -122,13 +144,24 @@ PlannedTraining planFromOptions(const PlanOptions& options) {
                         .sequenceParallel = switchOf("--sequence-parallel", options.sequenceParallel),
                         .flashAttention = switchOf("--flash-attention", options.flashAttention),
                         .fp32Gradients = options.fp32Gradients,
-                        .reshardAfterForward = !options.keepGathered};
+                        .reshardAfterForward = !options.keepGathered,
+                        .overlapGradients = switchOf("--overlap-gradients", options.overlapGradients),
+                        .shardGroup = options.shardGroup,
+                        .tokens = tokenBudgetOf(options),
+                        .price = options.price};
+    if (!options.framework.empty())
+        request.framework =
+            static_cast<Framework>(indexOfName("--framework", options.framework, namesOf(Framework{})));
     if (!options.recompute.empty())
         request.recompute = static_cast<Recomputation>(
             indexOfName("--recompute", options.recompute, namesOf(Recomputation{})));
 
     auto list = planTraining(request, kPlanFlags);
-    if (list) return {request, std::move(imported.notes), std::move(list).value()};
+    if (list) {
+        if (std::string hint = hybridShardingHint(request, *list); !hint.empty())
+            imported.notes.push_back(hint + " See --shard-group.");
+        return {request, std::move(imported.notes), std::move(list).value()};
+    }
     Problems problems = list.problems();
     for (Problem& problem : problems) problem.where = planFlagOf(problem.where);
     throw BadInput(std::move(problems));

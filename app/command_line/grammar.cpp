@@ -193,6 +193,9 @@ void addPlan(Grammar& cli) {
         ->check(CLI::Range(1, 1'000'000));
     cli.option("--save FILE", plan.save,
                "Write the first plan's settings to a JSON file, for rondo-cli run or the window");
+    cli.option("--tokens COUNT", plan.tokens,
+               "The token budget, such as 300B or 1.4e12, for the days and GPU-hours of each plan");
+    cli.option("--price", plan.price, "With --tokens: the price of one GPU-hour, in any currency");
     cli.flag("--measurements", plan.measurements,
              "Compare the estimates with the published measurements instead");
     cli.json(plan.json);
@@ -215,6 +218,9 @@ void addPlan(Grammar& cli) {
          "Size of the vocabulary (V). Default: the model's, or that of GPT-2 or Llama 2");
     cli.flag("--tied-embeddings", plan.tiedEmbeddings,
              "A Llama's output layer shares its weights with the embedding");
+    cli.option("--part KEY=VALUE", plan.parts,
+               "Change a part of the model, with a key of model.kind decoder, as in --part head_size=128. "
+               "Can be repeated");
 
     heading("Cluster");
     cli.option("--device NAME", plan.device, "The GPU: a100-80gb, a100-40gb or h100-80gb")
@@ -240,9 +246,16 @@ void addPlan(Grammar& cli) {
     cli.option("--zero", plan.zero, "ZeRO stage, from 0 to 3");
     cli.option("--recompute NAME", plan.recompute, "Activation recomputation: none, selective or full");
     cli.option("--sequence-parallel on|off", plan.sequenceParallel,
-               "Sequence parallelism. Default: on, except with full recomputation");
+               "Sequence parallelism. Default: on, except for a GPT that fits with full recomputation alone");
     cli.option("--flash-attention on|off", plan.flashAttention,
-               "FlashAttention. Default: on for a Llama, off for a GPT");
+               "FlashAttention. Default: on, except for a GPT");
+    cli.option("--shard-group", plan.shardGroup,
+               "Hybrid sharding (HSDP): the replicas over which ZeRO shards. Default: all");
+    cli.option(
+        "--framework NAME", plan.framework,
+        "pytorch, or megatron for fused kernels. Default: megatron for model parallelism without FSDP");
+    cli.option("--overlap-gradients on|off", plan.overlapGradients,
+               "Reduce the gradients during the backward pass. Default: on in PyTorch");
     cli.flag("--fp32-gradients", plan.fp32Gradients, "Accumulate and reduce the gradients in 32 bits");
     cli.flag("--keep-gathered", plan.keepGathered,
              "With ZeRO stage 3, keep the gathered parameters until the backward pass");

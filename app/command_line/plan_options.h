@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace rondo::cli {
 
@@ -11,15 +12,19 @@ struct PlanOptions {
     std::string model, family;
     std::optional<std::int64_t> layers, width, heads, kvHeads, mlpWidth, sequence, vocabulary;
     bool tiedEmbeddings = false;
+    std::vector<std::string> parts;
 
     std::string device = "a100-80gb";
     std::int64_t devices = 8, devicesPerMachine = 8;
     std::optional<double> machineGbit, tflops, memoryGb, memoryGbPerS, nvlinkGbPerS;
     std::optional<std::int64_t> batch;
 
-    std::optional<std::int64_t> tensor, pipeline, microBatch, chunks, zero;
-    std::string recompute, sequenceParallel, flashAttention;
+    std::optional<std::int64_t> tensor, pipeline, microBatch, chunks, zero, shardGroup;
+    std::string recompute, sequenceParallel, flashAttention, framework, overlapGradients;
     bool fp32Gradients = false, keepGathered = false;
+
+    std::string tokens;
+    std::optional<double> price;
 
     std::optional<std::int64_t> top;
     std::string save;

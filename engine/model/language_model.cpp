@@ -10,20 +10,18 @@ namespace rondo {
 
 namespace {
 
-using Family = LanguageModel::Family;
-
 constexpr LanguageModel gptShape(std::int64_t layers, std::int64_t width, std::int64_t heads,
                                  std::int64_t sequence) {
-    return {Family::Gpt, layers, width, heads, heads, 4 * width, sequence, 50'257, true};
+    return {gptParts(sequence), layers, width, heads, heads, 4 * width, sequence, 50'257, true};
 }
 
 constexpr LanguageModel llama2Shape(std::int64_t layers, std::int64_t width, std::int64_t kvHeads,
                                     std::int64_t mlpWidth) {
-    return {Family::Llama, layers, width, width / 128, kvHeads, mlpWidth, 4096, 32'000, false};
+    return {{}, layers, width, width / 128, kvHeads, mlpWidth, 4096, 32'000, false};
 }
 
 constexpr LanguageModel llama3Shape(std::int64_t layers, std::int64_t width, std::int64_t mlpWidth) {
-    return {Family::Llama, layers, width, width / 128, 8, mlpWidth, 8192, 128'256, false};
+    return {{}, layers, width, width / 128, 8, mlpWidth, 8192, 128'256, false};
 }
 
 constexpr std::array kNamedModels{
@@ -60,24 +58,45 @@ std::string bareModelName(std::string_view name) {
 
 /// The weights of a layer's matrices: queries and output, keys and values, and the MLP.
 std::int64_t matrixParameters(const LanguageModel& m) {
-    const std::int64_t mlpMatrices = m.family == Family::Gpt ? 2 : 3;
-    return m.width * (2 * m.width + 2 * m.kvWidth() + mlpMatrices * m.mlpWidth);
+    return m.width * (2 * m.queryWidth() + 2 * m.kvWidth() + (m.parts.gatedMlp ? 3 : 2) * m.mlpWidth);
+}
+
+std::int64_t normParameters(const LanguageModel& m, std::int64_t features) {
+    return features * (m.parts.norm == DecoderNorm::Layer ? 2 : m.parts.norm == DecoderNorm::Rms ? 1 : 0);
+}
+
+/// One of the two matrices between the embeddings' width and the layers'.
+std::int64_t projectionParameters(const LanguageModel& m) {
+    return m.parts.embeddingWidth.value_or(0) * m.width;
 }
 
 }  // namespace
 
+std::int64_t LanguageModel::positions() const {
+    return parts.learnedPositions ? std::max(parts.positions, sequence) : 0;
+}
+
+std::int64_t LanguageModel::qkNormParameters() const {
+    if (parts.qkNorm == QkNorm::None) return 0;
+    return parts.qkNorm == QkNorm::Shared ? 2 * normParameters(*this, headSize()) : queryWidth() + kvWidth();
+}
+
 std::int64_t LanguageModel::layerParameters() const {
-    if (family == Family::Llama) return matrixParameters(*this) + 2 * width;
-    const std::int64_t biases = 5 * width + mlpWidth, norms = 4 * width;
-    return matrixParameters(*this) + biases + norms;
+    const std::int64_t biases = (parts.qkvBias ? queryWidth() + 2 * kvWidth() : 0) +
+                                (parts.projectionBias ? width : 0) +
+                                (parts.mlpBias ? (parts.gatedMlp ? 2 : 1) * mlpWidth + width : 0);
+    return matrixParameters(*this) + biases + parts.layerNorms * normParameters(*this, width) +
+           qkNormParameters();
 }
 
 std::int64_t LanguageModel::embeddingParameters() const {
-    return (vocabulary + (family == Family::Gpt ? sequence : 0)) * width;
+    return tokenParameters() + projectionParameters(*this) + positions() * width +
+           (parts.embeddingNorm ? normParameters(*this, width) : 0);
 }
 
 std::int64_t LanguageModel::headParameters() const {
-    return (family == Family::Gpt ? 2 : 1) * width + (tiedEmbeddings ? 0 : vocabulary * width);
+    return (parts.finalNorm ? normParameters(*this, width) : 0) + projectionParameters(*this) +
+           (tiedEmbeddings ? 0 : tokenParameters()) + (parts.outputBias ? vocabulary : 0);
 }
 
 std::int64_t LanguageModel::parameters() const {
@@ -90,11 +109,12 @@ double LanguageModel::layerFlops() const {
 }
 
 double LanguageModel::attentionFlops() const {
-    return 4 * static_cast<double>(sequence * sequence) * static_cast<double>(width);
+    return 4 * static_cast<double>(sequence * sequence) * static_cast<double>(queryWidth());
 }
 
 double LanguageModel::headFlops() const {
-    return 2 * static_cast<double>(sequence) * static_cast<double>(width * vocabulary);
+    return 2 * static_cast<double>(sequence) *
+           static_cast<double>(tokenParameters() + 2 * projectionParameters(*this));
 }
 
 double LanguageModel::trainingFlops() const {
@@ -103,22 +123,41 @@ double LanguageModel::trainingFlops() const {
 
 std::optional<LanguageModel> languageModelOf(const ModelSpec& model) {
     if (const auto* m = std::get_if<GptModel>(&model))
-        return LanguageModel{Family::Gpt, m->layers,     m->width,
-                             m->heads,    m->heads,      m->mlpWidth.value_or(4 * m->width),
-                             m->sequence, m->vocabulary, true};
-    if (const auto* m = std::get_if<LlamaModel>(&model))
-        return LanguageModel{Family::Llama, m->layers,   m->width,      m->heads,         m->kvHeads,
-                             m->mlpWidth,   m->sequence, m->vocabulary, m->tiedEmbeddings};
-    return std::nullopt;
+        return LanguageModel{gptParts(std::max(m->positions, m->sequence)),
+                             m->layers,
+                             m->width,
+                             m->heads,
+                             m->heads,
+                             m->mlpWidth.value_or(4 * m->width),
+                             m->sequence,
+                             m->vocabulary,
+                             true};
+    const auto* decoder = std::get_if<DecoderModel>(&model);
+    const LlamaModel* m = decoder ? &decoder->sizes : std::get_if<LlamaModel>(&model);
+    if (!m) return std::nullopt;
+    return LanguageModel{decoder ? decoder->parts : DecoderParts(),
+                         m->layers,
+                         m->width,
+                         m->heads,
+                         m->kvHeads,
+                         m->mlpWidth,
+                         m->sequence,
+                         m->vocabulary,
+                         m->tiedEmbeddings};
 }
 
 ModelSpec modelSpecOf(const LanguageModel& m) {
-    if (m.family == Family::Llama)
-        return LlamaModel{m.layers,     m.width,   m.heads,    m.sequence,
-                          m.vocabulary, m.kvHeads, m.mlpWidth, m.tiedEmbeddings};
-    return GptModel{m.layers,     m.width,
-                    m.heads,      m.sequence,
-                    m.vocabulary, m.mlpWidth == 4 * m.width ? std::nullopt : std::optional(m.mlpWidth)};
+    if (m.isGpt())
+        return GptModel{m.layers,
+                        m.width,
+                        m.heads,
+                        m.sequence,
+                        m.vocabulary,
+                        m.mlpWidth == 4 * m.width ? std::nullopt : std::optional(m.mlpWidth),
+                        m.positions() > m.sequence ? m.positions() : 0};
+    const LlamaModel sizes{m.layers,     m.width,   m.heads,    m.sequence,
+                           m.vocabulary, m.kvHeads, m.mlpWidth, m.tiedEmbeddings};
+    return m.isLlama() ? ModelSpec(sizes) : DecoderModel{sizes, m.parts};
 }
 
 std::span<const NamedModel> namedModels() {
@@ -134,12 +173,18 @@ const NamedModel* findNamedModel(std::string_view name) {
     return found == kNamedModels.end() ? nullptr : found;
 }
 
-std::string_view titleOf(const LanguageModel& model) {
-    for (NamedModel named : kNamedModels) {
-        named.model.sequence = model.sequence;
-        if (named.model == model) return named.title;
+const NamedModel* namedModelLike(const LanguageModel& model) {
+    for (const NamedModel& named : kNamedModels) {
+        LanguageModel shape = named.model;
+        shape.sequence = model.sequence;
+        if (modelSpecOf(shape) == modelSpecOf(model)) return &named;
     }
-    return model.family == Family::Gpt ? "GPT" : "Llama";
+    return nullptr;
+}
+
+std::string_view titleOf(const LanguageModel& model) {
+    if (const NamedModel* named = namedModelLike(model)) return named->title;
+    return model.isGpt() ? "GPT" : model.isLlama() ? "Llama" : "Decoder";
 }
 
 }  // namespace rondo

@@ -9,21 +9,37 @@
 
 namespace rondo {
 
-/// The shape of a decoder-only transformer, and the parameters and arithmetic that follow from it.
-///
-/// A GPT has biases, layer normalisation, dropout, learned positions, an MLP of two matrices, and an output
-/// layer that is tied to the embedding. A Llama has no biases and no dropout, RMS normalisation, rotary
-/// positions, grouped-query attention and a gated MLP of three matrices.
+/// A GPT has biases, layer normalisation, dropout, learned positions and an MLP of two matrices.
+constexpr DecoderParts gptParts(std::int64_t positions = 0) {
+    return {.gatedMlp = false,
+            .norm = DecoderNorm::Layer,
+            .qkvBias = true,
+            .projectionBias = true,
+            .mlpBias = true,
+            .dropout = true,
+            .learnedPositions = true,
+            .positions = positions};
+}
+
+/// The shape of a dense decoder-only transformer, and the parameters and arithmetic that follow from it.
 struct LanguageModel {
-    enum class Family { Gpt, Llama };
-    Family family = Family::Gpt;
+    DecoderParts parts;
     std::int64_t layers = 0, width = 0, heads = 0, kvHeads = 0, mlpWidth = 0, sequence = 0, vocabulary = 0;
     bool tiedEmbeddings = true;
 
-    std::int64_t kvWidth() const { return width / heads * kvHeads; }
+    bool isGpt() const { return parts == gptParts(parts.positions) && kvHeads == heads && tiedEmbeddings; }
+    bool isLlama() const { return parts == DecoderParts(); }
 
+    std::int64_t headSize() const { return parts.headSize ? *parts.headSize : width / heads; }
+    std::int64_t queryWidth() const { return headSize() * heads; }
+    std::int64_t kvWidth() const { return headSize() * kvHeads; }
+    std::int64_t embeddingWidth() const { return parts.embeddingWidth.value_or(width); }
+    std::int64_t positions() const;  ///< with a learned embedding
+
+    std::int64_t tokenParameters() const { return vocabulary * embeddingWidth(); }
+    std::int64_t qkNormParameters() const;  ///< of one layer
     std::int64_t layerParameters() const;
-    std::int64_t embeddingParameters() const;  ///< of the tokens, and of a GPT's positions
+    std::int64_t embeddingParameters() const;  ///< of everything before the first layer
     /// The final normalisation and, unless it is tied, the output layer.
     std::int64_t headParameters() const;
     std::int64_t parameters() const;
@@ -39,7 +55,7 @@ struct LanguageModel {
     bool operator==(const LanguageModel&) const = default;
 };
 
-/// Empty unless the model is a GPT or a Llama.
+/// Empty unless the model is a GPT, a Llama or another decoder.
 std::optional<LanguageModel> languageModelOf(const ModelSpec& model);
 ModelSpec modelSpecOf(const LanguageModel& model);
 
@@ -51,7 +67,9 @@ struct NamedModel {
 std::span<const NamedModel> namedModels();
 /// Ignores case, spaces, hyphens, dots and underscores, and knows short names such as "gpt2" and "gpt-3".
 const NamedModel* findNamedModel(std::string_view name);
-/// The title of the named model with this shape, whatever its sequence length; otherwise "GPT" or "Llama".
+/// The named model with this shape, whatever its sequence length; otherwise null.
+const NamedModel* namedModelLike(const LanguageModel& model);
+/// The title of that model; otherwise "GPT", "Llama" or "Decoder".
 std::string_view titleOf(const LanguageModel& model);
 
 }  // namespace rondo

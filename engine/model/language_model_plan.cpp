@@ -27,21 +27,27 @@ class LanguageModelPlanner {
     void embedding() {
         layer("embedding", m_.width);
         OpPlan& op = add(m_.width);
-        op.kind = EmbeddingPlan{m_.vocabulary, gpt_ ? m_.sequence : 0, m_.width};
-        op.tensors = {{"embedding.symbol", {m_.vocabulary, m_.width}}};
-        if (gpt_) op.tensors.push_back({"embedding.position", {m_.sequence, m_.width}});
+        op.kind = EmbeddingPlan{m_.vocabulary, m_.positions(), m_.width};
+        op.tensors = {{"embedding.symbol", {m_.vocabulary, m_.embeddingWidth()}}};
+        if (parts_.learnedPositions) op.tensors.push_back({"embedding.position", {m_.positions(), m_.width}});
+        if (parts_.embeddingWidth) linear("embedding.projection", {m_.embeddingWidth(), m_.width, false});
+        if (parts_.embeddingNorm) norm("embedding.norm");
     }
 
     void block(const std::string& name) {
         layer(name, m_.width);
         norm(name + ".norm1").opensBranch = true;
-        linear(name + ".qkv", {m_.width, m_.width + 2 * m_.kvWidth(), gpt_});
+        OpPlan& qkv = linear(name + ".qkv", {m_.width, m_.queryWidth() + 2 * m_.kvWidth(), parts_.qkvBias});
+        if (m_.qkNormParameters() > 0) qkv.tensors.push_back({name + ".qk_norm", {m_.qkNormParameters()}});
         attention();
-        linear(name + ".projection", {m_.width, m_.width, gpt_}).closesBranch = true;
-        norm(name + ".norm2").opensBranch = true;
-        // A Llama's first matrix computes both the gate and the values.
-        linear(name + ".fc1", {m_.width, (gpt_ ? 1 : 2) * m_.mlpWidth, gpt_});
-        OpPlan& down = linear(name + ".fc2", {m_.mlpWidth, m_.width, gpt_});
+        linear(name + ".projection", {m_.queryWidth(), m_.width, parts_.projectionBias}).closesBranch = true;
+        for (std::int64_t number = 2; number <= parts_.layerNorms; ++number)
+            norm(name + ".norm" + std::to_string(number)).opensBranch = number == 2;
+        // The first matrix of a gated MLP computes both the gate and the values.
+        OpPlan& up =
+            linear(name + ".fc1", {m_.width, (parts_.gatedMlp ? 2 : 1) * m_.mlpWidth, parts_.mlpBias});
+        up.opensBranch = parts_.layerNorms == 1;
+        OpPlan& down = linear(name + ".fc2", {m_.mlpWidth, m_.width, parts_.mlpBias});
         down.before = {Fixed::Gelu};
         down.keptElements += m_.sequence * m_.mlpWidth;
         down.closesBranch = true;
@@ -49,9 +55,10 @@ class LanguageModelPlanner {
 
     void head() {
         layer("head", m_.vocabulary);
-        norm("head.norm");
-        OpPlan& output = linear("head.fc", {m_.width, m_.vocabulary, false});
-        if (m_.tiedEmbeddings) output.tensors.clear();
+        if (parts_.finalNorm) norm("head.norm");
+        if (parts_.embeddingWidth) linear("head.projection", {m_.width, m_.embeddingWidth(), false});
+        OpPlan& output = linear("head.fc", {m_.embeddingWidth(), m_.vocabulary, parts_.outputBias});
+        if (m_.tiedEmbeddings) output.tensors.erase(output.tensors.begin());
     }
 
     void layer(std::string name, std::int64_t features) {
@@ -65,8 +72,8 @@ class LanguageModelPlanner {
     OpPlan& norm(const std::string& name) {
         OpPlan& op = add(m_.width);
         op.kind = LayerNormPlan{m_.width};
-        op.tensors = {{name + ".weight", {m_.width}}};
-        if (gpt_) op.tensors.push_back({name + ".bias", {m_.width}});
+        if (parts_.norm != DecoderNorm::Unweighted) op.tensors = {{name + ".weight", {m_.width}}};
+        if (parts_.norm == DecoderNorm::Layer) op.tensors.push_back({name + ".bias", {m_.width}});
         return op;
     }
     OpPlan& linear(const std::string& name, const LinearPlan& shape) {
@@ -79,7 +86,7 @@ class LanguageModelPlanner {
         return op;
     }
     void attention() {
-        OpPlan& op = add(m_.width);
+        OpPlan& op = add(m_.queryWidth());
         op.before = {Fixed::Attention};
         op.heads = m_.heads;
         op.forwardFlops = m_.attentionFlops();
@@ -88,7 +95,7 @@ class LanguageModelPlanner {
     }
 
     const LanguageModel& m_;
-    const bool gpt_ = m_.family == LanguageModel::Family::Gpt;
+    const DecoderParts& parts_ = m_.parts;
     ModelPlan plan_;
 };
 

@@ -23,7 +23,8 @@ constexpr PlanFieldNames kPlanSettings{.heads = "model.heads",
                                        .pipeline = "workers",
                                        .microBatch = "algorithm.micro_batches",
                                        .chunks = "algorithm.chunks",
-                                       .zero = "algorithm.zero"};
+                                       .zero = "algorithm.zero",
+                                       .shardGroup = "algorithm.shard_group"};
 
 void addProblems(RuleCheck& check, Problems problems) {
     std::ranges::move(problems, std::back_inserter(check.problems));
@@ -122,8 +123,8 @@ void checkLargeModel(const ResolvedRun& run, RuleCheck& check) {
     const RunSpec& spec = run.spec();
     const auto model = languageModelOf(spec.model);
     if (!model)
-        return check.require(false, "model.kind", "algorithm.kind large_model needs gpt or llama, not ",
-                             spec.model);
+        return check.require(false, "model.kind",
+                             "algorithm.kind large_model needs gpt, llama or decoder, not ", spec.model);
     checkShapeOnly(spec, check);
     if (Problems shape = shapeProblems(*model, kPlanSettings); !shape.empty())
         return addProblems(check, std::move(shape));

@@ -45,6 +45,15 @@ class TestPlanCommand : public QObject {
                  best["memory"]["peak"]);
     }
 
+    void aTokenBudgetAndAPrice_giveDaysAndCost() {
+        const QJsonObject planned = call(words("plan --json --model gpt2 --tokens 1.5T --price 2.5")).json();
+        const QJsonValue plan = planned["plans"][0];
+        const double hours = 1.5e12 / (64 * 1024) * plan["step_seconds"].toDouble() / 3600;
+        QCOMPARE(plan["days"].toDouble(), hours / 24);
+        QCOMPARE(plan["cost"].toDouble(), hours * 8 * 2.5);
+        QCOMPARE(planned["recommended"].toArray().size(), 3);
+    }
+
     void badInput_namesItsOption_data() {
         QTest::addColumn<QString>("options");
         QTest::addColumn<QString>("message");
@@ -53,6 +62,11 @@ class TestPlanCommand : public QObject {
         };
         row("--model gpt3 --devices 40 --tp 5",
             "--tp: 5 does not divide the 96 attention heads; the nearest valid values are 4 and 8");
+        row("--model gpt2 --tokens many", "expected a number such as 300B");
+        row("--model gpt2 --tokens 0", "--tokens: 0, expected");
+        row("--model gpt2 --price 2", "add --tokens");
+        row("--model gpt2 --shard-group 3", "--shard-group: 3 does not divide the 8 replicas");
+        row("--model gpt2 --part head_size=0", "--part: head_size: 0, expected");
         row("--model gpt5", "llama3-405b");
         row("--layers 2 --width 64", "--heads: missing");
         row("--model gpt2 --layers 5000", "--layers: 5000, expected");

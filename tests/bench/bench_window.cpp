@@ -107,7 +107,10 @@ void measurePlanner() {
     for (const char* model : {"gpt2", "gpt3", "llama3-70b", "llama3-405b"}) {
         planner.chooseModel(findNamedModel(model)->model);
         for (const int gpus : {8, 16, 64, 96, 256, 384, 512, 1024, 1536, 3072, 8192, 16'384})
-            times.push_back(millisecondsUntilPainted([&] { planner.change(planField("devices"), gpus); }));
+            times.push_back(millisecondsUntilPainted([&] {
+                planner.change(planField("devices"), gpus);
+                while (planner.searching()) QCoreApplication::processEvents(QEventLoop::WaitForMoreEvents);
+            }));
     }
     std::puts("planner");
     printTimes("edit", times, kEditLimitMs);

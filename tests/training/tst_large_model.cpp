@@ -292,7 +292,7 @@ class TestLargeModel : public QObject {
         row("algorithm.chunks=9", "algorithm.chunks: ");
         row("model.heads=7", "model.heads: ");
         row("model.weights=real", "use shape_only");
-        row(R"(model={"kind": "mlp"})", "model.kind: algorithm.kind large_model needs gpt or llama");
+        row(R"(model={"kind": "mlp"})", "model.kind: algorithm.kind large_model needs gpt, llama or decoder");
         row("run_on=threads", "run_on: ");
         row("optimizer.kind=sgd", "optimizer.kind: ");
         row("compression.kind=fp16", "compression: ");

@@ -16,6 +16,8 @@ struct MeasuredRun {
     double seconds = 0;
     bool megatron = false;  ///< a row of the two Megatron-LM papers, without ZeRO
     bool fitted = true;     ///< false if it is only compared, and has no influence on the constants
+    /// Its software used the network far less efficiently than today's, so the estimate is much too fast.
+    bool outdated = false;
 };
 std::span<const MeasuredRun> measuredRuns();
 

@@ -20,15 +20,8 @@ constexpr PublishedShape kGpt3Shape{96, 12'288, 96}, kGpt530Shape{105, 20'480, 1
 /// A GPT on A100s with full recomputation and sequences of 2,048 tokens, as in most of the sources.
 MeasuredRun publishedGpt(const char* source, const PublishedShape& shape, std::int64_t vocabulary,
                          const PublishedPlan& plan, double seconds) {
-    const LanguageModel model{LanguageModel::Family::Gpt,
-                              shape.layers,
-                              shape.width,
-                              shape.heads,
-                              shape.heads,
-                              4 * shape.width,
-                              2048,
-                              vocabulary,
-                              true};
+    const LanguageModel model{gptParts(),      shape.layers, shape.width, shape.heads, shape.heads,
+                              4 * shape.width, 2048,         vocabulary,  true};
     const double billions = static_cast<double>(model.parameters()) / 1e9;
     return {.source = source,
             .title = formatText("GPT %.*fB", billions < 10 ? 1 : 0, billions),
@@ -73,7 +66,8 @@ void addMegatronRuns(std::vector<MeasuredRun>& runs) {
     for (const auto& [devices, tflops] : {std::pair{384, 144}, {768, 88}, {1536, 44}}) {
         MeasuredRun& run = addByThroughput({devices, 1536, 1, 1, 1536 / devices}, tflops);
         run.request.zero = 3;
-        run.megatron = false;
+        run.megatron = run.fitted = false;
+        run.outdated = true;
     }
 
     const char* const table5 = "Korthikanti et al. 2022, table 5";
@@ -101,22 +95,76 @@ void addVtrainRuns(std::vector<MeasuredRun>& runs) {
     add(kGpt3Shape, {512, 1536, 4, 32, 6}, 66.63);
 }
 
-/// These give tokens per second and GPU. One micro-batch per step is assumed where the source does not say.
+struct FsdpRow {
+    GpuKind gpu;
+    std::int64_t devices, sequence, microBatch, microBatches;
+    Recomputation recompute;
+    double tokensPerSecond;  ///< of each GPU
+};
+
+MeasuredRun fsdpRun(const char* source, std::string title, LanguageModel model, const FsdpRow& row) {
+    model.sequence = row.sequence;
+    const std::int64_t sequences = row.microBatch * row.microBatches;
+    return {.source = source,
+            .title = std::move(title) + ", " + std::to_string(row.sequence / 1024) + "k tokens",
+            .request = {.model = model,
+                        .gpu = {.kind = row.gpu},
+                        .devices = row.devices,
+                        .batch = row.devices * sequences,
+                        .tensor = 1,
+                        .pipeline = 1,
+                        .microBatch = row.microBatch,
+                        .chunks = 1,
+                        .zero = 3,
+                        .recompute = row.recompute,
+                        .flashAttention = true},
+            .seconds = static_cast<double>(sequences * row.sequence) / row.tokensPerSecond};
+}
+
+constexpr GpuKind kA100 = GpuKind::A100With80Gb, kH100 = GpuKind::H100With80Gb;
+
+/// The 7B and 30B models are fitted, and the other two are left out.
 void addMptRuns(std::vector<MeasuredRun>& runs) {
-    const auto add = [&](const PublishedShape& shape, GpuKind gpu, const PublishedPlan& plan,
-                         Recomputation recompute, double tokensPerSecond) {
-        MeasuredRun& run =
-            runs.emplace_back(publishedGpt("MosaicML, MPT benchmarks", shape, 50'368, plan, 0));
-        run.seconds = static_cast<double>(plan.batch * run.request.model.sequence) /
-                      static_cast<double>(plan.devices) / tokensPerSecond;
-        run.request.gpu.kind = gpu;
-        run.request.zero = 3;
-        run.request.recompute = recompute;
-        run.request.flashAttention = true;
+    using enum Recomputation;
+    const auto add = [&](const char* title, const PublishedShape& shape, bool fitted,
+                         std::initializer_list<FsdpRow> rows) {
+        const LanguageModel model =
+            *languageModelOf(GptModel{shape.layers, shape.width, shape.heads, 2048, 50'368});
+        for (const FsdpRow& row : rows) {
+            MeasuredRun& run = runs.emplace_back(fsdpRun("MosaicML, MPT benchmarks", title, model, row));
+            run.fitted = fitted;
+            run.request.framework = Framework::Megatron;  // like it, they have a fused cross-entropy
+        }
     };
-    add({32, 4096, 32}, GpuKind::A100With80Gb, {8, 96, 1, 1, 6}, Recomputation::None, 4641);
-    add({32, 4096, 32}, GpuKind::H100With80Gb, {128, 768, 1, 1, 6}, Recomputation::None, 10'475);
-    add({48, 7168, 56}, GpuKind::H100With80Gb, {128, 1024, 1, 1, 8}, Recomputation::Full, 2199);
+    add("MPT 7B", {32, 4096, 32}, true,
+        {{kA100, 8, 2048, 6, 2, None, 4641},
+         {kA100, 8, 65'536, 1, 2, Full, 1013},
+         {kH100, 128, 2048, 6, 1, None, 10'475},
+         {kH100, 8, 65'536, 1, 2, Full, 1956}});
+    add("MPT 30B", {48, 7168, 56}, true, {{kH100, 128, 2048, 8, 1, Full, 2199}});
+    add("MPT 13B", {40, 5120, 40}, false,
+        {{kH100, 64, 2048, 2, 1, None, 4800},
+         {kA100, 8, 32'768, 1, 3, Full, 1016},
+         {kH100, 8, 32'768, 1, 3, Full, 1976}});
+    add("MPT 70B", {80, 8192, 64}, false,
+        {{kH100, 32, 2048, 2, 16, Full, 882}, {kA100, 32, 2048, 2, 16, Full, 373}});
+}
+
+/// The source recomputes some of the layers. Its HFU shows that these are all layers of the 70B model, and
+/// few of the 13B one. Its bandwidth is read as that of a machine.
+void addIbmRuns(std::vector<MeasuredRun>& runs) {
+    const auto add = [&](const char* name, const FsdpRow& row) -> PlanRequest& {
+        const NamedModel& named = *findNamedModel(name);
+        MeasuredRun& run =
+            runs.emplace_back(fsdpRun("IBM, fms-fsdp", std::string(named.title), named.model, row));
+        run.fitted = false;
+        run.request.gpu.machineGbitPerS = row.gpu == kA100 ? 400 : 800;
+        return run.request;
+    };
+    add("llama2-70b", {kA100, 128, 4096, 2, 1, Recomputation::Full, 410});
+    add("llama2-13b", {kH100, 96, 4096, 2, 1, Recomputation::Selective, 4850});
+    add("llama2-7b", {kA100, 128, 4096, 2, 1, Recomputation::None, 4550}).shardGroup = 8;
+    add("llama2-7b", {kH100, 96, 4096, 2, 1, Recomputation::None, 9600}).shardGroup = 8;
 }
 
 /// 430 TFLOP/s per GPU mean 12.1 to 12.6 s, depending on how causal attention is counted. b and v are
@@ -146,6 +194,7 @@ std::span<const MeasuredRun> measuredRuns() {
         addMegatronRuns(all);
         addVtrainRuns(all);
         addMptRuns(all);
+        addIbmRuns(all);
         all.push_back(llama3Run());
         return all;
     }();

@@ -2,130 +2,172 @@
 
 #include <algorithm>
 #include <boost/json/object.hpp>
-#include <cmath>
+#include <cctype>
 #include <filesystem>
-#include <initializer_list>
 #include <utility>
 
 #include "engine/base/json/read_json.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text_file.h"
-#include "engine/base/typed_input.h"
+#include "engine/estimate/planner/model_types.h"
 #include "engine/settings/described.h"
 
 namespace rondo {
 
 namespace {
 
-using ConfigKeys = std::initializer_list<std::string_view>;
-
 /// Long-context models were pretrained on shorter sequences than they accept.
 constexpr std::int64_t kMaxPretrainingSequence = 8192;
+
+/// "GPTNeoX" and "gpt_neox" both become "gptneox". Empty for anything but a string.
+std::string bareTypeName(const boost::json::value* name) {
+    std::string bare;
+    for (const unsigned char c : name && name->is_string() ? std::string_view(name->get_string()) : "")
+        if (std::isalnum(c)) bare += static_cast<char>(std::tolower(c));
+    return bare;
+}
+
+/// A multimodal model has its language model in an object of its own.
+ConfigKeys languageModelKeys(const boost::json::object& file) {
+    for (const std::string key : {"text_config", "llm_config", "language_config"})
+        if (const boost::json::value* inner = file.if_contains(key); inner && inner->is_object())
+            return ConfigKeys(inner->get_object(), key + '.');
+    return ConfigKeys(file);
+}
+
+void refuseExperts(const ConfigKeys& config) {
+    const std::string why = "mixture-of-experts models are not supported";
+    for (const char* key : {"num_local_experts", "num_experts", "n_routed_experts", "moe_num_experts"})
+        if (config.number(key) > 1) config.refuse(key, why);
+    const std::string type = bareTypeName(config.given("model_type"));
+    if (type.find("moe") != std::string::npos || type == "mixtral" || type == "dbrx")
+        config.refuse("model_type", why);
+}
 
 /// Reads one configuration, and throws BadInput at the first problem.
 class ModelConfigReader {
   public:
-    explicit ModelConfigReader(const boost::json::object& config) : config_(config) {}
+    explicit ModelConfigReader(const boost::json::object& file)
+        : file_(file), config_(languageModelKeys(file)) {}
 
     ImportedModel read() {
-        for (const std::string_view key : {"num_local_experts", "num_experts", "n_routed_experts"})
-            if (find({key}).value_or(1) > 1) refuse(key, "mixture-of-experts models are not supported");
-        LanguageModel model{.family = family()};
-        const bool gpt = model.family == LanguageModel::Family::Gpt;
-        model.layers = need({"num_hidden_layers", "n_layer"}, 1024);
-        model.width = need({"hidden_size", "n_embd"}, 1 << 17);
-        model.heads = need({"num_attention_heads", "n_head"}, 1024);
-        model.vocabulary = need({"vocab_size"}, 1 << 22);
-        model.kvHeads = gpt ? model.heads : find({"num_key_value_heads"}, 1024).value_or(model.heads);
-        model.mlpWidth =
-            gpt ? find({"n_inner"}, 1 << 20).value_or(4 * model.width) : need({"intermediate_size"}, 1 << 20);
-        model.sequence = sequence(gpt);
-        model.tiedEmbeddings = flag("tie_word_embeddings").value_or(gpt);
-
-        if (gpt && !model.tiedEmbeddings)
-            refuse("tie_word_embeddings", "a GPT with a separate output layer is not supported");
-        if (const auto size = find({"head_dim"}); size && *size * model.heads != model.width)
-            refuse("head_dim",
-                   std::to_string(*size) + " is not supported; the heads must add up to hidden_size");
-        for (const std::string_view key : {"attention_bias", "mlp_bias"})
-            if (flag(key).value_or(false))
-                notes_.push_back(std::string(key) +
-                                 " is ignored, so the parameter count is slightly too low.");
+        refuseExperts(file_);
+        refuseExperts(config_);
+        const ModelType& type = modelType();
+        const ModelType::Defaults& usual = type.defaults;
+        LanguageModel model{type.parts};
+        model.layers = size({"num_hidden_layers", "n_layer", "n_layers", "num_layers"}, 1024, usual.layers);
+        model.width = size({"hidden_size", "n_embd", "n_embed", "d_model"}, 1 << 17, usual.width);
+        model.heads = size({"num_attention_heads", "n_head", "n_heads", "num_heads"}, 1024, usual.heads);
+        model.vocabulary = size({"vocab_size"}, 1 << 22, usual.vocabulary);
+        model.mlpWidth = usual.mlpWidth > 0
+                             ? size({type.keys.mlpWidth}, 1 << 20, usual.mlpWidth)
+                             : config_.size({type.keys.mlpWidth}, 1 << 20).value_or(4 * model.width);
+        model.kvHeads = model.heads;
+        if (type.keys.groupedQueries) readHeads(model, usual.kvHeads);
+        readContext(model, usual.context);
+        model.tiedEmbeddings =
+            config_.flag("tie_word_embeddings", usual.tiedEmbeddings || file_.flag("tie_word_embeddings"));
+        if (type.readOptions) type.readOptions(config_, model);
+        if (!omitted_.empty())
+            notes_.push_back("Omitted keys take the defaults of transformers: " + omitted_ + '.');
+        noteOtherArchitecture(type);
+        noteIgnoredKeys(model);
         return {model, std::move(notes_)};
     }
 
   private:
-    [[noreturn]] static void refuse(std::string_view key, std::string why) {
-        throw BadInput(Problem{std::string(key), std::move(why)});
+    const boost::json::value* typeName() const {
+        return (config_.given("model_type") ? config_ : file_).given("model_type");
     }
 
-    const boost::json::value* given(std::string_view key) const {
-        const boost::json::value* value = config_.if_contains(key);
-        return value && !value->is_null() ? value : nullptr;
-    }
-
-    std::optional<std::int64_t> find(ConfigKeys keys, std::int64_t most = std::int64_t{1} << 30) const {
-        for (const std::string_view key : keys) {
-            const boost::json::value* value = given(key);
-            if (!value) continue;
-            double number = value->is_number() ? value->to_number<double>() : std::nan("");
-            if (value->is_string())
-                if (const TypedNumber typed = typedNumber(value->as_string(), true); typed.sure())
-                    number = typed.value();
-            if (!(number >= 1 && number <= static_cast<double>(most)) || number != std::floor(number))
-                refuse(key, shown(*value) + ", expected a whole number from 1 to " + std::to_string(most));
-            return static_cast<std::int64_t>(number);
-        }
-        return std::nullopt;
-    }
-
-    std::int64_t need(ConfigKeys keys, std::int64_t most) const {
-        if (const auto value = find(keys, most)) return *value;
-        refuse(*keys.begin(), "missing; a Hugging Face config.json gives the model's shape");
-    }
-
-    std::optional<bool> flag(std::string_view key) const {
-        const boost::json::value* value = given(key);
-        if (value && !value->is_bool()) refuse(key, shown(*value) + ", expected true or false");
-        return value ? std::optional(value->as_bool()) : std::nullopt;
-    }
-
-    LanguageModel::Family family() {
-        const boost::json::value* type = given("model_type");
-        if (!type) {
-            const bool gpt = given("n_embd") != nullptr;
+    const ModelType& modelType() {
+        const boost::json::value* name = typeName();
+        if (!name) {
+            const bool gpt = config_.given("n_embd") != nullptr;
             notes_.push_back(std::string("The file has no model_type, so it is read as a ") +
                              (gpt ? "GPT." : "Llama."));
-            return gpt ? LanguageModel::Family::Gpt : LanguageModel::Family::Llama;
+            return *findModelType(gpt ? "gpt2" : "llama");
         }
-        const auto is = [&](std::string_view name) {
-            return type->is_string() && sameName(type->as_string(), name);
-        };
-        if (is("gpt2")) return LanguageModel::Family::Gpt;
-        if (is("mistral"))
-            notes_.emplace_back("Mistral is planned as a Llama, without sliding-window attention.");
-        else if (is("qwen2"))
-            notes_.emplace_back("Qwen2 is planned as a Llama, without the biases of its attention.");
-        else if (!is("llama"))
-            refuse("model_type", shown(*type) + " is not supported; expected gpt2, llama, mistral or qwen2");
-        return LanguageModel::Family::Llama;
+        if (const ModelType* type = name->is_string() ? findModelType(name->get_string()) : nullptr)
+            return *type;
+        std::string known;
+        for (const ModelType& type : modelTypes()) known.append(known.empty() ? "" : ", ").append(type.name);
+        config_.refuse("model_type", shown(*name) + " is not supported; expected one of " + known);
     }
 
-    std::int64_t sequence(bool gpt) {
-        const ConfigKeys keys{"max_position_embeddings", "n_positions", "n_ctx"};
-        if (gpt) return need(keys, 1 << 20);  // its learned positions are parameters
-        const auto context = find(keys);
-        const std::int64_t length =
-            std::min(context.value_or(kMaxPretrainingSequence), kMaxPretrainingSequence);
-        const std::string assumed = "training sequences of " + groupedDigits(length) + " tokens are assumed.";
+    std::int64_t size(ConfigKeys::Names keys, std::int64_t max, std::int64_t usual) {
+        if (const auto value = config_.size(keys, max)) return *value;
+        if (!typeName())
+            config_.refuse(*keys.begin(), "missing; a Hugging Face config.json gives the model's shape");
+        omitted_.append(omitted_.empty() ? "" : ", ")
+            .append(*keys.begin())
+            .append(" = " + std::to_string(usual));
+        return usual;
+    }
+
+    void readHeads(LanguageModel& model, std::int64_t usualKvHeads) {
+        const char* const key = "num_key_value_heads";
+        const bool hasDefault = usualKvHeads > 0 && model.heads % usualKvHeads == 0 && !config_.isNull(key);
+        model.kvHeads =
+            hasDefault ? size({key}, 1024, usualKvHeads) : config_.size({key}, 1024).value_or(model.heads);
+        if (const auto headSize = config_.size({"head_dim"}, 4096)) model.parts.headSize = headSize;
+        if (model.queryWidth() == model.width) model.parts.headSize.reset();
+    }
+
+    void readContext(LanguageModel& model, std::int64_t usual) {
+        const auto context = config_.size({"max_position_embeddings", "n_positions", "n_ctx", "max_seq_len",
+                                           "max_sequence_length", "seq_length"});
+        model.sequence = std::min(context.value_or(usual), kMaxPretrainingSequence);
+        if (model.parts.learnedPositions) {
+            model.parts.positions =
+                config_.size({"max_position_embeddings", "n_positions"}, 1 << 20).value_or(usual);
+            model.sequence = std::min(context.value_or(usual), model.parts.positions);
+        }
+        const std::string assumed =
+            "training sequences of " + groupedDigits(model.sequence) + " tokens are assumed.";
         if (!context)
             notes_.push_back("The file gives no context length, so " + assumed);
-        else if (*context > length)
+        else if (*context > model.sequence)
             notes_.push_back("The model accepts " + groupedDigits(*context) + " tokens, but " + assumed);
-        return length;
     }
 
-    const boost::json::object& config_;
+    void noteOtherArchitecture(const ModelType& type) {
+        const bool multimodal =
+            file_.given("text_config") || file_.given("vision_config") || file_.given("mm_vision_tower");
+        if (multimodal)
+            notes_.emplace_back("Only the language model is planned, without the vision or audio encoder.");
+        const boost::json::value* listed = file_.given("architectures");
+        if (!listed || !listed->is_array()) return;
+        const boost::json::value name(type.name);
+        for (const boost::json::value& architecture : listed->get_array()) {
+            const std::string bare = bareTypeName(&architecture);
+            if (bare == bareTypeName(&name) + "forcausallm" || bare == bareTypeName(&name) + "lmheadmodel" ||
+                bare == bareTypeName(file_.given("model_type")) + "forconditionalgeneration")
+                continue;
+            return notes_.push_back("The architectures entry " + shown(architecture) +
+                                    " is not known, so the model is counted as the standard " +
+                                    std::string(type.name) + " language model.");
+        }
+    }
+
+    void noteIgnoredKeys(const LanguageModel& model) {
+        const boost::json::value* slides = config_.given("use_sliding_window");
+        if (const double window = config_.number("sliding_window");
+            window > 0 && (!slides || *slides != false))
+            notes_.push_back(
+                "Sliding-window attention is planned as full attention, which overestimates the time of "
+                "sequences above " +
+                quantityText(window, Quantity::Count) + " tokens.");
+        if (config_.number("expansion_ratio", 4) != 4 && model.mlpWidth == 4 * model.width)
+            notes_.emplace_back(
+                "expansion_ratio is ignored, as in transformers. Set the MLP width to apply it.");
+        if (const boost::json::value* cross = config_.given("add_cross_attention"); cross && *cross == true)
+            notes_.emplace_back("add_cross_attention is ignored, so the parameter count is too low.");
+    }
+
+    const ConfigKeys file_, config_;
+    std::string omitted_;
     std::vector<std::string> notes_;
 };
 

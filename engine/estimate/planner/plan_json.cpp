@@ -4,6 +4,7 @@
 
 #include "engine/base/json/json_fields.h"
 #include "engine/estimate/planner/plan_text.h"
+#include "engine/estimate/planner/recommendations.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
@@ -28,30 +29,39 @@ boost::json::object planJson(const PlanRequest& request, const RankedPlan& ranke
     JsonWriterFor<PlainJson> writer(memory);
     RankMemory::fields(writer, estimate.memory);
     memory["stage"] = estimate.fullestStage;
-    boost::json::object json{{"tp", plan.tensor},
-                             {"pp", plan.pipeline},
-                             {"dp", plan.data},
-                             {"micro_batch", plan.microBatch},
-                             {"micro_batches", plan.microBatches},
-                             {"chunks", plan.chunks},
-                             {"zero", plan.zero},
-                             {"recompute", nameOf(plan.layers.recompute)},
-                             {"sequence_parallel", plan.layers.sequenceParallel && plan.tensor > 1},
-                             {"flash_attention", plan.layers.flashAttention},
-                             {"step_seconds", estimate.stepSeconds()},
-                             {"mfu", estimate.mfu},
-                             {"tokens_per_second", estimate.tokensPerSecond},
-                             {"time",
-                              {{"compute", time.compute},
-                               {"recompute", time.recompute},
-                               {"tensor_parallel", time.tensorTransfer},
-                               {"pipeline_parallel", time.pipelineTransfer},
-                               {"data_parallel", time.dataTransfer},
-                               {"bubble", time.bubble},
-                               {"update", time.update}}},
-                             {"memory", std::move(memory)},
-                             {"fits", estimate.fits()}};
+    boost::json::object json{
+        {"tp", plan.tensor},
+        {"pp", plan.pipeline},
+        {"dp", plan.data},
+        {"micro_batch", plan.microBatch},
+        {"micro_batches", plan.microBatches},
+        {"chunks", plan.chunks},
+        {"zero", plan.zero},
+        {"recompute", nameOf(plan.layers.recompute)},
+        {"sequence_parallel", plan.layers.sequenceParallel && plan.tensor > 1},
+        {"flash_attention", plan.layers.flashAttention},
+        {"shard_group", plan.shards()},
+        {"framework", nameOf(plan.fusesKernels() ? Framework::Megatron : Framework::PyTorch)},
+        {"overlap_gradients", plan.overlapsGradients()},
+        {"step_seconds", estimate.stepSeconds()},
+        {"mfu", estimate.mfu},
+        {"tokens_per_second", estimate.tokensPerSecond},
+        {"time",
+         {{"compute", time.compute},
+          {"recompute", time.recompute},
+          {"tensor_parallel", time.tensorTransfer},
+          {"pipeline_parallel", time.pipelineTransfer},
+          {"data_parallel", time.dataTransfer},
+          {"bubble", time.bubble},
+          {"update", time.update}}},
+        {"memory", std::move(memory)},
+        {"fits", estimate.fits()}};
     if (!estimate.fits()) json["reason"] = whyItDoesNotFit(ranked);
+    if (const auto budget = budgetOf(request, estimate)) {
+        json["days"] = budget->days;
+        json["gpu_hours"] = budget->gpuHours;
+        if (budget->cost) json["cost"] = *budget->cost;
+    }
     json["settings"] = settingsJsonOf(request, plan);
     return json;
 }

@@ -7,6 +7,8 @@
 
 #include "engine/base/text.h"
 #include "engine/estimate/scale/divisors.h"
+#include "engine/estimate/scale/layer_activations.h"
+#include "engine/estimate/scale/stage_memory.h"
 #include "engine/settings/spec/spec_visitor.h"
 
 namespace rondo {
@@ -49,7 +51,7 @@ class PlanSearch {
 
   private:
     /// In the order of the checks.
-    enum class Rule { Heads, Layers, Devices, Batch, MicroBatch, Chunks };
+    enum class Rule { Heads, Layers, Devices, Batch, ShardGroup, MicroBatch, Chunks };
 
     void reject(Rule rule, std::int64_t value, Problem problem) {
         // The fewest replicas allow the most batch sizes, and a real pipeline explains the chunks best.
@@ -87,6 +89,10 @@ class PlanSearch {
                 {std::string(names_.batch), std::to_string(request_.batch) + " cannot be divided among " +
                                                 counted(plan.data, "replica") +
                                                 nearestMultiplesText(request_.batch, plan.data)});
+        plan.shardGroup = request_.shardGroup.value_or(0);
+        if (auto problem = shardGroupProblem(plan, names_))
+            return reject(Rule::ShardGroup, plan.data, std::move(*problem));
+        if (plan.shardGroup == plan.data) plan.shardGroup = 0;
         chooseMicroBatch(plan);
     }
 
@@ -128,24 +134,36 @@ class PlanSearch {
     }
 
     void chooseMemorySavings(ParallelPlan plan) {
-        const bool flash =
-            request_.flashAttention.value_or(request_.model.family == LanguageModel::Family::Llama);
+        plan.layers = {.sequenceParallel = request_.sequenceParallel.value_or(true),
+                       .flashAttention = request_.flashAttention.value_or(!request_.model.isGpt()),
+                       .fp32Gradients = request_.fp32Gradients,
+                       .reshardAfterForward = request_.reshardAfterForward,
+                       .framework = request_.framework,
+                       .overlapGradients = request_.overlapGradients};
         // A single replica has nothing to shard, and a pipeline gains nothing from the stages above 1.
-        const std::int64_t lastStage = plan.data == 1 ? 0 : plan.pipeline > 1 ? 1 : 3;
+        const std::int64_t firstStage = plan.shardGroup > 0 ? 1 : 0, lastStage = plan.data == 1      ? 0
+                                                                                 : plan.pipeline > 1 ? 1
+                                                                                                     : 3;
         for (const auto recompute : {Recomputation::None, Recomputation::Selective, Recomputation::Full}) {
-            if (request_.recompute ? recompute != *request_.recompute
-                                   : flash && recompute == Recomputation::Selective)
-                continue;
-            plan.layers = {
-                .recompute = recompute,
-                .sequenceParallel = request_.sequenceParallel.value_or(recompute != Recomputation::Full),
-                .flashAttention = flash,
-                .fp32Gradients = request_.fp32Gradients,
-                .reshardAfterForward = request_.reshardAfterForward};
-            for (plan.zero = request_.zero.value_or(0); plan.zero <= request_.zero.value_or(lastStage);
-                 ++plan.zero)
-                plans_.push_back(plan);
+            if (recompute != request_.recompute.value_or(recompute)) continue;
+            plan.layers.recompute = recompute;
+            for (plan.zero = request_.zero.value_or(firstStage);
+                 plan.zero <= request_.zero.value_or(lastStage); ++plan.zero)
+                add(plan);
         }
+    }
+
+    void add(const ParallelPlan& plan) {
+        const Recomputation recompute = plan.layers.recompute;
+        if (recompute == Recomputation::Selective && !request_.recompute)
+            if (const LayerActivations bytes(request_.model, plan); bytes.kept == bytes.layer) return;
+        // The published GPT runs with full recomputation had no sequence parallelism.
+        if (recompute == Recomputation::Full && !request_.sequenceParallel && request_.model.isGpt()) {
+            run_.plan = plan;
+            run_.plan.layers.sequenceParallel = false;
+            if (fitsInMemory(run_)) return plans_.push_back(run_.plan);
+        }
+        plans_.push_back(plan);
     }
 
     std::vector<RejectedChoice> rejectedChoices() const {
@@ -163,6 +181,7 @@ class PlanSearch {
         add(Rule::Batch, "d",
             "The global batch of " + counted(request_.batch, "sequence") +
                 " cannot be divided evenly among these replicas.");
+        add(Rule::ShardGroup, "d", "The shard group must divide the replicas.");
         add(Rule::MicroBatch, "d",
             "The micro-batch size must divide each replica's batch into at most " +
                 counted(RunLimits::microBatches, "micro-batch") + ".");
@@ -172,6 +191,7 @@ class PlanSearch {
 
     const PlanRequest& request_;
     const PlanFieldNames& names_;
+    LargeRun run_ = largeRunOf(request_, {});
     std::vector<ParallelPlan> plans_;
     std::map<Rule, std::set<std::int64_t>> rejected_;
     std::map<Rule, Problem> failures_;  ///< one for each rule

@@ -14,7 +14,9 @@ std::string describePlan(const ParallelPlan& plan);
 std::string whyItDoesNotFit(const RankedPlan& plan);
 /// "The pipeline bubble takes 23% of each step.", for the largest cost besides forward and backward passes.
 std::string largestOverhead(const StepBreakdown& time);
-/// If no plan fits: how far the nearest one is from fitting, and what would help. Otherwise empty.
-std::string adviceIfNothingFits(const PlanRequest& request, const PlanList& list);
+
+/// Rewrites a count such as "15T", "300 B" or "1.4 trillion" with an exponent, and returns other text
+/// unchanged.
+std::string withoutCountSuffix(std::string text);
 
 }  // namespace rondo

@@ -18,7 +18,10 @@ Problems requestLimitProblems(PlanRequest request, const PlanFieldNames& names) 
     Problems problems = limitProblems([&](SpecVisitor& v) {
         if (auto* gpt = std::get_if<GptModel>(&model)) gpt->describe(v);
         if (auto* llama = std::get_if<LlamaModel>(&model)) llama->describe(v);
+        if (auto* decoder = std::get_if<DecoderModel>(&model)) decoder->describe(v);
         cluster.describe(v);
+        v.optionalReal({"tokens", {}, {}}, request.tokens, {1, kMaxPlannedTokens});
+        v.optionalReal({"price", {}, {}}, request.price, {0, kMaxGpuHourPrice});
     });
     const auto check = [&](std::string_view where, std::optional<std::int64_t> value,
                            const IntegerLimits& limits) {
@@ -33,6 +36,10 @@ Problems requestLimitProblems(PlanRequest request, const PlanFieldNames& names) 
     check(names.microBatch, request.microBatch, {1, kMaxPlannedBatch});
     check(names.chunks, request.chunks, {1, kMaxPlannedChunks});
     check(names.zero, request.zero, {0, 3});
+    check(names.shardGroup, request.shardGroup, {1, RunLimits::gpus});
+    if (request.shardGroup && request.zero == 0)
+        problems.push_back(
+            {std::string(names.shardGroup), "ZeRO stage 0 shards nothing; choose a higher stage"});
     return problems;
 }
 
@@ -59,7 +66,8 @@ std::optional<Problem> searchSizeProblem(const std::vector<ParallelPlan>& plans,
 
 }  // namespace
 
-Result<PlanList> planTraining(const PlanRequest& request, const PlanFieldNames& names) {
+Result<PlanList> planTraining(const PlanRequest& request, const PlanFieldNames& names,
+                              const std::stop_token& stop) {
     Problems problems = requestLimitProblems(request, names);
     if (problems.empty()) problems = shapeProblems(request.model, names);
     if (!problems.empty()) return problems;
@@ -71,6 +79,7 @@ Result<PlanList> planTraining(const PlanRequest& request, const PlanFieldNames& 
     list.plans.reserve(found->plans.size());
     LargeRun run = largeRunOf(request, {});
     for (const ParallelPlan& plan : found->plans) {
+        if (stop.stop_requested()) return Problem{"", "the search was stopped"};
         run.plan = plan;
         list.plans.push_back({plan, estimatePlan(run)});
         list.fitting += list.plans.back().estimate.fits() ? 1 : 0;
@@ -100,6 +109,7 @@ RunSpec settingsOf(const PlanRequest& request, const ParallelPlan& plan) {
         .data = plan.data,
         .tensor = plan.tensor,
         .zero = plan.zero,
+        .shardGroup = plan.shardGroup,
         .layers = plan.layers,
         .stages = {.schedule = plan.chunks > 1 ? ScheduleChoice::Interleaved : ScheduleChoice::OneFOneB,
                    .microBatches = plan.microBatches,

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -22,10 +23,15 @@ struct PlanRequest {
     // The planner tries every value of each choice that is left empty.
     std::optional<std::int64_t> tensor, pipeline, microBatch, chunks, zero;
     std::optional<Recomputation> recompute;
-    // These are never searched. If they are empty, sequence parallelism is on except with full recomputation,
-    // and FlashAttention is on for a Llama.
+    // These are never searched. If they are empty, both are on, except for a GPT: it has no FlashAttention,
+    // and with full recomputation it uses sequence parallelism only if it would not fit otherwise.
     std::optional<bool> sequenceParallel, flashAttention;
     bool fp32Gradients = false, reshardAfterForward = true;
+    Framework framework = Framework::Auto;
+    std::optional<bool> overlapGradients;
+    std::optional<std::int64_t> shardGroup;
+
+    std::optional<double> tokens, price;  ///< of the whole training, and per GPU-hour
 
     bool operator==(const PlanRequest&) const = default;
 };
@@ -48,14 +54,16 @@ struct PlanList {
 };
 
 inline constexpr std::int64_t kMaxPlannedBatch = 1'000'000, kMaxPlannedChunks = 64;
+inline constexpr double kMaxPlannedTokens = 1e18, kMaxGpuHourPrice = 1e9;
 /// The most plans that a search compares, and the most pipeline passes that it simulates for them.
 inline constexpr std::int64_t kMaxSearchedPlans = 100'000, kMaxSearchedPasses = 20'000'000'000;
 
 /// Lists the plans for a request, which usually takes some milliseconds. Problems, named by `names`: a value
 /// or the search past its limit, an invalid shape, or fixed choices that leave no valid plan, with the
 /// nearest valid values. Values that `names` lacks are named by their keys in the settings, such as "width"
-/// and "gpu.tflops".
-Result<PlanList> planTraining(const PlanRequest& request, const PlanFieldNames& names);
+/// and "gpu.tflops". A search that is stopped is a problem too.
+Result<PlanList> planTraining(const PlanRequest& request, const PlanFieldNames& names,
+                              const std::stop_token& stop = {});
 
 LargeRun largeRunOf(const PlanRequest& request, const ParallelPlan& plan);
 /// The settings of a run that simulates one step of the plan.

@@ -6,10 +6,13 @@ namespace rondo {
 
 namespace {
 
-constexpr GpuEfficiency kA100Efficiency{.matmul = 0.776, .memoryTraffic = 2.66, .network = 0.598};
-/// Three measurements cannot determine three constants, so the H100 takes two from the A100.
-constexpr GpuEfficiency kH100Efficiency{
-    .matmul = 0.634, .memoryTraffic = kA100Efficiency.memoryTraffic, .network = kA100Efficiency.network};
+constexpr GpuEfficiency kA100Efficiency{
+    .matmul = 0.790, .memoryTraffic = 2.98, .network = 0.824, .attention = 0.586};
+/// The H100's measurements say little about the other two constants, so it takes them from the A100.
+constexpr GpuEfficiency kH100Efficiency{.matmul = 0.627,
+                                        .memoryTraffic = kA100Efficiency.memoryTraffic,
+                                        .network = kA100Efficiency.network,
+                                        .attention = 0.339};
 
 constexpr double kGbitInBytes = 1e9 / 8;
 

@@ -15,6 +15,8 @@ struct GpuEfficiency {
     /// The bytes that a pass moves to and from memory outside matrix products, per byte of its activations.
     double memoryTraffic = 0;
     double network = 0;  ///< the fraction of the network's bandwidth that transfers between machines reach
+    /// The fraction of the peak that FlashAttention reaches, if the masked half of its arithmetic counts too.
+    double attention = 0;
     bool operator==(const GpuEfficiency&) const = default;
 };
 

@@ -37,10 +37,6 @@ double GpuGroup::gatherSeconds(double bytes) const {
            (local_ - 1 + std::log2(machines)) * kHopSeconds;
 }
 
-double GpuGroup::directGatherSeconds(double bytes) const {
-    return std::max(gatherSeconds(bytes), bytes * (size_ - local_) / size_ / nic_);
-}
-
 double stageMessageSeconds(const LargeRun& run, std::int64_t fromStage, std::int64_t toStage, double bytes) {
     const std::int64_t stageGpus = run.plan.tensor * run.plan.data;
     const std::int64_t first = std::min(fromStage, toStage) * stageGpus,

@@ -11,14 +11,15 @@ namespace rondo {
 class GpuGroup {
   public:
     static GpuGroup tensorRanks(const LargeRun& run) { return {run, run.plan.tensor, 1}; }
-    static GpuGroup replicas(const LargeRun& run) { return {run, run.plan.data, run.plan.tensor}; }
+    /// The replicas that share one copy of the state, and those that hold the same shard.
+    static GpuGroup shards(const LargeRun& run) { return {run, run.plan.shards(), run.plan.tensor}; }
+    static GpuGroup copies(const LargeRun& run) {
+        return {run, run.plan.data / run.plan.shards(), run.plan.tensor * run.plan.shards()};
+    }
 
     /// The seconds of an all-gather or reduce-scatter of `bytes` in total; an all-reduce takes twice as long.
     /// It is hierarchical: each byte enters a machine once, and NVLink passes it on.
     double gatherSeconds(double bytes) const;
-    /// The same if each GPU fetches the shards from other machines through its own NIC, as ZeRO does per
-    /// layer.
-    double directGatherSeconds(double bytes) const;
     /// What each GPU sends in either.
     double gatherBytes(double bytes) const { return bytes * (size_ - 1) / size_; }
 

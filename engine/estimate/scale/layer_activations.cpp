@@ -2,29 +2,61 @@
 
 namespace rondo {
 
+namespace {
+
+/// The bytes that a layer keeps per token.
+struct BytesPerToken {
+    std::int64_t outside = 0, inside = 0;  ///< of the regions that tensor parallelism divides
+    std::int64_t perScore = 0;
+};
+
+BytesPerToken bytesPerToken(const LanguageModel& model, bool fused) {
+    const DecoderParts& parts = model.parts;
+    // A layer norm keeps its input, and the next matrix product keeps its output. A Llama's norm consists of
+    // several operations, which keep a 32-bit input and the unscaled result as well. Fused into the product,
+    // it keeps only its input.
+    const bool llamaStyle = parts.gatedMlp && parts.norm != DecoderNorm::Layer;
+    const std::int64_t norm = !llamaStyle ? 4 : fused ? 2 : 8, masks = parts.dropout ? 2 : 0;
+    // Queries, keys, values and the attention's output, and what the norms of the first two keep.
+    const std::int64_t attention = 4 + (parts.qkNorm == QkNorm::None ? 0 : fused || !llamaStyle ? 2 : 6);
+    // The activation's input and output, and with a gate also the values and the product. A fused gate keeps
+    // only its two inputs.
+    const std::int64_t mlp = parts.gatedMlp && !fused ? 8 : 4;
+    // The softmax's output, which a Llama computes in 32 bits, and dropout's mask and output.
+    const std::int64_t softmax = llamaStyle && !fused ? 6 : 2;
+    return {(parts.layerNorms * norm + masks) * model.width,
+            attention * (model.queryWidth() + model.kvWidth()) + mlp * model.mlpWidth,
+            softmax + (parts.dropout ? 3 : 0)};
+}
+
+}  // namespace
+
 LayerActivations::LayerActivations(const LanguageModel& model, const ParallelPlan& plan) {
     const auto tokens = static_cast<double>(model.sequence * plan.microBatch);
     const auto ranks = static_cast<double>(plan.tensor);
     const double sequenceRanks = plan.layers.sequenceParallel ? ranks : 1;
-    const bool gpt = model.family == LanguageModel::Family::Gpt;
-
-    // Bytes per token. Outside the tensor-parallel regions, a GPT keeps the inputs and outputs of two norms
-    // and two dropout masks. A Llama keeps only the norms' inputs: fused kernels repeat the norms and the
-    // gating.
-    const auto outside = static_cast<double>((gpt ? 10 : 4) * model.width);
-    // Inside them: queries, keys, values, the attention's output, and two tensors of the MLP's width.
-    const auto inside = static_cast<double>(4 * (model.width + model.kvWidth() + model.mlpWidth));
-    // The softmax's output, and for a GPT its dropout's mask and output.
-    const auto perScore = static_cast<double>((gpt ? 5 : 2) * model.heads * model.sequence);
+    const auto withoutScores = [&](const BytesPerToken& bytes) {
+        return tokens * static_cast<double>(bytes.outside) / sequenceRanks +
+               tokens * static_cast<double>(bytes.inside) / ranks;
+    };
+    const bool fused = plan.fusesKernels();
+    const BytesPerToken bytes = bytesPerToken(model, fused);
 
     hidden = 2 * tokens * static_cast<double>(model.width);
     input = hidden / sequenceRanks;
-    scores = plan.layers.flashAttention ? 0 : tokens * perScore / ranks;
-    layer = tokens * outside / sequenceRanks + tokens * inside / ranks + scores;
+    scores = plan.layers.flashAttention
+                 ? 0
+                 : tokens * static_cast<double>(bytes.perScore * model.heads * model.sequence) / ranks;
+    // With sequence parallelism, PyTorch keeps the gathered inputs of the attention and the MLP. Megatron-LM
+    // gathers them again.
+    layer = withoutScores(bytes) + scores + (fused ? 0 : 2 * (hidden - input));
     kept = plan.layers.recompute == Recomputation::Full        ? input
-           : plan.layers.recompute == Recomputation::Selective ? layer - scores
+           : plan.layers.recompute == Recomputation::Selective ? withoutScores(bytesPerToken(model, true))
                                                                : layer;
     logits = 4 * tokens * static_cast<double>(model.vocabulary) / ranks;
+    // PyTorch's cross-entropy holds the log-probabilities and two gradients of their size at once.
+    // Megatron-LM's works in place.
+    loss = fused ? logits : 3 * logits + hidden;
 }
 
 }  // namespace rondo

@@ -14,6 +14,7 @@ struct LayerActivations {
     double layer;   ///< everything in a layer, including the scores
     double kept;    ///< what a layer keeps despite recomputation
     double logits;  ///< of the output layer, in 32 bits
+    double loss;    ///< the peak of the output layer and the loss, in their backward pass
 };
 
 }  // namespace rondo

@@ -19,7 +19,7 @@ std::int64_t LargeRun::parametersOfStage(std::int64_t stage) const {
     if (stage == 0) parameters += model.embeddingParameters();
     if (stage == plan.pipeline - 1) {
         parameters += model.headParameters();
-        if (model.tiedEmbeddings && stage > 0) parameters += model.vocabulary * model.width;
+        if (model.tiedEmbeddings && stage > 0) parameters += model.tokenParameters();
     }
     return (parameters + plan.tensor - 1) / plan.tensor;
 }
@@ -37,7 +37,8 @@ std::optional<LargeRun> largeRunOf(const RunSpec& spec) {
                      .microBatches = algorithm->stages.microBatches,
                      .chunks = algorithm->stages.chunks,
                      .zero = algorithm->zero,
-                     .layers = algorithm->layers}};
+                     .layers = algorithm->layers,
+                     .shardGroup = algorithm->shardGroup}};
 }
 
 }  // namespace rondo

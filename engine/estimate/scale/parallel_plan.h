@@ -22,14 +22,25 @@ struct ParallelPlan {
     std::int64_t chunks = 1;        ///< of each stage (v). The schedule is 1F1B, interleaved if v > 1
     std::int64_t zero = 0;
     LayerOptions layers;
+    std::int64_t shardGroup = 0;  ///< the replicas over which ZeRO shards; 0 for all
 
     std::int64_t gpus() const { return tensor * pipeline * data; }
     std::int64_t globalBatch() const { return microBatch * microBatches * data; }
     /// Part c·p + s of the model is chunk c of stage s.
     std::int64_t parts() const { return pipeline * chunks; }
+    /// The replicas that share one copy of the optimiser state.
+    std::int64_t shards() const { return zero == 0 ? 1 : shardGroup > 0 ? shardGroup : data; }
+    bool isHybrid() const { return zero > 0 && shards() < data; }
     /// True if ZeRO reduces, and in stage 3 gathers, layer by layer in every micro-batch. A pipeline instead
     /// keeps its layers unsharded for the whole step, since it would gather them for each micro-batch.
-    bool shardsPerLayer() const { return zero >= 2 && data > 1 && pipeline == 1; }
+    bool shardsPerLayer() const { return zero >= 2 && shards() > 1 && pipeline == 1; }
+    /// True for Megatron-LM. By default it runs the plans with model parallelism, and PyTorch runs data
+    /// parallelism and FSDP, also with tensor ranks.
+    bool fusesKernels() const {
+        if (layers.framework != Framework::Auto) return layers.framework == Framework::Megatron;
+        return tensor * pipeline > 1 && !shardsPerLayer();
+    }
+    bool overlapsGradients() const { return layers.overlapGradients.value_or(!fusesKernels()); }
     std::int64_t gradientBytes() const { return layers.fp32Gradients ? 4 : 2; }  ///< per parameter
     bool operator==(const ParallelPlan&) const = default;
 };
@@ -53,7 +64,7 @@ struct LargeRun {
     std::int64_t parametersOfStage(std::int64_t stage) const;
 };
 
-/// Empty unless the settings are those of a GPT or Llama with the large_model algorithm. They need not be
+/// Empty unless the settings are those of a language model with the large_model algorithm. They need not be
 /// valid.
 std::optional<LargeRun> largeRunOf(const RunSpec& spec);
 

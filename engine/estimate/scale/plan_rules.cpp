@@ -11,7 +11,7 @@
 namespace rondo {
 
 Problems shapeProblems(const LanguageModel& model, const PlanFieldNames& names) {
-    if (model.width % model.heads != 0)
+    if (!model.parts.headSize && model.width % model.heads != 0)
         return {doesNotDivide(names.heads, model.heads, "the width of " + std::to_string(model.width),
                               divisorsOf(model.width))};
     if (model.heads % model.kvHeads != 0)
@@ -42,6 +42,12 @@ std::optional<Problem> pipelineProblem(const LanguageModel& model, std::int64_t 
                                                     std::to_string(model.layers)};
 }
 
+std::optional<Problem> shardGroupProblem(const ParallelPlan& plan, const PlanFieldNames& names) {
+    if (plan.shardGroup == 0 || plan.data % plan.shardGroup == 0) return std::nullopt;
+    return doesNotDivide(names.shardGroup, plan.shardGroup, "the " + counted(plan.data, "replica"),
+                         divisorsOf(plan.data));
+}
+
 std::optional<Problem> chunksProblem(const LanguageModel& model, const ParallelPlan& plan,
                                      const PlanFieldNames& names) {
     if (plan.chunks == 1) return std::nullopt;
@@ -63,6 +69,8 @@ Problems planProblems(const LanguageModel& model, const ParallelPlan& plan, cons
     auto ofStages = pipelineProblem(model, plan.pipeline, names);
     if (!ofStages) ofStages = chunksProblem(model, plan, names);
     if (ofStages) problems.push_back(std::move(*ofStages));
+    if (auto problem = shardGroupProblem(plan, names); problem && plan.zero > 0)
+        problems.push_back(std::move(*problem));
     if (plan.gpus() > RunLimits::gpus)
         problems.push_back({std::string(names.devices), "the plan has " + counted(plan.gpus(), "GPU") +
                                                             ", but the limit is " +

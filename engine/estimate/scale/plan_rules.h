@@ -11,7 +11,7 @@ namespace rondo {
 
 /// What the user calls each value, for the `where` of problems: a flag, a setting's path or a label.
 struct PlanFieldNames {
-    std::string_view heads, kvHeads, devices, batch, tensor, pipeline, microBatch, chunks, zero;
+    std::string_view heads, kvHeads, devices, batch, tensor, pipeline, microBatch, chunks, zero, shardGroup;
 };
 
 /// Problems of the shape itself, such as heads that do not divide the width.
@@ -26,6 +26,7 @@ std::optional<Problem> tensorProblem(const LanguageModel& model, std::int64_t te
                                      const PlanFieldNames& names);
 std::optional<Problem> pipelineProblem(const LanguageModel& model, std::int64_t pipeline,
                                        const PlanFieldNames& names);
+std::optional<Problem> shardGroupProblem(const ParallelPlan& plan, const PlanFieldNames& names);
 std::optional<Problem> chunksProblem(const LanguageModel& model, const ParallelPlan& plan,
                                      const PlanFieldNames& names);
 

@@ -18,16 +18,23 @@ StageCosts::StageCosts(const LargeRun& run)
     : run_(run),
       activations_(run.model, run.plan),
       tensorRanks_(GpuGroup::tensorRanks(run)),
-      replicas_(GpuGroup::replicas(run)) {
+      shards_(GpuGroup::shards(run)),
+      copies_(GpuGroup::copies(run)) {
     const LanguageModel& model = run.model;
-    layer_ = unit(model.layerFlops(), model.layerParameters(), activations_.layer);
+    // Without FlashAttention, attention consists of matrix products and the memory traffic of its scores.
+    const bool flash = run.plan.layers.flashAttention;
+    const double attentionSlowdown = flash ? run.gpu.efficiency.matmul / run.gpu.efficiency.attention : 1;
+    layer_ = unit(model.layerFlops() + (attentionSlowdown - 1) * model.attentionFlops(),
+                  model.layerParameters(), activations_.layer);
     addTensorAllReduces(layer_.forward, 2);
     addTensorAllReduces(layer_.backward, 2);
     if (run.plan.layers.recompute == Recomputation::Full) {
         layer_.backward.recompute = layer_.forward.compute;
         addTensorAllReduces(layer_.backward, 2);
-    } else if (run.plan.layers.recompute == Recomputation::Selective && activations_.scores > 0) {
-        layer_.backward.recompute = unit(model.attentionFlops(), 0, activations_.scores).forward.compute;
+    } else if (run.plan.layers.recompute == Recomputation::Selective) {
+        layer_.backward.recompute =
+            unit(flash ? 0 : model.attentionFlops(), 0, activations_.layer - activations_.kept)
+                .forward.compute;
     }
     addSharding(layer_, model.layerParameters());
 
@@ -35,7 +42,7 @@ StageCosts::StageCosts(const LargeRun& run)
     embedding_ = unit(0, 0, activations_.hidden);
     addTensorAllReduces(embedding_.forward, 1);
     addSharding(embedding_, model.embeddingParameters());
-    head_ = unit(model.headFlops(), model.vocabulary * model.width, activations_.logits);
+    head_ = unit(model.headFlops(), model.tokenParameters(), activations_.logits);
     addTensorAllReduces(head_.backward, 1);
     addSharding(head_, model.headParameters());
 }
@@ -67,8 +74,8 @@ void StageCosts::addSharding(Passes& passes, std::int64_t parameters) const {
         if (bytesPerParameter == 0) return;
         const double bytes =
             static_cast<double>(parameters * bytesPerParameter) / static_cast<double>(plan.tensor);
-        pass.shardTransfer = std::max(0.0, replicas_.directGatherSeconds(bytes) - pass.seconds());
-        pass.shardBytes = replicas_.gatherBytes(bytes);
+        pass.shardTransfer = std::max(0.0, shards_.gatherSeconds(bytes) - pass.seconds());
+        pass.shardBytes = shards_.gatherBytes(bytes);
     };
     const std::int64_t gathered = plan.zero == 3 ? kHalfBytes : 0;
     overlap(passes.forward, gathered);
@@ -99,30 +106,43 @@ PassCost StageCosts::backward(std::int64_t part) const {
     return pass(part, &Passes::backward, part - 1);
 }
 
+/// Gradients are reduced during the last micro-batch's backward pass, except those that it computes last.
+double StageCosts::exposedSeconds(double gradientTransfer, std::int64_t stage) const {
+    const LanguageModel& model = run_.model;
+    const std::int64_t last = std::max(model.layerParameters(), stage == 0 ? model.embeddingParameters() : 0);
+    const double lastFraction =
+        static_cast<double>(last) / static_cast<double>(run_.parametersOfStage(stage) * run_.plan.tensor);
+    const double computing = static_cast<double>(run_.layersOfStage(stage)) *
+                             (layer_.backward.compute + layer_.backward.recompute);
+    return std::max(gradientTransfer - computing, gradientTransfer * std::min(1.0, lastFraction));
+}
+
 StepEndCost StageCosts::stepEnd(std::int64_t stage) const {
     const ParallelPlan& plan = run_.plan;
     const auto parameters = static_cast<double>(run_.parametersOfStage(stage));
     const auto gradientBytes = static_cast<double>(plan.gradientBytes());
-    StepEndCost end;
+    // The gradients are reduce-scattered among the shards, and each shard is all-reduced among its copies.
+    const double updated = parameters / static_cast<double>(plan.shards());
+    StepEndCost end{.gradientTransfer = 2 * copies_.gatherSeconds(updated * gradientBytes),
+                    .gradientBytes = 2 * copies_.gatherBytes(updated * gradientBytes)};
     if (!plan.shardsPerLayer()) {
-        const double phases = plan.zero == 0 ? 2 : 1;
-        end.gradientTransfer = phases * replicas_.gatherSeconds(parameters * gradientBytes);
-        end.gradientBytes = phases * replicas_.gatherBytes(parameters * gradientBytes);
+        end.gradientTransfer += shards_.gatherSeconds(parameters * gradientBytes);
+        end.gradientBytes += shards_.gatherBytes(parameters * gradientBytes);
     }
+    if (plan.overlapsGradients()) end.gradientTransfer = exposedSeconds(end.gradientTransfer, stage);
     if (run_.model.tiedEmbeddings && plan.pipeline > 1 && (stage == 0 || stage == plan.pipeline - 1)) {
-        const double bytes = static_cast<double>(run_.model.vocabulary * run_.model.width) * gradientBytes /
+        const double bytes = static_cast<double>(run_.model.tokenParameters()) * gradientBytes /
                              static_cast<double>(plan.tensor);
         end.gradientTransfer += stageMessageSeconds(run_, 0, plan.pipeline - 1, bytes);
         end.gradientBytes += bytes;
     }
 
     // The optimiser reads and writes all state of the parameters that it updates.
-    const double updated = plan.zero > 0 ? parameters / static_cast<double>(plan.data) : parameters;
     end.update = 2 * updated * (kHalfBytes + gradientBytes + kAdamStateBytes) / run_.gpu.memoryBandwidth;
 
     if (plan.zero > 0 && !(plan.zero == 3 && plan.shardsPerLayer())) {
-        end.parameterTransfer = replicas_.gatherSeconds(parameters * kHalfBytes);
-        end.parameterBytes = replicas_.gatherBytes(parameters * kHalfBytes);
+        end.parameterTransfer = shards_.gatherSeconds(parameters * kHalfBytes);
+        end.parameterBytes = shards_.gatherBytes(parameters * kHalfBytes);
     }
     return end;
 }

@@ -25,7 +25,7 @@ struct PassCost {
 
 /// What a stage does after its last backward pass, in this order and in seconds.
 struct StepEndCost {
-    double gradientTransfer = 0;                   ///< the all-reduce, or the reduce-scatter of ZeRO
+    double gradientTransfer = 0;                   ///< as far as the backward pass does not hide it
     double update = 0;                             ///< the optimiser step
     double parameterTransfer = 0;                  ///< the all-gather of ZeRO
     double gradientBytes = 0, parameterBytes = 0;  ///< the payload that the GPU sends
@@ -52,11 +52,12 @@ class StageCosts {
     Passes unit(double flops, std::int64_t parameters, double activationBytes) const;
     void addTensorAllReduces(PassCost& pass, double count) const;
     void addSharding(Passes& passes, std::int64_t parameters) const;
+    double exposedSeconds(double gradientTransfer, std::int64_t stage) const;
     PassCost pass(std::int64_t part, PassCost Passes::*direction, std::int64_t receiver) const;
 
     LargeRun run_;
     LayerActivations activations_;
-    GpuGroup tensorRanks_, replicas_;
+    GpuGroup tensorRanks_, shards_, copies_;
     Passes layer_, embedding_, head_;
 };
 

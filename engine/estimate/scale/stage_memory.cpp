@@ -48,7 +48,7 @@ std::int64_t layersInFlight(const LargeRun& run, std::int64_t stage) {
 /// The parameters and gradients that ZeRO holds unsharded for a while.
 std::int64_t unshardedBytes(const LargeRun& run, std::int64_t stageParameters) {
     const ParallelPlan& plan = run.plan;
-    if (plan.zero < 2 || plan.data == 1) return 0;
+    if (plan.zero < 2 || plan.shards() == 1) return 0;
     std::int64_t gradients = stageParameters, parameters = stageParameters;
     if (plan.shardsPerLayer()) {
         const std::int64_t layer = run.model.layerParameters() / plan.tensor;
@@ -68,20 +68,31 @@ std::int64_t partActivationBytes(const LargeRun& run, std::int64_t part) {
 
 RankMemory memoryOfStage(const LargeRun& run, std::int64_t stage) {
     const ParallelPlan& plan = run.plan;
-    const std::int64_t whole = run.parametersOfStage(stage), shard = (whole + plan.data - 1) / plan.data;
+    const std::int64_t whole = run.parametersOfStage(stage),
+                       shard = (whole + plan.shards() - 1) / plan.shards();
     const LayerActivations activations(run.model, plan);
-    const double logits = stage == plan.pipeline - 1 ? activations.logits : 0;
+    const double loss = stage == plan.pipeline - 1 ? activations.loss : 0,
+                 recomputed = activations.layer - activations.kept;
+    // The loss is freed before the first layer is recomputed. Both still count in PyTorch, as an allowance
+    // for that layer's gradients and for the blocks that the allocator caches.
+    const double temporary = plan.fusesKernels() ? std::max(loss, recomputed) : loss + recomputed;
     RankMemory memory{
         .parameters = (plan.zero >= 3 ? shard : whole) * kHalfBytes,
         .gradients = (plan.zero >= 2 ? shard : whole) * plan.gradientBytes(),
         .optimizer = (plan.zero >= 1 ? shard : whole) * kAdamStateBytes,
         .activations = wholeBytes(activations.kept * static_cast<double>(layersInFlight(run, stage))),
-        // The logits are freed before the first layer is recomputed.
-        .buffers =
-            wholeBytes(std::max(logits, activations.layer - activations.kept)) + unshardedBytes(run, whole),
+        .buffers = wholeBytes(temporary) + unshardedBytes(run, whole),
         .capacity = run.gpu.memoryBytes};
     memory.peak = memory.owned() + memory.activations + memory.buffers;
     return memory;
+}
+
+bool fitsInMemory(const LargeRun& run) {
+    const std::int64_t stages = run.plan.pipeline;
+    // The last stage and the first are most likely to overflow, so the loop starts with them.
+    for (std::int64_t i = 0; i < stages; ++i)
+        if (!memoryOfStage(run, (i + stages - 1) % stages).fits()) return false;
+    return true;
 }
 
 }  // namespace rondo

@@ -13,7 +13,9 @@ std::int64_t partActivationBytes(const LargeRun& run, std::int64_t part);
 
 /// The ledger of each GPU of a stage: 16-bit parameters and gradients, and 12 bytes of optimiser state per
 /// parameter (a 32-bit copy and Adam's two moments). `activations` counts the transformer layers. `buffers`
-/// has the logits, the layer that is being recomputed, and what ZeRO holds unsharded. The plan must be valid.
+/// has the loss, the layer that is being recomputed, and what ZeRO holds unsharded. The plan must be valid.
 RankMemory memoryOfStage(const LargeRun& run, std::int64_t stage);
+
+bool fitsInMemory(const LargeRun& run);
 
 }  // namespace rondo

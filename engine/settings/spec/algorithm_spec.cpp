@@ -232,7 +232,8 @@ void LocalSgdAlgorithm::describe(SpecVisitor& v) {
 void LayerOptions::describe(SpecVisitor& v, bool tensorParallel, bool shardsParameters) {
     choose(v,
            {"recompute", "Recomputation",
-            "Activation recomputation. selective repeats only the attention scores in the backward pass; "
+            "Activation recomputation. selective repeats the attention scores, norms and gating in the "
+            "backward pass; "
             "full keeps only each layer's input and repeats its forward pass"},
            recompute);
     v.boolean({"sequence_parallel",
@@ -248,6 +249,22 @@ void LayerOptions::describe(SpecVisitor& v, bool tensorParallel, bool shardsPara
                "Accumulate and reduce the gradients in 32 bits instead of 16"},
               fp32Gradients);
     describeResharding(v, reshardAfterForward, shardsParameters);
+    choose(v,
+           {.key = "framework",
+            .label = "Framework",
+            .help = "pytorch keeps every tensor that autograd saves, and megatron uses fused kernels. auto "
+                    "is megatron for model parallelism, and pytorch for data parallelism and FSDP",
+            .newer = true,
+            .unset = framework == Framework::Auto},
+           framework);
+    v.optionalBoolean(
+        {.key = "overlap_gradients",
+         .label = "Overlap gradients",
+         .help =
+             "Reduce the gradients during the backward pass; auto does so in PyTorch, but not in Megatron-LM",
+         .newer = true,
+         .unset = !overlapGradients},
+        overlapGradients);
 }
 
 void LargeModelAlgorithm::describe(SpecVisitor& v) {
@@ -258,6 +275,13 @@ void LargeModelAlgorithm::describe(SpecVisitor& v) {
         {"tensor", "Tensor ranks", "Tensor-parallel degree (t): GPUs across which each layer is sharded"},
         tensor, {1, 1024});
     v.integer({"zero", "ZeRO stage", kZeroStageHelp, {}, data > 1}, zero, {0, 3});
+    v.integer({.key = "shard_group",
+               .label = "Shard group",
+               .help = "Hybrid sharding (HSDP): the state is sharded within groups of this many replicas; 0 "
+                       "shards over all",
+               .applies = zero > 0 && data > 1,
+               .newer = true},
+              shardGroup, {0, RunLimits::gpus});
     v.integer({"micro_batches", "Micro-batches",
                "Number of equal micro-batches (m) into which each replica's batch is split"},
               stages.microBatches, {1, RunLimits::microBatches});

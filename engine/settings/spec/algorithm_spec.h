@@ -182,6 +182,11 @@ enum class Recomputation { None, Selective, Full };
 constexpr auto namesOf(Recomputation) {
     return nameList("none", "selective", "full");
 }
+/// The software that trains a large model: PyTorch's own modules, or Megatron-LM's fused kernels.
+enum class Framework : std::uint8_t { Auto, PyTorch, Megatron };
+constexpr auto namesOf(Framework) {
+    return nameList("auto", "pytorch", "megatron");
+}
 /// How each layer of a large model is computed and stored.
 struct LayerOptions {
     Recomputation recompute = Recomputation::None;
@@ -189,15 +194,18 @@ struct LayerOptions {
     bool flashAttention = false;
     bool fp32Gradients = false;
     bool reshardAfterForward = true;  ///< of ZeRO stage 3
+    Framework framework = Framework::Auto;
+    std::optional<bool> overlapGradients = {};  ///< the framework's default if empty
     void describe(SpecVisitor&, bool tensorParallel, bool shardsParameters);
     bool operator==(const LayerOptions&) const = default;
 };
-/// A GPT or Llama on data·tensor·workers GPUs, shape-only and in 16-bit mixed precision. The workers are the
-/// pipeline stages. The data·tensor GPUs of a stage all do the same work, so one rank represents them.
+/// A language model on data·tensor·workers GPUs, shape-only and in 16-bit mixed precision. The workers are
+/// the pipeline stages. The data·tensor GPUs of a stage all do the same work, so one rank represents them.
 struct LargeModelAlgorithm {
     static constexpr std::string_view kind = "large_model";
     std::int64_t data = 1, tensor = 1;
-    std::int64_t zero = 0;  ///< the stage, over the `data` replicas
+    std::int64_t zero = 0;        ///< the stage, over the `data` replicas
+    std::int64_t shardGroup = 0;  ///< replicas that share one copy of the state; 0 for all
     LayerOptions layers;
     /// Only the schedule, the micro-batches and the chunks are settings.
     StagesSpec stages;

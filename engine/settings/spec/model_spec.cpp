@@ -20,6 +20,15 @@ void describeLanguageModel(SpecVisitor& v, auto& model) {
               {1, 1 << 22});
 }
 
+void describePositions(SpecVisitor& v, std::int64_t& positions, bool learned) {
+    v.integer({.key = "positions",
+               .label = "Positions",
+               .help = "Number of learned position embeddings, if it exceeds the sequence length",
+               .applies = learned,
+               .newer = true},
+              positions, {0, 1 << 21});
+}
+
 }  // namespace
 
 void GptModel::describe(SpecVisitor& v) {
@@ -27,6 +36,7 @@ void GptModel::describe(SpecVisitor& v) {
     v.optionalInteger(
         {"mlp_width", "MLP width", "Hidden size of each layer's MLP; if empty, four times the width"},
         mlpWidth, kMlpWidths);
+    describePositions(v, positions, true);
 }
 
 void LlamaModel::describe(SpecVisitor& v) {
@@ -34,10 +44,49 @@ void LlamaModel::describe(SpecVisitor& v) {
     v.integer({"kv_heads", "Key-value heads",
                "Heads for keys and values; fewer than the attention heads give grouped-query attention"},
               kvHeads, {1, 1024});
-    v.integer({"mlp_width", "MLP width", "Hidden size of each layer's gated MLP"}, mlpWidth, kMlpWidths);
+    v.integer({"mlp_width", "MLP width", "Hidden size of each layer's MLP"}, mlpWidth, kMlpWidths);
     v.boolean({"tied_embeddings", "Tied embeddings",
                "The output layer shares its weights with the token embedding"},
               tiedEmbeddings);
+}
+
+void DecoderModel::describe(SpecVisitor& v) {
+    sizes.describe(v);
+    v.optionalInteger(
+        {"head_size", "Head size", "Width of each attention head; if empty, the width divided by the heads"},
+        parts.headSize, {1, 4096});
+    v.boolean(
+        {"gated_mlp", "Gated MLP", "The MLP has a gate, and so three matrices instead of two, as in SwiGLU"},
+        parts.gatedMlp);
+    choose(v,
+           {"norm_kind", "Normalisation",
+            "layer has a weight and a bias, rms only a weight, and unweighted no parameters"},
+           parts.norm);
+    v.integer(
+        {"layer_norms", "Norms per layer",
+         "1 if attention and MLP share their input, usually 2, and 4 if their outputs are normalised too"},
+        parts.layerNorms, {1, 4});
+    choose(v,
+           {"qk_norm", "QK norm",
+            "Normalise queries and keys, with weights that the heads share or with weights for each head"},
+           parts.qkNorm);
+    v.boolean({"embedding_norm", "Embedding norm", "Normalise the embeddings before the first layer"},
+              parts.embeddingNorm);
+    v.boolean({"final_norm", "Final norm", "Normalise the last layer's output"}, parts.finalNorm);
+    v.boolean({"qkv_bias", "QKV bias", "The query, key and value projections have biases"}, parts.qkvBias);
+    v.boolean({"projection_bias", "Projection bias", "The attention's output projection has a bias"},
+              parts.projectionBias);
+    v.boolean({"mlp_bias", "MLP bias", "The MLP's matrices have biases"}, parts.mlpBias);
+    v.boolean({"output_bias", "Output bias", "The output layer has a bias"}, parts.outputBias);
+    v.boolean({"dropout", "Dropout", "The layers use dropout, and keep its masks for the backward pass"},
+              parts.dropout);
+    v.boolean({"learned_positions", "Learned positions",
+               "Add a learned embedding for each position, instead of using RoPE or ALiBi"},
+              parts.learnedPositions);
+    describePositions(v, parts.positions, parts.learnedPositions);
+    v.optionalInteger({"embedding_width", "Embedding width",
+                       "Width of the token embeddings, if they are projected to and from the layers' width"},
+                      parts.embeddingWidth, {1, 1 << 17});
 }
 
 void MlpModel::describe(SpecVisitor& v) {

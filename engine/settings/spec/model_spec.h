@@ -71,6 +71,7 @@ struct GptModel {
     static constexpr std::string_view kind = "gpt";
     std::int64_t layers = 12, width = 768, heads = 12, sequence = 1024, vocabulary = 50'257;
     std::optional<std::int64_t> mlpWidth;  ///< four times the width if empty
+    std::int64_t positions = 0;            ///< learned position embeddings, if there are more than `sequence`
     void describe(SpecVisitor&);
     bool operator==(const GptModel&) const = default;
 };
@@ -83,9 +84,43 @@ struct LlamaModel {
     void describe(SpecVisitor&);
     bool operator==(const LlamaModel&) const = default;
 };
+/// A weight and a bias, only a weight, or no parameters.
+enum class DecoderNorm : std::uint8_t { Layer, Rms, Unweighted };
+constexpr auto namesOf(DecoderNorm) {
+    return nameList("layer", "rms", "unweighted");
+}
+/// Whether queries and keys are normalised, with weights that all heads share or with their own.
+enum class QkNorm : std::uint8_t { None, Shared, PerHead };
+constexpr auto namesOf(QkNorm) {
+    return nameList("none", "shared", "per_head");
+}
+/// What a dense decoder is built from, besides its sizes. The defaults are a Llama's.
+struct DecoderParts {
+    std::optional<std::int64_t> headSize = {};  ///< width / heads if empty
+    bool gatedMlp = true;
+    DecoderNorm norm = DecoderNorm::Rms;
+    std::int64_t layerNorms = 2;  ///< in each layer
+    QkNorm qkNorm = QkNorm::None;
+    bool embeddingNorm = false, finalNorm = true;
+    bool qkvBias = false, projectionBias = false, mlpBias = false, outputBias = false;
+    bool dropout = false;
+    bool learnedPositions = false;
+    std::int64_t positions = 0;  ///< as in GptModel
+    /// Set if the token embeddings have their own width, and are projected to and from the layers' width.
+    std::optional<std::int64_t> embeddingWidth = {};
+    bool operator==(const DecoderParts&) const = default;
+};
+/// Any other dense decoder at its real size, shape-only.
+struct DecoderModel {
+    static constexpr std::string_view kind = "decoder";
+    LlamaModel sizes;
+    DecoderParts parts;
+    void describe(SpecVisitor&);
+    bool operator==(const DecoderModel&) const = default;
+};
 using ModelSpec =
     std::variant<LogisticModel, MlpModel, CnnModel, LenetModel, LeastSquaresModel, SmallCnnModel,
-                 TransformerModel, Resnet20Model, LayersModel, GptModel, LlamaModel>;
+                 TransformerModel, Resnet20Model, LayersModel, GptModel, LlamaModel, DecoderModel>;
 
 /// Where the weights come from, and which of them learn. Keys of "model", whatever its kind.
 struct WeightsSpec {

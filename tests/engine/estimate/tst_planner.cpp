@@ -2,12 +2,15 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <numeric>
 
 #include "engine/algorithms/pipeline/play_schedule.h"
 #include "engine/estimate/planner/calibration.h"
-#include "engine/estimate/planner/model_config.h"
+#include "engine/estimate/planner/plan_advice.h"
 #include "engine/estimate/planner/plan_json.h"
 #include "engine/estimate/planner/plan_text.h"
+#include "engine/estimate/planner/recommendations.h"
+#include "engine/estimate/scale/divisors.h"
 #include "engine/estimate/scale/pipeline_seconds.h"
 #include "engine/estimate/scale/stage_costs.h"
 #include "engine/estimate/scale/stage_memory.h"
@@ -35,18 +38,34 @@ LargeRun onA100(const LanguageModel& model, const ParallelPlan& plan) {
 
 std::vector<MeasuredRun> measuredOn(GpuKind kind) {
     std::vector<MeasuredRun> runs(measuredRuns().begin(), measuredRuns().end());
-    std::erase_if(runs, [&](const MeasuredRun& run) { return run.request.gpu.kind != kind; });
+    std::erase_if(runs, [&](const MeasuredRun& run) { return run.request.gpu.kind != kind || run.outdated; });
     return runs;
 }
 
-constexpr std::array<EfficiencyConstant, 3> kConstants{&GpuEfficiency::matmul, &GpuEfficiency::memoryTraffic,
+constexpr std::array<EfficiencyConstant, 4> kConstants{&GpuEfficiency::matmul, &GpuEfficiency::attention,
+                                                       &GpuEfficiency::memoryTraffic,
                                                        &GpuEfficiency::network};
-constexpr GpuEfficiency kRoughGuess{0.5, 1, 1};
+constexpr GpuEfficiency kRoughGuess{0.5, 1, 1, 0.5};
 
-const std::string kLlamaConfig =
-    R"({"architectures": ["LlamaForCausalLM"], "model_type": "llama", "hidden_size": 4096,
-  "intermediate_size": 14336, "max_position_embeddings": 131072, "num_attention_heads": 32, "num_hidden_layers": 32,
-  "num_key_value_heads": 8, "rope_scaling": {"factor": 8.000}, "tie_word_embeddings": false, "vocab_size": 128256})";
+/// Every valid plan, without the search's shortcuts.
+std::vector<PlanEstimate> everyPlan(const PlanRequest& request) {
+    std::vector<PlanEstimate> all;
+    const auto addVariants = [&](ParallelPlan plan) {
+        for (plan.zero = 0; plan.zero <= 3; ++plan.zero)
+            for (const auto recompute : {Recomputation::None, Recomputation::Selective, Recomputation::Full})
+                for (const bool sequenceParallel : {false, true}) {
+                    plan.layers = {recompute, sequenceParallel, !request.model.isGpt()};
+                    all.push_back(estimatePlan(largeRunOf(request, plan)));
+                }
+    };
+    for (const std::int64_t d : divisorsOf(std::gcd(request.devices, request.batch)))
+        for (const std::int64_t t : divisorsOf(request.devices / d))
+            for (const std::int64_t b : divisorsOf(request.batch / d))
+                for (ParallelPlan plan{t, request.devices / d / t, d, b, request.batch / d / b};
+                     planProblems(request.model, plan, kNames).empty(); ++plan.chunks)
+                    addVariants(plan);
+    return all;
+}
 
 class TestPlanner : public QObject {
     Q_OBJECT
@@ -150,12 +169,14 @@ class TestPlanner : public QObject {
                             h100 = gpuOf(GpuSpec{GpuKind::H100With80Gb}).efficiency;
         const GpuEfficiency fitted =
             fitEfficiency(measuredOn(GpuKind::A100With80Gb), kRoughGuess, kConstants);
-        for (const EfficiencyConstant constant : kConstants)
-            QVERIFY(std::abs(fitted.*constant / a100.*constant - 1) < 0.01);
         const GpuEfficiency newer =
-            fitEfficiency(measuredOn(GpuKind::H100With80Gb), a100, std::span(kConstants).first(1));
+            fitEfficiency(measuredOn(GpuKind::H100With80Gb), fitted, std::span(kConstants).first(2));
         for (const EfficiencyConstant constant : kConstants)
+            qInfo("A100 %.3f, H100 %.3f", fitted.*constant, newer.*constant);
+        for (const EfficiencyConstant constant : kConstants) {
+            QVERIFY(std::abs(fitted.*constant / a100.*constant - 1) < 0.01);
             QVERIFY(std::abs(newer.*constant / h100.*constant - 1) < 0.01);
+        }
     }
 
     void megatronRuns_areEstimatedWithinFivePercentOnAverage() {
@@ -233,7 +254,9 @@ class TestPlanner : public QObject {
                             .recompute = Recomputation::Full};
         const PlanList list = *planTraining(request, kNames);
         QVERIFY(list.plans.size() == 1 && list.fitting == 0 && list.plans[0].estimate.stepSeconds() > 0);
-        QVERIFY(adviceIfNothingFits(request, list).ends_with("With 64 GPUs, the model would fit."));
+        QVERIFY(adviceIfNothingFits(request, list)
+                    .find("With " + std::to_string(fewestDevicesThatFit(request)) +
+                          " GPUs, the model would fit") != std::string::npos);
     }
 
     void impossiblePlans_areRefusedWithTheNearestValidValues() {
@@ -279,36 +302,106 @@ class TestPlanner : public QObject {
         QVERIFY(planTraining(request, kNames));
     }
 
-    void aConfig_givesTheNamedModel_howeverItWasSaved() {
-        std::string utf16 = "\xFF\xFE";
-        for (const char letter : kLlamaConfig) utf16.append({letter, '\0'});
-        for (const std::string& bytes : {kLlamaConfig, "\xEF\xBB\xBF" + kLlamaConfig + "\r\n", utf16}) {
-            const ImportedModel imported = valueOrThrow(parseModelConfig("config.json", bytes));
-            QVERIFY(imported.model == named("llama3-8b"));
-            QCOMPARE(
-                imported.notes,
-                std::vector<std::string>{
-                    "The model accepts 131,072 tokens, but training sequences of 8,192 tokens are assumed."});
-        }
-        const auto gpt2 = parseModelConfig(
-            "c",
-            R"({"model_type": "gpt2", "n_layer": 12, "n_embd": 768, "n_head": 12, "n_inner": null, "n_positions": 1024, "vocab_size": 50257})");
-        QVERIFY(gpt2->model == named("gpt2") && gpt2->notes.empty());
+    void theSearch_agreesWithExhaustiveEnumeration() {
+        for (LanguageModel model : {named("gpt2"), named("llama3-8b")})
+            for (const std::int64_t devices : {1, 4, 6, 16})
+                for (const std::int64_t sequence : {512, 32'768}) {
+                    model.layers = 10;
+                    model.sequence = sequence;
+                    PlanRequest request{.model = model, .devices = devices, .batch = 24};
+                    const std::vector<PlanEstimate> all = everyPlan(request);
+                    const auto leanest = static_cast<double>(std::ranges::min(all, {}, [](const auto& one) {
+                                                                 return one.memory.peak;
+                                                             }).memory.peak);
+                    for (const double room : {0.999, 1.001, 1.5}) {
+                        request.memoryGb = room * leanest / 1e9;
+                        const PlanList list = *planTraining(request, kNames);
+                        QCOMPARE(list.fitting > 0, room > 1);
+                        // The search leaves out irregular interleaving, and a GPT's optional sequence
+                        // parallelism.
+                        for (const PlanEstimate& one : all)
+                            if (static_cast<double>(one.memory.peak) <= room * leanest)
+                                QVERIFY(list.plans[0].estimate.stepSeconds() <= 1.15 * one.stepSeconds());
+                    }
+                }
     }
 
-    void aConfigThatWouldBeMiscounted_isRefused() {
-        const auto refusal = [](const char* from, const char* to) {
-            const auto imported = parseModelConfig(
-                "c.json", QString::fromStdString(kLlamaConfig).replace(from, to).toStdString());
-            return imported ? QString() : QString::fromStdString(imported.error());
+    void theAdvisedNumberOfGpus_isTheSmallestThatFits() {
+        for (const auto& [name, batch] : {std::pair{"llama2-70b", 112}, {"gpt3", 8}, {"llama3-8b", 7}}) {
+            PlanRequest request{.model = named(name), .batch = batch};
+            const std::int64_t fewest = fewestDevicesThatFit(request);
+            QVERIFY(fewest > 1);
+            for (request.devices = 1; request.devices <= fewest; ++request.devices) {
+                const auto list = planTraining(request, kNames);
+                QCOMPARE(list && list->fitting > 0, request.devices == fewest);
+            }
+        }
+    }
+
+    void torchtitansPeaks_areEstimatedWithinTwentyPercent() {
+        const auto error = [](const char* name, std::int64_t sequence, ParallelPlan plan,
+                              Recomputation recompute, double gib) {
+            LanguageModel model = named(name);
+            model.sequence = sequence;
+            plan.zero = 3;
+            plan.layers = {recompute, true, true};
+            const double estimated = static_cast<double>(memoryOfStage(onA100(model, plan), 0).peak) / kGib;
+            qInfo("%.1f GiB estimated, %.1f GiB measured", estimated, gib);
+            return std::abs(estimated / gib - 1);
         };
-        QVERIFY(refusal("\"rope_scaling", "\"num_local_experts\": 8, \"rope_scaling")
-                    .startsWith("c.json: num_local_experts: mixture"));
-        QVERIFY(refusal("\"llama\"", "\"bert\"").startsWith("c.json: model_type: \"bert\" is not supported"));
-        QVERIFY(
-            refusal("\"rope_scaling", "\"head_dim\": 256, \"rope_scaling").startsWith("c.json: head_dim"));
-        QVERIFY(refusal("4096", "-1").startsWith("c.json: hidden_size: -1, expected"));
-        QVERIFY(refusal("vocab_size", "vocabulary").startsWith("c.json: vocab_size: missing"));
+        using enum Recomputation;
+        QVERIFY(error("llama3-8b", 8192, {.data = 8, .microBatch = 2}, Selective, 82.4) < 0.2);
+        QVERIFY(error("llama3-8b", 8192, {.data = 128, .microBatch = 2}, Selective, 67.0) < 0.2);
+        QVERIFY(error("llama3-8b", 32'768, {.data = 8}, Full, 83.9) < 0.2);
+        QVERIFY(error("llama3-70b", 8192, {.tensor = 8, .data = 32, .microBatch = 16}, Full, 71.9) < 0.2);
+    }
+
+    void fsdpRunsThatWereLeftOut_areEachWithinAQuarter() {
+        for (const MeasuredRun& run : measuredRuns())
+            if (!run.fitted && !run.outdated)
+                QVERIFY2(std::abs(relativeError(run, gpuOf(run.request.gpu).efficiency)) < 0.25,
+                         run.title.c_str());
+    }
+
+    void hybridSharding_holdsAndSendsWhatTheFormulaSays() {
+        const LargeRun run = onA100(named("llama2-7b"), {.data = 64, .zero = 3, .shardGroup = 8});
+        const std::int64_t psi = run.model.parameters();
+        const StageCosts costs(run);
+        QCOMPARE(memoryOfStage(run, 0).owned(), 16 * psi / 8);
+        QCOMPARE(costs.forward(0).shardBytes + costs.backward(0).shardBytes, 2 * 3.0 * 7 / 8 * psi);
+        QCOMPARE(costs.stepEnd(0).gradientBytes, 2 * 2.0 * 7 / 8 * psi / 8);
+        const PlanRequest slow{.model = run.model,
+                               .gpu = {.machineGbitPerS = 25},
+                               .devices = 64,
+                               .batch = 512,
+                               .pipeline = 1,
+                               .zero = 3};
+        QVERIFY(hybridShardingHint(slow, *planTraining(slow, kNames)).starts_with("Hybrid sharding"));
+        QVERIFY(largeRunOf(*runSpecFrom(settingsJsonOf(slow, run.plan)))->plan == run.plan);
+    }
+
+    void overlap_hidesAtMostTheLastBackwardPass() {
+        for (const double gbit : {10, 1600}) {
+            LargeRun run{
+                named("gpt2-xl"), gpuOf(GpuSpec{.machineGbitPerS = gbit}), {.data = 64, .microBatches = 4}};
+            const double exposed = StageCosts(run).stepEnd(0).gradientTransfer;
+            run.plan.layers.overlapGradients = false;
+            const double hidden = StageCosts(run).stepEnd(0).gradientTransfer - exposed;
+            QVERIFY(exposed > 0 && hidden > 0 && hidden <= StageCosts(run).backward(0).seconds());
+        }
+    }
+
+    void recommendations_weighSpeedSimplicityAndHeadroom() {
+        const auto plan = [](const ParallelPlan& choices, double seconds, std::int64_t peak) {
+            return RankedPlan{choices, {.time = {seconds}, .memory = {.peak = peak, .capacity = 100}}};
+        };
+        const PlanList list{
+            {plan({.pipeline = 2}, 100, 99), plan({.tensor = 2}, 101, 80), plan({.tensor = 2}, 110, 30),
+             plan({.data = 2}, 120, 70), plan({.data = 2}, 300, 10)},
+            5};
+        const std::vector<Recommendation> best = recommendPlans(list);
+        QVERIFY(best.size() == 3 && best[0].plan == 1 && best[1].plan == 3 && best[2].plan == 2);
+        QCOMPARE(best[1].reason, "It needs no model parallelism, and takes 19% longer.");
     }
 };
 

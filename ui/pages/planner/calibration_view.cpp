@@ -22,8 +22,9 @@ QPointF calibrationSpot(const PlotFrame& frame, double measured, double estimate
 CalibrationView::CalibrationView() {
     points_.reserve(measuredRuns().size());
     for (const MeasuredRun& run : measuredRuns())
-        points_.push_back({QString::fromStdString(run.title + " (" + run.source + ")"), run.seconds,
-                           estimatePlan(largeRunOf(run)).stepSeconds(), run.fitted});
+        if (!run.outdated)
+            points_.push_back({QString::fromStdString(run.title + " (" + run.source + ")"), run.seconds,
+                               estimatePlan(largeRunOf(run)).stepSeconds(), run.fitted});
     setAccessibleName(tr("Estimated against measured step time"));
     setAccessibleDescription((errorText(true) + ' ' + errorText(false)).trimmed());
 }
@@ -98,8 +99,8 @@ void CalibrationView::paintExplanation(QPainter& painter) const {
     };
     write(tr("Calibrated on published training runs"), TextStyle::Title);
     for (const bool fitted : {true, false}) write(errorText(fitted), TextStyle::Body, fitted);
-    write(tr("Three constants are fitted for the A100 and one for the H100. They are the same for all "
-             "models. Runs that were not fitted have larger errors."),
+    write(tr("Four constants are fitted for the A100 and two for the H100. They are the same for all "
+             "models. Three ZeRO-3 runs of 2021 were much slower than today's FSDP, and are not shown."),
           TextStyle::Caption);
     write(tr("On the dashed line, the estimate equals the measurement. Point at a run to see its source. The "
              "manual's page on large models lists what is not modelled."),

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "engine/estimate/planner/plan_text.h"
+#include "engine/estimate/planner/recommendations.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/segmented_control.h"
 #include "ui/pages/planner/plan_pictures.h"
@@ -40,10 +41,13 @@ void PlanDetails::themeChanged() {
 }
 
 void PlanDetails::present(const PlanRequest& request, const RankedPlan& plan) {
-    const QStringList parts{
+    QStringList parts{
         QString::fromStdString(describePlan(plan.plan)),
+        plan.plan.fusesKernels() ? tr("Megatron-LM") : tr("PyTorch"),
         countedText(plan.plan.microBatches, tr("1 micro-batch per step"), tr("%1 micro-batches per step")),
         tr("%1 tokens per second").arg(largeCountText(std::llround(plan.estimate.tokensPerSecond)))};
+    if (const auto budget = budgetOf(request, plan.estimate))
+        parts.insert(2, QString::fromStdString(budgetText(*budget)));
     title_->setWordings(leadingParts(tr("Estimates for %1").arg(parts.join(QStringLiteral(" · "))))
                         << parts[0] << tr("Estimates for the selected plan"));
     const LargeRun run = largeRunOf(request, plan.plan);

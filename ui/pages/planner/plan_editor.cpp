@@ -48,6 +48,7 @@ void PlanEditor::addCheckBox() {
 void PlanEditor::addTextField() {
     auto* line = new QLineEdit(this);
     line->setAlignment(Qt::AlignRight);
+    if (field_.flag == u"tokens") line->setPlaceholderText(tr("e.g. 15T"));
     addBesideLabel(line);
     connect(line, &QLineEdit::textEdited, this, &PlanEditor::type);
     showValue_ = [this, line] { line->setText(shownText()); };
@@ -134,7 +135,7 @@ PlanEditor* PlanEditor::options(PlannerDocument& document, const char* flag, QSt
     });
     editor->showValue_ = [editor, control, first] {
         const PlanValue value = editor->shownValue();
-        control->setCurrent(value ? static_cast<int>(std::lround(*value)) + first : 0);
+        control->setCurrent(value ? static_cast<int>(std::lround(*value)) + first : first - 1);
     };
     return editor;
 }

@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "engine/base/typed_input.h"
+#include "engine/estimate/planner/model_parts.h"
+#include "engine/estimate/planner/plan_text.h"
 #include "engine/settings/spec/spec_visitor.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/sheet.h"
@@ -59,22 +61,37 @@ PlanField optionField(const char* flag, const QString& label, const QString& hel
     return field;
 }
 
-bool isGptRequest(const PlanRequest& request) {
-    return request.model.family == LanguageModel::Family::Gpt;
-}
-
 /// A GPT has no grouped-query attention and always ties its embeddings, and its MLP follows its width.
 void keepGptRules(PlanField& field) {
     field.set = [set = field.set](PlanRequest& request, PlanValue value) {
         LanguageModel& model = request.model;
         const LanguageModel before = model;
         set(request, value);
-        if (!isGptRequest(request)) return;
+        if (!before.isGpt()) return;
         model.kvHeads = model.heads;
         model.tiedEmbeddings = true;
-        if (before.family != model.family || before.mlpWidth == 4 * before.width)
-            model.mlpWidth = 4 * model.width;
+        if (before.mlpWidth == 4 * before.width) model.mlpWidth = 4 * model.width;
     };
+}
+
+/// Empty for any other decoder.
+PlanField familyField() {
+    PlanField field =
+        optionField("family", tr("Family"),
+                    tr("The architecture of the layers. Other architectures come from a config.json."),
+                    nameList("gpt", "llama"));
+    field.ofShape = true;
+    field.get = [](const PlanRequest& r) {
+        return r.model.isGpt() ? 0 : r.model.isLlama() ? 1 : PlanValue();
+    };
+    field.set = [](PlanRequest& request, PlanValue value) {
+        LanguageModel& m = request.model;
+        if (value == 1)
+            m.parts = {};
+        else if (!m.isGpt())
+            m = {gptParts(), m.layers, m.width, m.heads, m.heads, 4 * m.width, m.sequence, m.vocabulary};
+    };
+    return field;
 }
 
 PlanField mlpWidthField() {
@@ -86,7 +103,7 @@ PlanField mlpWidthField() {
         .optional = true,
         .ofShape = true,
         .get = [](const PlanRequest& r) -> PlanValue {
-            if (isGptRequest(r) && r.model.mlpWidth == 4 * r.model.width) return {};
+            if (r.model.isGpt() && r.model.mlpWidth == 4 * r.model.width) return {};
             return static_cast<double>(r.model.mlpWidth);
         },
         .set = [](PlanRequest& r,
@@ -100,8 +117,7 @@ void addModelFields(std::vector<PlanField>& all) {
         keepGptRules(all.emplace_back(boundField(std::move(field), member)));
     };
     const auto whole = PlanFieldKind::Whole;
-    add(optionField("family", tr("Family"), tr("The architecture of the layers."), nameList("gpt", "llama")),
-        [](auto& r) { return &r.model.family; });
+    all.push_back(familyField());
     add({"layers", tr("Layers"), tr("The number of transformer layers (L)."), whole, 1, 1024},
         [](auto& r) { return &r.model.layers; });
     add({"width", tr("Width"), tr("The hidden size (h)."), whole, 1, 1 << 17},
@@ -190,19 +206,39 @@ void addChoiceFields(std::vector<PlanField>& all) {
                     nameList("0", "1", "2", "3")),
         [](auto& r) { return &r.zero; });
     add(optionField("recompute", tr("Recomputation"),
-                    tr("Selective recomputation repeats only the attention scores in the backward pass. Full "
+                    tr("Selective recomputation repeats the attention scores, norms and gating. Full "
                        "recomputation repeats each layer's forward pass."),
                     namesOf(Recomputation{})),
         [](auto& r) { return &r.recompute; });
     add(optionField("sequence-parallel", tr("Sequence parallelism"),
                     tr("Shards the activations of norms and dropouts over the tensor ranks. Auto uses it "
-                       "except with full recomputation."),
+                       "unless a GPT fits with full recomputation alone."),
                     nameList("off", "on")),
         [](auto& r) { return &r.sequenceParallel; });
     add(optionField("flash-attention", tr("FlashAttention"),
-                    tr("Never stores the attention scores. Auto uses it for a Llama."),
+                    tr("Never stores the attention scores. Auto uses it except for a GPT."),
                     nameList("off", "on")),
         [](auto& r) { return &r.flashAttention; });
+    add({"shard-group", tr("Shard group"),
+         tr("Hybrid sharding (HSDP) shards the state over this many replicas. Auto shards over all."), whole,
+         1, RunLimits::gpus},
+        [](auto& r) { return &r.shardGroup; });
+    add(optionField("framework", tr("Framework"),
+                    tr("Megatron-LM's fused kernels keep fewer activations than PyTorch's own modules. Auto "
+                       "uses them for model parallelism without FSDP."),
+                    namesOf(Framework{})),
+        [](auto& r) { return &r.framework; });
+    add(optionField("overlap-gradients", tr("Overlap gradients"),
+                    tr("Reduces the gradients during the backward pass. Auto does so in PyTorch."),
+                    nameList("off", "on")),
+        [](auto& r) { return &r.overlapGradients; });
+    add({"tokens", tr("Training tokens"),
+         tr("The token budget, such as 300B or 15T, for the days and GPU-hours of each plan."), whole, 1,
+         kMaxPlannedTokens},
+        [](auto& r) { return &r.tokens; });
+    add({"price", tr("Price per GPU-hour"), tr("In any currency, for the cost of the training tokens."),
+         PlanFieldKind::Real, 0, kMaxGpuHourPrice},
+        [](auto& r) { return &r.price; });
     add({"fp32-gradients", tr("32-bit gradients"),
          tr("Accumulates and reduces the gradients in 32 bits instead of 16."), PlanFieldKind::Switch, 0},
         [](auto& r) { return &r.fp32Gradients; });
@@ -226,24 +262,30 @@ Result<PlanValue> PlanField::parse(const QString& typed) const {
     if (optional && tr("Auto").startsWith(text, Qt::CaseInsensitive)) return PlanValue();
     if (text.endsWith(unit)) text = text.chopped(unit.size()).trimmed();
     const bool whole = kind != Kind::Real;
-    const TypedNumber number = typedNumber(text.toStdString(), whole);
+    const bool tokens = flag == u"tokens";
+    const TypedNumber number =
+        typedNumber(tokens ? withoutCountSuffix(text.toStdString()) : text.toStdString(), whole);
     if (!number.other.empty())
         return refused(tr("This could mean %1 or %2. Enter it without a thousands separator.")
                            .arg(QString::fromStdString(number.plain), QString::fromStdString(number.other)));
     const double value = number.value();
     if (value >= low && value <= high && (!whole || value == std::floor(value))) return PlanValue(value);
+    if (tokens) return refused(tr("Enter a number of tokens, such as 300B or 15T."));
     return refused((whole ? tr("Enter a whole number from %1 to %2.") : tr("Enter a number from %1 to %2."))
                        .arg(cellOf(low), (wholeText(high) + ' ' + unit).trimmed()));
 }
 
 QString PlanField::format(PlanValue value) const {
     if (!value) return {};
+    for (const auto& [size, suffix] : {std::pair{1e12, 'T'}, {1e9, 'B'}, {1e6, 'M'}})
+        if (flag == u"tokens" && *value >= size) return QString::number(*value / size, 'g', 10) + suffix;
     const QString number = kind == Kind::Real ? QString::number(*value, 'g', 10) : wholeText(*value);
     return unit.isEmpty() ? number : number + ' ' + unit;
 }
 
 bool PlanField::appliesTo(const PlanRequest& request) const {
-    return !isGptRequest(request) || (flag != u"kv-heads" && flag != u"tied-embeddings");
+    if (flag == u"price") return request.tokens.has_value();
+    return !request.model.isGpt() || (flag != u"kv-heads" && flag != u"tied-embeddings");
 }
 
 std::span<const PlanField> planFields() {
@@ -279,16 +321,8 @@ PlanFieldNames planFieldLabels() {
             .pipeline = of("pp"),
             .microBatch = of("micro-batch"),
             .chunks = of("chunks"),
-            .zero = of("zero")};
-}
-
-const NamedModel* namedModelLike(const LanguageModel& model) {
-    for (const NamedModel& named : namedModels()) {
-        LanguageModel shape = named.model;
-        shape.sequence = model.sequence;
-        if (shape == model) return &named;
-    }
-    return nullptr;
+            .zero = of("zero"),
+            .shardGroup = of("shard-group")};
 }
 
 QString planCommand(const PlanRequest& request) {
@@ -301,13 +335,17 @@ QString planCommand(const PlanRequest& request) {
             (named && field.ofShape) ||
             (named && field.flag == u"sequence" && request.model.sequence == named->model.sequence) ||
             (field.flag == u"devices-per-machine" && request.gpu.perMachine == GpuSpec{}.perMachine) ||
-            (field.kind == PlanField::Kind::Switch && value == 0);
+            ((field.kind == PlanField::Kind::Switch || field.flag == u"framework") && value == 0);
         if (!value || implied || !field.appliesTo(request)) continue;
         words << "--" + field.flag;
         if (field.kind == PlanField::Kind::Option) words << field.options[std::lround(*value)];
         if (field.kind == PlanField::Kind::Whole) words << cellOf(std::llround(*value));
         if (field.kind == PlanField::Kind::Real) words << cellOf(*value);
     }
+    if (!request.model.isGpt() && !request.model.isLlama()) words << QStringLiteral("--family llama");
+    if (!named)
+        for (const std::string& part : partAssignments(request.model))
+            words << "--part " + QString::fromStdString(part);
     return words.join(' ');
 }
 

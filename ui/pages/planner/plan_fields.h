@@ -32,7 +32,7 @@ struct PlanField {
     Result<PlanValue> parse(const QString& typed) const;
     /// With its unit; empty for an empty value.
     QString format(PlanValue value) const;
-    /// False for the settings that only a Llama has, if the model is a GPT.
+    /// False for the settings that only a Llama has, if the model is a GPT, and for a price without tokens.
     bool appliesTo(const PlanRequest& request) const;
 };
 
@@ -43,8 +43,6 @@ const PlanField& planField(const char* flag);
 /// Makes the planner name each problem by the label of its field.
 PlanFieldNames planFieldLabels();
 
-/// The named model with this shape, whatever its sequence length; otherwise null.
-const NamedModel* namedModelLike(const LanguageModel& model);
 /// The `rondo-cli plan` command that lists the same plans.
 QString planCommand(const PlanRequest& request);
 

@@ -15,10 +15,11 @@ namespace rondo::ui {
 
 class CalibrationView;
 class PlanTable;
+class RecommendedPlans;
 class SegmentedControl;
 
-/// The table of plans, with a switch that leads to those that fit, those that do not, and the reasons why
-/// other choices are invalid. A link shows the accuracy of the estimates in its place.
+/// The recommended plans, with a switch that leads to the table of those that fit, those that do not, and the
+/// reasons why other choices are invalid. A link shows the accuracy of the estimates in its place.
 class PlanResults final : public Themed<QWidget> {
     Q_OBJECT
   public:
@@ -29,8 +30,9 @@ class PlanResults final : public Themed<QWidget> {
   private:
     void themeChanged() override;
 
-    enum Section { Fitting, NotFitting, Invalid };
+    enum Section { Recommended, Fitting, NotFitting, Invalid };
     void showSection(int section);
+    void showPlans();
     void showPage(QWidget* page);
     void presentInvalidChoices();
 
@@ -38,10 +40,12 @@ class PlanResults final : public Themed<QWidget> {
     SegmentedControl* sections_;
     QPushButton* accuracy_;
     QStackedWidget* pages_;
+    RecommendedPlans* recommended_;
     PlanTable* table_;
     QScrollArea* invalid_;
     QLabel* reasons_;
     CalibrationView* calibration_;
+    bool tableWanted_ = false;
 };
 
 }  // namespace rondo::ui

@@ -173,7 +173,9 @@ void PlanTable::themeChanged() {
 void PlanTable::present(std::shared_ptr<const PlannedRequest> planned) {
     model_->present(std::move(planned));
     sizeColumns();
-    jumpTo(0);
+    const auto& recommended = model_->planned->recommended;
+    jumpTo(recommended.empty() ? 0 : recommended.front().plan);
+    scrollToTop();
 }
 
 std::size_t PlanTable::selected() const {

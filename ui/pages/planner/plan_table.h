@@ -14,7 +14,7 @@ class PlanTable final : public Themed<QTableView> {
     Q_OBJECT
   public:
     PlanTable();
-    /// Selects the first plan.
+    /// Selects the first recommended plan, or else the first of the list.
     void present(std::shared_ptr<const PlannedRequest> planned);
     std::size_t selected() const;
     /// Selects a plan and scrolls it to the top.

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "engine/estimate/planner/plan_text.h"
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
 
@@ -23,15 +22,6 @@ QString planSubject(const PlanRequest& request) {
     return tr("%1 on %2 × %3")
         .arg(namedModelLike(request.model) ? title : tr("Custom %1").arg(title), countText(request.devices),
              QString::fromStdString(gpuOf(request.gpu, request.memoryGb).title));
-}
-
-QString planAnswer(const PlannedRequest& planned) {
-    if (planned.list.fitting == 0)
-        return QString::fromStdString(adviceIfNothingFits(planned.request, planned.list));
-    const RankedPlan& best = planned.list.plans.front();
-    return tr("The fastest plan that fits is %1: an estimated %2 per step at %3 MFU.")
-        .arg(QString::fromStdString(describePlan(best.plan)), durationText(best.estimate.stepSeconds()),
-             shortPercentText(best.estimate.mfu));
 }
 
 QString outdatedPlansText(const Problems& problems) {

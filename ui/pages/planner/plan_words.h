@@ -14,8 +14,6 @@ QString planSentence(const std::string& text);
 
 /// "Llama 3 70B on 256 × H100 80 GB"
 QString planSubject(const PlanRequest& request);
-/// The fastest plan that fits, or else what would help.
-QString planAnswer(const PlannedRequest& planned);
 /// Says that the plans on the screen are outdated, and why.
 QString outdatedPlansText(const Problems& problems);
 

@@ -4,9 +4,25 @@
 #include <utility>
 
 #include "engine/estimate/planner/model_config.h"
+#include "engine/estimate/planner/model_parts.h"
+#include "engine/estimate/planner/plan_advice.h"
 #include "ui/kit/sheet.h"
 
 namespace rondo::ui {
+
+namespace {
+
+Result<PlannedRequest> planInBackground(const PlanRequest& request, const PlanFieldNames& names,
+                                        const std::stop_token& stop) {
+    auto list = planTraining(request, names, stop);
+    if (!list) return list.problems();
+    const std::string advice = adviceIfNothingFits(request, *list) + hybridShardingHint(request, *list);
+    std::vector<Recommendation> recommended = recommendPlans(*list);
+    return PlannedRequest{request, std::move(list).value(), std::move(recommended),
+                          QString::fromStdString(advice)};
+}
+
+}  // namespace
 
 PlannerDocument::PlannerDocument()
     : history_(std::bind_front(&PlannerDocument::set, this), [this](const State& state, const std::string&) {
@@ -84,15 +100,20 @@ void PlannerDocument::commit(const State& state, const UndoStep& step) {
 
 void PlannerDocument::set(const State& state) {
     state_ = state;
-    auto list = planTraining(state_.request, planFieldLabels());
-    problems_ = list ? Problems() : list.problems();
-    if (list) result_ = std::make_shared<PlannedRequest>(PlannedRequest{state_.request, std::move(*list)});
+    search_.start(std::bind_front(planInBackground, state_.request, planFieldLabels()),
+                  [this](Result<PlannedRequest> planned) {
+                      problems_ = planned ? Problems() : planned.problems();
+                      if (planned) result_ = std::make_shared<PlannedRequest>(std::move(planned).value());
+                      Q_EMIT changed();
+                  });
     Q_EMIT changed();
 }
 
 QStringList PlannerDocument::saved() const {
     QStringList entries;
     for (const PlanField& field : planFields()) entries << field.flag + '=' + cellOf(field.get(request()));
+    for (const std::string& part : partAssignments(request().model))
+        entries << "part=" + QString::fromStdString(part);
     for (const QString& guess : guesses()) entries << "guess=" + guess;
     return entries;
 }
@@ -102,6 +123,9 @@ void PlannerDocument::restore(const QStringList& saved) {
     for (const QString& entry : saved) {
         const QString key = entry.section('=', 0, 0), text = entry.section('=', 1);
         if (key == u"guess") state.guesses << text;
+        if (key == u"part")
+            if (const auto model = withParts(state.request.model, {text.toStdString()}))
+                state.request.model = *model;
         bool isNumber = false;
         const double value = text.toDouble(&isNumber);
         for (const PlanField& field : planFields()) {

@@ -4,6 +4,8 @@
 #include <map>
 #include <memory>
 
+#include "engine/estimate/planner/recommendations.h"
+#include "ui/kit/side_job.h"
 #include "ui/kit/undo_history.h"
 #include "ui/pages/planner/plan_fields.h"
 
@@ -13,10 +15,12 @@ namespace rondo::ui {
 struct PlannedRequest {
     PlanRequest request;
     PlanList list;
+    std::vector<Recommendation> recommended;
+    QString advice;  ///< what would make a plan fit, or make it faster; may be empty
 };
 
-/// The Planner's request, with undo. Every edit plans again. While the request has a problem, result() stays
-/// that of the last valid one. Thread: GUI only.
+/// The Planner's request, with undo. Every edit plans again, in the background. Until then, and while the
+/// request has a problem, result() stays that of the last valid one. Thread: GUI only.
 class PlannerDocument final : public QObject {
     Q_OBJECT
   public:
@@ -25,7 +29,8 @@ class PlannerDocument final : public QObject {
     const PlanRequest& request() const { return state_.request; }
     /// The values that had to be guessed when the model was read from a file.
     const QStringList& guesses() const { return state_.guesses; }
-    /// Never null.
+    bool searching() const { return search_.pending(); }
+    /// Null until a search has succeeded.
     const std::shared_ptr<const PlannedRequest>& result() const { return result_; }
     /// `where` is the label of a field, or something else if no single field is at fault.
     Problems problems() const;
@@ -65,6 +70,7 @@ class PlannerDocument final : public QObject {
     Problems problems_;
     std::map<const PlanField*, QString> refused_;
     UndoHistory<State> history_;
+    SideJob search_;
 };
 
 }  // namespace rondo::ui

@@ -67,6 +67,8 @@ void PlannerForm::addModel() {
     });
     add(PlanEditor::slider(document_, "sequence", 512, 131'072));
     add(PlanEditor::slider(document_, "batch", 8, 16'384));
+    add(PlanEditor::plain(document_, "tokens"));
+    add(PlanEditor::plain(document_, "price"));
 }
 
 void PlannerForm::addCluster() {
@@ -100,6 +102,9 @@ void PlannerForm::addChoices() {
     addFold(tr("More options"), nullptr,
             {PlanEditor::options(document_, "sequence-parallel", offOrOn),
              PlanEditor::options(document_, "flash-attention", offOrOn),
+             PlanEditor::autoOrNumber(document_, "shard-group", {2, 4, 8, 16, 32}),
+             PlanEditor::options(document_, "framework", {tr("Auto"), tr("PyTorch"), tr("Megatron")}),
+             PlanEditor::options(document_, "overlap-gradients", offOrOn),
              PlanEditor::plain(document_, "fp32-gradients"), PlanEditor::plain(document_, "keep-gathered")});
 }
 

@@ -60,6 +60,12 @@ PlannerPage::PlannerPage(PlannerDocument& document)
     connect(&results_->table(), &PlanTable::planOpened, this, &PlannerPage::labWanted);
     connect(&results_->table(), &PlanTable::planSelected, this,
             [this] { details_->present(document_.result()->request, selected()); });
+    constexpr int kSlowSearchMs = 300;
+    slowSearch_.setSingleShot(true);
+    slowSearch_.setInterval(kSlowSearchMs);
+    connect(&slowSearch_, &QTimer::timeout, this,
+            [this] { showStatus(tr("Searching for plans…"), false, true); });
+    showStatus({}, false, true);
     present();
 }
 
@@ -71,7 +77,6 @@ void PlannerPage::themeChanged() {
     upper_->layout()->setSpacing(theme().space(2));
     banner_->layout()->setContentsMargins(theme().space(3), theme().space(1), theme().space(3),
                                           theme().space(1));
-    banner_->setMinimumHeight(2 * QFontMetrics(titleFont(theme())).lineSpacing() + theme().space(3));
     formCard_->setFixedWidth(formCardWidth(*this, theme()));
 }
 
@@ -87,15 +92,25 @@ const RankedPlan& PlannerPage::selected() const {
 }
 
 void PlannerPage::present() {
-    const Problems problems = document_.problems();
-    const PlannedRequest& planned = *document_.result();
-    results_->present(document_.result());
-    answer_->setText(problems.empty() ? planAnswer(planned) : outdatedPlansText(problems));
-    setSurface(*banner_, problems.empty() && planned.list.fitting > 0 ? Surface::Well : Surface::Warning);
-    restyle(*answer_, "problem", !problems.empty() || planned.list.fitting == 0);
+    if (document_.searching()) return slowSearch_.start();
+    slowSearch_.stop();
+    const auto& planned = document_.result();
+    if (planned) results_->present(planned);
+    if (const Problems problems = document_.problems(); !problems.empty())
+        showStatus(planned ? outdatedPlansText(problems) : planSentence(problems.front().text()), true, true);
+    else
+        showStatus(planned->advice, planned->list.fitting == 0, false);
+}
+
+void PlannerPage::showStatus(const QString& text, bool warning, bool outdated) {
+    answer_->setText(text);
+    banner_->setVisible(!text.isEmpty());
+    setSurface(*banner_, warning ? Surface::Warning : Surface::Well);
+    restyle(*answer_, "problem", warning);
     for (QWidget* part : std::initializer_list<QWidget*>{results_, details_}) {
-        setFaded(*part, !problems.empty());
-        part->setEnabled(problems.empty());
+        part->setVisible(document_.result() != nullptr);
+        setFaded(*part, outdated);
+        part->setEnabled(!outdated);
     }
 }
 

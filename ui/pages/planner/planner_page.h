@@ -1,5 +1,6 @@
 #pragma once
 
+#include <QTimer>
 #include <QWidget>
 
 #include "ui/kit/themed.h"
@@ -37,6 +38,7 @@ class PlannerPage final : public Themed<QWidget> {
 
   private:
     void present();
+    void showStatus(const QString& text, bool warning, bool outdated);
 
     PlannerDocument& document_;
     PlannerForm* form_;
@@ -45,6 +47,7 @@ class PlannerPage final : public Themed<QWidget> {
     PlanResults* results_;
     PlanDetails* details_;
     QWidget *formCard_, *upper_;
+    QTimer slowSearch_;
 };
 
 }  // namespace rondo::ui

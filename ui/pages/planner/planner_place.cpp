@@ -33,6 +33,8 @@ PlannerPlace::PlannerPlace(Context context)
     connect(&document_, &PlannerDocument::changed, this, [this] {
         context_.session.keep("planner", document_.saved());
         refresh();
+        if (!document_.searching() && std::exchange(opensAfterSearch_, false) && page_->isVisible())
+            openInLab();
     });
     onThemeChange(*controls_, this, [this] {
         const Theme& theme = themeOf(*controls_);
@@ -103,7 +105,9 @@ void PlannerPlace::askForConfig() {
 
 void PlannerPlace::openInLab() {
     commitTypedText();
-    if (open_->isEnabled()) Q_EMIT labWanted(settingsOf(document_.result()->request, page_->selected().plan));
+    opensAfterSearch_ = document_.searching();
+    if (!opensAfterSearch_ && open_->isEnabled())
+        Q_EMIT labWanted(settingsOf(document_.result()->request, page_->selected().plan));
 }
 
 void PlannerPlace::copyCommand() {

@@ -38,6 +38,7 @@ class PlannerPlace final : public Page {
 
     const Context context_;
     PlannerDocument document_;
+    bool opensAfterSearch_ = false;
     std::unique_ptr<PlannerPage> page_;
     QAction *open_, *copy_;
     FittingLabel* subject_ = nullptr;

@@ -25,6 +25,7 @@ const char* reasonNotToApply(const std::string& path, const RunSpec& spec) {
         {"algorithm.freeze_after", "Applies only if layers are frozen."},
         {"algorithm.prefetch", "Applies only to stage 3, which shards the parameters."},
         {"algorithm.shard_group", "Stage 0 shards nothing."},
+        {"model.positions", "Applies only with learned positions."},
         {"algorithm.zero", "ZeRO needs at least two replicas."},
         {"algorithm.sequence_parallel", "Applies only with tensor parallelism."},
         {"accumulation", "With model parallelism, set the micro-batches under Strategy."},

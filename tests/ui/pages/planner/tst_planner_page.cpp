@@ -8,7 +8,7 @@
 #include <QSlider>
 #include <QTabBar>
 
-#include "engine/estimate/planner/plan_text.h"
+#include "engine/estimate/planner/plan_advice.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/cluster_window.h"
 #include "tests/support/window/keep_picture.h"
@@ -32,8 +32,18 @@ class TestPlannerPage final : public QObject {
     std::unique_ptr<test::WindowFolder> folder_;
     std::unique_ptr<MainWindow> window_;
 
-    PlannerPage& page() const { return window_->planner().page(); }
-    PlannerDocument& document() const { return window_->planner().document(); }
+    void awaitSearch() const {
+        while (window_->planner().document().searching())
+            QCoreApplication::processEvents(QEventLoop::WaitForMoreEvents);
+    }
+    PlannerPage& page() const {
+        awaitSearch();
+        return window_->planner().page();
+    }
+    PlannerDocument& document() const {
+        awaitSearch();
+        return window_->planner().document();
+    }
     const PlanList& list() const { return document().result()->list; }
     PlanTable& table() const { return *page().findChild<PlanTable*>(); }
     QWidget& editor(const char* flag) const { return *page().findChild<PlanEditor*>(flag); }
@@ -80,6 +90,7 @@ class TestPlannerPage final : public QObject {
         QCOMPARE(printed["plans"][0]["step_seconds"].toDouble(), list().plans[0].estimate.stepSeconds());
     }
     QStringList audit(const QString& name) const {
+        awaitSearch();
         for (int i = 0; i < 8; ++i) QCoreApplication::processEvents();  // one for each nested layout
         test::keepPicture(*window_, "planner-" + name);
         QStringList problems = test::textProblems(*window_);
@@ -127,8 +138,8 @@ class TestPlannerPage final : public QObject {
         QVERIFY(document().result()->request == expected);
         const PlanList plans = *planTraining(expected, {});
         QCOMPARE(table().model()->rowCount(), std::ssize(plans.plans));
-        QVERIFY(answer().contains(QString::fromStdString(describePlan(plans.plans[0].plan))));
-        QVERIFY(answer().contains("estimated"));
+        for (const Recommendation& one : recommendPlans(plans))
+            QVERIFY(test::labelsOf(page()).contains(QString::fromStdString(one.method)));
         QTest::mouseRelease(slider, Qt::LeftButton, {}, {1, slider->height() / 2});
         press(Qt::Key_Z, Qt::ControlModifier);
         QCOMPARE(document().request().devices, 256);
@@ -168,7 +179,7 @@ class TestPlannerPage final : public QObject {
         QFETCH(QString, wrong);
         QFETCH(QString, explanation);
         QFETCH(QString, right);
-        QVERIFY(clickOn(page(), "Shape"));
+        QVERIFY(clickOn(page(), "Shape") && clickOn(page(), "Plans: Fit"));
         type(flag, wrong);
         QVERIFY2(test::labelsOf(editor(flag)).contains(explanation),
                  qPrintable(test::labelsOf(editor(flag))));
@@ -196,6 +207,7 @@ class TestPlannerPage final : public QObject {
     void openInLab_showsTheSelectedPlan_andUndoRestoresTheLab() {
         window_->document().setWorkers(3);
         const RunSpec mine = window_->document().validSpec();
+        QVERIFY(clickOn(page(), "Plans: Fit"));
         clickRow(2);
         const ParallelPlan plan = list().plans[2].plan;
         QVERIFY(clickOn(*window_, "Open in Lab"));
@@ -205,6 +217,35 @@ class TestPlannerPage final : public QObject {
         QVERIFY(window_->panels().get<TimelineView>().isVisible());
         press(Qt::Key_Z, Qt::ControlModifier);
         QVERIFY(window_->document().validSpec() == mine);
+    }
+
+    void aRecommendedPlan_showsItsCost_andCanBeSelected() {
+        type("tokens", "1.5T");
+        type("price", "2");
+        QVERIFY(clickOn(page(), "Most headroom"));
+        QCOMPARE(table().selected(), document().result()->recommended[2].plan);
+        const auto budget = budgetOf(document().request(), page().selected().estimate);
+        QVERIFY(budget->cost && test::labelsOf(page()).contains(QString::fromStdString(budgetText(*budget))));
+        QVERIFY(copiedCommand().endsWith("--tokens 1500000000000 --price 2"));
+    }
+
+    void openInLab_waitsForTheSearchOfTheLatestEdit() {
+        PlannerDocument& planner = document();
+        for (const int gpus : {64, 128}) planner.change(planField("devices"), gpus);
+        QVERIFY(planner.searching() && planner.result()->request.devices == 256);
+        press(Qt::Key_Return, Qt::ControlModifier);
+        QTRY_COMPARE(window_->place(), Place::Lab);
+        QCOMPARE(largeRunOf(window_->document().validSpec())->plan.gpus(), 128);
+    }
+
+    void anotherDecoder_keepsItsParts_inTheCommandAndTheSession() {
+        openConfig(R"({"model_type": "gemma3_text"})");
+        const PlanRequest request = document().request();
+        QCOMPARE(request.model.headSize(), 256);
+        verifyThatTheCommandAgrees();
+        window_.reset();
+        window_ = folder_->openAsInstalled();
+        QVERIFY(document().request() == request);
     }
 
     void menus_belongToThePlaceThatIsShown() {
