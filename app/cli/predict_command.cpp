@@ -1,3 +1,4 @@
+#include <boost/json/value_from.hpp>
 #include <cstdio>
 #include <filesystem>
 #include <string>
@@ -13,6 +14,7 @@
 #include "engine/estimate/predict.h"
 #include "engine/estimate/predict_delay.h"
 #include "engine/results/memory_remedies.h"
+#include "engine/results/speed_remedies.h"
 #include "engine/results/step_preview.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/spec/data_paths.h"
@@ -108,8 +110,14 @@ int predictCommand(const PredictOptions& options) {
     const RunSpec& spec = run.spec();
     auto [p, bottleneck, schema] = predictWithData(run);
     addRemedies(*p.memory, run);
+    const std::vector<SpeedRemedy> remedies = speedRemedies(run);
     if (options.json) {
         boost::json::object json = toJson(p);
+        boost::json::array& listed = json["remedies"].emplace_array();
+        for (const SpeedRemedy& remedy : remedies)
+            listed.push_back({{"text", remedy.text()},
+                              {"speedup", remedy.speedup},
+                              {"set", boost::json::value_from(remedy.set)}});
         if (!bottleneck.text.empty()) JsonFieldWriter{json}("bottleneck", bottleneck);
         if (isFromFiles(spec.data) && !schema.classes.empty()) json["data"] = toJson(schema);
         for (const Problem& doubt : doubtsAbout(run))
@@ -120,6 +128,12 @@ int predictCommand(const PredictOptions& options) {
     }
     std::string text = predictionText(p, run);
     if (!bottleneck.text.empty()) text += bottleneck.text + '\n';
+    for (const SpeedRemedy& remedy : remedies) {
+        text += "  " + remedy.text() + ", with";
+        for (const std::string& assignment : remedy.set)
+            text += " --set " + (assignment.ends_with(']') ? '\'' + assignment + '\'' : assignment);
+        text += '\n';
+    }
     for (const Problem& doubt : doubtsAbout(run)) text += doubt.what + '\n';
     if (p.serverSees) text += *p.serverSees + ".\n";
     if (const auto privacy = p.steps ? summarisePrivacy(spec, *p.steps) : std::nullopt)

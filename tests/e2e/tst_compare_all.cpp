@@ -40,7 +40,6 @@ class TestCompareAll final : public QObject {
     void cleanup() { window_.reset(); }
 
     void oneClick_runsAndKeepsAll() {
-        const QString settings = window_->document().text();
         QTest::mouseClick(button(), Qt::LeftButton);
         QVERIFY(window_->controller().busy() && !button()->isEnabled());
         QVERIFY2(window_->topBar().status().startsWith("1 of 4"), qPrintable(window_->topBar().status()));
@@ -51,8 +50,8 @@ class TestCompareAll final : public QObject {
             QCOMPARE(*entry.run->steps, 5);
             QVERIFY(entry.run->perClient && entry.run->perClient->sent > 0);
         }
-        QCOMPARE(names, QStringList({"federated, seed 1", "federated, seed 2", "large_batch, seed 1",
-                                     "large_batch, seed 2"}));
+        QCOMPARE(names, QStringList({"FedAvg · Seed: 1", "FedAvg · Seed: 2", "FedSGD · Seed: 1",
+                                     "FedSGD · Seed: 2"}));
         auto* panel = window_->findChild<ComparisonPanel*>();
         QVERIFY(panel->isVisible());
         QCOMPARE(panel->model()
@@ -60,7 +59,8 @@ class TestCompareAll final : public QObject {
                      .toString(),
                  QString("Steps to 99%"));
         QTRY_VERIFY(button()->isEnabled());
-        QCOMPARE(window_->document().text(), settings);
+        QVERIFY(window_->document().validSpec().algorithm == window_->store().spec().algorithm);
+        QCOMPARE(window_->document().validSpec().seed, window_->store().spec().seed);
         QCOMPARE(window_->messages().count(), 0);
     }
 

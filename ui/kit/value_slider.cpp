@@ -1,6 +1,7 @@
 #include "ui/kit/value_slider.h"
 
 #include <QGridLayout>
+#include <QHBoxLayout>
 #include <QLineEdit>
 #include <QRegularExpression>
 #include <QSlider>
@@ -86,7 +87,8 @@ ValueSlider::ValueSlider(const QString& label, Scale scale, QWidget* parent)
     : QWidget(parent),
       label_(styledLabel({}, TextStyle::Body, this)),
       field_(new QLineEdit(this)),
-      slider_(new JumpingSlider(this)) {
+      slider_(new JumpingSlider(this)),
+      groove_(new QHBoxLayout) {
     field_->setAlignment(Qt::AlignRight);
     field_->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Fixed);
     slider_->setPageStep(2);
@@ -95,7 +97,9 @@ ValueSlider::ValueSlider(const QString& label, Scale scale, QWidget* parent)
     grid->setSpacing(0);
     grid->addWidget(label_, 0, 0);
     grid->addWidget(field_, 0, 1);
-    grid->addWidget(slider_, 1, 0, 1, 2);
+    grid->addLayout(groove_, 1, 0, 1, 2);
+    groove_->setSpacing(4);
+    groove_->addWidget(slider_, 1);
     grid->setColumnStretch(1, 1);
     setFocusProxy(slider_);
     setLabel(label);
@@ -113,6 +117,10 @@ void ValueSlider::setLabel(const QString& label) {
     label_->setText(label);
     field_->setAccessibleName(label);
     slider_->setAccessibleName(label);
+}
+
+void ValueSlider::addButton(QWidget* button) {
+    groove_->addWidget(button);
 }
 
 void ValueSlider::setScale(Scale scale) {

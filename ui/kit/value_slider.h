@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+class QHBoxLayout;
 class QLabel;
 class QLineEdit;
 class QSlider;
@@ -33,6 +34,8 @@ class ValueSlider final : public QWidget {
 
     ValueSlider(const QString& label, Scale scale, QWidget* parent = nullptr);
     void setLabel(const QString& label);
+    /// Puts a small button at the end of the groove.
+    void addButton(QWidget* button);
     void setScale(Scale scale);
     double value() const { return value_; }
     /// Shows any value exactly, with the handle at the nearest stop. Emits nothing.
@@ -55,6 +58,7 @@ class ValueSlider final : public QWidget {
     QLabel* label_;
     QLineEdit* field_;
     QSlider* slider_;
+    QHBoxLayout* groove_;
 };
 
 }  // namespace rondo::ui

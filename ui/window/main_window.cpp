@@ -25,6 +25,7 @@
 #include "ui/pages/lab/leftover_run.h"
 #include "ui/pages/lab/picture_menu.h"
 #include "ui/pages/lab/run_notices.h"
+#include "ui/pages/lab/run_pair.h"
 #include "ui/pages/lab/training_place.h"
 #include "ui/pages/notice_overlay.h"
 #include "ui/pages/runs/recorded_runs.h"
@@ -71,6 +72,7 @@ MainWindow::MainWindow(Places places, QWidget* parent)
     connectClass();
     connectWindow();
     connectPanels();
+    connectComparisons();
     setTheme(Theme::byName(session_.theme()));
     topBar().runButton()->setFocus();
 }
@@ -124,6 +126,7 @@ void MainWindow::makeFrame() {
     panels_->tabs()->addControls(scrubber_);
     lab_ = new LabPage({.form = form_, .hint = presets_->hint(), .metrics = metrics_, .panels = panels_},
                        session_);
+    pair_ = new RunPair(*lab_, kept_, controller_.recordings(), focus_, *messages_);
     frame_ =
         new Frame({.bar = &topBar(), .lab = lab_, .sidePanes = {questions_->pane()}, .messages = messages_});
     setCentralWidget(frame_);
@@ -261,6 +264,7 @@ bool MainWindow::event(QEvent* event) {
 
 void MainWindow::keyPressEvent(QKeyEvent* event) {
     if (event->key() == Qt::Key_Escape && messages_->count() > 0) return messages_->dismiss();
+    if (event->key() == Qt::Key_Escape && place() == Place::Lab && pair_->close()) return;
     if (event->key() == Qt::Key_Escape && lab_->enlarged()) return lab_->enlarge({});
     QMainWindow::keyPressEvent(event);
 }

@@ -45,6 +45,7 @@ class PlannerPlace;
 class PresetGuide;
 class PresetsMenu;
 class RecordedRuns;
+class RunPair;
 class RunSeries;
 class SetupForm;
 class StatusFigures;
@@ -135,6 +136,7 @@ class MainWindow final : public QMainWindow {
     void openPlan(const RunSpec& settings);
     void connectWindow();
     void connectPanels();
+    void connectComparisons();
     void onExampleOpened(const Preset& preset);
     void showNote();
     void resetPanels();
@@ -184,6 +186,7 @@ class MainWindow final : public QMainWindow {
     MetricsCard* metrics_ = nullptr;
     Scrubber* scrubber_ = nullptr;
     LabPage* lab_ = nullptr;
+    RunPair* pair_ = nullptr;
     Frame* frame_ = nullptr;
     Brancher* brancher_ = nullptr;
     HomePlaces* home_ = nullptr;

@@ -16,6 +16,7 @@
 #include "ui/pages/lab/leftover_run.h"
 #include "ui/pages/lab/model_questions.h"
 #include "ui/pages/lab/picture_menu.h"
+#include "ui/pages/lab/run_pair.h"
 #include "ui/pages/lab/training_place.h"
 #include "ui/pages/runs/recorded_runs.h"
 #include "ui/pages/shared_cluster/cluster_place.h"
@@ -25,6 +26,8 @@
 #include "ui/run/store/machine_names.h"
 #include "ui/views/charts/bandwidth_view.h"
 #include "ui/views/classroom/join_card.h"
+#include "ui/views/comparison/remedy_button.h"
+#include "ui/views/comparison/sweep_panel.h"
 #include "ui/views/inference/ask_panel.h"
 #include "ui/views/inference/mistakes_panel.h"
 #include "ui/views/inspector/inspector.h"
@@ -89,6 +92,34 @@ void MainWindow::connectRuns() {
     connect(comparison_, &Comparison::loadStarted, this,
             [this] { panels_->show({QStringLiteral("serving")}); });
     connect(topologies_, &TopologyMenu::chosen, this, [this] { showPlace(Place::Lab); });
+}
+
+void MainWindow::connectComparisons() {
+    connect(comparison_, &Comparison::pairFinished, pair_, &RunPair::showKept);
+    connect(&panels_->get<ComparisonPanel>(), &ComparisonPanel::sideBySideWanted, pair_, &RunPair::showKept);
+    connect(recordedRuns_, &RecordedRuns::pairChosen, this, [this](const QString& a, const QString& b) {
+        pair_->showFiles(a, b);
+        showPlace(Place::Lab);
+    });
+    connect(comparison_, &Comparison::pairFinished, statusBar(), &QStatusBar::clearMessage);
+    // Whatever concerns the single run brings it back.
+    connect(&document_, &SettingsDocument::changed, pair_, &RunPair::close);
+    connect(panels_, &PanelTabs::placeWanted, pair_, &RunPair::close);
+    connect(form_, &SetupForm::settingWanted, pair_, &RunPair::close);
+    connect(&store_, &RunStore::changed, pair_, [this](const RunStore::Changes& changes) {
+        if (changes.reset) pair_->close();
+    });
+
+    auto* remedy = new RemedyButton(store_);
+    TopologyView* picture = &panels_->get<TopologyView>();
+    picture->setVerdictButton(*remedy);
+    connect(remedy, &RemedyButton::offerChanged, picture, [=] { picture->setVerdictButton(*remedy); });
+    connect(remedy, &RemedyButton::chosen, comparison_, &Comparison::runRemedy);
+
+    connect(form_, &SetupForm::sweepWanted, this, [this](const SweepAxis& axis) {
+        panels_->get<SweepPanel>().sweep(axis);
+        panels_->feature(QStringLiteral("sweep"));
+    });
 }
 
 void MainWindow::connectFiles() {

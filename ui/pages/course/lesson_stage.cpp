@@ -6,13 +6,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "ui/kit/replay_bar.h"
 #include "ui/kit/segmented_control.h"
 #include "ui/kit/widgets.h"
 #include "ui/pages/course/curve_sketch.h"
 #include "ui/pages/course/outcome_card.h"
 #include "ui/pages/course/poll_chart.h"
 #include "ui/pages/course/question_edit.h"
-#include "ui/pages/course/replay_bar.h"
 #include "ui/pages/course/trial_controls.h"
 #include "ui/pages/course/views/code_view.h"
 #include "ui/pages/course/views/stage_views.h"
@@ -71,6 +71,9 @@ LessonStage::LessonStage(LessonPlayer& player, const RunStore& live, ViewMaker m
 QWidget* LessonStage::makeBar() {
     auto* bar = new QWidget(this);
     replay_ = new ReplayBar(bar);
+    connect(replay_, &ReplayBar::moved, this, [this](double position) {
+        if (view_) view_->setReplayPosition(position);
+    });
     count_ = styledLabel({}, TextStyle::Heading, bar);
     count_->setObjectName(QStringLiteral("voteCount"));
     status_ = new FittingLabel(bar);
@@ -166,7 +169,7 @@ QString LessonStage::sceneKey() const {
 
 void LessonStage::refresh() {
     if (const QString key = sceneKey(); view_ && std::exchange(sceneKey_, key) != key) {
-        replay_->reset(view_);
+        replay_->reset([this] { return view_ ? view_->replaySeconds() : 0; });
         view_->setScene(player_.scene());
     }
     if (question_ && view_) showEarlierCurves();

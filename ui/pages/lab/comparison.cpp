@@ -1,14 +1,18 @@
 #include "ui/pages/lab/comparison.h"
 
 #include <QAction>
+#include <algorithm>
 
 #include "engine/results/sweep.h"
 #include "engine/settings/form.h"
+#include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "ui/kit/controls.h"
 #include "ui/run/settings/derived_settings.h"
 #include "ui/run/settings/load_settings.h"
+#include "ui/run/settings/option_labels.h"
+#include "ui/run/settings/run_name.h"
 #include "ui/views/panels/message_bar.h"
 
 namespace rondo::ui {
@@ -21,29 +25,28 @@ Result<Sweep> sweepOf(const QStringList& axes) {
     return Sweep::parse(texts);
 }
 
-/// A setting as the form calls it, "replicas at least "; empty where it has none.
-std::string labelOf(const std::string& key, const RunSpec& spec) {
-    for (const FormRow& row : formRows(spec))
-        if (row.path == key) return QString::fromStdString(row.label).toLower().toStdString() + ' ';
-    return {};
-}
-
-/// What a run of a comparison is called: the values in which it differs from the others. A number alone
-/// would say nothing.
-std::string shortName(const Sweep& sweep, std::size_t run, const RunSpec& spec) {
-    const std::vector<std::string> keys = sweep.keys(), values = sweep.valuesOf(run);
-    std::string name;
-    for (std::size_t i = 0; i < values.size(); ++i) {
-        const bool isNumber = values[i].find_first_not_of("0123456789.-") == std::string::npos;
-        name += (name.empty() ? "" : ", ") + (isNumber ? labelOf(keys[i], spec) : std::string()) + values[i];
+/// Names a run by its values of the swept settings: "Ring all-reduce", "FedAvg · Top-k", "Prefetch: off".
+std::string variantName(const Sweep& sweep, const RunSpec& spec) {
+    const std::vector<FormRow> rows = allFormRows(spec);
+    QStringList parts;
+    for (const std::string& key : sweep.keys()) {
+        const auto row = std::ranges::find(rows, standardPath(key, spec.privacy), &FormRow::path);
+        if (row == rows.end()) continue;
+        const QString label = QString::fromStdString(row->label), value = valueLabel(*row, row->value);
+        if (key == "algorithm.kind" || key == "algorithm.stage")
+            parts << strategyTitleOf(spec);
+        else if (row->editor == FormRow::Editor::Kind)
+            parts << (row->value == "none" ? Comparison::tr("No %1").arg(label.toLower()) : value);
+        else
+            parts << Comparison::tr("%1: %2").arg(label, value);
     }
-    return name;
+    return parts.join(QStringLiteral(" · ")).toStdString();
 }
 
 }  // namespace
 
 Comparison::Comparison(QWidget& window, RunSeries& series, RunStarter& starter, const RunStore& store,
-                       const KeptRuns& kept, const SettingsDocument& document, MessageBar& messages)
+                       const KeptRuns& kept, SettingsDocument& document, MessageBar& messages)
     : QObject(&window),
       series_(series),
       starter_(starter),
@@ -72,7 +75,12 @@ Comparison::Comparison(QWidget& window, RunSeries& series, RunStarter& starter, 
     });
     connect(&kept_, &KeptRuns::changed, this, &Comparison::refresh);
     connect(&document_, &SettingsDocument::changed, this, &Comparison::refresh);
-    connect(&series_, &RunSeries::ended, this, &Comparison::refresh);
+    connect(&series_, &RunSeries::ended, this, &Comparison::onSeriesEnded);
+    connect(&series_, &RunSeries::advanced, this, &Comparison::showInForm);
+    connect(&series_, &RunSeries::kept, this, [this] {
+        if (series_.underWay()) results_.push_back(kept_.entries().back());
+    });
+    connect(&kept_, &KeptRuns::previousForgotten, this, [this] { variants_.reset(); });
     refresh();
 }
 
@@ -83,12 +91,52 @@ const ResolvedRun& Comparison::compared() const {
 void Comparison::runAll() {
     const auto sweep = sweepOf(sweep_);
     if (!sweep) return messages_.show(Severity::Error, QString::fromStdString(sweep.error()));
-    auto specs = sweep->specsFrom(toStandardJson(document_.validSpec()));
+    const RunSpec base =
+        variants_ ? document_.withEditsSince(variants_->inForm, variants_->base) : document_.validSpec();
+    auto specs = sweep->specsFrom(toStandardJson(base));
     if (!specs) return messages_.show(Severity::Error, QString::fromStdString(specs.error()));
-    for (std::size_t run = 0; run < specs->size(); ++run)
-        (*specs)[run].name = shortName(*sweep, run, document_.validSpec());
+    variants_ = {base, document_.validSpec(), {}};
+    for (RunSpec& spec : *specs) spec.name = variants_->names.emplace_back(variantName(*sweep, spec));
+    formFollows_ = specs->size() <= kept_.room();
     const double target = specs->front().stop.accuracy.value_or(0);
     if (series_.run(*std::move(specs))) Q_EMIT started(target);
+}
+
+/// An edit during the series belongs to the next run, so it is never overwritten.
+void Comparison::showInForm(RunSpec spec) {
+    if (!formFollows_ || !variants_ || variants_->inForm != document_.validSpec() ||
+        !document_.problems().empty())
+        return;
+    spec.name = document_.validSpec().name;
+    if (spec != document_.validSpec()) document_.changeTo(spec, "algorithm");
+    variants_->inForm = document_.validSpec();
+}
+
+void Comparison::runRemedy(const SpeedRemedy& remedy) {
+    if (!starter_.mayBegin() || series_.underWay()) return;
+    series_.keep();
+    const auto present = std::ranges::find_if(
+        kept_.entries(), [this](const KeptRuns::Entry& entry) { return entry.run->isIn(store_); });
+    if (present == kept_.entries().end()) return;
+    const KeptRuns::Entry before = *present;
+    RunSpec spec = remedy.spec;
+    spec.name = remedy.title;
+    if (!series_.run({spec})) return;
+    results_ = {before};
+    spec.name = document_.validSpec().name;
+    document_.changeTo(spec, "algorithm");
+}
+
+/// Timelines explain a difference in speed. Runs that differ only in what they learn stay with their curves.
+void Comparison::onSeriesEnded() {
+    const bool ofVariants = std::exchange(formFollows_, false);
+    refresh();
+    const std::vector<KeptRuns::Entry> runs = std::exchange(results_, {});
+    if (runs.size() != 2 || store_.state() != RunState::Finished || !runs[1].run->isIn(store_)) return;
+    const double speedup = runs[1].run->speedupOver(*runs[0].run).value_or(1);
+    if (!ofVariants ||
+        (!clientsOf(store_.spec()) && std::max(speedup, 1 / speedup) >= KeptRun::kNotableSpeedup))
+        Q_EMIT pairFinished(runs[0].id, runs[1].id);
 }
 
 void Comparison::runUnderLoad() {
@@ -129,10 +177,7 @@ void Comparison::refresh() {
 bool Comparison::isOfPreset(const std::string& run) const {
     const std::string own = document_.name().toStdString();
     if (run == own || run.starts_with(own + " · ")) return true;
-    const auto axes = sweepOf(sweep_);
-    for (std::size_t i = 0; axes && i < axes->runs(); ++i)
-        if (run == shortName(*axes, i, document_.validSpec())) return true;
-    return false;
+    return variants_ && std::ranges::count(variants_->names, run) > 0;
 }
 
 }  // namespace rondo::ui

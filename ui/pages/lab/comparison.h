@@ -4,6 +4,7 @@
 #include <QStringList>
 #include <string>
 
+#include "engine/results/speed_remedies.h"
 #include "ui/pages/lab/run_series.h"
 #include "ui/run/settings/settings_document.h"
 
@@ -21,10 +22,12 @@ class Comparison final : public QObject {
         QAction *keep, *baseline, *all, *knee;
     };
     Comparison(QWidget& window, RunSeries& series, RunStarter& starter, const RunStore& store,
-               const KeptRuns& kept, const SettingsDocument& document, MessageBar& messages);
+               const KeptRuns& kept, SettingsDocument& document, MessageBar& messages);
     const Actions& actions() const { return actions_; }
     /// The runs that a preset compares, as PresetHint::sweep() has them.
     void setSweep(const QStringList& sweep);
+    /// Keeps the run that is shown, and runs it again with the remedy.
+    void runRemedy(const SpeedRemedy& remedy);
     /// Call it when RunStarter::mayBegin() may have changed.
     void refresh();
     /// Whether a run of this name was started from the preset in the form, with or without changed settings.
@@ -35,20 +38,32 @@ class Comparison final : public QObject {
     void started(double target);
     /// Runs of a model that answers requests have been started, under a growing load.
     void loadStarted();
+    /// Two kept runs with these IDs are ready to be shown side by side.
+    void pairFinished(int a, int b);
 
   private:
     void runAll();
     void runUnderLoad();
+    void showInForm(RunSpec spec);
+    void onSeriesEnded();
     const ResolvedRun& compared() const;
 
     RunSeries& series_;
     RunStarter& starter_;
     const RunStore& store_;
     const KeptRuns& kept_;
-    const SettingsDocument& document_;
+    SettingsDocument& document_;
     MessageBar& messages_;
     Actions actions_;
     QStringList sweep_;
+    /// A variant of another kind drops settings, so the next series starts from `base` again.
+    struct Variants {
+        RunSpec base, inForm;
+        std::vector<std::string> names;
+    };
+    std::optional<Variants> variants_;
+    bool formFollows_ = false;              ///< the runs of the series under way
+    std::vector<KeptRuns::Entry> results_;  ///< that it compares
 };
 
 }  // namespace rondo::ui

@@ -77,15 +77,15 @@ void LabPage::makeCards() {
     strip->addWidget(switch_);
     strip->addWidget(parts_.hint, 1);
 
-    auto* stage = new QVBoxLayout;
-    stage->setSpacing(kCardGap / 2);
-    stage->addWidget(strip_);
-    stage->addWidget(rows_, 1);
+    stage_ = new QVBoxLayout;
+    stage_->setSpacing(kCardGap / 2);
+    stage_->addWidget(strip_);
+    stage_->addWidget(rows_, 1);
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(kCardGap, kCardGap, kCardGap, kCardGap);
     row->setSpacing(kCardGap);
     row->addWidget(formCard_);
-    row->addLayout(stage, 1);
+    row->addLayout(stage_, 1);
 }
 
 void LabPage::watchDoubleClicks() {
@@ -96,6 +96,7 @@ void LabPage::watchDoubleClicks() {
 
 std::vector<QWidget*> LabPage::tabStops() const {
     std::vector<QWidget*> stops = parts_.form->tabOrder();
+    if (cover_) addTabStops(cover_, stops);
     for (QWidget* part : {strip_, centreCard_, rightColumn_}) addTabStops(part, stops);
     const QTabWidget* tabs = parts_.panels->tabs();
     stops.push_back(tabs->tabBar());
@@ -168,6 +169,14 @@ void LabPage::enlarge(std::optional<PanelPlace> place) {
     showCards();
 }
 
+void LabPage::cover(QWidget* view) {
+    if (QWidget* before = std::exchange(cover_, view)) before->hide();
+    showCards();
+    if (view && view->parentWidget() != this) stage_->addWidget(view, 1);
+    if (view) view->show();
+    Q_EMIT rebuilt();
+}
+
 void LabPage::makeRoomFor(const QWidget& panel, bool on) {
     if (centreCard_->isAncestorOf(&panel))
         return enlarge(on ? std::optional(PanelPlace::Picture) : std::nullopt);
@@ -191,7 +200,9 @@ void LabPage::showCards() {
     const bool curvesInCentre = parts_.panels->featured().place == Curves;
     const auto allows = [this](PanelPlace place) { return enlarged_.value_or(place) == place; };
     fillCards(curvesInCentre);
-    formCard_->setVisible(!enlarged_ && formShown_.isChecked());
+    strip_->setVisible(!cover_);
+    rows_->setVisible(!cover_);
+    formCard_->setVisible(!cover_ && !enlarged_ && formShown_.isChecked());
     centreCard_->setVisible(allows(curvesInCentre ? Curves : Picture));
     rightColumn_->setVisible(allows(curvesInCentre ? Picture : Curves) &&
                              (enlarged_ || hasRoomForRightColumn()));

@@ -10,6 +10,7 @@
 #include "ui/pages/session.h"
 
 class QSplitter;
+class QVBoxLayout;
 
 namespace rondo::ui {
 
@@ -49,6 +50,8 @@ class LabPage final : public Themed<QWidget> {
     /// topology or the curves does the same.
     void enlarge(std::optional<PanelPlace> place);
     bool enlarged() const { return enlarged_.has_value(); }
+    /// Shows `view`, which it adopts, instead of all cards; null brings them back.
+    void cover(QWidget* view);
     /// Gives the card that holds this panel more room, or takes that room back.
     void makeRoomFor(const QWidget& panel, bool on);
     /// The widgets that Tab stops at, in reading order.
@@ -81,11 +84,13 @@ class LabPage final : public Themed<QWidget> {
     const Parts parts_;
     Session& session_;
     ViewSwitch* switch_;
+    QVBoxLayout* stage_ = nullptr;
     QWidget *formCard_ = nullptr, *strip_ = nullptr, *centreCard_ = nullptr, *rightColumn_ = nullptr;
     QWidget *sideCard_ = nullptr, *metricsCard_ = nullptr, *bottomCard_ = nullptr;
     QSplitter *columns_ = nullptr, *rows_ = nullptr;
     Proportions usual_{0.335, 0.34}, projected_{0.34, 0.33};
     std::optional<PanelPlace> enlarged_;
+    QWidget* cover_ = nullptr;
     bool tallBottom_ = false;
     QAction formShown_, metricsShown_;
 };

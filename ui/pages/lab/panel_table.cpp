@@ -12,6 +12,7 @@
 #include "ui/views/charts/update_view.h"
 #include "ui/views/charts/why_view.h"
 #include "ui/views/classroom/class_panel.h"
+#include "ui/views/comparison/sweep_panel.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/inference/ask_panel.h"
 #include "ui/views/inference/curious_panel.h"
@@ -103,6 +104,7 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
     add("ask", tr("Ask"), Lower, ofRun<AskPanel>(store, names), hasWeights);
     add("mistakes", tr("Mistakes"), Lower, ofRun<MistakesPanel>(store, names), hasWeights);
     add("curious", tr("Gradient inversion"), Lower, ofRun<CuriousPanel>(store));
+    add("sweep", tr("Sweep"), Lower, [](Focus&) { return new SweepPanel; });
     add("class", tr("Class"), Class, classes);
     return panels;
 }

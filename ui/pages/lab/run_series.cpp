@@ -11,8 +11,10 @@ namespace rondo::ui {
 RunSeries::RunSeries(RunStarter& starter, const RunController& controller, const RunStore& store,
                      KeptRuns& kept, MessageBar& messages, QObject* parent)
     : QObject(parent), starter_(starter), store_(store), kept_(kept), messages_(messages) {
-    connect(&starter_, &RunStarter::starting, this,
-            [this](bool forComparison) { keepsLatest_ = forComparison; });
+    connect(&starter_, &RunStarter::starting, this, [this](bool forComparison) {
+        keepsLatest_ = forComparison;
+        kept_.expectRun(forComparison);
+    });
     kept_.follow(store_);
     connect(&controller, &RunController::runEnded, this, &RunSeries::onRunEnded);
 }
@@ -63,6 +65,7 @@ bool RunSeries::run(std::vector<RunSpec> runs) {
 
 void RunSeries::cancel() {
     keepsLatest_ = false;
+    kept_.expectRun(false);
     if (!std::exchange(runs_, {}).empty()) Q_EMIT ended();
 }
 
@@ -74,9 +77,11 @@ void RunSeries::runNext() {
         return;
     }
     starter_.runForComparison(runs_[next_++]);
+    Q_EMIT advanced(starter_.latest());
 }
 
 void RunSeries::onRunEnded() {
+    kept_.expectRun(false);
     if (std::exchange(keepsLatest_, false) && store_.state() != RunState::Failed) keep();
     if (runs_.empty()) return;
     if (store_.state() == RunState::Finished && next_ < runs_.size()) {

@@ -36,6 +36,7 @@ class RecordedRuns final : public QObject {
   Q_SIGNALS:
     void listWanted();
     void chosen(const QString& file);
+    void pairChosen(const QString& older, const QString& newer);
     void statusMessage(const QString& text);
 
   private:

@@ -66,6 +66,8 @@ RunList::RunList(RunController& controller, const KeptRuns& kept, int gigabytes,
       empty_(plainLabel(this)),
       limit_(new QSpinBox(this)),
       open_(runButton(this, tr("&Open"), tr("Opens the run and its settings in the Lab (Return)"))),
+      compare_(runButton(this, tr("Co&mpare"),
+                         tr("Shows two selected runs side by side (Ctrl+click selects a second one)"))),
       rename_(runButton(this, tr("&Rename"), tr("Renames the run and its file (F2)"))),
       delete_(runButton(this, tr("&Delete…"), tr("Moves the selected runs to the trash (Delete)"))),
       putBack_(runButton(this, tr("&Undo delete"), tr("Restores the runs that were deleted last"))),
@@ -122,6 +124,11 @@ void RunList::connectParts() {
     connect(table_, &QTableView::doubleClicked, this, &RunList::openCurrent);
     connect(table_->selectionModel(), &QItemSelectionModel::selectionChanged, this, &RunList::refreshButtons);
     connect(open_, &QPushButton::clicked, this, &RunList::openCurrent);
+    connect(compare_, &QPushButton::clicked, this, [this] {
+        QStringList files = selected();
+        if (model_->find(files[1])->when() < model_->find(files[0])->when()) files.swapItemsAt(0, 1);
+        Q_EMIT pairChosen(files[0], files[1]);
+    });
     connect(rename_, &QPushButton::clicked, this, &RunList::renameCurrent);
     connect(delete_, &QPushButton::clicked, this, &RunList::deleteSelected);
     connect(putBack_, &QPushButton::clicked, this, &RunList::putBack);
@@ -154,7 +161,7 @@ QWidget* RunList::makeBottom() {
     auto* bottom = new QWidget(this);
     auto* line = new QHBoxLayout(bottom);
     line->setContentsMargins(0, 0, 0, 0);
-    for (QPushButton* one : {open_, rename_, delete_, putBack_, folder_}) line->addWidget(one);
+    for (QPushButton* one : {open_, compare_, rename_, delete_, putBack_, folder_}) line->addWidget(one);
     line->addStretch(1);
     line->addWidget(words);
     line->addWidget(limit_);
@@ -204,6 +211,7 @@ void RunList::refreshButtons() {
         return isOwnLive(file) || (run && model_->isLive(*run));
     });
     open_->setEnabled(files.size() == 1 && !isOwnLive(files.front()));
+    compare_->setEnabled(files.size() == 2 && !live);
     rename_->setEnabled(files.size() == 1 && !live);
     delete_->setEnabled(!files.isEmpty() && !live);
     putBack_->setEnabled(deleted_.canPutBack());

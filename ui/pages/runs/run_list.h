@@ -31,6 +31,7 @@ class RunList final : public Themed<QWidget> {
 
   Q_SIGNALS:
     void chosen(const QString& file);
+    void pairChosen(const QString& older, const QString& newer);
     void limitChanged(int gigabytes);
 
   protected:
@@ -68,7 +69,7 @@ class RunList final : public Themed<QWidget> {
     QTableView* table_;
     QLabel *summary_, *space_, *problem_, *empty_;
     QSpinBox* limit_;
-    QPushButton *open_, *rename_, *delete_, *putBack_, *folder_, *room_;
+    QPushButton *open_, *compare_, *rename_, *delete_, *putBack_, *folder_, *room_;
 };
 
 }  // namespace rondo::ui

@@ -94,6 +94,7 @@ std::vector<SettingEditor*> FrontPage::presentControls(const std::vector<KeyCont
         SettingEditor* one = editor(control.path);
         if (!one || one->accessibleName() != label || !one->fits(row->row)) {
             one = adopt(makeKeyEditor(row->row, label, area.parentWidget()));
+            connect(one, &SettingEditor::sweepWanted, this, &FrontPage::sweepWanted);
             one->setAccessibleName(label);
             one->show();
         }

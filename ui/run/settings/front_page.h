@@ -6,6 +6,7 @@
 #include "ui/run/settings/form_page.h"
 #include "ui/run/settings/form_sections.h"
 #include "ui/run/settings/key_editors.h"
+#include "ui/run/settings/sweep_axis.h"
 
 class QPushButton;
 class QVBoxLayout;
@@ -30,6 +31,7 @@ class FrontPage final : public FormPage {
     QWidget& entryTo(Section section) const;
 
   Q_SIGNALS:
+    void sweepWanted(const rondo::ui::SweepAxis& axis);
     void sectionChosen(rondo::ui::Section section);
 
   private:

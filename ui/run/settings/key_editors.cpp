@@ -5,12 +5,14 @@
 #include <QHBoxLayout>
 #include <QLineEdit>
 #include <QSlider>
+#include <QToolButton>
 #include <algorithm>
 #include <cmath>
 #include <utility>
 
 #include "engine/base/typed_input.h"
 #include "engine/settings/spec/spec_visitor.h"
+#include "ui/kit/controls.h"
 #include "ui/kit/segmented_control.h"
 #include "ui/kit/value_slider.h"
 #include "ui/kit/widgets.h"
@@ -108,11 +110,42 @@ ValueSlider::Scale keySliderScale(const FormRow& row, const QString& label) {
     return scale;
 }
 
+/// The stops of a slider, each at least twice the previous one where there are many.
+SweepAxis sweepAxisOf(const FormRow& row, const QString& label) {
+    const ValueSlider::Scale scale = keySliderScale(row, label);
+    SweepAxis axis{row.path, label, {}, scale.format};
+    const bool isWide = scale.stops.back() > 16;
+    for (const double stop : scale.stops)
+        if (stop != kOpenStop && (!isWide || axis.values.empty() || stop >= 2 * axis.values.back()))
+            axis.values.push_back(stop);
+    return axis;
+}
+
+class SweepButton final : public Themed<QToolButton> {
+  public:
+    SweepButton(SettingEditor& editor, const SweepAxis& axis) : Themed(&editor) {
+        setObjectName(QStringLiteral("sweepButton"));
+        setAccessibleName(tr("Sweep %1").arg(axis.label));
+        setToolTip(tr("Sweep this setting, and chart its effect"));
+        setFocusPolicy(Qt::StrongFocus);
+        connect(this, &QToolButton::clicked, &editor, [&editor, axis] { Q_EMIT editor.sweepWanted(axis); });
+    }
+
+  private:
+    void themeChanged() override {
+        setIcon(ui::icon(QStringLiteral("sweep"), theme().accent));
+        setIconSize(QSize(theme().space(4), theme().space(4)));
+        setFixedSize(theme().space(6), theme().space(4) + 2);
+    }
+};
+
 class SliderEditor final : public SettingEditor {
   public:
     SliderEditor(const FormRow& row, const QString& label, QWidget* parent)
         : SettingEditor(row, Bare{}, parent),
-          slider_(new ValueSlider(label, keySliderScale(row, label), this)) {
+          slider_(new ValueSlider(label, keySliderScale(row, label), this)),
+          sweep_(new SweepButton(*this, sweepAxisOf(row, label))) {
+        slider_->addButton(sweep_);
         rowWithoutMargins(this)->addWidget(slider_);
         slider_->setFocusProxy(
             nullptr);  // a proxy would be another Tab stop once the form orders its children
@@ -125,7 +158,9 @@ class SliderEditor final : public SettingEditor {
     }
     QWidget* field() const override { return &slider_->slider(); }
     ValueSlider* slider() const override { return slider_; }
-    std::vector<QWidget*> tabOrder() const override { return {&slider_->field(), &slider_->slider()}; }
+    std::vector<QWidget*> tabOrder() const override {
+        return {&slider_->field(), &slider_->slider(), sweep_};
+    }
 
   private:
     void showValue(const ShownRow& shown) override {
@@ -138,6 +173,7 @@ class SliderEditor final : public SettingEditor {
             slider_->field().setText(fieldText(value));
     }
     ValueSlider* slider_;
+    SweepButton* sweep_;
 };
 
 class CheckEditor final : public SettingEditor {
@@ -191,6 +227,12 @@ class SegmentEditor final : public SettingEditor {
         for (const OptionSegment& segment : segments_) labels << segment.label;
         control_ = new SegmentedControl(label, labels, this);
         rowWithoutMargins(this)->addWidget(control_);
+        if (row.path == "algorithm.stage") {
+            sweep_ = new SweepButton(
+                *this, {row.path, label, {0, 1, 2, 3}, [](double stage) { return QString::number(stage); }});
+            layout()->setSpacing(0);
+            layout()->addWidget(sweep_);
+        }
         connect(control_, &SegmentedControl::chosen, this, [this, row](int index) {
             if (index == current_) return;
             const std::string& option = segments_[static_cast<std::size_t>(index)].options.front();
@@ -198,7 +240,10 @@ class SegmentEditor final : public SettingEditor {
         });
     }
     QWidget* field() const override { return &control_->option(std::max(0, current_)); }
-    std::vector<QWidget*> tabOrder() const override { return {field()}; }
+    std::vector<QWidget*> tabOrder() const override {
+        if (sweep_) return {field(), sweep_};
+        return {field()};
+    }
 
   private:
     void showValue(const ShownRow& shown) override {
@@ -213,6 +258,7 @@ class SegmentEditor final : public SettingEditor {
     }
     std::vector<OptionSegment> segments_;
     SegmentedControl* control_;
+    SweepButton* sweep_ = nullptr;
     int current_ = -1;
 };
 

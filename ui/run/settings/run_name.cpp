@@ -16,8 +16,6 @@
 
 namespace rondo::ui {
 
-namespace {
-
 QString strategyTitleOf(const RunSpec& spec) {
     const AlgorithmTraits traits = traitsOf(spec);
     const QString variant = optionLabel("algorithm." + std::string(traits.variantKey), traits.variant);
@@ -50,6 +48,8 @@ QString strategyTitleOf(const RunSpec& spec) {
             return QString::fromStdString(std::string(traits.title));
     }
 }
+
+namespace {
 
 QString runSizeText(const RunSpec& spec) {
     if (const ClientsSpec* clients = clientsOf(spec))

@@ -6,6 +6,7 @@
 #include "ui/kit/themed.h"
 #include "ui/run/settings/field_text.h"
 #include "ui/run/settings/form_state.h"
+#include "ui/run/settings/sweep_axis.h"
 
 class QGridLayout;
 class QHBoxLayout;
@@ -49,6 +50,7 @@ class SettingEditor : public Themed<QWidget> {
     virtual std::vector<QWidget*> tabOrder() const;
 
   Q_SIGNALS:
+    void sweepWanted(const rondo::ui::SweepAxis& axis);
     void edited(const std::string& path, const boost::json::value& value, bool typing);
     void finishedTyping();
     void itemAdded(const std::string& path);

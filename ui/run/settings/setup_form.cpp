@@ -56,6 +56,7 @@ SetupForm::SetupForm(SettingsDocument& document, QWidget* parent)
     preview_ = new DataPreviewBox(parking);
     connectAttachments();
 
+    connect(front_, &FrontPage::sweepWanted, this, &SetupForm::sweepWanted);
     connect(front_, &FrontPage::sectionChosen, this, &SetupForm::enter);
     connect(&header_->backButton(), &QToolButton::clicked, this, &SetupForm::goBack);
     connect(&header_->searchField(), &QLineEdit::textChanged, this, &SetupForm::search);

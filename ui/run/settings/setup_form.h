@@ -13,6 +13,7 @@
 #include "ui/run/settings/setting_editor.h"
 #include "ui/run/settings/settings_document.h"
 #include "ui/run/settings/stage_table.h"
+#include "ui/run/settings/sweep_axis.h"
 
 namespace rondo::ui {
 
@@ -55,6 +56,7 @@ class SetupForm final : public Themed<QScrollArea> {
     const std::vector<QWidget*>& tabOrder() const { return tabOrder_; }
 
   Q_SIGNALS:
+    void sweepWanted(const rondo::ui::SweepAxis& axis);
     void rebuilt();        ///< tabOrder() has changed
     void settingWanted();  ///< a setting is about to get the keyboard, so the form has to be visible
 

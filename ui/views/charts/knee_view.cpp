@@ -11,7 +11,7 @@
 #include "ui/kit/chart_text.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
-#include "ui/views/curves/run_style.h"
+#include "ui/kit/run_style.h"
 
 namespace rondo::ui {
 

@@ -3,9 +3,9 @@
 #include <QWidget>
 
 #include "ui/kit/plot_frame.h"
+#include "ui/kit/run_legend.h"
 #include "ui/kit/themed.h"
 #include "ui/views/charts/load_curves.h"
-#include "ui/views/curves/run_legend.h"
 
 namespace rondo::ui {
 

@@ -6,10 +6,10 @@
 
 #include "ui/kit/chart_text.h"
 #include "ui/kit/plot_frame.h"
+#include "ui/kit/run_legend.h"
 #include "ui/kit/sheet.h"
 #include "ui/kit/themed.h"
 #include "ui/run/store/focus.h"
-#include "ui/views/curves/run_legend.h"
 
 namespace rondo::ui {
 

@@ -95,6 +95,10 @@ struct RunFields {
         if constexpr (std::remove_cvref_t<decltype(io)>::reads)
             if (io.rest().empty()) return;  // written without the mean bubble
         optional(io, run.meanBubble, [&](double& v) { io.value(v); });
+        if constexpr (std::remove_cvref_t<decltype(io)>::reads)
+            if (io.rest().empty()) return;  // written without the step time and the memory
+        for (auto* figure : {&run.stepSeconds, &run.peakMemory, &run.memoryCapacity})
+            optional(io, *figure, [&](double& v) { io.value(v); });
     }
 
   private:

@@ -49,7 +49,9 @@ QStringList cellsOf(const KeptRuns::Entry& entry, double target) {
             cellOf(run.backdoorAccuracy),
             cellOf(run.epsilon),
             cellOf(run.bubble),
-            cellOf(run.activations)};
+            cellOf(run.activations),
+            cellOf(run.stepSeconds),
+            cellOf(whole(run.peakMemory))};
 }
 
 }  // namespace
@@ -80,7 +82,9 @@ Sheet sheetOf(const KeptRuns& kept, double target) {
                  QStringLiteral("backdoor_accuracy"),
                  QStringLiteral("epsilon"),
                  QStringLiteral("bubble_fraction"),
-                 QStringLiteral("peak_activations")},
+                 QStringLiteral("peak_activations"),
+                 QStringLiteral("step_seconds"),
+                 QStringLiteral("peak_memory_bytes")},
                 {}};
     for (const KeptRuns::Entry& entry : kept.entries()) sheet.rows.push_back(cellsOf(entry, target));
     return sheet;

@@ -6,12 +6,12 @@
 #include <vector>
 
 #include "ui/kit/chart_text.h"
+#include "ui/kit/run_legend.h"
 #include "ui/kit/themed.h"
 #include "ui/run/store/focus.h"
 #include "ui/views/curves/chart_graphs.h"
 #include "ui/views/curves/curve_chart.h"
 #include "ui/views/curves/custom_plot.h"
-#include "ui/views/curves/run_legend.h"
 
 class QAction;
 class QPushButton;

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "engine/algorithms/topology.h"
+#include "engine/estimate/memory/memory_ledger.h"
 #include "ui/run/store/run_verdict.h"
 #include "ui/run/store/step_history.h"
 #include "ui/tr.h"
@@ -65,6 +66,11 @@ void takeReport(KeptRun& run, const Report& report) {
     if (report.trainLoss) run.finalLoss = report.trainLoss;
     if (report.backdoorAccuracy) run.backdoorAccuracy = report.backdoorAccuracy;
     if (report.epsilon) run.epsilon = report.epsilon;
+    if (report.memory && !report.memory->perRank.empty()) {
+        const RankMemory& fullest = report.memory->perRank[fullestRank(report.memory->perRank).index()];
+        run.peakMemory = fullest.peak;
+        run.memoryCapacity = fullest.capacity;
+    }
     if (!report.clients.empty()) run.perClient = meanOver(report.clients);
     if (const auto& stages = report.stages) {
         run.bubble = stages->bubbleFraction;
@@ -138,13 +144,20 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
     }
     takeOtherCurves(run, store);
     if (store.result()) takeReport(run, *store.result());
-    if (run.bubble) run.meanBubble = verdictAt(store, std::nullopt).shares.bubble;
+    const RunVerdict verdict = verdictAt(store, std::nullopt);
+    if (run.bubble) run.meanBubble = verdict.shares.bubble;
+    if (!serves(run.spec)) run.stepSeconds = verdict.stepSeconds;
     if (serves(run.spec)) {
         run.serving = servingFigures(store);
         run.predictedServing = store.prediction().serving;
         run.steps.reset();
     }
     return run;
+}
+
+std::optional<double> KeptRun::speedupOver(const KeptRun& other) const {
+    if (!(stepSeconds > 0 && other.stepSeconds > 0)) return std::nullopt;
+    return *other.stepSeconds / *stepSeconds;
 }
 
 std::optional<CurvePoint> KeptRun::reached(double target) const {

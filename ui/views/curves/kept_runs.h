@@ -20,6 +20,7 @@ namespace rondo::ui {
 /// length.
 struct KeptRun {
     static constexpr std::size_t kMostPoints = 8192;
+    static constexpr double kNotableSpeedup = 1.05;
 
     RunSpec spec;
     QString algorithm;  ///< how its ranks are connected, in words
@@ -44,6 +45,8 @@ struct KeptRun {
     std::vector<Fork> forks;                    ///< of a branch
     std::optional<double>
         meanBubble;  ///< TimeShares::bubble, whereas `bubble` is the report's bubble_fraction
+    std::optional<double> stepSeconds;                 ///< the mean, without evaluations
+    std::optional<double> peakMemory, memoryCapacity;  ///< bytes of the fullest rank
 
     /// Empty when there is no run, or it has no step and no answer yet.
     static std::optional<KeptRun> of(const RunStore& store);
@@ -56,6 +59,8 @@ struct KeptRun {
         return store.hasRun() && begun == store.started()->unixMilliseconds && spec == store.spec();
     }
     Lineage lineage() const { return {forks, spec, begun}; }
+    /// The other run's step time divided by this one's; empty if either is unknown.
+    std::optional<double> speedupOver(const KeptRun& other) const;
     /// The first evaluation that reached an accuracy (0–1); empty when none did.
     std::optional<CurvePoint> reached(double target) const;
 };
@@ -113,6 +118,9 @@ class KeptRuns final : public QObject {
     void setShown(int id, bool shown);
     void rename(int id, const QString& name);
     void setAsOne(const std::string& key, bool asOne);
+    /// Whether the run that is starting will be kept. It is then drawn in its own style from the start.
+    void expectRun(bool expected) { expectsRun_ = expected; }
+    std::optional<int> expectedSlot() const { return expectsRun_ ? std::optional(freeSlot()) : std::nullopt; }
     /// How many more runs can be kept.
     std::size_t room() const;
 
@@ -150,6 +158,7 @@ class KeptRuns final : public QObject {
     std::vector<Entry> entries_, removed_;
     std::vector<Group> groups_;
     int nextId_ = 1;
+    bool expectsRun_ = false;
     QString experiment_;
     std::vector<Experiment> earlier_;
     std::shared_ptr<const KeptRun> latest_, beforeLatest_;

@@ -223,6 +223,7 @@ std::vector<PlottedRun> comparedRuns(const KeptRuns& kept, const RunStore& store
     std::vector<PlottedRun> runs = seedGroups(kept, options, theme, drawn);
     DrawnFamilies families(store, options);
     std::vector<const KeptRuns::Entry*> entries(runs.size());  // by run; null for a group
+    if (const auto slot = kept.expectedSlot()) current.style = RunStyle::of(*slot, theme);
     const KeptRuns::Entry* ofCurrent = nullptr;
     for (std::size_t i = 0; i < kept.entries().size(); ++i) {
         const KeptRuns::Entry& entry = kept.entries()[i];
@@ -231,8 +232,7 @@ std::vector<PlottedRun> comparedRuns(const KeptRuns& kept, const RunStore& store
         if (entry.run->isIn(store)) {
             ofCurrent = &entry;
             current.names = {entry.name};
-            // A branch is kept when it ends, and should not change its colour at that moment.
-            if (entry.run->forks.empty()) current.style = style;
+            current.style = style;
         } else if (PlottedRun run = families.plot(*entry.run, {entry.name}, style); !run.empty()) {
             runs.push_back(std::move(run));
             entries.push_back(&entry);

@@ -5,9 +5,9 @@
 #include <optional>
 #include <vector>
 
+#include "ui/kit/run_style.h"
 #include "ui/views/curves/kept_runs.h"
 #include "ui/views/curves/run_curves.h"
-#include "ui/views/curves/run_style.h"
 
 namespace rondo::ui {
 

@@ -6,7 +6,7 @@
 
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
-#include "ui/views/curves/run_style.h"
+#include "ui/kit/run_style.h"
 
 namespace rondo::ui {
 
@@ -17,9 +17,11 @@ const QString kNoFigure = QStringLiteral("–");
 /// A figure as its column writes it.
 QString figureText(int column, double value) {
     switch (column) {
+        case ComparisonModel::StepSeconds:
         case ComparisonModel::Seconds:
         case ComparisonModel::SecondsToTarget:
             return durationText(value);
+        case ComparisonModel::Memory:
         case ComparisonModel::Payload:
         case ComparisonModel::BytesToTarget:
         case ComparisonModel::ReceivedEach:
@@ -127,6 +129,10 @@ std::optional<double> ComparisonModel::figure(const KeptRun& run, int column) co
     switch (column) {
         case Workers:
             return static_cast<double>(run.spec.workers);
+        case StepSeconds:
+            return run.stepSeconds;
+        case Memory:
+            return run.peakMemory;
         case Steps:
             return real(run.steps);
         case Seconds:
@@ -173,7 +179,25 @@ QString ComparisonModel::textOf(const KeptRun& run, int column) const {
     if (column == Algorithm) return run.algorithm;
     const auto value = figure(run, column);
     if (!value) return isToTarget(column) && !run.accuracy.empty() ? tr("never") : kNoFigure;
-    return figureText(column, *value);
+    const bool overflows = column == Memory && run.memoryCapacity && value > run.memoryCapacity;
+    return overflows ? tr("%1 (does not fit)").arg(figureText(column, *value)) : figureText(column, *value);
+}
+
+bool ComparisonModel::applies(int column) const {
+    return std::ranges::any_of(kept_.entries(), [&](const KeptRuns::Entry& entry) {
+        const KeptRun& run = *entry.run;
+        if (column == Status) return run.status != tr("finished");
+        if (column == Algorithm) return run.algorithm != kept_.entries().front().run->algorithm;
+        if (column == Payload && serves(run.spec)) return false;
+        return column == EnergyEach ? figure(run, column) > 0 : figure(run, column).has_value();
+    });
+}
+
+bool ComparisonModel::isSameInAll(int column) const {
+    const auto& entries = kept_.entries();
+    return entries.size() > 1 && std::ranges::all_of(entries, [&](const KeptRuns::Entry& entry) {
+               return textOf(*entry.run, column) == textOf(*entries.front().run, column);
+           });
 }
 
 QString ComparisonModel::textOf(const KeptRuns::Group& group, int column) const {
@@ -270,6 +294,10 @@ QVariant ComparisonModel::headerData(int section, Qt::Orientation orientation, i
             return tr("Run");
         case Workers:
             return tr("Workers");
+        case StepSeconds:
+            return tr("Step time");
+        case Memory:
+            return tr("Peak memory");
         case Steps:
             return tr("Steps");
         case Seconds:

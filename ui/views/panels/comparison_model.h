@@ -15,6 +15,8 @@ class ComparisonModel final : public Themed<QAbstractTableModel> {
     enum Column {
         Name,
         Workers,
+        StepSeconds,
+        Memory,
         Steps,
         Seconds,
         Payload,
@@ -45,6 +47,16 @@ class ComparisonModel final : public Themed<QAbstractTableModel> {
     /// Of a row that is a run.
     std::optional<int> idOf(int row) const;
 
+    std::optional<double> figure(const KeptRun& run, int column) const;
+    QString textOf(const KeptRun& run, int column) const;
+    QString titleOf(int column) const {
+        return headerData(column, Qt::Horizontal, Qt::DisplayRole).toString();
+    }
+    /// False if no run has a value in this column, or if the value is not worth a mention.
+    bool applies(int column) const;
+    /// True if there are several runs, and this column reads the same for all of them.
+    bool isSameInAll(int column) const;
+
     int rowCount(const QModelIndex& parent = {}) const override;
     int columnCount(const QModelIndex& parent = {}) const override;
     QVariant data(const QModelIndex& index, int role) const override;
@@ -56,8 +68,6 @@ class ComparisonModel final : public Themed<QAbstractTableModel> {
     void themeChanged() override;
     const KeptRuns::Entry* entryAt(int row) const;
     const KeptRuns::Group* groupAt(int row) const;
-    std::optional<double> figure(const KeptRun& run, int column) const;
-    QString textOf(const KeptRun& run, int column) const;
     QString textOf(const KeptRuns::Group& group, int column) const;
 
     KeptRuns& kept_;

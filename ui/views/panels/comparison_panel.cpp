@@ -21,6 +21,7 @@
 #include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
 #include "ui/views/curves/comparison_text.h"
+#include "ui/views/panels/fitting_label.h"
 
 namespace rondo::ui {
 
@@ -75,6 +76,9 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& referen
     bar->setSpacing(4);
     bar->addWidget(button(this, keep));
     bar->addWidget(button(this, reference));
+    sideBySide_ =
+        textButton(this, tr("Side by side"), tr("Shows the pictures and timelines of two selected runs"));
+    bar->addWidget(sideBySide_);
     bar->addWidget(earlier_);
     bar->addStretch(1);
     bar->addWidget(targetName_);
@@ -96,6 +100,9 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& referen
     column->setSpacing(0);
     column->addLayout(bar);
     column->addWidget(pages_, 1);
+    column->addWidget(same_ = new FittingLabel(this));
+    same_->setProperty("textStyle", "caption");
+    same_->setAlignment(Qt::AlignCenter);
 
     earlier_->setObjectName(QStringLiteral("earlierExperiments"));
     earlier_->setPopupMode(QToolButton::InstantPopup);
@@ -104,10 +111,12 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& referen
     connect(&kept_, &KeptRuns::changed, this, &ComparisonPanel::refresh);
     connect(target_, &QDoubleSpinBox::valueChanged, this, [this](double percent) {
         model_->setTarget(percent / 100);
-        fitColumns();
+        refresh();
     });
     connect(table_->selectionModel(), &QItemSelectionModel::selectionChanged, this,
-            [this] { remove_->setEnabled(!selected().empty()); });
+            &ComparisonPanel::refreshButtons);
+    connect(sideBySide_, &QToolButton::clicked, this,
+            [this] { Q_EMIT sideBySideWanted(pair().at(0), pair().at(1)); });
     connect(remove_, &QToolButton::clicked, this, &ComparisonPanel::removeSelected);
     connect(putBack_, &QToolButton::clicked, &kept_, &KeptRuns::putBack);
     connect(copy_, &QToolButton::clicked, this, &ComparisonPanel::copy);
@@ -133,13 +142,14 @@ void ComparisonPanel::mirror(const ComparisonPanel& shown) {
     using enum ComparisonModel::Column;
     setTarget(shown.model_->target());
     model_->leaveOutTicks();
+    same_->hide();
     setSizePolicy(QSizePolicy::Preferred, QSizePolicy::Maximum);
     // A slide is read from afar: fewer columns make its type larger.
     if (theme().name == Theme::projector().name) resize(width() * 3 / 4, height());
     layout()->activate();
-    tableWidth_ =
-        leaveOut(*table_, {Algorithm, Status, StepsToTarget, Steps, EnergyEach, SentEach, ReceivedEach,
-                           BytesToTarget, Workers, Payload, SecondsToTarget, MachineSeconds});
+    tableWidth_ = leaveOut(
+        *table_, {Algorithm, Status, StepsToTarget, Steps, EnergyEach, SentEach, ReceivedEach, BytesToTarget,
+                  Workers, StepSeconds, Memory, Payload, SecondsToTarget, MachineSeconds});
 }
 
 QSize ComparisonPanel::pictureSize() const {
@@ -180,39 +190,43 @@ void ComparisonPanel::refresh() {
     setWindowTitle(any ? tr("Compare (%1)").arg(count) : tr("Compare"));  // its tab shows it
     pages_->setCurrentIndex(any ? 1 : 0);
     // A reset of the model clears the selection without a signal.
-    remove_->setEnabled(!selected().empty());
+    refreshButtons();
     putBack_->setEnabled(kept_.canPutBack());
     for (QToolButton* one : {copy_, export_}) one->setEnabled(any);
-    bool clients = false, batteries = false, serving = false, training = false;
-    bool backdoors = false, privacy = false, stages = false;
-    for (const KeptRuns::Entry& entry : kept_.entries()) {
-        clients = clients || entry.run->perClient;
-        batteries = batteries || (entry.run->perClient && entry.run->perClient->joules > 0);
-        backdoors = backdoors || entry.run->backdoorAccuracy;
-        privacy = privacy || entry.run->epsilon;
-        stages = stages || entry.run->bubble || entry.run->activations;
-        (serves(entry.run->spec) ? serving : training) = true;
-    }
-    for (const int column : {ComparisonModel::ReceivedEach, ComparisonModel::SentEach})
-        table_->setColumnHidden(column, !clients);
-    table_->setColumnHidden(ComparisonModel::EnergyEach, !batteries);
-    using enum ComparisonModel::Column;
-    table_->setColumnHidden(BackdoorAccuracy, !backdoors);
-    table_->setColumnHidden(Epsilon, !privacy);
-    for (const int column : {Bubble, Activations}) table_->setColumnHidden(column, !stages);
-    for (const int column : {LatencyOfMost, AnswersPerSecond, MachineSeconds})
-        table_->setColumnHidden(column, !serving);
-    for (const int column : {Steps, Payload, Accuracy, Loss, SecondsToTarget, StepsToTarget, BytesToTarget})
-        table_->setColumnHidden(column, serving && !training);
-    const auto allHave = [this](QString KeptRun::*text, const QString& value) {
-        return std::ranges::all_of(kept_.entries(),
-                                   [&](const auto& entry) { return (*entry.run).*text == value; });
-    };
-    table_->setColumnHidden(Status, allHave(&KeptRun::status, tr("finished")));
-    table_->showColumn(Workers);
-    table_->setColumnHidden(Algorithm,
-                            any && allHave(&KeptRun::algorithm, kept_.entries().front().run->algorithm));
+    chooseColumns();
     fitColumns();
+}
+
+/// The two selected runs, or else the only two that there are; otherwise empty.
+std::vector<int> ComparisonPanel::pair() const {
+    std::vector<int> ids = selected();
+    if (kept_.entries().size() == 2) ids = {kept_.entries()[0].id, kept_.entries()[1].id};
+    std::ranges::sort(ids);
+    return ids.size() == 2 ? ids : std::vector<int>();
+}
+
+void ComparisonPanel::refreshButtons() {
+    remove_->setEnabled(!selected().empty());
+    sideBySide_->setEnabled(!pair().empty());
+}
+
+void ComparisonPanel::chooseColumns() {
+    using enum ComparisonModel::Column;
+    for (int column = Workers; column < kColumns; ++column)
+        table_->setColumnHidden(
+            column, !model_->applies(column) || (column != Status && model_->isSameInAll(column)));
+    QStringList same;
+    for (const int column : {Accuracy, BackdoorAccuracy, Epsilon, LatencyOfMost, StepSeconds, Memory, Bubble,
+                             SecondsToTarget, StepsToTarget, Loss, Payload, Steps, Workers})
+        if (model_->applies(column) && model_->isSameInAll(column))
+            same << model_->titleOf(column).toLower() + u' ' +
+                        model_->textOf(*kept_.entries().front().run, column);
+    QStringList parts;
+    if (model_->applies(Accuracy) && !model_->applies(StepsToTarget))
+        parts << tr("No run reached the target");
+    if (!same.isEmpty()) parts << tr("Same in all runs: %1").arg(same.join(QStringLiteral(" · ")));
+    same_->setWordings(leadingParts(parts.join(QStringLiteral(" · "))));
+    same_->setVisible(!parts.isEmpty() && !theme().sparse);
 }
 
 void ComparisonPanel::showEvent(QShowEvent*) {
@@ -227,10 +241,10 @@ void ComparisonPanel::fitColumns() {
     using enum ComparisonModel::Column;
     // The least important columns give way before the table has to scroll. Copy and Export have all of them.
     if (isVisible() && theme().sparse)
-        leaveOut(*table_, {Algorithm, Workers, Steps, Loss, Payload, StepsToTarget, EnergyEach, SentEach,
-                           ReceivedEach});
+        leaveOut(*table_, {Algorithm, Workers, Steps, Loss, Payload, StepSeconds, Memory, StepsToTarget,
+                           EnergyEach, SentEach, ReceivedEach});
     else if (isVisible())
-        leaveOut(*table_, {Algorithm, Workers, Steps, Loss, Payload});
+        leaveOut(*table_, {Algorithm, Workers, Steps, Loss, Payload, StepSeconds, Memory});
     table_->resizeColumnsToContents();
     int last = kColumns - 1;  // it takes the space that is left
     while (last > 0 && table_->isColumnHidden(last)) --last;

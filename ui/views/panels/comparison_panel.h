@@ -15,6 +15,8 @@ class QToolButton;
 
 namespace rondo::ui {
 
+class FittingLabel;
+
 /// The Compare tab: a table of the runs kept in this experiment, and a menu that shows earlier experiments
 /// again. Thread: GUI only.
 class ComparisonPanel final : public Themed<QWidget> {
@@ -35,6 +37,8 @@ class ComparisonPanel final : public Themed<QWidget> {
     QSize minimumSizeHint() const override;
 
   Q_SIGNALS:
+    /// The IDs of two kept runs.
+    void sideBySideWanted(int a, int b);
     void exportWanted();  ///< of its table, as a file
 
   protected:
@@ -46,6 +50,9 @@ class ComparisonPanel final : public Themed<QWidget> {
   private:
     void refresh();
     void listEarlier();
+    void chooseColumns();
+    std::vector<int> pair() const;
+    void refreshButtons();
     void fitColumns();
     void removeSelected();
     void copy() const;
@@ -60,6 +67,8 @@ class ComparisonPanel final : public Themed<QWidget> {
     QDoubleSpinBox* target_;
     QLabel* targetName_;
     QToolButton *remove_, *putBack_, *copy_, *export_, *earlier_;
+    QToolButton* sideBySide_ = nullptr;
+    FittingLabel* same_ = nullptr;
 };
 
 }  // namespace rondo::ui

@@ -134,6 +134,10 @@ std::vector<int> TimelineView::ranksToShow() const {
 
 void TimelineView::layoutLanes() {
     scene_.gutter = rankNamesWidth(scene_, stages_);
+    if (partner_) {
+        scene_.gutter = std::max(scene_.gutter, rankNamesWidth(partner_->scene_, partner_->stages_));
+        if (partner_->scene_.gutter != scene_.gutter) partner_->layoutLanes();
+    }
     std::vector<RankLanes> ranks;
     for (const int rank : ranksToShow())
         ranks.push_back(
@@ -219,6 +223,10 @@ void TimelineView::follow() {
 void TimelineView::setWindow(TimeWindow window) {
     if (window == scene_.window) return;
     scene_.window = window;
+    if (partner_) {
+        partner_->scene_.following = false;
+        partner_->setWindow(window);
+    }
     scene_.lanesChanged = true;
     if (scene_.names().clients) layoutLanes();
     // The span of the tool tip is no longer under the pointer.
@@ -226,9 +234,18 @@ void TimelineView::setWindow(TimeWindow window) {
     update();
 }
 
+void TimelineView::shareTimeAxisWith(TimelineView& other) {
+    partner_ = &other;
+    other.partner_ = this;
+}
+
+double TimelineView::axisEnd() const {
+    return std::max(scene_.end(), partner_ ? partner_->scene_.end() : 0);
+}
+
 void TimelineView::moveTo(TimeWindow window) {
     const bool before = std::exchange(scene_.following, false);
-    setWindow(window.within(scene_.end()));
+    setWindow(window.within(axisEnd()));
     if (!before) return;
     Q_EMIT followingChanged(false);
     update();
@@ -236,7 +253,7 @@ void TimelineView::moveTo(TimeWindow window) {
 
 void TimelineView::zoomToAll() {
     const double fork = forkSeconds(*scene_.store);
-    moveTo({fork < scene_.end() ? fork : 0, scene_.end()});
+    moveTo({fork < scene_.end() ? fork : 0, axisEnd()});
 }
 
 void TimelineView::paintEvent(QPaintEvent* event) {

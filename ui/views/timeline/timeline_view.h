@@ -1,5 +1,6 @@
 #pragma once
 
+#include <QPointer>
 #include <QWidget>
 #include <optional>
 
@@ -36,6 +37,9 @@ class TimelineView final : public Themed<QWidget> {
     /// Shows the same time and selection as `shown`, without controls, for an exported image.
     void mirror(const TimelineView& shown);
     QSize pictureSize() const;
+    /// From now on both timelines show the same interval at the same scale.
+    void shareTimeAxisWith(TimelineView& other);
+    void moveTo(TimeWindow window);  ///< stops following
     void zoomToAll();
     void follow();
     bool following() const { return scene_.following; }
@@ -93,9 +97,9 @@ class TimelineView final : public Themed<QWidget> {
     void layoutLanes();
 
     // What is visible.
+    double axisEnd() const;
     void followNow();
     void showBottleneckFault();
-    void moveTo(TimeWindow window);  ///< for the user: stops following
     void setWindow(TimeWindow window);
     void showStep(int step);
     void stepBy(int by);
@@ -123,6 +127,7 @@ class TimelineView final : public Themed<QWidget> {
     const std::shared_ptr<const VerdictFeed> verdicts_;
     ShownRun shown_;
     RunStore prediction_;
+    QPointer<TimelineView> partner_;
     bool showsPredictions_ = true, predictionStale_ = false;
     TimelineScene scene_;
     TimelineStages stages_;

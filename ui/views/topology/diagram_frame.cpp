@@ -101,12 +101,14 @@ DiagramFrame DiagramFrame::of(const QRectF& view, const Theme& theme, bool hasKe
     return frame;
 }
 
-void DiagramFrame::paintHeading(QPainter& painter, const DiagramScene& scene, const Diagram& diagram) const {
+void DiagramFrame::paintHeading(QPainter& painter, const DiagramScene& scene, const Diagram& diagram,
+                                bool withTitle) const {
     const Theme& theme = scene.theme;
     const QRectF row = heading.adjusted(theme.space(1), 0, -theme.space(1), 0);
     painter.setFont(titleFont(theme));
     painter.setPen(theme.text);
-    const double used = paintFittingText(painter, row, diagram.title(), Qt::AlignLeft | Qt::AlignVCenter);
+    const double used =
+        withTitle ? paintFittingText(painter, row, diagram.title(), Qt::AlignLeft | Qt::AlignVCenter) : 0;
     painter.setFont(captionFont(theme));
     painter.setPen(theme.mutedText);
     paintFittingText(painter, row.adjusted(used + theme.space(4), 0, 0, 0), statusWordings(scene, diagram),

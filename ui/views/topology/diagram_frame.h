@@ -17,7 +17,8 @@ struct DiagramFrame {
     QRectF buttons;  ///< at the right end of the last row
 
     static DiagramFrame of(const QRectF& view, const Theme& theme, bool hasKey);
-    void paintHeading(QPainter& painter, const DiagramScene& scene, const Diagram& diagram) const;
+    void paintHeading(QPainter& painter, const DiagramScene& scene, const Diagram& diagram,
+                      bool withTitle) const;
     void paintBanner(QPainter& painter, const Theme& theme, const DiagramBanner& text) const;
     /// The legend gives way to the latest fault. `hint` says what the user can do; it is left out first.
     void paintFooter(QPainter& painter, const DiagramScene& scene, const Diagram& diagram,

@@ -51,7 +51,7 @@ void TopologyView::paintEvent(QPaintEvent*) {
     paintSelection(painter);
     paintMessages(painter, labels);
     paintEditing(painter);
-    frame_.paintHeading(painter, scene(), *diagram_);
+    frame_.paintHeading(painter, scene(), *diagram_, !title_);
     frame_.paintBanner(painter, theme, banner());
     frame_.paintFooter(painter, scene(), *diagram_, hint(), !addWorker_->isHidden());
     if (hasFocus()) paintFocusFrame(painter, rect(), theme);

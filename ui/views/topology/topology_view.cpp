@@ -159,6 +159,8 @@ void TopologyView::relayout() {
     feed_.scene().editable = laidOutFor_.editable;
     if (!drawable()) newEdge_.reset();
     frame_ = DiagramFrame::of(rect(), scene().theme, diagram_->showsTimeSplit());
+    placeTitle();
+    placeVerdictButton();
     diagram_->layOut(frame_.picture);
     if (!heldHandle()) heldBoundary_.reset();
     background_ = {};
@@ -172,6 +174,37 @@ void TopologyView::refresh() {
     if (layoutInputs() != laidOutFor_ || diagram_->isOutdated()) relayout();
     describeForScreenReaders();
     update();
+}
+
+void TopologyView::setTitleWidget(QWidget& title) {
+    title_ = &title;
+    title.setParent(this);
+    relayout();
+}
+
+void TopologyView::placeTitle() {
+    if (!title_) return;
+    QRect place = frame_.heading.toRect();
+    place.setWidth(std::min(place.width(), theme().space(108)));
+    title_->setGeometry(place);
+    frame_.heading.setLeft(place.right());
+}
+
+void TopologyView::setVerdictButton(QWidget& button) {
+    if (!std::exchange(verdictButton_, &button)) button.setParent(this);
+    relayout();
+}
+
+/// The button ends the heading's row, so that neither the verdict nor the picture has to shrink.
+void TopologyView::placeVerdictButton() {
+    if (!verdictButton_) return;
+    QRect place = frame_.heading.toRect();
+    place.setLeft(place.right() - verdictButton_->sizeHint().width());
+    const bool shown = verdictButton_->isEnabled() && invites_ && showsRun() && scene().showsPredictions &&
+                       place.left() >= frame_.heading.left();
+    verdictButton_->setGeometry(place);
+    verdictButton_->setVisible(shown);
+    if (shown) frame_.heading.setRight(place.left() - theme().space(1));
 }
 
 void TopologyView::placeButtons() {

@@ -36,6 +36,11 @@ class TopologyView final : public Themed<QWidget> {
     /// Messages can be selected while the run is paused.
     void setPaused(bool on);
     void setWorkerButtons(bool canAdd, bool canRemove);
+    /// Adopts a button that appears beside the verdict on a run while it is enabled. Call it again when the
+    /// button changes.
+    void setVerdictButton(QWidget& button);
+    /// Adopts a widget that replaces the title.
+    void setTitleWidget(QWidget& title);
     /// Shows what `shown` shows, without controls and hints, for an exported image.
     void mirror(const TopologyView& shown);
     QSize pictureSize() const { return size(); }
@@ -113,6 +118,8 @@ class TopologyView final : public Themed<QWidget> {
     void refresh();
     LayoutInputs layoutInputs() const;
     void placeButtons();
+    void placeTitle();
+    void placeVerdictButton();
     void describeForScreenReaders();
     void onChanged(const RunStore::Changes& changes);
     void onInstant();
@@ -148,6 +155,7 @@ class TopologyView final : public Themed<QWidget> {
     QPixmap background_;            ///< null if it must be painted again
     LabelPlacer backgroundLabels_;  ///< with what the background has reserved
     QToolButton *removeWorker_, *addWorker_;
+    QWidget *title_ = nullptr, *verdictButton_ = nullptr;
     bool invites_ = true, paused_ = false;
 
     std::optional<NewEdge> newEdge_;

@@ -6,7 +6,7 @@
 #include <cmath>
 
 #include "tests/support/test_main.h"
-#include "ui/views/curves/run_style.h"
+#include "ui/kit/run_style.h"
 
 namespace tst_run_style {
 

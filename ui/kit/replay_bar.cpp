@@ -1,4 +1,4 @@
-#include "ui/pages/course/replay_bar.h"
+#include "ui/kit/replay_bar.h"
 
 #include <QHBoxLayout>
 
@@ -32,9 +32,8 @@ ReplayBar::ReplayBar(QWidget* parent)
     connect(button_, &QPushButton::clicked, this, &ReplayBar::toggle);
     connect(scrubber_, &QSlider::sliderPressed, &playback_, &QVariantAnimation::stop);
     connect(scrubber_, &QSlider::actionTriggered, &playback_, &QVariantAnimation::stop);
-    connect(scrubber_, &QSlider::valueChanged, this, [this](int position) {
-        if (view_) view_->setReplayPosition(static_cast<double>(position) / kScrubberEnd);
-    });
+    connect(scrubber_, &QSlider::valueChanged, this,
+            [this](int position) { Q_EMIT moved(static_cast<double>(position) / kScrubberEnd); });
     connect(&playback_, &QVariantAnimation::valueChanged, this, [this](const QVariant& position) {
         if (playback_.state() == QAbstractAnimation::Running) scrubber_->setValue(position.toInt());
     });
@@ -45,24 +44,24 @@ ReplayBar::ReplayBar(QWidget* parent)
     });
 }
 
-void ReplayBar::reset(StageView* view) {
+void ReplayBar::reset(std::function<double()> seconds) {
     playback_.stop();
     scrubber_->setValue(kScrubberEnd);
-    view_ = view;
+    seconds_ = std::move(seconds);
 }
 
 void ReplayBar::toggle() {
-    if (playback_.state() == QAbstractAnimation::Running || !view_) return playback_.stop();
+    if (playback_.state() == QAbstractAnimation::Running || !seconds_) return playback_.stop();
     const int from = scrubber_->value() % kScrubberEnd;
     scrubber_->setValue(from);
     playback_.setStartValue(from);
     playback_.setEndValue(kScrubberEnd);
-    playback_.setDuration(qRound(1000 * view_->replaySeconds() * (kScrubberEnd - from) / kScrubberEnd));
+    playback_.setDuration(qRound(1000 * seconds_() * (kScrubberEnd - from) / kScrubberEnd));
     playback_.start();
 }
 
 void ReplayBar::hideEvent(QHideEvent*) {
-    reset(view_);
+    reset(seconds_);
 }
 
 }  // namespace rondo::ui

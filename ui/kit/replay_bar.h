@@ -1,23 +1,25 @@
 #pragma once
 
-#include <QPointer>
 #include <QVariantAnimation>
 #include <QWidget>
-
-#include "ui/pages/course/views/stage_view.h"
+#include <functional>
 
 class QPushButton;
 class QSlider;
 
 namespace rondo::ui {
 
-/// A button that replays a StageView, and a scrubber. Thread: GUI only.
+/// A button that replays a picture, and a scrubber. Thread: GUI only.
 class ReplayBar final : public QWidget {
     Q_OBJECT
   public:
     explicit ReplayBar(QWidget* parent);
-    /// Stops a replay and shows the whole picture. `view` may be null.
-    void reset(StageView* view);
+    /// Stops a replay and shows the whole picture. `seconds` gives the length of a replay, and may be empty.
+    void reset(std::function<double()> seconds);
+
+  Q_SIGNALS:
+    /// From 0 to 1, which stands for the whole picture.
+    void moved(double position);
 
   protected:
     void hideEvent(QHideEvent* event) override;
@@ -25,7 +27,7 @@ class ReplayBar final : public QWidget {
   private:
     void toggle();
 
-    QPointer<StageView> view_;
+    std::function<double()> seconds_;
     QPushButton* button_;
     QSlider* scrubber_;
     QVariantAnimation playback_;

@@ -1,4 +1,4 @@
-#include "ui/views/curves/run_style.h"
+#include "ui/kit/run_style.h"
 
 #include <array>
 

@@ -1,4 +1,4 @@
-#include "ui/views/curves/run_legend.h"
+#include "ui/kit/run_legend.h"
 
 #include <QFontMetricsF>
 #include <cmath>

@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "ui/views/curves/run_style.h"
+#include "ui/kit/run_style.h"
 
 namespace rondo::ui {
 

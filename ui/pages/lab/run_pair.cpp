@@ -1,0 +1,78 @@
+#include "ui/pages/lab/run_pair.h"
+
+#include <algorithm>
+
+#include "engine/events/recording_ends.h"
+#include "ui/pages/lab/lab_page.h"
+#include "ui/views/comparison/side_by_side.h"
+#include "ui/views/panels/message_bar.h"
+
+namespace rondo::ui {
+
+namespace {
+
+/// Its file is empty if none of `files` holds the run.
+ComparedRecording recordingOf(const KeptRuns::Entry& entry, const QStringList& files,
+                              const std::stop_token& stop) {
+    for (const QString& file : files) {
+        if (stop.stop_requested()) break;
+        const auto ends = readEnds(file.toStdString());
+        if (ends && ends->started && ends->started->unixMilliseconds == entry.run->begun)
+            return {file, entry.name, entry.slot};
+    }
+    return {{}, entry.name};
+}
+
+}  // namespace
+
+RunPair::RunPair(LabPage& lab, const KeptRuns& kept, const RecordingsFolder& folder, const Focus& focus,
+                 MessageBar& messages)
+    : QObject(&lab), lab_(lab), kept_(kept), folder_(folder), focus_(focus), messages_(messages) {}
+
+SideBySide& RunPair::open() {
+    if (!view_) {
+        view_ = new SideBySide(focus_);
+        connect(view_, &SideBySide::closeWanted, this, &RunPair::close);
+        connect(view_, &SideBySide::failed, this, [this](const QString& why) {
+            close();
+            messages_.show(Severity::Error, why);
+        });
+    }
+    lab_.cover(view_);
+    return *view_;
+}
+
+bool RunPair::close() {
+    search_.cancel();
+    if (!view_ || view_->isHidden()) return false;
+    lab_.cover(nullptr);
+    view_->clear();
+    return true;
+}
+
+void RunPair::showFiles(const QString& a, const QString& b) {
+    search_.cancel();
+    open().compare({a}, {b});
+}
+
+void RunPair::showKept(int a, int b) {
+    const auto& entries = kept_.entries();
+    const auto first = std::ranges::find(entries, a, &KeptRuns::Entry::id),
+               second = std::ranges::find(entries, b, &KeptRuns::Entry::id);
+    if (first == entries.end() || second == entries.end()) return;
+    search_.start(
+        [one = *first, other = *second, files = folder_.newestFirst()](const std::stop_token& stop) {
+            return std::array{recordingOf(one, files, stop), recordingOf(other, files, stop)};
+        },
+        [this](const std::array<ComparedRecording, 2>& found) {
+            for (const ComparedRecording& recording : found)
+                if (recording.file.isEmpty())
+                    return messages_.show(Severity::Warning,
+                                          tr("%1 cannot be shown side by side, because Runs has no recording "
+                                             "of it. Run it again first.")
+                                              .arg(recording.name));
+            open().compare(found[0], found[1]);
+        });
+}
+
+}  // namespace rondo::ui

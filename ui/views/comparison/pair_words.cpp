@@ -1,0 +1,49 @@
+#include "ui/views/comparison/pair_words.h"
+
+#include <algorithm>
+
+#include "ui/kit/number_text.h"
+#include "ui/tr.h"
+#include "ui/views/panels/comparison_model.h"
+#include "ui/views/panels/fitting_label.h"
+
+namespace rondo::ui {
+
+QString pairHeadline(const KeptRun& a, const KeptRun& b) {
+    const auto speedup = b.speedupOver(a);
+    if (!speedup) return tr("Both runs are shown on one clock.");
+    const QString unit = clientsOf(a.spec) && clientsOf(b.spec) ? tr("round") : tr("step");
+    const double ratio = std::max(*speedup, 1 / *speedup);
+    if (ratio < KeptRun::kNotableSpeedup) return tr("A %1 takes about equally long in both runs.").arg(unit);
+    return (*speedup > 1 ? tr("B is %1 faster per %2 than A.") : tr("A is %1 faster per %2 than B."))
+        .arg(quantityLabel(ratio, Quantity::Times), unit);
+}
+
+QString pairSettingsText(const RunSpec& a, const RunSpec& b) {
+    const QString ofA = differenceWords(a, b), ofB = differenceWords(b, a);
+    if (ofA.isEmpty() && ofB.isEmpty()) return tr("The settings are the same.");
+    if (ofA.isEmpty() || ofB.isEmpty())
+        return tr("Only %1 has %2.").arg(ofA.isEmpty() ? tr("B") : tr("A"), ofA + ofB);
+    return tr("Settings: %1 vs. %2.").arg(ofA, ofB);
+}
+
+QStringList pairResultWordings(const KeptRun& a, const KeptRun& b) {
+    using enum ComparisonModel::Column;
+    KeptRuns none;
+    const ComparisonModel table(none);
+    QStringList different, same;
+    for (const int column :
+         {Accuracy, LatencyOfMost, AnswersPerSecond, Seconds, Memory, Bubble, Epsilon, Payload, Steps}) {
+        if (!table.figure(a, column) || !table.figure(b, column)) continue;
+        const QString title = table.titleOf(column), ofA = table.textOf(a, column),
+                      ofB = table.textOf(b, column);
+        if (ofA == ofB)
+            same << title.toLower();
+        else
+            different << tr("%1: %2 vs. %3").arg(title, ofA, ofB);
+    }
+    if (!same.isEmpty()) different << tr("Same: %1").arg(same.join(QStringLiteral(", ")));
+    return leadingParts(different.join(QStringLiteral(" · ")));
+}
+
+}  // namespace rondo::ui

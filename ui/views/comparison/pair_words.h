@@ -1,0 +1,18 @@
+#pragma once
+
+#include <QStringList>
+
+#include "ui/views/curves/kept_runs.h"
+
+namespace rondo::ui {
+
+// What differs between two runs, which are called A and B.
+
+/// "B is 3.4× faster per step than A."
+QString pairHeadline(const KeptRun& a, const KeptRun& b);
+/// The settings that differ, as a sentence.
+QString pairSettingsText(const RunSpec& a, const RunSpec& b);
+/// The results that differ, and the names of those that do not; the longest wording first.
+QStringList pairResultWordings(const KeptRun& a, const KeptRun& b);
+
+}  // namespace rondo::ui

@@ -1,0 +1,32 @@
+#pragma once
+
+#include <QToolButton>
+
+#include "engine/results/speed_remedies.h"
+#include "ui/kit/side_job.h"
+#include "ui/run/store/run_store.h"
+
+namespace rondo::ui {
+
+/// Offers to speed up the finished run in a store. The button has the best remedy that costs nothing, or else
+/// the best of all, and its menu has them all. It is disabled while there is none. Thread: GUI only.
+class RemedyButton final : public QToolButton {
+    Q_OBJECT
+  public:
+    explicit RemedyButton(const RunStore& store);
+
+  Q_SIGNALS:
+    void offerChanged();
+    void chosen(const rondo::SpeedRemedy& remedy);
+
+  private:
+    void search();
+    void offer(const std::vector<SpeedRemedy>& remedies);
+
+    const RunStore& store_;
+    QMenu* all_;
+    SpeedRemedy offered_;
+    SideJob job_;
+};
+
+}  // namespace rondo::ui

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <limits>
+
+#include "engine/model/resolved_run.h"
+#include "ui/kit/line_chart.h"
+#include "ui/run/settings/sweep_axis.h"
+
+namespace rondo::ui {
+
+/// The prediction for one value of a swept setting. Whatever does not apply is NaN.
+struct SweepPoint {
+    static constexpr double kUnknown = std::numeric_limits<double>::quiet_NaN();
+    double value = 0;
+    bool valid = false;
+    double throughput = kUnknown, stepSeconds = kUnknown, computeSeconds = kUnknown, stepBytes = kUnknown;
+    double bubble = kUnknown, textbookBubble = kUnknown, latencySeconds = kUnknown;
+    double peakMemory = kUnknown, modelState = kUnknown, capacity = kUnknown;
+};
+
+/// Predicts `run` on the simulated cluster, without its faults and with this value. The point is invalid if
+/// the value would need another model, batch or strategy. Thread: any.
+SweepPoint predictSweepPoint(const ResolvedRun& run, const std::string& path, double value);
+
+/// A chart for each metric that the valid points have, with theory beside it. The most telling one comes
+/// first.
+std::vector<ChartSpec> sweepCharts(const SweepAxis& axis, std::vector<SweepPoint> points);
+
+}  // namespace rondo::ui
