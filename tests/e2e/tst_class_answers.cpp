@@ -207,8 +207,8 @@ class TestClassAnswers final : public QObject {
         QVERIFY(hasNames(*student.window->findChild<StudentStage*>()->findChild<TimelineView*>()));
         for (MainWindow* window : {&front(), student.window.get()})
             for (const Panel& panel : window->panels().table()) {
-                if (!QStringList{"timeline", "why", "bandwidth"}.contains(panel.name)) continue;
-                window->panels().show({panel.name});
+                if (!QStringList{"timeline", "results"}.contains(panel.name)) continue;
+                window->panels().show({panel.showSection ? "why" : panel.name});
                 QCoreApplication::processEvents();
                 keepPicture(*window, QString("names-") + panel.name);
                 QVERIFY2(hasNames(*panel.widget), panel.name);

@@ -5,7 +5,6 @@
 #include "tests/support/test_main.h"
 #include "tests/support/window/inspected_window.h"
 #include "ui/run/store/step_history.h"
-#include "ui/views/charts/bandwidth_view.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/metrics_card.h"
 #include "ui/views/timeline/timeline_view.h"
@@ -115,7 +114,7 @@ class TestLiveEdits final : public QObject {
         lab_->window->controller().stop();
         QTRY_VERIFY_WITH_TIMEOUT(!lab_->window->controller().busy(), 120'000);
         lab_->click(LinkId{1, 6});
-        Lab::chooseInMenu(*lab_->window->findChild<BandwidthView*>(), "Cut permanently");
+        Lab::chooseInMenu(*lab_->window->findChild<TopologyView*>(), "Cut permanently");
         QVERIFY(lab_->spec().faults.size() == 1 && lab_->spec().faults[0].kind == FaultKind::CutLink);
         lab_->undoStack().undo();
         lab_->click(2);

@@ -28,10 +28,8 @@
 #include "tests/support/window/text_audit.h"
 #include "ui/kit/theme.h"
 #include "ui/pages/lab/panel_table.h"
-#include "ui/views/charts/bandwidth_view.h"
 #include "ui/views/charts/boundary_view.h"
 #include "ui/views/charts/load_view.h"
-#include "ui/views/charts/step_time_view.h"
 #include "ui/views/charts/update_view.h"
 #include "ui/views/classroom/class_board.h"
 #include "ui/views/classroom/class_panel.h"
@@ -43,6 +41,7 @@
 #include "ui/views/panels/comparison_panel.h"
 #include "ui/views/panels/compression_panel.h"
 #include "ui/views/panels/results_panel.h"
+#include "ui/views/panels/results_view.h"
 #include "ui/views/panels/serving_panel.h"
 #include "ui/views/panels/staleness_panel.h"
 #include "ui/views/timeline/timeline_view.h"
@@ -244,8 +243,10 @@ void tst_screenshots::timelines() {
     shoot<TimelineView>(store, "timeline_cursor", size);
     shoot<TopologyView>(store, "topology_cursor", {560, 430});
     shoot<CurvePlot>(store, "curve_cursor", {380, 190});
-    shoot<StepTimeView>(store, "step_time_cursor", {380, 150});
-    shoot<BandwidthView>(store, "bandwidth_cursor", {380, 190});
+    shoot<ResultsView>(store, "step_time_cursor", {700, 200},
+                       [](ResultsView& view) { view.showSection("stepTime"); });
+    shoot<ResultsView>(store, "bandwidth_cursor", {700, 200},
+                       [](ResultsView& view) { view.showSection("bandwidth"); });
     focus_.clear();
     focus_.setCursor({});
 }
@@ -394,11 +395,16 @@ void tst_screenshots::charts() {
     eight.apply(RingRun{.workers = 8, .steps = 400, .virtualTime = false}.all());
     eight.apply(planeEvents());
     many.apply(RingRun{.workers = 64, .steps = 20}.all());
-    shoot<BandwidthView>(store, "bandwidth", {380, 190});
-    shoot<BandwidthView>(live, "bandwidth_wide", {700, 260});
-    shoot<BandwidthView>(many, "bandwidth_many", {380, 190});
-    shoot<StepTimeView>(store, "step_time", {380, 150});
-    shoot<StepTimeView>(eight, "step_time_many", {380, 190});
+    shoot<ResultsView>(store, "bandwidth", {700, 200},
+                       [](ResultsView& view) { view.showSection("bandwidth"); });
+    shoot<ResultsView>(live, "bandwidth_wide", {700, 200},
+                       [](ResultsView& view) { view.showSection("bandwidth"); });
+    shoot<ResultsView>(many, "bandwidth_many", {700, 200},
+                       [](ResultsView& view) { view.showSection("bandwidth"); });
+    shoot<ResultsView>(store, "step_time", {700, 200},
+                       [](ResultsView& view) { view.showSection("stepTime"); });
+    shoot<ResultsView>(eight, "step_time_many", {700, 200},
+                       [](ResultsView& view) { view.showSection("stepTime"); });
     shoot<BoundaryView>(store, "images", {380, 260});
     shoot<BoundaryView>(eight, "plane", {300, 320});
 }

@@ -22,8 +22,13 @@ double positionOn(const ChartAxis& axis, double value) {
 void LineChart::present(ChartSpec spec) {
     spec_ = std::move(spec);
     setAccessibleName(tr("%1 against %2").arg(spec_.y.title, spec_.x.title));
-    setAccessibleDescription(sheet().tabbed());
+    setAccessibleDescription(isDense() ? QString() : sheet().tabbed());
     update();
+}
+
+bool LineChart::isDense() const {
+    constexpr std::size_t kMaxMarkedPoints = 24;
+    return spec_.xs.size() > kMaxMarkedPoints && !spec_.x.logarithmic;
 }
 
 std::optional<double> LineChart::valueAt(const ChartSeries& series, std::size_t index) const {
@@ -36,7 +41,7 @@ RunStyle LineChart::styleOf(const ChartSeries& series) const {
     const auto index = static_cast<int>(&series - spec_.series.data());
     if (index == 0 && !series.theory) return RunStyle::current(theme());
     RunStyle style = RunStyle::of(std::max(0, index - 1), theme());
-    if (series.theory) style.colour = theme().mutedText;  // colours stand for runs
+    style.colour = theme().mutedText;  // colours stand for runs
     return style;
 }
 
@@ -60,7 +65,9 @@ std::optional<PlotFrame> LineChart::frame() const {
     if (ys.empty()) return std::nullopt;
     const auto [low, high] = std::ranges::minmax(ys);
     const double first = positionOn(spec_.x, spec_.xs.front()), last = positionOn(spec_.x, spec_.xs.back());
-    const double margin = last > first ? (last - first) / 25 : 1;
+    const double margin = last > first ? (last - first) / (isDense() ? 200 : 25) : 1;
+    gutter = std::max(gutter, metrics.horizontalAdvance(
+                                  spec_.y.format(spec_.y.logarithmic ? std::pow(10, low) : high / 7)));
     const QRectF outer = QRectF(rect()).adjusted(0, legend().height(), 0, -metrics.height());
     const QRectF area = PlotFrame::areaWithin(outer, theme(), gutter + theme().space(5));
     if (spec_.y.logarithmic)
@@ -88,7 +95,8 @@ void LineChart::paintXAxis(QPainter& painter, const PlotFrame& plot) const {
     painter.setPen(theme().mutedText);
     const QFontMetricsF metrics(painter.font());
     double free = 0;
-    for (const double x : spec_.xs) {
+    const double step = tickStep(plot.xHigh - plot.xLow, 10);
+    for (const double x : isDense() ? ticksBetween(plot.xLow, plot.xHigh, step) : spec_.xs) {
         const QString text = spec_.x.format(x);
         const double length = metrics.horizontalAdvance(text);
         const double left = std::min(plot.xOf(positionOn(spec_.x, x)) - length / 2, width() - length - 1);
@@ -112,17 +120,22 @@ void LineChart::paintSeries(QPainter& painter, const PlotFrame& plot, const Char
         markers.addEllipse(point, theme().space(1), theme().space(1));
     }
     painter.strokePath(line, style.pen());
-    if (!series.theory) painter.fillPath(markers, style.colour);
+    if (!series.theory && !isDense()) painter.fillPath(markers, style.colour);
+}
+
+std::size_t LineChart::nearestIndex(const PlotFrame& plot, double pixel) const {
+    const auto nearest = std::ranges::min_element(
+        spec_.xs, {}, [&](double x) { return std::abs(plot.xOf(positionOn(spec_.x, x)) - pixel); });
+    return static_cast<std::size_t>(nearest - spec_.xs.begin());
 }
 
 QString LineChart::tipAt(QPointF point) const {
     const auto plot = frame();
     if (!plot) return {};
-    const auto nearest = std::ranges::min_element(
-        spec_.xs, {}, [&](double x) { return std::abs(plot->xOf(positionOn(spec_.x, x)) - point.x()); });
-    QStringList lines{tr("%1: %2").arg(spec_.x.title, spec_.x.format(*nearest))};
+    const std::size_t index = nearestIndex(*plot, point.x());
+    QStringList lines{tr("%1: %2").arg(spec_.x.title, spec_.x.format(spec_.xs[index]))};
     for (const ChartSeries& series : spec_.series)
-        if (const auto value = valueAt(series, static_cast<std::size_t>(nearest - spec_.xs.begin())))
+        if (const auto value = valueAt(series, index))
             lines << tr("%1: %2").arg(series.name, spec_.y.format(*value));
     return lines.join(u'\n');
 }

@@ -26,32 +26,34 @@ struct ChartSeries {
 /// Everything that a LineChart shows.
 struct ChartSpec {
     ChartAxis x, y;
-    std::vector<double> xs;  ///< ascending; they are also the ticks
+    std::vector<double> xs;  ///< ascending; a few get markers and are also the ticks
     std::vector<ChartSeries> series;
     QString placeholder = {};  ///< shown while there is no value
 };
 
 /// A chart of a few short series, with its scales, legend, tooltip and table. Thread: GUI only.
-class LineChart final : public Themed<QWidget> {
+class LineChart : public Themed<QWidget> {
     Q_OBJECT
   public:
     using Themed::Themed;
     void present(ChartSpec spec);
     const ChartSpec& spec() const { return spec_; }
     /// The values of all series at the x that is nearest to this pixel.
-    QString tipAt(QPointF point) const;
+    virtual QString tipAt(QPointF point) const;
     Sheet sheet() const;
 
   protected:
     void paintEvent(QPaintEvent* event) override;
     bool event(QEvent* event) override;
+    /// Empty if no series has a value.
+    std::optional<PlotFrame> frame() const;
+    std::size_t nearestIndex(const PlotFrame& plot, double pixel) const;
 
   private:
     std::optional<double> valueAt(const ChartSeries& series, std::size_t index) const;
     RunStyle styleOf(const ChartSeries& series) const;
     RunLegend legend() const;
-    /// Empty if no series has a value.
-    std::optional<PlotFrame> frame() const;
+    bool isDense() const;
     void paintXAxis(QPainter& painter, const PlotFrame& plot) const;
     void paintSeries(QPainter& painter, const PlotFrame& plot, const ChartSeries& series) const;
 

@@ -45,10 +45,6 @@ QString durationText(double seconds) {
 QString bytesText(double bytes) {
     return withUnit(byteUnitFor, bytes);
 }
-QString rateText(double bytesPerSecond) {
-    return withUnit(byteUnitFor, bytesPerSecond) + QStringLiteral("/s");
-}
-
 QString percentText(double fraction) {
     return std::isfinite(fraction) ? QString::number(fraction * 100, 'f', 1) + u'%' : QStringLiteral("–");
 }

@@ -16,9 +16,7 @@ inline QString millisecondsText(double ms) {
 }
 /// "12.3 kB"; 1 kB = 1,000 bytes.
 QString bytesText(double bytes);
-/// "12.3 MB/s".
-QString rateText(double bytesPerSecond);
-/// The nominal bandwidth of a link: "10 Mbit/s".
+/// The capacity or the throughput of a link: "10 Mbit/s".
 inline QString gigabitsText(double gbitPerS) {
     return QString::fromStdString(formatBandwidth(gbitPerS));
 }

@@ -24,7 +24,6 @@
 #include "ui/run/settings/setup_form.h"
 #include "ui/run/sources/playback.h"
 #include "ui/run/store/machine_names.h"
-#include "ui/views/charts/bandwidth_view.h"
 #include "ui/views/classroom/join_card.h"
 #include "ui/views/comparison/remedy_button.h"
 #include "ui/views/comparison/sweep_panel.h"
@@ -238,7 +237,7 @@ void MainWindow::connectWindow() {
 void MainWindow::connectPanels() {
     const auto showError = [this](const QString& why) { messages_->show(Severity::Error, why); };
     inspector_ = new Inspector({store_, focus_, controller_, document_}, panels_->get<TopologyView>(),
-                               panels_->get<TimelineView>(), panels_->get<BandwidthView>());
+                               panels_->get<TimelineView>());
     connect(inspector_, &Inspector::statusMessage, this, &MainWindow::showStatus);
     connect(inspector_, &Inspector::settingWanted, form_, &SetupForm::reveal);
     for (const Panel& panel : panels_->table())

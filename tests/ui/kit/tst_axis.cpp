@@ -94,8 +94,7 @@ class tst_axis : public QObject {
         QTest::newRow("99605 B") << bytesText(99605) << "99.6 kB";
         QTest::newRow("1 B") << bytesText(1) << "1 B";
         QTest::newRow("0 B") << bytesText(0) << "0 B";
-        QTest::newRow("1.5e9 B/s") << rateText(1.5e9) << "1.50 GB/s";
-        QTest::newRow("nan B/s") << rateText(std::nan("")) << "–/s";
+        QTest::newRow("1.5e9 B/s") << bandwidthText(1.5e9) << "12 Gbit/s";
         QTest::newRow("1234567") << countText(1234567) << "1,234,567";
         QTest::newRow("999") << countText(999) << "999";
         QTest::newRow("-1000") << countText(-1000) << "−1,000";

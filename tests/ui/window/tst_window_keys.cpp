@@ -26,9 +26,9 @@
 #include "ui/pages/runs/run_list.h"
 #include "ui/pages/speed_button.h"
 #include "ui/run/settings/setup_form.h"
-#include "ui/views/charts/bandwidth_view.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/message_bar.h"
+#include "ui/views/panels/results_view.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
 
@@ -126,15 +126,13 @@ class TestWindowKeys final : public QObject {
         QTest::addColumn<QByteArray>("view");
         QTest::newRow("topology") << QByteArray("rondo::ui::TopologyView");
         QTest::newRow("timeline") << QByteArray("rondo::ui::TimelineView");
-        QTest::newRow("bandwidth") << QByteArray("rondo::ui::BandwidthView");
     }
     void escape_clearsTheSelectionFirstThenClosesAMessage() {
         QFETCH(QByteArray, view);
         QTest::keyClick(child<TopologyView>(), Qt::Key_Right);  // selects worker 0
         window_->messages().show(Severity::Warning, "look");
-        QWidget* focus = view.endsWith("TopologyView")   ? static_cast<QWidget*>(child<TopologyView>())
-                         : view.endsWith("TimelineView") ? static_cast<QWidget*>(child<TimelineView>())
-                                                         : child<BandwidthView>();
+        QWidget* focus = view.endsWith("TopologyView") ? static_cast<QWidget*>(child<TopologyView>())
+                                                       : child<TimelineView>();
         QTest::keyClick(focus, Qt::Key_Escape);
         QCOMPARE(window_->messages().count(), 1);
         QTest::keyClick(focus, Qt::Key_Escape);
@@ -187,7 +185,7 @@ class TestWindowKeys final : public QObject {
                          : where == "topology" ? static_cast<QWidget*>(child<TopologyView>())
                          : where == "timeline" ? static_cast<QWidget*>(child<TimelineView>())
                          : where == "bandwidth"
-                             ? static_cast<QWidget*>(child<BandwidthView>())
+                             ? static_cast<QWidget*>(child<ResultsView>())
                              : &window_->findChild<ViewSwitch*>()->findChild<SegmentedControl*>()->option(1);
         if (where.startsWith("button"))
             QTest::mouseClick(focus, Qt::LeftButton);

@@ -4,13 +4,10 @@
 
 #include "ui/pages/planner/step_parts_view.h"
 #include "ui/tr.h"
-#include "ui/views/charts/bandwidth_view.h"
 #include "ui/views/charts/boundary_view.h"
 #include "ui/views/charts/consensus_view.h"
 #include "ui/views/charts/load_view.h"
-#include "ui/views/charts/step_time_view.h"
 #include "ui/views/charts/update_view.h"
-#include "ui/views/charts/why_view.h"
 #include "ui/views/classroom/class_panel.h"
 #include "ui/views/comparison/sweep_panel.h"
 #include "ui/views/curves/curve_plot.h"
@@ -22,7 +19,7 @@
 #include "ui/views/panels/comparison_panel.h"
 #include "ui/views/panels/compression_panel.h"
 #include "ui/views/panels/race_panel.h"
-#include "ui/views/panels/results_panel.h"
+#include "ui/views/panels/results_view.h"
 #include "ui/views/panels/serving_panel.h"
 #include "ui/views/panels/staleness_panel.h"
 #include "ui/views/timeline/timeline_view.h"
@@ -69,10 +66,6 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
     const auto compression = [&store, &kept](Focus&) { return new CompressionPanel(store, kept); };
     const auto schedules = [engine](Focus&) { return new RacePanel(engine); };
     const auto classes = [&room](Focus&) { return new ClassPanel(room); };
-    const auto hasLinks = [](const RunSpec& spec) {
-        return traitsOf(spec).layout != RankLayout::Alone && !traitsOf(spec).represented;
-    };
-    const auto hasSteps = [](const RunSpec& spec) { return !serves(spec); };
     const auto hasWeights = [](const RunSpec& spec) { return !spec.weights.modelled; };
     std::vector<Panel> panels;
     const auto add = [&](const char* name, const QString& tab, PanelPlace place, auto make,
@@ -95,21 +88,24 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
     add("compression", tr("Compression"), Lower, compression);
     add("updates", tr("Updates"), Lower, ofRun<UpdateView>(store));
     add("compare", tr("Compare"), Lower, compare);
-    add("results", tr("Results"), Lower, ofRun<ResultsPanel>(store));
+    add("results", tr("Results"), Lower, ofRun<ResultsView>(store));
     add("memory", tr("Memory"), Lower, ofRun<MemoryView>(store));
-    add("bandwidth", tr("Bandwidth"), Lower, ofRun<BandwidthView>(store), hasLinks);
-    add("stepTime", tr("Step time"), Lower, ofRun<StepTimeView>(store), hasSteps);
-    add("why", tr("Why"), Lower, ofRun<WhyView>(store), hasSteps);
     add("data", tr("Data"), Lower, ofRun<BoundaryView>(store, names), hasWeights);
     add("ask", tr("Ask"), Lower, ofRun<AskPanel>(store, names), hasWeights);
     add("mistakes", tr("Mistakes"), Lower, ofRun<MistakesPanel>(store, names), hasWeights);
     add("curious", tr("Gradient inversion"), Lower, ofRun<CuriousPanel>(store));
     add("sweep", tr("Sweep"), Lower, [](Focus&) { return new SweepPanel; });
     add("class", tr("Class"), Class, classes);
+    const QStringList ofRuns{"consensus", "staleness", "updates", "results", "ask", "mistakes", "curious"};
+    for (Panel& one : panels) one.needsRun = ofRuns.contains(QLatin1String(one.name));
     return panels;
 }
 
 }  // namespace
+
+QString panelNameFor(const QString& name) {
+    return ResultsView::sectionTitle(name).isEmpty() ? name : QStringLiteral("results");
+}
 
 std::vector<Panel> panelTable(const RunStore& store, Focus& focus, KeptRuns& kept, ClassNames& names,
                               RoomKeeper& room, const QString& engine, const PanelActions& actions) {
@@ -119,8 +115,12 @@ std::vector<Panel> panelTable(const RunStore& store, Focus& focus, KeptRuns& kep
 std::optional<Panel> panelNamed(std::string_view name, const RunStore& store, Focus& focus, KeptRuns& kept,
                                 ClassNames& names, RoomKeeper& room, const QString& engine,
                                 const PanelActions& actions) {
-    std::vector<Panel> panels = makePanels(name, store, focus, kept, names, room, engine, actions);
-    return panels.empty() ? std::nullopt : std::optional(std::move(panels.front()));
+    const QString wanted = QString::fromUtf8(name);
+    std::vector<Panel> panels =
+        makePanels(panelNameFor(wanted).toStdString(), store, focus, kept, names, room, engine, actions);
+    if (panels.empty()) return std::nullopt;
+    if (panels.front().showSection) panels.front().showSection(wanted);
+    return std::move(panels.front());
 }
 
 }  // namespace rondo::ui

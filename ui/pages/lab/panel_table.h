@@ -52,7 +52,12 @@ struct Panel {
     std::function<QWidget*(QWidget& stage, Focus& focus, const Theme& theme)> mirror;
     std::function<QSize(const QWidget& mirrored)> pictureSize;  ///< the copy's minimum size
     std::function<Sheet()> sheet;                               ///< its data, for a spreadsheet
+    std::function<void(const QString& name)> showSection = {};
+    bool needsRun = false;  ///< it is empty without one
 };
+
+/// The name of the panel that has this name, or a section of this name.
+QString panelNameFor(const QString& name);
 
 /// The entry for the widget that `make` creates. The widget connects to RunStore::changed itself.
 template <class Make>
@@ -78,6 +83,8 @@ Panel panel(const char* name, const QString& tab, PanelPlace place, Focus& focus
             return static_cast<const Widget&>(mirrored).pictureSize();
         };
     if constexpr (requires { widget->sheet(); }) made.sheet = [widget] { return widget->sheet(); };
+    if constexpr (requires { widget->showSection(QString()); })
+        made.showSection = [widget](const QString& section) { widget->showSection(section); };
     made.mirror = [widget, make](QWidget& stage, Focus& focus, const Theme& theme) -> QWidget* {
         Widget* other = make(focus);
         setTheme(*other, theme);

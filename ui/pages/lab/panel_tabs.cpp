@@ -7,6 +7,7 @@
 
 #include "ui/kit/themed.h"
 #include "ui/tr.h"
+#include "ui/views/panels/results_view.h"
 
 namespace rondo::ui {
 
@@ -14,12 +15,12 @@ namespace {
 
 constexpr int kMaxLowerTabs = 7, kMaxProjectorTabs = 3;
 
-/// The panels behind Ctrl+1 to Ctrl+9, Ctrl+0 and then Ctrl+Shift+1 onwards. Users rely on this order. Ctrl+3
-/// belongs to the scrubber.
-constexpr std::array kPanelShortcuts{"timeline",  "compare",   "",        "compression", "staleness",
-                                     "consensus", "schedules", "class",   "clients",     "ask",
-                                     "mistakes",  "serving",   "updates", "curious",     "bandwidth",
-                                     "stepTime",  "why",       "results", "data",        "memory"};
+/// The panels behind Ctrl+1 to Ctrl+9, Ctrl+0 and then the same digits with Shift. Users rely on this order.
+/// Ctrl+3 belongs to the scrubber.
+constexpr std::array kPanelShortcuts{
+    "timeline",  "compare",  "",    "compression", "staleness", "consensus", "schedules",
+    "class",     "clients",  "ask", "mistakes",    "serving",   "updates",   "curious",
+    "bandwidth", "stepTime", "why", "results",     "data",      "memory",    "sweep"};
 
 }  // namespace
 
@@ -63,7 +64,7 @@ PanelTabs::PanelTabs(std::vector<Panel> table, const SettingsDocument& document,
 
 const Panel* PanelTabs::find(const QString& name) const {
     for (const Panel& panel : table_)
-        if (name == QLatin1String(panel.name)) return &panel;
+        if (panelNameFor(name) == QLatin1String(panel.name)) return &panel;
     return nullptr;
 }
 
@@ -148,8 +149,9 @@ void PanelTabs::chooseTabs() {
         Q_EMIT featureChanged();
     }
     QList<QWidget*> pages;
+    const bool hasRun = store_.hasRun() || controller_.busy();
     for (const Panel* panel : concerning_)
-        if (lower_->indexOf(panel->widget) >= 0) pages << panel->widget;
+        if (lower_->indexOf(panel->widget) >= 0 && (hasRun || !panel->needsRun)) pages << panel->widget;
     std::stable_partition(pages.begin(), pages.end(), [this](const QWidget* page) {
         return page == lower_->widget(0) || wanted_.contains(page->property("view").toString());
     });
@@ -202,7 +204,9 @@ void PanelTabs::reset() {
     Q_EMIT featureChanged();
 }
 
-void PanelTabs::toFront(const Panel& panel) {
+void PanelTabs::toFront(const QString& name) {
+    const Panel& panel = *find(name);
+    if (panel.showSection) panel.showSection(name);
     if (panel.place == PanelPlace::Picture) feature({});
     if (panel.place == PanelPlace::Curves) Q_EMIT curvesWanted();
     if (lower_->indexOf(panel.widget) >= 0) lower_->bringToFront(panel.widget);
@@ -210,10 +214,11 @@ void PanelTabs::toFront(const Panel& panel) {
 }
 
 void PanelTabs::show(const QStringList& names) {
-    wanted_ = names;
+    wanted_.clear();
+    for (const QString& name : names) wanted_ << panelNameFor(name);
     chooseTabs();
     for (auto name = names.crbegin(); name != names.crend(); ++name)
-        if (const Panel* panel = find(*name)) toFront(*panel);
+        if (find(*name)) toFront(*name);
 }
 
 void PanelTabs::fillMenu(QMenu& menu) {
@@ -223,11 +228,14 @@ void PanelTabs::fillMenu(QMenu& menu) {
         const auto digit = static_cast<Qt::Key>(Qt::Key_0 + number % 10);
         const Panel* panel = find(QLatin1String(name));
         if (!panel) continue;
-        QAction* entry = menu.addAction(panel->tab, this, [this, panel] {
-            toFront(*panel);
+        const QString title = std::string_view(name) == panel->name
+                                  ? panel->tab
+                                  : tr("%1: %2").arg(panel->tab, ResultsView::sectionTitle(name));
+        QAction* entry = menu.addAction(title, this, [this, panel, name] {
+            toFront(name);
             panel->widget->setFocus(Qt::ShortcutFocusReason);
         });
-        entry->setShortcut(QKeyCombination(Qt::ControlModifier | shift, digit));
+        if (number <= 20) entry->setShortcut(QKeyCombination(Qt::ControlModifier | shift, digit));
     }
 }
 

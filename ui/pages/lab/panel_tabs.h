@@ -74,7 +74,7 @@ class PanelTabs final : public QObject {
     void forwardState();
     void chooseTabs();
     void grantAttention();
-    void toFront(const Panel& panel);
+    void toFront(const QString& name);
     void setFeatured(const Panel& panel);
     void insertTab(const Panel& panel);
 

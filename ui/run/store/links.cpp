@@ -24,18 +24,6 @@ std::optional<double> LinkCapacities::total(int ranks) const {
     return sum;
 }
 
-double LinkMeter::add(double begin, double arrival, qint64 bytes) {
-    recent_.push_back({begin, arrival, bytes});
-    bytes_ += bytes;
-    while (recent_.size() > kMost ||
-           (recent_.size() > kFewest && recent_.front().arrival < arrival - kWindowSeconds)) {
-        bytes_ -= recent_.front().bytes;
-        recent_.pop_front();
-    }
-    const double window = arrival - recent_.front().begin;
-    return window > 0 ? static_cast<double>(bytes_) / window : 0;
-}
-
 void RateHistory::add(double seconds, double amount) {
     if (!(seconds >= 0)) return;
     while (seconds >= binSeconds * kMostBins) {

@@ -2,7 +2,6 @@
 
 #include <QtGlobal>
 #include <compare>
-#include <deque>
 #include <optional>
 #include <vector>
 
@@ -19,8 +18,6 @@ struct LinkId {
 /// What was sent over a link in one direction.
 struct LinkCounter {
     qint64 payloadBytes = 0, messages = 0;
-    double bytesPerSecond =
-        0;  ///< of run time, over the last window (half a second, or the last 20 messages if slower)
 };
 
 /// Bandwidths of a simulated cluster in bytes per second. Clients all have the default link.
@@ -35,25 +32,6 @@ class LinkCapacities {
 
   private:
     std::optional<ClusterLinks> links_;
-};
-
-/// The latest messages of a link, to compute its rate. Keeps at most 256 of them; on a busy link the window
-/// is shorter.
-class LinkMeter {
-  public:
-    static constexpr double kWindowSeconds = 0.5;
-    static constexpr std::size_t kFewest = 20, kMost = 256;
-    /// Times in run seconds, arrivals nearly in order. Returns the bytes per second in the window that ends
-    /// now.
-    double add(double begin, double arrival, qint64 bytes);
-
-  private:
-    struct Carried {
-        double begin, arrival;
-        qint64 bytes;
-    };
-    std::deque<Carried> recent_;
-    qint64 bytes_ = 0;
 };
 
 /// Bytes that arrived in each interval of run time. With more than 512 intervals their length doubles, so

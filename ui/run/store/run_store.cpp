@@ -162,10 +162,7 @@ void RunStore::take(const WorldChanged& event, Changes&) {
     for (FaultHappened& fault : listOf<FaultHappened>())
         fault.seconds =
             std::min(fault.seconds, std::max(0.0, secondsAt(event.stamp) - secondsAt(fault.stamp)));
-    // All ranks connect anew: the rates of the old links no longer hold.
-    run_.relayed.clear();
-    run_.meters.clear();
-    for (auto& [link, counter] : run_.links) counter.bytesPerSecond = 0;
+    run_.relayed.clear();  // all ranks connect anew
 }
 
 void RunStore::take(const RouteChosen& event, Changes&) {
@@ -235,7 +232,6 @@ void RunStore::take(const Message& event, Changes&) {
     LinkCounter& link = run_.links[id];
     link.payloadBytes += event.payloadBytes;
     ++link.messages;
-    link.bytesPerSecond = run_.meters[id].add(begin, arrival, event.payloadBytes);
     // A simulated message arrives at the link's full rate, after its latency and any wait in a queue.
     const auto bytes = static_cast<double>(event.payloadBytes);
     const auto capacity = run_.capacities.of(id);

@@ -196,7 +196,6 @@ class RunStore final : public QObject {
         bool splitBackward = false, transferIncludesWaiting = false;
 
         std::map<LinkId, LinkCounter> links;
-        std::map<LinkId, LinkMeter> meters;
         std::set<LinkId> relayed;  ///< of the present world, from the lower rank to the higher
         LinkCapacities capacities;
         RateHistory totalRate;

@@ -66,24 +66,20 @@ QString timeSplitText(const TimeSplit& split) {
              shortPercentText(split.waiting / total));
 }
 
-void paintTimeSplit(QPainter& painter, const QRectF& bar, Qt::Orientation orientation, const TimeSplit& split,
-                    const Theme& theme) {
+void paintTimeSplit(QPainter& painter, const QRectF& bar, const TimeSplit& split, const Theme& theme) {
     const double total = totalOf(split);
     if (total <= 0) return painter.fillRect(bar, theme.line);
-    const bool horizontal = orientation == Qt::Horizontal;
-    const double length = horizontal ? bar.width() : bar.height();
     double sum = 0, filled = 0;
     for (const auto& [seconds, phase] :
          {std::pair(split.compute, Phase::Forward), std::pair(split.transfer, Phase::Synchronise),
           std::pair(split.waiting, Phase::Wait)}) {
         sum += seconds;
-        const double reached = std::round(sum / total * length), size = reached - filled;
+        const double reached = std::round(sum / total * bar.width()), size = reached - filled;
         if (size <= 0) continue;
-        const QRectF box = horizontal ? QRectF(bar.left() + filled, bar.top(), size, bar.height())
-                                      : QRectF(bar.left(), bar.bottom() - reached, bar.width(), size);
+        const QRectF box(bar.left() + filled, bar.top(), size, bar.height());
         filled = reached;
         paintPhaseGround(painter, box, phase, theme);
-        if (horizontal) labelSplitPart(painter, box, seconds / total, theme.colourOf(phase));
+        labelSplitPart(painter, box, seconds / total, theme.colourOf(phase));
     }
 }
 

@@ -23,9 +23,8 @@ std::vector<Swatch> timeSplitLegend(const TimeSplit& shown, const RunStore& stor
 /// "12% compute, 3% transfer, 85% waiting".
 QString timeSplitText(const TimeSplit& split);
 
-/// Divides a bar into compute, transfer and waiting, from its left or its bottom. The parts of a horizontal
-/// bar show their percentage where it fits, in the painter's font.
-void paintTimeSplit(QPainter& painter, const QRectF& bar, Qt::Orientation orientation, const TimeSplit& split,
-                    const Theme& theme);
+/// Divides a bar into compute, transfer and waiting. The parts show their percentage where it fits, in the
+/// painter's font.
+void paintTimeSplit(QPainter& painter, const QRectF& bar, const TimeSplit& split, const Theme& theme);
 
 }  // namespace rondo::ui

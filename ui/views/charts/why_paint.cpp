@@ -101,7 +101,7 @@ void WhyView::paintSplits(QPainter& painter) const {
                            theme());
         painter.setFont(plain);
         paintTimeSplit(painter, row.adjusted(std::ceil(nameWidth) + theme().space(6), 0, 0, 0),
-                       Qt::Horizontal, splits_[i].split, theme());
+                       splits_[i].split, theme());
     }
 }
 

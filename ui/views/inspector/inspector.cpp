@@ -4,7 +4,6 @@
 #include <QMenu>
 
 #include "ui/kit/themed.h"
-#include "ui/views/charts/bandwidth_view.h"
 #include "ui/views/inspector/fault_actions.h"
 #include "ui/views/inspector/part_editor.h"
 #include "ui/views/inspector/structure_edits.h"
@@ -35,8 +34,7 @@ std::vector<Obstacle> obstaclesInPicture(const TopologyView& picture, std::optio
 
 }  // namespace
 
-Inspector::Inspector(const EditContext& context, TopologyView& picture, TimelineView& timeline,
-                     BandwidthView& bandwidth)
+Inspector::Inspector(const EditContext& context, TopologyView& picture, TimelineView& timeline)
     : QObject(&picture),
       context_(context),
       picture_(picture),
@@ -48,7 +46,6 @@ Inspector::Inspector(const EditContext& context, TopologyView& picture, Timeline
     };
     serveMenu(picture);
     serveMenu(timeline);
-    serveMenu(bandwidth);
     connect(faults_, &FaultActions::statusMessage, this, &Inspector::statusMessage);
     connect(faults_, &FaultActions::added, this, &Inspector::settingWanted);
     connect(editor_, &PartEditor::statusMessage, this, &Inspector::statusMessage);

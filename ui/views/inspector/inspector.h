@@ -9,7 +9,6 @@ class QMenu;
 
 namespace rondo::ui {
 
-class BandwidthView;
 class FaultActions;
 class PartEditor;
 class Popover;
@@ -22,8 +21,7 @@ class TopologyView;
 class Inspector final : public QObject {
     Q_OBJECT
   public:
-    Inspector(const EditContext& context, TopologyView& picture, TimelineView& timeline,
-              BandwidthView& bandwidth);
+    Inspector(const EditContext& context, TopologyView& picture, TimelineView& timeline);
 
   Q_SIGNALS:
     void statusMessage(const QString& text);

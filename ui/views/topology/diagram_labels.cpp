@@ -274,7 +274,8 @@ void paintLinkCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScen
     const double shared = busiestNicUtilisation(scene, layout);
     QStringList wordings;
     if (!hasKnownBandwidth(scene.spec()))
-        wordings << (rate > 0 && scene.hasRun() ? tr("Busiest link:\n%1").arg(rateText(rate)) : QString());
+        wordings << (rate > 0 && scene.hasRun() ? tr("Busiest link:\n%1").arg(bandwidthText(rate))
+                                                : QString());
     else if (limits && scene.bottleneck.kind == BottleneckKind::Latency)
         wordings << tr("%1 %2 latency").arg(name, latencyText(terms.latency))
                  << tr("%1\nlatency").arg(latencyText(terms.latency));

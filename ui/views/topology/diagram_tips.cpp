@@ -79,6 +79,9 @@ QString describeLink(const DiagramScene& scene, const DiagramLink& link) {
         lines << tr("%1 of payload in %2")
                      .arg(bytesText(static_cast<double>(sent.payloadBytes)),
                           countedText(sent.messages, tr("1 message"), tr("%1 messages")));
+    if (const double seconds = scene.run().duration(); sent.messages > 0 && seconds > 0)
+        lines << (own || link.twoWay ? tr("%1 on average, both directions together") : tr("%1 on average"))
+                     .arg(bandwidthText(static_cast<double>(sent.payloadBytes) / seconds));
     return lines.join(QLatin1Char('\n'));
 }
 

@@ -113,7 +113,10 @@ class TestWords final : public QObject {
         for (const QWidget* widget : window->findChildren<QWidget*>())
             if (const QVariant name = widget->property("view"); name.isValid())
                 panels.insert(name.toString().toStdString());
-        QCOMPARE(panels, (std::set<std::string>(std::begin(kPanelNames), std::end(kPanelNames))));
+        std::set<std::string> named;
+        for (const std::string_view name : kPanelNames)
+            named.insert(panelNameFor(QString::fromUtf8(name)).toStdString());
+        QCOMPARE(panels, named);
     }
 
     void f1_explainsWhatHasTheKeyboard() {

@@ -7,15 +7,18 @@
 #include <QToolButton>
 #include <QWidget>
 
+#include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/menu_entries.h"
 #include "tests/support/window/window_folder.h"
+#include "ui/views/charts/why_view.h"
 #include "ui/views/inference/ask_panel.h"
 #include "ui/views/inference/mistakes_panel.h"
 #include "ui/views/panels/compression_panel.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/race_panel.h"
 #include "ui/views/panels/race_setup.h"
+#include "ui/views/panels/results_view.h"
 #include "ui/views/panels/serving_panel.h"
 #include "ui/views/panels/staleness_panel.h"
 #include "ui/views/schedules/schedule_view.h"
@@ -54,6 +57,17 @@ class tst_lower_tabs : public QObject {
         QVERIFY(pane<ServingPanel>()->isVisible());
         press(Qt::Key_1);
         QVERIFY(pane<TimelineView>()->isVisible());
+    }
+
+    void results_haveATabOnceThereIsARun_andKeysForTheirSections() {
+        const QTabWidget* tabs = window_->panels().tabs();
+        QVERIFY(!tabs->isTabVisible(tabs->indexOf(pane<ResultsView>())));
+        window_->store().apply(test::RingRun{}.all());
+        QVERIFY(tabs->isTabVisible(tabs->indexOf(pane<ResultsView>())));
+        press(Qt::Key_7, Qt::ShiftModifier);
+        QVERIFY(pane<WhyView>()->isVisible());
+        window_->panels().show({"stepTime"});
+        QCOMPARE(pane<ResultsView>()->sheet().header.first(), QString("Step"));
     }
 
     void menu_namesEveryTab() {

@@ -130,7 +130,6 @@ class tst_run_store : public QObject {
             QCOMPARE(pieces.lanes()[i].spans().size(), whole.lanes()[i].spans().size());
         }
         for (const auto& [link, counter] : whole.links()) {
-            QCOMPARE(pieces.links().at(link).bytesPerSecond, counter.bytesPerSecond);
         }
     }
 
@@ -227,23 +226,6 @@ class tst_run_store : public QObject {
         QCOMPARE(spy.count(), 1);
     }
 
-    void rate_isThatOfTheLastWindow() {
-        RunStore store;
-        std::vector<Event> events = RingRun{}.start();
-        // 1 kB every 10 ms for a second, then 2 kB: after another second only those count.
-        for (int i = 1; i <= 200; ++i) {
-            Message message;
-            message.stamp.at = Nanoseconds{i * 10'000'000ll};
-            message.begin = Nanoseconds{(i - 1) * 10'000'000ll};
-            message.from = Rank{0};
-            message.to = Rank{1};
-            message.payloadBytes = i <= 100 ? 1000 : 2000;
-            events.push_back(message);
-        }
-        store.apply(events);
-        QVERIFY(std::abs(store.links().at({0, 1}).bytesPerSecond - 200'000) < 1);
-    }
-
     void rateHistory_keepsEveryByteWhenBinsGrow() {
         RateHistory history;
         double sum = 0;
@@ -282,7 +264,6 @@ class tst_run_store : public QObject {
         const RateHistory& history = store.totalRate();
         const double peak = std::ranges::max(history.bytes) / history.binSeconds;
         QVERIFY2(std::abs(peak / kCapacity - 1) < 1e-6, qPrintable(QString::number(peak)));
-        QVERIFY(store.links().at({0, 1}).bytesPerSecond <= kCapacity);
     }
 
     void messages_areBoundedAndCounted() {
@@ -385,10 +366,9 @@ class tst_run_store : public QObject {
         QVERIFY(!activeAt(store.faults()[2], 4.9) && activeAt(store.faults()[2], 100));
     }
 
-    void rateOfALink_isZeroOnceItsWorkerHasLeft() {
+    void links_keepTheirBytesButNotTheirRoutes_whenAWorkerLeaves() {
         RunStore store;
         store.apply(RingRun{.ended = false}.all());
-        QVERIFY(store.links().at({3, 0}).bytesPerSecond > 0);
         WorldChanged fewer;
         fewer.stamp.at = Nanoseconds{static_cast<std::int64_t>(store.duration() * 1e9)};
         fewer.workers = 3;
@@ -398,7 +378,6 @@ class tst_run_store : public QObject {
         route.peer = Rank{1};
         route.relayed = true;
         store.apply(std::vector<Event>{fewer, route});
-        QCOMPARE(store.links().at({3, 0}).bytesPerSecond, 0.0);
         QVERIFY(store.links().at({3, 0}).payloadBytes > 0);
         QVERIFY(store.isRelayed({1, 2}) && store.isRelayed({2, 1}) && !store.isRelayed({0, 1}));
         store.apply(std::vector<Event>{fewer});

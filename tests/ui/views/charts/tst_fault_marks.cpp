@@ -8,8 +8,7 @@
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"
-#include "ui/views/charts/bandwidth_view.h"
-#include "ui/views/charts/step_time_view.h"
+#include "ui/views/charts/run_chart.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
 
@@ -72,8 +71,8 @@ class TestFaultMarks : public QObject {
         const Theme& colours = Theme::byName(theme);
         RunStore store;
         Focus focus;
-        BandwidthView bandwidth(store, focus);
-        StepTimeView steps(store, focus);
+        RunChart bandwidth(store, focus, bandwidthChart);
+        RunChart steps(store, focus, stepTimeChart);
         TimelineView timeline(store, focus);
         TopologyView topology(store, focus);
         store.apply(RingRun{}.all());
@@ -132,7 +131,7 @@ class TestFaultMarks : public QObject {
     void hundredFaults_takeNoMoreStrokesThanPixels() {
         RunStore store;
         Focus focus;
-        StepTimeView steps(store, focus);
+        RunChart steps(store, focus, stepTimeChart);
         TimelineView timeline(store, focus);
         TopologyView topology(store, focus);
         std::vector<Event> events = RingRun{.steps = 200}.all();
@@ -150,7 +149,7 @@ class TestFaultMarks : public QObject {
     void newRun_hasNoMarksOfTheOld() {
         RunStore store;
         Focus focus;
-        StepTimeView steps(store, focus);
+        RunChart steps(store, focus, stepTimeChart);
         steps.resize(400, 300);
         store.apply(RingRun{}.all());
         store.apply(std::vector<Event>{fault(FaultKind::Slow, 2, 30, 10)});

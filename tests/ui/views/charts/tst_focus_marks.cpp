@@ -13,7 +13,6 @@
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
 #include "ui/kit/theme.h"
-#include "ui/views/charts/bandwidth_view.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
 
@@ -37,7 +36,7 @@ class tst_focus_marks : public QObject {
     void views_haveAFrame_data() {
         QTest::addColumn<QString>("view");
         QTest::addColumn<bool>("run");
-        for (const char* view : {"topology", "timeline", "bandwidth"}) {
+        for (const char* view : {"topology", "timeline"}) {
             QTest::addRow("%s", view) << QString(view) << true;
             QTest::addRow("%s, empty", view) << QString(view) << false;
         }
@@ -56,10 +55,8 @@ class tst_focus_marks : public QObject {
         };
         if (view == QStringLiteral("topology"))
             with(new TopologyView(store, focus));
-        else if (view == QStringLiteral("timeline"))
-            with(new TimelineView(store, focus));
         else
-            with(new BandwidthView(store, focus));
+            with(new TimelineView(store, focus));
     }
 
     void controls_haveAFrame_data() {

@@ -1,4 +1,5 @@
 // The views beside the timeline in the bottom card.
+#include <QAbstractButton>
 #include <QTest>
 
 #include "engine/results/report.h"
@@ -6,9 +7,10 @@
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"
-#include "ui/views/charts/bandwidth_view.h"
-#include "ui/views/charts/step_time_view.h"
+#include "ui/kit/segmented_control.h"
+#include "ui/views/charts/run_chart.h"
 #include "ui/views/charts/why_view.h"
+#include "ui/views/panels/results_view.h"
 #include "ui/views/timeline/timeline_view.h"
 
 namespace tst_timeline_charts {
@@ -53,20 +55,40 @@ class tst_timeline_charts : public QObject {
         QVERIFY(view.splits()[0].split.compute < 0.012);
     }
 
-    void stepTime_showsComputeAndTransferInTheirColours() {
+    void stepTime_ofALongRun_hasFewPoints_withTheMeanOfTheirSteps() {
+        RunStore store;
+        store.apply(RingRun{.workers = 2, .steps = 1000}.all());
+        const ChartSpec chart = stepTimeChart(store).chart;
+        QCOMPARE(chart.xs.size(), std::size_t{250});
+        QCOMPARE(chart.xs.back(), 1000.0);
+        for (const double seconds : chart.series[0].values) QVERIFY(std::abs(seconds - 0.012) < 1e-3);
+    }
+
+    void bandwidth_integratesToTheBitsThatWereSent() {
+        RunStore store;
+        store.apply(RingRun{}.all());
+        const auto [chart, ends] = bandwidthChart(store);
+        double shown = 0, sent = 0;
+        for (std::size_t i = 0; i < ends.size(); ++i)
+            shown += chart.series[0].values[i] * 1e9 * (ends[i] - (i > 0 ? ends[i - 1] : 0));
+        for (const auto& [link, counter] : store.links())
+            sent += 8 * static_cast<double>(counter.payloadBytes);
+        QVERIFY(std::abs(shown / sent - 1) < 1e-6);
+    }
+
+    void results_hideEmptySections() {
         RunStore store;
         Focus focus;
-        StepTimeView view(store, focus);
-        view.resize(1062, 182);
-        store.apply(RingRun{.steps = 9}.all());
-        const QImage image = view.grab().toImage();
-        int compute = 0, transfer = 0;
-        for (int y = 30; y < image.height(); ++y) {
-            compute += image.pixelColor(565, y) == Theme::light().forward;
-            transfer += image.pixelColor(565, y) == Theme::light().communication;
-        }
-        QVERIFY2(transfer > 15 && compute > 3 * transfer && compute < 5 * transfer,
-                 qPrintable(QStringLiteral("%1 %2").arg(compute).arg(transfer)));
+        ResultsView view(store, focus);
+        view.show();
+        const auto* choice = view.findChild<SegmentedControl*>();
+        QVERIFY(!choice->isVisible());
+        store.apply(RingRun{.steps = 4, .ended = false}.all());
+        QVERIFY(!choice->option(0).isVisible() && choice->option(1).isChecked());
+        store.apply(RingRun{.steps = 4}.all());
+        QVERIFY(choice->option(0).isVisible() && choice->option(0).isChecked());
+        QTest::mouseClick(&choice->option(2), Qt::LeftButton);
+        QVERIFY(view.sheet().header[1].startsWith("Bandwidth (Gbit/s)"));
     }
 
     void text_isNeverElidedClippedOrOverlapping_data() {
@@ -81,8 +103,8 @@ class tst_timeline_charts : public QObject {
                                 : PipelineRun(ScheduleChoice::Interleaved, 4, 8, true, true).all(3));
         TimelineView timeline(store, focus);
         WhyView why(store, focus);
-        StepTimeView steps(store, focus);
-        BandwidthView bandwidth(store, focus);
+        RunChart steps(store, focus, stepTimeChart);
+        RunChart bandwidth(store, focus, bandwidthChart);
         QStringList problems;
         const auto audit = [&](auto& view) {
             view.show();
