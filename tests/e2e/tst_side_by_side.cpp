@@ -45,6 +45,8 @@ class TestSideBySide final : public QObject {
         QVERIFY(comesToShow(pair(), "A · Parameter server") && comesToShow(pair(), "B · Ring all-reduce"));
         QCOMPARE(textProblems(pair()), QStringList());
         RunColumn &a = pair().column(0), &b = pair().column(1);
+        for (const PaintedText& painted : TextRecorder::record(b.timeline()))
+            QVERIFY2(!painted.text.startsWith("Backward ("), "no schedule splits this backward pass");
         b.timeline().moveTo({0.002, 0.006});
         QCOMPARE(a.timeline().window().begin, 0.002);
         QCOMPARE(a.timeline().window().end, 0.006);

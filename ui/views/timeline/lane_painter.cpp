@@ -45,6 +45,25 @@ bool staysVisible(const LaneSpan& span) {
                                      span.phase == Phase::Synchronise);
 }
 
+bool isBackwardPhase(Phase phase) {
+    return phase == Phase::BackwardInput || phase == Phase::BackwardWeight;
+}
+
+/// Removes the first span, together with those that continue its backward pass if `joins` is set.
+LaneSpan takeFirstSpan(std::span<const LaneSpan>& spans, bool joins) {
+    LaneSpan first = spans.front();
+    spans = spans.subspan(1);
+    if (!joins || !isBackwardPhase(first.phase)) return first;
+    first.phase = Phase::BackwardInput;
+    first.fused = true;
+    for (; !spans.empty(); spans = spans.subspan(1)) {
+        const LaneSpan& next = spans.front();
+        if (!isBackwardPhase(next.phase) || next.begin > first.end || next.bucket != first.bucket) break;
+        first.end = std::max(first.end, next.end);
+    }
+    return first;
+}
+
 }  // namespace
 
 LanePainter::LanePainter(const Theme& theme, double pixelRatio) : theme_(theme), pixelRatio_(pixelRatio) {
@@ -68,7 +87,8 @@ void LanePainter::paintSpans(QPainter& painter, std::span<const LaneSpan> spans,
     const double minWidth =
         std::min(2.0, std::floor(row.width() / static_cast<double>(12 * spans.size() + 1)));
     double drawnTo = row.left();
-    for (const LaneSpan& span : spans) {
+    while (!spans.empty()) {
+        const LaneSpan span = takeFirstSpan(spans, backwardIsByLayer_);
         const double left = std::max(drawnTo, scale.xOf(span.begin));
         double right = scale.xOf(span.end);
         if (right < left + minWidth && staysVisible(span)) right = std::min(left + minWidth, row.right());
@@ -101,7 +121,8 @@ void LanePainter::paintColumns(QPainter& painter, std::span<const std::int64_t> 
         if (right <= left) continue;
         stackColumn(times(edges[i - 1], edges[i]), edges[i] - edges[i - 1], static_cast<int>(row.height()),
                     slices_);
-        for (const ColumnSlice& slice : slices_) {
+        for (ColumnSlice slice : slices_) {
+            if (backwardIsByLayer_ && isBackwardPhase(slice.phase)) slice.phase = Phase::BackwardInput;
             const QRectF box(left, row.top() + slice.top, right - left, slice.height);
             drawn_.set(static_cast<std::size_t>(slice.phase));
             // Hatch lines would make a vector file many times as large.
@@ -194,8 +215,7 @@ void LanePainter::chooseType(QPainter& painter, double rowHeight) {
 
 void LanePainter::paintLabel(QPainter& painter, const LaneSpan& span, const QRectF& box,
                              const TransferLabel& transferLabel) {
-    const bool numbered = numbersPasses_ && span.microBatch != kNone && isPass(span.phase) &&
-                          (!backwardIsByLayer_ || span.phase == Phase::Forward || span.fused);
+    const bool numbered = numbersPasses_ && span.microBatch != kNone && isPass(span.phase);
     const double digits = box.width() / type_->digit;
     if (!numbered && digits < (span.bucket == kNone ? 4 : 2.5)) return;
     painter.setPen(inks_[static_cast<std::size_t>(span.phase)]);

@@ -32,7 +32,8 @@ class LanePainter {
 
     /// False if there is only one micro-batch, whose number would say nothing. Passes are named instead.
     void setNumbersPasses(bool numbers) { numbersPasses_ = numbers; }
-    /// Leaves out the numbers of a backward pass that has a span for each layer.
+    /// True if no schedule splits the backward pass. Its spans for the inputs and weights of each layer are
+    /// then drawn as one.
     void setBackwardIsByLayer(bool byLayer) { backwardIsByLayer_ = byLayer; }
     /// A box for each span. `row` covers the time of `window`. Use paintColumns() if needsColumns(). Labels
     /// keep clear of the lowest `covered` pixels.

@@ -89,7 +89,7 @@ void TimelineLanes::paint(QPainter& painter) {
 
 void TimelineLanes::draw(QPainter& painter) {
     painter_->setNumbersPasses(hasSeveralMicroBatches(scene_.store->spec(), stages_.history()));
-    painter_->setBackwardIsByLayer(scene_.store->spec().accumulation > 1);
+    painter_->setBackwardIsByLayer(!stagesOf(scene_.store->spec()));
     stages_.paintBehindLanes(painter, *painter_);
     drawSpans(painter);
     if (stages_.history().any()) paintMarksOfPipelines(painter, scene_, stages_.history());

@@ -72,8 +72,9 @@ QRectF TimelineScene::placeOf(const PlacedSpan& span, RowPart part) const {
 }
 
 QString TimelineScene::nameOf(Phase phase) const {
-    return phase == Phase::Synchronise ? transferName(store->transferIncludesWaiting())
-                                       : phaseName(phase, !store->splitBackward());
+    return phase == Phase::Synchronise
+               ? transferName(store->transferIncludesWaiting())
+               : phaseName(phase, !store->splitBackward() || !stagesOf(store->spec()));
 }
 
 QString forgottenWords() {
