@@ -214,7 +214,7 @@ void tst_screenshots::everyPanel() {
     EngineProcess engine({QStringLiteral("/nowhere"), {}});
     RoomKeeper room(engine);
     QAction keep, baseline;
-    for (const Panel& panel : panelTable(store, focus_, kept, names_, room, {}, {keep, baseline, baseline})) {
+    for (const Panel& panel : panelTable(store, focus_, kept, names_, room, {keep, baseline, baseline})) {
         const std::unique_ptr<QWidget> widget(panel.widget);
         setTheme(*panel.widget, colours);
         save(*widget, QStringLiteral("panel_") + QLatin1String(panel.name),

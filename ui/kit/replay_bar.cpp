@@ -35,12 +35,12 @@ ReplayBar::ReplayBar(QWidget* parent)
     connect(scrubber_, &QSlider::valueChanged, this,
             [this](int position) { Q_EMIT moved(static_cast<double>(position) / kScrubberEnd); });
     connect(&playback_, &QVariantAnimation::valueChanged, this, [this](const QVariant& position) {
-        if (playback_.state() == QAbstractAnimation::Running) scrubber_->setValue(position.toInt());
+        if (playing()) scrubber_->setValue(position.toInt());
     });
     connect(&playback_, &QVariantAnimation::stateChanged, this, [this](QAbstractAnimation::State state) {
-        const bool playing = state == QAbstractAnimation::Running;
-        button_->setMinimumWidth(playing ? button_->width() : 0);
-        button_->setText(playing ? tr("Pause") : tr("Replay"));
+        const bool on = state == QAbstractAnimation::Running;
+        button_->setMinimumWidth(on ? button_->width() : 0);
+        button_->setText(on ? tr("Pause") : tr("Replay"));
     });
 }
 
@@ -50,8 +50,14 @@ void ReplayBar::reset(std::function<double()> seconds) {
     seconds_ = std::move(seconds);
 }
 
+void ReplayBar::holdAt(double position) {
+    playback_.stop();
+    const QSignalBlocker silent(this);
+    scrubber_->setValue(qRound(position * kScrubberEnd));
+}
+
 void ReplayBar::toggle() {
-    if (playback_.state() == QAbstractAnimation::Running || !seconds_) return playback_.stop();
+    if (playing() || !seconds_) return playback_.stop();
     const int from = scrubber_->value() % kScrubberEnd;
     scrubber_->setValue(from);
     playback_.setStartValue(from);

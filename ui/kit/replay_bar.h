@@ -16,6 +16,10 @@ class ReplayBar final : public QWidget {
     explicit ReplayBar(QWidget* parent);
     /// Stops a replay and shows the whole picture. `seconds` gives the length of a replay, and may be empty.
     void reset(std::function<double()> seconds);
+    void toggle();
+    bool playing() const { return playback_.state() == QAbstractAnimation::Running; }
+    /// Stops at a position that the user chose in the picture itself. It does not emit moved().
+    void holdAt(double position);
 
   Q_SIGNALS:
     /// From 0 to 1, which stands for the whole picture.
@@ -25,8 +29,6 @@ class ReplayBar final : public QWidget {
     void hideEvent(QHideEvent* event) override;
 
   private:
-    void toggle();
-
     std::function<double()> seconds_;
     QPushButton* button_;
     QSlider* scrubber_;

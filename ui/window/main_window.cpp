@@ -103,9 +103,9 @@ void MainWindow::makeParts() {
     leftover_ = new LeftoverRun(controller_, *messages_, this);
     presets_ = new PresetGuide(*files_, document_, controller_, *starter_, *comparison_, this);
     const Comparison::Actions& compare = comparison_->actions();
-    panels_ = new PanelTabs(panelTable(store_, focus_, kept_, classes_, room_, places_.engine.file,
-                                       {*compare.keep, *compare.baseline, *compare.knee}),
-                            document_, store_, controller_, this);
+    panels_ = new PanelTabs(
+        panelTable(store_, focus_, kept_, classes_, room_, {*compare.keep, *compare.baseline, *compare.knee}),
+        document_, store_, controller_, this);
     lessons_ = std::make_unique<LessonGuide>(
         LessonGuide::Parts{*this, controller_, store_, focus_, glossary_, session_, *messages_, room_,
                            places_.engine.file, places_.resources, places_.recordings});

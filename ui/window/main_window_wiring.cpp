@@ -252,6 +252,7 @@ void MainWindow::connectPanels() {
     connect(race, &RacePanel::saveWanted, pictures_, [this](const QString& name, const QByteArray& bytes) {
         pictures_->askAndSave(tr("schedule"), name, bytes);
     });
+    connect(race, &RacePanel::trainingWanted, comparison_, &Comparison::runSchedules);
     connect(race, &RacePanel::enlargeWanted, lab_, [this, race](bool on) { lab_->makeRoomFor(*race, on); });
     for (const Panel& panel : panels_->table()) connectToModel(*panel.widget, controller_);
     connect(&panels_->get<MistakesPanel>(), &MistakesPanel::sampleChosen, this, [this](int sample) {

@@ -156,8 +156,8 @@ StageView* LessonGuide::makePanel(const LessonView& view) {
         if (name == "compare" || run.name == own.previous)
             earlier.push_back(player_->results().store(run.name));
     }
-    auto* panel = new LessonPanel({parts_.controller, parts_.store, parts_.focus, parts_.room, parts_.engine},
-                                  std::move(earlier));
+    auto* panel =
+        new LessonPanel({parts_.controller, parts_.store, parts_.focus, parts_.room}, std::move(earlier));
     connect(panel, &LessonPanel::trainingWanted, this, [this](const RunSpec& spec) {
         Q_EMIT starting();
         parts_.controller.run(spec);

@@ -101,7 +101,7 @@ void LessonPanel::replacePanel(std::shared_ptr<const RunStore> store) {
     // The topology with a scrubber shows a collective chunk by chunk.
     const std::string name = scene().view.option("name");
     panel_ = panelNamed(name == "chunks" ? "topology" : name, *store_, focus_, kept_, *names_, parts_.room,
-                        parts_.engine, {unavailable_, unavailable_, unavailable_});
+                        {unavailable_, unavailable_, unavailable_});
     if (!panel_) return;
     if (panel_->setShowsPredictions) panel_->setShowsPredictions(false);
     if (panel_->setInvites) panel_->setInvites(false);

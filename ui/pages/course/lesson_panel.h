@@ -27,7 +27,6 @@ class LessonPanel final : public StageView {
         const RunStore& live;  ///< the store that `controller` fills
         const Focus& focus;    ///< the window's, which says whether attackers are hidden
         RoomKeeper& room;
-        QString engine;  ///< rondo-cli
     };
     /// Panels that compare runs show those in `earlier` too.
     LessonPanel(const Parts& parts, std::vector<std::shared_ptr<const RunStore>> earlier);

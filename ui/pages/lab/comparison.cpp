@@ -91,15 +91,40 @@ const ResolvedRun& Comparison::compared() const {
 void Comparison::runAll() {
     const auto sweep = sweepOf(sweep_);
     if (!sweep) return messages_.show(Severity::Error, QString::fromStdString(sweep.error()));
-    const RunSpec base =
-        variants_ ? document_.withEditsSince(variants_->inForm, variants_->base) : document_.validSpec();
-    auto specs = sweep->specsFrom(toStandardJson(base));
+    auto specs = sweep->specsFrom(toStandardJson(baseOfVariants()));
     if (!specs) return messages_.show(Severity::Error, QString::fromStdString(specs.error()));
-    variants_ = {base, document_.validSpec(), {}};
-    for (RunSpec& spec : *specs) spec.name = variants_->names.emplace_back(variantName(*sweep, spec));
-    formFollows_ = specs->size() <= kept_.room();
-    const double target = specs->front().stop.accuracy.value_or(0);
-    if (series_.run(*std::move(specs))) Q_EMIT started(target);
+    for (RunSpec& spec : *specs) spec.name = variantName(*sweep, spec);
+    runVariants(*std::move(specs));
+}
+
+void Comparison::runSchedules(std::vector<RunSpec> runs) {
+    if (!starter_.mayBegin() || series_.underWay())
+        return messages_.show(Severity::Information,
+                              tr("The schedules can be trained once the current run has ended."));
+    QStringList refusals;
+    std::erase_if(runs, [&](const RunSpec& spec) {
+        const Problems problems = validate(document_.resolved().with(spec));
+        if (!problems.empty())
+            refusals << tr("%1 cannot be trained: %2")
+                            .arg(QString::fromStdString(spec.name), QString::fromStdString(textOf(problems)));
+        return !problems.empty();
+    });
+    wantsPair_ = !runs.empty() && runVariants(std::move(runs));
+    if (!refusals.isEmpty()) messages_.show(Severity::Warning, refusals.join(u'\n'));
+}
+
+RunSpec Comparison::baseOfVariants() const {
+    return variants_ ? document_.withEditsSince(variants_->inForm, variants_->base) : document_.validSpec();
+}
+
+bool Comparison::runVariants(std::vector<RunSpec> specs) {
+    variants_ = {baseOfVariants(), document_.validSpec(), {}};
+    for (const RunSpec& spec : specs) variants_->names.push_back(spec.name);
+    formFollows_ = specs.size() <= kept_.room();
+    const double target = specs.front().stop.accuracy.value_or(0);
+    if (!series_.run(std::move(specs))) return false;
+    Q_EMIT started(target);
+    return true;
 }
 
 /// An edit during the series belongs to the next run, so it is never overwritten.
@@ -123,18 +148,20 @@ void Comparison::runRemedy(const SpeedRemedy& remedy) {
     spec.name = remedy.title;
     if (!series_.run({spec})) return;
     results_ = {before};
+    wantsPair_ = true;
     spec.name = document_.validSpec().name;
     document_.changeTo(spec, "algorithm");
 }
 
 /// Timelines explain a difference in speed. Runs that differ only in what they learn stay with their curves.
 void Comparison::onSeriesEnded() {
-    const bool ofVariants = std::exchange(formFollows_, false);
+    const bool wantsPair = std::exchange(wantsPair_, false);
+    formFollows_ = false;
     refresh();
     const std::vector<KeptRuns::Entry> runs = std::exchange(results_, {});
     if (runs.size() != 2 || store_.state() != RunState::Finished || !runs[1].run->isIn(store_)) return;
     const double speedup = runs[1].run->speedupOver(*runs[0].run).value_or(1);
-    if (!ofVariants ||
+    if (wantsPair ||
         (!clientsOf(store_.spec()) && std::max(speedup, 1 / speedup) >= KeptRun::kNotableSpeedup))
         Q_EMIT pairFinished(runs[0].id, runs[1].id);
 }

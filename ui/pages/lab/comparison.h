@@ -28,6 +28,8 @@ class Comparison final : public QObject {
     void setSweep(const QStringList& sweep);
     /// Keeps the run that is shown, and runs it again with the remedy.
     void runRemedy(const SpeedRemedy& remedy);
+    /// Runs and keeps these variants of the form's settings. Invalid ones are left out, with a warning.
+    void runSchedules(std::vector<RunSpec> runs);
     /// Call it when RunStarter::mayBegin() may have changed.
     void refresh();
     /// Whether a run of this name was started from the preset in the form, with or without changed settings.
@@ -43,6 +45,8 @@ class Comparison final : public QObject {
 
   private:
     void runAll();
+    RunSpec baseOfVariants() const;
+    bool runVariants(std::vector<RunSpec> specs);
     void runUnderLoad();
     void showInForm(RunSpec spec);
     void onSeriesEnded();
@@ -64,6 +68,7 @@ class Comparison final : public QObject {
     std::optional<Variants> variants_;
     bool formFollows_ = false;              ///< the runs of the series under way
     std::vector<KeptRuns::Entry> results_;  ///< that it compares
+    bool wantsPair_ = false;                ///< even if they are equally fast
 };
 
 }  // namespace rondo::ui

@@ -48,8 +48,7 @@ auto ofRun(const RunStore& store, ClassNames& names) {
 
 /// Makes the panel called `only`, or all of them if that is empty.
 std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focus& focus, KeptRuns& kept,
-                              ClassNames& names, RoomKeeper& room, const QString& engine,
-                              const PanelActions& actions) {
+                              ClassNames& names, RoomKeeper& room, const PanelActions& actions) {
     using enum PanelPlace;
     const auto curves = [&store, &kept, actions](Focus& of) {
         auto* made = new CurvePlot(store, of);
@@ -64,7 +63,7 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
         return new ServingPanel(store, kept, actions.knee);
     };
     const auto compression = [&store, &kept](Focus&) { return new CompressionPanel(store, kept); };
-    const auto schedules = [engine](Focus&) { return new RacePanel(engine); };
+    const auto schedules = [](Focus&) { return new RacePanel; };
     const auto classes = [&room](Focus&) { return new ClassPanel(room); };
     const auto hasWeights = [](const RunSpec& spec) { return !spec.weights.modelled; };
     std::vector<Panel> panels;
@@ -108,16 +107,15 @@ QString panelNameFor(const QString& name) {
 }
 
 std::vector<Panel> panelTable(const RunStore& store, Focus& focus, KeptRuns& kept, ClassNames& names,
-                              RoomKeeper& room, const QString& engine, const PanelActions& actions) {
-    return makePanels({}, store, focus, kept, names, room, engine, actions);
+                              RoomKeeper& room, const PanelActions& actions) {
+    return makePanels({}, store, focus, kept, names, room, actions);
 }
 
 std::optional<Panel> panelNamed(std::string_view name, const RunStore& store, Focus& focus, KeptRuns& kept,
-                                ClassNames& names, RoomKeeper& room, const QString& engine,
-                                const PanelActions& actions) {
+                                ClassNames& names, RoomKeeper& room, const PanelActions& actions) {
     const QString wanted = QString::fromUtf8(name);
     std::vector<Panel> panels =
-        makePanels(panelNameFor(wanted).toStdString(), store, focus, kept, names, room, engine, actions);
+        makePanels(panelNameFor(wanted).toStdString(), store, focus, kept, names, room, actions);
     if (panels.empty()) return std::nullopt;
     if (panels.front().showSection) panels.front().showSection(wanted);
     return std::move(panels.front());

@@ -103,13 +103,11 @@ struct PanelActions {
     QAction &keep, &reference, &knee;
 };
 
-/// All panels, in the order of their tabs. `names`: of the classes of the run's data. `engine`: rondo-cli,
-/// for what is trained besides the run.
+/// All panels, in the order of their tabs. `names`: of the classes of the run's data.
 std::vector<Panel> panelTable(const RunStore& store, Focus& focus, KeptRuns& kept, ClassNames& names,
-                              RoomKeeper& room, const QString& engine, const PanelActions& actions);
+                              RoomKeeper& room, const PanelActions& actions);
 /// Makes only one of them. `name` must not be empty.
 std::optional<Panel> panelNamed(std::string_view name, const RunStore& store, Focus& focus, KeptRuns& kept,
-                                ClassNames& names, RoomKeeper& room, const QString& engine,
-                                const PanelActions& actions);
+                                ClassNames& names, RoomKeeper& room, const PanelActions& actions);
 
 }  // namespace rondo::ui

@@ -27,13 +27,23 @@ QString pairSettingsText(const RunSpec& a, const RunSpec& b) {
     return tr("Settings: %1 vs. %2.").arg(ofA, ofB);
 }
 
-QStringList pairResultWordings(const KeptRun& a, const KeptRun& b) {
+QString pairWeightsText(const RunStore& a, const RunStore& b) {
+    const auto &ofA = a.result(), &ofB = b.result();
+    if (!ofA || !ofB || !ofA->updateL2 || !ofB->updateL2 || a.spec().model != b.spec().model) return {};
+    if (!ofA->weightsSha256.empty() && ofA->weightsSha256 == ofB->weightsSha256)
+        return tr("Bitwise identical weights");
+    const QString first = significantText(*ofA->updateL2), second = significantText(*ofB->updateL2);
+    return first == second ? tr("Weights moved by %1 in both").arg(first)
+                           : tr("Weights moved by %1 vs. %2").arg(first, second);
+}
+
+QStringList pairResultWordings(const KeptRun& a, const KeptRun& b, const QString& weights) {
     using enum ComparisonModel::Column;
     KeptRuns none;
     const ComparisonModel table(none);
     QStringList different, same;
-    for (const int column :
-         {Accuracy, LatencyOfMost, AnswersPerSecond, Seconds, Memory, Bubble, Epsilon, Payload, Steps}) {
+    for (const int column : {Accuracy, LatencyOfMost, AnswersPerSecond, Seconds, Memory, Bubble, Activations,
+                             Epsilon, Payload, Steps}) {
         if (!table.figure(a, column) || !table.figure(b, column)) continue;
         const QString title = table.titleOf(column), ofA = table.textOf(a, column),
                       ofB = table.textOf(b, column);
@@ -42,6 +52,7 @@ QStringList pairResultWordings(const KeptRun& a, const KeptRun& b) {
         else
             different << tr("%1: %2 vs. %3").arg(title, ofA, ofB);
     }
+    if (!weights.isEmpty()) different << weights;
     if (!same.isEmpty()) different << tr("Same: %1").arg(same.join(QStringLiteral(", ")));
     return leadingParts(different.join(QStringLiteral(" · ")));
 }

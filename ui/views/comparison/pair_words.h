@@ -13,6 +13,8 @@ QString pairHeadline(const KeptRun& a, const KeptRun& b);
 /// The settings that differ, as a sentence.
 QString pairSettingsText(const RunSpec& a, const RunSpec& b);
 /// The results that differ, and the names of those that do not; the longest wording first.
-QStringList pairResultWordings(const KeptRun& a, const KeptRun& b);
+QStringList pairResultWordings(const KeptRun& a, const KeptRun& b, const QString& weights);
+/// Whether the trained weights are identical, or else how far each run moved them. Empty if that is unknown.
+QString pairWeightsText(const RunStore& a, const RunStore& b);
 
 }  // namespace rondo::ui

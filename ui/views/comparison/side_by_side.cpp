@@ -112,7 +112,8 @@ void SideBySide::onLoaded() {
                         (a->spec.attack != b->spec.attack || a->spec.liars != b->spec.liars);
     headline_->setWordings(
         {secret ? headline : headline + u' ' + pairSettingsText(a->spec, b->spec), headline});
-    results_->setWordings(pairResultWordings(*a, *b));
+    results_->setWordings(
+        pairResultWordings(*a, *b, pairWeightsText(columns_[0]->store(), columns_[1]->store())));
 
     const TimeWindow ofA = tellingStepsOf(columns_[0]->store()), ofB = tellingStepsOf(columns_[1]->store());
     double begin = std::max(ofA.begin, ofB.begin);

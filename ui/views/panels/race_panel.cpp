@@ -19,6 +19,7 @@
 #include "engine/base/text_file.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
+#include "ui/kit/replay_bar.h"
 #include "ui/kit/save_file.h"
 #include "ui/views/panels/race_setup.h"
 #include "ui/views/schedules/schedule_view.h"
@@ -33,35 +34,29 @@ constexpr std::size_t kMaxImportedBytes = 1'000'000;  // more would take too lon
 
 }  // namespace
 
-RacePanel::RacePanel(const QString& program, QWidget* parent)
+RacePanel::RacePanel(QWidget* parent)
     : Themed(parent),
-      runner_(program),
       numbers_(
           textButton(this, tr("Settings"), tr("Choose the schedules, stages, micro-batches and pass times"))),
       byHand_(textButton(this, tr("Custom"), tr("Write your own schedule"))),
-      play_(new QPushButton(tr("Play"), this)),
+      replay_(new ReplayBar(this)),
       duration_(new QComboBox(this)),
       train_(new QPushButton(tr("Train"), this)),
-      measured_(textButton(this, tr("Measured"),
-                           tr("Show the passes measured during training instead of the predicted ones"))),
       import_(textButton(this, tr("Import…"), tr("Compare a schedule from a CSV file in PyTorch's format"))),
       save_(textButton(this, tr("Export…"),
                        tr("Save a schedule as an SVG or PNG image, or as a CSV file in PyTorch's format"))),
       enlarge_(textButton(this, tr("Enlarge"), tr("Give the schedules more room"))),
       setup_(new RaceSetup(this)),
       view_(new ScheduleView(this)),
-      progress_(new QLabel(this)),
+      note_(new QLabel(this)),
       verdict_(new QLabel(this)),
       saveMenu_(new QMenu(this)) {
     setObjectName(QStringLiteral("sidePanel"));
     setAttribute(Qt::WA_StyledBackground);
     setAccessibleName(tr("Comparison of pipeline schedules"));
     setFocusProxy(view_);
-    for (QToolButton* one : {measured_, numbers_, byHand_, enlarge_}) one->setCheckable(true);
+    for (QToolButton* one : {numbers_, byHand_, enlarge_}) one->setCheckable(true);
     numbers_->setChecked(true);
-    measured_->setEnabled(false);
-    pace_.setInterval(kFrameMs);
-    pace_.setTimerType(Qt::PreciseTimer);
     dressControls();
     layOut();
     connectAll();
@@ -69,11 +64,12 @@ RacePanel::RacePanel(const QString& program, QWidget* parent)
 }
 
 void RacePanel::dressControls() {
-    play_->setToolTip(tr("Play the schedules from the current time (Return)"));
-    train_->setToolTip(tr("Train the run's model with each schedule, in simulated time"));
-    progress_->setProperty("muted", true);
-    progress_->hide();
-    for (QLabel* line : {progress_, verdict_}) {
+    replay_->setToolTip(tr("Play the schedules from the current time (Return)"));
+    train_->setToolTip(
+        tr("Train the run's model with each schedule, in simulated time, and compare the runs"));
+    note_->setProperty("muted", true);
+    note_->hide();
+    for (QLabel* line : {note_, verdict_}) {
         line->setTextFormat(Qt::PlainText);
         line->setWordWrap(true);
         line->setContentsMargins(10, 1, 8, 3);
@@ -93,12 +89,10 @@ void RacePanel::layOut() {
     bar->setSpacing(4);
     for (QToolButton* one : {numbers_, byHand_}) bar->addWidget(one);
     bar->addSpacing(12);
-    bar->addWidget(play_);
+    bar->addWidget(replay_, 1);
     bar->addWidget(duration_);
     bar->addSpacing(12);
     bar->addWidget(train_);
-    bar->addWidget(measured_);
-    bar->addStretch(1);
     for (QToolButton* one : {import_, save_, enlarge_}) bar->addWidget(one);
     auto* row = new QHBoxLayout;
     row->setContentsMargins(0, 0, 0, 0);
@@ -111,7 +105,7 @@ void RacePanel::layOut() {
     all->addLayout(bar);
     all->addLayout(row, 1);
     all->addWidget(verdict_);
-    all->addWidget(progress_);
+    all->addWidget(note_);
 }
 
 void RacePanel::connectAll() {
@@ -137,20 +131,21 @@ void RacePanel::connectAll() {
         byHand_->setChecked(on);
         showPages();
     });
-    connect(play_, &QPushButton::clicked, this, [this] { play(!playing()); });
-    connect(view_, &ScheduleView::playWanted, this, [this] { play(!playing()); });
+    connect(replay_, &ReplayBar::moved, this, [this](double position) {
+        view_->setClock(position * view_->end());
+        if (!replay_->playing() || position == 1) say();
+    });
+    connect(view_, &ScheduleView::playWanted, this, [this] {
+        if (replay_->isEnabled()) replay_->toggle();
+    });
     connect(view_, &ScheduleView::clockTaken, this, [this] {
-        play(false);
+        replay_->holdAt(view_->end() > 0 ? view_->clock() / view_->end() : 1);
         say();
     });
     connect(view_, &ScheduleView::menuWanted, this, [this](int racer, QPoint at) {
         QMenu menu(this);
         fillSaveMenu(menu, racer);
         menu.exec(at);
-    });
-    connect(&pace_, &QTimer::timeout, this, [this] {
-        advance(static_cast<double>(sinceFrame_.nsecsElapsed()) * 1e-9);
-        sinceFrame_.restart();
     });
     connect(saveMenu_, &QMenu::aboutToShow, this, [this] {
         saveMenu_->clear();
@@ -162,9 +157,6 @@ void RacePanel::connectAll() {
         if (!file.isEmpty()) importFile(file);
     });
     connect(train_, &QPushButton::clicked, this, &RacePanel::train);
-    connect(measured_, &QToolButton::clicked, this, &RacePanel::showMeasured);
-    connect(&runner_, &RaceRunner::progressed, this, &RacePanel::onProgress);
-    connect(&runner_, &RaceRunner::finished, this, &RacePanel::onTrained);
     connect(enlarge_, &QToolButton::toggled, this, &RacePanel::enlargeWanted);
 }
 
@@ -185,7 +177,7 @@ void RacePanel::mirror(const RacePanel& shown) {
         verdict_->setText(shown.verdict_->text());
     }
     setup_->hide();
-    progress_->hide();
+    note_->hide();
 }
 
 QSize RacePanel::pictureSize() const {
@@ -214,8 +206,8 @@ void RacePanel::resizeEvent(QResizeEvent*) {
 
 void RacePanel::fitToSize() {
     const bool high = height() >= 17 * theme().fontPixels;
-    // The schedules show their places and times anyway. Only the verdict compares trained weights.
-    verdict_->setVisible(high || exported_ || !runs_.empty());
+    // The schedules show their places and times anyway.
+    verdict_->setVisible(high || exported_);
     if (pageChosen_ || exported_) return;
     numbers_->setChecked(high && width() >= 80 * theme().fontPixels);
     showPages();
@@ -229,9 +221,8 @@ void RacePanel::showEvent(QShowEvent* event) {
     QWidget::showEvent(event);
 }
 
-void RacePanel::hideEvent(QHideEvent* event) {
-    play(false);
-    QWidget::hideEvent(event);
+void RacePanel::setInvites(bool toRun) {
+    train_->setVisible(toRun);
 }
 
 void RacePanel::showPages() {
@@ -240,92 +231,42 @@ void RacePanel::showPages() {
 
 void RacePanel::follow() {
     stale_ = false;
-    play(false);
     const RaceSettings& settings = setup_->settings();
-    // The results of a training belong to the schedules as they were.
-    if (runner_.busy()) showTraining(tr("Training was cancelled because the schedules changed."));
-    runner_.cancel();
-    runs_.clear();
-    racers_.clear();
-    for (const ScheduleChoice choice : settings.racers) racers_.push_back(Racer::of(choice, settings));
+    std::vector<Racer> racers;
+    racers.reserve(settings.racers.size());
+    for (const ScheduleChoice choice : settings.racers) racers.push_back(Racer::of(choice, settings));
     QString problem;
-    for (const Racer& racer : racers_)
+    for (const Racer& racer : racers)
         if (racer.choice == ScheduleChoice::Hand) problem = racer.problem;
     if (!settings.order.empty() && problem.isEmpty())
         problem = Racer::of(ScheduleChoice::Hand, settings).problem;
     setup_->setProblem(problem);
-    showRacers();
+    showRacers(std::move(racers));
 }
 
-void RacePanel::showRacers() {
-    const bool shown = !runs_.empty() && measured_->isChecked();
-    measured_->setEnabled(!runs_.empty());
-    if (runs_.empty()) measured_->setChecked(false);
-    std::vector<Racer> racers;
+void RacePanel::showRacers(std::vector<Racer> racers) {
     QStringList notes;
-    for (std::size_t i = 0; i < racers_.size(); ++i) {
-        racers.push_back(shown ? measured(racers_[i], runs_[i]) : racers_[i]);
-        notes << (runs_.empty() ? QString() : measuredWords(racers_[i], runs_[i]) + QLatin1Char('\n')) +
-                     theoryWords(racers_[i]);
-    }
+    for (const Racer& racer : racers) notes << theoryWords(racer);
+    verdict_->setText((finishWords(racers) + QLatin1Char(' ') + weightsWords(racers)).trimmed());
     view_->setRacers(std::move(racers));
     view_->setNotes(notes);
-    play_->setEnabled(view_->end() > 0);
-    save_->setEnabled(view_->end() > 0);
-    const bool any = std::any_of(racers_.begin(), racers_.end(), [](const Racer& one) { return one.ok(); });
-    train_->setEnabled(any || runner_.busy());
-    train_->setText(runner_.busy() ? tr("Cancel") : tr("Train"));
-    verdict_->setText((finishWords(view_->racers()) + QLatin1Char(' ') +
-                       (runs_.empty() ? weightsWords(racers_) : learnedWords(racers_, runs_)))
-                          .trimmed());
+    replay_->reset([this] { return duration_->currentData().toDouble(); });
+    for (QWidget* control : std::initializer_list<QWidget*>{replay_, save_, train_})
+        control->setEnabled(view_->end() > 0);
     fitToSize();
     say();
 }
 
-void RacePanel::showMeasured(bool on) {
-    measured_->setChecked(on && !runs_.empty());
-    play(false);
-    showRacers();
-}
-
 void RacePanel::train() {
-    if (runner_.busy()) {
-        runner_.cancel();
-        showTraining(tr("Training was cancelled."));
-        return showRacers();
-    }
-    std::vector<RunSpec> specs;
-    for (const Racer& racer : racers_) {
-        RunSpec spec = raceSpec(preview_.spec(), setup_->settings(), racer.choice);
-        // Evaluations report the progress, and take no simulated time.
-        if (spec.evaluateEvery == 0 && spec.stop.steps)
-            spec.evaluateEvery = std::max<std::int64_t>(1, *spec.stop.steps / 20);
-        specs.push_back(std::move(spec));
-    }
-    runs_.clear();
-    runner_.start(std::move(specs), setup_->settings().batches);
-    showRacers();
+    std::vector<RunSpec> runs;
+    for (const Racer& racer : view_->racers())
+        if (racer.ok()) runs.push_back(raceSpec(preview_.spec(), setup_->settings(), racer.choice));
+    Q_EMIT trainingWanted(runs);
 }
 
-void RacePanel::onProgress(int racer, const QString& line) {
-    const QString name = racers_[static_cast<std::size_t>(racer)].name;
-    const QString where = tr("Training %1 (%2 of %3)").arg(name).arg(racer + 1).arg(racers_.size());
-    showTraining(line.isEmpty() ? where : where + QStringLiteral(": ") + line);
-}
-
-void RacePanel::onTrained(const std::vector<RaceRun>& runs) {
-    runs_ = runs;
-    QStringList failed;
-    for (std::size_t i = 0; i < runs_.size(); ++i)
-        if (!runs_[i].problem.isEmpty()) failed << racers_[i].name;
-    showTraining(failed.isEmpty() ? tr("Measured during the first training steps.")
-                                  : tr("Training failed for %1.").arg(listText(failed)));
-    showMeasured(true);
-}
-
-void RacePanel::showTraining(const QString& words) {
-    progress_->setText(words);
-    progress_->setVisible(!words.isEmpty());
+void RacePanel::showNote(const QString& words) {
+    note_->setText(words);
+    note_->setVisible(!words.isEmpty());
 }
 
 void RacePanel::say() {
@@ -346,22 +287,6 @@ void RacePanel::say() {
 
 QString RacePanel::words() const {
     return verdict_->text();
-}
-
-void RacePanel::play(bool on) {
-    on = on && view_->end() > 0;
-    if (on && view_->clock() >= view_->end()) view_->setClock(0);
-    if (on != playing()) {
-        sinceFrame_.start();
-        on ? pace_.start() : pace_.stop();
-        if (!on) say();
-    }
-    play_->setText(on ? tr("Pause") : tr("Play"));
-}
-
-void RacePanel::advance(double seconds) {
-    view_->setClock(view_->clock() + seconds * view_->end() / duration_->currentData().toDouble());
-    if (view_->clock() >= view_->end()) play(false);
 }
 
 void RacePanel::fillSaveMenu(QMenu& menu, int racer) {
@@ -390,12 +315,11 @@ void RacePanel::importFile(const QString& file) {
     const Result<std::string> text = readTextFile(file.toStdString(), kMaxImportedBytes, "a schedule");
     const Result<ImportedSchedule> imported = text ? importSchedule(*text) : text.problems();
     if (!imported)
-        return showTraining(
-            tr("Could not import %1: %2").arg(name, QString::fromStdString(imported.error())));
+        return showNote(tr("Could not import %1: %2").arg(name, QString::fromStdString(imported.error())));
     setup_->adopt(imported->schedule);
     QStringList words{tr("Imported %1 as the Custom schedule.").arg(name)};
     for (const std::string& note : imported->notes) words << QString::fromStdString(note);
-    showTraining(words.join(QLatin1Char(' ')));
+    showNote(words.join(QLatin1Char(' ')));
 }
 
 QByteArray RacePanel::svg(int place) const {

@@ -1,11 +1,9 @@
 #pragma once
 
-#include <QElapsedTimer>
-#include <QTimer>
 #include <QWidget>
 
 #include "ui/kit/themed.h"
-#include "ui/views/schedules/race_runner.h"
+#include "ui/views/schedules/race.h"
 
 class QComboBox;
 class QLabel;
@@ -16,6 +14,7 @@ class QToolButton;
 namespace rondo::ui {
 
 class RaceSetup;
+class ReplayBar;
 class ScheduleView;
 
 /// Two to four pipeline schedules on one clock: how long each takes for the same work, where its bubbles are,
@@ -23,11 +22,12 @@ class ScheduleView;
 class RacePanel final : public Themed<QWidget> {
     Q_OBJECT
   public:
-    /// `program`: rondo-cli, which trains the racers.
-    explicit RacePanel(const QString& program = {}, QWidget* parent = nullptr);
+    explicit RacePanel(QWidget* parent = nullptr);
     static bool concerns(const RunSpec& spec) { return traitsOf(spec).shardsLayers; }
     /// The run's settings; the race has the same numbers until one is changed here.
     void setPreview(const ResolvedRun& next);
+    /// Whether the schedules can be trained from here.
+    void setInvites(bool toRun);
 
     /// Shows the schedules of `shown` at the same time, for a picture.
     void mirror(const RacePanel& shown);
@@ -35,16 +35,6 @@ class RacePanel final : public Themed<QWidget> {
 
     RaceSetup& setup() { return *setup_; }
     ScheduleView& view() { return *view_; }
-    bool playing() const { return pace_.isActive(); }
-    void play(bool on);
-    /// Moves the clock as playing it for so many seconds does.
-    void advance(double seconds);
-    /// Trains a model with each schedule, the rest as in the run's settings; cancels where that is under way.
-    void train();
-    bool training() const { return runner_.busy(); }
-    const std::vector<RaceRun>& runs() const { return runs_; }  ///< by racer; empty: not trained
-    /// Shows the passes measured in the training instead of the computed ones.
-    void showMeasured(bool on);
     QString words() const;  ///< which schedule is first, and which of them end with the same weights
 
     /// A schedule alone, as the contents of a file.
@@ -58,13 +48,14 @@ class RacePanel final : public Themed<QWidget> {
   Q_SIGNALS:
     /// `name`: of the file, with its suffix.
     void saveWanted(const QString& name, const QByteArray& bytes);
+    /// The run's settings with each schedule that can run. They may be invalid for other reasons.
+    void trainingWanted(const std::vector<rondo::RunSpec>& runs);
     void enlargeWanted(bool on);
 
   protected:
     void themeChanged() override;
     void resizeEvent(QResizeEvent* event) override;
     void showEvent(QShowEvent* event) override;
-    void hideEvent(QHideEvent* event) override;
 
   private:
     void dressControls();
@@ -74,10 +65,9 @@ class RacePanel final : public Themed<QWidget> {
     void showPages();
     /// A small panel hides the settings and the verdict, to leave its room to the schedules.
     void fitToSize();
-    void showRacers();
-    void onTrained(const std::vector<RaceRun>& runs);
-    void onProgress(int racer, const QString& line);
-    void showTraining(const QString& words);
+    void showRacers(std::vector<Racer> racers);
+    void train();
+    void showNote(const QString& words);
     void say();
     void fillSaveMenu(QMenu& menu, int racer);
 
@@ -85,20 +75,15 @@ class RacePanel final : public Themed<QWidget> {
     bool pageChosen_ = false;  ///< the user has opened or closed the settings
     bool exported_ = false;
     bool stale_ = true;  ///< the settings may have changed while this was hidden
-    RaceRunner runner_;
-    std::vector<Racer> racers_;  ///< computed
-    std::vector<RaceRun> runs_;
-    QTimer pace_;
-    QElapsedTimer sinceFrame_;
     // In the order of the tab key.
     QToolButton *numbers_, *byHand_;
-    QPushButton* play_;
+    ReplayBar* replay_;
     QComboBox* duration_;
     QPushButton* train_;
-    QToolButton *measured_, *import_, *save_, *enlarge_;
+    QToolButton *import_, *save_, *enlarge_;
     RaceSetup* setup_;
     ScheduleView* view_;
-    QLabel *progress_, *verdict_;
+    QLabel *note_, *verdict_;
     QMenu* saveMenu_;
 };
 

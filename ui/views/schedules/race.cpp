@@ -192,12 +192,12 @@ Racer Racer::of(ScheduleChoice choice, const RaceSettings& settings) {
     auto played = playSteps(schedule, times, settings.batches);
     if (!played) return refuse(played.error());
     racer.batches = settings.batches;
-    racer.batchBubble = played->meanBubble();
     racer.played = std::move(played->whole);
     racer.track = RaceTrack::of(schedule, racer.played, 1e-3);
-    for (const double milliseconds : times.updates) racer.updateSeconds.push_back(milliseconds * 1e-3);
-    racer.updates = settings.batches * (schedule.weights == WeightUse::Stashed ? schedule.microBatches : 1);
-    racer.track.countUpdates(racer.updateSeconds, racer.updates);
+    for (double& update : times.updates) update *= 1e-3;
+    racer.track.countUpdates(
+        times.updates,
+        settings.batches * (schedule.weights == WeightUse::Stashed ? schedule.microBatches : 1));
     if (kind)
         racer.theory = pipelineTheory({*kind, stages, schedule.microBatches, schedule.chunks, mean,
                                        settings.recompute, settings.batches});

@@ -54,9 +54,6 @@ struct Racer {
     PipelineSchedule schedule;
     PlayedSchedule played;  ///< in milliseconds, all batches
     int batches = 1;
-    std::vector<double> updateSeconds;     ///< of one optimiser step, by stage
-    int updates = 0;                       ///< the optimiser steps of each stage
-    double batchBubble = 0;                ///< the mean over the batches
     RaceTrack track;                       ///< in seconds
     std::optional<PipelineTheory> theory;  ///< times in milliseconds; none for a schedule written by hand
     bool ok() const { return problem.isEmpty(); }

@@ -3,7 +3,7 @@
 #include <QString>
 #include <vector>
 
-#include "ui/views/schedules/race_run.h"
+#include "ui/views/schedules/race.h"
 
 namespace rondo::ui {
 
@@ -18,10 +18,6 @@ QString finishWords(const std::vector<Racer>& racers);
 /// The published formulas of a schedule beside their values here: bubble, cost, activations, versions of the
 /// weights.
 QString theoryWords(const Racer& racer);
-/// Measured values beside computed ones, and the accuracy.
-QString measuredWords(const Racer& computed, const RaceRun& run);
-/// Compares the trained weights with those of the first racer that trained. `runs`: by racer.
-QString learnedWords(const std::vector<Racer>& racers, const std::vector<RaceRun>& runs);
 /// Which schedules end with the same weights in theory, and which don't; empty for a single one that does.
 QString weightsWords(const std::vector<Racer>& racers);
 QString weightsReason();

@@ -6,12 +6,14 @@
 #include <QMouseEvent>
 #include <QPlainTextEdit>
 #include <QScrollBar>
+#include <QSlider>
 #include <QSpinBox>
 #include <QTemporaryDir>
 #include <QTest>
 
 #include "engine/data/data_files.h"
 #include "tests/support/test_main.h"
+#include "ui/kit/replay_bar.h"
 #include "ui/kit/theme.h"
 #include "ui/views/panels/race_panel.h"
 #include "ui/views/panels/race_setup.h"
@@ -80,9 +82,9 @@ class tst_race_panel : public QObject {
         const auto at = [&](double share) {
             return QPoint(static_cast<int>(layout.left() + share * (layout.right() - layout.left())), 60);
         };
-        panel_->play(true);
+        replay().toggle();
         QTest::mousePress(view().viewport(), Qt::LeftButton, {}, at(0.25));
-        QVERIFY(!panel_->playing());
+        QVERIFY(!replay().playing());
         QVERIFY(std::abs(view().clock() - 0.25 * view().end()) < 0.01 * view().end());
         QTest::mouseMove(view().viewport(), at(0.5));
         QMouseEvent move(QEvent::MouseMove, at(0.75), view().viewport()->mapToGlobal(at(0.75)), Qt::NoButton,
@@ -92,31 +94,26 @@ class tst_race_panel : public QObject {
         QTest::mouseRelease(view().viewport(), Qt::LeftButton, {}, at(0.75));
     }
 
-    void playback_stopsAtTheEnd_andRestartsFromThere() {
-        panel_->play(true);
-        QVERIFY(panel_->playing());
+    void replay_startsAtZero_andItsScrubberMovesTheClock() {
+        replay().toggle();
+        QVERIFY(replay().playing());
         QCOMPARE(view().clock(), 0.0);
-        panel_->advance(5);  // of ten seconds for all
+        replay().findChild<QSlider*>()->setValue(500);
         QCOMPARE(view().clock(), 33e-3 / 2);
-        panel_->advance(4.9);
-        QVERIFY(panel_->playing());
-        panel_->advance(0.2);
-        QVERIFY(!panel_->playing());
-        QCOMPARE(view().clock(), view().end());
     }
 
     void returnKey_playsAndPauses() {
         view().setFocus();
         key(Qt::Key_Return);
-        QVERIFY(panel_->playing());
+        QVERIFY(replay().playing());
         key(Qt::Key_Return);
-        QVERIFY(!panel_->playing());
+        QVERIFY(!replay().playing());
     }
 
     void hiddenView_stopsPlaying() {
-        panel_->play(true);
+        replay().toggle();
         panel_->hide();
-        QVERIFY(!panel_->playing());
+        QVERIFY(!replay().playing());
     }
 
     void zoom_keepsTheClockInPlace_andFShowsAll() {
@@ -202,9 +199,9 @@ class tst_race_panel : public QObject {
         panel_->setup().setSettings(wrong);
         QCOMPARE(view().end(), 0.0);
         QCOMPARE(panel_->words(), QStringLiteral("None of these schedules can run."));
-        panel_->play(true);
-        QVERIFY(!panel_->playing());
         view().setFocus();
+        key(Qt::Key_Return);
+        QVERIFY(!replay().playing());
         for (const Qt::Key one : {Qt::Key_Left, Qt::Key_Right, Qt::Key_W, Qt::Key_S, Qt::Key_D}) key(one);
         QTest::mouseClick(view().viewport(), Qt::LeftButton, {}, {700, 60});
         panel_->grab();
@@ -226,34 +223,6 @@ class tst_race_panel : public QObject {
         const QByteArray text = panel_->svg(1);
         QVERIFY(text.startsWith("<svg") && text.contains("1F1B, 4 stages, 8 micro-batches"));
         QCOMPARE(QImage::fromData(panel_->png(0), "PNG").width(), 2800);
-    }
-
-    void missingProgram_isNamedForEachSchedule() {
-        RacePanel panel("/nonexistent/rondo-cli");
-        panel.setPreview(resolveRun(pipelineSpec()));
-        panel.show();
-        panel.train();
-        QTRY_VERIFY(!panel.training());
-        QCOMPARE(panel.runs().size(), std::size_t{3});
-        for (const RaceRun& run : panel.runs()) QVERIFY(!run.problem.isEmpty());
-    }
-
-    void trainingThatFails_showsItsError() {
-        QTemporaryDir folder;
-        QFile script(folder.filePath("trainer"));
-        QVERIFY(script.open(QIODevice::WriteOnly));
-        script.write("#!/bin/sh\necho 'making the data' >&2\necho 'batch: 7, expected more' >&2\nexit 2\n");
-        script.close();
-        script.setPermissions(QFile::ReadOwner | QFile::WriteOwner | QFile::ExeOwner);
-        RacePanel panel(script.fileName());
-        panel.setPreview(resolveRun(pipelineSpec()));
-        panel.show();
-        panel.train();
-        QTRY_VERIFY(!panel.training());
-        QCOMPARE(panel.runs().front().problem, QStringLiteral("batch: 7, expected more"));
-        QVERIFY(!panel.view().racers().front().ok());
-        panel.showMeasured(false);
-        QVERIFY(panel.view().racers().front().ok());
     }
 
     void pictures_data() {
@@ -309,6 +278,7 @@ class tst_race_panel : public QObject {
     }
 
   private:
+    ReplayBar& replay() const { return *panel_->findChild<ReplayBar*>(); }
     ScheduleView& view() { return panel_->view(); }
     void key(Qt::Key one) { QTest::keyClick(&view(), one); }
     void choose(int racer, const QString& name) {
