@@ -7,6 +7,7 @@
 
 #include "engine/algorithms/compression/compression_cost.h"
 #include "engine/algorithms/federated/client_faults.h"
+#include "engine/algorithms/federated/privacy_guarantee.h"
 #include "engine/algorithms/graph.h"
 #include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/robustness_theory.h"
@@ -30,7 +31,6 @@
 #include "engine/model/accumulation.h"
 #include "engine/model/cost_model.h"
 #include "engine/model/running_statistics.h"
-#include "engine/settings/privacy_guarantee.h"
 
 namespace rondo {
 

@@ -3,9 +3,9 @@
 #include <cmath>
 #include <utility>
 
+#include "engine/algorithms/federated/privacy_guarantee.h"
 #include "engine/base/json/read_json.h"
 #include "engine/results/report.h"
-#include "engine/settings/privacy_guarantee.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {

@@ -10,7 +10,7 @@
 #include "engine/base/user_path.h"
 #include "engine/settings/described.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/shared_cluster/trace/trace_table.h"
+#include "engine/shared_cluster/trace_advice.h"
 
 namespace rondo {
 

@@ -4,9 +4,9 @@
 #include <boost/json/parse.hpp>
 #include <cmath>
 
+#include "engine/algorithms/federated/privacy_guarantee.h"
 #include "engine/events/recording.h"
 #include "engine/results/stored_epsilon.h"
-#include "engine/settings/privacy_guarantee.h"
 #include "engine/training/branch/branch_plan.h"
 #include "tests/places.h"
 #include "tests/support/message_facts.h"

@@ -2,10 +2,10 @@
 
 #include <cmath>
 
+#include "engine/algorithms/federated/privacy_guarantee.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
-#include "engine/settings/privacy_guarantee.h"
 
 namespace rondo {
 

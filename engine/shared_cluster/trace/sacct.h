@@ -4,6 +4,8 @@
 #include <string>
 #include <string_view>
 
+#include "engine/shared_cluster/trace_advice.h"
+
 namespace rondo {
 
 // The output of Slurm's sacct, which never quotes a cell, although a list of resources (TRES) has commas.
@@ -18,10 +20,5 @@ std::optional<double> gpusInTres(std::string_view cell);
 
 /// True for the name of a step that Slurm adds itself, such as "batch", even if it is cut to "bat+".
 bool isSlurmStepName(std::string_view name);
-
-/// Without --starttime, sacct lists only the jobs since midnight.
-inline constexpr std::string_view kSacctCommand =
-    "sacct --allusers --parsable2 --starttime=now-30days "
-    "--format=JobID,JobName,Submit,Start,Elapsed,State,AllocTRES";
 
 }  // namespace rondo

@@ -14,9 +14,6 @@ inline constexpr std::size_t kMaxTraceBytes = 300'000'000;
 /// True if a file with this name and beginning is a table rather than a cluster's settings or a recording.
 bool isTraceText(const std::string& path, std::string_view bytes);
 
-/// Explains what to do if these bytes are a job trace in JSON, such as the output of `sacct --json`.
-std::optional<Problem> jsonTraceProblem(const std::string& path, std::string_view bytes);
-
 /// A table of jobs, parsed but not yet interpreted.
 struct TraceTable {
     TableFile file;

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/algorithms/federated/privacy_guarantee.h"
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
-#include "engine/settings/privacy_guarantee.h"
 #include "engine/training/checkpoint/federated_state.h"
 #include "engine/training/checkpoint/resume.h"
 

@@ -6,6 +6,7 @@
 #include <chrono>
 
 #include "engine/algorithms/doubts.h"
+#include "engine/algorithms/federated/privacy_guarantee.h"
 #include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/representative.h"
 #include "engine/algorithms/robustness/attacks.h"
@@ -24,7 +25,6 @@
 #include "engine/results/measured.h"
 #include "engine/results/memory_need.h"
 #include "engine/results/memory_remedies.h"
-#include "engine/settings/privacy_guarantee.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "engine/training/branch/branch.h"

@@ -1,5 +1,6 @@
 #include "engine/training/coordinator/training_frame.h"
 
+#include "engine/algorithms/federated/privacy_guarantee.h"
 #include "engine/algorithms/outer_optimizer.h"
 #include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/updates/private_round.h"
@@ -8,7 +9,6 @@
 #include "engine/results/large_model_report.h"
 #include "engine/results/measured_memory.h"
 #include "engine/results/time_split.h"
-#include "engine/settings/privacy_guarantee.h"
 #include "engine/training/checkpoint/federated_resume.h"
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/ranks/shared_run.h"

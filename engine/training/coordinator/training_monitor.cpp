@@ -4,10 +4,10 @@
 #include <cmath>
 #include <utility>
 
+#include "engine/algorithms/federated/privacy_guarantee.h"
 #include "engine/algorithms/robustness/data_poisoning.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/model/learning_rates.h"
-#include "engine/settings/privacy_guarantee.h"
 #include "engine/training/ranks/torch_worker.h"
 #include "engine/training/tensors/evaluator.h"
 

@@ -1,8 +1,8 @@
 // Settings of noise that couldn't keep its promise, and what is allowed instead.
 #include <QTest>
 
+#include "engine/algorithms/federated/privacy_guarantee.h"
 #include "engine/settings/capabilities.h"
-#include "engine/settings/privacy_guarantee.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/every_setting.h"
 #include "tests/support/message_facts.h"

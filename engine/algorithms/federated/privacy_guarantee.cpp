@@ -1,4 +1,4 @@
-#include "engine/settings/privacy_guarantee.h"
+#include "engine/algorithms/federated/privacy_guarantee.h"
 
 #include <algorithm>
 #include <cmath>
@@ -9,26 +9,22 @@
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/data/schema.h"
 #include "engine/events/event.h"
-#include "engine/settings/form.h"
+#include "engine/settings/spec/settings_in_use.h"
 
 namespace rondo {
 
 namespace {
 
-/// A setting that has a value in a private run.
-struct SettingInUse {
+struct PrivateSetting : SettingInUse {
     const RunSpec& spec;
-    const boost::json::value& value;
-    std::size_t item = 0;  ///< its index, if it is in a list
 
-    double number() const { return value.to_number<double>(); }
     bool splitsByColumn() const { return std::holds_alternative<ColumnSplit>(spec.split); }
     bool hasDeadline() const { return clientsOf(spec)->deadline.has_value(); }
 };
 
 struct AccountingRule {
     std::string_view stem, names;  ///< each of the space-separated names completes the stem
-    bool (*holds)(const SettingInUse&) = [](const SettingInUse&) { return true; };
+    bool (*holds)(const PrivateSetting&) = [](const PrivateSetting&) { return true; };
     std::string_view otherwise = {};  ///< what the setting does if the accounting does not hold
 };
 
@@ -40,28 +36,28 @@ constexpr std::string_view kDecidesRounds = "lets one client's data decide the n
                                "lets other clients' data decide in which round a fault costs an update",
                            kNotAnalysed = "is not covered by the privacy accounting";
 
-bool neverHolds(const SettingInUse&) {
+bool neverHolds(const PrivateSetting&) {
     return false;
 }
 
 /// One missing update can leave too few to unmask the sum, which removes all the others as well.
-bool updatesAreUnmasked(const SettingInUse& use) {
+bool updatesAreUnmasked(const PrivateSetting& use) {
     return !usesSecureAggregation(use.spec.privacy);
 }
 
 /// Without local epochs, the rounds in an epoch depend on the number of samples.
-bool epochLengthIsPublic(const SettingInUse& use) {
-    return use.number() == 0 || traitsOf(use.spec).localEpochs > 0 || !isFromFiles(use.spec.data);
+bool epochLengthIsPublic(const PrivateSetting& use) {
+    return use.number == 0 || traitsOf(use.spec).localEpochs > 0 || !isFromFiles(use.spec.data);
 }
 
-bool holdsOutPerClient(const SettingInUse& use) {
+bool holdsOutPerClient(const PrivateSetting& use) {
     const auto* table = std::get_if<CsvData>(&use.spec.data);
     return !table || !use.splitsByColumn() || table->test < 1 || !table->testPath.empty();
 }
 
 /// The settings of a private run, and the conditions under which the accounting holds for them.
 std::vector<AccountingRule> accountingRules() {
-    using Use = const SettingInUse&;
+    using Use = const PrivateSetting&;
     return {
         // These apply within one client, or to the noisy sum, or change only the time that a round takes.
         {"", "name task seed run_on workers batch batch_split accumulation evaluate_every"},
@@ -115,15 +111,14 @@ std::vector<AccountingRule> accountingRules() {
         {"faults.", "at_second",
          [](Use use) { return !use.hasDeadline() && !losesClient(use.spec.faults[use.item]); }, kTimesFault},
         {"faults.", "for_seconds", [](Use use) { return !use.hasDeadline(); }, kTimesFault},
-        {"data.", "train", [](Use use) { return !use.splitsByColumn() || use.number() == 0; },
-         kDecidesSamples},
+        {"data.", "train", [](Use use) { return !use.splitsByColumn() || use.number == 0; }, kDecidesSamples},
         {"data.", "test", holdsOutPerClient, kDecidesSamples},
-        {"attack.", "poison_fraction", [](Use use) { return !use.splitsByColumn() || use.number() == 1; },
+        {"attack.", "poison_fraction", [](Use use) { return !use.splitsByColumn() || use.number == 1; },
          kDecidesSamples},
         {"attack.kind=", "alie", neverHolds, "computes the attackers' updates from the honest clients' data"},
-        {"algorithm.", "late_updates", [](Use use) { return use.value == "drop"; }, kNotAnalysed},
-        {"algorithm.", "correction", [](Use use) { return use.value == "none"; }, kNotAnalysed},
-        {"algorithm.", "buffer", [](Use use) { return use.number() == 0; }, kNotAnalysed},
+        {"algorithm.", "late_updates", [](Use use) { return use.choice == "drop"; }, kNotAnalysed},
+        {"algorithm.", "correction", [](Use use) { return use.choice == "none"; }, kNotAnalysed},
+        {"algorithm.", "buffer", [](Use use) { return use.number == 0; }, kNotAnalysed},
     };
 }
 
@@ -142,16 +137,6 @@ const AccountingRule* accountingRuleFor(std::string_view setting) {
     return found == bySetting.end() ? nullptr : &found->second;
 }
 
-/// Turns "faults.2.kind" into "faults.kind" and returns 2. Returns 0 for a path outside a list.
-std::size_t takeListIndex(std::string& path) {
-    const std::size_t digit = path.find_first_of("0123456789");
-    if (digit == std::string::npos || path[digit - 1] != '.') return 0;
-    std::size_t digits = 0;
-    const std::size_t index = std::stoul(path.substr(digit), &digits);
-    path.erase(digit - 1, digits + 1);
-    return index;
-}
-
 bool isPrivateRun(const RunSpec& spec) {
     return std::holds_alternative<DifferentialPrivacySpec>(spec.privacy) && traitsOf(spec).privacy;
 }
@@ -164,19 +149,13 @@ bool isClassifiedForPrivacy(std::string_view setting) {
 
 std::string whyEpsilonIsVoid(const RunSpec& spec) {
     if (!isPrivateRun(spec)) return {};
-    using enum FormRow::Editor;
     std::string reasons;
     std::vector<const AccountingRule*> named;  // a long list names only its first item
-    for (const FormRow& row : formRows(spec)) {
-        if (row.value.is_null() || row.editor == Heading || row.editor == List || row.editor == Item)
-            continue;
-        const std::string kind = row.editor == Kind ? "=" + std::string(row.value.as_string()) : "";
-        std::string path = row.path;
-        const SettingInUse use{spec, row.value, takeListIndex(path)};
-        const AccountingRule* rule = accountingRuleFor(path + kind);
-        if ((rule && rule->holds(use)) || std::ranges::count(named, rule) > 0) continue;
+    for (const SettingInUse& setting : settingsInUse(spec)) {
+        const AccountingRule* rule = accountingRuleFor(setting.name);
+        if ((rule && rule->holds({setting, spec})) || std::ranges::count(named, rule) > 0) continue;
         named.push_back(rule);
-        reasons.append(reasons.empty() ? "" : ", and ").append(row.path + kind + ' ');
+        reasons.append(reasons.empty() ? "" : ", and ").append(setting.path + ' ');
         reasons += rule ? rule->otherwise : kNotAnalysed;
     }
     return reasons;
