@@ -19,6 +19,7 @@
 #include "ui/views/panels/comparison_panel.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/timeline/timeline_view.h"
+#include "ui/views/topology/topology_view.h"
 #include "ui/window/preset_guide.h"
 
 namespace tst_side_by_side {
@@ -52,6 +53,9 @@ class TestSideBySide final : public QObject {
         QCOMPARE(a.timeline().window().end, 0.006);
         pair().findChild<ReplayBar*>()->findChild<QSlider*>()->setValue(500);
         for (RunColumn* column : {&a, &b}) QCOMPARE(column->focus().playhead()->seconds, 0.004);
+        a.focus().setPlayhead(Playhead{0.0159});  // workers 0 to 2 have pushed since the second update
+        QTRY_VERIFY(std::ranges::count(TextRecorder::record(*a.findChild<TopologyView*>()),
+                                       QString("3 of 8 gradients received"), &PaintedText::text) > 0);
         QVERIFY(clickOn(pair(), "Back to one run"));
         QVERIFY(!pair().isVisible());
         QVERIFY(std::holds_alternative<AllReduceAlgorithm>(window_->document().validSpec().algorithm));

@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "ui/kit/number_text.h"
+#include "ui/run/store/run_store.h"
 #include "ui/tr.h"
 #include "ui/views/topology/diagram_painting.h"
 #include "ui/views/topology/rank_groups.h"
@@ -201,15 +202,26 @@ QString ServerDiagram::progressText() const {
         const auto staleness = meanStalenessOf(run);
         return staleness ? tr("mean staleness %1").arg(*staleness, 0, 'f', 1) : QString();
     }
-    const auto index = scene_.focus.instant() ? stepIndexAt(run.steps(), scene_.moment()) : std::nullopt;
-    if (!index || run.messages().empty() || run.messages().front().step > run.steps()[*index].step) return {};
-    const int step = run.steps()[*index].step;
+    const SpanLane* hub = laneOf(run, firstHub_, Lane::Compute);
+    if (!scene_.focus.instant() || !hub || run.messages().empty()) return {};
+    // The workers' steps overlap, so the count restarts at each update instead.
     const double moment = scene_.moment();
+    const std::int64_t now = std::llround(moment * 1e9);
+    const auto past = hub->visible(0, now);
+    const auto update = std::find_if(past.rbegin(), past.rend(), [now](const LaneSpan& span) {
+        return span.phase == Phase::Update && span.end <= now;
+    });
+    const std::int64_t since = update == past.rend() ? 0 : update->begin;
+    const bool forgotten =
+        run.messagesEver() > run.messages().size() && run.messages().front().stamp.at.count() > since;
+    if (forgotten || (update == past.rend() && stepIndexAt(run.steps(), moment) > 0U)) return {};
     const auto received = std::ranges::count_if(run.messages(), [&](const Message& message) {
-        return message.step == step && message.to.value == firstHub_ && secondsOf(message.stamp.at) <= moment;
+        return message.to.value == firstHub_ && message.stamp.at.count() > since &&
+               message.stamp.at.count() <= now;
     });
     const int senders = run.places().workersAt(moment) - (traits_.servers == 0 ? 1 : 0);
-    return tr("%1 of %2 gradients received").arg(countText(received), countText(senders));
+    return tr("%1 of %2 gradients received")
+        .arg(countText(std::min<qint64>(received, senders)), countText(senders));
 }
 
 QStringList ServerDiagram::title() const {
