@@ -17,6 +17,7 @@
 #include "ui/pages/course/lesson_guide.h"
 #include "ui/pages/course/lesson_screen.h"
 #include "ui/pages/course/poll_chart.h"
+#include "ui/views/charts/why_view.h"
 #include "ui/views/timeline/timeline_view.h"
 
 namespace tst_class_answers {
@@ -211,7 +212,8 @@ class TestClassAnswers final : public QObject {
                 window->panels().show({panel.showSection ? "why" : panel.name});
                 QCoreApplication::processEvents();
                 keepPicture(*window, QString("names-") + panel.name);
-                QVERIFY2(hasNames(*panel.widget), panel.name);
+                QVERIFY2(hasNames(panel.showSection ? *panel.widget->findChild<WhyView*>() : *panel.widget),
+                         panel.name);
             }
         student.window->showPlace(Place::Class);
         for (const Theme* theme : {&Theme::dark(), &Theme::projector()}) {

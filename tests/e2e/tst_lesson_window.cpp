@@ -214,7 +214,8 @@ class TestLessonWindow final : public QObject {
         QVERIFY(store.spec().workers == 2 && store.steps().size() == 4 && !window_->controller().busy());
 
         const StageView& view = *student().screen().stage().view();
-        QVERIFY(student().click("replayPicture") && view.replayPosition() < 1);
+        QVERIFY(student().click(student().screen().findChild<QWidget*>("replayPicture")) &&
+                view.replayPosition() < 1);
         QVERIFY(student().click("allLessons") && !window_->inLesson());
         QVERIFY(test::comesToShow(*window_, "lessons completed"));
     }

@@ -72,7 +72,7 @@ std::optional<PlotFrame> LineChart::frame() const {
     const QRectF area = PlotFrame::areaWithin(outer, theme(), gutter + theme().space(5));
     if (spec_.y.logarithmic)
         return PlotFrame{area, first - margin, last + margin, low - 0.2, high + 0.2, true};
-    return PlotFrame{area, first - margin, last + margin, std::min(0.0, low), high > 0 ? 1.08 * high : 1};
+    return PlotFrame{area, first - margin, last + margin, std::min(0.0, low), high > 0 ? 1.25 * high : 1};
 }
 
 void LineChart::paintEvent(QPaintEvent*) {
@@ -82,12 +82,14 @@ void LineChart::paintEvent(QPaintEvent*) {
     if (!plot) return paintPlaceholder(painter, rect(), {spec_.placeholder}, theme());
     plot->paintAxes(
         painter, theme(), [](double, double) { return QString(); },
-        [this](double y, double) { return spec_.y.format(spec_.y.logarithmic ? std::pow(10, y) : y); });
+        [this](double y, double) {
+            if (spec_.y.logarithmic) return spec_.y.format(std::pow(10, y));
+            return y == 0 ? QStringLiteral("0") : spec_.y.format(y);
+        });
     paintXAxis(painter, *plot);
     painter.setRenderHint(QPainter::Antialiasing);
     legend().paint(painter, {}, theme());
-    for (auto series = spec_.series.rbegin(); series != spec_.series.rend(); ++series)
-        paintSeries(painter, *plot, *series);
+    for (const ChartSeries& series : spec_.series) paintSeries(painter, *plot, series);
 }
 
 void LineChart::paintXAxis(QPainter& painter, const PlotFrame& plot) const {

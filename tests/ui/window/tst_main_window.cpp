@@ -134,7 +134,8 @@ class TestMainWindow final : public QObject {
         for (const Preset& preset : findPresets(kResources + "/runs")) {
             QVERIFY2(!preset.show.isEmpty(), qPrintable(preset.title));
             QVERIFY2(preset.feature.isEmpty() || views.contains(preset.feature), qPrintable(preset.title));
-            for (const QString& name : preset.show) QVERIFY2(views.contains(name), qPrintable(name));
+            for (const QString& name : preset.show)
+                QVERIFY2(views.contains(panelNameFor(name)), qPrintable(name));
         }
     }
     void preset_isTakenBackByOneUndo() {
@@ -337,6 +338,7 @@ class TestMainWindow final : public QObject {
                 if (tabs->isTabVisible(i)) names << tabs->tabText(i);
             return names;
         };
+        window->store().apply(rondo::test::RingRun{}.all());
         QVERIFY(!shown().contains("Consensus"));
         window->document().change("algorithm", boost::json::object{{"kind", "gossip"}}, false);
         QVERIFY(!shown().contains("Staleness") && shown().contains("Consensus"));

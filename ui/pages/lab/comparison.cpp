@@ -110,7 +110,11 @@ void Comparison::runSchedules(std::vector<RunSpec> runs) {
         return !problems.empty();
     });
     wantsPair_ = !runs.empty() && runVariants(std::move(runs));
-    if (!refusals.isEmpty()) messages_.show(Severity::Warning, refusals.join(u'\n'));
+    if (refusals.isEmpty()) return;
+    const auto warn = [this, refusals] { messages_.show(Severity::Warning, refusals.join(u'\n')); };
+    if (!series_.underWay()) return warn();
+    connect(&series_, &RunSeries::ended, this, warn,
+            Qt::SingleShotConnection);  // each start clears the messages
 }
 
 RunSpec Comparison::baseOfVariants() const {

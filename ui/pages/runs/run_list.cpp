@@ -173,6 +173,7 @@ void RunList::themeChanged() {
     setFont(bodyFont(theme()));
     dress(*table_, theme());
     table_->setColumnHidden(RunListModel::Changed, theme().sparse);
+    folder_->setVisible(!theme().sparse);
     const int em = theme().fontPixels;
     table_->setColumnWidth(RunListModel::Name, (theme().sparse ? 18 : 26) * em);
     table_->setColumnWidth(RunListModel::Date, 11 * em);

@@ -210,8 +210,7 @@ std::vector<OptionSegment> segmentsOf(const FormRow& row) {
         return {{tr("Replicas"), {"replicas"}}, {tr("Pipeline"), {"pipeline"}}, {tr("Tensor"), {"tensor"}}};
     if (row.path == "algorithm.outer.kind") return {{tr("Local SGD"), {"sgd"}}, {tr("DiLoCo"), {"nesterov"}}};
     if (row.path == "algorithm.stage")
-        return {
-            {tr("Stage 0"), {"0"}}, {tr("Stage 1"), {"1"}}, {tr("Stage 2"), {"2"}}, {tr("Stage 3"), {"3"}}};
+        return {{tr("0"), {"0"}}, {tr("1"), {"1"}}, {tr("2"), {"2"}}, {tr("3"), {"3"}}};
     std::vector<OptionSegment> segments;
     for (const std::string& option : row.choices)
         segments.push_back({optionLabel(row.path, option), {option}});
@@ -226,12 +225,13 @@ class SegmentEditor final : public SettingEditor {
         QStringList labels;
         for (const OptionSegment& segment : segments_) labels << segment.label;
         control_ = new SegmentedControl(label, labels, this);
-        rowWithoutMargins(this)->addWidget(control_);
+        auto* line = rowWithoutMargins(this);
+        line->addWidget(control_, 1);
         if (row.path == "algorithm.stage") {
+            line->insertWidget(0, styledLabel(tr("Stage"), TextStyle::Body, this));
             sweep_ = new SweepButton(
                 *this, {row.path, label, {0, 1, 2, 3}, [](double stage) { return QString::number(stage); }});
-            layout()->setSpacing(0);
-            layout()->addWidget(sweep_);
+            line->addWidget(sweep_);
         }
         connect(control_, &SegmentedControl::chosen, this, [this, row](int index) {
             if (index == current_) return;

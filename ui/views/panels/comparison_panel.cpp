@@ -150,6 +150,11 @@ void ComparisonPanel::mirror(const ComparisonPanel& shown) {
     tableWidth_ = leaveOut(
         *table_, {Algorithm, Status, StepsToTarget, Steps, EnergyEach, SentEach, ReceivedEach, BytesToTarget,
                   Workers, StepSeconds, Memory, Payload, SecondsToTarget, MachineSeconds});
+    // tableWidth_ includes this margin, without which a header can be clipped.
+    for (int column = 0; column < kColumns; ++column)
+        if (!table_->isColumnHidden(column))
+            table_->setColumnWidth(column,
+                                   table_->columnWidth(column) + table_->fontMetrics().averageCharWidth());
 }
 
 QSize ComparisonPanel::pictureSize() const {
@@ -246,9 +251,12 @@ void ComparisonPanel::fitColumns() {
     else if (isVisible())
         leaveOut(*table_, {Algorithm, Workers, Steps, Loss, Payload, StepSeconds, Memory});
     table_->resizeColumnsToContents();
-    int last = kColumns - 1;  // it takes the space that is left
+    int last = kColumns - 1;
     while (last > 0 && table_->isColumnHidden(last)) --last;
-    for (int column = 0; column < last; ++column)
+    // Only text takes the space that is left, because a number would end up far from its row.
+    const bool stretches = last == Algorithm || last == Status;
+    table_->horizontalHeader()->setStretchLastSection(stretches);
+    for (int column = 0; column < (stretches ? last : kColumns); ++column)
         if (!table_->isColumnHidden(column))
             table_->setColumnWidth(column, std::min(table_->columnWidth(column) + theme().fontPixels / 2,
                                                     34 * theme().fontPixels));

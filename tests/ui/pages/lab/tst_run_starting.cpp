@@ -149,9 +149,10 @@ class TestRunStarting final : public QObject {
         parts_->document.change("name", "Ring", false);
         parts_->comparison.setSweep({"workers=2,4", "seed=1..2"});
         QCOMPARE(parts_->comparison.actions().all->text(), QString("Run all 4 and compare"));
-        for (const char* name : {"Ring", "Ring · one worker alone", "workers 4, seed 2"})
+        parts_->comparison.actions().all->trigger();
+        for (const char* name : {"Ring", "Ring · one worker alone", "Workers: 4 · Seed: 2"})
             QVERIFY2(parts_->comparison.isOfPreset(name), name);
-        for (const char* name : {"Tree", "workers 4, seed 3", "Ringlet"})
+        for (const char* name : {"Tree", "Workers: 4 · Seed: 3", "Ringlet"})
             QVERIFY2(!parts_->comparison.isOfPreset(name), name);
     }
 

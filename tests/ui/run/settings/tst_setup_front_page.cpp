@@ -84,7 +84,7 @@ class TestSetupFrontPage final : public QObject {
         QVERIFY(clickSlider(*form_, "algorithm.shard_group", 4) &&
                 clickInForm(*form_, "Prefetch the next layer"));
         QCOMPARE(document_->name(), QString("ZeRO-3 · 8 workers · groups of 4 · no prefetch"));
-        QVERIFY(clickInForm(*form_, "Stage 1") && !form_->section());
+        QVERIFY(clickInForm(*form_, "1") && !form_->section());
         QCOMPARE(traitsOf(spec()).sharding->stage, 1);
         QVERIFY(!form_->editor("algorithm.prefetch")->field()->isEnabled());
     }

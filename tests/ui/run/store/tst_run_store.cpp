@@ -129,8 +129,8 @@ class tst_run_store : public QObject {
             QCOMPARE(pieces.lanes()[i].lane(), whole.lanes()[i].lane());
             QCOMPARE(pieces.lanes()[i].spans().size(), whole.lanes()[i].spans().size());
         }
-        for (const auto& [link, counter] : whole.links()) {
-        }
+        for (const auto& [link, counter] : whole.links())
+            QCOMPARE(pieces.links().at(link).payloadBytes, counter.payloadBytes);
     }
 
     void interruptedRun_isOverUntilTheNextBegins() {

@@ -181,13 +181,14 @@ class TestComparisonFile final : public QObject {
         // Older files end before the forks (one byte if there are none), before the fields of experiments
         // (five bytes if they are empty), or before those of pipelines, privacy or serving (two bytes each).
         const std::size_t whole = good.size() - 24;
+        constexpr std::size_t kStepAndMemory = 9 + 1 + 1;  // the last fields, of which this run has the first
         for (std::size_t size = 0; size < whole; ++size) {
             const std::string fields = good.substr(24, size);
             const auto sum = crc32(0, reinterpret_cast<const Bytef*>(fields.data()), static_cast<uInt>(size));
             folder_->write("runs.rondocmp", good.substr(0, 16) + little(static_cast<std::uint32_t>(size)) +
                                                 little(static_cast<std::uint32_t>(sum)) + fields);
             QVERIFY2(readComparison(path()).ok() ==
-                         QList<std::size_t>({1, 2, 7, 9, 11, 13}).contains(whole - size),
+                         QList<std::size_t>({0, 1, 2, 7, 9, 11, 13}).contains(whole - kStepAndMemory - size),
                      qPrintable(QString::number(size)));
         }
     }

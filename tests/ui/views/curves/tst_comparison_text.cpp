@@ -85,20 +85,24 @@ class tst_comparison_text : public QObject {
                                        "backdoor_accuracy",
                                        "epsilon",
                                        "bubble_fraction",
-                                       "peak_activations"}));
-        QCOMPARE(rows[1], QStringList({"Ring",     "Ring all-reduce, 4 workers",
-                                       "4",        "7",
-                                       "finished", "100",
-                                       "10",       "100000",
-                                       "1",        "0.02",
-                                       "0.65",     "7",
-                                       "70",       "70000",
-                                       "",         "",
-                                       "",         "",
-                                       "",         "",
-                                       "",         "",
-                                       "",         "",
-                                       "",         ""}));
+                                       "peak_activations",
+                                       "step_seconds",
+                                       "peak_memory_bytes"}));
+        QCOMPARE(rows[1], QStringList({"Ring",      "Ring all-reduce, 4 workers",
+                                       "4",         "7",
+                                       "finished",  "100",
+                                       "10",        "100000",
+                                       "1",         "0.02",
+                                       "0.65",      "7",
+                                       "70",        "70000",
+                                       "",          "",
+                                       "",          "",
+                                       "",          "",
+                                       "",          "",
+                                       "",          "",
+                                       "",          "",
+                                       rows[1][26], ""}));
+        QCOMPARE(rows[1][26].toDouble(), 0.1);
         QCOMPARE(rows[2][9], QString("nan"));
     }
 
