@@ -30,6 +30,23 @@ using namespace rondo::test;
 
 class TestSideBySide final : public QObject {
     Q_OBJECT
+    void open(const QString& name) {
+        for (const Preset& preset : findPresets(RONDO_ROOT "/resources/runs"))
+            if (QFileInfo(preset.file).baseName() == name) window_->findChild<PresetGuide*>()->open(preset);
+        window_->document().change("stop.steps", 4, false);
+    }
+    ChartSpec sweep(const QString& example, const QString& setting) {
+        open(example);
+        auto* panel = window_->findChild<SweepPanel*>();
+        const bool done =
+            clickOn(*window_, "Sweep " + setting) && comesToShow(*panel, "Predicted for the simulated");
+        return done ? panel->findChild<LineChart*>()->spec() : ChartSpec();
+    }
+    SideBySide& pair() const { return *window_->findChild<SideBySide*>(); }
+
+    std::unique_ptr<WindowFolder> folder_;
+    std::unique_ptr<MainWindow> window_;
+
   private Q_SLOTS:
     void init() {
         folder_ = std::make_unique<WindowFolder>(kEngine);
@@ -141,24 +158,6 @@ class TestSideBySide final : public QObject {
         panel->findChild<QPushButton*>()->click();
         QVERIFY(!panel->underWay() && labelsOf(*panel).contains("Cancelled after 0 of 2"));
     }
-
-  private:
-    void open(const QString& name) {
-        for (const Preset& preset : findPresets(RONDO_ROOT "/resources/runs"))
-            if (QFileInfo(preset.file).baseName() == name) window_->findChild<PresetGuide*>()->open(preset);
-        window_->document().change("stop.steps", 4, false);
-    }
-    ChartSpec sweep(const QString& example, const QString& setting) {
-        open(example);
-        auto* panel = window_->findChild<SweepPanel*>();
-        const bool done =
-            clickOn(*window_, "Sweep " + setting) && comesToShow(*panel, "Predicted for the simulated");
-        return done ? panel->findChild<LineChart*>()->spec() : ChartSpec();
-    }
-    SideBySide& pair() const { return *window_->findChild<SideBySide*>(); }
-
-    std::unique_ptr<WindowFolder> folder_;
-    std::unique_ptr<MainWindow> window_;
 };
 
 RONDO_TEST(TestSideBySide)

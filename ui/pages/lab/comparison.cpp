@@ -147,11 +147,11 @@ void Comparison::runRemedy(const SpeedRemedy& remedy) {
     const auto present = std::ranges::find_if(
         kept_.entries(), [this](const KeptRuns::Entry& entry) { return entry.run->isIn(store_); });
     if (present == kept_.entries().end()) return;
-    const KeptRuns::Entry before = *present;
+    std::vector<KeptRuns::Entry> before{*present};
     RunSpec spec = remedy.spec;
     spec.name = remedy.title;
     if (!series_.run({spec})) return;
-    results_ = {before};
+    results_ = std::move(before);
     wantsPair_ = true;
     spec.name = document_.validSpec().name;
     document_.changeTo(spec, "algorithm");

@@ -121,7 +121,7 @@ std::vector<ChartSpec> sweepCharts(const SweepAxis& axis, std::vector<SweepPoint
         {{predicted, column(&SweepPoint::bubble)},
          {tr("Theory: equal stages, free messages"), column(&SweepPoint::textbookBubble), true}});
     add(true, {tr("Mean latency"), durationText},
-        {{tr("Queueing theory"), column(&SweepPoint::latencySeconds)}});
+        {{tr("Queueing theory, for loads below capacity"), column(&SweepPoint::latencySeconds)}});
     add(axis.path == "algorithm.stage" || axis.path == "cluster.memory_gb", {tr("Memory"), bytesText},
         {{tr("Predicted peak"), column(&SweepPoint::peakMemory)},
          {tr("Theory: model state"), column(&SweepPoint::modelState), true},

@@ -151,7 +151,7 @@ void ComparisonPanel::mirror(const ComparisonPanel& shown) {
         *table_, {Algorithm, Status, StepsToTarget, Steps, EnergyEach, SentEach, ReceivedEach, BytesToTarget,
                   Workers, StepSeconds, Memory, Payload, SecondsToTarget, MachineSeconds});
     // tableWidth_ includes this margin, without which a header can be clipped.
-    for (int column = 0; column < kColumns; ++column)
+    for (int column = 0; column < model_->columnCount(); ++column)
         if (!table_->isColumnHidden(column))
             table_->setColumnWidth(column,
                                    table_->columnWidth(column) + table_->fontMetrics().averageCharWidth());
@@ -217,7 +217,7 @@ void ComparisonPanel::refreshButtons() {
 
 void ComparisonPanel::chooseColumns() {
     using enum ComparisonModel::Column;
-    for (int column = Workers; column < kColumns; ++column)
+    for (int column = Workers; column < model_->columnCount(); ++column)
         table_->setColumnHidden(
             column, !model_->applies(column) || (column != Status && model_->isSameInAll(column)));
     QStringList same;
