@@ -145,6 +145,18 @@ class TestBranchFromHere final : public QObject {
         QVERIFY(read->back().run->forks == window().kept().entries().back().run->forks);
     }
 
+    void branchWhoseEventsArriveAtOnce_isShownInTheForm() {
+        startExperiment(ring());
+        runToEnd();
+        click("branchLink");
+        type("branchRate", "0.01");
+        click("runBranch");
+        QCoreApplication::processEvents();
+        QTest::qSleep(1500);  // the window is busy while the branch runs
+        QTRY_COMPARE_WITH_TIMEOUT(window().kept().entries().size(), std::size_t{2}, 120'000);
+        QVERIFY(lab_->spec().optimizer == window().store().spec().optimizer);
+    }
+
     void pausedRun_branchesWithTheChangesInTheForm() {
         startExperiment(ring());
         for (std::size_t steps = 1; steps <= 3; ++steps) {

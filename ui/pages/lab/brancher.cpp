@@ -187,11 +187,13 @@ void Brancher::startWhenParentIsOver() {
     if (controller.busy() || !controller.store().over()) return;
     keepShownRun();
     const BranchChoice choice = *std::exchange(requested_, {});
+    awaitsBranch_ = true;
     parts_.starter.runBranch(parentFile_, choice);
 }
 
 void Brancher::onBranchStarted() {
-    if (parentFile_.isEmpty() || requested_) return;
+    if (!std::exchange(awaitsBranch_, false) || !parts_.controller.store().hasRun() || parentFile_.isEmpty())
+        return;
     RunSpec spec = parts_.controller.store().spec();
     spec.name = parts_.document.validSpec().name;
     // A form that holds another experiment is left as it is.
@@ -201,6 +203,7 @@ void Brancher::onBranchStarted() {
 
 void Brancher::onRunEnded() {
     if (parentFile_.isEmpty() || requested_) return;
+    onBranchStarted();  // if all events arrive in one batch, the controller reports the end first
     const QString parent = std::exchange(parentFile_, {});
     // RunSeries keeps a branch that has run, like any run for a comparison.
     if (!parts_.controller.store().hasRun()) parts_.controller.openRecording(parent);

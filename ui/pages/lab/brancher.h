@@ -64,7 +64,8 @@ class Brancher final : public QObject {
     int contextStep_ = 0;           ///< under the pointer when a context menu opened
     std::optional<BranchChoice> requested_;
     QString killMessage_;
-    QString parentFile_;  ///< of the branch that is requested or in progress
+    QString parentFile_;         ///< of the branch that is requested or in progress
+    bool awaitsBranch_ = false;  ///< its settings are not yet in the form
 };
 
 }  // namespace rondo::ui
