@@ -78,11 +78,11 @@ class LaneRecorder final : public DeliveryObserver {
     void delivered(const Delivery& delivery) override;
     void flush();
 
-    const std::array<double, kPhases>& seconds() const { return seconds_; }
+    const std::array<double, kBuiltInPhases>& seconds() const { return seconds_; }
     /// The time of this lane's transfer spans.
     double transferSeconds() const { return transferSeconds_; }
     /// Continues from earlier seconds. Before the first span.
-    void goOn(const std::array<double, kPhases>& seconds, double transferSeconds) {
+    void goOn(const std::array<double, kBuiltInPhases>& seconds, double transferSeconds) {
         seconds_ = seconds;
         transferSeconds_ = transferSeconds;
     }
@@ -102,7 +102,7 @@ class LaneRecorder final : public DeliveryObserver {
     const bool wanted_;
     std::int32_t step_ = kNone, bucket_ = kNone, microBatch_ = kNone, chunk_ = kNone;
     Rank awaited_{kNone};
-    std::array<double, kPhases> seconds_{};
+    std::array<double, kBuiltInPhases> seconds_{};
     Rank countFrom_{std::numeric_limits<std::int32_t>::max()};
     std::int64_t receivedBytes_ = 0;
     std::vector<Event> waiting_;

@@ -9,9 +9,9 @@
 namespace rondo {
 
 /// What limits the speed of a run.
-enum class BottleneckKind { None, Worker, Link, Server, Latency, Bubble, Cpu };
+enum class BottleneckKind { None, Worker, Link, Server, Latency, Bubble, Cpu, Data };
 constexpr auto namesOf(BottleneckKind) {
-    return nameList("none", "worker", "link", "server", "latency", "bubble", "cpu");
+    return nameList("none", "worker", "link", "server", "latency", "bubble", "cpu", "data");
 }
 
 /// A loss of time that is too small to be a bottleneck. Its fields are those of Delay.

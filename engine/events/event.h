@@ -51,13 +51,16 @@ enum class Phase : std::uint8_t {
     Update,
     Recompute,
     Evaluate,
-    Wait
+    Wait,
+    Other  ///< computation of a script or trace that belongs to no other phase
 };
 constexpr auto namesOf(Phase) {  // as in reports
     return nameList("preprocess", "partition", "load", "forward", "backward_input", "backward_weight",
-                    "synchronise", "update", "recompute", "evaluate", "wait");
+                    "synchronise", "update", "recompute", "evaluate", "wait", "other");
 }
 inline constexpr int kPhases = static_cast<int>(namesOf(Phase{}).size());
+/// The phases of Rondo's own runs. Checkpoints and the protocol store exactly this many durations.
+inline constexpr int kBuiltInPhases = static_cast<int>(Phase::Other);
 
 /// A rank computes and communicates at the same time.
 enum class Lane : std::uint8_t { Compute, Communication };
@@ -582,13 +585,41 @@ struct RunBranched {
     bool operator==(const RunBranched&) const = default;
 };
 
+/// Names what a script or a traced job did. Its spans and messages have `id` as their `bucket`.
+struct LabelDefined {
+    static constexpr EventFacts facts{.is = EventClass::Transition};
+    Stamp stamp;
+    std::int32_t id = 0;  ///< labels are numbered from 0 in the order of their events
+    std::string name;     ///< of a call, kernel or rondo.span(); may be empty
+    std::string file;     ///< empty if the source is unknown
+    std::int32_t line = 0;
+    static void fields(auto& io, auto& e) { io(e.stamp, e.id, e.name, e.file, e.line); }
+    bool operator==(const LabelDefined&) const = default;
+};
+/// A source file as it was when the script ran. It is only ever displayed. The script's own file is first.
+struct SourceAttached {
+    static constexpr EventFacts facts{.is = EventClass::Transition};
+    Stamp stamp;
+    std::string file, text;
+    static void fields(auto& io, auto& e) { io(e.stamp, e.file, e.text); }
+    bool operator==(const SourceAttached&) const = default;
+};
+/// Text that the rank `stamp.rank` of a script printed.
+struct OutputWritten {
+    static constexpr EventFacts facts{.is = EventClass::Evaluation};
+    Stamp stamp;
+    std::string text;
+    static void fields(auto& io, auto& e) { io(e.stamp, e.text); }
+    bool operator==(const OutputWritten&) const = default;
+};
+
 using AnyEvent =
     std::variant<RunStarted, RunStateChanged, RunEnded, Notice, Evaluated, DecisionBoundary, DataPreview,
                  Span, Message, StepCompleted, EventsDropped, Throughput, ConsensusMeasured, GradientApplied,
                  CompressionMeasured, FaultHappened, MemberChanged, WorldChanged, RouteChosen, RoomChanged,
                  ClientsDescribed, ClientReturned, ServingMeasured, ModelAnswered, ModelExamined,
                  LiarsDescribed, UpdatesJudged, TrustMeasured, PictureGuessed, RespondentsChanged, VoteCast,
-                 WeightsProjected, BatchDivided, RunBranched>;
+                 WeightsProjected, BatchDivided, RunBranched, LabelDefined, SourceAttached, OutputWritten>;
 inline constexpr std::size_t kEventTypes = std::variant_size_v<AnyEvent>;
 
 /// One event of any type. Copies, moves and comparisons are compiled once, in event.cpp, not in every source

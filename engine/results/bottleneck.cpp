@@ -184,7 +184,7 @@ class TrainingDiagnosis {
         double min = 1, max = 0, sum = 0;
         for (std::size_t rank = 0; rank < workers; ++rank) {
             if (std::cmp_equal(rank, *delay.rank)) continue;
-            const auto& [compute, transfer, waiting] = split_[rank];
+            const auto& [compute, transfer, waiting, idle] = split_[rank];
             const double fraction = waiting > 0 ? waiting / (compute + transfer + waiting) : 0;
             min = std::min(min, fraction);
             max = std::max(max, fraction);

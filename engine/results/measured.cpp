@@ -60,7 +60,7 @@ void measureCompression(Report& report, const FiguresOfRanks& ranks) {
 void measurePhases(Report& report, const FiguresOfRanks& ranks) {
     report.phases.resize(std::max(report.phases.size(), ranks.size()));
     for (std::size_t rank = 0; rank < ranks.size(); ++rank)
-        for (std::size_t p = 0; ranks[rank] && p < kPhases; ++p)
+        for (std::size_t p = 0; ranks[rank] && p < kBuiltInPhases; ++p)
             if (const double seconds = ranks[rank]->phaseSeconds[p]; seconds > 0)
                 report.phases[rank][static_cast<Phase>(p)] += seconds;
 }
@@ -183,7 +183,7 @@ void addFigures(RankFigures& sum, const RankFigures& more) {
     }
     if (sum.transferSeconds || more.transferSeconds)
         sum.transferSeconds = transferSecondsOf(sum) + transferSecondsOf(more);
-    for (std::size_t p = 0; p < kPhases; ++p) sum.phaseSeconds[p] += more.phaseSeconds[p];
+    for (std::size_t p = 0; p < kBuiltInPhases; ++p) sum.phaseSeconds[p] += more.phaseSeconds[p];
     for (const auto& [to, traffic] : more.sentTo) sum.sentTo[to] += traffic;
     sum.faults.insert(sum.faults.end(), more.faults.begin(), more.faults.end());
     if (more.compression) {

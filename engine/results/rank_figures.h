@@ -31,8 +31,8 @@ struct JudgedUpdates {
 /// What one rank, a worker or a server, has measured by the end of a run. Reports are computed from these
 /// figures, wherever the rank ran.
 struct RankFigures {
-    Picoseconds firstStepBegan{0}, lastStepEnded{0};  ///< the latter 0 if it completed none
-    std::array<double, kPhases> phaseSeconds{};       ///< both lanes together
+    Picoseconds firstStepBegan{0}, lastStepEnded{0};    ///< the latter 0 if it completed none
+    std::array<double, kBuiltInPhases> phaseSeconds{};  ///< both lanes together
     /// The time in which it sent or received data without computing. Earlier versions don't measure it.
     std::optional<double> transferSeconds;
     std::map<Rank, LinkTraffic> sentTo;  ///< both lanes together

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <limits>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,6 +21,8 @@
 #include "engine/settings/spec/run_spec.h"
 
 namespace rondo {
+
+struct OutsideReport;
 
 struct HistoryEntry {
     std::int64_t step = 0, round = 0, payloadBytes = 0;
@@ -59,6 +62,7 @@ struct StagesReport {
 /// How one rank spent the run, in seconds. A transfer that overlaps with computation counts as compute.
 struct TimeSplit {
     double compute = 0, transfer = 0, waiting = 0;
+    double idle = 0;  ///< of a script or trace: the part of `waiting` in which no other rank held it up
     bool operator==(const TimeSplit&) const = default;
 };
 
@@ -101,6 +105,7 @@ struct Report {
     std::optional<BranchReport> branch;
     std::optional<MemoryReport> memory;  ///< empty in reports of earlier versions
     std::optional<LargeModelReport> largeModel;
+    std::shared_ptr<const OutsideReport> outside;  ///< set for a script or trace
     std::vector<ClientFigures> clients;
     std::optional<CompressionReport> compression;
     std::optional<ServingFigures> serving;

@@ -65,7 +65,7 @@ std::vector<TimeSplit> splitTime(const FiguresOfRanks& ranks, double seconds) {
     for (const auto& rank : ranks) {
         double compute = 0;
         // An evaluation has a duration only if the run's clock continues meanwhile.
-        for (std::size_t p = 0; rank && p < kPhases; ++p)
+        for (std::size_t p = 0; rank && p < kBuiltInPhases; ++p)
             if (const auto phase = static_cast<Phase>(p); computesIn(phase) || phase == Phase::Evaluate)
                 compute += rank->phaseSeconds[p];
         split.push_back(splitOf(compute, rank ? transferSecondsOf(*rank) : 0, seconds));

@@ -34,6 +34,10 @@ Problems partitionProblems(const RunSpec& spec, const ModelPlan& model) {
 
 Problems validate(const ResolvedRun& run) {
     const RunSpec& spec = run.spec();
+    if (isOutside(spec))
+        return {{"origin",
+                 "these are the settings of a script or trace, which they cannot start; open the script or "
+                 "trace itself, or use rondo-cli launch or trace"}};
     RuleCheck check;
     try {
         run.model();

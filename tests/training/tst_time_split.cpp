@@ -61,7 +61,7 @@ void checkAgainstSpans(const Report& report, const std::vector<Event>& events) {
     const std::vector<TimeSplit> spans = splitOfSpans(events);
     QCOMPARE(report.timeSplit.size(), simulated ? report.rankTraffic.size() : report.phases.size());
     for (std::size_t rank = 0; rank < report.timeSplit.size(); ++rank) {
-        const auto [compute, transfer, waiting] = report.timeSplit[rank];
+        const auto [compute, transfer, waiting, idle] = report.timeSplit[rank];
         QVERIFY(compute >= 0 && transfer >= 0 && waiting >= 0);
         COMPARE_SECONDS(compute + transfer + waiting, report.seconds, 1e-11);
         if (!simulated || rank >= spans.size()) continue;

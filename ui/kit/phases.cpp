@@ -29,6 +29,8 @@ QString phaseName(Phase phase, bool fused) {
             return QStringLiteral("Recompute");
         case Phase::Evaluate:
             return QStringLiteral("Evaluate");
+        case Phase::Other:
+            return QStringLiteral("Compute");
         case Phase::Wait:
             return QStringLiteral("Waiting");
     }
@@ -66,6 +68,8 @@ QString phaseSentence(Phase phase, bool fused) {
             return QStringLiteral("Recomputing");
         case Phase::Evaluate:
             return QStringLiteral("Evaluating");
+        case Phase::Other:
+            return QStringLiteral("Computing");
         case Phase::Wait:
             return QStringLiteral("Waiting");
     }

@@ -123,6 +123,8 @@ QColor Theme::colourOf(Phase phase) const {
             return evaluate;
         case Phase::Wait:
             return wait;
+        case Phase::Other:
+            break;
     }
     return mutedText;
 }

@@ -46,7 +46,7 @@ struct ReplicaEvent {
 
 /// Totals of one worker, or of the dispatcher, over the whole run.
 struct ServingRankFigures {
-    std::array<double, kPhases> phaseSeconds{};
+    std::array<double, kBuiltInPhases> phaseSeconds{};
     std::map<Rank, LinkTraffic> sentTo;
     std::optional<double> transferSeconds = 0;  ///< as in RankFigures
 };

@@ -49,6 +49,8 @@ PhaseLook lookOf(Phase phase, bool fused) {
             return {"#56B4E9", "#111111", "U", "Update", Mark::Bar};
         case Phase::Recompute:
             return {"#0072B2", "#FFFFFF", "", "Recompute", Mark::Lines};
+        case Phase::Other:
+            return {"#5F6B7A", "#FFFFFF", "C", "Compute"};
         case Phase::Evaluate:
             return {"#CC79A7", "#111111", "E", "Evaluate"};
         case Phase::Wait:

@@ -179,6 +179,11 @@ AlgorithmTraits traitsOf(const AlgorithmSpec& algorithm, int workers) {
 
 AlgorithmTraits traitsOf(const RunSpec& spec) {
     const int workers = static_cast<int>(spec.workers);
+    if (spec.origin != RunOrigin::BuiltIn)
+        return {.title = spec.origin == RunOrigin::Script ? "PyTorch script" : "Profiler trace",
+                .exchange = "The program decides what its ranks exchange.",
+                .outside = true,
+                .mesh = {.data = workers}};
     if (!serves(spec)) return traitsOf(spec.algorithm, workers);
     return {.title = "Inference serving",
             .workerMessage = "responses",

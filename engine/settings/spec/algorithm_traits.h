@@ -57,6 +57,8 @@ struct AlgorithmTraits {
     std::string_view exchange = {};
 
     bool trains = true;
+    /// A user's script or a profiler trace. It has no model, data or prediction; only its events are known.
+    bool outside = false;
     RankLayout layout = RankLayout::Peers;
     int servers = 0;    ///< ranks that follow the workers: parameter servers, or the dispatcher
     bool star = false;  ///< all traffic passes through worker 0

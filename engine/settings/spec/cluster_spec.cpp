@@ -18,9 +18,20 @@ constexpr RealLimits kMbitPerS{.low = 1e-3, .high = 1e9};
 constexpr RealLimits kMicroseconds{.low = 0, .high = 1e9};
 constexpr RealLimits kMilliseconds{.low = 0, .high = 1e8};
 
-}  // namespace
+constexpr Field kDeviceSpeed{"device_gflops", "Device speed", "Compute throughput of each simulated worker",
+                             "GFLOP/s"};
+constexpr Field kLink{"link", "Link", "The simulated network link of each worker"};
 
-void LinkSpec::describe(SpecVisitor& v) {
+void describeUnequalWorkers(ClusterSpec& cluster, SpecVisitor& v) {
+    v.group({"groups", "Groups", "Groups of workers, such as racks, with slower links between the groups"},
+            [&] { cluster.groups.describe(v); });
+    describeList(
+        v, {"overrides", "Worker overrides", "Workers whose speed or link differs from the rest", "Override"},
+        cluster.overrides, 100'000);
+}
+
+void describeTiming(LinkSpec& link, SpecVisitor& v) {
+    auto& [latencyUs, gbitPerS, jitterUs, secondGbitPerS, sharing] = link;
     v.real({"latency_us", "Latency", "Time until the first byte arrives (α)", "µs"}, latencyUs,
            kMicroseconds);
     v.real({"gbit_per_s", "Bandwidth", "Bandwidth in each direction (β)", "Gbit/s"}, gbitPerS, kGbitPerS);
@@ -31,6 +42,12 @@ void LinkSpec::describe(SpecVisitor& v) {
         secondGbitPerS, kGbitPerS);
     v.real({"jitter_us", "Jitter", "Upper bound of the random delay that is added to each message", "µs"},
            jitterUs, kMicroseconds);
+}
+
+}  // namespace
+
+void LinkSpec::describe(SpecVisitor& v) {
+    describeTiming(*this, v);
     choose(v,
            {.key = "sharing",
             .label = "Link sharing",
@@ -93,9 +110,14 @@ void GpuSpec::describe(SpecVisitor& v) {
               {1, 1024});
 }
 
+void ClusterSpec::describeForScript(SpecVisitor& v) {
+    v.real(kDeviceSpeed, deviceGflops, kGflops);
+    v.group(kLink, [&] { describeTiming(link, v); });
+    describeUnequalWorkers(*this, v);
+}
+
 void ClusterSpec::describe(SpecVisitor& v) {
-    v.real({"device_gflops", "Device speed", "Compute throughput of each simulated worker", "GFLOP/s"},
-           deviceGflops, kGflops);
+    v.real(kDeviceSpeed, deviceGflops, kGflops);
     v.optionalReal({"memory_gb", "Device memory",
                     "Memory capacity of each worker's device. If empty, it is unlimited, or that of the GPU "
                     "for a large model",
@@ -107,16 +129,12 @@ void ClusterSpec::describe(SpecVisitor& v) {
              .newer = true,
              .unset = gpu == GpuSpec{}},
             [&] { gpu.describe(v); });
-    v.group({"link", "Link", "The simulated network link of each worker"}, [&] { link.describe(v); });
+    v.group(kLink, [&] { link.describe(v); });
     v.boolean(
         {"shaped", "Traffic shaping",
          "With run_on processes or class, slow the real links down to the latency and bandwidth set here"},
         shaped);
-    v.group({"groups", "Groups", "Groups of workers, such as racks, with slower links between the groups"},
-            [&] { groups.describe(v); });
-    describeList(
-        v, {"overrides", "Worker overrides", "Workers whose speed or link differs from the rest", "Override"},
-        overrides, 100'000);
+    describeUnequalWorkers(*this, v);
     describeList(
         v, {"devices", "Client devices", "The simulated devices on which federated clients train", "Device"},
         devices, 100);

@@ -96,6 +96,8 @@ struct ClusterSpec {
     std::vector<DeviceSpec> devices;  ///< of clients; none: all are as the cluster is
     TimesSpec times;
     void describe(SpecVisitor&);
+    /// Visits only the settings that apply to a script.
+    void describeForScript(SpecVisitor&);
     bool operator==(const ClusterSpec&) const = default;
 };
 

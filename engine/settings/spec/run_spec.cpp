@@ -21,6 +21,16 @@ void StopSpec::describe(SpecVisitor& v) {
 
 namespace {
 
+constexpr Field kWorkersField{"workers", "Workers", "Number of ranks (N) that train or serve the model"};
+constexpr Field kClusterField{"cluster", "Cluster", "The devices and network links of the simulated cluster"};
+
+void describeOutside(RunSpec& run, SpecVisitor& v) {
+    v.integer(kWorkersField, run.workers, {1, RunLimits::workers});
+    if (run.origin != RunOrigin::Script) return;
+    run.runOn = RunOn::Virtual;
+    v.group(kClusterField, [&] { run.cluster.describeForScript(v); });
+}
+
 /// What the workers do, and the settings of those that serve.
 void describeTask(RunSpec& run, SpecVisitor& v) {
     const bool trains = !serves(run);
@@ -91,6 +101,16 @@ void describeTrust(RunSpec& run, SpecVisitor& v) {
 void RunSpec::describe(SpecVisitor& v) {
     const bool trains = !serves(*this);
     v.text({"name", "Name", "The run's title, shown above the charts"}, name);
+    choose(v,
+           {.key = "origin",
+            .label = "Origin",
+            .help = "What produced a recorded run. Rondo sets it for scripts and profiler traces; settings "
+                    "that it can run are built_in",
+            .applies = false,
+            .newer = true,
+            .unset = origin == RunOrigin::BuiltIn},
+           origin);
+    if (origin != RunOrigin::BuiltIn) return describeOutside(*this, v);
     describeTask(*this, v);
     v.integer({"seed", "Seed", "Random seed. The same seed gives the same data and the same initial weights"},
               seed, {0, (std::int64_t{1} << 53) - 1});
@@ -100,8 +120,7 @@ void RunSpec::describe(SpecVisitor& v) {
             "processes: local processes over WebSockets; class: the machines that joined the class; gloo: "
             "processes over LibTorch's Gloo backend"},
            runOn);
-    v.integer({"workers", "Workers", "Number of ranks (N) that train or serve the model"}, workers,
-              {1, RunLimits::workers});
+    v.integer(kWorkersField, workers, {1, RunLimits::workers});
     v.integer({"batch",
                "Batch size",
                "Samples per step on each worker, or on each replica with model parallelism",
@@ -187,8 +206,7 @@ void RunSpec::describe(SpecVisitor& v) {
                 trains},
                compression);
     describeTrust(*this, v);
-    v.group({"cluster", "Cluster", "The devices and network links of the simulated cluster"},
-            [&] { cluster.describe(v); });
+    v.group(kClusterField, [&] { cluster.describe(v); });
     describeList(v,
                  {"faults", "Faults",
                   "Faults to inject during the run, such as stragglers, crashes and broken links", "Fault"},

@@ -29,6 +29,12 @@ constexpr auto namesOf(RunOn) {
     return nameList("simulated", "threads", "processes", "class", "gloo");
 }
 
+/// What produced a run. Settings hold no path of a script or trace, so they can never start one.
+enum class RunOrigin { BuiltIn, Script, Trace };
+constexpr auto namesOf(RunOrigin) {
+    return nameList("built_in", "script", "trace");
+}
+
 /// How the global batch is divided among data-parallel workers.
 enum class BatchSplit { Equal, Speed };
 constexpr auto namesOf(BatchSplit) {
@@ -45,6 +51,7 @@ struct StopSpec {
 
 struct RunSpec {
     std::string name = "Untitled run";
+    RunOrigin origin = RunOrigin::BuiltIn;  ///< a script has only workers and a cluster, a trace only workers
     Task task = Task::Train;  ///< of serving: data, model, workers, cluster, faults and the next three count
     RequestsSpec requests;
     ServingSpec serving;
@@ -116,6 +123,9 @@ bool workersOwnSamples(const RunSpec& spec);
 // Shorthands for traits.
 inline bool sendsUpdates(const RunSpec& spec) {
     return traitsOf(spec).defences != DefenceSupport::None;
+}
+inline bool isOutside(const RunSpec& spec) {
+    return traitsOf(spec).outside;
 }
 inline int serversOf(const RunSpec& spec) {
     return traitsOf(spec).servers;

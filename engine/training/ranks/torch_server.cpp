@@ -263,7 +263,7 @@ double TorchServer::heldOutLoss(std::span<const float> weights) {
 RankFigures TorchServer::figures() const {
     RankFigures figures = before_;
     figures.transferSeconds = transferSecondsOf(before_) + lane_.transferSeconds();
-    for (std::size_t p = 0; p < kPhases; ++p) figures.phaseSeconds[p] += lane_.seconds()[p];
+    for (std::size_t p = 0; p < kBuiltInPhases; ++p) figures.phaseSeconds[p] += lane_.seconds()[p];
     for (const Lane lane : {Lane::Compute, Lane::Communication})
         for (const auto& [to, traffic] : shared_.runtime.meter(rank_, lane).sentTo())
             figures.sentTo[to] += traffic;

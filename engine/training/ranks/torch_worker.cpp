@@ -295,7 +295,7 @@ RankFigures TorchWorker::figures() {
     figures.transferSeconds = compute_.transferSeconds();
     for (LaneRecorder* lane : {&compute_, &communication_}) {
         lane->flush();
-        for (std::size_t p = 0; p < kPhases; ++p) figures.phaseSeconds[p] += lane->seconds()[p];
+        for (std::size_t p = 0; p < kBuiltInPhases; ++p) figures.phaseSeconds[p] += lane->seconds()[p];
     }
     for (const Lane lane : {Lane::Compute, Lane::Communication})
         for (const auto& [to, traffic] : shared_.runtime.meter(rank_, lane).sentTo())

@@ -153,7 +153,7 @@ class TestRankMessages : public QObject {
         ended.figures.sentTo = {{Rank{1}, {}}, {Rank{2}, {}}};
         auto bytes = bytesOf(RankReport(ended));
         // Type, two times, the phases, the number of links, rank 1 as zigzag.
-        constexpr std::size_t kFirst = 1 + 2 + 8 * kPhases + 1;
+        constexpr std::size_t kFirst = 1 + 2 + 8 * kBuiltInPhases + 1;
         QCOMPARE(std::to_integer<int>(bytes[kFirst]), 2);
         for (const int same : {4, 6}) {
             bytes[kFirst] = static_cast<std::byte>(same);
@@ -166,7 +166,7 @@ class TestRankMessages : public QObject {
         RankEnded ended;
         ended.figures.faults = {FaultHappened{}};
         auto bytes = bytesOf(RankReport(ended));
-        constexpr std::size_t kEvent = 1 + 2 + 8 * kPhases + 1 + 1 + 1;
+        constexpr std::size_t kEvent = 1 + 2 + 8 * kBuiltInPhases + 1 + 1 + 1;
         QCOMPARE(bytes[kEvent], static_cast<std::byte>(Event(FaultHappened{}).index()));
         for (const int type : {10, 200}) {  // the type of another event, and no type
             bytes[kEvent] = static_cast<std::byte>(type);

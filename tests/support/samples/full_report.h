@@ -71,8 +71,8 @@ inline Report fullReport() {
     auto& [status, error, spec, data, steps, rounds, parameters, testAccuracy, testLoss, trainLoss, seconds,
            wallSeconds, samplesPerSecond, weightsSha256, weightsL2, updateL2, history, links, traffic,
            rankTraffic, phases, timeSplit, staleness, clockSpreadMax, stages, batchSizes, branch, memory,
-           largeModel, clients, compression, serving, faults, secondEigenvalue, backdoorAccuracy, epsilon,
-           secureRounds, liars, leftOut, bottleneck, predicted, eventsDropped, notices] = report;
+           largeModel, outside, clients, compression, serving, faults, secondEigenvalue, backdoorAccuracy,
+           epsilon, secureRounds, liars, leftOut, bottleneck, predicted, eventsDropped, notices] = report;
     notices = {"The optimiser's momentum was discarded."};
     status = RunState::Stopped;
     batchSizes = {8, 24};
@@ -113,7 +113,7 @@ inline Report fullReport() {
     rankTraffic = {{400, 800}, {800, 400}};
     timeSplit = {{0.5, 0.25, 1}, {0.125, 1.5, 0.125}};
     phases.resize(2);
-    for (int i = 0; i < kPhases; ++i) phases[1][static_cast<Phase>(i)] = 0.125 * (i + 1);
+    for (int i = 0; i < kBuiltInPhases; ++i) phases[1][static_cast<Phase>(i)] = 0.125 * (i + 1);
     staleness = std::vector<std::int64_t>{1, 2, 1};
     clockSpreadMax = 2;
     stages = {{2, 1.5}, {2, 1}, {1, 0}, 0.25};

@@ -74,6 +74,9 @@ inline std::vector<Event> oneOfEach() {
         WeightsProjected{stamp(-1, 0, 41), 25, {-0.5f, 0.125f, 0.375f}},
         BatchDivided{stamp(0, 21, 42), 8, {32, 32, 64, 128}},
         RunBranched{stamp(-1, 22, 43), 100, "{\"name\": \"Ümlaut\"}"},
+        LabelDefined{stamp(-1, 23, 0), 3, "send", "ring.py", 17},
+        SourceAttached{stamp(-1, 24, 0), "ring.py", "import torch\n"},
+        OutputWritten{stamp(2, 25, 44), "loss 0.5\n"},
         RunEnded{stamp(-1, 10, 14), RunState::Stopped, std::string(70000, 'r')},
     };
 }

@@ -162,7 +162,7 @@ void RunStore::take(const WorldChanged& event, Changes&) {
     for (FaultHappened& fault : listOf<FaultHappened>())
         fault.seconds =
             std::min(fault.seconds, std::max(0.0, secondsAt(event.stamp) - secondsAt(fault.stamp)));
-    run_.relayed.clear();  // all ranks connect anew
+    run_.relayed.clear();  // all ranks reconnect
 }
 
 void RunStore::take(const RouteChosen& event, Changes&) {

@@ -84,7 +84,7 @@ void measureFromSpans(RunVerdict& verdict, const RunStore& store) {
     if (steps == 0) return;
     MeasuredInterval measured{begin, end - begin, steps, {}, store.faults()};
     // A split leaves out its rank's evaluations, during which the others wait.
-    for (const auto& [compute, transfer, waiting] : verdict.timeSplit)
+    for (const auto& [compute, transfer, waiting, idle] : verdict.timeSplit)
         if (compute > 0) measured.seconds = std::min(measured.seconds, compute + transfer + waiting);
     verdict.stepSeconds = measured.seconds / static_cast<double>(steps);
     if (verdict.timeSplit.empty()) return;

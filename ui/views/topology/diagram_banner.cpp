@@ -29,6 +29,8 @@ QString bottleneckNoun(const DiagramScene& scene) {
             return tr("the pipeline bubble");
         case BottleneckKind::Cpu:
             return tr("the CPU");
+        case BottleneckKind::Data:
+            return tr("data loading");
         case BottleneckKind::None:
             break;
     }

@@ -71,7 +71,7 @@ class RemoteReplicas final : public Replicas {
         EventSequence sequence;
         LaneRecorder recorder;
         std::map<Rank, LinkTraffic> sentTo;
-        std::array<double, kPhases> ownSeconds{};  ///< measured by the rank
+        std::array<double, kBuiltInPhases> ownSeconds{};  ///< measured by the rank
         double ownTransferSeconds = 0;
         ReplicaActivity activity;  ///< of the dispatcher, or of a rank that is a whole replica
         void recordSend(RankLane& to, std::int64_t bytes, Nanoseconds begin, Nanoseconds end);
@@ -449,7 +449,7 @@ void RemoteReplicas::RankLane::recordSend(RankLane& to, std::int64_t bytes, Nano
 }
 
 void RemoteReplicas::RankLane::add(const RankFigures& own) {
-    for (std::size_t phase = 0; phase < kPhases; ++phase) ownSeconds[phase] += own.phaseSeconds[phase];
+    for (std::size_t phase = 0; phase < kBuiltInPhases; ++phase) ownSeconds[phase] += own.phaseSeconds[phase];
     ownTransferSeconds += transferSecondsOf(own);
     for (const auto& [to, traffic] : own.sentTo) sentTo[to] += traffic;
 }
@@ -458,7 +458,8 @@ ServingRankFigures RemoteReplicas::RankLane::figures(Picoseconds now) {
     recorder.flush();
     ServingRankFigures figures{recorder.seconds(), sentTo,
                                ownTransferSeconds + activity.finish(now, [](const ExchangePart&) {})};
-    for (std::size_t phase = 0; phase < kPhases; ++phase) figures.phaseSeconds[phase] += ownSeconds[phase];
+    for (std::size_t phase = 0; phase < kBuiltInPhases; ++phase)
+        figures.phaseSeconds[phase] += ownSeconds[phase];
     return figures;
 }
 
