@@ -26,7 +26,8 @@ endfunction()
 rondo_install(rondo-cli worker rondo-worker)
 install(TARGETS rondo-trainer rondo-bench DESTINATION libexec/rondo COMPONENT worker)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/resources/runs ${PROJECT_SOURCE_DIR}/resources/bench ${PROJECT_SOURCE_DIR}/resources/manual
-        ${PROJECT_SOURCE_DIR}/resources/jobs ${PROJECT_SOURCE_DIR}/resources/web DESTINATION share/rondo COMPONENT worker
+        ${PROJECT_SOURCE_DIR}/resources/jobs ${PROJECT_SOURCE_DIR}/resources/web ${PROJECT_SOURCE_DIR}/resources/python
+        ${PROJECT_SOURCE_DIR}/resources/scripts ${PROJECT_SOURCE_DIR}/resources/exercises DESTINATION share/rondo COMPONENT worker
         PATTERN __pycache__ EXCLUDE PATTERN update EXCLUDE PATTERN tsconfig.json EXCLUDE PATTERN .eslintrc.json EXCLUDE)
 if(RONDO_UI)
     rondo_install(rondo desktop rondo)
@@ -57,6 +58,7 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_SECTION science)
 set(CPACK_DEBIAN_WORKER_PACKAGE_NAME rondo-worker)
 set(CPACK_DEBIAN_WORKER_PACKAGE_DEPENDS libopenblas0-pthread)
+set(CPACK_DEBIAN_WORKER_PACKAGE_SUGGESTS python3-torch)
 set(CPACK_COMPONENT_WORKER_DESCRIPTION "distributed machine learning in a terminal
 rondo-cli trains a model with data parallelism, model parallelism or federated
 learning, on a simulated cluster, this computer or the machines of a class. It

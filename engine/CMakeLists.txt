@@ -10,7 +10,7 @@ foreach(folder ${RONDO_FOLDERS_WITH_TORCH})
 endforeach()
 # These folders read settings and files, and write results. They are part of rondo_engine, but are optimised less.
 file(GLOB_RECURSE RONDO_COLD_SOURCES CONFIGURE_DEPENDS settings/*.cpp lessons/*.cpp results/*.cpp estimate/memory/*.cpp
-    training/branch/*.cpp training/checkpoint/*.cpp training/messages/*.cpp shared_cluster/report/*.cpp)
+    training/branch/*.cpp training/checkpoint/*.cpp training/messages/*.cpp shared_cluster/report/*.cpp outside/exercise/*.cpp)
 list(REMOVE_ITEM RONDO_ENGINE_SOURCES ${RONDO_TRAINING_SOURCES} ${RONDO_COLD_SOURCES})
 
 # Gloo must be the one that this LibTorch was built with, so it is looked for beside LibTorch only.

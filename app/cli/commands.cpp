@@ -88,6 +88,8 @@ int carryOut(const Command& command) {
                 return jobsCommand(options);
             },
             [](const QuantizeOptions& options) { return checkAndRun(options, quantizeCommand); },
+            [](const LaunchOptions& options) { return checkAndRun(options, launchCommand); },
+            [](const ExerciseOptions& options) { return checkAndRun(options, exerciseCommand); },
             [](const LessonOptions& options) { return checkAndRun(options, lessonCommand); },
             [](const ScheduleOptions& options) { return checkAndRun(options, scheduleCommand); },
             [](const WatchOptions& options) { return checkAndRun(options, watchCommand); },

@@ -7,6 +7,8 @@ namespace rondo::cli {
 // The commands of rondo-cli itself, which need no LibTorch. Each returns an exit code.
 int answerCommand(const AnswerOptions& options);
 int compareCommand(const CompareOptions& options);
+int exerciseCommand(const ExerciseOptions& options);
+int launchCommand(const LaunchOptions& options);
 int lessonCommand(const LessonOptions& options);
 int planCommand(const PlanOptions& options);
 int predictCommand(const PredictOptions& options);

@@ -107,6 +107,16 @@ CommandFiles filesOf(const JobsOptions& options) {
     return files;
 }
 
+CommandFiles filesOf(const LaunchOptions& options) {
+    return {{{"--record", options.output.record}}, {{"the script", options.script}}};
+}
+
+CommandFiles filesOf(const ExerciseOptions& options) {
+    const auto isScript = [](std::string_view name) { return name.ends_with(".py"); };
+    return {{{"--record", options.output.record}, {"--csv", options.csv}},
+            {{"the solution", options.path}, {"a submission", options.path, isScript, 3}}};
+}
+
 CommandFiles filesOf(const HostOptions& options) {
     CommandFiles files = filesOfTraining(options);
     files.outputs.push_back({"--fingerprint", options.fingerprint});

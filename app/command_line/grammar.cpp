@@ -307,6 +307,68 @@ void addSchedule(Grammar& cli) {
   rondo-cli schedule --file zb_v.csv)");
 }
 
+void addOutputs(Grammar& cli, OutsideOutput& output) {
+    cli.option("--record FILE", output.record,
+               "Record all events in a .rondo file, to open in the window or export");
+    cli.json(output.json);
+    cli.flag("--quiet", output.quiet, "Do not show progress");
+    cli.current().add_flag("--for-window", output.forWindow)->group("");
+}
+
+void addPython(Grammar& cli, std::string& python) {
+    cli.option(
+        "--python FILE", python,
+        "The Python to use. Default: $RONDO_PYTHON, or the first python3 on the PATH that has PyTorch");
+}
+
+void addExercises(Grammar& cli) {
+    using Action = ExerciseOptions::Action;
+    CLI::App& family = cli.family("exercise", "Solve or grade programming exercises on torch.distributed");
+    cli.json(cli.command<ExerciseOptions>("list", "List the built-in exercises", &family).output.json);
+    const auto add = [&](Action action, const char* name, const char* help, const char* path,
+                         const char* pathHelp) -> ExerciseOptions& {
+        auto& options = cli.command<ExerciseOptions>(name, help, &family);
+        options.action = action;
+        cli.option("exercise NAME", options.name, "A built-in exercise, or the folder of your own");
+        cli.option(path, options.path, pathHelp);
+        if (action == Action::Start) return options;
+        addPython(cli, options.python);
+        cli.option("--time-limit", options.timeLimit, "Wall-clock seconds for each world size")
+            ->check(CLI::Range(0.1, 86'400.0))
+            ->capture_default_str();
+        cli.option("--memory-limit", options.memoryLimitGb, "GB that each rank may allocate")
+            ->check(CLI::Range(0.25, 1000.0))
+            ->capture_default_str();
+        return options;
+    };
+    cli.json(
+        add(Action::Start, "start", "Write an exercise's starter file", "folder FOLDER", "Where to write it")
+            .output.json);
+    addOutputs(cli, add(Action::Check, "check", "Check a solution's values, bytes, rounds and time",
+                        "file FILE", "The solution")
+                        .output);
+    auto& grade =
+        add(Action::Grade, "grade", "Grade a folder of submissions as CSV. They run with your rights",
+            "folder FOLDER", "It has a Python file or a subfolder for each student");
+    cli.option("--csv FILE", grade.csv, "Write the grades to this file instead of standard output");
+    cli.json(grade.output.json);
+}
+
+void addOwnCode(Grammar& cli) {
+    cli.section("Your own PyTorch code");
+    auto& launch = cli.command<LaunchOptions>("launch", "Run a torchrun script on the simulated cluster");
+    cli.option("script FILE", launch.script, "A Python script that uses torch.distributed");
+    cli.option("--workers,--nproc-per-node,--nproc_per_node", launch.workers, "The number of ranks")
+        ->capture_default_str();
+    cli.option("--set PATH=VALUE", launch.assignments,
+               "Change the cluster, as in --set cluster.link.gbit_per_s=10. Can be repeated");
+    addPython(cli, launch.python);
+    addOutputs(cli, launch.output);
+    cli.current().footer(R"(Everything after -- goes to the script:
+  rondo-cli launch train.py --workers 8 -- --epochs 1)");
+    addExercises(cli);
+}
+
 void addExperiments(Grammar& cli) {
     cli.section("Experiments");
     addRun(cli);
@@ -541,14 +603,21 @@ Parsed parseCommandLine(int argc, char** argv) {
     app.require_subcommand(1);
     Grammar cli(app);
     addExperiments(cli);
+    addOwnCode(cli);
     addModelsAndRecordings(cli);
     addClasses(cli);
     addTools(cli);
     app.footer(std::string(kOverview) + kManualPointer);  // last, or the commands would inherit it
     takeTypedNumbers(app);
     if (describesItself(app, argc, argv)) return {};
+    // A script's arguments bypass CLI11, which would split those that look like lists.
+    char** const end = argv + argc;
+    char** const dashes = argc > 1 && std::string_view(argv[1]) == "launch"
+                              ? std::find(argv, end, std::string_view("--"))
+                              : end;
     try {
-        app.parse(argc, argv);
+        app.parse(static_cast<int>(dashes - argv), argv);
+        if (dashes != end) std::get<LaunchOptions>(cli.chosen.value()).arguments.assign(dashes + 1, end);
     } catch (const CLI::ParseError& error) {
         // This error doesn't name a mistyped command.
         if (const auto rest = app.remaining(true);

@@ -59,6 +59,31 @@ struct JobsOptions {
     OutputOptions output;  ///< `weights` is a folder
     bool compare = false, sweepCheckpoints = false;
 };
+/// Where the results of a script, an exercise or a trace go.
+struct OutsideOutput {
+    std::string record;  ///< file
+    bool json = false, quiet = false;
+    /// Standard output has only lines of progress, and a line on standard input or its end stops the command.
+    bool forWindow = false;
+};
+struct LaunchOptions {
+    std::string script, python;
+    std::int64_t workers = 4;
+    std::vector<std::string> assignments, arguments;
+    OutsideOutput output;
+};
+struct ExerciseOptions {
+    enum class Action { List, Start, Check, Grade } action = Action::List;
+    std::string name;  ///< or folder
+    std::string path;  ///< the solution, or a folder
+    std::string python, csv;
+    double timeLimit = 30, memoryLimitGb = 1;
+    OutsideOutput output;
+};
+struct ProfilerTraceOptions {
+    std::vector<std::string> paths, whatIf;
+    OutsideOutput output;
+};
 struct HostOptions {
     SettingsOptions settings;
     CheckpointOptions checkpoints;
@@ -183,6 +208,7 @@ using Command =
     std::variant<RunOptions, BranchOptions, JobsOptions, HostOptions, WorkerOptions, ForkServerOptions,
                  WatchOptions, AnswerOptions, ReplayOptions, CompareOptions, ExportOptions,
                  ExportModelOptions, QuantizeOptions, InferOptions, ReconstructOptions, LessonOptions,
-                 PredictOptions, PlanOptions, ScheduleOptions, ProfileOptions, BenchOptions, EngineOptions>;
+                 PredictOptions, PlanOptions, ScheduleOptions, ProfileOptions, BenchOptions, EngineOptions,
+                 LaunchOptions, ExerciseOptions, ProfilerTraceOptions>;
 
 }  // namespace rondo::cli

@@ -305,6 +305,10 @@ std::string reportText(const Report& report) {
     return text;
 }
 
+std::string reportRow(const char* label, const std::string& text) {
+    return row(label, text);
+}
+
 std::string noticeRows(const Report& report) {
     std::string text;
     for (const std::string& notice : report.notices) text += row("notice", withoutCommands(notice));

@@ -11,6 +11,8 @@ namespace rondo::cli {
 /// The report as a table for the terminal, with predicted values beside the measured ones.
 std::string reportText(const Report& report);
 
+/// One row of that table; nothing if `text` is empty.
+std::string reportRow(const char* label, const std::string& text);
 /// A row of that table for each of the report's notices.
 std::string noticeRows(const Report& report);
 

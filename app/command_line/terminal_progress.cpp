@@ -13,6 +13,7 @@
 #include "engine/base/text.h"
 #include "engine/data/data_files.h"
 #include "engine/model/layer_outline.h"
+#include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo::cli {
@@ -74,7 +75,7 @@ void TerminalProgress::take(const Event& event) {
         Overloaded{
             [&](const RunStarted& e) {
                 planned_ = e.plannedSteps;
-                const auto spec = parseRunSpec(e.spec);
+                const auto spec = parseRecordedSpec(e.spec);
                 if (spec && serves(*spec)) planned_ = spec->requests.count;
                 name_ = spec ? spec->name : "Run";
                 modelled_ = spec && spec->weights.modelled;

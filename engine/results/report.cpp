@@ -6,6 +6,7 @@
 #include "engine/algorithms/federated/privacy_summary.h"
 #include "engine/base/json/json_fields.h"
 #include "engine/estimate/predict.h"
+#include "engine/results/outside_report.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
@@ -129,10 +130,12 @@ struct ReportFields {
         io.object("traffic", [&](Io& inner) { traffic(inner, r); });
         io.object("phases", [&](Io& inner) { phases(inner, r.phases); });
         if (io.has("time_split", true))
-            io.objects("time_split", r.timeSplit, [](Io& item, auto& rank) {
+            io.objects("time_split", r.timeSplit, [&](Io& item, auto& rank) {
+                if (r.outside) derived(item, "rank", &rank - r.timeSplit.data());
                 item("compute", rank.compute);
                 item("transfer", rank.transfer);
                 item("waiting", rank.waiting);
+                if (item.has("idle", r.outside != nullptr)) item("idle", rank.idle);
             });
         if (hasPart(io, "bubble_fraction", r.stages)) stages(io, *r.stages);
         io.optional("batch_sizes", r.batchSizes);
@@ -199,6 +202,38 @@ Report abridged(Report report, const ReportLimits& limits) {
     return report;
 }
 
+/// Adds the keys of a script or trace, and removes what it has not measured.
+void writeOutside(const Report& report, json::object& out) {
+    std::vector<std::string_view> unknown{
+        "data",           "rounds",     "test_accuracy", "test_loss", "samples_per_second", "parameters",
+        "weights_sha256", "weights_l2", "update_l2",     "history",   "clock_spread_max",   "predicted"};
+    if (report.spec.origin == RunOrigin::Trace) unknown.insert(unknown.end(), {"traffic", "train_loss"});
+    json::object known;
+    for (auto& member : out)
+        if (std::ranges::count(unknown, std::string_view(member.key())) == 0)
+            known[member.key()] = std::move(member.value());
+    out = std::move(known);
+    json::array found;
+    for (const std::int32_t rank : report.outside->ranks)
+        found.push_back(out["time_split"].at(static_cast<std::size_t>(rank)));
+    out["time_split"] = std::move(found);
+    JsonFieldWriter writer(out);
+    OutsideReport::fields(writer, *report.outside);
+}
+
+/// `time_split` lists only the ranks that were found, but Report::timeSplit is indexed by rank.
+void readOutside(JsonFieldReader& reader, Report& report) {
+    OutsideReport details;
+    OutsideReport::fields(reader, details);
+    std::erase_if(details.ranks,
+                  [&](std::int32_t rank) { return rank < 0 || rank >= std::ssize(report.phases); });
+    std::vector<TimeSplit> byRank(report.phases.size());
+    for (std::size_t i = 0; i < std::min(details.ranks.size(), report.timeSplit.size()); ++i)
+        byRank[static_cast<std::size_t>(details.ranks[i])] = report.timeSplit[i];
+    report.timeSplit = std::move(byRank);
+    report.outside = std::make_shared<const OutsideReport>(std::move(details));
+}
+
 }  // namespace
 
 json::object toJson(const Report& report, const ReportLimits& limits) {
@@ -211,6 +246,7 @@ json::object toJson(const Report& report, const ReportLimits& limits) {
         for (json::value& peak : out["peak_activations"].as_array())
             if (peak.is_double() && peak.get_double() == std::floor(peak.get_double()))
                 peak = std::llround(peak.get_double());
+    if (report.outside) writeOutside(report, out);
     return out;
 }
 
@@ -222,6 +258,7 @@ std::optional<Report> readReport(std::string_view text) {
     Problems ignored;
     JsonFieldReader reader(*object, "report", ignored);
     ReportFields<JsonFieldReader>::all(reader, report);
+    if (isOutside(report.spec)) readOutside(reader, report);
     if (const json::value* data = object->if_contains("data"))
         if (auto schema = schemaFrom(*data, "report")) report.data = *std::move(schema);
     if (const json::value* predicted = object->if_contains("predicted"); predicted && predicted->is_object())

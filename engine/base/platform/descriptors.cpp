@@ -20,6 +20,10 @@ bool openPipe(int (&ends)[2]) {
     return ::pipe2(ends, O_CLOEXEC) == 0;
 }
 
+bool openSocketPair(int (&ends)[2]) {
+    return ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) == 0;
+}
+
 int openUnnamedFile(const std::string& folder) {
     return ::open(folder.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0666);
 }

@@ -12,6 +12,8 @@ namespace rondo::platform {
 
 /// Opens a pipe: ends[0] reads, ends[1] writes.
 bool openPipe(int (&ends)[2]);
+/// Opens two local stream sockets that are connected to each other.
+bool openSocketPair(int (&ends)[2]);
 
 /// Opens a new file in `folder` for writing. It has no name, so nothing is left behind if the process dies.
 /// Fails on file systems that do not support this.

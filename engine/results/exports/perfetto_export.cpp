@@ -10,11 +10,13 @@
 
 #include "engine/algorithms/large_transfer.h"
 #include "engine/base/svg.h"
+#include "engine/events/labels.h"
 #include "engine/events/pass_messages.h"
 #include "engine/results/exports/exported_shards.h"
 #include "engine/results/exports/perfetto_format.h"
 #include "engine/results/exports/run_export.h"
 #include "engine/results/exports/span_name.h"
+#include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
@@ -81,6 +83,8 @@ class PerfettoExport final : public RunExport {
     void take(const Event& event) override {
         if (const auto* started = std::get_if<RunStarted>(&event))
             start(*started);
+        else if (const auto* label = std::get_if<LabelDefined>(&event))
+            labels_.push_back(*label);
         else if (const auto* span = std::get_if<Span>(&event))
             keep(*span);
         else if (const auto* message = std::get_if<Message>(&event))
@@ -211,7 +215,7 @@ class PerfettoExport final : public RunExport {
     void start(const RunStarted& started) {
         describeRun(nameOfRun(started));
         shards_ = shardNamesOf(started);
-        const auto spec = parseRunSpec(started.spec);
+        const auto spec = parseRecordedSpec(started.spec);
         largeModel_ = spec && traitsOf(*spec).represented;
     }
 
@@ -220,6 +224,8 @@ class PerfettoExport final : public RunExport {
         const std::string_view phase = exportedName(slice.phase, slice.fused, slice.transferOnly);
         if (const auto transfer = largeTransferOf(slice.bucket); transfer && largeModel_)
             return nameOf(*transfer);
+        if (const LabelDefined* label = labelOf(labels_, slice.bucket))
+            return *shardWords_.insert(std::string(phase) + ' ' + labelText(*label)).first;
         if (!shards_ || slice.bucket < 0 || slice.phase == Phase::Wait) return phase;
         const std::string name = shards_->name(slice.bucket);
         return *shardWords_.insert(slice.phase == Phase::Synchronise ? name : std::string(phase) + ' ' + name)
@@ -281,7 +287,8 @@ class PerfettoExport final : public RunExport {
     void noteIndices(pbf_builder<TrackEvent>& event, const auto& item) const {
         if (item.step != kNone) note(event, Note::Step, std::int64_t{item.step} + 1);
         if (item.microBatch != kNone) note(event, Note::MicroBatch, item.microBatch);
-        if (item.bucket != kNone && !shards_ && !largeModel_) note(event, Note::Bucket, item.bucket);
+        if (item.bucket != kNone && !shards_ && !largeModel_ && labels_.empty())
+            note(event, Note::Bucket, item.bucket);
         if (item.chunk != kNone) note(event, Note::Chunk, item.chunk);
     }
 
@@ -336,6 +343,7 @@ class PerfettoExport final : public RunExport {
 
     bool runDescribed_ = false, largeModel_ = false;
     std::optional<ShardNames> shards_;
+    std::vector<LabelDefined> labels_;
     std::unordered_set<std::string> shardWords_;  ///< keeps the words that `names_` points to
     std::unordered_set<std::int32_t> described_;
     std::map<std::pair<const char*, std::int32_t>, std::uint64_t> names_;

@@ -1,0 +1,140 @@
+#include <algorithm>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+
+#include "app/cli/commands.h"
+#include "app/cli/outside_command.h"
+#include "app/command_line/program.h"
+#include "engine/base/json/json_fields.h"
+#include "engine/base/plain_number.h"
+#include "engine/base/scope_exit.h"
+#include "engine/base/text.h"
+#include "engine/base/text_columns.h"
+#include "engine/outside/exercise/exercise_check.h"
+
+namespace rondo::cli {
+
+namespace {
+
+int listExercises(OutsideCommand& command) {
+    boost::json::array list;
+    std::vector<std::vector<std::string>> lines;
+    for (const Exercise& exercise : builtInExercises()) {
+        list.push_back(boost::json::object{
+            {"name", exercise.name}, {"title", exercise.title}, {"summary", exercise.summary}});
+        lines.push_back({exercise.name, exercise.summary});
+    }
+    command.printResult(boost::json::object{{"exercises", list}}, inColumns(lines, 1));
+    return kDone;
+}
+
+int writeStarter(const Exercise& exercise, const ExerciseOptions& options, OutsideCommand& command) {
+    const std::string file = valueOrThrow(startExercise(exercise, options.path));
+    command.printResult(
+        boost::json::object{{"exercise", exercise.name}, {"file", file}},
+        "Wrote " + file +
+            ", which begins with the statement. To check your solution, run:\n  rondo-cli exercise check " +
+            options.name + ' ' + file + '\n');
+    return kDone;
+}
+
+ScriptLaunch limitedLaunch(const std::string& file, const ExerciseOptions& options, OutsideCommand& command) {
+    ScriptLaunch launch = command.launchOf(file, options.python);
+    launch.maxSeconds = options.timeLimit;
+    launch.maxBytes = static_cast<std::int64_t>(options.memoryLimitGb * 1e9);
+    return launch;
+}
+
+boost::json::object checkJson(const ExerciseCheck& check, const std::string& file) {
+    boost::json::object json{{"file", file}};
+    JsonFieldWriter writer(json);
+    ExerciseCheck::fields(writer, check);
+    return json;
+}
+
+int checkOneSolution(const Exercise& exercise, const ExerciseOptions& options, OutsideCommand& command) {
+    const auto [check, shown] = checkSolution(exercise, limitedLaunch(options.path, options, command));
+    const bool recorded = command.record(shown.run, shown.report);
+    std::vector<std::vector<std::string>> lines{{"", "ranks", "yours", "target", ""}};
+    for (const CostCheck& cost : check.costs)
+        lines.push_back({cost.title(), std::to_string(cost.workers), cost.textOf(cost.measured),
+                         cost.textOf(cost.target), cost.passed ? "ok" : "too high"});
+    boost::json::object json = checkJson(check, options.path);
+    JsonFieldWriter(json).optional("problem", shown.report.outside->problem);
+    command.printResult(json, (check.costs.empty() ? "" : inColumns(lines, 1)) + check.feedback + '\n');
+    return check.passed && recorded ? kDone : kRunFailed;
+}
+
+/// Runs in an empty folder, so that stray files do not land among the submissions.
+ExerciseCheck gradeSubmission(const Exercise& exercise, ScriptLaunch launch) {
+    if (launch.script.empty())
+        return {.exercise = exercise.name,
+                .feedback = "The folder needs exactly one Python file, or one named " +
+                            solutionFileOf(exercise, {}) + '.'};
+    if (const auto source = readScript(launch.script); !source)
+        return {.exercise = exercise.name, .feedback = source.error()};
+    launch.folder = std::filesystem::temp_directory_path() / "rondo-grade-XXXXXX";
+    if (!::mkdtemp(launch.folder.data()))
+        throw std::system_error(errno, std::generic_category(), launch.folder);
+    const ScopeExit removeFolder([&] {
+        std::error_code ignored;
+        std::filesystem::remove_all(launch.folder, ignored);
+    });
+    launch.onOutput = {};
+    launch.onProgress = {};
+    return checkSolution(exercise, launch).check;
+}
+
+/// Each cost is the worst ratio to its target over the world sizes.
+std::string gradeRow(const std::string& student, const ExerciseCheck& check) {
+    std::string row = csvCell(student) + (check.passed ? ",1" : ",0") + (check.correct ? ",1," : ",0,");
+    for (const std::string_view name : namesOf(ExerciseCost{})) {
+        std::optional<double> worst;
+        for (const CostCheck& cost : check.costs)
+            if (check.correct && nameOf(cost.cost) == name && cost.target > 0)
+                worst = std::max(worst.value_or(0), cost.measured / cost.target);
+        row += (worst ? plainNumber(std::round(*worst * 1000) / 1000) : "") + ',';
+    }
+    return row + csvCell(check.feedback) + '\n';
+}
+
+int gradeSubmissions(const Exercise& exercise, const ExerciseOptions& options, OutsideCommand& command) {
+    const auto submissions = valueOrThrow(submissionsIn(exercise, options.path));
+    std::string csv = "student,passed,correct,";
+    for (const std::string_view name : namesOf(ExerciseCost{})) csv.append(name).append("_ratio,");
+    csv += "feedback\n";
+    boost::json::array grades;
+    for (const auto& [student, file] : submissions) {
+        command.showProgress("Grading " + std::to_string(grades.size() + 1) + " of " +
+                             std::to_string(submissions.size()));
+        const ExerciseCheck check = gradeSubmission(exercise, limitedLaunch(file, options, command));
+        if (command.stopToken().stop_requested()) break;
+        csv += gradeRow(student, check);
+        grades.emplace_back(checkJson(check, file)).as_object()["student"] = student;
+    }
+    // Partial grades are printed, and do not replace an earlier file.
+    const bool complete = grades.size() == submissions.size();
+    const bool saved = complete && !options.csv.empty() && writeFile(options.csv, csv);
+    command.printResult(
+        boost::json::object{{"exercise", exercise.name}, {"submissions", grades}},
+        saved ? "Wrote " + counted(grades.size(), "grade") + " to " + options.csv + ".\n" : csv);
+    if (!complete)
+        std::fprintf(stderr, "rondo-cli: stopped after %zu of %zu submissions\n", grades.size(),
+                     submissions.size());
+    return complete && (saved || options.csv.empty()) ? kDone : kRunFailed;
+}
+
+}  // namespace
+
+int exerciseCommand(const ExerciseOptions& options) {
+    using Action = ExerciseOptions::Action;
+    OutsideCommand command(options.output);
+    if (options.action == Action::List) return listExercises(command);
+    const Exercise exercise = valueOrThrow(findExercise(options.name));
+    if (options.action == Action::Start) return writeStarter(exercise, options, command);
+    if (options.action == Action::Check) return checkOneSolution(exercise, options, command);
+    return gradeSubmissions(exercise, options, command);
+}
+
+}  // namespace rondo::cli

@@ -1,0 +1,14 @@
+#pragma once
+
+#include <string>
+
+#include "engine/results/report.h"
+
+namespace rondo::cli {
+
+/// The report of a script or trace, for the terminal.
+std::string outsideText(const Report& report);
+/// Why a script failed, what each rank was doing, and what to try.
+std::string failureText(const Report& report);
+
+}  // namespace rondo::cli

@@ -1,0 +1,31 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "engine/base/result.h"
+#include "engine/settings/spec/run_spec.h"
+
+namespace rondo {
+
+/// A programming exercise: a folder with exercise.json, statement.md, starter.py and check.py.
+struct Exercise {
+    std::string name, folder;
+    std::string title, summary;
+    std::int64_t number = 0;    ///< its place in the list
+    std::vector<RunSpec> runs;  ///< one for each world size that is checked
+};
+
+/// In their order.
+std::vector<Exercise> builtInExercises();
+/// A built-in exercise by its name, or a teacher's by its folder. It runs none of the exercise's code.
+Result<Exercise> findExercise(const std::string& nameOrFolder);
+
+/// The file in `folder` in which the exercise is solved.
+std::string solutionFileOf(const Exercise& exercise, const std::string& folder);
+/// Writes that file, which begins with the statement. It never replaces one.
+Result<std::string> startExercise(const Exercise& exercise, const std::string& folder);
+/// The exercise that the first line of such a file names; empty for any other script.
+std::string exerciseNamedIn(const std::string& source);
+
+}  // namespace rondo

@@ -1,0 +1,247 @@
+#include "engine/outside/script/launch.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <set>
+#include <sstream>
+
+#include "engine/base/plain_number.h"
+#include "engine/base/quantity.h"
+#include "engine/base/resources.h"
+#include "engine/base/text.h"
+#include "engine/base/text_file.h"
+#include "engine/outside/script/mistakes.h"
+#include "engine/outside/script/script_world.h"
+#include "engine/settings/outside_settings.h"
+
+namespace rondo {
+
+namespace {
+
+std::string normalPath(const std::string& path) {
+    return std::filesystem::absolute(path).lexically_normal().string();
+}
+
+/// The executables of this name on the PATH, or the one at this path.
+std::vector<std::string> executablesNamed(const std::string& name) {
+    const char* path = std::getenv("PATH");
+    std::istringstream folders(name.find('/') != std::string::npos ? "." : path ? path : "/usr/bin");
+    std::vector<std::string> found;
+    std::set<std::filesystem::path> seen;
+    std::error_code error;
+    for (std::string folder; std::getline(folders, folder, ':');) {
+        const std::string file = normalPath(std::filesystem::path(folder) / name);
+        if (::access(file.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(file, error) &&
+            seen.insert(std::filesystem::canonical(folder, error)).second)
+            found.push_back(file);
+    }
+    return found;
+}
+
+/// One launch: the Python process, and a world for the script or for each of its spawns.
+class ScriptSession {
+  public:
+    explicit ScriptSession(const ScriptLaunch& launch)
+        : launch_(launch),
+          mainFile_(normalPath(launch.shownSource.empty() ? launch.script : launch.shownSource)),
+          mainText_(valueOrThrow(readScript(mainFile_))),
+          world_(std::make_unique<ScriptWorld>(launch.spec, launch.records)) {}
+
+    ScriptOutcome run() {
+        try {
+            startPython();
+            runWorlds();
+        } catch (const MistakeFound& found) {
+            return finish(RunState::Failed, found.what(), found.mistake);
+        } catch (const ScriptInterrupted&) {
+            return interrupted();
+        } catch (const BadInput&) {
+            throw;
+        } catch (const std::runtime_error& error) {
+            return finish(RunState::Failed, std::string("The run failed: ") + error.what() + '.');
+        }
+        return finish(RunState::Finished, {});
+    }
+
+  private:
+    using Action = RankRequest::Action;
+
+    void startPython() {
+        const char* fromEnvironment = std::getenv("RONDO_PYTHON");
+        const std::string chosen =
+            launch_.python.empty() && fromEnvironment ? fromEnvironment : launch_.python;
+        const std::string name = chosen.empty() ? "python3" : chosen;
+        std::string reasons;
+        for (const std::string& python : executablesNamed(name)) {
+            const std::string reason = tryPython(python);
+            if (reason.empty()) return;
+            reasons.append(python).append(" ").append(reason).append(". ");
+        }
+        throw BadInput(Problem{
+            "",
+            (reasons.empty() ? name + " was not found. " : reasons) +
+                "Scripts need Python with PyTorch: run `sudo apt install python3-torch` or `pip install "
+                "torch`, or choose another Python with --python or the environment variable RONDO_PYTHON."});
+    }
+
+    /// Returns why this Python cannot be used; empty if it is running.
+    std::string tryPython(const std::string& python) {
+        const std::string entry = resourcesFolder() + "/python/rondo_launch.py";
+        if (!std::filesystem::exists(entry))
+            throw BadInput(Problem{entry, "this file is missing; reinstall Rondo"});
+        std::vector<std::string> command{python, entry, std::to_string(launch_.spec.workers),
+                                         std::to_string(launch_.maxBytes), normalPath(launch_.script)};
+        command.insert(command.end(), launch_.arguments.begin(), launch_.arguments.end());
+        const auto onOutput = [this](const std::string& line, bool isError) {
+            world_->print(line);
+            if (launch_.onOutput) launch_.onOutput(line, isError);
+        };
+        python_.emplace(std::move(command), launch_.folder,
+                        PythonProcess::Listener{onOutput, [this] { return shouldStop(); }});
+        try {
+            return python_->receive().back().text;
+        } catch (const std::runtime_error&) {
+            return "does not work as Python 3";
+        }
+    }
+
+    bool shouldStop() {
+        const Nanoseconds now = steadyNow();
+        if (launch_.onProgress && now - lastProgress_ > std::chrono::milliseconds(200)) {
+            lastProgress_ = now;
+            const std::string steps = world_->steps() > 0 ? counted(world_->steps(), "step") + ", " : "";
+            launch_.onProgress(imported_ ? steps + quantityText(secondsOf(world_->now()), Quantity::Time) +
+                                               " simulated"
+                                         : "Importing PyTorch");
+        }
+        return launch_.stop.stop_requested() || (launch_.maxSeconds && wallSeconds() > *launch_.maxSeconds);
+    }
+
+    double wallSeconds() const { return imported_ ? secondsOf(steadyNow() - *imported_) : 0; }
+
+    void runWorlds() {
+        imported_ = steadyNow();
+        std::vector<RankRequest> requests = runAlone({{"rank", 0}});
+        if (requests.back().action != Action::Spawn) return world_->run(*python_, std::move(requests));
+        while (requests.back().action == Action::Spawn || requests.back().action == Action::Clock) {
+            const bool spawns = requests.back().action == Action::Spawn;
+            if (spawns) spawn(requests.back());
+            requests = runAlone(spawns ? boost::json::object() : launcherAnswer());
+        }
+        if (requests.back().action == Action::Fail)
+            throw MistakeFound(reportedMistake(Rank{0}, requests.back()));
+    }
+
+    boost::json::object launcherAnswer() const {
+        return {{"rank", 0}, {"now_ns", nanosecondsOf(launcherTime_).count()}};
+    }
+    void advanceLauncher(Picoseconds time) { launcherTime_ = std::min(launcherTime_ + time, kLongestRun); }
+
+    /// Runs the script's first process until it is clear whether it is a rank or spawns the ranks.
+    std::vector<RankRequest> runAlone(boost::json::object answer) {
+        constexpr std::size_t kMaxRequests = 100'000;
+        std::vector<RankRequest> requests;
+        do {
+            for (RankRequest& request : python_->exchange(answer)) {
+                advanceLauncher(requestedTime(request, launch_.spec.cluster, Rank{0}));
+                requests.push_back(std::move(request));
+            }
+            answer = launcherAnswer();
+        } while (requests.back().action == Action::Clock && requests.size() < kMaxRequests);
+        return requests;
+    }
+
+    void spawn(RankRequest request) {
+        const double ranks = request.amount.value_or(0);
+        if (ranks < 1 || ranks > kMaxScriptRanks) {
+            request.text = "spawns " + plainNumber(ranks) + " processes, but a script can have 1 to " +
+                           std::to_string(kMaxScriptRanks) + " ranks";
+            throw MistakeFound(reportedMistake(Rank{0}, request));
+        }
+        RunSpec spec = launch_.spec;
+        spec.workers = static_cast<std::int64_t>(ranks);
+        std::erase_if(spec.cluster.overrides,
+                      [&](const WorkerOverride& own) { return own.worker >= spec.workers; });
+        world_ = std::make_unique<ScriptWorld>(spec, launch_.records);
+        if (++spawns_ > 1)
+            world_->record().warn("The script spawned its ranks " + std::to_string(spawns_) +
+                                  " times. The report covers the last spawn.");
+        if (spec.workers != launch_.spec.workers)
+            world_->record().warn("The script spawned " + counted(spec.workers, "rank") +
+                                  " itself, so the setting of " + counted(launch_.spec.workers, "worker") +
+                                  " did not apply.");
+        world_->run(*python_, {});
+        advanceLauncher(world_->now());
+    }
+
+    ScriptOutcome interrupted() {
+        const auto position = imported_ ? python_->position() : std::nullopt;
+        const std::string where =
+            position && !position->file.empty()
+                ? " while rank " + std::to_string(world_->runningRank().value) + " was" + atPlaceOf(*position)
+                : "";
+        if (!launch_.stop.stop_requested())
+            return finish(RunState::Failed, "The script exceeded its time limit of " +
+                                                plainNumber(launch_.maxSeconds.value_or(0)) + " s" + where +
+                                                '.');
+        world_->record().warn("The script was stopped" + where + '.');
+        return finish(RunState::Stopped, {});
+    }
+
+    void attachSources(const std::optional<ScriptMistake>& mistake) {
+        constexpr std::size_t kMaxFiles = 50;
+        std::set<std::string> files;
+        if (mistake)
+            for (const RankAtFault& rank : mistake->ranks) files.insert(rank.file);
+        for (const LabelDefined& label : world_->record().labels())
+            if (files.size() < kMaxFiles) files.insert(label.file);
+        files.erase(mainFile_);
+        world_->record().attach(SourceAttached{{}, mainFile_, mainText_});
+        for (const std::string& file : files)
+            if (const auto text = readScript(file)) world_->record().attach(SourceAttached{{}, file, *text});
+    }
+
+    ScriptOutcome finish(RunState status, const std::string& error,
+                         const std::optional<ScriptMistake>& mistake = {}) {
+        if (python_) python_->flushOutput();
+        python_.reset();
+        attachSources(mistake);
+        Report report = world_->finish(mistake);
+        report.status = status;
+        report.error = error;
+        report.wallSeconds = wallSeconds();
+        if (status == RunState::Failed) report.bottleneck = {.text = error};
+        if (status == RunState::Finished && report.traffic.messages == 0)
+            report.notices.emplace_back(
+                "The ranks sent nothing to each other. Check that there are several workers, and that the "
+                "script calls init_process_group() and takes its distributed path.");
+        return {std::move(world_->record()), std::move(report), world_->targets()};
+    }
+
+    const ScriptLaunch& launch_;
+    const std::string mainFile_, mainText_;
+    std::unique_ptr<ScriptWorld> world_;
+    std::optional<PythonProcess> python_;
+    std::optional<Nanoseconds> imported_;
+    Nanoseconds lastProgress_{0};
+    Picoseconds launcherTime_{0};
+    int spawns_ = 0;
+};
+
+}  // namespace
+
+ScriptOutcome launchScript(const ScriptLaunch& launch) {
+    return ScriptSession(launch).run();
+}
+
+Result<std::string> readScript(const std::string& file) {
+    constexpr std::size_t kMaxBytes = 2'000'000;
+    if (std::error_code error; std::filesystem::is_other(file, error))
+        return Problem{file, "a script must be a regular file"};
+    return readTextFile(file, kMaxBytes, "a script");
+}
+
+}  // namespace rondo

@@ -1,0 +1,185 @@
+#include "engine/outside/script/mistakes.h"
+
+#include <algorithm>
+
+#include "engine/base/quantity.h"
+#include "engine/base/rank_list.h"
+#include "engine/events/labels.h"
+
+namespace rondo {
+
+namespace {
+
+std::string rankCalled(Rank rank) {
+    return "rank " + std::to_string(rank.value);
+}
+
+std::string elementsText(std::int64_t count, const std::string& dtype) {
+    return groupedDigits(count) + ' ' + dtype + (count == 1 ? " element" : " elements");
+}
+
+/// `what` continues "calls send()" for each of the two.
+[[noreturn]] void throwMismatch(const PostedCall& first, const PostedCall& second,
+                                FunctionRef<std::string(const RankRequest&)> what, const char* advice) {
+    ScriptMistake mistake{MistakeKind::Mismatch, "Mismatch: ", advice, {}};
+    for (const PostedCall* call : {&first, &second}) {
+        const RankRequest& request = call->request;
+        const std::string doing = "calls " + request.name + "()" + what(request);
+        mistake.text += rankCalled(call->rank) + ' ' + doing + atPlaceOf(request) +
+                        (mistake.ranks.empty() ? ", but " : ".");
+        mistake.ranks.push_back({call->rank.value, request.file, request.line, doing});
+    }
+    throw MistakeFound(std::move(mistake));
+}
+
+std::string waitText(const BlockedRank& blocked) {
+    const RankRequest& call = blocked.call.request;
+    return "in " + call.name + "()" + atPlaceOf(blocked.wait);
+}
+
+/// "ranks 0–2 wait in barrier() at a.py:7, and rank 3 waits in recv() at a.py:9"
+std::string whoWaitsWhere(const std::vector<BlockedRank>& blocked) {
+    constexpr std::size_t kMaxPlaces = 3;
+    std::vector<std::pair<std::string, std::vector<std::int32_t>>> places;
+    for (const BlockedRank& rank : blocked) {
+        const std::string text = waitText(rank);
+        const auto known =
+            std::ranges::find_if(places, [&](const auto& place) { return place.first == text; });
+        (known == places.end() ? places.emplace_back(text, 0) : *known)
+            .second.push_back(rank.call.rank.value);
+    }
+    std::string text;
+    for (std::size_t i = 0; i < std::min(places.size(), kMaxPlaces); ++i) {
+        const auto& [place, ranks] = places[i];
+        text += (i == 0                   ? ""
+                 : i + 1 == places.size() ? ", and "
+                                          : ", ") +
+                rankListText(ranks) + (ranks.size() == 1 ? " waits " : " wait ") + place;
+    }
+    return places.size() > kMaxPlaces ? text + ", and others wait elsewhere" : text;
+}
+
+/// Advice if a send and a receive name each other's ranks and still do not match.
+std::string nearMissAmong(const std::vector<BlockedRank>& blocked) {
+    for (const BlockedRank& sender : blocked)
+        for (const BlockedRank& receiver : blocked) {
+            const RankRequest &send = sender.call.request, &receive = receiver.call.request;
+            if (send.kind != CallKind::Send || receive.kind != CallKind::Receive ||
+                send.peer != receiver.call.rank || receive.peer != sender.call.rank)
+                continue;
+            if (send.tag == receive.tag) return "A send and its receive must use the same process group.";
+            return "The tags differ: " + rankCalled(sender.call.rank) + " sends with tag " +
+                   std::to_string(send.tag) + ", but " + rankCalled(receiver.call.rank) + " expects tag " +
+                   std::to_string(receive.tag) + '.';
+        }
+    return {};
+}
+
+std::string deadlockAdvice(const std::vector<BlockedRank>& blocked) {
+    if (std::string advice = nearMissAmong(blocked); !advice.empty()) return advice;
+    const auto allAre = [&](CallKind kind) {
+        return std::ranges::all_of(
+            blocked, [kind](const BlockedRank& rank) { return rank.call.request.kind == kind; });
+    };
+    if (allAre(CallKind::Send))
+        return "A send completes only when its receive has been posted. Use isend() and wait after "
+               "receiving, or let odd ranks receive first.";
+    if (allAre(CallKind::Receive))
+        return "No rank reaches its send. Use irecv() and wait after sending, or let one rank send first.";
+    if (std::ranges::all_of(blocked, [](const BlockedRank& rank) { return rank.call.isMessage(); }))
+        return "Each send needs a receive that names its sender. Check the source and destination ranks.";
+    return "All members of a group must call its collectives in the same order, and all ranks must call "
+           "every new_group().";
+}
+
+}  // namespace
+
+std::string atPlaceOf(const RankRequest& request) {
+    return request.file.empty() ? "" : " at " + sourcePlace(request.file, request.line);
+}
+
+void checkCallsAgree(const PostedCall& first, const PostedCall& second) {
+    const RankRequest &a = first.request, &b = second.request;
+    if (!first.isMessage() && a.kind != b.kind)
+        throwMismatch(
+            first, second, [](const RankRequest&) { return std::string(); },
+            "All members of a group must call the same collectives in the same order.");
+    if (a.dtype != b.dtype)
+        throwMismatch(
+            first, second, [](const RankRequest& call) { return " with " + call.dtype; },
+            "The tensors must have the same dtype. A real backend would reinterpret the bytes without a "
+            "warning.");
+    if (a.elements != b.elements)
+        throwMismatch(
+            first, second,
+            [](const RankRequest& call) { return " with " + elementsText(call.elements, call.dtype); },
+            "The tensors must have the same size. A real backend would hang, crash or return wrong data.");
+    if (a.op != b.op)
+        throwMismatch(
+            first, second, [](const RankRequest& call) { return " with ReduceOp." + call.op; },
+            "All ranks must use the same reduction.");
+    if (!first.isMessage() && a.peer != b.peer)
+        throwMismatch(
+            first, second, [](const RankRequest& call) { return " with root " + rankCalled(call.peer); },
+            "All ranks must name the same src or dst.");
+}
+
+void checkSplitsAgree(const MatchedCalls& collective) {
+    for (std::size_t from = 0; from < collective.size(); ++from)
+        for (std::size_t to = 0; to < collective[from]->request.sends.size(); ++to) {
+            const PostedCall& sender = *collective[from];
+            if (sender.request.sends[to] == collective[to]->request.receives[from]) continue;
+            const PostedCall receiver =
+                *collective[to];  // a copy, which tells the roles apart if one rank has both
+            const auto what = [&](const RankRequest& call) {
+                return &call == &sender.request ? " with " + elementsText(call.sends[to], call.dtype) +
+                                                      " for " + rankCalled(receiver.rank)
+                                                : " with room for " + groupedDigits(call.receives[from]);
+            };
+            throwMismatch(sender, receiver, what,
+                          "Each output split must have the size of the matching input split.");
+        }
+}
+
+ScriptMistake reportedMistake(Rank rank, const RankRequest& failure) {
+    const std::string who = failure.file.empty()
+                                ? "Rank " + std::to_string(rank.value)
+                                : "At " + sourcePlace(failure.file, failure.line) + ", " + rankCalled(rank);
+    const char* advice = failure.problem == MistakeKind::NeverWaited
+                             ? "Keep the handle that an asynchronous call returns, and call its wait() "
+                               "before you use the tensor or exit."
+                             : "";
+    const bool punctuated =
+        !failure.text.empty() && std::string_view(".?!").find(failure.text.back()) != std::string_view::npos;
+    return {failure.problem,
+            who + ' ' + failure.text + (punctuated ? "" : "."),
+            advice,
+            {{rank.value, failure.file, failure.line, failure.text}}};
+}
+
+ScriptMistake explainDeadlock(const std::vector<BlockedRank>& blocked,
+                              const std::map<Rank, RankRequest>& exited) {
+    ScriptMistake mistake{
+        MistakeKind::Deadlock, "Deadlock: " + whoWaitsWhere(blocked), deadlockAdvice(blocked), {}};
+    for (const auto& [call, wait, awaited] : blocked)
+        mistake.ranks.push_back({call.rank.value, wait.file, wait.line,
+                                 "waits in " + call.request.name + "() for " + rankListText(awaited),
+                                 awaited});
+    std::vector<std::int32_t> gone;
+    for (const auto& entry : exited)
+        if (std::ranges::any_of(blocked, [&](const BlockedRank& rank) {
+                return std::ranges::count(rank.awaited, entry.first.value) > 0;
+            }))
+            gone.push_back(entry.first.value);
+    if (!gone.empty()) {
+        mistake.text += ", but " + rankListText(gone) + (gone.size() == 1 ? " has" : " have") +
+                        " already exited" + atPlaceOf(exited.at(Rank{gone.front()}));
+        mistake.advice =
+            "Look for an early return, a call inside `if rank == …`, or a loop whose length differs between "
+            "ranks.";
+    }
+    mistake.text += '.';
+    return mistake;
+}
+
+}  // namespace rondo

@@ -1,0 +1,37 @@
+#pragma once
+
+#include <map>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+#include "engine/outside/script/call_matcher.h"
+
+// Finds the words for what went wrong in a script.
+namespace rondo {
+
+struct MistakeFound : std::runtime_error {
+    explicit MistakeFound(ScriptMistake found) : std::runtime_error(found.text), mistake(std::move(found)) {}
+    ScriptMistake mistake;
+};
+
+// These throw MistakeFound.
+void checkCallsAgree(const PostedCall& first, const PostedCall& second);
+void checkSplitsAgree(const MatchedCalls& collective);
+
+/// A mistake that the rank has reported itself.
+ScriptMistake reportedMistake(Rank rank, const RankRequest& failure);
+
+struct BlockedRank {
+    const PostedCall& call;
+    const RankRequest& wait;
+    std::vector<std::int32_t> awaited;
+};
+/// `exited` has the last request of each rank that is gone. `blocked` must not be empty.
+ScriptMistake explainDeadlock(const std::vector<BlockedRank>& blocked,
+                              const std::map<Rank, RankRequest>& exited);
+
+/// " at ring.py:17"; empty if the place is unknown.
+std::string atPlaceOf(const RankRequest& request);
+
+}  // namespace rondo

@@ -1,0 +1,52 @@
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <string>
+
+#include "engine/outside/script/port_network.h"
+
+namespace rondo {
+
+/// Lets one fiber sleep until a condition holds.
+class FiberCondition {
+  public:
+    void await(Scheduler& scheduler, FunctionRef<bool()> holds);
+    /// Makes the fiber, if it sleeps, check its condition again.
+    void notify(Scheduler& scheduler);
+
+  private:
+    std::optional<FiberId> sleeper_;
+};
+
+/// Sends the messages of a script's collectives, with the engine's own algorithms on shape-only values. A
+/// group's collectives run one after the other, as on an NCCL stream.
+class ScriptCollectives {
+  public:
+    ScriptCollectives(Scheduler& scheduler, PortNetwork& network, std::function<void(PostedCall&)> onComplete)
+        : scheduler_(scheduler), network_(network), onComplete_(std::move(onComplete)) {}
+    void enqueue(MatchedCalls calls);
+
+  private:
+    class Member;
+    struct Inbox {
+        std::map<Rank, int> arrived;  ///< messages that the member has not taken yet, by sender
+        std::vector<bool> delivered;  ///< of its own sends, by ticket
+        FiberCondition changed;
+    };
+    struct Stream {
+        std::deque<MatchedCalls> queue;  ///< the first is running
+        std::vector<Inbox> inboxes;      ///< by member
+        std::size_t unfinished = 0;
+    };
+    void startNext(Stream& stream);
+    void runMember(Stream& stream, Rank member);
+
+    Scheduler& scheduler_;
+    PortNetwork& network_;
+    std::function<void(PostedCall&)> onComplete_;
+    std::map<std::string, Stream> streams_;  ///< by group
+};
+
+}  // namespace rondo

@@ -1,0 +1,206 @@
+#include "engine/outside/script/script_world.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "engine/outside/script/mistakes.h"
+#include "engine/outside/script/script_verdict.h"
+
+namespace rondo {
+
+Picoseconds requestedTime(const RankRequest& request, const ClusterSpec& cluster, Rank rank) {
+    const double amount = std::max(0.0, request.amount.value_or(0));
+    if (request.action == RankRequest::Action::Sleep) return picosecondsOf(amount);
+    if (request.action != RankRequest::Action::Compute) return Picoseconds{0};
+    const auto own = std::ranges::find(cluster.overrides, rank.value, &WorkerOverride::worker);
+    return picosecondsOf(amount /
+                         (cluster.deviceGflops * 1e9 * (own == cluster.overrides.end() ? 1 : own->speed)));
+}
+
+ScriptWorld::ScriptWorld(const RunSpec& spec, bool records)
+    : record_(spec, records),
+      network_(scheduler_, spec, transferObserver()),
+      matcher_(static_cast<int>(spec.workers)),
+      collectives_(scheduler_, network_, [this](PostedCall& call) { complete(call); }) {
+    for (Rank rank{0}; rank.value < spec.workers; ++rank.value) ranks_.push_back({{record_, rank}});
+}
+
+PortNetwork::Observer ScriptWorld::transferObserver() {
+    const auto started = [this](const PortNetwork::Transfer& transfer) {
+        for (const PostedCall* end : {transfer.sender.get(), transfer.receiver.get()})
+            ranks_[end->rank.index()].lanes.transfer(transfer.begin, transfer.end, end->label);
+    };
+    const auto arrived = [this](const PortNetwork::Transfer& transfer) {
+        record_.add(Delivery{.from = transfer.sender->rank,
+                             .to = transfer.receiver->rank,
+                             .payloadBytes = transfer.bytes,
+                             .wireBytes = transfer.bytes,
+                             .bucket = transfer.sender->label,
+                             .begin = nanosecondsOf(transfer.begin),
+                             .end = nanosecondsOf(transfer.end)});
+    };
+    return {started, arrived};
+}
+
+void ScriptWorld::run(PythonProcess& python, std::vector<RankRequest> first) {
+    // Fibers start in this order, so rank 0 takes `first`.
+    for (Rank rank{0}; rank.index() < ranks_.size(); ++rank.value)
+        scheduler_.spawn([&, rank] { runRank(rank, python, std::exchange(first, {})); }, {});
+    try {
+        scheduler_.run();
+    } catch (const CommError& error) {
+        if (error.kind() != CommError::Kind::Deadlock) throw;
+        throw MistakeFound(deadlock());
+    }
+}
+
+void ScriptWorld::runRank(Rank rank, PythonProcess& python, std::vector<RankRequest> batch) {
+    for (;;) {
+        boost::json::object answer{{"rank", rank.value}};
+        for (RankRequest& request : batch) play(rank, request, answer);
+        if (exited_.contains(rank)) return;
+        answer["now_ns"] = nanosecondsOf(now()).count();
+        running_ = rank;
+        batch = python.exchange(answer);
+    }
+}
+
+void ScriptWorld::play(Rank rank, RankRequest& request, boost::json::object& answer) {
+    using Action = RankRequest::Action;
+    RankState& state = ranks_[rank.index()];
+    if (request.action != Action::Poll && request.action != Action::Clock) state.futilePolls = 0;
+    switch (request.action) {
+        case Action::Compute:
+        case Action::Sleep:
+            return compute(rank, request);
+        case Action::Group:
+            return matcher_.defineGroup(request.group, request.members);
+        case Action::Post:
+            return post(rank, std::move(request));
+        case Action::Wait:
+        case Action::Poll:
+            return await(rank, request, answer);
+        case Action::Step:
+            return endStep(state);
+        case Action::Loss: {
+            LossSum& loss = losses_[static_cast<std::size_t>(request.step)];
+            loss.sum += request.amount.value_or(HUGE_VAL);  // NaN stands for a step without a loss
+            ++loss.count;
+            return;
+        }
+        case Action::Notice:
+            return record_.warn(request.text);
+        case Action::Target:
+            return targets_.push_back(request);
+        case Action::Clock:
+            return;
+        case Action::Exit:
+            exited_[rank] = request;
+            return;
+        case Action::Fail:
+            throw MistakeFound(reportedMistake(rank, request));
+        case Action::Spawn:
+            return requireProtocol(false, "a rank spawns after the others have started");
+    }
+}
+
+std::int32_t ScriptWorld::labelFor(const std::string& name, const RankRequest& place) {
+    return record_.label(place.span + (place.span.empty() || name.empty() ? "" : ": ") + name, place.file,
+                         place.line);
+}
+
+void ScriptWorld::compute(Rank rank, const RankRequest& request) {
+    ScriptLanes& lanes = ranks_[rank.index()].lanes;
+    lanes.beginComputing(now(), request.phase, labelFor(request.name, request));
+    scheduler_.sleepUntil(now() + requestedTime(request, record_.spec().cluster, rank), rank.value);
+    lanes.end(now());
+}
+
+void ScriptWorld::post(Rank rank, RankRequest request) {
+    const std::int32_t label = labelFor(request.name, request);
+    const auto call = std::make_shared<PostedCall>(PostedCall{rank, std::move(request), label});
+    ranks_[rank.index()].calls[call->request.call] = call;
+    MatchedCalls matched = matcher_.post(call);
+    if (matched.empty()) return;
+    if (!call->isMessage()) return collectives_.enqueue(std::move(matched));
+    sentMessages_ = true;
+    const auto onArrival = [this, matched] {
+        for (const auto& end : matched) complete(*end);
+    };
+    network_.send(
+        {matched.front(), matched.back(), call->request.elements * call->request.elementBytes, onArrival});
+}
+
+void ScriptWorld::complete(PostedCall& call) {
+    RankState& state = ranks_[call.rank.index()];
+    call.complete = true;
+    ++state.completions;
+    state.callCompleted.notify(scheduler_);
+}
+
+void ScriptWorld::await(Rank rank, const RankRequest& request, boost::json::object& answer) {
+    // Polling takes no time, so a rank that does nothing else has to sleep until any of its calls completes.
+    constexpr int kMaxFutilePolls = 100;
+    RankState& state = ranks_[rank.index()];
+    requireProtocol(state.calls.contains(request.call), "a rank waits for an unknown call");
+    const PostedCall& call = *state.calls.at(request.call);
+    const bool polls = request.action == RankRequest::Action::Poll;
+    if (!call.complete && (!polls || ++state.futilePolls > kMaxFutilePolls + std::ssize(state.calls))) {
+        const std::int64_t before = state.completions;
+        state.blockedIn = request;
+        state.lanes.beginWaiting(now(), labelFor(call.request.name, request));
+        state.callCompleted.await(scheduler_,
+                                  [&] { return polls ? state.completions > before : call.complete; });
+        state.lanes.end(now(), call.partner);
+        state.blockedIn.reset();
+        state.futilePolls = 0;
+    }
+    if (!call.complete) return;
+    answer["call"] = request.call;
+    if (call.request.kind == CallKind::Receive) {
+        answer["sender"] = call.partner.value;
+        answer["sender_call"] = call.partnerCall;
+    }
+    state.calls.erase(request.call);
+}
+
+void ScriptWorld::endStep(RankState& state) {
+    stepEnds_.resize(std::max(stepEnds_.size(), state.steps + 1));
+    stepEnds_[state.steps++] = nanosecondsOf(now());
+}
+
+void ScriptWorld::print(const std::string& line) {
+    constexpr std::size_t kMaxBytes = 1'000'000, kBytesPerLine = 32;
+    printedBytes_ += line.size() + kBytesPerLine;
+    if (printedBytes_ <= kMaxBytes)
+        record_.attach(OutputWritten{{.rank = running_, .at = nanosecondsOf(now())}, line});
+    else
+        record_.warn("A recording holds only the first 1 MB of a script's output.");
+}
+
+ScriptMistake ScriptWorld::deadlock() const {
+    std::vector<BlockedRank> blocked;
+    for (const RankState& state : ranks_) {
+        if (!state.blockedIn) continue;
+        const PostedCall& call = *state.calls.at(state.blockedIn->call);
+        blocked.push_back({call, *state.blockedIn, matcher_.awaitedRanks(call)});
+    }
+    return explainDeadlock(blocked, exited_);
+}
+
+Report ScriptWorld::finish(std::optional<ScriptMistake> mistake) {
+    OutsideReport details;
+    details.problem = std::move(mistake);
+    details.messageRounds = network_.rounds();
+    for (RankState& state : ranks_) details.overlap.push_back(state.lanes.finish(now()));
+    if (stepEnds_.empty()) stepEnds_.push_back(nanosecondsOf(now()));
+    for (std::size_t step = 0; step < stepEnds_.size(); ++step) {
+        const LossSum& loss = losses_[step];
+        record_.completeStep(stepEnds_[step], loss.count > 0 ? loss.sum / loss.count : std::nan(""));
+    }
+    Report report = record_.measure(secondsOf(now()), std::move(details));
+    report.bottleneck = diagnoseScript(report, network_.latencyFraction(), sentMessages_);
+    return report;
+}
+
+}  // namespace rondo

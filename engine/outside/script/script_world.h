@@ -1,0 +1,78 @@
+#pragma once
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "engine/outside/script/python_process.h"
+#include "engine/outside/script/script_collectives.h"
+#include "engine/outside/script/script_lanes.h"
+
+namespace rondo {
+
+/// The simulated time of a Compute or Sleep request; zero for the others.
+Picoseconds requestedTime(const RankRequest& request, const ClusterSpec& cluster, Rank rank);
+
+/// Plays the requests of a script's ranks in simulated time. Each rank is a fiber. Time stands still while
+/// Python runs, so nothing depends on this computer's speed.
+class ScriptWorld {
+  public:
+    ScriptWorld(const RunSpec& spec, bool records);
+
+    /// Returns when all ranks have exited. `first` are requests that rank 0 has already made. Throws
+    /// MistakeFound, and whatever `python` throws.
+    void run(PythonProcess& python, std::vector<RankRequest> first);
+    /// Ends the lanes and steps at the present time, and measures them. Call it once.
+    Report finish(std::optional<ScriptMistake> mistake);
+
+    /// Records a line that the running rank has printed.
+    void print(const std::string& line);
+    OutsideRun& record() { return record_; }
+    Rank runningRank() const { return running_; }
+    Picoseconds now() const { return scheduler_.now(); }
+    std::int64_t steps() const { return std::ssize(stepEnds_); }
+    /// The Target requests of an exercise's check.
+    const std::vector<RankRequest>& targets() const { return targets_; }
+
+  private:
+    struct RankState {
+        ScriptLanes lanes;
+        std::map<std::int64_t, std::shared_ptr<PostedCall>> calls = {};  ///< that it has not waited for
+        std::optional<RankRequest> blockedIn = {};
+        FiberCondition callCompleted = {};
+        std::int64_t completions = 0;
+        std::size_t steps = 0;
+        int futilePolls = 0;
+    };
+    struct LossSum {
+        double sum = 0, count = 0;
+    };
+
+    void runRank(Rank rank, PythonProcess& python, std::vector<RankRequest> batch);
+    void play(Rank rank, RankRequest& request, boost::json::object& answer);
+    void compute(Rank rank, const RankRequest& request);
+    void post(Rank rank, RankRequest request);
+    void await(Rank rank, const RankRequest& request, boost::json::object& answer);
+    void complete(PostedCall& call);
+    void endStep(RankState& state);
+    std::int32_t labelFor(const std::string& name, const RankRequest& place);
+    PortNetwork::Observer transferObserver();
+    ScriptMistake deadlock() const;
+
+    OutsideRun record_;
+    Scheduler scheduler_;
+    PortNetwork network_;
+    CallMatcher matcher_;
+    ScriptCollectives collectives_;
+    std::deque<RankState> ranks_;
+    std::map<Rank, RankRequest> exited_;
+    Rank running_{0};
+    std::vector<Nanoseconds> stepEnds_;
+    std::map<std::size_t, LossSum> losses_;  ///< by step
+    std::vector<RankRequest> targets_;
+    std::size_t printedBytes_ = 0;
+    bool sentMessages_ = false;  ///< with point-to-point calls
+};
+
+}  // namespace rondo

@@ -1,0 +1,60 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "engine/base/quantity.h"
+
+namespace rondo {
+
+/// A cost that an exercise limits.
+enum class ExerciseCost { BytesPerRank, TotalBytes, Memory, Rounds, Seconds };
+constexpr auto namesOf(ExerciseCost) {
+    return nameList("bytes_per_rank", "total_bytes", "memory", "rounds", "seconds");
+}
+
+struct CostCheck {
+    ExerciseCost cost = ExerciseCost::Seconds;
+    std::int64_t workers = 0;
+    double measured = 0, target = 0;
+    bool passed = false;
+
+    std::string title() const {
+        return std::string(nameList("Bytes per rank", "Bytes in total", "Memory", "Rounds", "Time")
+                               .at(static_cast<std::size_t>(cost)));
+    }
+    std::string textOf(double value) const {
+        return quantityText(value, cost == ExerciseCost::Seconds  ? Quantity::Time
+                                   : cost == ExerciseCost::Rounds ? Quantity::Count
+                                                                  : Quantity::Bytes);
+    }
+    static void fields(auto& io, auto& c) {
+        io("name", c.cost);
+        io("workers", c.workers);
+        io("measured", c.measured);
+        io("target", c.target);
+        io("passed", c.passed);
+    }
+    bool operator==(const CostCheck&) const = default;
+};
+
+/// How a solution did at all world sizes of its exercise.
+struct ExerciseCheck {
+    std::string exercise;
+    bool correct = false;  ///< it finished with the right values
+    bool passed = false;   ///< it also met every target
+    std::string feedback;
+    std::vector<CostCheck> costs = {};
+
+    static void fields(auto& io, auto& c) {
+        io("exercise", c.exercise);
+        io("passed", c.passed);
+        io("correct", c.correct);
+        io("feedback", c.feedback);
+        io("costs", c.costs);
+    }
+    bool operator==(const ExerciseCheck&) const = default;
+};
+
+}  // namespace rondo

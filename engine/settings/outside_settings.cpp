@@ -1,0 +1,33 @@
+#include "engine/settings/outside_settings.h"
+
+#include "engine/base/json/read_json.h"
+#include "engine/settings/rules.h"
+#include "engine/settings/run_spec_json.h"
+
+namespace rondo {
+
+Result<RunSpec> scriptSpecFrom(boost::json::value settings) {
+    if (!settings.is_object())
+        return Problem{"", shown(settings) + ", expected an object with workers and a cluster"};
+    settings.get_object()["origin"] = "script";
+    RunSpec spec;
+    RuleCheck check;
+    readInto(spec, settings.get_object(), check.problems);
+    check.require(spec.workers <= kMaxScriptRanks, "workers", spec.workers, ", expected at most ",
+                  kMaxScriptRanks, ", because each rank of a script is a process");
+    if (check.problems.empty()) checkCluster(spec, check);
+    if (!check.problems.empty()) return std::move(check.problems);
+    return spec;
+}
+
+Result<RunSpec> parseRecordedSpec(std::string_view text) {
+    const JsonText read = readJson(text);
+    const auto* settings = read.value.if_object();
+    if (!settings || !settings->contains("origin")) return parseRunSpec(text);
+    RunSpec spec;
+    Problems ignored;  // the run can be shown without the settings that a later version has added
+    readInto(spec, *settings, ignored);
+    return isOutside(spec) ? spec : parseRunSpec(text);
+}
+
+}  // namespace rondo

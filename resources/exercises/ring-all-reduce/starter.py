@@ -1,0 +1,7 @@
+import torch
+import torch.distributed as dist
+
+
+def all_reduce(x: torch.Tensor) -> None:
+    rank, size = dist.get_rank(), dist.get_world_size()
+    raise NotImplementedError(f"rank {rank} of {size}")

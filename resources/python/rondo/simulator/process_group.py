@@ -1,0 +1,212 @@
+"""The torch.distributed backend. Whichever backend a script asks for, it gets this one, which opens no ports."""
+from __future__ import annotations
+
+import inspect
+import sys
+import zlib
+from typing import Any, Callable, Sequence
+
+import torch
+import torch.distributed as dist
+
+from . import calls, payloads, rank
+from .calls import Call, Work
+from .patching import Function, NotSimulated, convert_arguments, ignore, refusing, replace_for_script, returning, wrap
+
+Tensors = Sequence[torch.Tensor]
+BACKEND = "rondo"
+observers: list[Callable[[Call, str, int], None]] = []  # get every call with its kind and peer
+
+
+def _reduction(options: Any) -> str:
+    op = getattr(options, "reduceOp", options)
+    for name in payloads.REDUCTIONS:
+        if op is None or op == getattr(dist.ReduceOp, name):
+            return name
+    raise NotSimulated(f"The supported reductions are {', '.join(payloads.REDUCTIONS)}.")
+
+
+class Group(dist.ProcessGroup):  # type: ignore[misc]
+    """PyTorch dictates the names of the methods. Their ranks are numbered within the group."""
+    _alive: list[Group] = []
+
+    def __init__(self, options: Any) -> None:
+        super().__init__(options.group_rank, options.group_size)
+        self._member: int = options.group_rank
+        self._members: list[int] = list(options.global_ranks_in_group or range(options.group_size))
+        self._name = str(options.group_id)
+        self._description = ""
+        self._key = f"{self._name}:{zlib.crc32(repr(self._members).encode())}"
+        Group._alive.append(self)
+        rank.current().request("group", group=self._key, members=self._members)
+
+    def _post(self, kind: str, inputs: Tensors, outputs: Tensors, peer: int | None = None, op: str = "", **fields: Any) -> Call:
+        """`peer` is the other end of a message, or the root of a collective."""
+        if peer is not None and not 0 <= peer < len(self._members):
+            raise ValueError(f"there is no rank {peer}; the ranks are 0 to {len(self._members) - 1}")
+        owner = rank.current()
+        with calls.plain_tensors():
+            if calls.unfilled:
+                calls.check_ready(inputs)
+            if inputs or outputs:
+                fields.update(self._describe(kind, inputs, outputs))
+            parts = [payloads.read(tensor) for tensor in inputs]
+            call = Call(kind, outputs)
+        payload = None
+        if kind == "send":
+            payload = payloads.Payload(call.id, kind, parts)
+        elif kind != "recv":
+            owner.collective_counts[self._key] += 1
+            payload = payloads.Payload(call.id, kind, parts, (self._key, owner.collective_counts[self._key]), self._member, peer or 0,
+                                       fields.get("dtype", ""), op)
+        global_peer = -1 if peer is None else self._members[peer]
+        for observer in observers:
+            observer(call, kind, global_peer)
+        fields.setdefault("name", call.name)
+        owner.request("post", call.site, payload, call=call.id, kind=kind, group=self._key, peer=global_peer, op=op, **fields)
+        return call
+
+    def _describe(self, kind: str, inputs: Tensors, outputs: Tensors) -> dict[str, Any]:
+        first = (outputs if kind in ("scatter", "reduce_scatter") or not inputs else inputs)[0]
+        if first.is_sparse:
+            raise NotSimulated("Sparse tensors cannot be sent. Use dense ones, for example with nn.Embedding(sparse=False).")
+        if any(tensor.dtype != first.dtype for tensor in (*inputs, *outputs)):
+            raise ValueError(f"all tensors of {kind}() must have the same dtype")
+        if kind in ("scatter", "reduce_scatter", "all_to_all") and inputs and len(inputs) != len(self._members):
+            raise ValueError(f"{kind}() needs {len(self._members)} input tensors, one for each rank, but got {len(inputs)}")
+        fields = {"dtype": str(first.dtype).rpartition(".")[2], "element_bytes": first.element_size()}
+        if kind == "all_to_all":
+            if len(outputs) != len(inputs):
+                raise ValueError(f"all_to_all() needs {len(inputs)} output tensors, one for each rank, but got {len(outputs)}")
+            return {**fields, "sends": [tensor.numel() for tensor in inputs], "receives": [tensor.numel() for tensor in outputs]}
+        if any(tensor.numel() != first.numel() for tensor in inputs):
+            raise ValueError(f"each part of the input of {kind}() must have {first.numel()} elements, as the output has")
+        return {**fields, "elements": first.numel()}
+
+    def _work(self, tensors: Tensors, *posted: Call) -> Work:
+        return Work(list(posted), self._members, tensors)
+
+    def _split(self, tensor: torch.Tensor, sizes: Sequence[int] = ()) -> Tensors:
+        if not sizes and len(tensor) % len(self._members) != 0:
+            raise ValueError(f"a dimension of size {len(tensor)} cannot be divided equally among {len(self._members)} ranks")
+        return list(tensor.detach().split(list(sizes) or [len(tensor) // len(self._members)] * len(self._members)))
+
+    def send(self, tensors: Tensors, receiver: int, tag: int = 0) -> Work:
+        return self._work(tensors, self._post("send", tensors, [], int(receiver), tag=int(tag)))
+
+    def recv(self, tensors: Tensors, sender: int, tag: int = 0) -> Work:
+        return self._work(tensors, self._post("recv", [], tensors, int(sender), tag=int(tag)))
+
+    def recv_anysource(self, tensors: Tensors, tag: int = 0) -> Work:
+        return self._work(tensors, self._post("recv", [], tensors, tag=int(tag)))
+
+    def barrier(self, opts: Any = None, **fields: Any) -> Work:
+        return self._work([], self._post("barrier", [], [], **fields))
+
+    def broadcast(self, tensors: Tensors, opts: Any) -> Work:
+        is_root = opts.rootRank == self._member
+        return self._work(tensors, self._post("broadcast", tensors if is_root else [], [] if is_root else tensors, opts.rootRank))
+
+    def allreduce(self, tensors: Any, opts: Any = None) -> Work:
+        tensors = [tensors] if isinstance(tensors, torch.Tensor) else tensors
+        return self._work(tensors, *(self._post("all_reduce", [tensor], [tensor], op=_reduction(opts)) for tensor in tensors))
+
+    def reduce(self, tensors: Tensors, opts: Any) -> Work:
+        outputs = tensors if opts.rootRank == self._member else []
+        return self._work(tensors, self._post("reduce", tensors, outputs, opts.rootRank, _reduction(opts)))
+
+    def gather(self, outputs: Sequence[Tensors], inputs: Tensors, opts: Any) -> Work:
+        gathered = outputs[0] if outputs else []
+        return self._work(gathered, self._post("gather", inputs, gathered, opts.rootRank))
+
+    def scatter(self, outputs: Tensors, inputs: Sequence[Tensors], opts: Any) -> Work:
+        return self._work(outputs, self._post("scatter", inputs[0] if inputs else [], outputs, opts.rootRank))
+
+    def allgather(self, outputs: Sequence[Tensors], inputs: Tensors, opts: Any = None) -> Work:
+        return self._work(outputs[0], self._post("all_gather", inputs, list(outputs[0])))
+
+    def all_gather_single_coalesced(self, outputs: Tensors, inputs: Tensors, opts: Any = None) -> Work:
+        return self._work(outputs, *(self._post("all_gather", [tensor], [output]) for output, tensor in zip(outputs, inputs)))
+
+    def all_gather_single(self, output: torch.Tensor, tensor: torch.Tensor, opts: Any = None) -> Work:
+        return self.all_gather_single_coalesced([output], [tensor])
+
+    def reduce_scatter(self, outputs: Tensors, inputs: Sequence[Tensors], opts: Any = None) -> Work:
+        return self._work(outputs, *(self._post("reduce_scatter", parts, [output], op=_reduction(opts))
+                                     for output, parts in zip(outputs, inputs)))
+
+    def reduce_scatter_single_coalesced(self, outputs: Tensors, inputs: Tensors, opts: Any = None) -> Work:
+        return self.reduce_scatter(outputs, [self._split(tensor.reshape(-1)) for tensor in inputs], opts)
+
+    def reduce_scatter_single(self, output: torch.Tensor, tensor: torch.Tensor, opts: Any = None) -> Work:
+        return self.reduce_scatter_single_coalesced([output], [tensor], opts)
+
+    def alltoall(self, outputs: Tensors, inputs: Tensors, opts: Any = None) -> Work:
+        return self._work(outputs, self._post("all_to_all", inputs, list(outputs)))
+
+    def all_to_all_single(self, output: torch.Tensor, tensor: torch.Tensor, output_sizes: Sequence[int], input_sizes: Sequence[int],
+                          opts: Any = None) -> Work:
+        return self._work([output], self._post("all_to_all", self._split(tensor, input_sizes), self._split(output, output_sizes)))
+
+    allreduce_coalesced = allreduce
+    # The names before PyTorch 2.13.
+    _allgather_base = all_gather_single
+    _reduce_scatter_base = reduce_scatter_single
+    alltoall_base = all_to_all_single
+    allgather_into_tensor_coalesced = all_gather_single_coalesced
+    reduce_scatter_tensor_coalesced = reduce_scatter_single_coalesced
+
+    def getBackendName(self) -> str:
+        return BACKEND
+
+    def getGroupName(self) -> str:
+        return self._name
+
+    def setGroupName(self, name: str) -> None:
+        self._name = name
+
+    def getGroupDesc(self) -> str:
+        return self._description
+
+    def setGroupDesc(self, description: str) -> None:
+        self._description = description
+
+    group_name = property(getGroupName)
+    _set_group_name = setGroupName
+    _set_group_desc = setGroupDesc
+
+
+_requested_backend = "nccl"
+
+
+def _init_process_group(original: Function, backend: Any = None, *args: Any, **kwargs: Any) -> None:
+    global _requested_backend
+    owner = rank.current()
+    if owner.has_spawned:
+        raise NotSimulated("The process that spawns the ranks cannot be a rank itself.")
+    given = {**dict(zip(("init_method", "timeout", "world_size", "rank"), args)), **kwargs}
+    if given.get("world_size") not in (None, -1, owner.world_size):
+        raise ValueError(f"the script asks for world_size={given['world_size']}, but the number of workers is {owner.world_size}")
+    if given.get("rank") not in (None, -1, owner.index):
+        raise ValueError(f"rank {owner.index} asks for rank={given['rank']}; use int(os.environ['RANK']), or leave the argument out")
+    _requested_backend = str(backend or "nccl").lower()
+    original(BACKEND, store=dist.HashStore(), rank=owner.index, world_size=owner.world_size)
+    dist.group.WORLD.barrier(name="init_process_group").wait()
+
+
+def install() -> None:
+    c10d = dist.distributed_c10d
+    devices = {"devices": ["cpu"]} if "devices" in inspect.signature(dist.Backend.register_backend).parameters else {}
+    dist.Backend.register_backend(BACKEND, lambda options, _: Group(options), extended_api=True, **devices)
+    c10d._store_based_barrier = ignore
+    convert_arguments(c10d, "_new_process_group_helper", backend=returning(dist.Backend(BACKEND)), device_id=ignore)
+    wrap(c10d, "init_process_group", _init_process_group)
+    for module in filter(None, (dist, sys.modules.get("torch.distributed.device_mesh"))):
+        setattr(module, "init_process_group", c10d.init_process_group)
+    convert_arguments(dist, "barrier", device_ids=ignore)
+    replace_for_script(dist, is_nccl_available=returning(True), get_backend=lambda group=None: _requested_backend,
+                       monitored_barrier=lambda group=None, *args, **kwargs: dist.barrier(group))
+    dist.TCPStore.__init__ = refusing("Simulated ranks open no ports. Use broadcast_object_list() in place of a TCPStore.")
+    replace_for_script(sys.modules.get("torch.distributed.rpc"),
+                       init_rpc=refusing("torch.distributed.rpc is not simulated. Use send(), recv() and collectives."))
+    calls.futures.install()

@@ -1,0 +1,134 @@
+"""The state of the rank that this process runs, and its requests to the engine."""
+from __future__ import annotations
+
+import collections
+import json
+import math
+import os
+import threading
+from multiprocessing.connection import Connection
+from typing import TYPE_CHECKING, Any, NoReturn
+
+import rondo
+
+from .patching import NotSimulated
+from .payloads import Part, Payload
+from .sources import Site, current_site
+
+if TYPE_CHECKING:
+    from .calls import Call
+
+_MAX_BATCH = 2000
+_MAX_TEXT = 4000
+
+
+class Rank:
+    """Requests are collected until the rank needs an answer. The engine then plays them in simulated time."""
+
+    def __init__(self, index: int, world_size: int, connection: Connection) -> None:
+        self.index = index
+        self.world_size = world_size
+        self.open_calls: dict[int, Call] = {}
+        self.call_count = 0
+        self.collective_counts: collections.Counter[str] = collections.Counter()
+        self.has_optimizer = False
+        self.has_spawned = False
+        self.blocked = False
+        self._connection = connection
+        self._owner = (os.getpid(), threading.get_ident())
+        self._requests: list[dict[str, Any]] = []
+        self._payloads: list[Payload] = []
+        self._last_compute: object = None
+        self._steps = 0
+        self._step_has_work = False
+
+    def is_caller(self) -> bool:
+        """False in the script's other threads and processes, such as a DataLoader's workers."""
+        return self._owner == (os.getpid(), threading.get_ident())
+
+    def request(self, action: str, site: Site = Site(), payload: Payload | None = None, **fields: Any) -> None:
+        if not self.is_caller():
+            raise NotSimulated("A simulated rank can communicate only from its main thread. Use async_op=True for overlap.")
+        if len(self._requests) >= _MAX_BATCH:
+            self._requests.append({"do": "clock"})
+            self._exchange()
+        if rondo._span_names:
+            fields["span"] = rondo._span_names[-1][:_MAX_TEXT]
+        self._requests.append({"do": action, "file": site.file, "line": site.line, **fields})
+        self._last_compute = None
+        if payload is not None:
+            self._payloads.append(payload)
+
+    def ask(self, action: str, site: Site = Site(), **fields: Any) -> tuple[dict[str, Any], list[Part]]:
+        """Makes a request and blocks until the engine answers. Other ranks run meanwhile."""
+        self.request(action, site, **fields)
+        return self._exchange()
+
+    def finish(self, action: str, site: Site, **fields: Any) -> None:
+        """Makes the rank's last request."""
+        self.request(action, site, **fields)
+        self._send()
+
+    def fail(self, problem: str, text: str, site: Site) -> NoReturn:
+        """Ends the run. Unlike an exception, the script cannot catch it."""
+        self.finish("fail", site, problem=problem, text=text[:_MAX_TEXT])
+        os._exit(1)
+
+    def compute(self, flops: int, phase: str) -> None:
+        site = current_site()
+        key = (site, phase, rondo._span_names[-1:])
+        self._step_has_work = self._step_has_work or phase != "update"
+        if key == self._last_compute:
+            self._requests[-1]["amount"] += flops
+        else:
+            self.request("compute", site, amount=flops, phase=phase)
+            self._last_compute = key
+
+    def begin_backward(self) -> None:
+        self._step_has_work = True
+
+    def end_step(self) -> None:
+        self.request("step")
+        self._steps += 1
+        self._step_has_work = False
+
+    def optimizer_stepped(self) -> None:
+        """Several optimisers that step in a row make one step."""
+        if self._step_has_work:
+            self.end_step()
+
+    def log_loss(self, loss: float) -> None:
+        follows_step = self.has_optimizer and self._steps > 0 and not self._step_has_work
+        self.request("loss", step=self._steps - follows_step, amount=loss if math.isfinite(loss) else None)
+        if not self.has_optimizer:
+            self.end_step()
+
+    def _send(self) -> None:
+        self.blocked = True
+        self._connection.send((encode(self._requests), self._payloads))
+        self._requests, self._payloads = [], []
+
+    def _exchange(self) -> tuple[dict[str, Any], list[Part]]:
+        self._send()
+        answer, parts = self._connection.recv()
+        self.blocked = False
+        return answer, parts
+
+
+_encoder = json.JSONEncoder(ensure_ascii=False, check_circular=False)
+_current: Rank | None = None
+
+
+def encode(requests: list[dict[str, Any]]) -> bytes:
+    return _encoder.encode(requests).encode(errors="replace") + b"\n"
+
+
+def become(rank: Rank) -> None:
+    global _current
+    _current = rank
+    rondo._on_loss = rank.log_loss
+
+
+def current() -> Rank:
+    assert _current is not None, "this process is not a simulated rank"
+    return _current

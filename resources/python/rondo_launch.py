@@ -1,0 +1,32 @@
+"""Started by rondo-cli as: rondo_launch.py WORLD_SIZE MEMORY_BYTES SCRIPT [ARGUMENTS]. README.md has the protocol."""
+import json
+import os
+import sys
+
+ENGINE_DESCRIPTOR = 3
+
+
+def why_unusable() -> str:
+    """What this Python lacks, as the end of a sentence; empty if it can run scripts."""
+    if tuple(sys.version_info) < (3, 9):
+        return "is older than Python 3.9"
+    try:
+        import torch.distributed
+    except Exception as error:
+        return "has no PyTorch" if getattr(error, "name", "") == "torch" else "cannot import PyTorch ({})".format(error)
+    if tuple(map(int, torch.__version__.split(".")[:2])) < (1, 13):
+        return "has PyTorch {}, but 1.13 or later is needed".format(torch.__version__)
+    return "" if torch.distributed.is_available() else "has a PyTorch without torch.distributed"
+
+
+def main() -> None:
+    reason = why_unusable()
+    os.write(ENGINE_DESCRIPTOR, json.dumps([{"do": "fail" if reason else "clock", "text": reason}]).encode() + b"\n")
+    if not reason:
+        sys.dont_write_bytecode = True
+        from rondo.simulator.launcher import launch
+        launch(ENGINE_DESCRIPTOR, int(sys.argv[1]), int(sys.argv[2]), sys.argv[3:])
+
+
+if __name__ == "__main__":
+    main()
