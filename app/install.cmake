@@ -31,7 +31,7 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/resources/runs ${PROJECT_SOURCE_DIR}/res
         PATTERN __pycache__ EXCLUDE PATTERN update EXCLUDE PATTERN tsconfig.json EXCLUDE PATTERN .eslintrc.json EXCLUDE)
 if(RONDO_UI)
     rondo_install(rondo desktop rondo)
-    install(DIRECTORY ${PROJECT_SOURCE_DIR}/resources/recordings ${PROJECT_SOURCE_DIR}/resources/lessons
+    install(DIRECTORY ${PROJECT_SOURCE_DIR}/resources/recordings ${PROJECT_SOURCE_DIR}/resources/lessons ${PROJECT_SOURCE_DIR}/resources/traces
             DESTINATION share/rondo COMPONENT desktop)
     install(FILES ${PROJECT_SOURCE_DIR}/resources/glossary.md DESTINATION share/rondo COMPONENT desktop)
     install(FILES ${PROJECT_SOURCE_DIR}/resources/icons/rondo.svg DESTINATION share/icons/hicolor/scalable/apps

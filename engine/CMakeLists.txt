@@ -27,6 +27,7 @@ endif()
 find_library(ZIP_LIBRARY zip REQUIRED)  # libzip's own package for CMake needs programs of another Debian package
 find_library(UTF8PROC_LIBRARY utf8proc REQUIRED)
 find_library(GLPK_LIBRARY glpk REQUIRED)
+find_library(SIMDJSON_LIBRARY simdjson REQUIRED)
 find_package(JPEG REQUIRED)
 find_package(PNG REQUIRED)
 find_library(WEBP_LIBRARY webp REQUIRED)
@@ -36,7 +37,7 @@ add_library(rondo_engine STATIC ${RONDO_ENGINE_SOURCES} $<TARGET_OBJECTS:rondo_e
 foreach(target rondo_engine rondo_engine_cold)
     target_include_directories(${target} PUBLIC ${PROJECT_SOURCE_DIR})
     target_link_libraries(${target} PUBLIC Boost::json Boost::context Threads::Threads PRIVATE ZLIB::ZLIB OpenSSL::Crypto
-        ${ZIP_LIBRARY} ${UTF8PROC_LIBRARY} ${GLPK_LIBRARY} JPEG::JPEG PNG::PNG ${WEBP_DEMUX_LIBRARY} ${WEBP_LIBRARY})
+        ${ZIP_LIBRARY} ${UTF8PROC_LIBRARY} ${GLPK_LIBRARY} ${SIMDJSON_LIBRARY} JPEG::JPEG PNG::PNG ${WEBP_DEMUX_LIBRARY} ${WEBP_LIBRARY})
     target_compile_definitions(${target} PUBLIC RONDO_VERSION="${PROJECT_VERSION}")
     # Generated data must be the same to the last bit on every machine, also where the compiler could fuse × and +.
     target_compile_options(${target} PRIVATE -ffp-contract=off)
@@ -46,7 +47,7 @@ target_compile_options(rondo_engine_cold PRIVATE ${RONDO_COLD_CODE})
 # stb_image relies on signed integers that wrap around.
 set_source_files_properties(data/image_bmp_gif.cpp PROPERTIES COMPILE_OPTIONS -fwrapv SKIP_PRECOMPILE_HEADERS ON)
 # These libraries' headers define macros with common names, which must not reach other sources.
-set_source_files_properties(data/image_jpeg.cpp data/image_png.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(data/image_jpeg.cpp data/image_png.cpp outside/profiler/trace_stream.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # Headers of LibTorch that nothing else needs.
 set_source_files_properties(training/tensors/torch_script.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -90,6 +90,7 @@ int carryOut(const Command& command) {
             [](const QuantizeOptions& options) { return checkAndRun(options, quantizeCommand); },
             [](const LaunchOptions& options) { return checkAndRun(options, launchCommand); },
             [](const ExerciseOptions& options) { return checkAndRun(options, exerciseCommand); },
+            [](const ProfilerTraceOptions& options) { return checkAndRun(options, traceCommand); },
             [](const LessonOptions& options) { return checkAndRun(options, lessonCommand); },
             [](const ScheduleOptions& options) { return checkAndRun(options, scheduleCommand); },
             [](const WatchOptions& options) { return checkAndRun(options, watchCommand); },

@@ -18,6 +18,7 @@ int exportCCommand(const ExportModelOptions& options);        ///< export --to c
 int exportWeightsCommand(const ExportModelOptions& options);  ///< export --to safetensors
 int quantizeCommand(const QuantizeOptions& options);
 int scheduleCommand(const ScheduleOptions& options);
+int traceCommand(const ProfilerTraceOptions& options);
 int watchCommand(const WatchOptions& options);
 
 }  // namespace rondo::cli

@@ -12,6 +12,7 @@
 #include "engine/base/text.h"
 #include "engine/base/text_columns.h"
 #include "engine/outside/exercise/exercise_check.h"
+#include "engine/outside/outside_tables.h"
 
 namespace rondo::cli {
 
@@ -56,13 +57,10 @@ boost::json::object checkJson(const ExerciseCheck& check, const std::string& fil
 int checkOneSolution(const Exercise& exercise, const ExerciseOptions& options, OutsideCommand& command) {
     const auto [check, shown] = checkSolution(exercise, limitedLaunch(options.path, options, command));
     const bool recorded = command.record(shown.run, shown.report);
-    std::vector<std::vector<std::string>> lines{{"", "ranks", "yours", "target", ""}};
-    for (const CostCheck& cost : check.costs)
-        lines.push_back({cost.title(), std::to_string(cost.workers), cost.textOf(cost.measured),
-                         cost.textOf(cost.target), cost.passed ? "ok" : "too high"});
     boost::json::object json = checkJson(check, options.path);
     JsonFieldWriter(json).optional("problem", shown.report.outside->problem);
-    command.printResult(json, (check.costs.empty() ? "" : inColumns(lines, 1)) + check.feedback + '\n');
+    command.printResult(
+        json, (check.costs.empty() ? "" : inColumns(targetTable(check), 1)) + check.feedback + '\n');
     return check.passed && recorded ? kDone : kRunFailed;
 }
 

@@ -30,6 +30,8 @@ inline constexpr std::array kBenchmarks{
     Benchmark{"jobs", "Simulating 100,000 plain jobs on 1,024 devices with each policy, against 10,000 jobs"},
     Benchmark{"join", "Start-up time of 40 local workers, against 40 processes that only load LibTorch"},
     Benchmark{"serving", "Inference throughput at full load, against plain LibTorch loops"},
+    Benchmark{"trace",
+              "Reading a profiler trace, against Python's json.load, and the memory for a trace of 2 GB"},
     Benchmark{"viewers", "Step time with 200 viewers, against step time with none"},
     Benchmark{"training",
               "Data-parallel training throughput, against PyTorch DDP and (on threads) independent workers",

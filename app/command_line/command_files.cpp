@@ -10,6 +10,7 @@
 #include "app/command_line/program.h"
 #include "engine/base/atomic_file.h"
 #include "engine/base/typed_input.h"
+#include "engine/outside/profiler/trace_files.h"
 #include "engine/results/sweep.h"
 #include "engine/settings/run_inputs.h"
 #include "engine/shared_cluster/planned_run.h"
@@ -115,6 +116,15 @@ CommandFiles filesOf(const ExerciseOptions& options) {
     const auto isScript = [](std::string_view name) { return name.ends_with(".py"); };
     return {{{"--record", options.output.record}, {"--csv", options.csv}},
             {{"the solution", options.path}, {"a submission", options.path, isScript, 3}}};
+}
+
+CommandFiles filesOf(const ProfilerTraceOptions& options) {
+    CommandFiles files{{{"--record", options.output.record}}};
+    for (const std::string& path : options.paths)
+        files.inputs.insert(
+            files.inputs.end(),
+            {{"a trace", path}, {"a trace", path, profiler::hasTraceSuffix, profiler::kTraceFolderDepth}});
+    return files;
 }
 
 CommandFiles filesOf(const HostOptions& options) {

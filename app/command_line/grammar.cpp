@@ -367,6 +367,15 @@ void addOwnCode(Grammar& cli) {
     cli.current().footer(R"(Everything after -- goes to the script:
   rondo-cli launch train.py --workers 8 -- --epochs 1)");
     addExercises(cli);
+
+    auto& trace = cli.command<ProfilerTraceOptions>(
+        "trace", "Find the straggler or bottleneck in torch.profiler traces");
+    cli.option("paths FILE", trace.paths, "Traces (.json or .json.gz), or folders of them")
+        ->allow_extra_args();
+    cli.option("--what-if CHANGE", trace.whatIf,
+               "Estimate the step time with no_straggler, overlap, bandwidth=FACTOR or speed=FACTOR. Can be "
+               "repeated. --record then records the estimate");
+    addOutputs(cli, trace.output);
 }
 
 void addExperiments(Grammar& cli) {

@@ -215,6 +215,9 @@ Bottleneck verdictAmong(const std::vector<Delay>& delays, const Report& report) 
                         " of the time, and no single overhead limits this run."};
     const Delay& delay = longest.delay();
     const double fraction = std::min(1.0, delay.stepSeconds / total);
+    if (delay.kind == BottleneckKind::Worker && delay.rank)
+        return {delay.kind, delay.rank, fraction,
+                delay.cause + ". Waiting for it costs " + formatPercent(fraction) + " of the time."};
     return {
         delay.kind, delay.rank, fraction,
         delay.cause + ". This takes " + formatPercent(fraction) + " of the time" +

@@ -74,6 +74,14 @@ TextTable collectiveTable(const OutsideReport& details) {
     return table;
 }
 
+TextTable targetTable(const ExerciseCheck& check) {
+    TextTable table{{"Cost", "Ranks", "Yours", "Target", "Result"}};
+    for (const CostCheck& cost : check.costs)
+        table.push_back({cost.title(), std::to_string(cost.workers), cost.textOf(cost.measured),
+                         cost.textOf(cost.target), cost.passed ? "ok" : "too high"});
+    return table;
+}
+
 TextTable kernelTable(const OutsideReport& details) {
     TextTable table{{details.device == "CPU" ? "Operator" : "Kernel", "Calls", "Total time", "Mean time"}};
     for (const KernelTotal& total : details.kernels)

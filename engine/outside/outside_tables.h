@@ -18,6 +18,7 @@ std::vector<std::pair<std::string, std::string>> summaryOf(const Report& report)
 using TextTable = std::vector<std::vector<std::string>>;
 TextTable rankTable(const Report& report);
 TextTable collectiveTable(const OutsideReport& details);
+TextTable targetTable(const ExerciseCheck& check);
 TextTable kernelTable(const OutsideReport& details);
 
 /// "No straggler: an estimated 545 ms per step, 47% less"

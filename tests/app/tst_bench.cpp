@@ -152,6 +152,13 @@ class TestBench : public QObject {
         for (const QJsonValue share : shares) QVERIFY2(share.toDouble() > 0, qPrintable(outcome.out));
     }
 
+    void traceBench_comparesWithPython() {
+        const Outcome outcome = call({"bench", "trace", "--json"});
+        QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
+        QVERIFY(outcome.json()["python_seconds"].toDouble() > 0 &&
+                outcome.json()["large_peak_bytes"].toDouble() > 0);
+    }
+
     void masksBench_comparesWithTheRoundWithout() {
         const Outcome outcome = call({"bench", "secure-aggregation", "--json"});
         QVERIFY2(outcome.code == 0, qPrintable(outcome.err));

@@ -60,7 +60,7 @@ std::vector<AccountingRule> accountingRules() {
     using Use = const PrivateSetting&;
     return {
         // These apply within one client, or to the noisy sum, or change only the time that a round takes.
-        {"", "name task seed run_on workers batch batch_split accumulation evaluate_every"},
+        {"", "name origin task seed run_on workers batch batch_split accumulation evaluate_every"},
         {"data.kind=", "digits spirals moons idx sequences csv images npy cifar"},
         {"data.",
          "path test_path arms noise task length vocab_size label standardise missing header ignore numeric "

@@ -152,8 +152,11 @@ std::vector<RankRequest> PythonProcess::receive() {
 
 std::vector<RankRequest> PythonProcess::exchange(const boost::json::object& answer) {
     const std::string line = boost::json::serialize(answer) + '\n';
-    ::send(ends_[kRequests].number, line.data(), line.size(),
-           MSG_NOSIGNAL | MSG_DONTWAIT);  // receive() reports a failure
+    for (std::string_view rest = line; !rest.empty();) {
+        const ssize_t sent = ::send(ends_[kRequests].number, rest.data(), rest.size(), MSG_NOSIGNAL);
+        if (sent < 0 && errno != EINTR) break;  // receive() reports it
+        rest.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(0, sent)));
+    }
     return receive();
 }
 

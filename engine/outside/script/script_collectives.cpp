@@ -60,7 +60,7 @@ void FiberCondition::await(Scheduler& scheduler, FunctionRef<bool()> holds) {
 
 void FiberCondition::notify(Scheduler& scheduler) {
     if (const auto fiber = std::exchange(sleeper_, std::nullopt))
-        scheduler.wakeAt(scheduler.now(), Scheduler::tieOf(*fiber), *fiber);
+        scheduler.wakeAt(scheduler.now(), Scheduler::kAfterFibers - 1, *fiber);
 }
 
 /// One member's end of a running collective. The algorithms count floats, which it converts to the call's

@@ -13,7 +13,7 @@ namespace rondo {
 class FiberCondition {
   public:
     void await(Scheduler& scheduler, FunctionRef<bool()> holds);
-    /// Makes the fiber, if it sleeps, check its condition again.
+    /// Makes the fiber, if it sleeps, check its condition again after all arrivals of this instant.
     void notify(Scheduler& scheduler);
 
   private:

@@ -56,16 +56,14 @@ void ScriptWorld::run(PythonProcess& python, std::vector<RankRequest> first) {
 
 void ScriptWorld::runRank(Rank rank, PythonProcess& python, std::vector<RankRequest> batch) {
     for (;;) {
-        boost::json::object answer{{"rank", rank.value}};
-        for (RankRequest& request : batch) play(rank, request, answer);
+        for (RankRequest& request : batch) play(rank, request);
         if (exited_.contains(rank)) return;
-        answer["now_ns"] = nanosecondsOf(now()).count();
         running_ = rank;
-        batch = python.exchange(answer);
+        batch = python.exchange(answerFor(rank));
     }
 }
 
-void ScriptWorld::play(Rank rank, RankRequest& request, boost::json::object& answer) {
+void ScriptWorld::play(Rank rank, RankRequest& request) {
     using Action = RankRequest::Action;
     RankState& state = ranks_[rank.index()];
     if (request.action != Action::Poll && request.action != Action::Clock) state.futilePolls = 0;
@@ -79,7 +77,7 @@ void ScriptWorld::play(Rank rank, RankRequest& request, boost::json::object& ans
             return post(rank, std::move(request));
         case Action::Wait:
         case Action::Poll:
-            return await(rank, request, answer);
+            return await(rank, request);
         case Action::Step:
             return endStep(state);
         case Action::Loss: {
@@ -119,7 +117,8 @@ void ScriptWorld::compute(Rank rank, const RankRequest& request) {
 void ScriptWorld::post(Rank rank, RankRequest request) {
     const std::int32_t label = labelFor(request.name, request);
     const auto call = std::make_shared<PostedCall>(PostedCall{rank, std::move(request), label});
-    ranks_[rank.index()].calls[call->request.call] = call;
+    requireProtocol(ranks_[rank.index()].calls.emplace(call->request.call, call).second,
+                    "a call is posted twice");
     MatchedCalls matched = matcher_.post(call);
     if (matched.empty()) return;
     if (!call->isMessage()) return collectives_.enqueue(std::move(matched));
@@ -134,34 +133,39 @@ void ScriptWorld::post(Rank rank, RankRequest request) {
 void ScriptWorld::complete(PostedCall& call) {
     RankState& state = ranks_[call.rank.index()];
     call.complete = true;
-    ++state.completions;
+    state.completed.push_back(call.request.call);
     state.callCompleted.notify(scheduler_);
 }
 
-void ScriptWorld::await(Rank rank, const RankRequest& request, boost::json::object& answer) {
+void ScriptWorld::await(Rank rank, const RankRequest& request) {
     // Polling takes no time, so a rank that does nothing else has to sleep until any of its calls completes.
     constexpr int kMaxFutilePolls = 100;
     RankState& state = ranks_[rank.index()];
-    requireProtocol(state.calls.contains(request.call), "a rank waits for an unknown call");
+    if (!state.calls.contains(request.call)) return;  // its completion crossed with this request
     const PostedCall& call = *state.calls.at(request.call);
     const bool polls = request.action == RankRequest::Action::Poll;
     if (!call.complete && (!polls || ++state.futilePolls > kMaxFutilePolls + std::ssize(state.calls))) {
-        const std::int64_t before = state.completions;
         state.blockedIn = request;
         state.lanes.beginWaiting(now(), labelFor(call.request.name, request));
         state.callCompleted.await(scheduler_,
-                                  [&] { return polls ? state.completions > before : call.complete; });
+                                  [&] { return polls ? !state.completed.empty() : call.complete; });
         state.lanes.end(now(), call.partner);
         state.blockedIn.reset();
         state.futilePolls = 0;
     }
-    if (!call.complete) return;
-    answer["call"] = request.call;
-    if (call.request.kind == CallKind::Receive) {
-        answer["sender"] = call.partner.value;
-        answer["sender_call"] = call.partnerCall;
+}
+
+/// It names every call that has completed, so that waiting for those costs no further exchange.
+boost::json::object ScriptWorld::answerFor(Rank rank) {
+    RankState& state = ranks_[rank.index()];
+    boost::json::array completed;
+    for (const std::int64_t id : std::exchange(state.completed, {})) {
+        const auto call = state.calls.extract(id).mapped();
+        completed.push_back(boost::json::array{
+            id, call->request.kind == CallKind::Receive ? call->partner.value : kNone, call->partnerCall});
     }
-    state.calls.erase(request.call);
+    return {
+        {"rank", rank.value}, {"now_ns", nanosecondsOf(now()).count()}, {"completed", std::move(completed)}};
 }
 
 void ScriptWorld::endStep(RankState& state) {

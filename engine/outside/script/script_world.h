@@ -38,10 +38,11 @@ class ScriptWorld {
   private:
     struct RankState {
         ScriptLanes lanes;
-        std::map<std::int64_t, std::shared_ptr<PostedCall>> calls = {};  ///< that it has not waited for
+        std::map<std::int64_t, std::shared_ptr<PostedCall>> calls =
+            {};  ///< that it does not know to be complete
         std::optional<RankRequest> blockedIn = {};
         FiberCondition callCompleted = {};
-        std::int64_t completions = 0;
+        std::vector<std::int64_t> completed = {};  ///< since the last answer
         std::size_t steps = 0;
         int futilePolls = 0;
     };
@@ -50,10 +51,11 @@ class ScriptWorld {
     };
 
     void runRank(Rank rank, PythonProcess& python, std::vector<RankRequest> batch);
-    void play(Rank rank, RankRequest& request, boost::json::object& answer);
+    boost::json::object answerFor(Rank rank);
+    void play(Rank rank, RankRequest& request);
     void compute(Rank rank, const RankRequest& request);
     void post(Rank rank, RankRequest request);
-    void await(Rank rank, const RankRequest& request, boost::json::object& answer);
+    void await(Rank rank, const RankRequest& request);
     void complete(PostedCall& call);
     void endStep(RankState& state);
     std::int32_t labelFor(const std::string& name, const RankRequest& place);

@@ -140,6 +140,7 @@ std::int64_t commonSteps(const Lineage& a, const Lineage& b) {
 
 std::string whyNoBranch(const RunSpec& spec) {
     const AlgorithmTraits traits = traitsOf(spec);
+    if (traits.outside) return "Rondo cannot restore the state of a script or a traced job";
     if (!traits.trains) return "inference serving has no training steps to branch from";
     if (const Problems problems = savingProblems(spec); !problems.empty()) return problems.front().what;
     if (spec.runOn != RunOn::Virtual && (traits.synchrony != Synchrony::Synchronous || traits.skipsSteps()))

@@ -24,6 +24,7 @@ Keys are never renamed and never change their meaning, but later versions may ad
 
 A number that is NaN or infinite, such as the loss of a diverged run, is written as null. The last column of each table lists the other cases
 in which a key is null or absent. `[]` stands for any entry of a list. A run that is refused before it starts may report only `status` and `error`.
+The reports of [scripts](pytorch-scripts.md#the-report) and [profiler traces](profiler-traces.md#the-report) leave out what was not measured, and have further keys.
 
 This page is generated from the code. To update it, run `tst_report_reference` with `RONDO_UPDATE_REFERENCES=1`.
 )";
@@ -223,7 +224,7 @@ std::vector<Section> sections() {
          {
              {"bottleneck", "object", "", "What limits the speed of the run."},
              {"bottleneck.kind", "string", "",
-              "`worker`, `link`, `server`, `latency`, `bubble`, `cpu` or `none`."},
+              "`worker`, `link`, `server`, `latency`, `bubble`, `cpu`, `data` or `none`."},
              {"bottleneck.rank", "integer", "", "The straggler, or the rank with the slow link.",
               "null if no single rank is the cause"},
              {"bottleneck.fraction", "number", "0 to 1",

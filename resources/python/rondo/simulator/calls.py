@@ -9,6 +9,7 @@ from typing import Any, Iterable, Iterator, Sequence
 import torch
 
 from . import payloads, rank
+from .devices import plain_tensors
 from .patching import Function, wrap
 from .sources import called_function, current_site
 
@@ -28,25 +29,27 @@ class Call:
         self.done = False
         owner.call_count += 1
         owner.open_calls[self.id] = self
-        if self.by_user and outputs:
+        if self.by_user and outputs and function != "recv":  # recv() waits at once
             unfilled[self] = [_memory_of(tensor) for tensor in outputs]
 
     def complete(self, action: str = "wait") -> bool:
         """Waits for the call, or with "poll" asks whether it has completed."""
-        if not self.done:
-            answer, parts = rank.current().ask(action, current_site(), call=self.id)
-            if "call" in answer:
-                self.done, self.sender = True, answer.get("sender", -1)
-                del rank.current().open_calls[self.id]
-                unfilled.pop(self, None)
+        owner = rank.current()
+        if not self.done and self.id not in owner.completed:
+            owner.ask(action, current_site(), call=self.id)
+        if self.id in owner.completed:
+            self.sender, parts = owner.completed.pop(self.id)
+            del owner.open_calls[self.id]
+            unfilled.pop(self, None)
+            if self.outputs:
                 with plain_tensors():
                     self._fill(parts)
-                self.outputs = []
+            self.done, self.outputs = True, []
         return self.done
 
     def _fill(self, parts: list[payloads.Part]) -> None:
         received = [part for part in parts if part is not None]
-        if not self.outputs or len(received) < len(parts) or not payloads.has_values(self.outputs[0]):
+        if len(received) < len(parts) or not payloads.has_values(self.outputs[0]):
             return
         if len(self.outputs) == 1:
             received = [b"".join(received)]
@@ -58,7 +61,6 @@ class Call:
 
 
 unfilled: dict[Call, list[range]] = {}  # the memory that the user's open calls will write to
-plain_tensors: Function = torch._C.DisableTorchFunction  # skips the device mapping, for speed
 
 
 def _memory_of(tensor: Any) -> range:

@@ -20,7 +20,7 @@ class Clock:
         self._last = -_RESOLUTION_NS
 
     def nanoseconds(self) -> int:
-        now: int = rank.current().ask("clock", current_site())[0]["now_ns"] if rank.current().is_caller() else self._last - self._offset
+        now = rank.current().ask("clock", current_site()) if rank.current().is_caller() else self._last - self._offset
         self._offset = max(self._offset, self._last + _RESOLUTION_NS - now)
         self._last = now + self._offset
         return self._last

@@ -31,6 +31,21 @@ class Placement:
 placement = Placement()
 
 
+class _WithoutFunctionModes:
+    """In PyTorch 1.13, DisableTorchFunction leaves the modes on."""
+
+    def __enter__(self) -> None:
+        torch._C._set_torch_function_mode(None)
+
+    def __exit__(self, *error: object) -> None:
+        if torch._C._len_torch_function_stack():
+            torch._C._set_torch_function_mode(torch.overrides._TorchFunctionStackMode())
+
+
+# Skips the device mapping in the simulator's own code, for speed.
+plain_tensors: Any = _WithoutFunctionModes if hasattr(torch.overrides, "_TorchFunctionStackMode") else torch._C.DisableTorchFunction
+
+
 def tensors_in(values: Iterable[Any]) -> Iterator[torch.Tensor]:
     for value in values:
         if isinstance(value, torch.Tensor):

@@ -13,7 +13,7 @@ from torch.utils._python_dispatch import TorchDispatchMode
 from torch.utils._pytree import tree_map
 
 from . import calls, flops, rank
-from .devices import HALF_TYPES, DeviceMapping, tensors_in
+from .devices import HALF_TYPES, DeviceMapping, plain_tensors, tensors_in
 from .patching import Function, wrap
 
 _UNCHARGED = "uncharged"
@@ -93,7 +93,7 @@ class Meter(TorchDispatchMode):  # type: ignore[misc]
         if subclasses & {"DTensor", "AsyncCollectiveTensor"}:
             return NotImplemented  # the operations on the local shards arrive here next
         operator = _describe(function)
-        with calls.plain_tensors():
+        with plain_tensors():
             if calls.unfilled and operator.uses_values and rank.current().is_caller():
                 calls.check_ready(tensors_in(args))
             result = _execute(function, operator, args, kwargs or {})

@@ -11,6 +11,7 @@ import torch.distributed as dist
 
 from . import calls, payloads, rank
 from .calls import Call, Work
+from .devices import plain_tensors
 from .patching import Function, NotSimulated, convert_arguments, ignore, refusing, replace_for_script, returning, wrap
 
 Tensors = Sequence[torch.Tensor]
@@ -45,7 +46,7 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
         if peer is not None and not 0 <= peer < len(self._members):
             raise ValueError(f"there is no rank {peer}; the ranks are 0 to {len(self._members) - 1}")
         owner = rank.current()
-        with calls.plain_tensors():
+        with plain_tensors():
             if calls.unfilled:
                 calls.check_ready(inputs)
             if inputs or outputs:
@@ -155,6 +156,11 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
     alltoall_base = all_to_all_single
     allgather_into_tensor_coalesced = all_gather_single_coalesced
     reduce_scatter_tensor_coalesced = reduce_scatter_single_coalesced
+
+    def _get_backend(self, device: torch.device) -> Group:
+        return self
+
+    supports_coalescing = supports_splitting = False
 
     def getBackendName(self) -> str:
         return BACKEND

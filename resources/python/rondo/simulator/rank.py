@@ -5,6 +5,7 @@ import collections
 import json
 import math
 import os
+import pickle
 import threading
 from multiprocessing.connection import Connection
 from typing import TYPE_CHECKING, Any, NoReturn
@@ -29,6 +30,7 @@ class Rank:
         self.index = index
         self.world_size = world_size
         self.open_calls: dict[int, Call] = {}
+        self.completed: dict[int, tuple[int, list[Part]]] = {}  # the sender and result of open calls that have completed
         self.call_count = 0
         self.collective_counts: collections.Counter[str] = collections.Counter()
         self.has_optimizer = False
@@ -59,8 +61,8 @@ class Rank:
         if payload is not None:
             self._payloads.append(payload)
 
-    def ask(self, action: str, site: Site = Site(), **fields: Any) -> tuple[dict[str, Any], list[Part]]:
-        """Makes a request and blocks until the engine answers. Other ranks run meanwhile."""
+    def ask(self, action: str, site: Site = Site(), **fields: Any) -> int:
+        """Makes a request and blocks until the engine answers with the time in ns. Other ranks run meanwhile."""
         self.request(action, site, **fields)
         return self._exchange()
 
@@ -105,14 +107,15 @@ class Rank:
 
     def _send(self) -> None:
         self.blocked = True
-        self._connection.send((encode(self._requests), self._payloads))
+        self._connection.send_bytes(pickle.dumps((encode(self._requests), list(map(tuple, self._payloads)))))
         self._requests, self._payloads = [], []
 
-    def _exchange(self) -> tuple[dict[str, Any], list[Part]]:
+    def _exchange(self) -> int:
         self._send()
-        answer, parts = self._connection.recv()
+        now, completed = self._connection.recv()
+        self.completed.update(completed)
         self.blocked = False
-        return answer, parts
+        return int(now)
 
 
 _encoder = json.JSONEncoder(ensure_ascii=False, check_circular=False)

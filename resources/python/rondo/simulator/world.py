@@ -9,6 +9,7 @@ import io
 import json
 import multiprocessing
 import os
+import pickle
 import random
 import re
 import select
@@ -67,7 +68,7 @@ class World:
             requests, payloads = self._resume(self._running, answer)
             self._engine.socket.sendall(requests)
             for payload in payloads:
-                self._payloads.add(self._running, payload)
+                self._payloads.add(self._running, Payload(*payload))
         signal.signal(signal.SIGUSR1, handler)
         self._crash_log.close()
         for process, connection in self._ranks.values():
@@ -78,14 +79,15 @@ class World:
         if self._running in self._ranks and (pid := self._ranks[self._running][0].pid):
             os.kill(pid, number)
 
-    def _resume(self, index: int, answer: dict[str, int]) -> tuple[bytes, list[Payload]]:
+    def _resume(self, index: int, answer: dict[str, Any]) -> tuple[bytes, list[Any]]:
         try:
             if index not in self._ranks:
                 self._fork(index)
-            elif "sender" in answer:
-                self._ranks[index][1].send((answer, self._payloads.take_message(answer["sender"], answer["sender_call"])))
             else:
-                self._ranks[index][1].send((answer, self._payloads.take_result(index, answer.get("call", -1))))
+                store = self._payloads
+                completed = {call: (sender, store.take_result(index, call) if sender < 0 else store.take_message(sender, sender_call))
+                             for call, sender, sender_call in answer.get("completed", ())}
+                self._ranks[index][1].send_bytes(pickle.dumps((answer["now_ns"], completed)))
             requests, payloads = self._receive(*self._ranks[index])
             return requests, payloads
         except (EOFError, ConnectionError):
