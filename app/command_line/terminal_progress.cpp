@@ -78,7 +78,8 @@ void TerminalProgress::take(const Event& event) {
                 const auto spec = parseRecordedSpec(e.spec);
                 if (spec && serves(*spec)) planned_ = spec->requests.count;
                 name_ = spec ? spec->name : "Run";
-                modelled_ = spec && spec->weights.modelled;
+                modelled_ = spec && (spec->weights.modelled || isOutside(*spec));
+                if (spec && isOutside(*spec)) return line(name_ + ": " + counted(e.workers, "rank"));
                 line(name_ + ": " +
                      counted(e.workers, spec && traitsOf(*spec).hasClients() ? "client" : "worker") + ", " +
                      counted(e.parameters, "parameter") + (e.virtualTime ? ", simulated time" : ""));

@@ -20,6 +20,7 @@
 #include "engine/shared_cluster/jobs_json.h"
 #include "engine/shared_cluster/report/jobs_recording.h"
 #include "ui/pages/course/player/lesson_list.h"
+#include "ui/pages/lab/outside_lab.h"
 #include "ui/pages/shared_cluster/cluster_files.h"
 #include "ui/run/settings/presets.h"
 #include "ui/run/sources/recordings.h"
@@ -59,6 +60,7 @@ std::string problemOf(const QString& file) {
     const QFileInfo info(file);
     if (!info.exists()) return file.toStdString() + ": no such file";
     if (!info.isReadable()) return file.toStdString() + ": the file cannot be read";
+    if (ui::isScriptOrTrace(file)) return {};
     if (ui::isClusterFile(file)) return problemOfCluster(file.toStdString());
     if (const auto forData = settingsForData(file.toStdString())) {
         const auto spec = runSpecFrom(*forData);

@@ -19,7 +19,7 @@ namespace {
 json::object comparedMetrics(const RecordedRun& run) {
     const Report& report = run.report;
     const auto when = [](bool known, const auto& value) { return known ? json::value(value) : nullptr; };
-    const bool stepped = run.hasReport || report.steps > 0;
+    const bool stepped = run.hasReport || report.steps > 0, hasTraffic = run.spec.origin != RunOrigin::Trace;
     return {{"status", run.cut ? "cut" : nameOf(report.status)},
             {"error", when(!report.error.empty(), report.error)},
             {"steps", when(stepped, report.steps)},
@@ -27,10 +27,10 @@ json::object comparedMetrics(const RecordedRun& run) {
             {"train_loss", jsonNumber(report.trainLoss)},
             {"test_loss", jsonNumber(report.testLoss)},
             {"test_accuracy", jsonNumber(report.testAccuracy)},
-            {"payload_bytes", when(stepped, report.traffic.payloadBytes)},
-            {"messages", when(run.hasReport, report.traffic.messages)},
+            {"payload_bytes", when(stepped && hasTraffic, report.traffic.payloadBytes)},
+            {"messages", when(run.hasReport && hasTraffic, report.traffic.messages)},
             {"bubble_fraction", jsonNumber(report.stages ? report.stages->bubbleFraction : std::nullopt)},
-            {"parameters", report.parameters},
+            {"parameters", when(!isOutside(run.spec), report.parameters)},
             {"weights_sha256", when(!report.weightsSha256.empty(), report.weightsSha256)}};
 }
 

@@ -6,6 +6,20 @@
 
 namespace rondo {
 
+namespace {
+
+/// A script or trace can be shown without the settings that a later version has added.
+RunSpec readLeniently(std::string_view text) {
+    const JsonText read = readJson(text);
+    RunSpec spec;
+    Problems ignored;
+    if (const auto* settings = read.value.if_object(); settings && settings->contains("origin"))
+        readInto(spec, *settings, ignored);
+    return spec;
+}
+
+}  // namespace
+
 Result<RunSpec> scriptSpecFrom(boost::json::value settings) {
     if (!settings.is_object())
         return Problem{"", shown(settings) + ", expected an object with workers and a cluster"};
@@ -20,13 +34,12 @@ Result<RunSpec> scriptSpecFrom(boost::json::value settings) {
     return spec;
 }
 
+RunOrigin recordedOrigin(std::string_view text) {
+    return readLeniently(text).origin;
+}
+
 Result<RunSpec> parseRecordedSpec(std::string_view text) {
-    const JsonText read = readJson(text);
-    const auto* settings = read.value.if_object();
-    if (!settings || !settings->contains("origin")) return parseRunSpec(text);
-    RunSpec spec;
-    Problems ignored;  // the run can be shown without the settings that a later version has added
-    readInto(spec, *settings, ignored);
+    const RunSpec spec = readLeniently(text);
     return isOutside(spec) ? spec : parseRunSpec(text);
 }
 

@@ -18,5 +18,7 @@ Result<RunSpec> scriptSpecFrom(boost::json::value settings);
 
 /// The settings in a recording of any origin.
 Result<RunSpec> parseRecordedSpec(std::string_view text);
+/// Only their origin, for which no data files are read.
+RunOrigin recordedOrigin(std::string_view text);
 
 }  // namespace rondo

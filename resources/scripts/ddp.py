@@ -1,6 +1,6 @@
 """DistributedDataParallel, as written for GPUs.
 
-Try bucket_cap_mb=25 to lose the overlap.
+The all-reduce overlaps with the backward pass.
 """
 import os
 

@@ -65,10 +65,9 @@ class Traces(CommandLineTest):
 
     def test_what_if(self):
         job = gpu_job((1000, 3000), transfer=2020)
-        for change, expected in (("speed=1", 5120), ("bandwidth=2", 4120), ("bandwidth=0.5", 7120),
+        for change, expected in (("speed=1", 5120), ("no_straggler", 3120), ("bandwidth=2", 4120), ("bandwidth=0.5", 7120),
                                  ("speed=2", 3570), ("overlap", 3100)):
             self.assertEqual(self.step_us(job, change), expected, change)
-        self.assertAlmostEqual(self.step_us(job, "no_straggler"), 3120, delta=31)  # it shortens all of a rank's phases alike
         self.assertEqual(self.step_us(gpu_job(transfer=5000, steps=100), "overlap"), 5001)  # the link is always busy
         self.trace(job, "--what-if", "no_straggler", "--record", "b.rondo")
         estimate = self.json("replay", "b.rondo")

@@ -30,7 +30,7 @@ QString phaseName(Phase phase, bool fused) {
         case Phase::Evaluate:
             return QStringLiteral("Evaluate");
         case Phase::Other:
-            return QStringLiteral("Compute");
+            return QStringLiteral("Other compute");
         case Phase::Wait:
             return QStringLiteral("Waiting");
     }

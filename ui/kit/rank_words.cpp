@@ -23,6 +23,7 @@ RankNames RankNames::of(const MeshShape& mesh) {
 RankNames RankNames::of(const RunSpec& spec) {
     RankNames names(static_cast<int>(watchedRanks(spec)), of(shownMesh(spec)).stages);
     names.clients = traitsOf(spec).hasClients() && spec.runOn == RunOn::Virtual;
+    names.plainRanks = isOutside(spec);
     names.dispatcher = traitsOf(spec).layout == RankLayout::Dispatcher;
     return names;
 }
@@ -48,6 +49,7 @@ int numberOf(int rank, const RankNames& names) {
 }
 
 QString roleOfRank(int rank, const RankNames& names) {
+    if (names.plainRanks) return tr("Rank %1").arg(rank);
     if (names.dispatcher && names.isServer(rank)) return tr("Dispatcher");
     const QString kind = names.isServer(rank) ? tr("Server %1")
                          : names.stages       ? tr("Stage %1")

@@ -28,6 +28,7 @@ struct RankNames {
     bool stages = false;                  ///< each rank is one stage of a pipeline
     bool clients = false;                 ///< a rank is a client of a federated run
     bool dispatcher = false;              ///< the rank after the workers hands requests to them
+    bool plainRanks = false;              ///< of a script or trace, whose roles are unknown
     /// The MachineLog of a class's run, which belongs to its store.
     const std::vector<MemberChanged>* machines = nullptr;
     std::optional<double> moment;  ///< in run seconds: name only the machine that had the rank then

@@ -123,8 +123,8 @@ QColor Theme::colourOf(Phase phase) const {
             return evaluate;
         case Phase::Wait:
             return wait;
-        case Phase::Other:
-            break;
+        case Phase::Other:  // scripts and traces have no evaluations
+            return mixed(evaluate, panel, 0.1);
     }
     return mutedText;
 }

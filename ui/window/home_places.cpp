@@ -51,6 +51,7 @@ QWidget* HomePlaces::makeCourse() {
     course_ =
         new CoursePage(resources_, [this](const LessonEntry& lesson) { return lessons_.progressOf(lesson); });
     connect(course_, &CoursePage::lessonChosen, this, &HomePlaces::lessonChosen);
+    connect(course_, &CoursePage::exerciseChosen, this, &HomePlaces::exerciseChosen);
     return course_;
 }
 

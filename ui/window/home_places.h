@@ -28,6 +28,7 @@ class HomePlaces final : public QObject {
     void firstRunWanted(const rondo::ui::Preset& preset);
     void newExperimentWanted();
     void presetChosen(const rondo::ui::Preset& preset);
+    void exerciseChosen(const QString& name);
     void lessonChosen(const QString& file);
     void fileChosen(const QString& file);
     void termChosen(const QString& name);

@@ -23,6 +23,7 @@
 #include "ui/pages/lab/lab_page.h"
 #include "ui/pages/lab/last_recording.h"
 #include "ui/pages/lab/leftover_run.h"
+#include "ui/pages/lab/outside_lab.h"
 #include "ui/pages/lab/picture_menu.h"
 #include "ui/pages/lab/run_notices.h"
 #include "ui/pages/lab/run_pair.h"
@@ -127,6 +128,8 @@ void MainWindow::makeFrame() {
     lab_ = new LabPage({.form = form_, .hint = presets_->hint(), .metrics = metrics_, .panels = panels_},
                        session_);
     pair_ = new RunPair(*lab_, kept_, controller_.recordings(), focus_, *messages_);
+    outside_ =
+        new OutsideLab({*lab_, *pair_, *transport_, controller_, focus_, *messages_, places_.engine.file});
     frame_ =
         new Frame({.bar = &topBar(), .lab = lab_, .sidePanes = {questions_->pane()}, .messages = messages_});
     setCentralWidget(frame_);
@@ -173,6 +176,12 @@ void MainWindow::showTask() {
 
 void MainWindow::showNote() {
     PresetHint& hint = *presets_->hint();
+    if (store_.spec().origin == RunOrigin::Script)
+        return hint.setNote(
+            tr("The values are real, and the time is simulated. Edit the script or its cluster, and run it "
+               "again."));
+    if (store_.spec().origin == RunOrigin::Trace)
+        return hint.setNote(tr("Point at the timeline to see each kernel, and who waits for whom."));
     // The class matters more than an example's hint only if the run needs its machines.
     const bool classFirst = document_.validSpec().runOn == RunOn::Lab || hint.text().isEmpty();
     hint.setNote((starter_->note() + ' ' + (classFirst ? hosted_->note() : QString())).trimmed());
@@ -229,17 +238,19 @@ bool MainWindow::inLesson() const {
 void MainWindow::startRun() {
     if (place() == Place::Course && inLesson()) return lessons_->screen()->startRun();
     if (Page* page = pages_->current(); page && page->play()) return;
+    if (outside_->isActive()) return outside_->run();
     starter_->run();
 }
 
 void MainWindow::startUnattended() {
-    if (place() == Place::Lab)
+    if (place() == Place::Lab && !outside_->isActive())
         starter_->runAsSet();
     else
         startRun();
 }
 
 void MainWindow::openFirst(const QString& file, bool play) {
+    if (isScriptOrTrace(file)) return files_->open(file);
     if (isClusterFile(file)) return cluster().openFirst(file, play);
     for (const Preset& preset : findPresets(places_.resources + QStringLiteral("/runs")))
         if (QFileInfo(preset.file) == QFileInfo(file)) return presets_->openFirst(preset, play);

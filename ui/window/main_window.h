@@ -38,6 +38,9 @@ class LeftoverRun;
 class LessonGuide;
 class MessageBar;
 class MetricsCard;
+class OutsideLab;
+class Playback;
+class RemedyButton;
 class Scrubber;
 class PageSwitcher;
 class PictureMenu;
@@ -137,6 +140,7 @@ class MainWindow final : public QMainWindow {
     void connectWindow();
     void connectPanels();
     void connectComparisons();
+    void connectOutside(RemedyButton& remedy);
     void onExampleOpened(const Preset& preset);
     void showNote();
     void resetPanels();
@@ -187,6 +191,8 @@ class MainWindow final : public QMainWindow {
     Scrubber* scrubber_ = nullptr;
     LabPage* lab_ = nullptr;
     RunPair* pair_ = nullptr;
+    OutsideLab* outside_ = nullptr;
+    Playback* playback_ = nullptr;
     Frame* frame_ = nullptr;
     Brancher* brancher_ = nullptr;
     HomePlaces* home_ = nullptr;

@@ -8,6 +8,7 @@
 #include "ui/pages/course/learn_menu.h"
 #include "ui/pages/course/lesson_guide.h"
 #include "ui/pages/course/lesson_screen.h"
+#include "ui/pages/home/card_contents.h"
 #include "ui/pages/lab/brancher.h"
 #include "ui/pages/lab/comparison.h"
 #include "ui/pages/lab/comparison_files.h"
@@ -15,6 +16,7 @@
 #include "ui/pages/lab/last_recording.h"
 #include "ui/pages/lab/leftover_run.h"
 #include "ui/pages/lab/model_questions.h"
+#include "ui/pages/lab/outside_lab.h"
 #include "ui/pages/lab/picture_menu.h"
 #include "ui/pages/lab/run_pair.h"
 #include "ui/pages/lab/training_place.h"
@@ -24,6 +26,7 @@
 #include "ui/run/settings/setup_form.h"
 #include "ui/run/sources/playback.h"
 #include "ui/run/store/machine_names.h"
+#include "ui/run/store/outside_facts.h"
 #include "ui/views/classroom/join_card.h"
 #include "ui/views/comparison/remedy_button.h"
 #include "ui/views/comparison/sweep_panel.h"
@@ -53,16 +56,17 @@ void MainWindow::connectRuns() {
         if (endsRun) statusBar()->clearMessage();
         if (!endsRun || !brancher_->explainKill()) messages_->show(severity, text);
     });
-    auto* playback = new Playback(store_, focus_, this);
-    connect(&controller_, &RunController::frozenChanged, playback, &Playback::setFrozen);
+    playback_ = new Playback(store_, focus_, this);
+    connect(&controller_, &RunController::frozenChanged, playback_, &Playback::setFrozen);
     connect(&controller_, &RunController::stateChanged, this,
-            [this, playback] { playback->setPace(controller_.pace()); });
+            [this] { playback_->setPace(controller_.pace()); });
     connect(&controller_, &RunController::stateChanged, comparison_, &Comparison::refresh);
     connect(&controller_, &RunController::stateChanged, this, &MainWindow::showNote);
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (!changes.reset) return;
         focus_.clear();  // the next run may not have that worker or moment
         showTask();
+        showNote();
     });
     connect(&document_, &SettingsDocument::changed, this, [this] {
         metrics_->setPreview(document_.resolved());
@@ -114,11 +118,39 @@ void MainWindow::connectComparisons() {
     picture->setVerdictButton(*remedy);
     connect(remedy, &RemedyButton::offerChanged, picture, [=] { picture->setVerdictButton(*remedy); });
     connect(remedy, &RemedyButton::chosen, comparison_, &Comparison::runRemedy);
+    connectOutside(*remedy);
 
     connect(form_, &SetupForm::sweepWanted, this, [this](const SweepAxis& axis) {
         panels_->get<SweepPanel>().sweep(axis);
         panels_->feature(QStringLiteral("sweep"));
     });
+}
+
+void MainWindow::connectOutside(RemedyButton& remedy) {
+    connect(files_, &SettingsFiles::outsideChosen, outside_, &OutsideLab::open);
+    connect(home_, &HomePlaces::exerciseChosen, outside_, &OutsideLab::openExercise);
+    connect(&remedy, &RemedyButton::whatIfChosen, outside_, &OutsideLab::showWhatIf);
+    connect(transport_, &Transport::playWanted, playback_, &Playback::playThrough);
+    connect(outside_, &OutsideLab::opening, this, [this](const QString& name) {
+        showPlace(Place::Lab);
+        kept_.startExperiment(name);
+        panels_->reset();
+    });
+    connect(outside_, &OutsideLab::shown, this, [this, &remedy](bool hasFile) {
+        const OutsideReport* details = outsideReportOf(store_);
+        if (!hasFile || !details) return;
+        statusBar()->clearMessage();
+        remedy.offerWhatIfs(*details);
+        if (store_.spec().origin == RunOrigin::Script && !details->problem) playback_->playThrough();
+        const bool hasTraceback = details->problem && details->problem->kind == MistakeKind::Exception;
+        if (place() != Place::Lab) return;
+        panels_->show({hasTraceback ? "output" : "timeline"});
+        topBar().runButton()->setFocus();
+    });
+    // Whatever concerns the form's settings brings it back.
+    connect(&document_, &SettingsDocument::changed, outside_, &OutsideLab::leave);
+    connect(form_, &SetupForm::settingWanted, outside_, &OutsideLab::leave);
+    connect(starter_, &RunStarter::starting, outside_, &OutsideLab::leave);
 }
 
 void MainWindow::connectFiles() {
@@ -151,6 +183,7 @@ void MainWindow::connectFiles() {
     connect(home_, &HomePlaces::fileChosen, this, open);
     connect(home_, &HomePlaces::newExperimentWanted, files_, &SettingsFiles::startNew);
     connect(home_, &HomePlaces::presetChosen, this, [this](const Preset& preset) {
+        if (preset.topic == kOwnCodeTopic) return outside_->openExample(preset.file);
         if (preset.topic == kClusterTopic) return cluster().files().openExample(preset);
         presets_->open(preset);
     });

@@ -9,11 +9,13 @@
 #include <QRegularExpression>
 #include <utility>
 
+#include "engine/settings/outside_settings.h"
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/save_file.h"
 #include "ui/pages/document_files.h"
+#include "ui/pages/lab/outside_lab.h"
 #include "ui/pages/shared_cluster/cluster_files.h"
 #include "ui/views/curves/comparison_file.h"
 #include "ui/views/panels/message_bar.h"
@@ -122,6 +124,11 @@ void SettingsFiles::restore() {
 }
 
 void SettingsFiles::open(const QString& file, bool play) {
+    if (isScriptOrTrace(file)) {
+        session_.keepFolderOf(file);
+        session_.addRecent(QFileInfo(file).absoluteFilePath());
+        return Q_EMIT outsideChosen(file);
+    }
     if (isComparison(file)) return Q_EMIT comparisonChosen(file);
     if (isClusterFile(file)) return Q_EMIT clusterChosen(file);
     Q_EMIT opening();
@@ -146,14 +153,14 @@ void SettingsFiles::onRecordingOpened(const QString& file, const QString& settin
 
 /// Returns what the user should know.
 QString SettingsFiles::takeSettings(const QString& settings) {
-    const auto spec = parseRunSpec(settings.toStdString());
+    const auto spec = parseRecordedSpec(settings.toStdString());
     if (!spec) {
         messages_.show(Severity::Warning,
                        tr("This run's settings are not valid here, so the form keeps yours.\n%1")
                            .arg(QString::fromStdString(spec.error())));
         return {};
     }
-    if (toStandardJson(*spec) == document_.json()) return {};
+    if (isOutside(*spec) || toStandardJson(*spec) == document_.json()) return {};
     // Undo ends with the window, the settings that are set aside don't.
     if (document_.dirty()) {
         session_.setAside(present());
@@ -273,8 +280,10 @@ void SettingsFiles::openByDialog() {
     const QString own = QStringLiteral("*.json *.rondo *.%1").arg(kComparisonSuffix);
     const QString datasets = QStringLiteral("*.csv *.tsv *.arff *.npz *.npy *.zip");
     const QString file = QFileDialog::getOpenFileName(
-        &window_, tr("Open settings, a recording, a comparison or a dataset"), session_.folder(),
-        tr("Supported files (%1 %2);;Settings, recordings, comparisons (%1);;Datasets (%2);;All files (*)")
+        &window_, tr("Open settings, a recording, a comparison, a dataset, a script or a trace"),
+        session_.folder(),
+        tr("Supported files (%1 %2 *.py *.gz);;Settings, recordings, comparisons (%1);;Datasets "
+           "(%2);;Scripts and profiler traces (*.py *.json *.gz);;All files (*)")
             .arg(own, datasets),
         nullptr, QFileDialog::HideNameFilterDetails);
     if (!file.isEmpty()) open(file);
@@ -332,6 +341,11 @@ void SettingsFiles::fillMenu(QMenu& menu, QMenu& presets) {
 
 void SettingsFiles::addOpenEntries(QMenu& menu) {
     menu.addAction(tr("&Open…"), this, &SettingsFiles::openByDialog)->setShortcut(QKeySequence::Open);
+    menu.addAction(tr("Open folder…"), this, [this] {
+        const QString folder = QFileDialog::getExistingDirectory(
+            &window_, tr("Open a folder of profiler traces or images"), session_.folder());
+        if (!folder.isEmpty()) open(folder);
+    });
     QMenu* recent = menu.addMenu(tr("Open &recent"));
     connect(recent, &QMenu::aboutToShow, this, [this, recent] { fillRecent(*recent); });
 }

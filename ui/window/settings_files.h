@@ -59,6 +59,8 @@ class SettingsFiles final : public QObject {
     void opening();
     /// The recording that the user chose is being read.
     void recordingChosen();
+    /// A script, a profiler trace or a folder of traces.
+    void outsideChosen(const QString& path);
     void comparisonChosen(const QString& file);
     /// A jobs file, a table of jobs or the recording of a shared cluster.
     void clusterChosen(const QString& file);

@@ -158,8 +158,11 @@ class PieceReader {
     /// True if the brace at `at` is followed by another object, or by the end of a list.
     bool mayEndEvent(std::size_t at) const {
         const std::size_t next = skipBlanks(at + 1);
-        const char following = markAt(next) == ',' ? markAt(skipBlanks(next + 1)) : '\0';
-        return markAt(next) == ']' || following == '{' || following == ']';
+        if (markAt(next) != ',') return markAt(next) == ']';
+        const std::size_t following = skipBlanks(next + 1);
+        if (markAt(following) != '{') return markAt(following) == ']';
+        const char first = markAt(skipBlanks(following + 1));
+        return first == '"' || first == '}';
     }
 
     std::size_t skipSeparators(std::size_t at) const { return text_.find_first_not_of(" \t\r\n,", at); }

@@ -3,6 +3,7 @@
 #include <cmath>
 #include <cstdlib>
 #include <map>
+#include <numeric>
 
 #include "engine/base/plain_number.h"
 #include "engine/base/typed_input.h"
@@ -65,17 +66,29 @@ class Replay {
     struct Call : Interval {
         Time transfer = 0;
     };
+    /// A stretch of one phase in a step. The gaps between phases count as Load.
+    struct Piece {
+        Time begin;
+        std::size_t step;
+        Phase phase;
+    };
+    using ByPhase = std::array<double, kPhases>;
     struct RankState {
         TimeWarp warp;
         std::vector<Call> calls;
-        std::vector<Time> ownTime = {};                       ///< measured, by step
+        std::vector<Piece> pieces = {};
+        std::vector<ByPhase> ownSeconds = {}, pace = {};      ///< by step
         std::map<std::uint64_t, std::size_t> lastEnded = {};  ///< calls, by stream
         Time linkFree = 0, measuredLinkFree = 0;
+
+        double& ownSecondsOf(const Piece& piece) {
+            return ownSeconds[piece.step][static_cast<std::size_t>(piece.phase)];
+        }
     };
 
     Replay(const TracedJob& job, const WhatIf& change) : job_(job), change_(change) {
         for (std::size_t rank = 0; rank < job.ranks.size(); ++rank) addPointsOf(rank);
-        findMedians();
+        if (change.noStraggler) findPaces();
         std::ranges::stable_sort(points_, {},
                                  [](const Point& point) { return std::pair(point.time, point.kind); });
         for (const Point& point : points_) play(point);
@@ -85,8 +98,8 @@ class Replay {
   private:
     struct Point {
         Time time;
-        enum class Kind { End, Need, Step, Begin } kind;
-        std::size_t rank, index;  ///< of a call or step
+        enum class Kind { End, Need, Pace, Begin } kind;
+        std::size_t rank, index;  ///< of a call or piece
         Time blockedSince = 0;    ///< of a Need
     };
     using Kind = Point::Kind;
@@ -106,12 +119,26 @@ class Replay {
             starts[static_cast<std::size_t>(work.step) + 1] = work.end;
         }
         starts.back() = trace.window.end;
-        for (std::size_t step = 0; step < trace.steps.size(); ++step) {
-            starts[step + 1] = std::max(starts[step + 1], starts[step]);
-            points_.push_back({starts[step], Kind::Step, rank, step});
-            state.ownTime.push_back(starts[step + 1] - starts[step]);
-        }
+        for (std::size_t step = 1; step < starts.size(); ++step)
+            starts[step] = std::max(starts[step], starts[step - 1]);
+        cutIntoPieces(trace, state);
         addCallsOf(rank, busy, starts, updates);
+    }
+
+    static void cutIntoPieces(const RankTrace& trace, RankState& state) {
+        auto& pieces = state.pieces = {{trace.window.begin, 0, Phase::Load}};
+        Time end = trace.window.begin;
+        for (const Work& work : trace.work) {
+            const auto step = static_cast<std::size_t>(work.step);
+            if (work.end > end && (step != pieces.back().step || work.phase != pieces.back().phase))
+                pieces.insert(pieces.end(),
+                              {{end, step, Phase::Load}, {std::max(end, work.begin), step, work.phase}});
+            end = std::max(end, work.end);
+        }
+        state.ownSeconds.resize(trace.steps.size());
+        end = trace.window.end;
+        for (auto piece = pieces.rbegin(); piece != pieces.rend(); ++piece)
+            state.ownSecondsOf(*piece) += toSeconds(std::exchange(end, piece->begin) - piece->begin);
     }
 
     /// A rank needed a call when it ended, if the rank had stopped for it. A call that computation hid is
@@ -137,8 +164,9 @@ class Replay {
             const auto stepEnd = std::lower_bound(starts.begin() + 1, starts.end() - 1, point.time);
             if (since <= point.time) {
                 points_.push_back({point.time, Kind::Need, rank, point.index, since});
-                ranks_[rank].ownTime[static_cast<std::size_t>(stepEnd - starts.begin() - 1)] -=
-                    point.time - since;
+                RankState& state = ranks_[rank];
+                state.ownSecondsOf(*(std::ranges::upper_bound(state.pieces, since, {}, &Piece::begin) - 1)) -=
+                    toSeconds(point.time - since);
                 continue;
             }
             const auto update = std::ranges::lower_bound(updates, point.time);
@@ -147,12 +175,43 @@ class Replay {
         }
     }
 
-    void findMedians() {
-        std::map<std::int64_t, std::vector<Time>> byStep;
-        for (std::size_t rank = 0; rank < ranks_.size(); ++rank)
-            for (std::size_t step = 0; step < ranks_[rank].ownTime.size(); ++step)
-                byStep[job_.ranks[rank].steps[step].number].push_back(ranks_[rank].ownTime[step]);
-        for (const auto& [number, times] : byStep) medianOwnTime_[number] = lowerMedian(times);
+    void findPaces() {
+        std::map<std::int64_t, std::vector<ByPhase*>> byStep;
+        for (std::size_t rank = 0; rank < ranks_.size(); ++rank) {
+            RankState& state = ranks_[rank];
+            state.pace = state.ownSeconds;
+            for (std::size_t step = 0; step < state.pace.size(); ++step)
+                byStep[job_.ranks[rank].steps[step].number].push_back(&state.pace[step]);
+            for (std::size_t piece = 0; piece < state.pieces.size(); ++piece)
+                points_.push_back({state.pieces[piece].begin, Kind::Pace, rank, piece});
+        }
+        for (const auto& entry : byStep) turnIntoPaces(entry.second);
+    }
+
+    /// Replaces the ranks' times in one step by factors. A rank loses the time by which it exceeds the median
+    /// rank, in the phases in which it is slow.
+    static void turnIntoPaces(const std::vector<ByPhase*>& ranks) {
+        const auto sumOf = [](const ByPhase& times) {
+            return std::accumulate(times.begin(), times.end(), 0.0);
+        };
+        const auto medianOf = [&](const auto& figure) {
+            std::vector<double> all(ranks.size());
+            std::ranges::transform(ranks, all.begin(), [&](const ByPhase* times) { return figure(*times); });
+            return lowerMedian(all);
+        };
+        const double medianSum = medianOf(sumOf);
+        ByPhase medians{}, excess{};
+        for (std::size_t phase = 0; phase < medians.size(); ++phase)
+            medians[phase] = std::max(0.0, medianOf([phase](const ByPhase& times) { return times[phase]; }));
+        for (ByPhase* times : ranks) {
+            std::ranges::transform(*times, medians, excess.begin(),
+                                   [](double own, double median) { return std::max(0.0, own - median); });
+            const double removed =
+                sumOf(excess) > 0 ? std::clamp((sumOf(*times) - medianSum) / sumOf(excess), 0.0, 1.0) : 0;
+            std::ranges::transform(*times, excess, times->begin(), [removed](double own, double extra) {
+                return extra > 0 ? 1 - removed * extra / own : 1;
+            });
+        }
     }
 
     void play(const Point& point) {
@@ -164,14 +223,11 @@ class Replay {
                 return end(point);
             case Kind::Need:
                 return state.warp.block({point.blockedSince, point.time}, state.calls[point.index].end);
-            case Kind::Step:
+            case Kind::Pace:
                 break;
         }
-        const Time own = state.ownTime[point.index],
-                   median = medianOwnTime_.at(job_.ranks[point.rank].steps[point.index].number);
-        state.warp.setPace(point.time, change_.noStraggler && own > median && median > 0
-                                           ? toSeconds(median) / toSeconds(own)
-                                           : 1);
+        const Piece& piece = state.pieces[point.index];
+        state.warp.setPace(point.time, state.pace[piece.step][static_cast<std::size_t>(piece.phase)]);
     }
 
     void begin(const Point& point) {
@@ -214,7 +270,6 @@ class Replay {
     const WhatIf change_;
     std::vector<RankState> ranks_;
     std::vector<Point> points_;
-    std::map<std::int64_t, Time> medianOwnTime_;  ///< by the step's number
     Time latency_ = kMaxLatency;  ///< the part of a transfer that more bandwidth does not shorten
 };
 

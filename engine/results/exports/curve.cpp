@@ -1,17 +1,21 @@
 #include "engine/results/exports/curve.h"
 
 #include "engine/results/report.h"
+#include "engine/settings/outside_settings.h"
 
 namespace rondo {
 
 void Curve::take(const Event& event) {
+    if (const auto* started = std::get_if<RunStarted>(&event)) origin_ = recordedOrigin(started->spec);
     if (const auto* step = std::get_if<StepCompleted>(&event)) {
         if (step->step == std::numeric_limits<std::int32_t>::max()) return;
         CurveRow& row = rows_.try_emplace(rows_.end(), step->step + 1)->second;
         row.seconds = secondsOf(step->stamp.at);
-        row.epoch = std::int64_t{step->epoch} + 1;
-        row.samples = step->samples;
-        row.payloadBytes = step->payloadBytes;
+        if (origin_ == RunOrigin::BuiltIn) {
+            row.epoch = std::int64_t{step->epoch} + 1;
+            row.samples = step->samples;
+        }
+        if (origin_ != RunOrigin::Trace) row.payloadBytes = step->payloadBytes;
         row.trainLoss = step->loss;
     } else if (const auto* test = std::get_if<Evaluated>(&event)) {
         const auto [place, isNew] = rows_.try_emplace(test->step);

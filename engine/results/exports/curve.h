@@ -30,6 +30,7 @@ class Curve {
 
   private:
     std::map<std::int32_t, CurveRow> rows_;
+    RunOrigin origin_ = RunOrigin::BuiltIn;
 };
 
 }  // namespace rondo

@@ -216,6 +216,7 @@ class PerfettoExport final : public RunExport {
         describeRun(nameOfRun(started));
         shards_ = shardNamesOf(started);
         const auto spec = parseRecordedSpec(started.spec);
+        isTrace_ = spec && spec->origin == RunOrigin::Trace;
         largeModel_ = spec && traitsOf(*spec).represented;
     }
 
@@ -233,7 +234,7 @@ class PerfettoExport final : public RunExport {
     }
 
     void figure(Figure which, const Stamp& stamp, double value) {
-        if (!std::isfinite(value)) return;
+        if (!std::isfinite(value) || isTrace_) return;
         describeRun("run");
         event(stamp.at, kValue, kFirstFigure + static_cast<std::uint64_t>(which), 0,
               [&](auto& point) { point.add_double(TrackEvent::value, value); });
@@ -341,7 +342,7 @@ class PerfettoExport final : public RunExport {
             describe(group + i, group, std::string(kRankTracks[i]), static_cast<int>(i));
     }
 
-    bool runDescribed_ = false, largeModel_ = false;
+    bool runDescribed_ = false, largeModel_ = false, isTrace_ = false;
     std::optional<ShardNames> shards_;
     std::vector<LabelDefined> labels_;
     std::unordered_set<std::string> shardWords_;  ///< keeps the words that `names_` points to

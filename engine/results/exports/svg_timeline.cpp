@@ -50,7 +50,7 @@ PhaseLook lookOf(Phase phase, bool fused) {
         case Phase::Recompute:
             return {"#0072B2", "#FFFFFF", "", "Recompute", Mark::Lines};
         case Phase::Other:
-            return {"#5F6B7A", "#FFFFFF", "C", "Compute"};
+            return {"#5F6B7A", "#FFFFFF", "O", "Other compute"};
         case Phase::Evaluate:
             return {"#CC79A7", "#111111", "E", "Evaluate"};
         case Phase::Wait:

@@ -10,6 +10,7 @@
 #include "engine/base/svg.h"
 #include "engine/results/exports/run_export.h"
 #include "engine/results/report.h"
+#include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
@@ -91,12 +92,15 @@ class TensorboardExport final : public RunExport {
     void take(const Event& event) override {
         if (const auto* started = std::get_if<RunStarted>(&event)) {
             began_ = static_cast<double>(started->unixMilliseconds) / 1000;
+            origin_ = recordedOrigin(started->spec);
             addSettings(started->spec);
             startSession(started->spec);
         } else if (const auto* step = std::get_if<StepCompleted>(&event)) {
             add(step->stamp, std::int64_t{step->step} + 1, [&](auto& summary) {
-                scalar(summary, "train_loss", step->loss);
-                scalar(summary, "payload_bytes", static_cast<double>(step->payloadBytes));
+                if (origin_ == RunOrigin::BuiltIn || !std::isnan(step->loss))
+                    scalar(summary, "train_loss", step->loss);
+                if (origin_ != RunOrigin::Trace)
+                    scalar(summary, "payload_bytes", static_cast<double>(step->payloadBytes));
             });
         } else if (const auto* test = std::get_if<Evaluated>(&event)) {
             add(test->stamp, test->step, [&](auto& summary) {
@@ -229,6 +233,7 @@ class TensorboardExport final : public RunExport {
         });
     }
 
+    RunOrigin origin_ = RunOrigin::BuiltIn;
     double began_ = 0;   ///< seconds since 1970
     double served_ = 0;  ///< responses until `servedUntil_`
     Nanoseconds servedUntil_{0};

@@ -79,6 +79,32 @@ Preset plannerEntry() {
         .feature = kPlannerFeature};
 }
 
+std::vector<Preset> ownCodeExamples(const QString& resources) {
+    const QString scriptHint =
+        tr("Runs a copy of this script in your documents, which you can edit. It needs PyTorch.");
+    std::vector<Preset> all{
+        {.file = "/scripts/ring_all_reduce.py",
+         .title = tr("Send and receive"),
+         .hint = scriptHint,
+         .subtitle = tr("A hand-written PyTorch script"),
+         .keywords = {"torchrun", "Python", "isend"}},
+        {.file = "/scripts/ddp.py",
+         .title = tr("A script for GPUs"),
+         .hint = scriptHint,
+         .subtitle = tr("It runs unchanged on a laptop"),
+         .keywords = {"torchrun", "Python", "CUDA"}},
+        {.file = "/traces/slow-data-loader",
+         .title = tr("Profiler trace"),
+         .hint = tr("A real job of three CPU ranks. To open your own, drop its folder on the window."),
+         .subtitle = tr("Who holds up a real job?"),
+         .keywords = {"torch.profiler", "Kineto", "what if"}}};
+    for (Preset& example : all) {
+        example.file.prepend(resources);
+        example.topic = kOwnCodeTopic;
+    }
+    return all;
+}
+
 Card::Content exampleContent(const Preset& preset) {
     return {preset.title, preset.subtitle, [preset] { return subjectOfExample(preset); }};
 }

@@ -12,6 +12,8 @@ inline const QString kPlannerFeature = QStringLiteral("planner");
 
 /// The card of the Planner, which is listed and found like an example. It has no file.
 Preset plannerEntry();
+/// The scripts and the profiler trace.
+std::vector<Preset> ownCodeExamples(const QString& resources);
 Card::Content exampleContent(const Preset& preset);
 
 /// For Home: the number, progress, title and a short subtitle.

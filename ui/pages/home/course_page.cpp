@@ -5,6 +5,7 @@
 #include <QVBoxLayout>
 #include <algorithm>
 
+#include "engine/outside/exercise/exercise.h"
 #include "ui/kit/widgets.h"
 #include "ui/pages/home/card_contents.h"
 #include "ui/pages/home/card_grid.h"
@@ -41,8 +42,27 @@ CoursePage::CoursePage(const QString& resources, ProgressOf progressOf, QWidget*
     connect(lessons_, &CardGrid::chosen, this,
             [this](std::size_t index) { Q_EMIT lessonChosen(course_.lessons()[index].file); });
     column->addWidget(lessons_);
+    addExercises(*column);
     column->addStretch(1);
     applyTheme(*this);
+}
+
+void CoursePage::addExercises(QVBoxLayout& column) {
+    const std::vector<Exercise> exercises = builtInExercises();
+    auto* grid = new CardGrid(tr("Programming exercises"), 5, widget());
+    for (const Exercise& exercise : exercises)
+        grid->add({QString::fromStdString(exercise.title), QString::fromStdString(exercise.summary)});
+    connect(grid, &CardGrid::chosen, this, [this, exercises](std::size_t index) {
+        Q_EMIT exerciseChosen(QString::fromStdString(exercises[index].name));
+    });
+    QLabel* lead = styledLabel(
+        tr("Write each algorithm with torch.distributed. Rondo checks its values, bytes, rounds and time."),
+        TextStyle::Caption, widget());
+    lead->setWordWrap(true);
+    column.addSpacing(2 * kCardRadius);
+    column.addWidget(styledLabel(tr("Programming exercises"), TextStyle::Heading, widget()));
+    column.addWidget(lead);
+    column.addWidget(grid);
 }
 
 void CoursePage::themeChanged() {

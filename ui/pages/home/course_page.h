@@ -7,6 +7,7 @@
 
 class QLabel;
 class QProgressBar;
+class QVBoxLayout;
 
 namespace rondo::ui {
 
@@ -21,6 +22,7 @@ class CoursePage final : public Themed<QScrollArea> {
     CoursePage(const QString& resources, ProgressOf progressOf, QWidget* parent = nullptr);
 
   Q_SIGNALS:
+    void exerciseChosen(const QString& name);
     void lessonChosen(const QString& file);
 
   protected:
@@ -29,6 +31,8 @@ class CoursePage final : public Themed<QScrollArea> {
     void resizeEvent(QResizeEvent* event) override;
 
   private:
+    void addExercises(QVBoxLayout& column);
+
     const QString resources_;
     Course course_;
     QLabel* completed_;

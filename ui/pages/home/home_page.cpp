@@ -21,6 +21,7 @@ std::vector<Preset> examplesOnHome(const QString& resources) {
     std::vector<Preset> all{plannerEntry()};
     std::ranges::move(findPresets(resources + QStringLiteral("/runs")), std::back_inserter(all));
     std::ranges::move(findClusterExamples(resources), std::back_inserter(all));
+    std::ranges::move(ownCodeExamples(resources), std::back_inserter(all));
     return all;
 }
 

@@ -96,6 +96,7 @@ void LabPage::watchDoubleClicks() {
 
 std::vector<QWidget*> LabPage::tabStops() const {
     std::vector<QWidget*> stops = parts_.form->tabOrder();
+    if (substitute_.widget) addTabStops(substitute_.widget, stops);
     if (cover_) addTabStops(cover_, stops);
     for (QWidget* part : {strip_, centreCard_, rightColumn_}) addTabStops(part, stops);
     const QTabWidget* tabs = parts_.panels->tabs();
@@ -149,13 +150,33 @@ void LabPage::onDragged() {
     session_.keep(kBottomFractionKey, usual_.bottom);
 }
 
+int LabPage::leftCardWidth() const {
+    constexpr double kSourceFraction = 0.39;
+    if (substitute_.isSource && (showsForm() || theme().sparse))
+        return static_cast<int>(kSourceFraction * width());
+    return showsForm() ? formCardWidth(*this, theme()) : 0;
+}
+
+void LabPage::replaceForm(const FormSubstitute& substitute) {
+    if (substitute == substitute_) return;
+    if (QWidget* before = std::exchange(substitute_, substitute).widget) before->hide();
+    parts_.form->setVisible(!substitute.widget);
+    if (QWidget* widget = substitute.widget) {
+        if (widget->parentWidget() != formCard_) formCard_->layout()->addWidget(widget);
+        applyTheme(*widget);
+        widget->show();
+    }
+    showCards();
+    Q_EMIT rebuilt();
+}
+
 bool LabPage::hasRoomForRightColumn() const {
-    return width() - (showsForm() ? formCardWidth(*this, theme()) : 0) >=
-           2 * rightColumn_->minimumWidth() + theme().space(24);
+    return substitute_.hasCurves &&
+           width() - leftCardWidth() >= 2 * rightColumn_->minimumWidth() + theme().space(24);
 }
 
 void LabPage::sizeCards() {
-    formCard_->setFixedWidth(formCardWidth(*this, theme()));
+    formCard_->setFixedWidth(std::max(leftCardWidth(), formCardWidth(*this, theme())));
     setSecondFraction(*columns_, proportions().right);
     setSecondFraction(*rows_, tallBottom_ ? kTallBottomFraction : proportions().bottom);
 }
@@ -202,11 +223,11 @@ void LabPage::showCards() {
     fillCards(curvesInCentre);
     strip_->setVisible(!cover_);
     rows_->setVisible(!cover_);
-    formCard_->setVisible(!cover_ && !enlarged_ && formShown_.isChecked());
+    formCard_->setVisible(!cover_ && !enlarged_ && leftCardWidth() > 0);
     centreCard_->setVisible(allows(curvesInCentre ? Curves : Picture));
     rightColumn_->setVisible(allows(curvesInCentre ? Picture : Curves) &&
                              (enlarged_ || hasRoomForRightColumn()));
-    metricsCard_->setVisible(!enlarged_ && metricsShown_.isChecked());
+    metricsCard_->setVisible(!enlarged_ && metricsShown_.isChecked() && !substitute_.widget);
     columns_->setVisible(enlarged_ != PanelPlace::Lower);
     bottomCard_->setVisible(allows(PanelPlace::Lower));
     sizeCards();

@@ -52,6 +52,14 @@ class LabPage final : public Themed<QWidget> {
     bool enlarged() const { return enlarged_.has_value(); }
     /// Shows `view`, which it adopts, instead of all cards; null brings them back.
     void cover(QWidget* view);
+    /// What stands in the form's place for a script or trace, which has no metrics card.
+    struct FormSubstitute {
+        QWidget* widget = nullptr;  ///< which it adopts; null brings back the form
+        bool isSource = false;      ///< source code needs more room, and stays on a projector
+        bool hasCurves = true;
+        bool operator==(const FormSubstitute&) const = default;
+    };
+    void replaceForm(const FormSubstitute& substitute);
     /// Gives the card that holds this panel more room, or takes that room back.
     void makeRoomFor(const QWidget& panel, bool on);
     /// The widgets that Tab stops at, in reading order.
@@ -77,6 +85,8 @@ class LabPage final : public Themed<QWidget> {
     void fillCards(bool curvesInCentre);
     void showCards();
     void sizeCards();
+    /// 0 while it is left out.
+    int leftCardWidth() const;
     bool hasRoomForRightColumn() const;
     void onDragged();
     Proportions& proportions() { return theme().sparse ? projected_ : usual_; }
@@ -91,6 +101,7 @@ class LabPage final : public Themed<QWidget> {
     Proportions usual_{0.335, 0.34}, projected_{0.34, 0.33};
     std::optional<PanelPlace> enlarged_;
     QWidget* cover_ = nullptr;
+    FormSubstitute substitute_;
     bool tallBottom_ = false;
     QAction formShown_, metricsShown_;
 };

@@ -15,6 +15,8 @@
 #include "ui/views/inference/curious_panel.h"
 #include "ui/views/inference/mistakes_panel.h"
 #include "ui/views/memory/memory_view.h"
+#include "ui/views/outside/breakdown_view.h"
+#include "ui/views/outside/output_view.h"
 #include "ui/views/panels/client_panel.h"
 #include "ui/views/panels/comparison_panel.h"
 #include "ui/views/panels/compression_panel.h"
@@ -86,6 +88,8 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
     add("staleness", tr("Staleness"), Lower, ofRun<StalenessPanel>(store));
     add("compression", tr("Compression"), Lower, compression);
     add("updates", tr("Updates"), Lower, ofRun<UpdateView>(store));
+    add("operations", tr("Breakdown"), Lower, ofRun<BreakdownView>(store));
+    add("output", tr("Output"), Lower, ofRun<OutputView>(store));
     add("compare", tr("Compare"), Lower, compare);
     add("results", tr("Results"), Lower, ofRun<ResultsView>(store));
     add("memory", tr("Memory"), Lower, ofRun<MemoryView>(store));
@@ -96,7 +100,11 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
     add("sweep", tr("Sweep"), Lower, [](Focus&) { return new SweepPanel; });
     add("class", tr("Class"), Class, classes);
     const QStringList ofRuns{"consensus", "staleness", "updates", "results", "ask", "mistakes", "curious"};
-    for (Panel& one : panels) one.needsRun = ofRuns.contains(QLatin1String(one.name));
+    const QStringList ofOutside{"topology", "curves", "timeline", "operations", "output", "compare", "class"};
+    for (Panel& one : panels) {
+        one.needsRun = ofRuns.contains(QLatin1String(one.name));
+        one.showsOutside = ofOutside.contains(QLatin1String(one.name));
+    }
     return panels;
 }
 

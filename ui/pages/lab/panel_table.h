@@ -53,7 +53,8 @@ struct Panel {
     std::function<QSize(const QWidget& mirrored)> pictureSize;  ///< the copy's minimum size
     std::function<Sheet()> sheet;                               ///< its data, for a spreadsheet
     std::function<void(const QString& name)> showSection = {};
-    bool needsRun = false;  ///< it is empty without one
+    bool needsRun = false;      ///< it is empty without one
+    bool showsOutside = false;  ///< it needs no model, so it can show a script or trace
 };
 
 /// The name of the panel that has this name, or a section of this name.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ui/kit/themed.h"
+#include "ui/run/store/outside_facts.h"
 #include "ui/tr.h"
 #include "ui/views/panels/results_view.h"
 
@@ -18,9 +19,9 @@ constexpr int kMaxLowerTabs = 7, kMaxProjectorTabs = 3;
 /// The panels behind Ctrl+1 to Ctrl+9, Ctrl+0 and then the same digits with Shift. Users rely on this order.
 /// Ctrl+3 belongs to the scrubber.
 constexpr std::array kPanelShortcuts{
-    "timeline",  "compare",  "",    "compression", "staleness", "consensus", "schedules",
-    "class",     "clients",  "ask", "mistakes",    "serving",   "updates",   "curious",
-    "bandwidth", "stepTime", "why", "results",     "data",      "memory",    "sweep"};
+    "timeline", "compare", "",         "compression", "staleness", "consensus",  "schedules", "class",
+    "clients",  "ask",     "mistakes", "serving",     "updates",   "curious",    "bandwidth", "stepTime",
+    "why",      "results", "data",     "memory",      "sweep",     "operations", "output"};
 
 }  // namespace
 
@@ -53,9 +54,12 @@ PanelTabs::PanelTabs(std::vector<Panel> table, const SettingsDocument& document,
     connect(&document_, &SettingsDocument::changed, this, &PanelTabs::forwardSettings);
     // Queued, because the controller may see a new run before the panels do.
     connect(&controller_, &RunController::stateChanged, this, &PanelTabs::forwardState, Qt::QueuedConnection);
-    connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
-        if (changes.reset || changes.state) chooseTabs();
-    });
+    connect(&store_, &RunStore::changed, this,
+            [this, wasOutside = false](const RunStore::Changes& changes) mutable {
+                if (changes.reset || changes.state) chooseTabs();
+                if (std::exchange(wasOutside, isOutside(store_.spec())) != isOutside(store_.spec()))
+                    Q_EMIT featureChanged();
+            });
     forwardSettings();
     onThemeChange(*lower_, this, [this] {
         lower_->setMaxTabs(themeOf(*lower_).sparse ? kMaxProjectorTabs : kMaxLowerTabs);
@@ -79,6 +83,7 @@ const Panel& PanelTabs::featured() const {
 }
 
 const Panel& PanelTabs::alternative() const {
+    if (!alternative_ && isOutside(store_.spec())) return *find(QStringLiteral("timeline"));
     return current(alternative_ ? *alternative_
                                 : *std::ranges::find(table_, PanelPlace::Curves, &Panel::place));
 }
@@ -131,6 +136,9 @@ void PanelTabs::forwardState() {
 }
 
 bool PanelTabs::concernsRun(const Panel& panel) const {
+    if (isOutside(store_.spec()))
+        return panel.showsOutside && (!panel.concerns || panel.concerns(store_.spec())) &&
+               (panel.place != PanelPlace::Curves || hasLoss(store_));
     return !panel.concerns || panel.concerns(document_.validSpec()) ||
            (store_.hasRun() && panel.concerns(store_.spec()));
 }
@@ -206,6 +214,7 @@ void PanelTabs::reset() {
 
 void PanelTabs::toFront(const QString& name) {
     const Panel& panel = *find(name);
+    if (isOutside(store_.spec()) && !concernsRun(panel)) return;
     if (panel.showSection) panel.showSection(name);
     if (panel.place == PanelPlace::Picture) feature({});
     if (panel.place == PanelPlace::Curves) Q_EMIT curvesWanted();

@@ -56,6 +56,24 @@ void Transport::setLeftoverRun(const QString& name) {
     refreshName();
 }
 
+void Transport::setOutside(const std::optional<Outside>& outside) {
+    outside_ = outside;
+    refresh();
+}
+
+void Transport::restrictToOutside() {
+    const auto& [run, step, stop, reset, again] = actions_;
+    run->setEnabled(!outside_->busy);
+    if (outside_->hasFile) run->setToolTip(tr("Run the script or read the trace again (Space)"));
+    stop->setEnabled(outside_->busy);
+    stop->setToolTip(tr("Stop (Ctrl+.)"));
+    step->setEnabled(false);
+    reset->setEnabled(false);
+    again->setEnabled(!outside_->busy);
+    again->setToolTip(tr("Play this run (P)"));
+    bar_->speedButton()->setAvailable(false, tr("Use the timeline to move through a script or trace"));
+}
+
 void Transport::setNextSpeed(double factor) {
     nextSpeed_ = factor;
     if (!speedInUse_) bar_->speedButton()->setSpeed(factor);
@@ -74,16 +92,19 @@ void Transport::refresh() {
     refreshTips();
     refreshStatus();
     refreshName();
+    if (outside_) restrictToOutside();
     if (actions_.run->isEnabled() && bar_->runButton()->isVisible() && !window_.focusWidget())
         bar_->runButton()->setFocus();
 }
 
 void Transport::refreshStatus() {
+    if (outside_ && outside_->busy) return bar_->setStatus({tr("Running")});
     bar_->setStatus(runStatus(controller_, store_, series_.text()));
 }
 
 /// The form's settings name the run, unless the run on screen is a class's, a lesson's or part of a series.
 void Transport::refreshName() {
+    if (outside_) return bar_->runName()->setName(outside_->name, false);
     if (!leftoverRun_.isEmpty()) return bar_->runName()->setName(leftoverRun_, false);
     const bool lesson = lessonRun_ && controller_.source() == RunController::Source::Live;
     const bool foreign = store_.hasRun() && (lesson || controller_.watching() || series_.underWay());
@@ -110,6 +131,7 @@ void Transport::runOrPause() {
 }
 
 void Transport::replay() {
+    if (outside_) return Q_EMIT playWanted();
     if (bar_->speedButton()->speed() <= 0) {
         // At "max" the replay would be over at once.
         const double seconds = std::max(controller_.replaySeconds(), store_.duration());

@@ -28,9 +28,16 @@ class Transport final : public QObject {
     /// Sets the speed now or, during a live run, as soon as that has ended. It applies to all further runs,
     /// until the user chooses another.
     void setNextSpeed(double factor);
+    /// A script or trace, which has no live run to pause or step through.
+    struct Outside {
+        QString name;
+        bool hasFile = false, busy = false;
+    };
+    void setOutside(const std::optional<Outside>& outside);
 
   Q_SIGNALS:
-    void runWanted();  ///< a new run of the settings
+    void playWanted();  ///< of a script or trace
+    void runWanted();   ///< a new run of the settings
     void stepWanted();
 
   private:
@@ -45,6 +52,7 @@ class Transport final : public QObject {
     void refreshTips();
     void refreshStatus();
     void refreshName();
+    void restrictToOutside();
 
     QMainWindow& window_;
     RunController& controller_;
@@ -54,6 +62,7 @@ class Transport final : public QObject {
     TopBar::Actions actions_;
     TopBar* bar_;
     QString leftoverRun_;
+    std::optional<Outside> outside_;
     bool lessonRun_ = false, speedInUse_ = false;
     double nextSpeed_ = 0;
     std::pair<QString, double> speedOfRecording_;  ///< its file, and the speed that the user chose for it

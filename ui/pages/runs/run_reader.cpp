@@ -6,6 +6,7 @@
 #include "engine/events/recording.h"
 #include "engine/events/recording_ends.h"
 #include "engine/results/report.h"
+#include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
 #include "ui/views/curves/kept_runs.h"
 
@@ -25,7 +26,7 @@ void readFigures(RecordedRun& run) {
     }
     if (ends->started) {
         run.begun = ends->started->unixMilliseconds;
-        if (auto spec = parseRunSpec(ends->started->spec)) {
+        if (auto spec = parseRecordedSpec(ends->started->spec)) {
             run.name = QString::fromStdString(spec->name);
             run.algorithm = algorithmWords(*spec);
             run.spec = std::make_shared<const RunSpec>(std::move(*spec));

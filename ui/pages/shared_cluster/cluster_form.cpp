@@ -10,8 +10,9 @@
 #include <utility>
 
 #include "ui/pages/shared_cluster/cluster_front_page.h"
-#include "ui/pages/shared_cluster/setting_rows.h"
+#include "ui/pages/shared_cluster/cluster_rows.h"
 #include "ui/run/settings/page_header.h"
+#include "ui/run/settings/setting_rows.h"
 
 namespace rondo::ui {
 
@@ -23,7 +24,7 @@ ClusterForm::ClusterForm(ClusterDocument& document, const ClusterSimulator& simu
       scroll_(new QScrollArea(this)),
       front_(new ClusterFrontPage(document, examples, this)),
       jobs_(new JobsPage(document, focus, std::move(workloads), this)),
-      rows_(new SettingRows(document, this)) {
+      rows_(makeClusterRows(document, this)) {
     setAccessibleName(tr("Cluster settings"));
     auto* stack = new QWidget(this);
     stack->setObjectName(QStringLiteral("setupPage"));

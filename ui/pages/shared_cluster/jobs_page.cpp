@@ -12,11 +12,12 @@
 #include "ui/kit/number_text.h"
 #include "ui/kit/value_slider.h"
 #include "ui/kit/widgets.h"
+#include "ui/pages/shared_cluster/cluster_rows.h"
 #include "ui/pages/shared_cluster/job_list.h"
-#include "ui/pages/shared_cluster/setting_rows.h"
 #include "ui/run/settings/json_paths.h"
 #include "ui/run/settings/setting_labels.h"
 #include "ui/run/settings/setting_note.h"
+#include "ui/run/settings/setting_rows.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -76,7 +77,7 @@ JobsPage::JobsPage(ClusterDocument& document, ClusterFocus& focus, JobWorkloads 
       arrival_(new ValueSlider(tr("Arrival"), arrivalScale(false), this)),
       workload_(new QComboBox(this)),
       note_(new SettingNote(this)),
-      rows_(new SettingRows(document, this)) {
+      rows_(makeClusterRows(document, this)) {
     add_->setAccessibleName(tr("Add a copy of the selected job"));
     remove_->setAccessibleName(tr("Remove the selected job"));
     for (QPushButton* button : {add_, remove_}) button->setToolTip(button->accessibleName());

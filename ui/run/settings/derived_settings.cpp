@@ -11,7 +11,7 @@ bool isBaseline(const RunSpec& spec) {
 }
 
 bool hasBaseline(const RunSpec& spec) {
-    return !isBaseline(spec) && !serves(spec) && !traitsOf(spec).represented;
+    return !isBaseline(spec) && !serves(spec) && !traitsOf(spec).represented && !isOutside(spec);
 }
 
 namespace {

@@ -40,7 +40,7 @@ std::vector<Topic> presetTopics() {
         {"large models", QObject::tr("Large models")},   {"federated", QObject::tr("Federated")},
         {"compression", QObject::tr("Compression")},     {"privacy", QObject::tr("Privacy and robustness")},
         {"inference", QObject::tr("Inference")},         {kClusterTopic, QObject::tr("Shared cluster")},
-        {"mistakes", QObject::tr("Common mistakes")}};
+        {kOwnCodeTopic, QObject::tr("PyTorch")},         {"mistakes", QObject::tr("Common mistakes")}};
 }
 
 QString groupTitle(const QString& group) {

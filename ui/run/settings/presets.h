@@ -24,6 +24,9 @@ struct Preset {
 /// The topic of the examples that are shared clusters. Their files are jobs files.
 inline const QString kClusterTopic = QStringLiteral("cluster");
 
+/// The topic of the examples that are scripts or traces.
+inline const QString kOwnCodeTopic = QStringLiteral("own code");
+
 /// A filter for the examples on Home.
 struct Topic {
     QString name, title;

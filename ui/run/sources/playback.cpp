@@ -23,6 +23,16 @@ void Playback::setFrozen(bool frozen) {
     if (!frozen && isIn(Playhead::Mode::Held)) focus_.setPlayhead({});
 }
 
+void Playback::playThrough() {
+    const double seconds = std::clamp(kMinWatchableStep * static_cast<double>(store_.steps().size()),
+                                      kReplaySeconds, 4 * kReplaySeconds);
+    run_.speed = store_.duration() / seconds;
+    run_.playsThrough = true;
+    focus_.setPlayhead(Playhead{});
+    sinceFrame_.start();
+    frames_.start();
+}
+
 void Playback::onEvents(const RunStore::Changes& changes) {
     if (changes.reset) {
         run_ = {};
@@ -55,6 +65,10 @@ void Playback::advance(double wallSeconds) {
 
 std::optional<Playhead> Playback::nextPlayhead(double wallSeconds) {
     using enum Playhead::Mode;
+    if (run_.playsThrough && isIn(Live)) {
+        const double next = focus_.playhead()->seconds + run_.speed * wallSeconds;
+        return next < store_.duration() ? std::optional(Playhead{next, Live}) : std::nullopt;
+    }
     if (ownSteps(store_).empty() || serves(store_.spec())) return std::nullopt;
     if (isIn(Replay) && !store_.over()) {
         const double next = focus_.playhead()->seconds +

@@ -25,6 +25,8 @@ class Playback final : public QObject {
     void setPace(double pace) { pace_ = pace; }
     /// Unfreezing also releases a playhead that the user holds.
     void setFrozen(bool frozen);
+    /// Moves the playhead once through a run that is over.
+    void playThrough();
     /// Called for every frame.
     void advance(double wallSeconds);
 
@@ -42,7 +44,7 @@ class Playback final : public QObject {
         double speed = 0;                         ///< of a playhead that follows the run
         double incompleteUntil = 0;               ///< events have been dropped shortly before this time
         RunInterval replayed;
-        bool frozen = false;
+        bool frozen = false, playsThrough = false;
     };
 
     const RunStore& store_;

@@ -3,6 +3,7 @@
 #include <QFile>
 #include <QFileInfo>
 
+#include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/branch/branch.h"
 
@@ -274,7 +275,8 @@ void RunController::onLoaded(const QString& file, Recording& recording) {
     source_ = Source::Replay;
     file_ = file;
     player_.load(std::move(recording.events));
-    if (playWhenLoaded_)
+    // The views of a script or trace need its report, so only the playhead moves through it.
+    if (playWhenLoaded_ && recordedOrigin(settings.toStdString()) == RunOrigin::BuiltIn)
         player_.play();
     else
         player_.showAll();

@@ -8,6 +8,7 @@
 #include "engine/comm/control/recovery.h"
 #include "engine/data/data_files.h"
 #include "engine/results/step_preview.h"
+#include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
 #include "ui/run/store/machine_names.h"
 #include "ui/run/store/span_lane.h"
@@ -101,7 +102,7 @@ void RunStore::take(const RunStarted& event, Changes& changes) {
     forget();
     listOf<MemberChanged>() = std::move(machines);
     run_.started = event;
-    auto parsed = parseRunSpec(event.spec);
+    auto parsed = parseRecordedSpec(event.spec);
     if (parsed) run_.resolved = resolveRun(std::move(*parsed));
     if (event.virtualTime) run_.capacities = LinkCapacities(spec());
     run_.places = RankPlaces(std::min(event.workers, kMostRanks), serversOf(spec()));
@@ -109,7 +110,7 @@ void RunStore::take(const RunStarted& event, Changes& changes) {
     const JsonText sent = readJson(event.prediction);
     const auto* predicted = sent.value.if_object();
     if (predicted) readPrediction(*predicted, run_.prediction);
-    if (!run_.prediction.totals && parsed && traitsOf(spec()).trains) {
+    if (!run_.prediction.totals && parsed && traitsOf(spec()).trains && !isOutside(spec())) {
         run_.prediction = previewPrediction(resolved());
         if (predicted) readPrediction(*predicted, run_.prediction);
     }

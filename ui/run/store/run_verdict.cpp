@@ -6,6 +6,7 @@
 
 #include "ui/run/store/fault_times.h"
 #include "ui/run/store/local_steps.h"
+#include "ui/run/store/outside_facts.h"
 #include "ui/run/store/run_forks.h"
 
 namespace rondo::ui {
@@ -108,6 +109,19 @@ void takeFromReport(RunVerdict& verdict, const RunStore& store, const Report& re
     if (report.epsilon) verdict.epsilon = report.epsilon;
 }
 
+/// The verdict on a script or trace rests on more than its spans, so it is always that of the whole run.
+RunVerdict storedVerdict(const RunStore& store) {
+    RunVerdict verdict;
+    verdict.interval = {0, store.duration(), std::ssize(store.steps())};
+    verdict.ofWholeRun = true;
+    if (const OutsideReport* details = outsideReportOf(store)) {
+        verdict.bottleneck = store.result()->bottleneck;
+        verdict.timeSplit = store.result()->timeSplit;
+        verdict.stepSeconds = details->stepSeconds;
+    }
+    return verdict;
+}
+
 /// The latest event of a kind up to `seconds`, or else the first; null if there is none.
 template <class Kind>
 const Kind* latestEventUpTo(const RunStore& store, double seconds) {
@@ -168,6 +182,7 @@ const Report* reportOfOwnSteps(const RunStore& store) {
 }
 
 RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor) {
+    if (isOutside(store.spec())) return storedVerdict(store);
     const std::span<const StepPoint> steps = ownSteps(store);
     RunVerdict verdict;
     verdict.interval = intervalToMeasure(store, cursor);

@@ -20,6 +20,7 @@ QString pairHeadline(const KeptRun& a, const KeptRun& b) {
 }
 
 QString pairSettingsText(const RunSpec& a, const RunSpec& b) {
+    if (a.origin == RunOrigin::Trace || a.origin != b.origin) return {};  // they share no settings
     const QString ofA = differenceWords(a, b), ofB = differenceWords(b, a);
     if (ofA.isEmpty() && ofB.isEmpty()) return tr("The settings are the same.");
     if (ofA.isEmpty() || ofB.isEmpty())

@@ -1,7 +1,9 @@
 #pragma once
 
 #include <QToolButton>
+#include <functional>
 
+#include "engine/results/outside_report.h"
 #include "engine/results/speed_remedies.h"
 #include "ui/kit/side_job.h"
 #include "ui/run/store/run_store.h"
@@ -14,18 +16,26 @@ class RemedyButton final : public QToolButton {
     Q_OBJECT
   public:
     explicit RemedyButton(const RunStore& store);
+    /// For a trace whose files are at hand.
+    void offerWhatIfs(const OutsideReport& trace);
 
   Q_SIGNALS:
+    void whatIfChosen(const rondo::WhatIfEstimate& estimate);
     void offerChanged();
     void chosen(const rondo::SpeedRemedy& remedy);
 
   private:
+    struct Offer {
+        QString text;
+        std::function<void()> accept;
+    };
     void search();
+    void present(const std::vector<Offer>& offers, std::size_t preferred);
     void offer(const std::vector<SpeedRemedy>& remedies);
 
     const RunStore& store_;
     QMenu* all_;
-    SpeedRemedy offered_;
+    std::function<void()> offered_;
     SideJob job_;
 };
 

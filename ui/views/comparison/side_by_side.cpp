@@ -8,6 +8,7 @@
 #include "ui/kit/number_text.h"
 #include "ui/kit/replay_bar.h"
 #include "ui/kit/widgets.h"
+#include "ui/run/store/outside_facts.h"
 #include "ui/run/store/run_forks.h"
 #include "ui/views/comparison/pair_words.h"
 #include "ui/views/panels/fitting_label.h"
@@ -107,7 +108,12 @@ void SideBySide::compare(const ComparedRecording& a, const ComparedRecording& b)
 void SideBySide::onLoaded() {
     const auto &a = columns_[0]->run(), &b = columns_[1]->run();
     if (!a || !b) return;
-    const QString headline = pairHeadline(*a, *b);
+    const bool estimated = std::ranges::any_of(columns_, [](const auto& column) {
+        const OutsideReport* details = outsideReportOf(column->store());
+        return details && details->estimated;
+    });
+    const QString headline =
+        estimated ? tr("By this estimate: %1").arg(pairHeadline(*a, *b)) : pairHeadline(*a, *b);
     const bool secret = columns_[0]->focus().liarsHidden() &&
                         (a->spec.attack != b->spec.attack || a->spec.liars != b->spec.liars);
     headline_->setWordings(

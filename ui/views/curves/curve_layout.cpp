@@ -37,6 +37,7 @@ std::vector<const PlottedRun*> CurveCanvas::allRuns() const {
 std::vector<CurveQuantity> CurveCanvas::wantedQuantities() const {
     using enum CurveQuantity;
     if (settings_.shapeOnly) return {Progress};
+    if (isOutside(store_.spec())) return {Loss};
     const auto runs = allRuns();
     const auto occurs = [&](CurveQuantity quantity) {
         return std::ranges::any_of(

@@ -4,6 +4,7 @@
 
 #include "engine/algorithms/topology.h"
 #include "engine/estimate/memory/memory_ledger.h"
+#include "ui/run/store/outside_facts.h"
 #include "ui/run/store/run_verdict.h"
 #include "ui/run/store/step_history.h"
 #include "ui/tr.h"
@@ -13,6 +14,7 @@
 namespace rondo::ui {
 
 QString algorithmWords(const RunSpec& spec) {
+    if (isOutside(spec)) return QString::fromUtf8(traitsOf(spec).title);
     QString said = QString::fromStdString(topologyOf(spec).description);
     if (!std::holds_alternative<NoCompression>(spec.compression))
         said += tr(", compressed: %1").arg(QString::fromStdString(std::string(nameOf(spec.compression))));
@@ -125,11 +127,13 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
     run.begun = store.started()->unixMilliseconds;
     run.forks = forksOf(store.all<RunBranched>());
     run.stepsPerEpoch = ui::stepsPerEpoch(store);
-    if (!run.spec.weights.modelled) {  // modelled weights learn nothing, so their loss is NaN
-        run.stepsAPoint = std::max<std::size_t>(1, (steps.size() + kMostPoints - 1) / kMostPoints);
-        run.loss = lossOf(steps, run.stepsAPoint);
+    if (hasLoss(store)) {
+        std::vector<StepPoint> logged = steps;
+        std::erase_if(logged, [&](const StepPoint& step) { return lacksLoss(store, step); });
+        run.stepsAPoint = std::max<std::size_t>(1, (logged.size() + kMostPoints - 1) / kMostPoints);
+        run.loss = lossOf(logged, run.stepsAPoint);
         run.accuracy = accuracyOf(store);
-        if (!steps.empty()) run.finalLoss = steps.back().loss;
+        if (!logged.empty()) run.finalLoss = logged.back().loss;
         if (!store.evaluations().empty()) run.testAccuracy = store.evaluations().back().testAccuracy;
     }
     if (!steps.empty()) {
@@ -144,6 +148,7 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
     }
     takeOtherCurves(run, store);
     if (store.result()) takeReport(run, *store.result());
+    if (run.spec.origin == RunOrigin::Trace) run.payloadBytes.reset();
     const RunVerdict verdict = verdictAt(store, std::nullopt);
     if (run.bubble) run.meanBubble = verdict.shares.bubble;
     if (!serves(run.spec)) run.stepSeconds = verdict.stepSeconds;

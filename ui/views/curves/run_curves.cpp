@@ -5,6 +5,7 @@
 #include <span>
 #include <utility>
 
+#include "ui/run/store/outside_facts.h"
 #include "ui/run/store/run_store.h"
 #include "ui/views/curves/kept_runs.h"
 
@@ -53,8 +54,9 @@ void RunCurves::follow(const RunStore& store) {
     if (stepsTaken_ == 0) start(store.spec());
     stepsPerEpoch_ = ui::stepsPerEpoch(store);
     const bool learns = !store.spec().weights.modelled;
-    if (learns) followRates(store);
+    if (learns && !isOutside(store.spec())) followRates(store);
     for (const StepPoint& step : addedSince(store.steps(), store.stepHistory().ever(), stepsTaken_)) {
+        if (lacksLoss(store, step)) continue;
         const CurvePoint point = curvePointAt(step, learns ? step.loss : step.step + 1);
         learns ? addLoss(point) : curve(CurveQuantity::Progress).add(point);
     }

@@ -101,7 +101,7 @@ Part Inspector::inspectedPart() const {
 }
 
 void Inspector::open() {
-    if (!context_.focus.rank() && !context_.focus.link()) return;
+    if ((!context_.focus.rank() && !context_.focus.link()) || isOutside(context_.store.spec())) return;
     inspectedRank_ = context_.focus.rank();
     inspectedLink_ = context_.focus.link();
     editor_->setPart(inspectedPart());
@@ -151,6 +151,7 @@ bool Inspector::eventFilter(QObject*, QEvent* event) {
 }
 
 void Inspector::openMenu(QWidget& view, QPoint globalPlace) {
+    if (isOutside(context_.store.spec())) return;
     QMenu menu(view.window());
     if (picture_.drawable()) addEdgeActions(menu);
     faults_->fill(menu);

@@ -3,6 +3,7 @@
 
 #include "engine/algorithms/shard_names.h"
 #include "ui/kit/number_text.h"
+#include "ui/run/store/outside_facts.h"
 #include "ui/tr.h"
 #include "ui/views/timeline/pass_words.h"
 #include "ui/views/timeline/timeline_parts.h"
@@ -33,6 +34,7 @@ QStringList ChosenSpan::wordings() const {
     QString name = passName(span, scene_.store->transferIncludesWaiting());
     if (const auto shards = ShardNames::of(scene_.store->resolved()); shards && span.bucket >= 0)
         name = tr("%1 (%2)").arg(name, QString::fromStdString(shards->name(span.bucket)));
+    if (spanLabel(*scene_.store, span)) name = tr("%1 (%2)").arg(name, spanLabelText(*scene_.store, span));
     const QString what = span.phase == Phase::Wait && lane ? rank + u' ' + waitWords(*lane, span, names)
                                                            : tr("%1: %2, %3").arg(rank, name, duration);
     QString withKeys = what + u'.';

@@ -6,9 +6,8 @@
 namespace rondo::ui {
 
 std::vector<std::int64_t> columnEdges(const TimeWindow& window, double width,
-                                      std::span<const StepPoint> steps) {
-    constexpr double kColumnPixels = 28;
-    const double length = window.length() * kColumnPixels / width;
+                                      std::span<const StepPoint> steps, double columnPixels) {
+    const double length = window.length() * columnPixels / width;
     const auto first = static_cast<std::int64_t>(std::floor(window.begin / length)) - 1,
                last = static_cast<std::int64_t>(std::ceil(window.end / length)) + 1;
     std::vector<std::int64_t> edges;
@@ -30,7 +29,7 @@ void stackColumn(const PhaseTimes& times, std::int64_t ns, int height, std::vect
     std::int64_t sum = 0;
     int filled = 0;
     for (const Phase phase : {Preprocess, Partition, Load, Forward, Recompute, BackwardInput, BackwardWeight,
-                              Update, Evaluate, Synchronise, Wait}) {
+                              Update, Other, Evaluate, Synchronise, Wait}) {
         sum += times[static_cast<std::size_t>(phase)];
         const double fraction = std::min(1.0, static_cast<double>(sum) / static_cast<double>(ns));
         const int reached = static_cast<int>(std::lround(fraction * height));

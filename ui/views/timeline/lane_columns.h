@@ -18,10 +18,13 @@ inline bool needsColumns(std::size_t spans, double width) {
     return static_cast<double>(spans) * 2.5 > width;
 }
 
+inline constexpr double kColumnPixels = 28;
+
 /// The edges of the columns that cover a window, in ns. They stay in place while the window is panned. An
 /// edge moves to the end of a step nearby, so that equal steps give equal columns.
 std::vector<std::int64_t> columnEdges(const TimeWindow& window, double width,
-                                      std::span<const StepPoint> steps = {});
+                                      std::span<const StepPoint> steps = {},
+                                      double columnPixels = kColumnPixels);
 
 /// One phase in a column, in whole pixels from its top.
 struct ColumnSlice {

@@ -40,6 +40,7 @@ QString passName(const LaneSpan& span, bool transferIncludesWaiting) {
 
 QString waitWords(const SpanLane& lane, const LaneSpan& wait, const RankNames& names) {
     QString words = tr("waits %1").arg(durationText(wait.seconds()));
+    if (names.plainRanks && wait.peer != kNone) return tr("%1 for %2").arg(words, rankWord(wait.peer, names));
     const LaneSpan* pass = wait.microBatch != kNone ? passAfter(lane, wait) : nullptr;
     if (pass) {
         const QString what = pass->phase == Phase::Forward ? tr("activations") : tr("gradients");

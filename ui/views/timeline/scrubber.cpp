@@ -122,6 +122,9 @@ double Scrubber::end() const {
 }
 
 void Scrubber::refresh() {
+    QAction* byMessage = units_.actions().front();
+    byMessage->setEnabled(store_.spec().origin != RunOrigin::Trace);
+    if (!byMessage->isEnabled() && byMessage->isChecked()) units_.actions().at(1)->setChecked(true);
     const double begin = forkSeconds(store_), length = end() - begin;
     setEnabled(length > 0);
     unit_->setText(units_.checkedAction()->text());

@@ -67,7 +67,8 @@ std::vector<Swatch> TimelineHead::legend() const {
                 swatches.push_back(phaseSwatch(phase, scene_.nameOf(phase), scene_.theme));
     };
     // A narrow legend leaves out the last entries first.
-    add({Forward, Recompute, BackwardInput, BackwardWeight, Update, Synchronise, Wait, Load, Evaluate});
+    add({Forward, Recompute, BackwardInput, BackwardWeight, Update, Other, Synchronise, Wait, Load,
+         Evaluate});
     stages_.addSwatches(swatches);
     add({Preprocess, Partition});
     return swatches;

@@ -126,7 +126,7 @@ void TimelineLanes::drawSpans(QPainter& painter) {
             continue;
         }
         if (needsColumns(spans.size(), place.width())) {
-            if (edges.empty()) edges = columnEdges(window, place.width(), store.steps());
+            if (edges.empty()) edges = scene_.columns();
             const auto times = [&](std::int64_t from, std::int64_t to) {
                 return scene_.sums->timesOf(*lane, from, to);
             };

@@ -6,6 +6,7 @@
 #include "ui/kit/phases.h"
 #include "ui/kit/swatch_row.h"
 #include "ui/tr.h"
+#include "ui/views/timeline/lane_columns.h"
 
 namespace rondo::ui {
 
@@ -23,6 +24,14 @@ QRect TimelineScene::ruler() const {
     const QRect area = lanes();
     return {area.left(), area.top() + std::min(area.height(), layout.contentHeight) + 2, area.width(),
             hasRuler() ? theme.space(4) : 0};
+}
+
+std::vector<std::int64_t> TimelineScene::columns() const {
+    // One step of a script or trace can have thousands of spans, and wide columns would blur its phases.
+    constexpr double kFinePixels = 2, kMaxSteps = 20;
+    const bool fine = isOutside(store->spec()) &&
+                      static_cast<double>(store->steps().size()) * window.length() / end() < kMaxSteps;
+    return columnEdges(window, lanes().width(), store->steps(), fine ? kFinePixels : kColumnPixels);
 }
 
 double TimelineScene::end() const {

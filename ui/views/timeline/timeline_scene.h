@@ -53,6 +53,8 @@ struct TimelineScene {
     /// Where a part of a rank's row lies in the widget; empty if it is not shown.
     QRectF placeOf(int rank, Lane lane, RowPart part = RowPart::Lane) const;
     QRectF placeOf(const PlacedSpan& span, RowPart part = RowPart::Lane) const;
+    /// columnEdges() of the window.
+    std::vector<std::int64_t> columns() const;
     RankNames names() const { return RankNames::of(*store); }
     /// The name of a phase in this run.
     QString nameOf(Phase phase) const;

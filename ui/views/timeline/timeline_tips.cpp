@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "ui/kit/number_text.h"
+#include "ui/run/store/outside_facts.h"
 #include "ui/tr.h"
 #include "ui/views/timeline/pass_words.h"
 #include "ui/views/timeline/timeline_parts.h"
@@ -24,7 +25,7 @@ QString bottleneckTip(const TimelineScene& scene, int rank) {
 }
 
 QString columnTip(const TimelineScene& scene, const SpanLane& lane, double seconds) {
-    const auto edges = columnEdges(scene.window, scene.lanes().width(), scene.store->steps());
+    const auto edges = scene.columns();
     const auto next = std::ranges::upper_bound(edges, nsOf(seconds));
     if (next == edges.begin() || next == edges.end()) return {};
     const std::int64_t from = *std::prev(next), to = *next;
@@ -37,6 +38,9 @@ QString columnTip(const TimelineScene& scene, const SpanLane& lane, double secon
             lines << tr("%1 %2").arg(
                 scene.nameOf(static_cast<Phase>(phase)),
                 bubbleText(static_cast<double>(times[phase]) / static_cast<double>(to - from)));
+    if (const auto spans = lane.visible(from, to); isOutside(scene.store->spec()) && !spans.empty())
+        lines << tr("Longest: %1")
+                     .arg(spanLabelText(*scene.store, std::ranges::max(spans, {}, &LaneSpan::seconds)));
     lines << tr("Zoom in to see individual spans.");
     return lines.join(u'\n');
 }
@@ -52,6 +56,7 @@ QString singleSpanTip(const TimelineScene& scene, const SpanLane& lane, const La
                                             : tr("%1: %2\n%3").arg(rank, name, durationText(span.seconds()));
     if (span.step != kNone && !scene.predicted) tip += tr("\nStep %1").arg(stepNumber(span.step));
     if (span.bucket < 0 || traitsOf(scene.store->spec()).represented) return tip;
+    if (isOutside(scene.store->spec())) return tip + u'\n' + spanLabelText(*scene.store, span);
     const auto shards = ShardNames::of(scene.store->resolved());
     if (!shards) return tip + tr("\nBucket %1").arg(span.bucket);
     if (span.phase == Phase::Synchronise) return tip;

@@ -287,6 +287,7 @@ QString TimelineView::emptyNote() const {
                (real ? tr("Press Run to measure it, or choose the simulated cluster to see a prediction.")
                      : tr("Press Run to record it."));
     }
+    if (isOutside(run_.spec())) return tr("No time passed before this run ended.");
     if (run_.result() && run_.result()->steps > 0)
         return tr("This run's timeline was not received, for example because you joined after it ended.");
     if (run_.over())

@@ -5,6 +5,7 @@
 #include "ui/kit/large_words.h"
 #include "ui/kit/phases.h"
 #include "ui/kit/rank_words.h"
+#include "ui/run/store/outside_facts.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
@@ -52,6 +53,9 @@ const std::vector<const Message*>& TransferLabels::messagesOf(int rank) {
 }
 
 QStringList TransferLabels::label(int rank, const LaneSpan& span) {
+    if (const LabelDefined* own = spanLabel(store_, span); own && !own->name.empty())
+        return {spanLabelText(store_, span), QString::fromStdString(own->name).section(u',', 0, 0)};
+    if (isOutside(store_.spec())) return {};
     if (shards_ && span.bucket >= 0) return shardWordings(*shards_, span);
     const QString text = span.phase == Phase::Synchronise ? name(rank, span) : QString();
     if (text.isEmpty()) return {};
@@ -60,7 +64,7 @@ QStringList TransferLabels::label(int rank, const LaneSpan& span) {
 }
 
 QString TransferLabels::name(int rank, const LaneSpan& transfer) {
-    if (store_.transferIncludesWaiting()) return {};
+    if (store_.transferIncludesWaiting() || isOutside(store_.spec())) return {};
     if (shards_) return transfer.bucket < 0 ? QString() : shardWordings(*shards_, transfer).front();
     const AlgorithmTraits traits = traitsOf(store_.spec());
     if (traits.represented) return largeTransferName(transfer.bucket);

@@ -67,6 +67,8 @@ QStringList failureWordings(const RunStore& run) {
     if (cause.isEmpty() && run.result()) cause = QString::fromStdString(run.result()->error).simplified();
     const QString failed = tr("The run failed.");
     if (cause.isEmpty()) return {failed};
+    if (isOutside(run.spec()))
+        return {cause, firstSentenceOf(cause), cause.section(QStringLiteral(": "), 0, 0), failed};
     cause[0] = cause[0].toUpper();
     const QStringList items = cause.split(QStringLiteral("; "));
     const QString firstItems = items.size() > 2 ? tr("%1; %2, and so on").arg(items[0], items[1]) : cause;
@@ -80,6 +82,11 @@ QStringList failureWordings(const RunStore& run) {
 QStringList bottleneckWordings(const DiagramScene& scene, std::optional<int> step) {
     const QString text = QString::fromStdString(scene.bottleneck.text);
     QStringList wordings{text, firstSentenceOf(text)};
+    // The third sentence of a trace's verdict names a rank, which says more than the percentages of the
+    // second.
+    if (const QString third = text.section(QStringLiteral(". "), 2);
+        isOutside(scene.spec()) && !third.isEmpty())
+        wordings.insert(1, firstSentenceOf(text) + u' ' + third);
     if (scene.bottleneck.kind != BottleneckKind::None)
         wordings << tr("Limited by %1").arg(bottleneckNoun(scene));
     else

@@ -6,6 +6,7 @@
 #include "ui/views/topology/large_model_diagram.h"
 #include "ui/views/topology/local_sgd_diagram.h"
 #include "ui/views/topology/mesh_diagram.h"
+#include "ui/views/topology/outside_diagram.h"
 #include "ui/views/topology/pipeline_diagram.h"
 #include "ui/views/topology/serving_diagram.h"
 #include "ui/views/topology/zero_diagram.h"
@@ -14,6 +15,7 @@ namespace rondo::ui {
 
 std::unique_ptr<Diagram> makeDiagram(const DiagramScene& scene) {
     const AlgorithmTraits traits = traitsOf(scene.spec());
+    if (traits.outside) return makeOutsideDiagram(scene);
     if (largeRunOf(scene.spec())) return makeLargeModelDiagram(scene);
     if (traits.layout == RankLayout::Dispatcher) return makeServingDiagram(scene);
     if (traits.sharding) return makeZeroDiagram(scene);

@@ -57,7 +57,8 @@ double paintTimeSplitKey(QPainter& painter, const QRectF& row, const DiagramScen
         std::pair(Activity::Computing, tr("Compute")),
         std::pair(Activity::Transferring,
                   scene.run().transferIncludesWaiting() ? tr("Synchronise") : tr("Transfer")),
-        std::pair(Activity::Waiting, tr("Waiting"))};
+        std::pair(Activity::Waiting,
+                  scene.spec().origin == RunOrigin::Trace ? tr("Waiting or idle") : tr("Waiting"))};
     const QFontMetricsF metrics(painter.font());
     const double side = std::round(0.8 * theme.fontPixels), lead = side + theme.space(1),
                  gap = theme.space(3);

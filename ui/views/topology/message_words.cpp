@@ -44,7 +44,7 @@ QString messageWords(const ResolvedRun& run, const Message& message, const RankN
     if (message.step != kNone)
         parts << (serves(run.spec()) ? tr("batch %1") : tr("step %1")).arg(stepNumber(message.step));
     add(tr("micro-batch %1"), message.microBatch);
-    if (!traitsOf(run.spec()).sharding) add(tr("bucket %1"), message.bucket);
+    if (!traitsOf(run.spec()).sharding && !isOutside(run.spec())) add(tr("bucket %1"), message.bucket);
     add(tr("chunk %1"), message.chunk);
     return tr("%1 to %2: %3")
                .arg(rankName(message.from.value, names), rankWord(message.to.value, names),

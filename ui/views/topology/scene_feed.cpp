@@ -11,7 +11,8 @@ namespace rondo::ui {
 namespace {
 
 bool sameStrategy(const RunSpec& a, const RunSpec& b) {
-    return a.task == b.task && a.workers == b.workers && a.algorithm == b.algorithm && a.serving == b.serving;
+    return a.origin == b.origin && a.task == b.task && a.workers == b.workers && a.algorithm == b.algorithm &&
+           a.serving == b.serving;
 }
 
 }  // namespace

@@ -111,7 +111,8 @@ class Work(torch._C._distributed_c10d.Work):  # type: ignore[misc]
         if self in Work._unwaited:
             Work._unwaited.remove(self)
             Work._recent.append(self)
-            self._tensors = []
+            if sum(tensor.numel() for tensor in self._tensors) > 1024:  # DDP's join() reads small results later
+                self._tensors = []
         return True
 
     synchronize = block_current_stream = wait

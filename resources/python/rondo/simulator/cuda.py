@@ -89,6 +89,7 @@ def _install_queries(gpu_count: int) -> None:
         "get_device_properties": returning(_GPU),
         "get_device_name": returning(_GPU.name),
         "get_device_capability": returning((_GPU.major, _GPU.minor)),
+        "initial_seed": torch.initial_seed,
         "get_rng_state": lambda device=None: torch.get_rng_state(),
         "set_rng_state": lambda new_state, device=None: torch.set_rng_state(new_state),
         "stream": returning(contextlib.nullcontext()),

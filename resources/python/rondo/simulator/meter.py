@@ -93,6 +93,8 @@ class Meter(TorchDispatchMode):  # type: ignore[misc]
         if subclasses & {"DTensor", "AsyncCollectiveTensor"}:
             return NotImplemented  # the operations on the local shards arrive here next
         operator = _describe(function)
+        if not (operator.formula or calls.unfilled or _phases):
+            return _execute(function, operator, args, kwargs or {})
         with plain_tensors():
             if calls.unfilled and operator.uses_values and rank.current().is_caller():
                 calls.check_ready(tensors_in(args))

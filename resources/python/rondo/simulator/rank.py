@@ -5,13 +5,12 @@ import collections
 import json
 import math
 import os
-import pickle
 import threading
-from multiprocessing.connection import Connection
 from typing import TYPE_CHECKING, Any, NoReturn
 
 import rondo
 
+from .channel import Channel
 from .patching import NotSimulated
 from .payloads import Part, Payload
 from .sources import Site, current_site
@@ -26,7 +25,7 @@ _MAX_TEXT = 4000
 class Rank:
     """Requests are collected until the rank needs an answer. The engine then plays them in simulated time."""
 
-    def __init__(self, index: int, world_size: int, connection: Connection) -> None:
+    def __init__(self, index: int, world_size: int, channel: Channel) -> None:
         self.index = index
         self.world_size = world_size
         self.open_calls: dict[int, Call] = {}
@@ -36,7 +35,7 @@ class Rank:
         self.has_optimizer = False
         self.has_spawned = False
         self.blocked = False
-        self._connection = connection
+        self._channel = channel
         self._owner = (os.getpid(), threading.get_ident())
         self._requests: list[dict[str, Any]] = []
         self._payloads: list[Payload] = []
@@ -107,12 +106,12 @@ class Rank:
 
     def _send(self) -> None:
         self.blocked = True
-        self._connection.send_bytes(pickle.dumps((encode(self._requests), list(map(tuple, self._payloads)))))
+        self._channel.send((encode(self._requests), list(map(tuple, self._payloads))))
         self._requests, self._payloads = [], []
 
     def _exchange(self) -> int:
         self._send()
-        now, completed = self._connection.recv()
+        now, completed = self._channel.receive()
         self.completed.update(completed)
         self.blocked = False
         return int(now)

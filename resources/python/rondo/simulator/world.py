@@ -7,9 +7,8 @@ import faulthandler
 import gc
 import io
 import json
-import multiprocessing
+import multiprocessing.util
 import os
-import pickle
 import random
 import re
 import select
@@ -18,13 +17,13 @@ import socket
 import sys
 import tempfile
 import traceback
-from multiprocessing.connection import Connection
 from multiprocessing.context import ForkProcess
 from typing import Any, Callable, NoReturn
 
 import torch
 
 from . import calls, rank, sources
+from .channel import Channel
 from .patching import NotSimulated
 from .payloads import Payload, PayloadStore
 from .sources import Site
@@ -53,7 +52,7 @@ def end_all_processes() -> NoReturn:
 class World:
     def __init__(self, engine: Engine, size: int, body: Callable[[int], None]) -> None:
         self._engine, self._size, self._body = engine, size, body
-        self._ranks: dict[int, tuple[ForkProcess, Connection]] = {}
+        self._ranks: dict[int, tuple[ForkProcess, Channel]] = {}
         self._payloads = PayloadStore()
         self._crash_log = tempfile.TemporaryFile()
         self._running = 0
@@ -71,8 +70,8 @@ class World:
                 self._payloads.add(self._running, Payload(*payload))
         signal.signal(signal.SIGUSR1, handler)
         self._crash_log.close()
-        for process, connection in self._ranks.values():
-            connection.close()
+        for process, channel in self._ranks.values():
+            channel.socket.close()
             process.join(1)
 
     def _forward_signal(self, number: int, frame: object) -> None:
@@ -87,7 +86,7 @@ class World:
                 store = self._payloads
                 completed = {call: (sender, store.take_result(index, call) if sender < 0 else store.take_message(sender, sender_call))
                              for call, sender, sender_call in answer.get("completed", ())}
-                self._ranks[index][1].send_bytes(pickle.dumps((answer["now_ns"], completed)))
+                self._ranks[index][1].send((answer["now_ns"], completed))
             requests, payloads = self._receive(*self._ranks[index])
             return requests, payloads
         except (EOFError, ConnectionError):
@@ -96,23 +95,23 @@ class World:
             return rank.encode([{"do": "fail", "text": f"cannot continue ({type(error).__name__}: {error})"}]), []
 
     def _fork(self, index: int) -> None:
-        near, far = multiprocessing.Pipe()
+        near, far = map(Channel, socket.socketpair())
         process = ForkProcess(target=self._run_rank, args=(index, far))
         process.start()
-        far.close()
+        far.socket.close()
         self._ranks[index] = process, near
 
-    def _receive(self, process: ForkProcess, connection: Connection) -> Any:
+    def _receive(self, process: ForkProcess, channel: Channel) -> Any:
         poll = select.poll()
-        poll.register(connection, select.POLLIN)
+        poll.register(channel.socket, select.POLLIN)
         poll.register(self._engine.socket, select.POLLHUP)
-        # The children of a rank that has crashed keep its connection open.
+        # The children of a rank that has crashed keep its channel open.
         while not (ready := dict(poll.poll(200))):
-            if not process.is_alive() and not connection.poll():
+            if not process.is_alive() and not poll.poll(0):
                 raise EOFError
         if self._engine.socket.fileno() in ready:
             end_all_processes()
-        return connection.recv()
+        return channel.receive()
 
     def _describe_end(self, process: ForkProcess) -> dict[str, Any]:
         process.join()
@@ -126,8 +125,8 @@ class World:
             text = "was killed, probably because this computer ran out of memory"
         return {"do": "fail", "text": text, **sources.first_site((file, int(line)) for file, line in stack)._asdict()}
 
-    def _run_rank(self, index: int, connection: Connection) -> None:
-        own = rank.Rank(index, self._size, connection)
+    def _run_rank(self, index: int, channel: Channel) -> None:
+        own = rank.Rank(index, self._size, channel)
         rank.become(own)
         faulthandler.enable(self._crash_log, all_threads=False)
         signal.signal(signal.SIGUSR1, _report_position)
@@ -146,6 +145,7 @@ class World:
         calls.check_all_waited()
         _flush_open_files()
         own.finish("exit", site)
+        getattr(multiprocessing.util, "_exit_function")()  # flushes queues; Python 3.13 has it among the cleared exit functions
 
 
 def _flush_open_files() -> None:

@@ -81,6 +81,8 @@ class TestHomePage final : public QObject {
                 if (!card->content().lesson) seen << card->text();
         }
         QVERIFY(seen.removeOne("Planner"));
+        for (const Preset& own : ownCodeExamples(kResources))
+            QVERIFY(seen.removeOne(own.title) && QFileInfo::exists(own.file));
         QCOMPARE(seen.size(), std::ssize(presets_) + std::ssize(clusters_));
         for (const Preset& cluster : clusters_)
             QVERIFY(seen.contains(cluster.title) && !cluster.subtitle.isEmpty());
@@ -139,7 +141,7 @@ class TestHomePage final : public QObject {
         CoursePage course(kResources, progressOf());
         show(course);
         const QList<Card*> cards = cardsOf(course);
-        QCOMPARE(cards.size(), 16);
+        QCOMPARE(cards.size(), 16 + 8);  // the lessons, then the exercises
         QVERIFY(cards[0]->content().lesson->finished && !cards[1]->content().lesson->finished);
         QCOMPARE(cards[7]->content().lesson->action, "Continue");
         QVERIFY(cards[7]->accessibleDescription().startsWith("Page 3 of "));

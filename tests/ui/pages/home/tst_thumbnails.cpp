@@ -50,6 +50,7 @@ class TestThumbnails final : public QObject {
             check(preset.file, exampleContent(preset));
         for (const Preset& cluster : findClusterExamples(kResources))
             check(cluster.file, exampleContent(cluster));
+        for (const Preset& own : ownCodeExamples(kResources)) shown << pictureOf(exampleContent(own));
         const Course course(kResources, {});
         for (std::size_t i = 0; i < course.lessons().size(); ++i)
             check(course.lessons()[i].file, fullLessonContent(course, i, kResources));

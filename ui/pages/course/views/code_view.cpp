@@ -3,47 +3,13 @@
 #include <QBoxLayout>
 #include <QClipboard>
 #include <QGuiApplication>
-#include <QRegularExpression>
-#include <QSyntaxHighlighter>
 #include <QTextBrowser>
 #include <algorithm>
 
+#include "ui/kit/code_style.h"
 #include "ui/kit/widgets.h"
 
 namespace rondo::ui {
-
-namespace {
-
-/// Colours comments, strings, keywords and numbers, line by line.
-class PythonHighlighter final : public QSyntaxHighlighter {
-  public:
-    PythonHighlighter(QTextDocument* document, const Theme& theme)
-        : QSyntaxHighlighter(document),
-          colours_{theme.mutedText, mixed(theme.good, theme.text, 0.25), theme.accent, theme.faultText} {}
-
-  protected:
-    void highlightBlock(const QString& line) override {
-        static const QRegularExpression kTokens(QStringLiteral(
-            R"((#.*)|("[^"]*"|'[^']*')|\b(and|as|assert|break|class|continue|def|elif|else|except|False|)"
-            R"(finally|for|from|if|import|in|is|lambda|None|not|or|pass|raise|return|True|try|while|with|)"
-            R"(yield)\b|\b(\d[\d_]*\.?\d*(?:e-?\d+)?)\b)"));
-        for (const QRegularExpressionMatch& token : kTokens.globalMatch(line))
-            setFormat(static_cast<int>(token.capturedStart()), static_cast<int>(token.capturedLength()),
-                      colours_.at(static_cast<std::size_t>(token.lastCapturedIndex() - 1)));
-    }
-
-  private:
-    const std::array<QColor, 4> colours_;  ///< for each group of the expression
-};
-
-QFont codeFont(int pixels) {
-    QFont font(QStringLiteral("monospace"));
-    font.setStyleHint(QFont::Monospace);
-    font.setPixelSize(pixels);
-    return font;
-}
-
-}  // namespace
 
 CodeView::CodeView(const LessonCode& code, const Theme& theme, QWidget* parent)
     : QFrame(parent), theme_(theme), text_(new QTextBrowser(this)) {

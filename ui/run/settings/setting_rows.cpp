@@ -1,4 +1,4 @@
-#include "ui/pages/shared_cluster/setting_rows.h"
+#include "ui/run/settings/setting_rows.h"
 
 #include <QVBoxLayout>
 #include <algorithm>
@@ -15,7 +15,8 @@ namespace {
 
 constexpr std::int64_t kMaxShownItems = 20;
 
-std::vector<ShownRow> shownClusterRows(std::vector<FormRow> rows, const Problems& problems) {
+std::vector<ShownRow> rowsWithProblems(std::vector<FormRow> rows, const Problems& problems,
+                                       const QString& whereToEdit) {
     std::vector<ShownRow> shown;
     std::string skipped;
     std::int64_t itemsLeft = 0;
@@ -29,8 +30,9 @@ std::vector<ShownRow> shownClusterRows(std::vector<FormRow> rows, const Problems
         if (added.row.editor != FormRow::Editor::List) continue;
         itemsLeft = added.row.value.is_int64() ? added.row.value.get_int64() : 0;
         if (itemsLeft > kMaxShownItems)
-            added.doubt = tr("These are the last %1 of %2. Edit the others in the jobs file.")
-                              .arg(countText(kMaxShownItems), countText(itemsLeft));
+            added.doubt = tr("These are the last %1 of %2. %3")
+                              .arg(countText(kMaxShownItems), countText(itemsLeft), whereToEdit)
+                              .trimmed();
     }
     for (const Problem& problem : problems) {
         const auto nearest = std::find_if(shown.rbegin(), shown.rend(), [&](const ShownRow& one) {
@@ -44,7 +46,8 @@ std::vector<ShownRow> shownClusterRows(std::vector<FormRow> rows, const Problems
 
 }  // namespace
 
-SettingRows::SettingRows(ClusterDocument& document, QWidget* parent) : Themed(parent), document_(document) {
+SettingRows::SettingRows(QWidget* parent, QString whereToEdit)
+    : Themed(parent), whereToEdit_(std::move(whereToEdit)) {
     (new QVBoxLayout(this))->setContentsMargins({});
 }
 
@@ -57,30 +60,17 @@ SettingEditor* SettingRows::editorFor(const FormRow& row) {
         if (editor->fits(row)) return editor;
     auto* made = new SettingEditor(row, this);
     applyTheme(*made);
-    connect(made, &SettingEditor::edited, &document_, &ClusterDocument::change);
-    connect(made, &SettingEditor::finishedTyping, &document_, &ClusterDocument::endTyping);
-    connect(made, &SettingEditor::itemRemoved, &document_, &ClusterDocument::removeItem);
-    connect(made, &SettingEditor::itemAdded, this, &SettingRows::addItem);
+    connect(made, &SettingEditor::edited, this, &SettingRows::edited);
+    connect(made, &SettingEditor::finishedTyping, this, &SettingRows::finishedTyping);
+    connect(made, &SettingEditor::itemRemoved, this, &SettingRows::itemRemoved);
+    connect(made, &SettingEditor::itemAdded, this, &SettingRows::itemAdded);
     return made;
-}
-
-void SettingRows::addItem(const std::string& list) {
-    const JobsSpec& spec = document_.common();
-    boost::json::object item;
-    if (list == "cluster.overrides") {
-        std::int64_t machine = 0;
-        for (const MachineOverride& other : spec.cluster.overrides)
-            machine = std::max(machine, other.machine + other.count);
-        item["machine"] = std::min(machine, spec.cluster.machines - 1);
-    }
-    if (list.ends_with(".speeds")) item["type"] = spec.cluster.type;
-    document_.addItem(list, item);
 }
 
 void SettingRows::present(std::vector<FormRow> rows, const Problems& problems) {
     auto& column = static_cast<QVBoxLayout&>(*layout());
     std::vector<SettingEditor*> editors;
-    for (const ShownRow& shown : shownClusterRows(std::move(rows), problems)) {
+    for (const ShownRow& shown : rowsWithProblems(std::move(rows), problems, whereToEdit_)) {
         SettingEditor* editor = editorFor(shown.row);
         editor->present(shown);
         if (const int place = static_cast<int>(editors.size()); column.indexOf(editor) != place) {
@@ -92,7 +82,7 @@ void SettingRows::present(std::vector<FormRow> rows, const Problems& problems) {
     }
     for (SettingEditor* old : std::exchange(editors_, std::move(editors))) {
         if (std::ranges::count(editors_, old) > 0) continue;
-        old->disconnect(&document_);
+        old->disconnect(this);
         old->hide();
         old->deleteLater();  // its own signal may still be on the stack
     }

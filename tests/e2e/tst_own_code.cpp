@@ -1,0 +1,138 @@
+// Scripts, exercises and profiler traces in the window.
+#include <QLineEdit>
+#include <QTableWidget>
+#include <QTest>
+#include <QToolButton>
+
+#include "engine/outside/exercise/exercise.h"
+#include "tests/support/test_main.h"
+#include "tests/support/window/on_screen.h"
+#include "tests/support/window/text_audit.h"
+#include "tests/support/window/window_folder.h"
+#include "ui/run/settings/setup_form.h"
+#include "ui/run/store/outside_facts.h"
+#include "ui/views/comparison/side_by_side.h"
+#include "ui/views/outside/breakdown_view.h"
+#include "ui/views/outside/output_view.h"
+#include "ui/views/outside/script_form.h"
+#include "ui/views/outside/source_view.h"
+#include "ui/views/panels/message_bar.h"
+#include "ui/views/topology/topology_view.h"
+
+namespace tst_own_code {
+
+using namespace rondo;
+using namespace rondo::ui;
+using namespace rondo::test;
+
+class TestOwnCode final : public QObject {
+    Q_OBJECT
+    /// The body begins at line 3.
+    QString writeScript(const QByteArray& body) const {
+        QFile file(scripts_.filePath("script.py"));
+        if (file.open(QIODevice::WriteOnly))
+            file.write(
+                "import sys, rondo, torch, torch.distributed as dist\ndist.init_process_group('gloo'); x = "
+                "torch.ones(9999)\n" +
+                body);
+        return file.fileName();
+    }
+    TopologyView& picture() const { return window_->panels().get<TopologyView>(); }
+    bool showsResult() const {
+        return QTest::qWaitFor([this] { return outsideReportOf(window_->store()) && picture().isVisible(); },
+                               60'000);
+    }
+
+    QTemporaryDir scripts_;
+    std::unique_ptr<WindowFolder> folder_;
+    std::unique_ptr<MainWindow> window_;
+
+  private Q_SLOTS:
+    void init() {
+        folder_ = std::make_unique<WindowFolder>(kEngine);
+        window_ = folder_->open(false);
+        window_->resize(1366, 768);
+        window_->show();
+        QVERIFY(QTest::qWaitForWindowExposed(window_.get()));
+    }
+    void cleanup() { window_.reset(); }
+
+    void deadlock_isMarked_andItsRecordingCannotRun() {
+        const auto settings = window_->document().json();
+        window_->openFile(writeScript("dist.send(x, (dist.get_rank() + 1) % 4)"));
+        QVERIFY(showsResult());
+        QVERIFY(comesToShow(*window_, "isend()"));
+        QVERIFY(picture().bannerText().startsWith("Deadlock"));
+        QVERIFY((window_->findChild<SourceView*>()->marks() == SourceView::RanksByLine{{3, {0, 1, 2, 3}}}));
+        QVERIFY(!window_->setup().isVisible() && !window_->panels().curves()->isVisible());
+        QCOMPARE(textProblems(picture()), QStringList());
+        QVERIFY(window_->document().json() == settings);
+
+        const QString recording = window_->controller().recordingFile();
+        window_->document().setWorkers(3);
+        QVERIFY(window_->setup().isVisible() && !window_->store().hasRun());
+        window_->openFile(recording);
+        QVERIFY(showsResult());
+        window_->startRun();
+        QVERIFY(picture().isVisible() && !window_->controller().busy());
+        QVERIFY(clickOn(*window_, "Show my settings"));
+        QVERIFY(window_->setup().isVisible());
+    }
+
+    void script_takesItsForm_andRunsBesideThePreviousRunWhenSaved() {
+        window_->openFile(writeScript("dist.all_reduce(x); rondo.log(loss=2)"));
+        QVERIFY(showsResult());
+        QVERIFY(window_->panels().curves()->isVisible());
+        QVERIFY(clickOn(*window_->findChild<QWidget*>("formCard"), "Cluster"));
+        for (SettingEditor* editor : window_->findChild<ScriptForm*>()->findChildren<SettingEditor*>())
+            if (editor->path() == "workers") Q_EMIT editor->edited("workers", 2, false);
+        window_->findChild<QLineEdit*>("scriptArguments")->setText("--tag <b>");
+        writeScript("dist.all_reduce(x.half()); print(sys.argv[2])");
+        QVERIFY(clickOn(*window_, "Run beside the previous run"));
+        QTRY_VERIFY_WITH_TIMEOUT(window_->findChild<SideBySide*>(), 60'000);
+        QVERIFY(comesToShow(*window_, "B is 3"));
+        QCOMPARE(window_->panels().get<OutputView>().toPlainText().count("<b>"), 2);
+    }
+
+    void endlessScript_isStopped() {
+        window_->openFile(writeScript("print('looping')\nwhile True: pass"));
+        QTRY_VERIFY_WITH_TIMEOUT(labelsOf(*window_).contains("looping"), 60'000);
+        QVERIFY(clickOn(*window_, "Stop"));
+        QVERIFY(showsResult());
+        QCOMPARE(window_->store().state(), RunState::Stopped);
+    }
+
+    void starterOfAnExercise_isChecked() {
+        window_->openFile(QString::fromStdString(
+            *startExercise(*findExercise("broadcast"), scripts_.path().toStdString())));
+        QVERIFY(showsResult());
+        QVERIFY(comesToShow(*window_, "It fails with 2 ranks"));
+    }
+
+    void trace_namesItsStraggler_andShowsAnEstimateBesideIt() {
+        window_->openFile(RONDO_ROOT "/resources/traces/slow-data-loader");
+        QVERIFY(showsResult());
+        QVERIFY(picture().bannerText().startsWith("Rank 1 is a straggler"));
+        QVERIFY(comesToShow(*window_, "DDP (inferred)"));
+        QVERIFY(window_->store().messages().empty() && !window_->panels().curves()->isVisible());
+        QCOMPARE(textProblems(picture()), QStringList());
+        QVERIFY(
+            window_->panels().get<BreakdownView>().findChild<QTableWidget*>()->item(0, 0)->text().startsWith(
+                "aten::"));
+        QVERIFY(clickOn(*window_, "Run a remedy"));
+        QVERIFY(comesToShow(*window_, "By this estimate: B is"));
+    }
+
+    void missingScript_leavesTheFormInPlace() {
+        window_->openFile(scripts_.filePath("missing.py"));
+        QTRY_VERIFY_WITH_TIMEOUT(window_->messages().text().contains("missing.py"), 60'000);
+        QVERIFY(window_->setup().isVisible());
+        QCOMPARE(window_->controller().recordings().newestFirst(), QStringList());
+    }
+};
+
+RONDO_TEST(TestOwnCode)
+
+}  // namespace tst_own_code
+
+#include "tst_own_code.moc"

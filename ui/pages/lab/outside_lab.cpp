@@ -1,0 +1,231 @@
+#include "ui/pages/lab/outside_lab.h"
+
+#include <QDesktopServices>
+#include <QDir>
+#include <QStandardPaths>
+#include <QUrl>
+
+#include "engine/base/text_file.h"
+#include "engine/outside/exercise/exercise.h"
+#include "engine/outside/profiler/trace_files.h"
+#include "ui/pages/lab/lab_page.h"
+#include "ui/pages/lab/outside_job.h"
+#include "ui/pages/lab/run_pair.h"
+#include "ui/pages/lab/transport.h"
+#include "ui/run/store/outside_facts.h"
+#include "ui/views/outside/outside_card.h"
+#include "ui/views/outside/script_form.h"
+#include "ui/views/panels/message_bar.h"
+
+namespace rondo::ui {
+
+namespace {
+
+bool isPythonFile(const QString& path) {
+    return path.endsWith(u".py", Qt::CaseInsensitive);
+}
+
+QString ownScriptsFolder() {
+    return QStandardPaths::writableLocation(QStandardPaths::DocumentsLocation) + QStringLiteral("/Rondo");
+}
+
+QString exerciseOfScript(const QString& path) {
+    constexpr std::size_t kFirstLineBytes = 4096;
+    if (!QFileInfo(path).isFile()) return {};
+    const auto start = beginningOf(path.toStdString(), kFirstLineBytes);
+    return start ? QString::fromStdString(exerciseNamedIn(textFrom(*start))) : QString();
+}
+
+}  // namespace
+
+bool isScriptOrTrace(const QString& path) {
+    return isPythonFile(path) || profiler::looksLikeTrace(path.toStdString());
+}
+
+OutsideLab::OutsideLab(const Parts& parts) : QObject(&parts.lab), parts_(parts) {
+    constexpr int kSettleMs = 200;  // editors save in several steps
+    settle_.setSingleShot(true);
+    settle_.setInterval(kSettleMs);
+    connect(&settle_, &QTimer::timeout, this, &OutsideLab::offerRerun);
+    connect(&parts_.controller.store(), &RunStore::changed, this, &OutsideLab::onStore);
+    connect(&parts_.controller, &RunController::recordingRefused, this, [this](const QString& file) {
+        if (file == recording_) onFailed({});
+    });
+}
+
+void OutsideLab::makeWidgets() {
+    if (card_) return;
+    card_ = new OutsideCard(parts_.controller.store(), parts_.focus);
+    card_->setParent(&parts_.lab);
+    job_ = new OutsideJob(parts_.program, &parts_.lab);
+    connect(job_, &OutsideJob::recorded, this, &OutsideLab::onRecorded);
+    connect(job_, &OutsideJob::failed, this, &OutsideLab::onFailed);
+    connect(parts_.transport.actions().stop, &QAction::triggered, job_, &OutsideJob::stop);
+    connect(card_, &OutsideCard::editorWanted, this, [this] {
+        const bool opened = QDesktopServices::openUrl(QUrl::fromLocalFile(path_));
+        parts_.messages.show(opened ? Severity::Information : Severity::Warning,
+                             tr("Edit %1 and save it.").arg(path_));
+    });
+}
+
+bool OutsideLab::isActive() const {
+    return !path_.isEmpty() || isOutside(parts_.controller.store().spec());
+}
+
+void OutsideLab::open(const QString& path) {
+    const RunController& controller = parts_.controller;
+    if (controller.watching() || (controller.busy() && controller.source() == RunController::Source::Live))
+        return parts_.messages.show(Severity::Warning,
+                                    tr("A run is in progress. Stop it before opening a script or trace."));
+    makeWidgets();
+    forgetFile();
+    parts_.controller.clear();
+    path_ = QDir::cleanPath(QFileInfo(path).absoluteFilePath());
+    card_->form().load({.origin = RunOrigin::Script});
+    card_->form().clearArguments();
+    if (isPythonFile(path_)) {
+        // Many editors replace the file, which only its folder notices.
+        watcher_ = new QFileSystemWatcher({path_, QFileInfo(path_).path()}, this);
+        for (const auto changed : {&QFileSystemWatcher::fileChanged, &QFileSystemWatcher::directoryChanged})
+            connect(watcher_, changed, &settle_, qOverload<>(&QTimer::start));
+    }
+    Q_EMIT opening(QFileInfo(path_).fileName());
+    run();
+}
+
+void OutsideLab::openExample(const QString& path) {
+    const QString copy = ownScriptsFolder() + QStringLiteral("/example_") + QFileInfo(path).fileName();
+    const bool copied = isPythonFile(path) && QDir().mkpath(ownScriptsFolder()) &&
+                        (QFile::exists(copy) || QFile::copy(path, copy));
+    open(copied ? copy : path);
+}
+
+void OutsideLab::openExercise(const QString& name) {
+    try {
+        const Exercise exercise = valueOrThrow(findExercise(name.toStdString()));
+        const std::string folder = ownScriptsFolder().toStdString();
+        const QString file = QString::fromStdString(solutionFileOf(exercise, folder));
+        if (!QFile::exists(file)) valueOrThrow(startExercise(exercise, folder));
+        open(file);
+    } catch (const BadInput& bad) {
+        parts_.messages.show(Severity::Error, QString::fromStdString(bad.what()));
+    }
+}
+
+void OutsideLab::start(bool besidePrevious) {
+    if (path_.isEmpty())
+        return parts_.messages.offer(tr("A recording cannot run. Open its script or trace instead."),
+                                     tr("Show my settings"), [this] { leave(); });
+    if (job_->running()) return;
+    const QString name = QFileInfo(path_).fileName();
+    previous_ = besidePrevious ? parts_.controller.recordingFile() : QString();
+    estimating_ = false;
+    if (!isPythonFile(path_)) return startJob(tr("Opening %1").arg(name), name, {"trace", path_});
+    if (const QString problem = card_->form().problem(); !problem.isEmpty()) {
+        card_->showForm();
+        return parts_.messages.show(Severity::Error, problem);
+    }
+    fingerprint_ = fingerprintOf(path_);
+    if (const QString exercise = exerciseOfScript(path_); !exercise.isEmpty())
+        return startJob(tr("Checking %1").arg(name), name, {"exercise", "check", exercise, path_});
+    startJob(tr("Running %1").arg(name), name, QStringList{"launch", path_} + card_->form().launchOptions());
+}
+
+void OutsideLab::showWhatIf(const WhatIfEstimate& estimate) {
+    estimating_ = true;
+    startJob(tr("Replaying the trace"), tr("%1 (estimate)").arg(QString::fromStdString(estimate.title)),
+             {"trace", path_, "--what-if", QString::fromStdString(estimate.change)});
+}
+
+void OutsideLab::startJob(const QString& title, const QString& name, const QStringList& arguments) {
+    const QString file = parts_.controller.recordings().newFile(name);
+    if (file.isEmpty())
+        return onFailed(
+            tr("The recordings folder %1 cannot be created.").arg(parts_.controller.recordings().path()));
+    parts_.messages.dismissAll();
+    parts_.pair.close();
+    parts_.lab.cover(job_);
+    job_->start({title, file, arguments, isPythonFile(path_)});
+    refresh();
+}
+
+void OutsideLab::onRecorded(const QString& file) {
+    if (estimating_) {
+        parts_.pair.showFiles(parts_.controller.recordingFile(), file);
+        return refresh();
+    }
+    recording_ = file;
+    if (!parts_.controller.openRecording(file)) onFailed({});
+}
+
+void OutsideLab::onFailed(const QString& why) {
+    parts_.lab.cover(nullptr);
+    if (!isOutside(parts_.controller.store().spec())) forgetFile();
+    if (!why.isEmpty()) parts_.messages.show(Severity::Error, why);
+    refresh();
+}
+
+void OutsideLab::onStore(const RunStore::Changes& changes) {
+    const RunStore& store = parts_.controller.store();
+    if (!changes.reset && !changes.state) return;
+    if (isOutside(store.spec())) makeWidgets();
+    if (!card_) return;
+    if (changes.reset && store.hasRun() && parts_.controller.recordingFile() != recording_) forgetFile();
+    refresh();
+    if (!isOutside(store.spec()) || !store.over()) return;
+    // Queued, so that all views have taken in the run.
+    QTimer::singleShot(0, this, [this, &store] {
+        if (!isOutside(store.spec()) || job_->running()) return;
+        parts_.lab.cover(nullptr);
+        card_->present(!path_.isEmpty());
+        Q_EMIT shown(!path_.isEmpty());
+        const QString previous = std::exchange(previous_, {});
+        if (!previous.isEmpty() && store.state() != RunState::Failed)
+            parts_.pair.showFiles(previous, recording_);
+        offerRerun();
+    });
+}
+
+void OutsideLab::offerRerun() {
+    if (!watcher_ || job_->running() || !QFile::exists(path_)) return;
+    watcher_->addPath(path_);
+    const QByteArray now = fingerprintOf(path_);
+    if (std::exchange(fingerprint_, now) == now) return;
+    const bool comparable = parts_.controller.store().state() == RunState::Finished;
+    parts_.messages.offer(tr("%1 has changed.").arg(QFileInfo(path_).fileName()),
+                          comparable ? tr("Run beside the previous run") : tr("Run again"),
+                          [this, comparable] { start(comparable); });
+}
+
+void OutsideLab::forgetFile() {
+    if (path_.isEmpty()) return;
+    parts_.messages.withdraw(tr("%1 has changed.").arg(QFileInfo(path_).fileName()));
+    job_->cancel();
+    if (!job_->isHidden()) parts_.lab.cover(nullptr);
+    delete std::exchange(watcher_, nullptr);
+    path_ = recording_ = previous_ = QString();
+}
+
+void OutsideLab::leave() {
+    if (!isActive()) return;
+    // A recording that has just been opened brings its settings before its events.
+    const bool ownsStore = isOutside(parts_.controller.store().spec()) ||
+                           parts_.controller.source() == RunController::Source::None;
+    forgetFile();
+    if (ownsStore) parts_.controller.clear();
+    refresh();
+}
+
+void OutsideLab::refresh() {
+    const RunStore& store = parts_.controller.store();
+    const bool outside = isOutside(store.spec());
+    parts_.lab.replaceForm(
+        {outside ? card_ : nullptr, store.spec().origin == RunOrigin::Script, !outside || hasLoss(store)});
+    const QString name =
+        path_.isEmpty() ? QString::fromStdString(store.spec().name) : QFileInfo(path_).fileName();
+    parts_.transport.setOutside(
+        isActive() ? std::optional(Transport::Outside{name, !path_.isEmpty(), job_->running()})
+                   : std::nullopt);
+}
+
+}  // namespace rondo::ui

@@ -1,0 +1,82 @@
+#pragma once
+
+#include <QFileSystemWatcher>
+#include <QObject>
+#include <QTimer>
+
+#include "ui/run/sources/run_controller.h"
+
+namespace rondo {
+struct WhatIfEstimate;
+}
+
+namespace rondo::ui {
+
+class Focus;
+class LabPage;
+class MessageBar;
+class OutsideCard;
+class OutsideJob;
+class RunPair;
+class Transport;
+
+/// True for a Python script, a profiler trace, or a folder of traces.
+bool isScriptOrTrace(const QString& path);
+
+/// Shows scripts and profiler traces in the Lab. Only open() names a file to run; a recording is merely
+/// shown. Thread: GUI only.
+class OutsideLab final : public QObject {
+    Q_OBJECT
+  public:
+    struct Parts {
+        LabPage& lab;
+        RunPair& pair;
+        Transport& transport;
+        RunController& controller;
+        const Focus& focus;
+        MessageBar& messages;
+        QString program;  ///< rondo-cli
+    };
+    explicit OutsideLab(const Parts& parts);
+
+    void open(const QString& path);
+    // These two work on a file in the user's documents, which they create unless it exists.
+    void openExample(const QString& path);
+    void openExercise(const QString& name);
+
+    /// True while a script or trace is shown or on its way.
+    bool isActive() const;
+    /// Runs the open script again, or reads the trace again.
+    void run() { start(false); }
+    void showWhatIf(const WhatIfEstimate& estimate);
+    /// Brings back the form.
+    void leave();
+
+  Q_SIGNALS:
+    void opening(const QString& name);
+    /// Its whole recording is in the store. `hasFile` is false if only a recording was opened.
+    void shown(bool hasFile);
+
+  private:
+    void makeWidgets();
+    void start(bool besidePrevious);
+    void startJob(const QString& title, const QString& name, const QStringList& arguments);
+    void onRecorded(const QString& file);
+    void onFailed(const QString& why);
+    void onStore(const RunStore::Changes& changes);
+    void offerRerun();
+    void forgetFile();
+    void refresh();
+
+    const Parts parts_;
+    OutsideCard* card_ = nullptr;  ///< created when it is first needed, like the job
+    OutsideJob* job_ = nullptr;
+    QString path_, recording_;
+    QString previous_;  ///< the recording to show beside the one that is being made
+    bool estimating_ = false;
+    QByteArray fingerprint_;  ///< of the script when it last ran
+    QFileSystemWatcher* watcher_ = nullptr;
+    QTimer settle_;
+};
+
+}  // namespace rondo::ui

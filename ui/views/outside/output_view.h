@@ -1,0 +1,26 @@
+#pragma once
+
+#include <QPlainTextEdit>
+
+#include "ui/kit/themed.h"
+#include "ui/run/store/run_store.h"
+
+namespace rondo::ui {
+
+/// What the ranks of a script printed.
+class OutputView final : public Themed<QPlainTextEdit> {
+    Q_OBJECT
+  public:
+    explicit OutputView(const RunStore& store);
+    static bool concerns(const RunSpec& spec) { return spec.origin == RunOrigin::Script; }
+
+  protected:
+    void themeChanged() override;
+
+  private:
+    void refresh();
+
+    const RunStore& store_;
+};
+
+}  // namespace rondo::ui

@@ -1,0 +1,41 @@
+#pragma once
+
+#include <QWidget>
+#include <boost/json/value.hpp>
+
+#include "engine/base/result.h"
+
+class QLineEdit;
+
+namespace rondo {
+struct RunSpec;
+}
+
+namespace rondo::ui {
+
+class SettingRows;
+
+/// The workers, the cluster and the arguments of a script.
+class ScriptForm final : public QWidget {
+    Q_OBJECT
+  public:
+    explicit ScriptForm(QWidget* parent = nullptr);
+    void load(const RunSpec& spec);
+    void clearArguments();
+    /// The first problem, in the form's labels; empty if the script can run.
+    QString problem() const { return problem_; }
+    /// The last options of `rondo-cli launch`.
+    QStringList launchOptions() const;
+
+  private:
+    void change(const std::string& path, const boost::json::value& value);
+    void refresh();
+    RunSpec readableSpec() const;
+
+    boost::json::value settings_;
+    QString problem_;
+    QLineEdit* arguments_;
+    SettingRows* rows_;
+};
+
+}  // namespace rondo::ui
