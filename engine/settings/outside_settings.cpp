@@ -28,7 +28,7 @@ Result<RunSpec> scriptSpecFrom(boost::json::value settings) {
     RuleCheck check;
     readInto(spec, settings.get_object(), check.problems);
     check.require(spec.workers <= kMaxScriptRanks, "workers", spec.workers, ", expected at most ",
-                  kMaxScriptRanks, ", because each rank of a script is a process");
+                  kMaxScriptRanks, " for a script");
     if (check.problems.empty()) checkCluster(spec, check);
     if (!check.problems.empty()) return std::move(check.problems);
     return spec;

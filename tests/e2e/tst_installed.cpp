@@ -90,6 +90,16 @@ class TestInstalled final : public QObject {
         QVERIFY(read("rondo/bench/ddp_gloo.py").contains("DistributedDataParallel"));
     }
 
+    void scriptsExercisesAndTraces_work() {
+        for (const QStringList& command :
+             {QStringList{"launch", tree_ + "/share/rondo/scripts/ring_all_reduce.py"},
+              {"exercise", "start", "broadcast", folder_.filePath("work")},
+              {"trace", tree_ + "/share/rondo/traces/slow-data-loader"}}) {
+            const Outcome outcome = start("bin/rondo-cli", command);
+            QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
+        }
+    }
+
     void manual_isInstalledWithItsImages() {
         QVERIFY(read("rondo/manual/README.md").contains("getting-started.md"));
         QVERIFY(QFile::exists(tree_ + "/share/rondo/manual/images/getting-started.png"));

@@ -9,6 +9,7 @@
 #include "tests/support/window/on_screen.h"
 #include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
+#include "ui/pages/lab/outside_job.h"
 #include "ui/run/settings/setup_form.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/comparison/side_by_side.h"
@@ -76,7 +77,7 @@ class TestOwnCode final : public QObject {
         window_->startRun();
         QVERIFY(picture().isVisible() && !window_->controller().busy());
         QVERIFY(clickOn(*window_, "Show my settings"));
-        QVERIFY(window_->setup().isVisible());
+        QTRY_VERIFY(window_->setup().isVisible());
     }
 
     void script_takesItsForm_andRunsBesideThePreviousRunWhenSaved() {
@@ -97,7 +98,9 @@ class TestOwnCode final : public QObject {
     void endlessScript_isStopped() {
         window_->openFile(writeScript("print('looping')\nwhile True: pass"));
         QTRY_VERIFY_WITH_TIMEOUT(labelsOf(*window_).contains("looping"), 60'000);
-        QVERIFY(clickOn(*window_, "Stop"));
+        const auto* progress = window_->findChild<OutsideJob*>();
+        QVERIFY(progress->width() > window_->width() / 2);
+        QVERIFY(clickOn(*progress, "Stop"));
         QVERIFY(showsResult());
         QCOMPARE(window_->store().state(), RunState::Stopped);
     }

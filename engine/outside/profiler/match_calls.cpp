@@ -15,7 +15,8 @@ struct Series {
     NameId group = kNone;
     CommKind kind = CommKind::Unknown;
     std::int64_t step = kNone, sequence = kNone, sender = kNone, receiver = kNone;
-    auto operator<=>(const Series&) const = default;
+    auto key() const { return std::tie(group, kind, step, sequence, sender, receiver); }
+    bool operator<(const Series& other) const { return key() < other.key(); }
 };
 
 std::optional<Series> seriesOf(const RankTrace& trace, const Comm& comm) {

@@ -34,9 +34,7 @@ class TraceEvent {
     /// A non-negative integer argument; kNone if there is none.
     virtual std::int64_t argument(std::string_view key) const = 0;
     virtual CommArguments commArguments() const = 0;
-
-  protected:
-    ~TraceEvent() = default;
+    virtual ~TraceEvent() = default;
 };
 
 /// What a file has besides its events.

@@ -29,6 +29,7 @@ class PortNetwork final : private Scheduler::Target {
     };
 
     PortNetwork(Scheduler& scheduler, const RunSpec& spec, Observer observer);
+    virtual ~PortNetwork() = default;
     void send(Transfer transfer);
 
     /// The number of messages through the busiest port.

@@ -3,5 +3,6 @@ import torch.distributed as dist
 
 
 def backward(model: torch.nn.Module, loss: torch.Tensor) -> None:
+    rank, size = dist.get_rank(), dist.get_world_size()
     loss.backward()
-    raise NotImplementedError(f"{dist.get_world_size()} ranks")
+    raise NotImplementedError("your code goes here")

@@ -5,8 +5,9 @@ import torch.distributed as dist
 
 
 def server(weights: torch.Tensor, samples: dict[int, int]) -> None:
-    raise NotImplementedError(f"{len(samples)} clients")
+    raise NotImplementedError("your code goes here")
 
 
 def client(weights: torch.Tensor, train: Callable[..., None]) -> None:
-    raise NotImplementedError(f"client {dist.get_rank()}")
+    dist.recv(weights, 0)
+    raise NotImplementedError("your code goes here")

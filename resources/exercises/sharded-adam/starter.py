@@ -7,4 +7,4 @@ import torch.distributed as dist
 def step(weights: torch.Tensor, gradient: torch.Tensor,
          adam: Callable[..., None]) -> None:
     rank, size = dist.get_rank(), dist.get_world_size()
-    raise NotImplementedError(f"rank {rank} of {size}")
+    raise NotImplementedError("your code goes here")

@@ -22,12 +22,12 @@ class Check:
         """`allowed` are the kinds of call that the solution may make, besides barriers."""
         self._site = sources.Site(sys.argv[1])
         self.latency, self.bytes_per_second, self.flops_per_second = map(float, sys.argv[2:5])
+        sources.hide(sys.argv[0])
         dist.init_process_group("gloo")
         self.rank: int = dist.get_rank()
         self.world_size: int = dist.get_world_size()
         self.peers: Collection[int] = range(self.world_size)  # the ranks to which this one may send
         self._allowed = allowed
-        sources.hide(sys.argv[0])
         process_group.observers.append(self._check_call)
         sys.path.append(self._site.file.rpartition("/")[0])
         self._solution = runpy.run_path(self._site.file, run_name="solution")

@@ -193,7 +193,7 @@ void LabPage::enlarge(std::optional<PanelPlace> place) {
 void LabPage::cover(QWidget* view) {
     if (QWidget* before = std::exchange(cover_, view)) before->hide();
     showCards();
-    if (view && view->parentWidget() != this) stage_->addWidget(view, 1);
+    if (view && stage_->indexOf(view) < 0) stage_->addWidget(view, 1);
     if (view) view->show();
     Q_EMIT rebuilt();
 }

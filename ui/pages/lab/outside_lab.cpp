@@ -57,6 +57,7 @@ void OutsideLab::makeWidgets() {
     if (card_) return;
     card_ = new OutsideCard(parts_.controller.store(), parts_.focus);
     card_->setParent(&parts_.lab);
+    card_->hide();
     job_ = new OutsideJob(parts_.program, &parts_.lab);
     connect(job_, &OutsideJob::recorded, this, &OutsideLab::onRecorded);
     connect(job_, &OutsideJob::failed, this, &OutsideLab::onFailed);

@@ -106,7 +106,7 @@ class Rank:
 
     def _send(self) -> None:
         self.blocked = True
-        self._channel.send((encode(self._requests), list(map(tuple, self._payloads))))
+        self._channel.send((encode(self._requests), [tuple(payload) for payload in self._payloads]))
         self._requests, self._payloads = [], []
 
     def _exchange(self) -> int:
