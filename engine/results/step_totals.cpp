@@ -181,13 +181,15 @@ const StepTotals::Completed* StepTotals::find(Step step) const {
 
 std::optional<double> StepTotals::lossOf(Step step) const {
     const std::lock_guard lock(mutex_);
-    if (const Completed* whole = find(step))
-        return whole->samples > 0 ? std::optional(whole->loss) : std::nullopt;
+    const auto lossIn = [](const Completed& all) {
+        return all.samples > 0 ? std::optional(all.loss) : std::nullopt;
+    };
+    if (const Completed* whole = find(step)) return lossIn(*whole);
     const std::int32_t place = step.value - firstOpen_;
     if (place < 0 || place >= static_cast<std::int32_t>(open_.size())) return std::nullopt;
     const Open& open = open_[static_cast<std::size_t>(place)];
     if (open.told < workers_) return std::nullopt;
-    return sumOf(step, open).loss;
+    return lossIn(sumOf(step, open));
 }
 
 std::optional<StepTotals::Completed> StepTotals::completed(Step step) const {

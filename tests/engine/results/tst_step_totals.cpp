@@ -18,6 +18,14 @@ class TestStepTotals : public QObject {
         QCOMPARE(*ledger.lossOf(Step{0}), 2.0);  // 8 over 4 samples, not the mean of 2 and 2
     }
 
+    void stepWithoutSamples_hasNoLoss_evenBeforeItEnds() {
+        StepTotals totals(1);
+        totals.addLoss(Rank{0}, Step{0}, 0, 0);
+        QVERIFY(!totals.lossOf(Step{0}));
+        QVERIFY(totals.endStep(Rank{0}, Step{0}, 0));
+        QVERIFY(!totals.lossOf(Step{0}));
+    }
+
     void lastRank_completesTheStep() {
         StepTotals ledger(2);
         for (const int rank : {0, 1}) ledger.addLoss(Rank{rank}, Step{0}, 1.0, 2);
