@@ -42,7 +42,8 @@ class TestManual : public QObject {
         QVERIFY2(script.contains("rondo-cli "), "the page has no example");
         const QTemporaryDir folder;
         auto environment = QProcessEnvironment::systemEnvironment();
-        environment.insert("PATH", RONDO_BINARIES ":" + environment.value("PATH"));
+        // Debian's Python is the one for which tests/run installs PyTorch.
+        environment.insert("PATH", RONDO_BINARIES ":/usr/bin:" + environment.value("PATH"));
         QProcess shell;
         shell.setProcessEnvironment(environment);
         shell.setWorkingDirectory(folder.path());

@@ -20,8 +20,10 @@ INIT = "dist.init_process_group('nccl'); rank, n = dist.get_rank(), dist.get_wor
 
 
 def manual_example(page, containing):
+    """A block of code, or the file that a block of shell commands writes."""
     blocks = (ROOT / "resources/manual" / page).read_text().split("```")[1::2]
-    return next(block.partition("\n")[2] for block in blocks if containing in block)
+    code = next(block.partition("\n")[2] for block in blocks if containing in block)
+    return code.split("<<'END'\n")[-1].partition("\nEND\n")[0]
 
 
 class CommandLineTest(unittest.TestCase):

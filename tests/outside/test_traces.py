@@ -107,6 +107,11 @@ class Traces(CommandLineTest):
         self.assertEqual((report["steps"], report["bottleneck"]["rank"]), (3, 1))
         self.assertAlmostEqual(report["step_seconds"], 0.0033, delta=1e-5)
 
+    def test_events_far_beyond_the_steps_get_a_notice(self):
+        report = self.trace([json.dumps(trace).replace("ProfilerStep#2", "x") for trace in gpu_job(steps=2)])
+        self.assertEqual(report["steps"], 1)
+        self.assertIn("beyond its steps", report["notices"][0])
+
     def test_truncated_and_foreign_files(self):
         packed = gzip.compress(json.dumps(gpu_job(steps=200)[0]).encode())
         (self.folder / "cut.json.gz").write_bytes(packed[:len(packed) // 2])
@@ -119,8 +124,7 @@ class Traces(CommandLineTest):
 
     def test_manual(self):
         (self.folder / "traces").mkdir()
-        setup = "import torch\nrank, loader, train_step = 0, torch.ones(6, 300, 300), lambda x: x @ x\n"
-        subprocess.run([PYTHON, "-c", setup + manual_example("profiler-traces.md", "schedule")], cwd=self.folder, check=True)
+        subprocess.run([PYTHON, "-c", manual_example("profiler-traces.md", "schedule")], cwd=self.folder, check=True)
         self.assertEqual(self.json("trace", "traces")["steps"], 3)
         verdict = self.json("trace", ROOT / "resources/traces/slow-data-loader")["bottleneck"]["text"].replace("\u00a0", " ")
         self.assertIn(verdict, (ROOT / "resources/manual/profiler-traces.md").read_text())

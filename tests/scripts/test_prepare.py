@@ -12,7 +12,7 @@ STAND_INS = {
     "sudo": '[ -n "$FAKE_SUDO" ] || exit 1; [ "$1" = -n ] || { echo sudo >>"$CALLS"; exec "$@"; }',
     # Everything is installed, including Boost, except for the packages in FAKE_MISSING.
     "dpkg-query": 'case " $FAKE_MISSING " in *" ${*: -1} "*) exit 1 ;; esac\n'
-                  'case $* in *json*) echo installed 1.83.0-4 ;; *) printf installed ;; esac',
+                  'case $* in *boost-json*) echo installed 1.83.0-4 ;; *) printf installed ;; esac',
     "apt-get": 'echo "apt-get $*" >>"$CALLS"\n'
                'case $* in *--simulate*) printf "%b" "$FAKE_PLAN" ;; install*) exit "${FAKE_EXIT:-0}" ;; esac',
 }

@@ -111,6 +111,13 @@ void warnAboutFiles(TracedJob& job) {
         if (trace.hasOtherGpus)
             job.warnings.push_back(name + " has several GPUs. Only the one with the most kernels is shown.");
     }
+    const auto exceedsItsSteps = [](const RankTrace& trace) {
+        return 2 * trace.window.length() > 3 * (trace.steps.back().end - trace.steps.front().begin);
+    };
+    if (const auto trace = std::ranges::find_if(job.ranks, exceedsItsSteps); trace != job.ranks.end())
+        job.warnings.push_back("The events in " + shownFileName(trace->file) +
+                               " extend far beyond its steps. The step time covers only the steps, but the "
+                               "timeline and the verdict cover all events.");
 }
 
 /// Returns false, and lets all traces start together, unless their clocks are close enough to be the same.

@@ -162,7 +162,7 @@ class PieceReader {
         const std::size_t following = skipBlanks(next + 1);
         if (markAt(following) != '{') return markAt(following) == ']';
         const char first = markAt(skipBlanks(following + 1));
-        return first == '"' || first == '}';
+        return first == '"' || first == '}' || first == '\0';
     }
 
     std::size_t skipSeparators(std::size_t at) const { return text_.find_first_not_of(" \t\r\n,", at); }
