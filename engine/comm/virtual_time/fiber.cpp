@@ -1,18 +1,17 @@
 #include "engine/comm/virtual_time/fiber.h"
 
 #include <boost/context/protected_fixedsize_stack.hpp>
+#include <map>
 #include <memory>
 #include <new>
 #include <stdexcept>
+#include <vector>
 
 #if defined(__SANITIZE_ADDRESS__)
 #include <sanitizer/asan_interface.h>
 #endif
 #if defined(__SANITIZE_THREAD__)
 #include <sanitizer/tsan_interface.h>
-
-#include <map>
-#include <vector>
 #endif
 
 namespace rondo {
