@@ -112,6 +112,16 @@ class Traces(CommandLineTest):
         self.assertEqual(report["steps"], 1)
         self.assertIn("beyond its steps", report["notices"][0])
 
+    def test_long_wait_before_the_first_kernel_counts_only_within_a_marked_step(self):
+        traces = gpu_job(load=5000, steps=1)
+        report = self.trace(traces)
+        self.assertEqual(report["bottleneck"]["kind"], "data")
+        self.assertAlmostEqual(report["time_split"][0]["idle"], 0.005)
+        self.assertEqual(self.step_us(traces, "bandwidth=2"), 6210)
+        report = self.trace([json.dumps(trace).replace("ProfilerStep", "x") for trace in traces])
+        self.assertEqual(report["time_split"][0]["idle"], 0)
+        self.assertIn("before the first", report["notices"][0])
+
     def test_truncated_and_foreign_files(self):
         packed = gzip.compress(json.dumps(gpu_job(steps=200)[0]).encode())
         (self.folder / "cut.json.gz").write_bytes(packed[:len(packed) // 2])

@@ -111,13 +111,34 @@ void warnAboutFiles(TracedJob& job) {
         if (trace.hasOtherGpus)
             job.warnings.push_back(name + " has several GPUs. Only the one with the most kernels is shown.");
     }
-    const auto exceedsItsSteps = [](const RankTrace& trace) {
-        return 2 * trace.window.length() > 3 * (trace.steps.back().end - trace.steps.front().begin);
-    };
-    if (const auto trace = std::ranges::find_if(job.ranks, exceedsItsSteps); trace != job.ranks.end())
-        job.warnings.push_back("The events in " + shownFileName(trace->file) +
-                               " extend far beyond its steps. The step time covers only the steps, but the "
-                               "timeline and the verdict cover all events.");
+}
+
+/// The step time comes from the steps, and all other figures from the windows, so a large difference needs
+/// explaining.
+void reconcileWindowsWithSteps(TracedJob& job) {
+    constexpr double kMaxRatio = 1.5;
+    double windows = 0, steps = 0;
+    for (const RankTrace& trace : job.ranks) {
+        windows += toSeconds(trace.window.length());
+        steps += toSeconds(trace.steps.back().end - trace.steps.front().begin);
+    }
+    if (windows > kMaxRatio * steps)
+        job.warnings.emplace_back(
+            "The trace's events extend far beyond its steps. The step time covers only the steps, but the "
+            "timeline and the verdict cover all events.");
+    if (steps <= kMaxRatio * windows) return;
+    // Without markers, the rest may be the start of the program or of the profiler.
+    if (job.ranks.front().stepsAre != RankTrace::Steps::Marked) {
+        job.warnings.emplace_back(
+            "Much of the trace lies before the first or after the last GPU event. The step time includes "
+            "that part, but the timeline and the verdict do not.");
+        return;
+    }
+    for (RankTrace& trace : job.ranks)
+        trace.window = {std::min(trace.window.begin, trace.steps.front().begin),
+                        std::max(trace.window.end, trace.steps.back().end)};
+    job.warnings.emplace_back(
+        "Much of the step time lies before the first or after the last GPU event, and counts as idle time.");
 }
 
 /// Returns false, and lets all traces start together, unless their clocks are close enough to be the same.
@@ -147,6 +168,7 @@ void assembleJob(TracedJob& job) {
     std::ranges::sort(job.ranks, {}, &RankTrace::rank);
     findWorldSize(job);
     warnAboutFiles(job);
+    reconcileWindowsWithSteps(job);
     matchCalls(job, applyOrigins(job));
     Time start = job.ranks.front().window.begin;
     for (const RankTrace& trace : job.ranks) start = std::min(start, trace.window.begin);
