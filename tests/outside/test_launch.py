@@ -3,7 +3,7 @@ import os
 import subprocess
 import unittest
 
-from command_line import CLUSTER, PYTHON, ROOT, CommandLineTest, manual_example
+from command_line import CLUSTER, INIT, PYTHON, ROOT, CommandLineTest, manual_example
 
 TRAINING = """
         import copy
@@ -126,6 +126,12 @@ class Launch(CommandLineTest):
         split = parallelize_module(copy.deepcopy(net), dist.init_device_mesh('cuda', (n,)),
                                    {'0': ColwiseParallel(), '2': RowwiseParallel()})
         assert (split(inputs[0]) - net(inputs[0])).abs().max() < 1e-6
+        from torch.distributed.tensor import Replicate, Shard, distribute_tensor
+        heads, mask, mesh = torch.randn(2, 3, 5, 8, requires_grad=True), torch.randn(5, 5), split[0].weight.device_mesh
+        sharded = distribute_tensor(heads.detach(), mesh, [Shard(1)]).requires_grad_()
+        for query, bias in ((heads, mask), (sharded, distribute_tensor(mask, mesh, [Replicate()]))):
+            nn.functional.scaled_dot_product_attention(query, query, query, bias).square().sum().backward()
+        assert (sharded.grad.full_tensor() - heads.grad).abs().max() < 1e-4
         stage, losses = PipelineStage(copy.deepcopy(net[4 * rank:4 * rank + 4]), rank, n, torch.device('cuda', rank)), []
         schedule = Schedule1F1B(stage, 4, nn.functional.mse_loss)
         schedule.step(inputs[0]) if rank == 0 else schedule.step(target=inputs[1], losses=losses)
@@ -134,6 +140,10 @@ class Launch(CommandLineTest):
             fully_shard(module)
         train(net, torch.optim.SGD(net.parameters(), lr=1), inputs[rank])
         compare([parameter.full_tensor() for parameter in net.parameters()])
+        from torch.distributed.checkpoint.state_dict import StateDictOptions, set_model_state_dict
+        ones = {name: torch.ones_like(value) for name, value in alone.state_dict().items() if rank == 0}
+        set_model_state_dict(net, ones, options=StateDictOptions(full_state_dict=True, broadcast_from_rank0=True))
+        assert net[0].weight.full_tensor().eq(1).all()
         """)
 
     def test_convolutions_and_attention_are_charged(self):
@@ -163,7 +173,42 @@ class Launch(CommandLineTest):
         assert on_gpu.device == torch.device('cuda', rank) and on_gpu.cuda() is on_gpu and not on_gpu.cpu().is_cuda
         assert torch.nn.LayerNorm(4).half()(on_gpu.half()).dtype == torch.float16
         assert torch.Tensor(2, 3).shape == (2, 3)
+        assert torch.cuda.LongTensor([1]).type('torch.cuda.FloatTensor').dtype == torch.float32
+        from datetime import datetime, timezone
+        began = datetime.now(timezone.utc)
+        torch.cuda.cudart().cudaProfilerStart()
+        with torch.autograd.profiler.emit_nvtx():
+            time.sleep(500)
+        assert round((datetime.now(timezone.utc) - began).total_seconds()) == 500
         """)
+
+    def test_what_only_nccl_allows(self):
+        chained = """
+        works = [dist.all_reduce(x, async_op=True) for _ in range(3)]
+        works[-1].wait()
+        assert x[0] == 8"""
+        self.launch(chained + """
+        parts, group = [torch.zeros(1), torch.zeros(2)], dist.new_group(pg_options=dist.ProcessGroupNCCL.Options())
+        dist.all_gather(parts, x[:rank + 1] + rank, group)
+        assert torch.cat(parts).tolist() == [8, 9, 9]
+        from torch.distributed.algorithms.ddp_comm_hooks.default_hooks import bf16_compress_hook
+        model = torch.nn.parallel.DistributedDataParallel(torch.nn.Linear(4, 1))
+        model.register_comm_hook(None, bf16_compress_hook)
+        model(x * rank).backward()
+        assert model.module.weight.grad.eq(4).all()
+        """)
+        self.assertEqual(self.launch(chained, init=INIT.replace("nccl", "gloo"), code=1)["problem"]["kind"], "never_waited")
+
+    def test_changing_a_send_buffer_gets_a_notice(self):
+        [notice] = self.launch("""
+        first = dist.isend(x[:2], 1 - rank)
+        second = dist.isend(x[2:], 1 - rank)
+        x[3] = 5
+        for work in (first, second):
+            dist.recv(torch.empty(2))
+            work.wait()
+        """)["notices"]
+        self.assertIn("isend() at script.py:4 changes before wait()", notice)
 
     def test_spawned_ranks_and_processes(self):
         report = self.launch("""

@@ -20,10 +20,12 @@ MISTAKES = [  # script from line 3, kind, (rank, line) pairs, part of the explan
     ("dist.all_to_all_single(x, x + 1, [1, 3], [1, 3])", "mismatch", [(0, 3), (1, 3)], "room for 1"),
     ("dist.recv(x, 0) if rank else dist.isend(x, 1)", "never_waited", [(0, 3)], "exits without"),
     ("work = dist.all_reduce(x, async_op=True)\nx /= 2\nwork.wait()", "never_waited", [(0, 3)], "script.py:4, before"),
+    ("work = dist.all_reduce(x, async_op=True)\nx.tolist()\nwork.wait()", "never_waited", [(0, 3)], "script.py:4, before"),
     ("1 / (1 - rank)\ndist.barrier()", "exception", [(1, 3)], "ZeroDivisionError"),
     ("pass\nif rank", "exception", [(0, 4)], "SyntaxError"),
     ("import ctypes\nif rank: ctypes.string_at(8)", "exception", [(1, 4)], "Segmentation fault"),
     ("torch.cuda.CUDAGraph()", "exception", [(0, 3)], "need a real GPU"),
+    ("from torch.distributed.fsdp import FullyShardedDataParallel as F; F(torch.nn.Linear(2, 2))", "exception", [(0, 3)], "FSDP2"),
 ]
 
 

@@ -3,7 +3,6 @@ from __future__ import annotations
 
 import collections
 import contextlib
-import os
 from typing import Any, Iterable, Iterator, Sequence
 
 import torch
@@ -17,7 +16,8 @@ from .sources import called_function, current_site
 class Call:
     """One send, receive or collective of this rank."""
 
-    def __init__(self, kind: str, outputs: Sequence[torch.Tensor]) -> None:
+    def __init__(self, kind: str, outputs: Sequence[torch.Tensor], stream: str) -> None:
+        """Calls in the same `stream` run in order, as a group's collectives do in NCCL. It is empty if there is no such guarantee."""
         owner = rank.current()
         self.id = owner.call_count
         self.site = current_site()
@@ -25,8 +25,10 @@ class Call:
         self.by_user = bool(function)
         self.name = function or kind
         self.outputs = outputs
+        self.stream = stream
         self.sender = -1
         self.done = False
+        self._sent: tuple[torch.Tensor, payloads.Part] | None = None
         owner.call_count += 1
         owner.open_calls[self.id] = self
         if self.by_user and outputs and function != "recv":  # recv() waits at once
@@ -41,11 +43,23 @@ class Call:
             self.sender, parts = owner.completed.pop(self.id)
             del owner.open_calls[self.id]
             unfilled.pop(self, None)
-            if self.outputs:
-                with plain_tensors():
+            with plain_tensors():
+                if self.outputs:
                     self._fill(parts)
-            self.done, self.outputs = True, []
+                elif self._sent:
+                    self._warn_if_changed(*self._sent)
+            self.done, self.outputs, self._sent = True, [], None
         return self.done
+
+    def watch_send_buffer(self, tensor: torch.Tensor, values: payloads.Part) -> None:
+        if self.by_user and self.name != "send":  # send() waits at once
+            self._sent = tensor, values
+
+    def _warn_if_changed(self, tensor: torch.Tensor, values: payloads.Part) -> None:
+        """It is no error, because a reply may have told the script that the message has arrived."""
+        if payloads.read(tensor) != values:
+            rank.current().request("notice", text=f"The tensor of {self.name}() at {self.site} changes before wait(). "
+                                   "Rondo sent the old values, but a real backend may send the new ones.")
 
     def _fill(self, parts: list[payloads.Part]) -> None:
         received = [part for part in parts if part is not None]
@@ -70,14 +84,16 @@ def _memory_of(tensor: Any) -> range:
     return range(start, start + payloads.byte_count(tensor)) if tensor.is_contiguous() else range(0)
 
 
-def check_ready(values: Iterable[Any]) -> None:
+def check_ready(values: Iterable[Any], stream: str = "") -> None:
     """Ends the run if one of the tensors is the output of a call that the user has not waited for."""
     for used in filter(None, map(_memory_of, values)):
-        for call, outputs in unfilled.items():
-            if any(max(used.start, output.start) < min(used.stop, output.stop) for output in outputs):
-                use = current_site()
-                rank.current().fail("never_waited", f"uses the tensor of {call.name}() at {os.path.basename(use.file)}:{use.line}, "
-                                    "before it has called wait()", call.site)
+        for call, outputs in list(unfilled.items()):
+            if not any(max(used.start, output.start) < min(used.stop, output.stop) for output in outputs):
+                continue
+            if not stream or call.stream != stream:
+                rank.current().fail("never_waited", f"uses the tensor of {call.name}() at {current_site()}, before it has called wait()",
+                                    call.site)
+            call.complete()
 
 
 def complete_all() -> None:
@@ -175,3 +191,15 @@ class Futures:
 
 
 futures = Futures()
+
+
+def _read_values(original: Function, tensor: torch.Tensor, /, *args: Any, **kwargs: Any) -> Any:
+    if unfilled and rank.current().is_caller():
+        check_ready([tensor])
+    return original(tensor, *args, **kwargs)
+
+
+def install() -> None:
+    futures.install()
+    for name in ("tolist", "__repr__"):  # they read a tensor without an operator that the meter would see
+        wrap(torch.Tensor, name, _read_values)

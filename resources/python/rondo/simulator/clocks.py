@@ -1,9 +1,13 @@
 """Makes the script's clocks read simulated time."""
 from __future__ import annotations
 
+import ctypes
+import datetime
+import gc
 import math
 import time
 import timeit
+import types
 
 from . import rank
 from .patching import replace_for_script
@@ -39,11 +43,20 @@ def _sleep(seconds: float) -> None:
     rank.current().ask("clock", current_site())  # the script may be waiting for another rank's file
 
 
+def _replace_datetime_now(epoch: int) -> None:
+    """The class refuses new attributes, and a subclass in its place would break pickling, so this writes to its dictionary."""
+    methods = types.SimpleNamespace(now=vars(datetime.datetime)["now"])
+    replace_for_script(methods, now=lambda cls, tz=None: cls.fromtimestamp((epoch + clock.nanoseconds()) / 1e9, tz))
+    gc.get_referents(vars(datetime.datetime))[0]["now"] = classmethod(methods.now)
+    ctypes.pythonapi.PyType_Modified(ctypes.py_object(datetime.datetime))
+
+
 def install() -> None:
     epoch = time.time_ns()  # scripts name their checkpoints by the date
     for function in (timeit.Timer.__init__, timeit.timeit, timeit.repeat):
         function.__defaults__ = tuple(clock.seconds if value is time.perf_counter else value for value in function.__defaults__ or ())
     timeit.default_timer = clock.seconds
+    _replace_datetime_now(epoch)
     replace_for_script(time, sleep=_sleep, perf_counter=clock.seconds, monotonic=clock.seconds,
                        perf_counter_ns=clock.nanoseconds, monotonic_ns=clock.nanoseconds,
                        time=lambda: (epoch + clock.nanoseconds()) / 1e9, time_ns=lambda: epoch + clock.nanoseconds())

@@ -75,12 +75,14 @@ def _memory_query(value: Any) -> Function:
 
 def _install_queries(gpu_count: int) -> None:
     replacements: dict[str, Function] = {
-        **dict.fromkeys(("is_available", "is_bf16_supported"), returning(True)),
+        **dict.fromkeys(("is_available", "is_bf16_supported", "can_device_access_peer"), returning(True)),
         **dict.fromkeys(("set_device", "set_device_index", "set_device_idx"), devices.select),
         **dict.fromkeys(("current_device", "current_device_index", "current_device_idx"), lambda: devices.placement.gpu_index),
         **dict.fromkeys(("current_stream", "default_stream"), Stream),
         **dict.fromkeys(("init", "empty_cache", "set_stream", "reset_peak_memory_stats", "reset_max_memory_allocated"), ignore),
+        **dict.fromkeys(("ipc_collect", "reset_accumulated_memory_stats", "set_per_process_memory_fraction"), ignore),
         **dict.fromkeys(("memory_allocated", "max_memory_allocated", "memory_reserved", "max_memory_reserved"), _memory_query(0)),
+        **dict.fromkeys(("_record_memory_history", "_dump_snapshot"), _memory_query(None)),
         "memory_stats": _memory_query(collections.defaultdict(int)),
         "memory_summary": _memory_query(""),
         "mem_get_info": _memory_query((_GPU.total_memory, _GPU.total_memory)),
@@ -96,12 +98,24 @@ def _install_queries(gpu_count: int) -> None:
         "synchronize": _synchronize,
     }
     accelerator = getattr(torch, "accelerator", None)
-    for module in (torch.cuda, accelerator):
+    for module in (torch.cuda, torch.cuda.memory, accelerator):
         replace_for_script(module, **replacements)
     for context in (torch.cuda.device, getattr(accelerator, "device_index", torch.cuda.device)):
         context.__init__ = context.__enter__ = context.__exit__ = ignore
     replace_for_script(torch.cuda.nccl, version=returning((2, 18, 0)))
     torch.cuda.Event, torch.cuda.Stream, torch.Generator = Event, Stream, GeneratorType("Generator", (), {})
+
+
+def _install_tensor_types() -> None:
+    for name in ("Float", "Double", "Half", "BFloat16", "Long", "Int", "Short", "Char", "Byte", "Bool"):
+        setattr(torch.cuda, f"{name}Tensor", getattr(torch, f"{name}Tensor"))
+    convert_arguments(torch, "set_default_tensor_type", t=devices.to_cpu_type)
+
+
+def _ignore_nsight_markers() -> None:
+    replace_for_script(torch.cuda, cudart=returning(types.SimpleNamespace(cudaProfilerStart=returning(0), cudaProfilerStop=returning(0))))
+    torch.cuda.profiler.start = torch.cuda.profiler.stop = ignore
+    torch.autograd.profiler.emit_nvtx.__enter__ = torch.autograd.profiler.emit_nvtx.__exit__ = ignore
     torch.cuda.nvtx.range_push = torch.cuda.nvtx.range_pop = torch.cuda.nvtx.mark = ignore
 
 
@@ -130,6 +144,7 @@ def _install_training() -> None:
     ddp = torch.nn.parallel.DistributedDataParallel
     convert_arguments(ddp, "__init__", device_ids=ignore, output_device=ignore)
     ddp._passing_sync_batchnorm_handle = ignore
+    wrap(ddp, "_check_comm_hook", lambda check, model, hook: getattr(hook, "__name__", "").startswith("bf16_") or check(model, hook))
     torch.nn.SyncBatchNorm.forward = _sync_batch_norm
     wrap(torch, "load", lambda load, f, map_location=None, *args, **kwargs:
          load(f, map_location if str(map_location) == "meta" else "cpu", *args, **kwargs))
@@ -146,6 +161,7 @@ def _install_training() -> None:
 def _install_pytorch_2() -> None:
     from torch.utils._device import DeviceContext
     convert_arguments(DeviceContext, "__init__", device=to_cpu)
+    torch._C._set_sdp_use_math = ignore  # the fallback stays on if the script allows only a GPU's attention kernels
     # Eager, but a compiled module still has its _orig_mod.
     torch.compile = lambda model=None, **options: __import__("torch._dynamo")._dynamo.disable(model)
     if hasattr(dist, "device_mesh"):
@@ -158,6 +174,8 @@ def _install_pytorch_2() -> None:
 
 def install(gpu_count: int) -> None:
     _install_queries(gpu_count)
+    _install_tensor_types()
+    _ignore_nsight_markers()
     _install_training()
     if hasattr(torch, "compile"):
         _install_pytorch_2()

@@ -75,6 +75,11 @@ def to_cpu(device: Any) -> Any:
     return "cpu" if isinstance(device, str) else torch.device("cpu")
 
 
+def to_cpu_type(tensor_type: Any) -> Any:
+    """Replaces a name such as "torch.cuda.FloatTensor"."""
+    return tensor_type.replace(".cuda.", ".") if isinstance(tensor_type, str) else tensor_type
+
+
 def _called_by_script() -> bool:
     frame: FrameType | None = sys._getframe(2)
     while frame is not None and frame.f_code.co_filename.endswith(("/torch/overrides.py", "/torch/utils/_device.py")):
@@ -114,7 +119,25 @@ class DeviceMapping(TorchFunctionMode):  # type: ignore[misc]
         return result
 
 
-_DEVICE_FUNCTIONS = frozenset(("device", "to", "_parse_to", "cuda", "cpu", "pin_memory", "record_stream"))
+_DEVICE_FUNCTIONS = frozenset(("device", "to", "_parse_to", "cuda", "cpu", "pin_memory", "record_stream", "type",
+                               "scaled_dot_product_attention"))
+
+
+def _sharded_attention(query: Any, key: Any, value: Any, *args: Any, **kwargs: Any) -> Any:
+    """DTensor has sharding rules only for the GPU's attention kernels. As there, samples and heads stay sharded."""
+    from torch.distributed.tensor import DTensor, Replicate
+    layout = [each if each.is_shard() and each.dim < query.dim() - 2 else Replicate() for each in query.placements]
+
+    def local_mask(tensor: Any) -> Any:
+        """A mask may be broadcast along a sharded dimension."""
+        tensor = tensor[(None,) * (query.dim() - tensor.dim())] if tensor.dim() < query.dim() else tensor
+        own = [Replicate() if each.is_shard() and tensor.size(each.dim) == 1 else each for each in layout]
+        return tensor.redistribute(placements=own).to_local()
+    args, kwargs = torch.utils._pytree.tree_map_only(DTensor, local_mask, (args, kwargs))
+    shards = [tensor.redistribute(placements=layout).to_local() for tensor in (query, key, value)]
+    result = torch.nn.functional.scaled_dot_product_attention(*shards, *args, **kwargs).contiguous()
+    whole = torch.empty((*query.shape[:-1], value.size(-1)), device="meta")
+    return DTensor.from_local(result, query.device_mesh, layout, shape=whole.shape, stride=whole.stride())
 
 
 def _redirect(function: Any, name: str, args: Sequence[Any], kwargs: dict[str, Any]) -> tuple[Any, Sequence[Any], dict[str, Any], str]:
@@ -123,6 +146,11 @@ def _redirect(function: Any, name: str, args: Sequence[Any], kwargs: dict[str, A
         return function, ("cuda", *args) if args and type(args[0]) is int else args, kwargs, ""
     if name in ("pin_memory", "record_stream"):
         return lambda tensor: tensor, args[:1], {}, ""
+    if name == "type":
+        return function, [to_cpu_type(value) for value in args], kwargs, ""
+    if name == "scaled_dot_product_attention":
+        is_sharded = type(args[0] if args else kwargs["query"]).__name__ == "DTensor"
+        return _sharded_attention if is_sharded else function, args, kwargs, ""
     if name == "cuda":
         select(args[1] if len(args) > 1 else kwargs.get("device"))
         return torch.Tensor.to, (args[0], to_cpu("cuda")), {}, "cuda"

@@ -84,7 +84,7 @@ def _preload(source: bytes) -> None:
         modules.append("torch._dynamo")
     modules += [name.decode() for name in re.findall(rb"^(?:from|import) (torch\.distributed\.[\w.]+)", source, re.MULTILINE)]
     for module in modules:
-        with contextlib.suppress(ImportError):
+        with contextlib.suppress(Exception):  # the script meets the same error, at its own line
             importlib.import_module(module)
 
 

@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import inspect
 import sys
+import types
 import zlib
 from typing import Any, Callable, Sequence
 
@@ -46,15 +47,17 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
         if peer is not None and not 0 <= peer < len(self._members):
             raise ValueError(f"there is no rank {peer}; the ranks are 0 to {len(self._members) - 1}")
         owner = rank.current()
+        stream = self._key if "nccl" in _requested_backend and kind not in ("send", "recv") else ""
         with plain_tensors():
             if calls.unfilled:
-                calls.check_ready(inputs)
+                calls.check_ready(inputs, stream)
             if inputs or outputs:
                 fields.update(self._describe(kind, inputs, outputs))
             parts = [payloads.read(tensor) for tensor in inputs]
-            call = Call(kind, outputs)
+            call = Call(kind, outputs, stream)
         payload = None
         if kind == "send":
+            call.watch_send_buffer(inputs[0], parts[0])
             payload = payloads.Payload(call.id, kind, parts)
         elif kind != "recv":
             owner.collective_counts[self._key] += 1
@@ -124,7 +127,12 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
         return self._work(outputs, self._post("scatter", inputs[0] if inputs else [], outputs, opts.rootRank))
 
     def allgather(self, outputs: Sequence[Tensors], inputs: Tensors, opts: Any = None) -> Work:
-        return self._work(outputs[0], self._post("all_gather", inputs, list(outputs[0])))
+        parts = list(outputs[0])
+        if len({part.numel() for part in parts}) <= 1:
+            return self._work(parts, self._post("all_gather", inputs, parts))
+        # As in NCCL, parts of different sizes are broadcast one by one.
+        return self._work(parts, *(self._post("broadcast", inputs if root == self._member else [], [part], root)
+                                   for root, part in enumerate(parts)))
 
     def all_gather_single_coalesced(self, outputs: Tensors, inputs: Tensors, opts: Any = None) -> Work:
         return self._work(outputs, *(self._post("all_gather", [tensor], [output]) for output, tensor in zip(outputs, inputs)))
@@ -161,6 +169,7 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
         return self
 
     supports_coalescing = supports_splitting = False
+    _device_types = [torch.device("cpu")]
 
     def getBackendName(self) -> str:
         return BACKEND
@@ -205,14 +214,18 @@ def install() -> None:
     devices = {"devices": ["cpu"]} if "devices" in inspect.signature(dist.Backend.register_backend).parameters else {}
     dist.Backend.register_backend(BACKEND, lambda options, _: Group(options), extended_api=True, **devices)
     c10d._store_based_barrier = ignore
-    convert_arguments(c10d, "_new_process_group_helper", backend=returning(dist.Backend(BACKEND)), device_id=ignore)
+    convert_arguments(c10d, "_new_process_group_helper", backend=returning(dist.Backend(BACKEND)), device_id=ignore,
+                      pg_options=ignore, backend_options=ignore)
     wrap(c10d, "init_process_group", _init_process_group)
     for module in filter(None, (dist, sys.modules.get("torch.distributed.device_mesh"))):
         setattr(module, "init_process_group", c10d.init_process_group)
     convert_arguments(dist, "barrier", device_ids=ignore)
     replace_for_script(dist, is_nccl_available=returning(True), get_backend=lambda group=None: _requested_backend,
                        monitored_barrier=lambda group=None, *args, **kwargs: dist.barrier(group))
-    dist.TCPStore.__init__ = refusing("Simulated ranks open no ports. Use broadcast_object_list() in place of a TCPStore.")
+    if not hasattr(dist, "ProcessGroupNCCL"):
+        dist.ProcessGroupNCCL = type("ProcessGroupNCCL", (), {"Options": types.SimpleNamespace})
+    dist.TCPStore.__init__ = no_store = refusing("Simulated ranks share no key-value store. Use broadcast_object_list() instead.")
+    replace_for_script(c10d, _get_default_store=no_store)
     replace_for_script(sys.modules.get("torch.distributed.rpc"),
                        init_rpc=refusing("torch.distributed.rpc is not simulated. Use send(), recv() and collectives."))
-    calls.futures.install()
+    calls.install()

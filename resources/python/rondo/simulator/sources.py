@@ -19,6 +19,9 @@ class Site(NamedTuple):
     file: str = ""
     line: int = 0
 
+    def __str__(self) -> str:
+        return f"{os.path.basename(self.file)}:{self.line}"
+
 
 def _is_installed(file: str) -> bool:
     return "/site-packages/" in file or "/dist-packages/" in file

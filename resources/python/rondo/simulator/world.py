@@ -29,6 +29,7 @@ from .payloads import Payload, PayloadStore
 from .sources import Site
 
 _GPU_KERNEL_PACKAGES = ("triton", "flash_attn", "apex", "xformers", "transformer_engine", "cupy")
+_NO_CUDA = re.compile(r"not compiled with CUDA|not linked with support for cuda|no attribute '_cuda_|no NVIDIA driver")
 
 
 class Engine:
@@ -190,10 +191,12 @@ def _explain(error: BaseException) -> str:
     for package in _GPU_KERNEL_PACKAGES:
         if package == missing or any(f"-packages/{package}/" in frame.filename for frame in frames):
             return f"uses {package}, whose kernels need a real GPU. Use PyTorch's own operators"
-    if any(frame.filename.endswith("/fully_sharded_data_parallel.py") for frame in frames):
-        return "uses FullyShardedDataParallel (FSDP1), which needs a real GPU. Use fully_shard (FSDP2) from PyTorch 2.6 or later"
+    if any(frame.filename.endswith(("/fully_sharded_data_parallel.py", "/distributed/fsdp/__init__.py")) for frame in frames):
+        return "uses FSDP, whose first version needs a real GPU. Use fully_shard (FSDP2) from PyTorch 2.6 or later"
     if isinstance(error, NotSimulated):
         return f"uses something that cannot be simulated. {error}"
+    if _NO_CUDA.search(str(error)):
+        return f"makes a call that needs a real GPU ({error})"
     if isinstance(error, MemoryError) or "can't allocate memory" in str(error):
         return "runs out of memory"
     return f"raises {type(error).__name__}" + (f": {error}" if str(error) else "")
