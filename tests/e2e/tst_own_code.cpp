@@ -1,5 +1,7 @@
 // Scripts, exercises and profiler traces in the window.
+#include <QDropEvent>
 #include <QLineEdit>
+#include <QMimeData>
 #include <QTableWidget>
 #include <QTest>
 #include <QToolButton>
@@ -124,6 +126,22 @@ class TestOwnCode final : public QObject {
                 "aten::"));
         QVERIFY(clickOn(*window_, "Run a remedy"));
         QVERIFY(comesToShow(*window_, "By this estimate: B is"));
+    }
+
+    void severalDroppedTraces_openAsOneJob() {
+        QList<QUrl> urls;
+        for (const char* file :
+             {"record.py", "slow-data-loader/rank1.json.gz", "slow-data-loader/rank2.json.gz"})
+            urls << QUrl::fromLocalFile(QString(RONDO_ROOT "/resources/traces/") + file);
+        QMimeData files;
+        files.setUrls(urls);
+        QDragEnterEvent enter({600, 300}, Qt::CopyAction, &files, Qt::LeftButton, {});
+        QCoreApplication::sendEvent(window_.get(), &enter);
+        QVERIFY(enter.isAccepted());
+        QDropEvent drop({600, 300}, Qt::CopyAction, &files, Qt::LeftButton, {});
+        QCoreApplication::sendEvent(window_.get(), &drop);
+        QVERIFY(showsResult());
+        QVERIFY((outsideReportOf(window_->store())->ranks == std::vector{1, 2}));
     }
 
     void missingScript_leavesTheFormInPlace() {

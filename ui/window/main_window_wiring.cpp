@@ -128,6 +128,7 @@ void MainWindow::connectComparisons() {
 
 void MainWindow::connectOutside(RemedyButton& remedy) {
     connect(files_, &SettingsFiles::outsideChosen, outside_, &OutsideLab::open);
+    connect(files_, &SettingsFiles::tracesChosen, outside_, &OutsideLab::openTraces);
     connect(home_, &HomePlaces::exerciseChosen, outside_, &OutsideLab::openExercise);
     connect(&remedy, &RemedyButton::whatIfChosen, outside_, &OutsideLab::showWhatIf);
     connect(transport_, &Transport::playWanted, playback_, &Playback::playThrough);

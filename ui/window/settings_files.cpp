@@ -6,6 +6,7 @@
 #include <QFileInfo>
 #include <QJsonDocument>
 #include <QJsonObject>
+#include <QMimeData>
 #include <QRegularExpression>
 #include <utility>
 
@@ -75,9 +76,12 @@ bool SettingsFiles::eventFilter(QObject* watched, QEvent* event) {
         return QObject::eventFilter(watched, event);
     auto* drop = static_cast<QDropEvent*>(event);  // a QDragEnterEvent is one, too
     const QString file = droppedFile(*drop);
-    if (file.isEmpty()) return true;
+    const QStringList traces = file.isEmpty() ? tracesAmong(drop->mimeData()->urls()) : QStringList();
+    if (file.isEmpty() && traces.isEmpty()) return true;
     if (event->type() == QEvent::DragEnter)
         drop->acceptProposedAction();
+    else if (file.isEmpty())
+        Q_EMIT tracesChosen(traces);
     else
         open(file);
     return true;

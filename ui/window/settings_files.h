@@ -61,6 +61,8 @@ class SettingsFiles final : public QObject {
     void recordingChosen();
     /// A script, a profiler trace or a folder of traces.
     void outsideChosen(const QString& path);
+    /// Several profiler traces of one job.
+    void tracesChosen(const QStringList& files);
     void comparisonChosen(const QString& file);
     /// A jobs file, a table of jobs or the recording of a shared cluster.
     void clusterChosen(const QString& file);

@@ -128,7 +128,9 @@ std::vector<std::string> unknownsOf(const TracedJob& job, bool transferIncludesW
         first.header.origin ? "Some collectives have no size. Add record_shapes=True."
                             : "Collectives have no size, because this PyTorch was built without Kineto.");
     add(!first.onGpu, "There are no GPU events. If the job uses GPUs, add ProfilerActivity.CUDA.");
-    add(first.onGpu && first.scopes.empty(), "There are no phases. Add ProfilerActivity.CPU.");
+    const auto hasPhase = [](const Work& work) { return work.phase != Phase::Other; };
+    add(first.onGpu && first.scopes.empty() && std::ranges::none_of(first.work, hasPhase),
+        "There are no phases. They need ProfilerActivity.CPU.");
     add(true, "A trace has no loss, single messages or link speeds.");
     return unknown;
 }

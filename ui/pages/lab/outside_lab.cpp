@@ -3,7 +3,6 @@
 #include <QDesktopServices>
 #include <QDir>
 #include <QStandardPaths>
-#include <QUrl>
 
 #include "engine/base/text_file.h"
 #include "engine/outside/exercise/exercise.h"
@@ -42,6 +41,18 @@ bool isScriptOrTrace(const QString& path) {
     return isPythonFile(path) || profiler::looksLikeTrace(path.toStdString());
 }
 
+QStringList tracesAmong(const QList<QUrl>& urls) {
+    QStringList paths;
+    bool anyIsTrace = false;
+    for (const QUrl& url : urls) {
+        const QString path = url.toLocalFile();
+        if (!profiler::hasTraceSuffix(path.toStdString()) && !QFileInfo(path).isDir()) continue;
+        paths << QFileInfo(path).absoluteFilePath();
+        anyIsTrace = anyIsTrace || profiler::looksLikeTrace(path.toStdString());
+    }
+    return anyIsTrace ? paths : QStringList();
+}
+
 OutsideLab::OutsideLab(const Parts& parts) : QObject(&parts.lab), parts_(parts) {
     constexpr int kSettleMs = 200;  // editors save in several steps
     settle_.setSingleShot(true);
@@ -73,7 +84,11 @@ bool OutsideLab::isActive() const {
     return !path_.isEmpty() || isOutside(parts_.controller.store().spec());
 }
 
-void OutsideLab::open(const QString& path) {
+void OutsideLab::openTraces(const QStringList& files) {
+    begin(QFileInfo(files.front()).path(), files);
+}
+
+void OutsideLab::begin(const QString& path, const QStringList& traces) {
     const RunController& controller = parts_.controller;
     if (controller.watching() || (controller.busy() && controller.source() == RunController::Source::Live))
         return parts_.messages.show(Severity::Warning,
@@ -84,7 +99,8 @@ void OutsideLab::open(const QString& path) {
     path_ = QDir::cleanPath(QFileInfo(path).absoluteFilePath());
     card_->form().load({.origin = RunOrigin::Script});
     card_->form().clearArguments();
-    if (isPythonFile(path_)) {
+    traces_ = traces.isEmpty() && !isPythonFile(path_) ? QStringList{path_} : traces;
+    if (traces_.isEmpty()) {
         // Many editors replace the file, which only its folder notices.
         watcher_ = new QFileSystemWatcher({path_, QFileInfo(path_).path()}, this);
         for (const auto changed : {&QFileSystemWatcher::fileChanged, &QFileSystemWatcher::directoryChanged})
@@ -121,7 +137,7 @@ void OutsideLab::start(bool besidePrevious) {
     const QString name = QFileInfo(path_).fileName();
     previous_ = besidePrevious ? parts_.controller.recordingFile() : QString();
     estimating_ = false;
-    if (!isPythonFile(path_)) return startJob(tr("Opening %1").arg(name), name, {"trace", path_});
+    if (!traces_.isEmpty()) return startJob(tr("Opening %1").arg(name), name, QStringList{"trace"} + traces_);
     if (const QString problem = card_->form().problem(); !problem.isEmpty()) {
         card_->showForm();
         return parts_.messages.show(Severity::Error, problem);
@@ -134,8 +150,9 @@ void OutsideLab::start(bool besidePrevious) {
 
 void OutsideLab::showWhatIf(const WhatIfEstimate& estimate) {
     estimating_ = true;
-    startJob(tr("Replaying the trace"), tr("%1 (estimate)").arg(QString::fromStdString(estimate.title)),
-             {"trace", path_, "--what-if", QString::fromStdString(estimate.change)});
+    startJob(
+        tr("Replaying the trace"), tr("%1 (estimate)").arg(QString::fromStdString(estimate.title)),
+        QStringList{"trace"} + traces_ + QStringList{"--what-if", QString::fromStdString(estimate.change)});
 }
 
 void OutsideLab::startJob(const QString& title, const QString& name, const QStringList& arguments) {
@@ -146,7 +163,7 @@ void OutsideLab::startJob(const QString& title, const QString& name, const QStri
     parts_.messages.dismissAll();
     parts_.pair.close();
     parts_.lab.cover(job_);
-    job_->start({title, file, arguments, isPythonFile(path_)});
+    job_->start({title, file, arguments, traces_.isEmpty()});
     refresh();
 }
 

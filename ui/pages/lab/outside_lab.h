@@ -3,6 +3,7 @@
 #include <QFileSystemWatcher>
 #include <QObject>
 #include <QTimer>
+#include <QUrl>
 
 #include "ui/run/sources/run_controller.h"
 
@@ -22,6 +23,8 @@ class Transport;
 
 /// True for a Python script, a profiler trace, or a folder of traces.
 bool isScriptOrTrace(const QString& path);
+/// The local files and folders that may be profiler traces; empty unless at least one is.
+QStringList tracesAmong(const QList<QUrl>& urls);
 
 /// Shows scripts and profiler traces in the Lab. Only open() names a file to run; a recording is merely
 /// shown. Thread: GUI only.
@@ -39,7 +42,9 @@ class OutsideLab final : public QObject {
     };
     explicit OutsideLab(const Parts& parts);
 
-    void open(const QString& path);
+    void open(const QString& path) { begin(path, {}); }
+    /// Opens only these files, as one job that is named after their folder.
+    void openTraces(const QStringList& files);
     // These two work on a file in the user's documents, which they create unless it exists.
     void openExample(const QString& path);
     void openExercise(const QString& name);
@@ -59,6 +64,7 @@ class OutsideLab final : public QObject {
 
   private:
     void makeWidgets();
+    void begin(const QString& path, const QStringList& traces);
     void start(bool besidePrevious);
     void startJob(const QString& title, const QString& name, const QStringList& arguments);
     void onRecorded(const QString& file);
@@ -72,7 +78,8 @@ class OutsideLab final : public QObject {
     OutsideCard* card_ = nullptr;  ///< created when it is first needed, like the job
     OutsideJob* job_ = nullptr;
     QString path_, recording_;
-    QString previous_;  ///< the recording to show beside the one that is being made
+    QStringList traces_;  ///< the files or folders to read; empty for a script
+    QString previous_;    ///< the recording to show beside the one that is being made
     bool estimating_ = false;
     QByteArray fingerprint_;  ///< of the script when it last ran
     QFileSystemWatcher* watcher_ = nullptr;

@@ -9,6 +9,7 @@
 #include "ui/kit/faults.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
+#include "ui/kit/phases.h"
 #include "ui/kit/strokes.h"
 #include "ui/tr.h"
 #include "ui/views/topology/diagram_painting.h"
@@ -55,8 +56,7 @@ double paintTimeSplitKey(QPainter& painter, const QRectF& row, const DiagramScen
     const Theme& theme = scene.theme;
     const std::array entries{
         std::pair(Activity::Computing, tr("Compute")),
-        std::pair(Activity::Transferring,
-                  scene.run().transferIncludesWaiting() ? tr("Synchronise") : tr("Transfer")),
+        std::pair(Activity::Transferring, transferName(scene.run().transferIncludesWaiting())),
         std::pair(Activity::Waiting,
                   scene.spec().origin == RunOrigin::Trace ? tr("Waiting or idle") : tr("Waiting"))};
     const QFontMetricsF metrics(painter.font());
