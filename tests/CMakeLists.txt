@@ -99,6 +99,7 @@ rondo_test(app/test_plan_memory /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/
 foreach(script launch script_mistakes exercises traces)
     rondo_test(outside/test_${script} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/outside/test_${script}.py ${PROJECT_BINARY_DIR} --verbose)
 endforeach()
+set_tests_properties(outside/test_exercises PROPERTIES TIMEOUT 600 COST 100)  # starts early, so that no core idles at the end
 set(RONDO_WEB_TESTS ${CMAKE_CURRENT_SOURCE_DIR}/web)
 rondo_test(web/test_page /usr/bin/python3 -B ${RONDO_WEB_TESTS}/test_page.py ${PROJECT_BINARY_DIR} --verbose)
 # One short trial, which checks the counts but not the speed.

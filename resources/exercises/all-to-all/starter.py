@@ -5,4 +5,4 @@ import torch.distributed as dist
 def all_to_all(outputs: list[torch.Tensor],
                inputs: list[torch.Tensor]) -> None:
     rank, size = dist.get_rank(), dist.get_world_size()
-    raise NotImplementedError("your code goes here")
+    raise NotImplementedError(f"write what rank {rank} of {size} does")

@@ -5,4 +5,4 @@ import torch.distributed as dist
 def backward(model: torch.nn.Module, loss: torch.Tensor) -> None:
     rank, size = dist.get_rank(), dist.get_world_size()
     loss.backward()
-    raise NotImplementedError("your code goes here")
+    raise NotImplementedError(f"write what rank {rank} of {size} does")

@@ -12,4 +12,4 @@ def receive(stage: Any, source: int) -> torch.Tensor:
 
 def run_stage(stage: Any, micro_batches: int) -> None:
     rank, size = dist.get_rank(), dist.get_world_size()
-    raise NotImplementedError("your code goes here")
+    raise NotImplementedError(f"write what rank {rank} of {size} does")
