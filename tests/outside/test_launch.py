@@ -197,7 +197,9 @@ class Launch(CommandLineTest):
         model(x * rank).backward()
         assert model.module.weight.grad.eq(4).all()
         """)
-        self.assertEqual(self.launch(chained, init=INIT.replace("nccl", "gloo"), code=1)["problem"]["kind"], "never_waited")
+        uneven = "dist.all_gather([torch.zeros(1), torch.zeros(2)], x[:rank + 1])"
+        for script, kind in ((chained, "never_waited"), (uneven, "mismatch")):
+            self.assertEqual(self.launch(script, init=INIT.replace("nccl", "gloo"), code=1)["problem"]["kind"], kind)
 
     def test_changing_a_send_buffer_gets_a_notice(self):
         [notice] = self.launch("""

@@ -56,7 +56,7 @@ class Call:
             self._sent = tensor, values
 
     def _warn_if_changed(self, tensor: torch.Tensor, values: payloads.Part) -> None:
-        """It is no error, because a reply may have told the script that the message has arrived."""
+        """This is only a warning, because a reply may have told the script that the message has arrived."""
         if payloads.read(tensor) != values:
             rank.current().request("notice", text=f"The tensor of {self.name}() at {self.site} changes before wait(). "
                                    "Rondo sent the old values, but a real backend may send the new ones.")

@@ -127,12 +127,12 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
         return self._work(outputs, self._post("scatter", inputs[0] if inputs else [], outputs, opts.rootRank))
 
     def allgather(self, outputs: Sequence[Tensors], inputs: Tensors, opts: Any = None) -> Work:
-        parts = list(outputs[0])
-        if len({part.numel() for part in parts}) <= 1:
-            return self._work(parts, self._post("all_gather", inputs, parts))
-        # As in NCCL, parts of different sizes are broadcast one by one.
-        return self._work(parts, *(self._post("broadcast", inputs if root == self._member else [], [part], root)
-                                   for root, part in enumerate(parts)))
+        shards = list(outputs[0])
+        is_uneven = len(shards) == len(self._members) and len({shard.numel() for shard in shards}) > 1
+        if is_uneven and "nccl" in _requested_backend:  # NCCL broadcasts each shard, but Gloo refuses unequal sizes
+            return self._work(shards, *(self._post("broadcast", inputs if root == self._member else [], [shard], root)
+                                        for root, shard in enumerate(shards)))
+        return self._work(shards, self._post("all_gather", inputs, shards))
 
     def all_gather_single_coalesced(self, outputs: Tensors, inputs: Tensors, opts: Any = None) -> Work:
         return self._work(outputs, *(self._post("all_gather", [tensor], [output]) for output, tensor in zip(outputs, inputs)))
