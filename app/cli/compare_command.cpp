@@ -114,7 +114,18 @@ void addFigure(std::vector<Line>& lines, const FigurePair& pair, const FigureFor
         {std::string("  ") + format.label, cell(pair.a), cell(pair.b), differenceOf(pair, format.percent)});
 }
 
-std::string weightsText(const WeightsComparison& weights) {
+/// Names the differing settings that may explain a different loss.
+std::string causeOfDifference(const std::vector<SettingDifference>& settings) {
+    constexpr std::size_t kMaxNamed = 4;
+    if (settings.empty())
+        return "The settings are equal, so the cause is in the files, the processor or the timing.";
+    if (settings.size() > kMaxNamed) return "The settings that differ are listed above.";
+    std::string names;
+    for (const SettingDifference& one : settings) names += (names.empty() ? "" : ", ") + one.row.path;
+    return "The settings differ only in " + names + ".";
+}
+
+std::string weightsText(const WeightsComparison& weights, const std::vector<SettingDifference>& settings) {
     const std::string losses =
         "the losses that both runs recorded (" + std::to_string(weights.equalLosses) + ") are bit-identical";
     if (!weights.firstDifferent) {
@@ -133,15 +144,12 @@ std::string weightsText(const WeightsComparison& weights) {
                                       : "the test loss after step " + std::to_string(key.step)) +
         " differs (" + textA + " and " + textB + ")";
     if (weights.equalAtEnd == true)
-        return "Weights: the final weights are bit-identical (SHA-256), although " + differs +
-               ". The runs use different samples or a different summation order.";
-    if (weights.equalLosses == 0)
-        return "Weights: " + differs +
-               ", and it is the first loss that both runs recorded. They start from different weights or use "
-               "different samples.";
+        return "Weights: the final weights are bit-identical (SHA-256), although " + differs + ". " +
+               causeOfDifference(settings);
     return "Weights: " + differs +
-           ", and all earlier losses are bit-identical. The weights or the samples diverge at or before that "
-           "step.";
+           (weights.equalLosses == 0 ? ", and it is the first loss that both runs recorded. "
+                                     : ", and all earlier losses are bit-identical. ") +
+           causeOfDifference(settings);
 }
 
 std::string timesText(const TimesComparison& times) {
@@ -182,7 +190,8 @@ std::string textOf(const RunComparison& comparison) {
             if (!sameClock) lines.back().back().clear();
         }
     }
-    return inColumns(lines, lines.front().size()) + '\n' + wrapped(weightsText(comparison.weights)) +
+    return inColumns(lines, lines.front().size()) + '\n' +
+           wrapped(weightsText(comparison.weights, comparison.settings)) +
            wrapped(timesText(comparison.times));
 }
 

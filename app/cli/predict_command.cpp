@@ -13,6 +13,7 @@
 #include "engine/data/data_files.h"
 #include "engine/estimate/predict.h"
 #include "engine/estimate/predict_delay.h"
+#include "engine/results/findings.h"
 #include "engine/results/memory_remedies.h"
 #include "engine/results/speed_remedies.h"
 #include "engine/results/step_preview.h"
@@ -103,6 +104,14 @@ PredictedOutcome predictWithData(const ResolvedRun& run) {
             data.schema};
 }
 
+/// Introduces remedies that are not for the bottleneck.
+std::string headingOf(Finding finding, const RunSpec& spec) {
+    if (finding == Finding::Memory) return "The model does not fit in memory.";
+    return std::holds_alternative<NoAttack>(spec.attack)
+               ? "The gradients are summed instead of averaged."
+               : "Plain averaging has no defence against the attack.";
+}
+
 }  // namespace
 
 int predictCommand(const PredictOptions& options) {
@@ -110,14 +119,17 @@ int predictCommand(const PredictOptions& options) {
     const RunSpec& spec = run.spec();
     auto [p, bottleneck, schema] = predictWithData(run);
     addRemedies(*p.memory, run);
-    const std::vector<SpeedRemedy> remedies = speedRemedies(run);
+    const Finding finding = predictedFinding(spec, p);
+    const std::vector<RunRemedy> remedies = remediesFor(run, finding, namedCause(bottleneck, p));
     if (options.json) {
         boost::json::object json = toJson(p);
         boost::json::array& listed = json["remedies"].emplace_array();
-        for (const SpeedRemedy& remedy : remedies)
-            listed.push_back({{"text", remedy.text()},
-                              {"speedup", remedy.speedup},
-                              {"set", boost::json::value_from(remedy.set)}});
+        for (const RunRemedy& remedy : remedies)
+            listed.push_back(
+                {{"text", remedy.text()},
+                 {"speedup", finding == Finding::Speed ? remedy.speedup
+                                                       : predictedSpeedup(run, remedy.spec).value_or(1)},
+                 {"set", boost::json::value_from(remedy.set)}});
         if (!bottleneck.text.empty()) JsonFieldWriter{json}("bottleneck", bottleneck);
         if (isFromFiles(spec.data) && !schema.classes.empty()) json["data"] = toJson(schema);
         for (const Problem& doubt : doubtsAbout(run))
@@ -128,7 +140,8 @@ int predictCommand(const PredictOptions& options) {
     }
     std::string text = predictionText(p, run);
     if (!bottleneck.text.empty()) text += bottleneck.text + '\n';
-    for (const SpeedRemedy& remedy : remedies) {
+    if (finding != Finding::Speed && !remedies.empty()) text += headingOf(finding, spec) + '\n';
+    for (const RunRemedy& remedy : remedies) {
         text += "  " + remedy.text() + ", with";
         for (const std::string& assignment : remedy.set)
             text += " --set " + (assignment.ends_with(']') ? '\'' + assignment + '\'' : assignment);

@@ -20,6 +20,7 @@
 #include "engine/data/schema_text.h"
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/estimate/planner/plan_text.h"
+#include "engine/results/findings.h"
 #include "engine/results/large_model_report.h"
 
 namespace rondo::cli {
@@ -266,7 +267,10 @@ std::string reportText(const Report& report) {
     if (!report.spec.weights.modelled && !report.serving)  // a shape-only model learns nothing
         text += row("test accuracy", asPercent(report.testAccuracy)) +
                 row("test loss", printed("%.4f", report.testLoss)) +
-                row("train loss", printed("%.4f", report.trainLoss));
+                row("train loss",
+                    printed(traitsOf(report.spec).trainsLocally() ? "%.4f, the clients' local loss" : "%.4f",
+                            report.trainLoss)) +
+                row("verdict", noLearningText(report));
     if (const auto large = largeRunOf(report.spec))
         text += largeModelRows(*large, report.largeModel.value_or(LargeModelReport{}));
     const bool simulated = report.spec.runOn == RunOn::Virtual;

@@ -33,6 +33,13 @@ std::string duration(double seconds) {
                         : formatText("%ld:%02ld:%02ld", whole / 3600, whole / 60 % 60, whole % 60);
 }
 
+/// Outside a simulation, a few workers take turns to train the clients of a federated run.
+std::string participantsOf(const RunSpec& spec, std::int64_t ranks) {
+    if (!traitsOf(spec).hasClients()) return counted(ranks, "worker");
+    const std::string clients = counted(clientsOf(spec)->clients, "client");
+    return spec.runOn == RunOn::Virtual ? clients : clients + " on " + counted(ranks, "worker");
+}
+
 }  // namespace
 
 TerminalProgress::TerminalProgress() : terminal_(isatty(STDERR_FILENO) != 0), thread_([this] { serve(); }) {}
@@ -80,9 +87,8 @@ void TerminalProgress::take(const Event& event) {
                 name_ = spec ? spec->name : "Run";
                 modelled_ = spec && (spec->weights.modelled || isOutside(*spec));
                 if (spec && isOutside(*spec)) return line(name_ + ": " + counted(e.workers, "rank"));
-                line(name_ + ": " +
-                     counted(e.workers, spec && traitsOf(*spec).hasClients() ? "client" : "worker") + ", " +
-                     counted(e.parameters, "parameter") + (e.virtualTime ? ", simulated time" : ""));
+                line(name_ + ": " + (spec ? participantsOf(*spec, e.workers) : counted(e.workers, "worker")) +
+                     ", " + counted(e.parameters, "parameter") + (e.virtualTime ? ", simulated time" : ""));
                 if (const auto* model = spec ? std::get_if<LayersModel>(&spec->model) : nullptr)
                     for (const OutlinedLayer& layer : outlineOf(*model, inspectData(spec->data).shape).layers)
                         if (!layer.hint.empty()) line("note: model.layers: " + layer.hint);

@@ -27,6 +27,12 @@ std::function<std::int64_t(int, std::int64_t)> sharedDataSlices(const RunSpec& s
     };
 }
 
+bool endsBeforeItsSlowestWorker(const RunSpec& spec, std::optional<double> seconds) {
+    const auto* server = std::get_if<ParameterServerAlgorithm>(&spec.algorithm);
+    return server && server->mode == ServerMode::Async &&
+           (spec.stop.accuracy || (spec.stop.seconds && (!seconds || *spec.stop.seconds < *seconds)));
+}
+
 DryRun::DryRun(const RunSpec& spec, const ModelPlan& model, std::optional<std::int64_t> trainSamples,
                std::span<const std::int64_t> amounts, std::optional<std::int64_t> steps,
                std::int64_t maxSteps)
@@ -80,6 +86,33 @@ std::optional<DryTimes> DryRun::trace(std::int64_t count, EventSink& sink, std::
     DrySteps steps = firstSteps(count, false);
     steps.trace = &sink;
     return runDryRanks(spec_, model_, algorithm_, steps, maxCost);
+}
+
+std::optional<double> DryRun::asynchronousStepSeconds(bool evenShards) const {
+    const std::int64_t messagesPerStep = 2 * spec_.workers * std::max(1, traitsOf(spec_).servers);
+    const std::int64_t count = std::clamp<std::int64_t>(kUsualDryCost / 10 / messagesPerStep, 4, 64);
+    NullSink sink;
+    DrySteps steps = firstSteps(count, evenShards);
+    steps.trace = &sink;
+    const auto times = runDryRanks(spec_, model_, algorithm_, steps, kMaxDryCost);
+    if (!times) return std::nullopt;
+
+    std::vector<std::vector<double>> pushes(static_cast<std::size_t>(spec_.workers));
+    for (const GradientApplied& gradient : times->applied)
+        if (gradient.stamp.rank.value == spec_.workers)
+            pushes[gradient.worker.index()].push_back(secondsOf(gradient.stamp.at));
+    if (std::ranges::any_of(pushes, &std::vector<double>::empty)) return std::nullopt;
+    double allBusyUntil = times->seconds;
+    for (const std::vector<double>& own : pushes) allBusyUntil = std::min(allBusyUntil, own.back());
+    double perSecond = 0;
+    for (const std::vector<double>& own : pushes) {
+        const auto made = std::ranges::upper_bound(own, allBusyUntil) - own.begin();
+        perSecond += made < 2 ? 1 / own.front()
+                              : static_cast<double>(made - 1) /
+                                    (own[static_cast<std::size_t>(made - 1)] - own.front());
+    }
+    return std::isfinite(perSecond) ? std::optional(static_cast<double>(spec_.workers) / perSecond)
+                                    : std::nullopt;
 }
 
 std::optional<DryRun::Estimate> DryRun::on(const ClusterSpec& cluster, bool evenShards) {

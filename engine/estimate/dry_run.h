@@ -13,6 +13,10 @@ namespace rondo {
 std::function<std::int64_t(int, std::int64_t)> sharedDataSlices(const RunSpec& spec,
                                                                 std::optional<std::int64_t> trainSamples);
 
+/// True for an asynchronous run that may stop at an accuracy or a time limit. Its fast workers then make more
+/// steps than its slow ones. `seconds` is the time for all workers to finish their steps, if it is known.
+bool endsBeforeItsSlowestWorker(const RunSpec& spec, std::optional<double> seconds);
+
 /// Predicts the time of a run where no closed form is exact, as on a cluster with slow workers or links. It
 /// simulates a few steps of each kind without tensors (dry_ranks.h) and extrapolates, so its cost doesn't
 /// grow with the length of the run. Not for federated runs or serving.
@@ -34,6 +38,9 @@ class DryRun {
     /// Simulates the first `count` steps on the run's cluster, and publishes their spans and messages. Empty
     /// if they deadlock or cost more than `maxCost` messages.
     std::optional<DryTimes> trace(std::int64_t count, EventSink& sink, std::int64_t maxCost) const;
+    /// The time in which an asynchronous server receives one gradient per worker on average, while all
+    /// workers are busy. It is for the cluster of the latest estimate, or else the run's own.
+    std::optional<double> asynchronousStepSeconds(bool evenShards) const;
     /// The number of steps that an estimate covers.
     std::int64_t steps() const { return steps_; }
 

@@ -84,11 +84,14 @@ class WhatIf {
           }) {}
 
     std::optional<Delay> longestDelay() {
-        const auto actual = dryRun_.on(spec_.cluster);
+        auto actual = dryRun_.on(spec_.cluster);
+        if (!actual) return std::nullopt;
+        endsEarly_ = endsBeforeItsSlowestWorker(spec_, actual->seconds);
+        if (endsEarly_) actual = estimateOn(spec_.cluster);
         if (!actual) return std::nullopt;
         const bool stragglers = (speed_.hasOutliers() && !splitsBySpeed_) || unevenShards_;
         const bool outliers = stragglers || bandwidth_.hasOutliers() || latency_.hasOutliers();
-        const auto repaired = outliers ? dryRun_.on(repairedExcept(nullptr), true) : actual;
+        const auto repaired = outliers ? estimateOn(repairedExcept(nullptr), true) : actual;
         if (!repaired) return std::nullopt;
         repairedSeconds_ = repaired->seconds;
         LongestDelay longest(perStep(actual->seconds));
@@ -110,6 +113,14 @@ class WhatIf {
     }
 
   private:
+    /// If the run ends before its slowest worker does, the seconds follow from the throughput of all workers.
+    std::optional<DryRun::Estimate> estimateOn(const ClusterSpec& cluster, bool evenShards = false) {
+        auto estimate = dryRun_.on(cluster, evenShards);
+        if (const auto step =
+                estimate && endsEarly_ ? dryRun_.asynchronousStepSeconds(evenShards) : std::nullopt)
+            estimate->seconds = *step * static_cast<double>(dryRun_.steps());
+        return estimate;
+    }
     double perStep(double seconds) const { return seconds / static_cast<double>(dryRun_.steps()); }
     /// With the second NIC, if there is one.
     double nicRate(double gbitPerS) const { return gbitPerS + spec_.cluster.link.secondGbitPerS.value_or(0); }
@@ -140,7 +151,7 @@ class WhatIf {
     }
     /// Seconds per step by which that cluster is faster than the repaired one.
     double gain(const ClusterSpec& cluster) {
-        const auto estimate = dryRun_.on(cluster, true);
+        const auto estimate = estimateOn(cluster, true);
         return estimate ? perStep(repairedSeconds_ - estimate->seconds) : 0;
     }
 
@@ -149,13 +160,13 @@ class WhatIf {
         const double withoutStraggler = gain(improved);
         if (stragglerSeconds_ == 0 || withoutStraggler <= stragglerSeconds_) return withoutStraggler;
         for (WorkerOverride& own : improved.overrides) own.speed = speed_.of(own.worker);
-        const auto estimate = dryRun_.on(improved);
+        const auto estimate = estimateOn(improved);
         if (!estimate) return withoutStraggler;
         return std::min(withoutStraggler, perStep(repairedSeconds_ - estimate->seconds) + stragglerSeconds_);
     }
 
     Delay straggler() {
-        const auto estimate = dryRun_.on(repairedExcept(&speed_));
+        const auto estimate = estimateOn(repairedExcept(&speed_));
         if (!estimate) return {};
         std::int32_t rank = busiestWorker(spec_, *estimate);
         // In a pipeline, the busiest stage may be a normal worker with more layers.
@@ -271,6 +282,7 @@ class WhatIf {
     DryRun dryRun_;
     const bool unevenShards_;
     const WorkerProperty speed_, bandwidth_, latency_;  ///< latencies are negated
+    bool endsEarly_ = false;
     double actualSeconds_ = 0, repairedSeconds_ = 0;
     double stragglerSeconds_ = 0;  ///< what a straggler adds to a step, if that matters
 };

@@ -8,6 +8,7 @@
 #include "engine/estimate/longest_delay.h"
 #include "engine/results/measured.h"
 #include "engine/results/notice_log.h"
+#include "engine/results/verdict.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
@@ -218,12 +219,13 @@ Bottleneck verdictAmong(const std::vector<Delay>& delays, const Report& report) 
     if (delay.kind == BottleneckKind::Worker && delay.rank)
         return {delay.kind, delay.rank, fraction,
                 delay.cause + ". Waiting for it costs " + formatPercent(fraction) + " of the time."};
-    return {
-        delay.kind, delay.rank, fraction,
-        delay.cause + ". This takes " + formatPercent(fraction) + " of the time" +
-            (mean.compute > 0 && delay.kind != BottleneckKind::Data ? ", and computation takes " + computation
-                                                                    : "") +
-            '.'};
+    std::string text = delay.cause + ". This takes " + formatPercent(fraction) + " of the time";
+    if (mean.compute > 0 && delay.kind != BottleneckKind::Data) {
+        const std::string remainder = remainderClause(fraction, mean.compute / total);
+        text += (remainder.empty() ? ", and computation takes " : ", computation takes ") + computation +
+                remainder;
+    }
+    return {delay.kind, delay.rank, fraction, text + '.'};
 }
 
 }  // namespace rondo

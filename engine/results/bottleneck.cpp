@@ -52,12 +52,19 @@ std::string overheadName(const MinorDelay& delay) {
     }
 }
 
-std::string describeFault(const FaultHappened& fault, bool ofClient) {
+std::string faultPeerName(const RunSpec& spec, Rank rank) {
+    const int servers = traitsOf(spec).servers;
+    if (rank.value < spec.workers || servers == 0) return "worker " + std::to_string(rank.value);
+    return servers == 1 ? "the server" : "server " + std::to_string(rank.value - spec.workers);
+}
+
+std::string describeFault(const FaultHappened& fault, const RunSpec& spec) {
+    const bool ofClient = traitsOf(spec).hasClients();
     const std::string number = std::to_string(fault.stamp.rank.value);
     const std::string who = (ofClient ? "Client " : "Worker ") + number;
     const std::string link =
         ofClient ? "The link of client " + number
-                 : "The link from worker " + number + " to rank " + std::to_string(fault.peer.value);
+                 : "The link between worker " + number + " and " + faultPeerName(spec, fault.peer);
     switch (fault.kind) {
         case FaultKind::CutLink:
             return link + " was cut";
@@ -115,9 +122,6 @@ class TrainingDiagnosis {
         const Delay& delay = longest_.delay();
         const double fraction = fractionOf(delay.kind, delay.stepSeconds);
         std::string text = delay.cause + ". " + effectOf(delay, fraction);
-        // On shared cores, the time of a computation includes the wait for a core.
-        if (shares_.compute && delay.kind != BottleneckKind::Cpu)
-            text += ", and computation takes " + formatPercent(*shares_.compute);
         if (const Delay& fault = longestFault_.delay(); longestFault_.found() && fault.cause != delay.cause)
             text += ". The fault of " + std::string(traits_.hasClients() ? "client " : "worker ") +
                     std::to_string(*fault.rank) + " costs " + formatPercent(fault.stepSeconds / step_);
@@ -155,24 +159,41 @@ class TrainingDiagnosis {
         if (!shares_.compute) return "No single worker or link limits this run.";
         const std::string takes = " takes " + percentOfTime(*shares_.compute) + ".";
         if (const auto large = largeRunOf(spec_))
-            return "By this estimate, computation" + takes + " " + largestOverhead(estimatePlan(*large).time);
+            return "By this estimate, computation" + takes + " " +
+                   describeOverheads(estimatePlan(*large).time);
         const std::optional<MinorDelay>& minor = longest_.delay().minor;
         if (!minor) return "Computation" + takes;
+        const double fraction = fractionOf(minor->kind, minor->stepSeconds);
         return "Computation" + takes + " The largest overhead is " + overheadName(*minor) + ", at " +
-               formatPercent(fractionOf(minor->kind, minor->stepSeconds)) + ".";
+               formatPercent(fraction) + remainderClause(*shares_.compute, fraction) + ".";
+    }
+
+    std::string describeOverheads(StepBreakdown time) const {
+        time.compute += std::exchange(time.recompute, 0) + std::exchange(time.update, 0);
+        const double largest =
+            std::max({time.bubble, time.tensorTransfer, time.pipelineTransfer, time.dataTransfer});
+        std::string text = largestOverhead(time);
+        return text.insert(text.size() - 1,
+                           remainderClause(shares_.compute.value_or(1), largest / time.seconds()));
     }
 
     std::string effectOf(const Delay& delay, double fraction) const {
-        const auto workers = std::ssize(computing_);
-        if (delay.kind == BottleneckKind::Bubble) return "It takes " + percentOfTime(fraction);
         // A pipeline's stages wait even without a straggler, so their waiting is not its cost.
         if (const auto waiting = traits_.mesh.pipeline == 1 ? waitingOfOthers(delay) : std::nullopt)
-            return othersWait(workers - 1) + " for " + percentOfTime(*waiting);
-        // This is less than the time in transfers, which includes their latency.
-        if (delay.kind == BottleneckKind::Link && !delay.rank && prediction_.delay &&
-            prediction_.delay->cause == delay.cause)
-            return "Unlimited bandwidth would save " + percentOfTime(fraction);
-        return "This costs " + percentOfTime(fraction);
+            return othersWait(std::ssize(computing_) - 1) + " for " + percentOfTime(*waiting) +
+                   ", and computation and transfers take the other " + formatPercent(1 - *waiting);
+        // The gain from bandwidth is less than the time in transfers, which includes their latency.
+        const bool bandwidth = delay.kind == BottleneckKind::Link && !delay.rank && prediction_.delay &&
+                               prediction_.delay->cause == delay.cause;
+        const char* lead = bandwidth ? "Limited bandwidth costs " : "This costs ";
+        const std::string cost =
+            (delay.kind == BottleneckKind::Bubble ? "It takes " : lead) + percentOfTime(fraction);
+        // The cost of a straggler or of shared cores is itself time spent in computation.
+        if (!shares_.compute || delay.kind == BottleneckKind::Cpu || delay.kind == BottleneckKind::Worker)
+            return cost;
+        const std::string remainder = remainderClause(*shares_.compute, fraction);
+        return cost + (remainder.empty() ? ", and" : ",") + " computation takes " +
+               formatPercent(*shares_.compute) + remainder;
     }
 
     /// The fraction of the time for which the others wait, if one worker holds them all up about equally.
@@ -241,8 +262,7 @@ class TrainingDiagnosis {
             Delay& delay = delays[{fault.stamp.rank, fault.kind}];
             const double cost = costOf(fault);
             delay = {fault.peer.value == kNone ? BottleneckKind::Worker : BottleneckKind::Link,
-                     fault.stamp.rank.value, delay.stepSeconds + cost,
-                     describeFault(fault, traits_.hasClients())};
+                     fault.stamp.rank.value, delay.stepSeconds + cost, describeFault(fault, spec_)};
             all += cost;
         }
         // In simulated time the run without faults is known, so faults can't cost more than the difference.

@@ -243,7 +243,7 @@ void addRemedies(MemoryReport& report, const ResolvedRun& run) {
 
 std::string memoryWarning(const MemoryReport& report) {
     if (report.fits) return {};
-    return "This run would run out of memory on real devices. " + report.shortfall +
+    return std::string(kMemoryWarningLead) + report.shortfall +
            (report.remedies.empty() ? "" : " " + report.remedies.front());
 }
 

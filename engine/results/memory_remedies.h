@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "engine/model/rank_memory.h"
@@ -31,6 +32,7 @@ std::vector<MemoryRemedy> memoryRemedies(const ResolvedRun& run);
 /// Fills in `report.remedies` if the run does not fit.
 void addRemedies(MemoryReport& report, const ResolvedRun& run);
 
+inline constexpr std::string_view kMemoryWarningLead = "This run would run out of memory on real devices. ";
 /// A warning with the shortfall and the best remedy; empty if the run fits.
 std::string memoryWarning(const MemoryReport& report);
 

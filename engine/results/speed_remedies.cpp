@@ -6,16 +6,25 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
+#include "engine/estimate/dry_run.h"
 #include "engine/estimate/predict.h"
 #include "engine/estimate/scale/gpu.h"
-#include "engine/settings/run_spec_json.h"
 
 namespace rondo {
 
 namespace {
 
-using RemedyCandidates = std::vector<SpeedRemedy>;
-using RemedyPrice = SpeedRemedy::Price;
+using RemedyCandidates = std::vector<RunRemedy>;
+using RemedyPrice = RunRemedy::Price;
+
+constexpr const char* kDoubleBandwidth = "Double the bandwidth";
+constexpr const char* kDoubleRackBandwidth = "Double the racks' bandwidth";
+constexpr const char* kEqualWorkers = "Make all workers alike";
+
+/// Says which bottlenecks the candidates from index `first` on relieve.
+void markAsRelieving(RemedyCandidates& all, std::size_t first, const std::vector<BottleneckKind>& kinds) {
+    for (std::size_t i = first; i < all.size(); ++i) all[i].relieves = kinds;
+}
 
 /// Batch normalisation and compression depend on how the samples and the gradients are divided.
 RemedyPrice priceOfRegrouping(const ResolvedRun& run) {
@@ -27,6 +36,7 @@ RemedyPrice priceOfRegrouping(const ResolvedRun& run) {
 }
 
 void addCollectiveChanges(const RunSpec& spec, RemedyPrice price, RemedyCandidates& all) {
+    const std::size_t first = all.size();
     if (std::holds_alternative<AllReduceAlgorithm>(spec.algorithm)) {
         all.push_back({"Use ring all-reduce", {"algorithm.collective=ring"}, price});
         all.push_back({"Use tree all-reduce", {"algorithm.collective=tree"}, price});
@@ -39,21 +49,25 @@ void addCollectiveChanges(const RunSpec& spec, RemedyPrice price, RemedyCandidat
         price = RemedyPrice::ChangesTraining;
     if (server || std::holds_alternative<MapReduceAlgorithm>(spec.algorithm))
         all.push_back({"Use ring all-reduce", {"algorithm.kind=all_reduce"}, price});
+    markAsRelieving(all, first, {BottleneckKind::Link, BottleneckKind::Latency, BottleneckKind::Server});
     if (server) {
         const std::int64_t servers = std::min(4 * server->servers, spec.workers);
         all.push_back({"Use " + counted(servers, "server"),
                        {"algorithm.servers=" + std::to_string(servers)},
-                       RemedyPrice::NeedsHardware});
+                       RemedyPrice::NeedsHardware,
+                       {BottleneckKind::Server}});
     }
 }
 
 void addShardingChanges(const RunSpec& spec, RemedyCandidates& all) {
     const auto* zero = std::get_if<ZeroAlgorithm>(&spec.algorithm);
     if (!zero) return;
+    const std::size_t first = all.size();
     all.push_back({"Prefetch the next layer", {"algorithm.prefetch=true"}});
     if (zero->stage == 3) all.push_back({"Use ZeRO stage 2", {"algorithm.stage=2"}});
     all.push_back(
         {"Shard within each rack", {"algorithm.shard_group=" + std::to_string(spec.cluster.groups.size)}});
+    markAsRelieving(all, first, {BottleneckKind::Link, BottleneckKind::Latency});
 }
 
 void addPipelineChanges(const RunSpec& spec, RemedyPrice price, RemedyCandidates& all) {
@@ -62,33 +76,48 @@ void addPipelineChanges(const RunSpec& spec, RemedyPrice price, RemedyCandidates
     const bool stale = !traitsOf(spec).lockStep();
     if (stale) price = RemedyPrice::ChangesTraining;
     const std::int64_t more = std::min(4 * stages->microBatches, spec.batch);
-    all.push_back(
-        {"Use " + counted(more, "micro-batch"), {"algorithm.micro_batches=" + std::to_string(more)}, price});
+    const std::vector bubble{BottleneckKind::Bubble}, computation{BottleneckKind::None};
+    all.push_back({"Use " + counted(more, "micro-batch"),
+                   {"algorithm.micro_batches=" + std::to_string(more)},
+                   price,
+                   bubble});
     if (traitsOf(spec).represented) {
-        all.push_back({"Interleave the stages", {"algorithm.chunks=" + std::to_string(2 * stages->chunks)}});
-        all.push_back({"Recompute selectively", {"algorithm.recompute=selective"}});
+        all.push_back({"Interleave the stages",
+                       {"algorithm.chunks=" + std::to_string(2 * stages->chunks)},
+                       RemedyPrice::None,
+                       bubble});
+        all.push_back(
+            {"Recompute selectively", {"algorithm.recompute=selective"}, RemedyPrice::None, computation});
         return;
     }
     if (!stale) price = RemedyPrice::None;
-    all.push_back(
-        {"Balance the stages by time", {"algorithm.partition=time", "algorithm.split_points=[]"}, price});
-    all.push_back({"Use a zero-bubble schedule", {"algorithm.schedule=zb_h1"}, price});
-    all.push_back({"Turn recomputation off", {"algorithm.recompute=false"}});
+    all.push_back({"Balance the stages by time",
+                   {"algorithm.partition=time", "algorithm.split_points=[]"},
+                   price,
+                   {BottleneckKind::Worker}});
+    all.push_back({"Use a zero-bubble schedule", {"algorithm.schedule=zb_h1"}, price, bubble});
+    all.push_back({"Turn recomputation off", {"algorithm.recompute=false"}, RemedyPrice::None, computation});
 }
 
 void addHardwareChanges(const RunSpec& spec, RemedyCandidates& all) {
     const auto add = [&](const char* title, const char* path, double value) {
-        all.push_back({title, {std::string(path) + '=' + plainNumber(value)}, RemedyPrice::NeedsHardware});
+        all.push_back({title,
+                       {std::string(path) + '=' + plainNumber(value)},
+                       RemedyPrice::NeedsHardware,
+                       {BottleneckKind::Link, BottleneckKind::Server}});
     };
     const ClusterSpec& cluster = spec.cluster;
     if (traitsOf(spec).represented)
-        add("Double the bandwidth", "cluster.gpu.machine_gbit_per_s",
+        add(kDoubleBandwidth, "cluster.gpu.machine_gbit_per_s",
             2 * gpuOf(cluster).machineBandwidth * 8 / 1e9);
     else
-        add("Double the bandwidth", "cluster.link.gbit_per_s", 2 * cluster.link.gbitPerS);
+        add(kDoubleBandwidth, "cluster.link.gbit_per_s", 2 * cluster.link.gbitPerS);
     if (cluster.groups.size > 0)
-        add("Double the racks' bandwidth", "cluster.groups.gbit_per_s", 2 * cluster.groups.gbitPerS);
-    all.push_back({"Make all workers alike", {"cluster.overrides=[]"}, RemedyPrice::NeedsHardware});
+        add(kDoubleRackBandwidth, "cluster.groups.gbit_per_s", 2 * cluster.groups.gbitPerS);
+    all.push_back({kEqualWorkers,
+                   {"cluster.overrides=[]"},
+                   RemedyPrice::NeedsHardware,
+                   {BottleneckKind::Worker, BottleneckKind::Link, BottleneckKind::Latency}});
 }
 
 /// Some of them may be invalid for these settings, or change nothing. None changes the global batch.
@@ -101,7 +130,8 @@ RemedyCandidates candidatesFor(const ResolvedRun& run) {
             traitsOf(spec).replicasAgree && std::holds_alternative<IidSplit>(spec.split);
         all.push_back({"Split the batch by speed",
                        {"batch_split=speed"},
-                       sameGradient ? regrouping : RemedyPrice::ChangesTraining});
+                       sameGradient ? regrouping : RemedyPrice::ChangesTraining,
+                       {BottleneckKind::Worker}});
     }
     const bool compressed = !std::holds_alternative<NoCompression>(spec.compression);
     // A compressed ring is predicted message by message, which takes seconds for a large cluster.
@@ -112,18 +142,26 @@ RemedyCandidates candidatesFor(const ResolvedRun& run) {
     addShardingChanges(spec, all);
     addPipelineChanges(spec, regrouping, all);
     if (!compressed && mayCompress)
-        all.push_back({"Compress to 16 bits", {"compression.kind=fp16"}, RemedyPrice::ChangesTraining});
+        all.push_back({"Compress to 16 bits",
+                       {"compression.kind=fp16"},
+                       RemedyPrice::ChangesTraining,
+                       {BottleneckKind::Link, BottleneckKind::Server}});
     addHardwareChanges(spec, all);
     return all;
 }
 
-std::optional<RunSpec> withRemedy(const RunSpec& spec, const SpeedRemedy& remedy) {
-    Result<boost::json::value> json = toStandardJson(spec);
-    for (const std::string& assignment : remedy.set)
-        if (json) json = withAssignment(*json, assignment);
-    if (!json) return std::nullopt;
-    const Result<RunSpec> changed = runSpecFrom(*json);
-    return changed && *changed != spec ? std::optional(*changed) : std::nullopt;
+bool relievesCause(const RunRemedy& remedy, const MinorDelay& cause) {
+    if (remedy.title == kEqualWorkers && !cause.rank) return false;
+    return std::ranges::find(remedy.relieves, cause.kind) != remedy.relieves.end();
+}
+
+/// The verdict names either the links within the racks or those between them.
+void keepBetterDoubling(std::vector<RunRemedy>& sorted) {
+    const auto doubles = [](const RunRemedy& remedy) {
+        return remedy.title == kDoubleBandwidth || remedy.title == kDoubleRackBandwidth;
+    };
+    if (const auto best = std::ranges::find_if(sorted, doubles); best != sorted.end())
+        sorted.erase(std::remove_if(best + 1, sorted.end(), doubles), sorted.end());
 }
 
 struct PredictedPace {
@@ -134,9 +172,14 @@ struct PredictedPace {
 PredictedPace paceOf(const ResolvedRun& run) {
     try {
         const Prediction p = predict(run);
-        const bool whole = p.seconds && p.steps > 0 && !run.spec().stop.seconds;
-        return {whole ? *p.seconds / static_cast<double>(*p.steps) : p.stepSeconds.value_or(0),
-                !p.memory || p.memory->fits};
+        const RunSpec& spec = run.spec();
+        const bool fits = !p.memory || p.memory->fits;
+        if (endsBeforeItsSlowestWorker(spec, p.seconds)) {
+            const DryRun dryRun(spec, run.model(), run.data().trainSamples, {}, p.steps, 1);
+            return {dryRun.asynchronousStepSeconds(false).value_or(0), fits};
+        }
+        const bool whole = p.seconds && p.steps > 0 && (!spec.stop.seconds || !p.stepSeconds);
+        return {whole ? *p.seconds / static_cast<double>(*p.steps) : p.stepSeconds.value_or(0), fits};
     } catch (const std::runtime_error&) {
         return {};  // the steps would outlast simulated time
     }
@@ -144,32 +187,34 @@ PredictedPace paceOf(const ResolvedRun& run) {
 
 }  // namespace
 
-std::string SpeedRemedy::text() const {
-    return title + ": " + quantityText(speedup, Quantity::Times) + " faster" +
-           (price == Price::ChangesTraining ? " (changes what is learnt)"
-            : price == Price::NeedsHardware ? " (needs other hardware)"
-                                            : "");
+std::optional<double> predictedSpeedup(const ResolvedRun& run, const RunSpec& changed) {
+    const double now = paceOf(run).stepSeconds, then = paceOf(run.with(changed)).stepSeconds;
+    return now > 0 && then > 0 ? std::optional(now / then) : std::nullopt;
 }
 
-std::vector<SpeedRemedy> speedRemedies(const ResolvedRun& run, const std::stop_token& stop) {
+std::vector<RunRemedy> speedRemedies(const ResolvedRun& run, const std::optional<MinorDelay>& cause,
+                                     const std::stop_token& stop) {
     constexpr double kMinSpeedup = 1.05;
     const RunSpec& spec = run.spec();
     if (spec.runOn != RunOn::Virtual || !traitsOf(spec).trains || !spec.faults.empty() ||
         !run.data().shapeKnown)
         return {};
     const PredictedPace now = paceOf(run);
-    std::vector<SpeedRemedy> remedies;
-    for (SpeedRemedy& remedy : candidatesFor(run)) {
+    std::vector<RunRemedy> remedies;
+    for (RunRemedy& remedy : candidatesFor(run)) {
         if (stop.stop_requested() || now.stepSeconds <= 0) return {};
+        if (cause && !relievesCause(remedy, *cause)) continue;
         const auto changed = withRemedy(spec, remedy);
         if (!changed) continue;
         const PredictedPace then = paceOf(run.with(*changed));
         if (then.stepSeconds <= 0 || (now.fits && !then.fits)) continue;
         remedy.speedup = now.stepSeconds / then.stepSeconds;
+        remedy.gain = quantityText(remedy.speedup, Quantity::Times) + " faster";
         remedy.spec = *changed;
         if (remedy.speedup >= kMinSpeedup) remedies.push_back(std::move(remedy));
     }
-    std::ranges::stable_sort(remedies, std::greater(), &SpeedRemedy::speedup);
+    std::ranges::stable_sort(remedies, std::greater(), &RunRemedy::speedup);
+    if (cause) keepBetterDoubling(remedies);
     return remedies;
 }
 

@@ -1,29 +1,21 @@
 #pragma once
 
+#include <optional>
 #include <stop_token>
-#include <string>
 #include <vector>
 
 #include "engine/model/resolved_run.h"
+#include "engine/results/run_remedy.h"
 
 namespace rondo {
 
-/// A change of the settings that shortens a run's steps.
-struct SpeedRemedy {
-    enum class Price { None, ChangesTraining, NeedsHardware };
-    std::string title;             ///< "Split the batch by speed"
-    std::vector<std::string> set;  ///< "path=value", as --set takes them
-    Price price = Price::None;
-    double speedup = 1;
-    RunSpec spec = {};  ///< valid
+/// The changes that are predicted to raise the throughput by at least 5% and still fit in memory, best first.
+/// With a `cause`, only those that relieve it. Empty unless the run trains in simulated time without faults,
+/// which predictions ignore. The settings must be valid. Cost: about ten predictions. Thread: any.
+std::vector<RunRemedy> speedRemedies(const ResolvedRun& run, const std::optional<MinorDelay>& cause = {},
+                                     const std::stop_token& stop = {});
 
-    /// "Split the batch by speed: 2.1× faster", followed by its price if it has one.
-    std::string text() const;
-};
-
-/// The changes that are predicted to gain at least 5% and still fit in memory, best first. Empty unless the
-/// run trains in simulated time without faults, which predictions ignore. The settings must be valid. Cost:
-/// about ten predictions. Thread: any.
-std::vector<SpeedRemedy> speedRemedies(const ResolvedRun& run, const std::stop_token& stop = {});
+/// The factor by which `changed` raises the throughput of `run`; empty if it cannot be predicted.
+std::optional<double> predictedSpeedup(const ResolvedRun& run, const RunSpec& changed);
 
 }  // namespace rondo

@@ -118,6 +118,8 @@ void previewTraining(RunPreview& preview, const ResolvedRun& run) {
         prediction.delay.reset();
     else
         preview.verdict = diagnoseTrace(spec, prediction, *preview.trace, stepSeconds);
+    if (traits.servers > 0 && !stepsOverlap && traits.backupWorkers == 0 && spec.stop.steps != 1)
+        if (auto steady = traceSteadyServerStep(run)) preview.trace->events = *std::move(steady);
 }
 
 void previewRounds(RunPreview& preview, const ResolvedRun& run) {

@@ -15,7 +15,8 @@ namespace rondo {
 
 /// RunStarted with previewPrediction(), then the spans and messages of the run's first step, made by the
 /// algorithm's own code (estimate/dry_ranks.h). It shows a round of a federated run, one batch per replica
-/// for serving, and a few steps where workers or stages don't wait for each other at the end of a step.
+/// for serving, and a few steps where workers or stages don't wait for each other at the end of a step. For a
+/// synchronous parameter server it shows a later step, from the replies to the next update.
 ///
 /// It differs from the run in three ways. A data-parallel backward pass has one span per gradient bucket, not
 /// two per layer. Rings of more than 32 ranks and steps with very many messages have no Message events.

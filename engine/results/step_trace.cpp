@@ -48,6 +48,33 @@ std::optional<StepTrace> traceSteps(const ResolvedRun& run, std::int64_t steps, 
     return StepTrace{sink.take(), steps, times->seconds, times->cost / steps, times->applied};
 }
 
+std::optional<std::vector<Event>> traceSteadyServerStep(const ResolvedRun& run) {
+    auto trace = traceSteps(run, 3, true);
+    if (!trace) return std::nullopt;
+    std::vector<Nanoseconds> updates;
+    for (const Event& event : trace->events)
+        if (const auto* span = std::get_if<Span>(&event);
+            span && span->phase == Phase::Update && span->stamp.rank.value == run.spec().workers)
+            updates.push_back(span->stamp.at);
+    if (updates.size() != 3) return std::nullopt;
+    const auto from = updates[1], to = updates[2];
+    std::vector<Event> steady;
+    const auto keep = [&](auto piece) {
+        piece.step = 0;
+        piece.begin = std::max(piece.begin, from) - from;
+        piece.stamp.at = std::min(piece.stamp.at, to) - from;
+        steady.emplace_back(piece);
+    };
+    for (const Event& event : trace->events) {
+        if (const auto* span = std::get_if<Span>(&event); span && span->stamp.at > from && span->begin < to)
+            keep(*span);
+        if (const auto* sent = std::get_if<Message>(&event);
+            sent && sent->stamp.at > from && sent->stamp.at <= to)
+            keep(*sent);
+    }
+    return steady;
+}
+
 std::optional<StepTrace> traceRound(const ResolvedRun& run) {
     const RunSpec& spec = run.spec();
     if (!run.data().trainSamples) return std::nullopt;

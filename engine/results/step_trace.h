@@ -19,6 +19,9 @@ struct StepTrace {
 
 // Each is empty if the steps can't be simulated, and may throw BadInput for invalid settings.
 std::optional<StepTrace> traceSteps(const ResolvedRun& run, std::int64_t steps, bool withEvents);
+/// The spans and messages from a synchronous parameter server's second update to its third, shifted to begin
+/// at 0. Unlike in the first step, its replies stagger the workers, as they do in all later steps.
+std::optional<std::vector<Event>> traceSteadyServerStep(const ResolvedRun& run);
 /// All clients get equally many samples.
 std::optional<StepTrace> traceRound(const ResolvedRun& run);
 /// Each replica serves one batch of `batchSize` requests.

@@ -1,8 +1,10 @@
 #include "engine/results/verdict.h"
 
 #include <algorithm>
+#include <cmath>
 #include <numeric>
 
+#include "engine/base/quantity.h"
 #include "engine/estimate/scale/plan_estimate.h"
 
 namespace rondo {
@@ -58,6 +60,12 @@ TimeShares timeSharesOf(const RunSpec& spec, const MeasuredInterval& measured,
 
 TimeShares timeSharesOf(const Report& report) {
     return timeSharesOf(report.spec, intervalOf(report), report.timeSplit);
+}
+
+std::string remainderClause(double first, double second) {
+    const double percent = 100 - std::round(100 * first) - std::round(100 * second);
+    if (percent < 1 || 1 - first - second < 0.01) return {};
+    return ", and other overheads add up to " + formatPercent(percent / 100);
 }
 
 MeasuredInterval intervalOf(const Report& report) {

@@ -4,7 +4,10 @@
 #include <cmath>
 
 #include "engine/data/data_files.h"
+#include "engine/results/findings.h"
 #include "engine/results/speed_remedies.h"
+#include "engine/results/step_formula.h"
+#include "engine/results/step_preview.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/places.h"
 #include "tests/support/runs/small_runs.h"
@@ -67,24 +70,109 @@ class TestSpeedRemedies : public QObject {
         QFETCH(QString, ending);
         const RunSpec spec = shortRun(settings);
         const auto remedies = speedRemedies(resolveRun(spec));
-        QVERIFY(std::ranges::is_sorted(remedies, std::greater(), &SpeedRemedy::speedup));
-        const auto remedy = std::ranges::find(remedies, QTest::currentDataTag(), &SpeedRemedy::title);
+        QVERIFY(std::ranges::is_sorted(remedies, std::greater(), &RunRemedy::speedup));
+        const auto remedy = std::ranges::find(remedies, QTest::currentDataTag(), &RunRemedy::title);
         QVERIFY(remedy != remedies.end());
         QVERIFY2(remedy->text().ends_with(ending.toStdString()), remedy->text().c_str());
         const Report before = train(spec).report, after = train(changed(spec, remedy->set)).report;
         QVERIFY(std::abs(before.seconds / after.seconds / remedy->speedup - 1) < 0.1);
-        if (remedy->price == SpeedRemedy::Price::None && !spec.weights.modelled)
+        if (remedy->price == RunRemedy::Price::None && !spec.weights.modelled)
             compareClosely(*after.updateL2, *before.updateL2, 1e-3, "the length of all updates");
     }
 
     void aChangeThatWouldNotFit_isNotOffered() {
         const auto offersStage2 = [](const QString& settings) {
             const auto remedies = speedRemedies(resolveRun(shortRun(settings)));
-            return std::ranges::count(remedies, "Use ZeRO stage 2", &SpeedRemedy::title) > 0;
+            return std::ranges::count(remedies, "Use ZeRO stage 2", &RunRemedy::title) > 0;
         };
         const QString slow = "zero-does-not-fit algorithm.stage=3 cluster.link.gbit_per_s=1";
         QVERIFY(!offersStage2(slow));
         QVERIFY(offersStage2(slow + " cluster.memory_gb=1"));
+    }
+
+    void remedies_addressTheNamedCause_data() {
+        QTest::addColumn<QString>("settings");
+        QTest::addColumn<QString>("offered");
+        QTest::addColumn<QString>("notOffered");
+        QTest::newRow("latency") << "top-k"
+                                 << ""
+                                 << "Double the bandwidth";
+        QTest::newRow("straggler") << "server-or-ring-straggler stop.steps=100"
+                                   << "Split the batch by speed"
+                                   << "Use ring all-reduce";
+        QTest::newRow("racks") << "two-racks"
+                               << "Double the racks' bandwidth"
+                               << "Double the bandwidth";
+        QTest::newRow("attack") << "byzantine-clients"
+                                << "Use the median"
+                                << "Double the bandwidth";
+        QTest::newRow("a majority attacks") << "byzantine-clients attack.fraction=0.6"
+                                            << ""
+                                            << "Use the median";
+        QTest::newRow("memory") << "zero-does-not-fit"
+                                << "ZeRO stage 3"
+                                << "Double the bandwidth";
+        QTest::newRow("memory of a ring") << "zero-does-not-fit algorithm.kind=all_reduce"
+                                          << "ZeRO stage 3"
+                                          << "Double the bandwidth";
+    }
+    void remedies_addressTheNamedCause() {
+        QFETCH(QString, settings);
+        QFETCH(QString, offered);
+        QFETCH(QString, notOffered);
+        const ResolvedRun run = resolveRun(shortRun(settings));
+        const Prediction prediction = previewPrediction(run);
+        const auto remedies = remediesFor(run, predictedFinding(run.spec(), prediction),
+                                          namedCause(previewVerdict(run).bottleneck, prediction));
+        QCOMPARE(std::ranges::count(remedies, offered.toStdString(), &RunRemedy::title),
+                 offered.isEmpty() ? 0 : 1);
+        QCOMPARE(std::ranges::count(remedies, notOffered.toStdString(), &RunRemedy::title), 0);
+        for (const RunRemedy& remedy : remedies)
+            QVERIFY2(changed(run.spec(), remedy.set) == remedy.spec, remedy.title.c_str());
+    }
+
+    void anAsynchronousRunThatStopsEarly_gainsWhatItWasPromised_data() {
+        QTest::addColumn<double>("gbitPerS");
+        QTest::addColumn<bool>("stragglerMatters");
+        QTest::newRow("the server's link is full") << 1.0 << false;
+        QTest::newRow("the workers set the pace") << 100.0 << true;
+    }
+    void anAsynchronousRunThatStopsEarly_gainsWhatItWasPromised() {
+        QFETCH(double, gbitPerS);
+        QFETCH(bool, stragglerMatters);
+        RunSpec spec = shortRun("server-async");
+        spec.cluster.link.gbitPerS = gbitPerS;
+        spec.stop = {.steps = 100'000, .seconds = 0.3};
+        const auto remedies = speedRemedies(resolveRun(spec));
+        QCOMPARE(std::ranges::count(remedies, "Make all workers alike", &RunRemedy::title) > 0,
+                 stragglerMatters);
+        const double before = train(spec).report.samplesPerSecond;
+        for (const RunRemedy& remedy : remedies)
+            QVERIFY2(std::abs(train(remedy.spec).report.samplesPerSecond / before / remedy.speedup - 1) < 0.1,
+                     remedy.text().c_str());
+    }
+
+    void theStepsFormula_endsInTheMeasuredTime_data() {
+        QTest::addColumn<QString>("formula");
+        QTest::newRow("first-run") << "compute + 2(N−1)(α + S/(Nβ)) =";
+        QTest::newRow("simulated-ring-8 algorithm.bucket_mb=0.1")
+            << "compute + 2(N−1)(α + S/(Nβ)) − overlap =";
+        QTest::newRow("server-or-ring") << "compute + 2α + (N·S/K + S)/β";
+        QTest::newRow("pipeline-gpipe") << "(m + p − 1)·(F + B + W) =";
+    }
+    void theStepsFormula_endsInTheMeasuredTime() {
+        QFETCH(QString, formula);
+        RunSpec spec = shortRun(QTest::currentDataTag());
+        const ResolvedRun run = resolveRun(spec);
+        const QString equation =
+            QString::fromStdString(stepFormulaOf(run, predict(run)).value_or(StepFormula{}).equation)
+                .simplified();
+        QVERIFY2(equation.startsWith("Step = " + formula) && equation.endsWith(" ms"), qPrintable(equation));
+        const double threeSteps = train(spec).report.seconds;
+        spec.stop.steps = 4;
+        const double measured = train(spec).report.seconds - threeSteps;
+        QVERIFY2(std::abs(equation.section(' ', -2, -2).toDouble() / 1000 / measured - 1) < 0.02,
+                 qPrintable(equation));
     }
 
     void aRunWithFaults_getsNoPromise() {

@@ -115,9 +115,9 @@ class TestTimeSplit : public QObject {
             COMPARE_SECONDS(report.timeSplit[rank].transfer, 10 * 2 * (latency + bytes / 1.25e8), 1e-9);
             QVERIFY(report.timeSplit[rank].waiting > 0.95 * report.seconds);
         }
-        QVERIFY(
-            report.bottleneck.text.starts_with("Worker 0's 10 Mbit/s link is the bottleneck. The other five "
-                                               "workers wait for 99% of every step, and computation takes "));
+        QVERIFY(report.bottleneck.text.starts_with(
+            "Worker 0's 10 Mbit/s link is the bottleneck. The other five "
+            "workers wait for 99% of every step, and computation and transfers take the other "));
     }
 
     void straggler_isTheBottleneck_ifAFasterServerWouldHardlyHelp() {
@@ -176,7 +176,19 @@ class TestTimeSplit : public QObject {
         spec.stop.steps = std::get<RunStarted>(preview.front()).plannedSteps;
         const TracedRun run(spec);
         QCOMPARE(eventsOfKind<Message>(preview).size(), eventsOfKind<Message>(run.events).size());
-        const auto predicted = splitOfSpans(preview), measured = splitOfSpans(run.events);
+        const auto predicted = splitOfSpans(preview);
+        std::vector<TimeSplit> measured = splitOfSpans(run.events);
+        if (const auto* server = std::get_if<ParameterServerAlgorithm>(&spec.algorithm);
+            server && server->mode == ServerMode::Sync) {
+            // The preview of a server is a step in the steady state.
+            spec.stop.steps = 3;
+            const auto longer = splitOfSpans(TracedRun(spec).events);
+            spec.stop.steps = 2;
+            measured = splitOfSpans(TracedRun(spec).events);
+            for (std::size_t rank = 0; rank < measured.size(); ++rank)
+                for (const auto part : {&TimeSplit::compute, &TimeSplit::transfer, &TimeSplit::waiting})
+                    measured[rank].*part = longer[rank].*part - measured[rank].*part;
+        }
         QCOMPARE(predicted.size(), measured.size());
         for (std::size_t rank = 0; rank < measured.size(); ++rank)
             for (const auto part : {&TimeSplit::compute, &TimeSplit::transfer, &TimeSplit::waiting})

@@ -10,7 +10,8 @@ namespace rondo {
 
 ClientActivity::ClientActivity(const RunSpec& spec, const ModelPlan& model)
     : server_{static_cast<std::int32_t>(clientsOf(spec)->clients)},
-      controlBytes_(messagesEachWay(spec) == 1 ? 0 : model.trainedParameters() * 4) {
+      controlBytes_(messagesEachWay(spec) == 1 ? 0 : model.trainedParameters() * 4),
+      trainsLocally_(traitsOf(spec).trainsLocally()) {
     double backward = 0;
     for (const LayerPlan& layer : model.layers)
         backward += layer.backwardInputFlops() + layer.backwardWeightFlops();
@@ -41,7 +42,7 @@ std::vector<Event> ClientActivity::eventsOf(const ClientReturned& task, Nanoseco
         if (begin >= end) return;
         events.emplace_back(Span{.stamp = {.rank = client, .at = end},
                                  .phase = phase,
-                                 .fused = phase == Phase::BackwardInput,
+                                 .fused = phase == (trainsLocally_ ? Phase::Forward : Phase::BackwardInput),
                                  .step = task.round,
                                  .begin = begin,
                                  .transferOnly = phase == Phase::Synchronise});
@@ -57,7 +58,8 @@ std::vector<Event> ClientActivity::eventsOf(const ClientReturned& task, Nanoseco
     };
     const auto training = static_cast<double>((task.trained - task.received).count());
     const Nanoseconds forwardEnd =
-        task.received + Nanoseconds{static_cast<std::int64_t>(forwardFraction_ * training)};
+        trainsLocally_ ? task.trained
+                       : task.received + Nanoseconds{static_cast<std::int64_t>(forwardFraction_ * training)};
 
     message(server_, client, task.bytesDown, task.begin, task.received);
     span(Phase::Synchronise, task.begin, task.received);

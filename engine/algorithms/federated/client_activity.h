@@ -14,8 +14,9 @@ class ClientActivity {
   public:
     ClientActivity(const RunSpec& spec, const ModelPlan& model);
 
-    /// The download, one span for all forward passes, one for all backward passes, the upload, and the wait
-    /// until the round ends. Stamps have only their rank and time.
+    /// The download, the computation, the upload, and the wait until the round ends. Local training is one
+    /// fused Forward span, and a single gradient is a forward and a backward pass. Stamps have only their
+    /// rank and time.
     std::vector<Event> eventsOf(const ClientReturned& task, Nanoseconds roundEnd) const;
 
   private:
@@ -23,7 +24,8 @@ class ClientActivity {
 
     const Rank server_;
     const std::int64_t controlBytes_;  ///< of SCAFFOLD's control variate; 0 without it
-    double forwardFraction_ = 0;       ///< of the training time
+    const bool trainsLocally_;
+    double forwardFraction_ = 0;  ///< of the training time
 };
 
 }  // namespace rondo

@@ -252,7 +252,7 @@ PipelineTheory pipelineTheory(const PipelineShape& shape) {
     return Theory(shape).compute();
 }
 
-std::optional<ClosedForm> bubbleTheory(const ResolvedRun& run) {
+std::optional<PipelineShape> pipelineShapeOf(const ResolvedRun& run) {
     const RunSpec& spec = run.spec();
     const StagesSpec* stages = stagesOf(spec);
     const int count = meshOf(spec).pipeline;
@@ -274,7 +274,13 @@ std::optional<ClosedForm> bubbleTheory(const ResolvedRun& run) {
         shape.times.backwardInput += part.backwardInput / count;
         shape.times.backwardWeight += part.backwardWeight / count;
     }
-    const PipelineTheory theory = pipelineTheory(shape);
+    return shape;
+}
+
+std::optional<ClosedForm> bubbleTheory(const ResolvedRun& run) {
+    const auto shape = pipelineShapeOf(run);
+    if (!shape) return {};
+    const PipelineTheory theory = pipelineTheory(*shape);
     if (!theory.bubbleOfTotal) return {};
     for (const ClosedForm& line : theory.lines)
         if (line.name == "bubble of total time") return line;

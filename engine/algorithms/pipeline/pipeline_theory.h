@@ -58,4 +58,7 @@ PipelineTheory pipelineTheory(const PipelineShape& shape);
 /// validation.
 std::optional<ClosedForm> bubbleTheory(const ResolvedRun& run);
 
+/// The shape behind bubbleTheory(), in seconds; empty under the same conditions for a run's settings.
+std::optional<PipelineShape> pipelineShapeOf(const ResolvedRun& run);
+
 }  // namespace rondo

@@ -27,7 +27,7 @@ struct PhaseLook {
     const char* name;
     enum class Mark { None, Bar, Lines } mark = Mark::None;
 };
-/// `fused`: the span covers two things, both backward passes or both transfer and waiting.
+/// `fused`: the span covers all local steps, both backward passes, or both transfer and waiting.
 PhaseLook lookOf(Phase phase, bool fused) {
     using Mark = PhaseLook::Mark;
     switch (phase) {
@@ -38,7 +38,7 @@ PhaseLook lookOf(Phase phase, bool fused) {
         case Phase::Load:
             return {"#009E73", "#111111", "L", "Load"};
         case Phase::Forward:
-            return {"#0072B2", "#FFFFFF", "F", "Forward"};
+            return {"#0072B2", "#FFFFFF", fused ? "L" : "F", fused ? "Local training" : "Forward"};
         case Phase::BackwardInput:
             return {"#E69F00", "#111111", "B", fused ? "Backward" : "Backward (inputs)"};
         case Phase::BackwardWeight:
@@ -96,7 +96,7 @@ class LaneBoxes {
         const double from = std::max(window_.xOf(beginOf(span)), drawnTo_), to = window_.xOf(endOf(span));
         if (to <= from) return;
         const DrawnPhase phase{span.phase,
-                               span.phase == Phase::BackwardInput ? span.fused : !span.transferOnly};
+                               span.phase == Phase::Synchronise ? !span.transferOnly : span.fused};
         if (to - from < kNarrow) {
             if (!narrow_.empty() && from - narrowEnd_ >= kNarrow) mixNarrow();
             if (narrow_.empty()) narrowBegin_ = from;

@@ -1,0 +1,128 @@
+#include "engine/results/step_formula.h"
+
+#include <algorithm>
+#include <bit>
+#include <cmath>
+#include <utility>
+
+#include "engine/algorithms/pipeline/pipeline_theory.h"
+#include "engine/base/quantity.h"
+#include "engine/base/text.h"
+#include "engine/comm/cluster_links.h"
+#include "engine/comm/network_terms.h"
+#include "engine/estimate/step_cost.h"
+
+namespace rondo {
+
+namespace {
+
+std::string timeOfTerm(double seconds) {
+    return quantityText(seconds, Quantity::Time);
+}
+
+/// "Step = symbols = numbers = total", with a term for what the symbols leave of `stepSeconds`.
+std::string equationOf(const RunSpec& spec, std::string symbols, std::string numbers, double sum,
+                       double stepSeconds, const char* excess) {
+    constexpr double kNegligible = 0.005;
+    if (const double rest = stepSeconds - sum; std::abs(rest) > kNegligible * stepSeconds) {
+        symbols += rest < 0 ? std::string(" − overlap") : std::string(" + ") + excess;
+        numbers += (rest < 0 ? " − " : " + ") + timeOfTerm(std::abs(rest));
+    }
+    return (spec.faults.empty() ? "Step = " : "Step without faults = ") + symbols + " = " + numbers + " = " +
+           timeOfTerm(stepSeconds);
+}
+
+/// The communication formula without its remarks; empty if it is not a single expression for this run.
+std::string communicationTerm(const RunSpec& spec) {
+    std::string formula = communicationFormula(spec);
+    for (const char* remark : {"\n", ", but", ", plus"})
+        formula.resize(std::min(formula.size(), formula.find(remark)));
+    if (const auto condition = formula.find(" if "); condition != std::string::npos)
+        return std::has_single_bit(static_cast<std::uint64_t>(spec.workers)) ? formula.substr(0, condition)
+                                                                             : "";
+    return formula.starts_with("between") || formula.starts_with("the") ? "" : formula;
+}
+
+std::string networkValues(const ResolvedRun& run, const Prediction& prediction, const std::string& formula) {
+    const RunSpec& spec = run.spec();
+    const NetworkTerms network = networkTermsOf(spec.cluster, static_cast<int>(spec.workers));
+    const bool hasTwoLevels = formula.find("α'") != std::string::npos;
+    const LinkTerms link = hasTwoLevels ? network.link : network.slowest();
+    const double bytes = 4 * static_cast<double>(run.model().trainedParameters());
+    std::string values;
+    const auto add = [&](const std::string& letter, const std::string& value) {
+        if (formula.find(letter) != std::string::npos)
+            values += (values.empty() ? "" : ", ") + letter + " = " + value;
+    };
+    add("N", groupedDigits(spec.workers));
+    add("K", std::to_string(traitsOf(spec).servers));
+    if (hasTwoLevels) add("g", std::to_string(network.groupSize));
+    add("S", quantityText(bytes, Quantity::Bytes));
+    add("c", quantityText(bytes / prediction.compressionRatio.value_or(1), Quantity::Bytes));
+    add("β", formatBandwidth(link.bytesPerSecond * 8 / 1e9));
+    const auto buckets = std::ssize(planBuckets(run.model(), spec.algorithm));
+    add("α", (buckets > 1 ? counted(buckets, "bucket") + " × " : "") + formatLatency(link.latency));
+    add("β'", formatBandwidth(network.between.bytesPerSecond * 8 / 1e9));
+    add("α'", (buckets > 1 ? std::to_string(buckets) + " × " : "") + formatLatency(network.between.latency));
+    return values;
+}
+
+std::optional<StepFormula> dataParallelFormula(const ResolvedRun& run, const Prediction& p) {
+    const RunSpec& spec = run.spec();
+    const ClusterSpec& cluster = spec.cluster;
+    if (!p.computeSeconds || !p.collectiveSeconds || !std::isfinite(*p.collectiveSeconds) ||
+        hasUnequalNics(cluster) || cluster.link.sharing == LinkSharing::Fair || cluster.times.messageMs)
+        return std::nullopt;
+    const std::string term = communicationTerm(spec);
+    const std::string symbols = "compute + " + (term.empty() ? "all-reduce" : term);
+    const std::string numbers = timeOfTerm(*p.computeSeconds) + " + " + timeOfTerm(*p.collectiveSeconds);
+    const double sum = *p.computeSeconds + *p.collectiveSeconds;
+    const std::string values = networkValues(run, p, term);
+    if (p.stepSeconds)
+        return StepFormula{equationOf(spec, symbols, numbers, sum, *p.stepSeconds, "waiting"), values};
+    if (traitsOf(spec).lockStep()) return std::nullopt;
+    // Asynchronous workers also queue for the server's link, for a time that no closed form gives.
+    return StepFormula{"Slowest worker's step ≥ " + symbols + " = " + numbers + " = " + timeOfTerm(sum),
+                       values};
+}
+
+std::optional<StepFormula> pipelineFormula(const ResolvedRun& run, const Prediction& prediction) {
+    const auto shape = pipelineShapeOf(run);
+    if (!shape || !prediction.stepSeconds) return std::nullopt;
+    const PipelineTheory theory = pipelineTheory(*shape);
+    const auto cost = std::ranges::find(theory.lines, "cost of a step", &ClosedForm::name);
+    if (cost == theory.lines.end()) return std::nullopt;
+    const PassTimes& times = shape->times;
+    std::string values =
+        "m = " + std::to_string(shape->microBatches) + ", p = " + std::to_string(shape->stages);
+    if (cost->formula.find('v') != std::string::npos) values += ", v = " + std::to_string(shape->chunks);
+    values += ", F = " + timeOfTerm(times.forward) + ", B = " +
+              (shape->recompute ? timeOfTerm(times.backwardInput + times.forward) + " with recomputation"
+                                : timeOfTerm(times.backwardInput)) +
+              ", W = " + timeOfTerm(times.backwardWeight);
+    std::string equation = equationOf(run.spec(), cost->formula, timeOfTerm(cost->value), cost->value,
+                                      *prediction.stepSeconds, "imbalance and transfers");
+    if (const std::string total = " = " + timeOfTerm(cost->value); equation.ends_with(total + total))
+        equation.resize(equation.size() - total.size());
+    return StepFormula{std::move(equation), std::move(values)};
+}
+
+}  // namespace
+
+bool mayHaveStepFormula(const RunSpec& spec) {
+    if (spec.runOn != RunOn::Virtual || isOutside(spec) || serves(spec)) return false;
+    return std::holds_alternative<ParameterServerAlgorithm>(spec.algorithm) ||
+           (spec.workers > 1 && (std::holds_alternative<AllReduceAlgorithm>(spec.algorithm) ||
+                                 std::holds_alternative<PipelineAlgorithm>(spec.algorithm)));
+}
+
+std::optional<StepFormula> stepFormulaOf(const ResolvedRun& run, const Prediction& prediction) {
+    if (!mayHaveStepFormula(run.spec())) return std::nullopt;
+    try {
+        return stagesOf(run.spec()) ? pipelineFormula(run, prediction) : dataParallelFormula(run, prediction);
+    } catch (const BadInput&) {
+        return std::nullopt;  // a recording's model may not fit the shape that stands in for its missing data
+    }
+}
+
+}  // namespace rondo
