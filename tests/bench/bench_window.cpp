@@ -1,6 +1,6 @@
 // Frame times of the whole window during live runs with 1,024 ranks, and the time from an edit or a lesson's
 // control to its repainted preview, each against its limit. Run it by hand, alone on the machine:
-// QT_QPA_PLATFORM=offscreen build/tests/bench_window [planner|lessons]
+// QT_QPA_PLATFORM=offscreen build/tests/bench_window [planner|examples|lessons]
 #include <QApplication>
 #include <QElapsedTimer>
 #include <QThread>
@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "engine/settings/run_spec_json.h"
+#include "tests/support/window/example_input.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/pages/course/lesson_guide.h"
 #include "ui/pages/planner/planner_place.h"
@@ -22,7 +23,7 @@ namespace {
 using namespace rondo;
 using namespace rondo::ui;
 
-constexpr double kFrameLimitMs = 16, kEditLimitMs = 100;
+constexpr double kFrameLimitMs = 16, kEditLimitMs = 100, kRerunLimitMs = 300;
 
 /// Times every repaint of a window.
 class TimedApplication final : public QApplication {
@@ -116,6 +117,38 @@ void measurePlanner() {
     printTimes("edit", times, kEditLimitMs);
 }
 
+/// From releasing a control of an example to the first painted point of the new curve, for the featured
+/// examples.
+void measureExamples() {
+    const test::WindowFolder folder(test::kEngine);
+    const auto window = folder.open(false);
+    window->show();
+    const auto waitFor = [](const std::function<bool()>& condition) {
+        while (!condition()) QCoreApplication::processEvents(QEventLoop::WaitForMoreEvents);
+    };
+    const RunStore& store = window->store();
+    std::vector<double> times;
+    for (const Preset& example : findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"))) {
+        if (example.featured == 0) continue;
+        window->openFirst(example.file);
+        window->startRun();
+        waitFor([&] { return !window->controller().busy(); });
+        const ExampleControl& control = example.controls.front();
+        for (const boost::json::value& value : control.values) {
+            if (fieldText(value) == fieldText(valueAt(window->document().json(), control.path))) continue;
+            times.push_back(millisecondsUntilPainted([&] {
+                test::chooseAlternative(window->setup(), control, fieldText(value));
+                waitFor([&] { return KeptRun::canBeKept(store) || !window->controller().busy(); });
+            }));
+            if (!window->controller().busy() && store.spec() != window->document().validSpec())
+                times.pop_back();
+            waitFor([&] { return !window->controller().busy(); });
+        }
+    }
+    std::puts("examples");
+    printTimes("rerun", times, kRerunLimitMs);
+}
+
 std::vector<double> editTimes(MainWindow& window) {
     std::vector<double> times;
     for (int i = 1; i <= 20; ++i)
@@ -140,6 +173,8 @@ int main(int argc, char** argv) {
     QApplication::setStyle(QStringLiteral("Fusion"));
     measurePlanner();
     if (QApplication::arguments().contains(QStringLiteral("planner"))) return 0;
+    measureExamples();
+    if (QApplication::arguments().contains(QStringLiteral("examples"))) return 0;
     measureLessons();
     if (QApplication::arguments().contains(QStringLiteral("lessons"))) return 0;
     const std::pair<const char*, const char*> runs[]{

@@ -86,7 +86,7 @@ class TestCompareAll final : public QObject {
     }
 
   private:
-    QToolButton* button() const { return window_->findChild<QToolButton*>("compareAll"); }
+    QToolButton* button() const { return window_->findChild<QToolButton*>("remedyButton"); }
     const std::vector<KeptRuns::Entry>& kept() const { return window_->kept().entries(); }
 
     std::unique_ptr<test::WindowFolder> folder_;

@@ -109,8 +109,20 @@ class TestFromHome final : public QObject {
         QVERIFY(actions_->count() <= 4);
     }
 
-    void exampleChosenDuringARun_offersToStopIt() {
+    void exampleChosenDuringASimulatedRun_stopsAndClearsIt() {
         QVERIFY(test::clickOn(*window_, "Run a first example") && runs());
+        window_->showPlace(Place::Home);
+        QVERIFY(test::clickOn(*window_, "Gossip SGD"));
+        QTRY_VERIFY_WITH_TIMEOUT(!window_->controller().busy() && !window_->store().hasRun(), 60'000);
+        QCOMPARE(window_->topBar().runName()->name(), window_->document().name());
+        QCOMPARE(window_->messages().count(), 0);
+        QVERIFY(!window_->kept().previous(window_->store()));
+    }
+
+    void exampleChosenDuringARealRun_offersToStopIt() {
+        window_->openFirst(RONDO_ROOT "/resources/runs/welcome.json");
+        window_->document().change("stop.steps", 1'000'000, false);
+        QVERIFY(test::clickOn(window_->topBar(), "Run") && runs());
         const QString running = window_->document().name();
         window_->showPlace(Place::Home);
         QVERIFY(test::clickOn(*window_, "Gossip SGD"));

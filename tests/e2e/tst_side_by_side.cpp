@@ -14,6 +14,7 @@
 #include "ui/kit/replay_bar.h"
 #include "ui/pages/lab/run_pair.h"
 #include "ui/pages/runs/run_list.h"
+#include "ui/run/settings/setup_form.h"
 #include "ui/views/comparison/side_by_side.h"
 #include "ui/views/comparison/sweep_panel.h"
 #include "ui/views/panels/comparison_panel.h"
@@ -37,6 +38,7 @@ class TestSideBySide final : public QObject {
     }
     ChartSpec sweep(const QString& example, const QString& setting) {
         open(example);
+        window_->setup().showQuestion(false);
         auto* panel = window_->findChild<SweepPanel*>();
         const bool done =
             clickOn(*window_, "Sweep " + setting) && comesToShow(*panel, "Predicted for the simulated");
@@ -59,7 +61,8 @@ class TestSideBySide final : public QObject {
     void runBoth_showsThemOnOneClock_andSoDoesRuns() {
         open("server-or-ring");
         QVERIFY(clickOn(*window_, "Run both and compare"));
-        QVERIFY(comesToShow(*window_, "faster per step than A"));
+        QVERIFY(comesToShow(*window_, "faster per step than the parameter server"));
+        QVERIFY(comesToShow(pair(), "The ring is "));
         QVERIFY(comesToShow(pair(), "A · Parameter server") && comesToShow(pair(), "B · Ring all-reduce"));
         QCOMPARE(textProblems(pair()), QStringList());
         RunColumn &a = pair().column(0), &b = pair().column(1);
@@ -87,11 +90,13 @@ class TestSideBySide final : public QObject {
 
     void aRemedy_runsBesideThePresentRun() {
         open("server-or-ring-straggler");
+        window_->document().change("stop.steps", 40, false);
         QVERIFY(clickOn(*window_, "Run"));
-        QVERIFY(clickOn(*window_, "Run a remedy"));
-        const QString offer = window_->findChild<QToolButton*>("remedyButton")->text();
-        QVERIFY2(offer.startsWith("Split the batch by speed: "), qPrintable(offer));
-        QVERIFY(comesToShow(*window_, "B is " + offer.section(": ", 1)));
+        const auto* button = window_->findChild<QToolButton*>("remedyButton");
+        QTRY_VERIFY_WITH_TIMEOUT(button->text().startsWith("Split the batch by speed: "), 60'000);
+        const QString offer = button->text();
+        QVERIFY(clickOn(*window_, offer));
+        QVERIFY(comesToShow(*window_, "With a split by speed, a step is " + offer.section(": ", 1)));
         QCOMPARE(window_->kept().entries().size(), std::size_t{2});
     }
 

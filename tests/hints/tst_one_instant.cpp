@@ -141,7 +141,7 @@ class TestOneInstant : public QObject {
         views.receive(5);
         for (const auto key : {Qt::Key_Home, Qt::Key_Left, Qt::Key_Right, Qt::Key_Right}) views.press(key);
         QCOMPARE(views.status(), "Reduce-scatter, step 2 of 3");
-        views.scrubber.findChild<QToolButton*>()->click();
+        views.scrubber.findChildren<QToolButton*>().at(1)->click();  // back, after the pause button
         QCOMPARE(views.status(), "Reduce-scatter, step 1 of 3");
         views.press(Qt::Key_PageDown);
         views.playback.advance(1);

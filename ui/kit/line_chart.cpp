@@ -38,6 +38,7 @@ std::optional<double> LineChart::valueAt(const ChartSeries& series, std::size_t 
 }
 
 RunStyle LineChart::styleOf(const ChartSeries& series) const {
+    if (series.slot) return RunStyle::of(*series.slot, theme());
     const auto index = static_cast<int>(&series - spec_.series.data());
     if (index == 0 && !series.theory) return RunStyle::current(theme());
     RunStyle style = RunStyle::of(std::max(0, index - 1), theme());
@@ -72,7 +73,8 @@ std::optional<PlotFrame> LineChart::frame() const {
     const QRectF area = PlotFrame::areaWithin(outer, theme(), gutter + theme().space(5));
     if (spec_.y.logarithmic)
         return PlotFrame{area, first - margin, last + margin, low - 0.2, high + 0.2, true};
-    return PlotFrame{area, first - margin, last + margin, std::min(0.0, low), high > 0 ? 1.25 * high : 1};
+    return PlotFrame{area, first - margin, last + margin, std::min(0.0, low),
+                     spec_.y.end.value_or(high > 0 ? 1.25 * high : 1)};
 }
 
 void LineChart::paintEvent(QPaintEvent*) {

@@ -2,6 +2,7 @@
 
 #include <QWidget>
 #include <functional>
+#include <optional>
 #include <vector>
 
 #include "ui/kit/plot_frame.h"
@@ -14,13 +15,15 @@ namespace rondo::ui {
 struct ChartAxis {
     QString title;
     std::function<QString(double)> format;
-    bool logarithmic = false;  ///< otherwise a y axis starts at 0
+    bool logarithmic = false;        ///< otherwise a y axis starts at 0
+    std::optional<double> end = {};  ///< of a linear y axis; otherwise it ends above the largest value
 };
 
 struct ChartSeries {
     QString name;
-    std::vector<double> values;  ///< one for each x; missing and non-finite values are gaps
-    bool theory = false;         ///< dashed, and without markers
+    std::vector<double> values;    ///< one for each x; missing and non-finite values are gaps
+    bool theory = false;           ///< dashed, and without markers
+    std::optional<int> slot = {};  ///< draws it in the style of that run
 };
 
 /// Everything that a LineChart shows.

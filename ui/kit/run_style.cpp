@@ -25,6 +25,7 @@ RunStyle RunStyle::previous(const Theme& theme) {
 }
 
 RunStyle RunStyle::of(int slot, const Theme& theme) {
+    if (slot < 0) return slot == kPreviousSlot ? previous(theme) : current(theme);
     static const std::array<QVector<qreal>, kLines> dashes{
         QVector<qreal>{4.5, 1.5}, {1.2, 1.2}, {5, 1.5, 1.2, 1.5}, {7, 2.5}, {2.5, 1.5},
         {4, 1.2, 1, 1.2, 1, 1.2}};

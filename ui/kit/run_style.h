@@ -16,6 +16,8 @@ struct RunStyle {
     double width = 1;
 
     static constexpr int kColours = 5, kLines = 6;
+    /// The slots that of() takes for the two runs that need not be kept to be drawn.
+    static constexpr int kCurrentSlot = -2, kPreviousSlot = -3;
     static RunStyle current(const Theme& theme);
     static RunStyle previous(const Theme& theme);
     static RunStyle of(int slot, const Theme& theme);

@@ -20,6 +20,7 @@
 #include "ui/pages/lab/brancher.h"
 #include "ui/pages/lab/comparison.h"
 #include "ui/pages/lab/comparison_files.h"
+#include "ui/pages/lab/example_runner.h"
 #include "ui/pages/lab/lab_page.h"
 #include "ui/pages/lab/last_recording.h"
 #include "ui/pages/lab/leftover_run.h"
@@ -28,6 +29,7 @@
 #include "ui/pages/lab/run_notices.h"
 #include "ui/pages/lab/run_pair.h"
 #include "ui/pages/lab/training_place.h"
+#include "ui/pages/lab/verdict_strip.h"
 #include "ui/pages/notice_overlay.h"
 #include "ui/pages/runs/recorded_runs.h"
 #include "ui/pages/shared_cluster/cluster_place.h"
@@ -40,6 +42,7 @@
 #include "ui/views/panels/preset_hint.h"
 #include "ui/views/timeline/scrubber.h"
 #include "ui/views/timeline/timeline_view.h"
+#include "ui/views/topology/topology_view.h"
 #include "ui/window/frame.h"
 #include "ui/window/menus.h"
 #include "ui/window/page_switcher.h"
@@ -74,6 +77,8 @@ MainWindow::MainWindow(Places places, QWidget* parent)
     connectWindow();
     connectPanels();
     connectComparisons();
+    connectOutside();
+    connectExamples();
     setTheme(Theme::byName(session_.theme()));
     topBar().runButton()->setFocus();
 }
@@ -102,7 +107,7 @@ void MainWindow::makeParts() {
     recordedRuns_ = new RecordedRuns(*this, controller_, kept_, room_.store(), session_, *messages_);
     recording_ = new LastRecording(controller_, store_, session_, this);
     leftover_ = new LeftoverRun(controller_, *messages_, this);
-    presets_ = new PresetGuide(*files_, document_, controller_, *starter_, *comparison_, this);
+    presets_ = new PresetGuide(*files_, document_, controller_, *starter_, *comparison_, *form_, this);
     const Comparison::Actions& compare = comparison_->actions();
     panels_ = new PanelTabs(
         panelTable(store_, focus_, kept_, classes_, room_, {*compare.keep, *compare.baseline, *compare.knee}),
@@ -114,7 +119,7 @@ void MainWindow::makeParts() {
     hosted_ = new HostedClass(*this, room_, panels_->get<ClassPanel>(), document_, session_);
     joined_ = new JoinedClass(*this, controller_, worker_, session_);
     questions_ = new ClassQuestions(places_.engine.file, worker_, controller_.watcher(), session_, this);
-    new RunNotices(
+    notices_ = new RunNotices(
         store_, controller_, *messages_, [this] { return lessons_->isRunning(); }, this);
 }
 
@@ -125,9 +130,18 @@ void MainWindow::makeFrame() {
     metrics_ = new MetricsCard(store_, focus_);
     scrubber_ = new Scrubber(store_, focus_);
     panels_->tabs()->addControls(scrubber_);
-    lab_ = new LabPage({.form = form_, .hint = presets_->hint(), .metrics = metrics_, .panels = panels_},
+    lab_ = new LabPage({.form = form_,
+                        .hint = presets_->hint(),
+                        .metrics = metrics_,
+                        .panels = panels_,
+                        .scrubber = scrubber_},
                        session_);
     pair_ = new RunPair(*lab_, kept_, controller_.recordings(), focus_, *messages_);
+    strip_ = new VerdictStrip({*lab_, *presets_->hint(), panels_->get<TopologyView>(), *comparison_, *pair_,
+                               kept_, store_, focus_});
+    new ExampleRunner({form_->questionPage(), *presets_->hint(), document_, controller_, *starter_, *series_,
+                       *leftover_, kept_},
+                      this);
     outside_ =
         new OutsideLab({*lab_, *pair_, *transport_, controller_, focus_, *messages_, places_.engine.file});
     frame_ =
@@ -159,6 +173,7 @@ void MainWindow::fitScreen() {
 void MainWindow::onStarting(bool forComparison) {
     if (!forComparison) showPlace(Place::Lab);  // a series must not pull the user back with each of its runs
     transport_->setLessonRun(false);
+    kept_.setRemembers(true);
     messages_->dismissAll();
     files_->showAside();
     focus_.clear();
@@ -196,7 +211,7 @@ void MainWindow::leaveLiveRun() {
 void MainWindow::onReplaced() {
     showPlace(Place::Lab);
     controller_.clear();  // the results on screen belong to the old settings
-    if (starter_->mayBegin()) messages_->dismissAll();
+    if (starter_->mayBegin() || controller_.simulating()) messages_->dismissAll();
     leaveLiveRun();
     transport_->setNextSpeed(0);
     trainingPlace_->forgetSettings();
@@ -213,7 +228,9 @@ void MainWindow::resetPanels() {
 void MainWindow::onExampleOpened(const Preset& preset) {
     transport_->setNextSpeed(preset.speed);
     panels_->feature(preset.feature);
+    panels_->setSubject(preset.show);
     panels_->show(preset.show);
+    lab_->setFavoursCurves(traitsOf(document_.validSpec()).hasClients());
     showNote();
     if (!preset.field.isEmpty() && lab_->showsForm()) form_->pointOut(preset.field);
 }

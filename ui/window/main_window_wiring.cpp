@@ -18,11 +18,14 @@
 #include "ui/pages/lab/model_questions.h"
 #include "ui/pages/lab/outside_lab.h"
 #include "ui/pages/lab/picture_menu.h"
+#include "ui/pages/lab/run_notices.h"
 #include "ui/pages/lab/run_pair.h"
 #include "ui/pages/lab/training_place.h"
+#include "ui/pages/lab/verdict_strip.h"
 #include "ui/pages/runs/recorded_runs.h"
 #include "ui/pages/shared_cluster/cluster_place.h"
 #include "ui/run/settings/layer_measurement.h"
+#include "ui/run/settings/question_page.h"
 #include "ui/run/settings/setup_form.h"
 #include "ui/run/sources/playback.h"
 #include "ui/run/store/machine_names.h"
@@ -37,6 +40,7 @@
 #include "ui/views/panels/comparison_panel.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/metrics_card.h"
+#include "ui/views/panels/preset_hint.h"
 #include "ui/views/panels/race_panel.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
@@ -94,54 +98,68 @@ void MainWindow::connectRuns() {
     });
     connect(comparison_, &Comparison::loadStarted, this,
             [this] { panels_->show({QStringLiteral("serving")}); });
-    connect(topologies_, &TopologyMenu::chosen, this, [this] { showPlace(Place::Lab); });
+    connect(topologies_, &TopologyMenu::chosen, this, [this] {
+        form_->showQuestion(false);
+        showPlace(Place::Lab);
+    });
 }
 
 void MainWindow::connectComparisons() {
-    connect(comparison_, &Comparison::pairFinished, pair_, &RunPair::showKept);
     connect(&panels_->get<ComparisonPanel>(), &ComparisonPanel::sideBySideWanted, pair_, &RunPair::showKept);
     connect(recordedRuns_, &RecordedRuns::pairChosen, this, [this](const QString& a, const QString& b) {
         pair_->showFiles(a, b);
         showPlace(Place::Lab);
     });
-    connect(comparison_, &Comparison::pairFinished, statusBar(), &QStatusBar::clearMessage);
+    connect(series_, &RunSeries::ended, statusBar(), &QStatusBar::clearMessage);
     // Whatever concerns the single run brings it back.
     connect(&document_, &SettingsDocument::changed, pair_, &RunPair::close);
     connect(panels_, &PanelTabs::placeWanted, pair_, &RunPair::close);
     connect(form_, &SetupForm::settingWanted, pair_, &RunPair::close);
-    connect(&store_, &RunStore::changed, pair_, [this](const RunStore::Changes& changes) {
-        if (changes.reset) pair_->close();
-    });
-
-    auto* remedy = new RemedyButton(store_);
-    TopologyView* picture = &panels_->get<TopologyView>();
-    picture->setVerdictButton(*remedy);
-    connect(remedy, &RemedyButton::offerChanged, picture, [=] { picture->setVerdictButton(*remedy); });
-    connect(remedy, &RemedyButton::chosen, comparison_, &Comparison::runRemedy);
-    connectOutside(*remedy);
-
+    pair_->yieldTo(store_);
+    panels_->get<SweepPanel>().setEngine(places_.engine.file);
     connect(form_, &SetupForm::sweepWanted, this, [this](const SweepAxis& axis) {
         panels_->get<SweepPanel>().sweep(axis);
         panels_->feature(QStringLiteral("sweep"));
     });
 }
 
-void MainWindow::connectOutside(RemedyButton& remedy) {
-    connect(files_, &SettingsFiles::outsideChosen, outside_, &OutsideLab::open);
-    connect(files_, &SettingsFiles::tracesChosen, outside_, &OutsideLab::openTraces);
-    connect(home_, &HomePlaces::exerciseChosen, outside_, &OutsideLab::openExercise);
-    connect(&remedy, &RemedyButton::whatIfChosen, outside_, &OutsideLab::showWhatIf);
+void MainWindow::connectExamples() {
+    panels_->get<TopologyView>().setShowsFormula(true);
+    connect(&form_->questionPage(), &QuestionPage::lessonWanted, this, &MainWindow::openLesson);
+    connect(lab_, &LabPage::compactChanged, this, [this] { notices_->setBesideVerdict(lab_->isCompact()); });
+    connect(notices_, &RunNotices::warningsChanged, &form_->questionPage(), &QuestionPage::setWarnings);
+    connect(lab_, &LabPage::watchedChanged, playback_, &Playback::setWatched);
+    // Undo and a recording can also bring in the settings of another experiment.
+    connect(&document_, &SettingsDocument::changed, this, [this, name = document_.loadedName()]() mutable {
+        if (std::exchange(name, document_.loadedName()) == document_.loadedName()) return;
+        kept_.forgetPrevious();
+        if (controller_.source() == RunController::Source::Live) controller_.clear();
+    });
+}
+
+void MainWindow::connectOutside() {
+    const auto afterSimulation = [this]<class What>(void (OutsideLab::*open)(const What&)) {
+        return [this, open](const What& what) {
+            leftover_->afterSimulation(std::bind_front(open, outside_, what));
+        };
+    };
+    connect(files_, &SettingsFiles::outsideChosen, this, afterSimulation(&OutsideLab::open));
+    connect(files_, &SettingsFiles::tracesChosen, this, afterSimulation(&OutsideLab::openTraces));
+    connect(home_, &HomePlaces::exerciseChosen, this, afterSimulation(&OutsideLab::openExercise));
+    connect(&strip_->button(), &RemedyButton::whatIfChosen, outside_, &OutsideLab::showWhatIf);
     connect(transport_, &Transport::playWanted, playback_, &Playback::playThrough);
     connect(outside_, &OutsideLab::opening, this, [this](const QString& name) {
         showPlace(Place::Lab);
+        presets_->hint()->clear();
+        series_->cancel();
         kept_.startExperiment(name);
         panels_->reset();
     });
-    connect(outside_, &OutsideLab::shown, this, [this, &remedy](bool hasFile) {
+    connect(outside_, &OutsideLab::shown, this, [this](bool hasFile) {
         const OutsideReport* details = outsideReportOf(store_);
         if (!hasFile || !details) return;
         statusBar()->clearMessage();
-        remedy.offerWhatIfs(*details);
+        strip_->button().offerWhatIfs(*details);
         if (store_.spec().origin == RunOrigin::Script && !details->problem) playback_->playThrough();
         const bool hasTraceback = details->problem && details->problem->kind == MistakeKind::Exception;
         if (place() != Place::Lab) return;
@@ -184,12 +202,16 @@ void MainWindow::connectFiles() {
     connect(home_, &HomePlaces::fileChosen, this, open);
     connect(home_, &HomePlaces::newExperimentWanted, files_, &SettingsFiles::startNew);
     connect(home_, &HomePlaces::presetChosen, this, [this](const Preset& preset) {
-        if (preset.topic == kOwnCodeTopic) return outside_->openExample(preset.file);
+        if (preset.topic == kOwnCodeTopic)
+            return leftover_->afterSimulation([this, preset] { outside_->openExample(preset.file); });
         if (preset.topic == kClusterTopic) return cluster().files().openExample(preset);
         presets_->open(preset);
     });
     connect(home_, &HomePlaces::firstRunWanted, this, [this](const Preset& preset) {
-        if (presets_->open(preset) && starter_->mayBegin()) startRun();
+        if (!presets_->open(preset)) return;
+        leftover_->afterSimulation([this] {
+            if (starter_->mayBegin()) startRun();
+        });
     });
 }
 
@@ -207,6 +229,7 @@ void MainWindow::connectLessons() {
     connect(lessons, &LessonGuide::closed, this, [this] { frame_->setLesson(nullptr); });
     connect(lessons, &LessonGuide::starting, this, [this] {
         transport_->setLessonRun(true);
+        kept_.setRemembers(false);
         transport_->setNextSpeed(0);
         controller_.setSpeed(0);
     });

@@ -1,6 +1,7 @@
 #include "ui/window/preset_guide.h"
 
 #include "ui/pages/lab/comparison.h"
+#include "ui/run/settings/setup_form.h"
 #include "ui/views/panels/preset_hint.h"
 #include "ui/window/settings_files.h"
 
@@ -8,22 +9,30 @@ namespace rondo::ui {
 
 PresetGuide::PresetGuide(SettingsFiles& files, const SettingsDocument& document,
                          const RunController& controller, const RunStarter& starter, Comparison& comparison,
-                         QObject* parent)
+                         SetupForm& form, QObject* parent)
     : QObject(parent),
       files_(files),
       document_(document),
       controller_(controller),
       starter_(starter),
       comparison_(comparison),
-      hint_(new PresetHint(*comparison.actions().all)) {
-    connect(&files_, &SettingsFiles::replaced, hint_, &PresetHint::clear);
-    connect(hint_, &PresetHint::changed, this, [this] {
+      hint_(new PresetHint) {
+    connect(&files_, &SettingsFiles::replaced, this, [this] {
+        hasStartedRun_ = false;
+        hint_->clear();
+    });
+    connect(&starter_, &RunStarter::starting, this, [this] { hasStartedRun_ = true; });
+    connect(hint_, &PresetHint::changed, this, [this, &form] {
+        form.setExample(hint_->example());
         comparison_.setSweep(hint_->sweep());
         refresh();
     });
     connect(&document_, &SettingsDocument::changed, this, [this] {
         hint_->showFor(document_.loadedName());
         refresh();
+    });
+    connect(&controller_.store(), &RunStore::changed, this, [this](const RunStore::Changes& changes) {
+        if (changes.reset && isOutside(controller_.store().spec())) hint_->clear();
     });
     connect(&controller_, &RunController::stateChanged, this, &PresetGuide::refresh);
     refresh();
@@ -55,8 +64,12 @@ QString PresetGuide::nextStep() const {
 }
 
 void PresetGuide::refresh() {
-    const bool ran = controller_.source() == RunController::Source::Live;
-    hint_->setForNextRun(controller_.watching() || (ran && !comparison_.isOfPreset(starter_.latest().name)));
+    // A simulated run of the earlier settings is about to be cleared, and a lesson starts its runs itself.
+    const RunStore& store = controller_.store();
+    const bool isLeftOver = !hasStartedRun_ && !controller_.simulating();
+    const bool isOfLesson = store.hasRun() && store.spec().name != starter_.latest().name;
+    hint_->setForNextRun(controller_.watching() ||
+                         (controller_.source() == RunController::Source::Live && (isLeftOver || isOfLesson)));
     hint_->setFallback(nextStep());
 }
 

@@ -12,14 +12,15 @@ class Comparison;
 class PresetHint;
 class RunStarter;
 class SettingsFiles;
+class SetupForm;
 
-/// Opens presets and shows their hints. A hint is hidden while the form has other settings, and says so when
-/// it is about the next run instead of the one on the screen. Thread: GUI only.
+/// Opens presets and shows their questions and hints. A hint is hidden while the form has other settings, and
+/// says so when it is about the next run instead of the one on the screen. Thread: GUI only.
 class PresetGuide final : public QObject {
     Q_OBJECT
   public:
     PresetGuide(SettingsFiles& files, const SettingsDocument& document, const RunController& controller,
-                const RunStarter& starter, Comparison& comparison, QObject* parent);
+                const RunStarter& starter, Comparison& comparison, SetupForm& form, QObject* parent);
     /// False if the user cancels or the file cannot be read.
     bool open(const Preset& preset);
     /// The same for a preset from the command line: as SettingsFiles::openFirst(), without a question.
@@ -42,6 +43,7 @@ class PresetGuide final : public QObject {
     const RunStarter& starter_;
     Comparison& comparison_;
     PresetHint* hint_;
+    bool hasStartedRun_ = false;  ///< since the settings were last replaced
 };
 
 }  // namespace rondo::ui

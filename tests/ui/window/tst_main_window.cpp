@@ -114,8 +114,8 @@ class TestMainWindow final : public QObject {
         QVERIFY(window->controller().busy() && forNext());
         QTRY_VERIFY(!window->controller().busy());  // there is no training process
         QVERIFY(!forNext());
-        test::chooseExample(*window, "Batch norm vs. group norm");
-        hint->findChild<QToolButton*>("compareAll")->click();
+        test::chooseExample(*window, "Knowledge distillation");
+        hint->findChild<QToolButton*>("remedyButton")->click();
         QVERIFY(window->controller().busy() && !forNext());
         test::chooseExample(*window, "Gossip SGD");
         QVERIFY(window->controller().busy() && forNext());

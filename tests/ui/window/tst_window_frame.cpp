@@ -254,6 +254,7 @@ class TestWindowFrame final : public QObject {
         window_->statusBar()->showMessage("Saved.");
         QVERIFY(window_->findChild<QLabel*>("toast")->isVisible() && unmoved());
         test::chooseExample(*window_, "Parameter server vs. ring");  // a hint and a comparison
+        window_->setup().showQuestion(false);
         window_->panels().feature({});
         QVERIFY(unmoved());
         window_->document().change("run_on", "lab", false);

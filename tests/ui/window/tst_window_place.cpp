@@ -124,6 +124,7 @@ class tst_window_place final : public QObject {
         QTest::qWait(0);
         if (grows == "hint") {
             test::chooseExample(*window, "Ring all-reduce");
+            window->setup().showQuestion(false);
         } else if (grows == "message") {
             for (int i = 0; i < 3; ++i)
                 window->messages().show(Severity::Warning, QString("A long story. ").repeated(20 + i));
@@ -147,9 +148,7 @@ class tst_window_place final : public QObject {
             ++named;
             test::chooseExample(*window, preset.title);
             QVERIFY2(window->setup().editor(preset.field.toStdString()), qPrintable(preset.title));
-            // The strategy stays in sight, unless the example needs a path before it can run.
-            QVERIFY2(window->setup().section().has_value() == (preset.field == "data.path"),
-                     qPrintable(preset.title));
+            QVERIFY2(window->setup().showsQuestion(), qPrintable(preset.title));
         }
         QVERIFY(named > 0);
     }

@@ -122,8 +122,7 @@ RunSpec Comparison::baseOfVariants() const {
 }
 
 bool Comparison::runVariants(std::vector<RunSpec> specs) {
-    variants_ = {baseOfVariants(), document_.validSpec(), {}};
-    for (const RunSpec& spec : specs) variants_->names.push_back(spec.name);
+    variants_ = {baseOfVariants(), document_.validSpec()};
     formFollows_ = specs.size() <= kept_.room();
     const double target = specs.front().stop.accuracy.value_or(0);
     if (!series_.run(std::move(specs))) return false;
@@ -141,8 +140,14 @@ void Comparison::showInForm(RunSpec spec) {
     variants_->inForm = document_.validSpec();
 }
 
-void Comparison::runRemedy(const SpeedRemedy& remedy) {
+void Comparison::runRemedy(const RunRemedy& remedy, Finding finding) {
     if (!starter_.mayBegin() || series_.underWay()) return;
+    if (finding != Finding::Speed) {
+        RunSpec changed = remedy.spec;
+        changed.name = document_.validSpec().name;
+        document_.changeTo(changed, "algorithm");
+        return starter_.run();
+    }
     series_.keep();
     const auto present = std::ranges::find_if(
         kept_.entries(), [this](const KeptRuns::Entry& entry) { return entry.run->isIn(store_); });
@@ -203,12 +208,6 @@ void Comparison::refresh() {
     all->setVisible(!sweep_.isEmpty());
     all->setText(runs == 2 ? tr("Run both and compare") : tr("Run all %1 and compare").arg(runs));
     all->setEnabled(starter_.mayBegin() && !series_.underWay());
-}
-
-bool Comparison::isOfPreset(const std::string& run) const {
-    const std::string own = document_.name().toStdString();
-    if (run == own || run.starts_with(own + " · ")) return true;
-    return variants_ && std::ranges::count(variants_->names, run) > 0;
 }
 
 }  // namespace rondo::ui

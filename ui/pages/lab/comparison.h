@@ -2,9 +2,8 @@
 
 #include <QObject>
 #include <QStringList>
-#include <string>
 
-#include "engine/results/speed_remedies.h"
+#include "engine/results/findings.h"
 #include "ui/pages/lab/run_series.h"
 #include "ui/run/settings/settings_document.h"
 
@@ -26,14 +25,13 @@ class Comparison final : public QObject {
     const Actions& actions() const { return actions_; }
     /// The runs that a preset compares, as PresetHint::sweep() has them.
     void setSweep(const QStringList& sweep);
-    /// Keeps the run that is shown, and runs it again with the remedy.
-    void runRemedy(const SpeedRemedy& remedy);
+    /// Keeps the run that is shown, and runs it again with the remedy. One for speed is then shown side by
+    /// side.
+    void runRemedy(const RunRemedy& remedy, Finding finding);
     /// Runs and keeps these variants of the form's settings. Invalid ones are left out, with a warning.
     void runSchedules(std::vector<RunSpec> runs);
     /// Call it when RunStarter::mayBegin() may have changed.
     void refresh();
-    /// Whether a run of this name was started from the preset in the form, with or without changed settings.
-    bool isOfPreset(const std::string& run) const;
 
   Q_SIGNALS:
     /// Runs for a comparison have been started. `target`: the accuracy at which all of them stop; 0: none.
@@ -63,7 +61,6 @@ class Comparison final : public QObject {
     /// A variant of another kind drops settings, so the next series starts from `base` again.
     struct Variants {
         RunSpec base, inForm;
-        std::vector<std::string> names;
     };
     std::optional<Variants> variants_;
     bool formFollows_ = false;              ///< the runs of the series under way

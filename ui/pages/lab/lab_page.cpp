@@ -5,12 +5,14 @@
 #include <QSplitter>
 #include <QTabBar>
 #include <algorithm>
+#include <utility>
 
 #include "ui/kit/cards.h"
 #include "ui/kit/tab_stops.h"
 #include "ui/pages/lab/view_switch.h"
 #include "ui/run/settings/setup_form.h"
 #include "ui/views/panels/metrics_card.h"
+#include "ui/views/timeline/scrubber.h"
 
 namespace rondo::ui {
 
@@ -51,6 +53,7 @@ LabPage::LabPage(const Parts& parts, Session& session)
         if (isVisible() && !hasRoomForRightColumn()) parts_.panels->feature(QStringLiteral("curves"));
     });
     connect(parts_.form, &SetupForm::rebuilt, this, &LabPage::rebuilt);
+    connect(parts_.form, &SetupForm::pageChanged, this, &LabPage::showCards);
 }
 
 void LabPage::makeCards() {
@@ -108,7 +111,6 @@ std::vector<QWidget*> LabPage::tabStops() const {
 
 void LabPage::themeChanged() {
     rightColumn_->setMinimumSize(theme().space(theme().sparse ? 64 : 80), 200);
-    strip_->setFixedHeight(hintRowHeight(theme()));
     showCards();
 }
 
@@ -185,6 +187,35 @@ void LabPage::resizeEvent(QResizeEvent*) {
     showCards();
 }
 
+void LabPage::showEvent(QShowEvent* /*event*/) {
+    Q_EMIT watchedChanged(!cover_);
+}
+
+void LabPage::hideEvent(QHideEvent* /*event*/) {
+    Q_EMIT watchedChanged(false);
+}
+
+void LabPage::setShowsOtherRun(bool on) {
+    if (std::exchange(showsOtherRun_, on) != on) showCards();
+}
+
+void LabPage::setFavoursCurves(bool on) {
+    favoursCurves_ = on;
+    showCards();
+}
+
+void LabPage::updateCompactness() {
+    const bool compact =
+        parts_.form->showsQuestion() && showsForm() && !substitute_.widget && !showsOtherRun_;
+    strip_->setFixedHeight(compact ? 2 * QFontMetrics(titleFont(theme())).lineSpacing() + theme().space(2)
+                                   : hintRowHeight(theme()));
+    if (std::exchange(compact_, compact) == compact) return;
+    parts_.panels->setCompact(compact);
+    parts_.scrubber->setCompact(compact);
+    switch_->setCompact(compact);
+    Q_EMIT compactChanged();
+}
+
 void LabPage::enlarge(std::optional<PanelPlace> place) {
     enlarged_ = place;
     showCards();
@@ -195,6 +226,7 @@ void LabPage::cover(QWidget* view) {
     showCards();
     if (view && stage_->indexOf(view) < 0) stage_->addWidget(view, 1);
     if (view) view->show();
+    Q_EMIT watchedChanged(isVisible() && !cover_);
     Q_EMIT rebuilt();
 }
 
@@ -220,6 +252,7 @@ void LabPage::showCards() {
     using enum PanelPlace;
     const bool curvesInCentre = parts_.panels->featured().place == Curves;
     const auto allows = [this](PanelPlace place) { return enlarged_.value_or(place) == place; };
+    updateCompactness();
     fillCards(curvesInCentre);
     strip_->setVisible(!cover_);
     rows_->setVisible(!cover_);
@@ -227,7 +260,8 @@ void LabPage::showCards() {
     centreCard_->setVisible(allows(curvesInCentre ? Curves : Picture));
     rightColumn_->setVisible(allows(curvesInCentre ? Picture : Curves) &&
                              (enlarged_ || hasRoomForRightColumn()));
-    metricsCard_->setVisible(!enlarged_ && metricsShown_.isChecked() && !substitute_.widget);
+    metricsCard_->setVisible(!enlarged_ && metricsShown_.isChecked() && !substitute_.widget &&
+                             !(compact_ && favoursCurves_));
     columns_->setVisible(enlarged_ != PanelPlace::Lower);
     bottomCard_->setVisible(allows(PanelPlace::Lower));
     sizeCards();

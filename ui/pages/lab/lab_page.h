@@ -15,13 +15,15 @@ class QVBoxLayout;
 namespace rondo::ui {
 
 class MetricsCard;
+class Scrubber;
 class SetupForm;
 class ViewSwitch;
 
 /// The Lab's cards: the form on the left; the main view, the curves and the metrics beside it; the tabs below
 /// them. Featured curves swap cards with the topology. Sizes depend only on the window, the theme and the
 /// user's dragging, never on a card's contents. The projector theme leaves out the form and the metrics, and
-/// a narrow Lab leaves out the right column. Thread: GUI only.
+/// a narrow Lab leaves out the right column. While the form shows an example's question, the other cards are
+/// compact. Thread: GUI only.
 class LabPage final : public Themed<QWidget> {
     Q_OBJECT
   public:
@@ -30,6 +32,7 @@ class LabPage final : public Themed<QWidget> {
         QWidget* hint;  ///< beside the switch of the main view
         MetricsCard* metrics;
         PanelTabs* panels;
+        Scrubber* scrubber;
     };
     LabPage(const Parts& parts, Session& session);
     /// Adds the entries that show or hide the form and the metrics.
@@ -42,6 +45,12 @@ class LabPage final : public Themed<QWidget> {
     const QAction& metricsAction() const { return metricsShown_; }
     bool showsForm() const { return formShown_.isChecked(); }
     void showForm(bool on) { formShown_.setChecked(on); }
+    /// True while an example's question is on the screen.
+    bool isCompact() const { return compact_; }
+    /// The Lab is never compact around a run that does not belong to the question.
+    void setShowsOtherRun(bool on);
+    /// Whether the metrics give way to the curves while the Lab is compact.
+    void setFavoursCurves(bool on);
     /// Shows the predictions, and the form and the metrics unless the theme leaves them out.
     void showUsualCards();
     /// Makes room for a question of the class. Predictions are hidden, as they would give the answers away.
@@ -68,11 +77,16 @@ class LabPage final : public Themed<QWidget> {
   Q_SIGNALS:
     /// tabStops() has changed.
     void rebuilt();
+    void compactChanged();
+    /// Whether the cards of a single run are on the screen.
+    void watchedChanged(bool watched);
 
   protected:
     void themeChanged() override;
     bool eventFilter(QObject* watched, QEvent* event) override;
     void resizeEvent(QResizeEvent* event) override;
+    void showEvent(QShowEvent* event) override;
+    void hideEvent(QHideEvent* event) override;
 
   private:
     /// The fractions of the width and the height that the right column and the bottom card take.
@@ -84,12 +98,13 @@ class LabPage final : public Themed<QWidget> {
     void watchDoubleClicks();
     void fillCards(bool curvesInCentre);
     void showCards();
+    void updateCompactness();
     void sizeCards();
     /// 0 while it is left out.
     int leftCardWidth() const;
     bool hasRoomForRightColumn() const;
     void onDragged();
-    Proportions& proportions() { return theme().sparse ? projected_ : usual_; }
+    Proportions& proportions() { return theme().sparse ? projected_ : compact_ ? question_ : usual_; }
 
     const Parts parts_;
     Session& session_;
@@ -98,11 +113,11 @@ class LabPage final : public Themed<QWidget> {
     QWidget *formCard_ = nullptr, *strip_ = nullptr, *centreCard_ = nullptr, *rightColumn_ = nullptr;
     QWidget *sideCard_ = nullptr, *metricsCard_ = nullptr, *bottomCard_ = nullptr;
     QSplitter *columns_ = nullptr, *rows_ = nullptr;
-    Proportions usual_{0.335, 0.34}, projected_{0.34, 0.33};
+    Proportions usual_{0.335, 0.34}, projected_{0.34, 0.33}, question_{0.335, 0.31};
     std::optional<PanelPlace> enlarged_;
     QWidget* cover_ = nullptr;
     FormSubstitute substitute_;
-    bool tallBottom_ = false;
+    bool tallBottom_ = false, compact_ = false, favoursCurves_ = false, showsOtherRun_ = false;
     QAction formShown_, metricsShown_;
 };
 

@@ -134,18 +134,18 @@ void OutsideLab::start(bool besidePrevious) {
         return parts_.messages.offer(tr("A recording cannot run. Open its script or trace instead."),
                                      tr("Show my settings"), [this] { leave(); });
     if (job_->running()) return;
-    const QString name = QFileInfo(path_).fileName();
+    const QString name = QFileInfo(path_).fileName(), stem = QFileInfo(path_).baseName();
     previous_ = besidePrevious ? parts_.controller.recordingFile() : QString();
     estimating_ = false;
-    if (!traces_.isEmpty()) return startJob(tr("Opening %1").arg(name), name, QStringList{"trace"} + traces_);
+    if (!traces_.isEmpty()) return startJob(tr("Opening %1").arg(name), stem, QStringList{"trace"} + traces_);
     if (const QString problem = card_->form().problem(); !problem.isEmpty()) {
         card_->showForm();
         return parts_.messages.show(Severity::Error, problem);
     }
     fingerprint_ = fingerprintOf(path_);
     if (const QString exercise = exerciseOfScript(path_); !exercise.isEmpty())
-        return startJob(tr("Checking %1").arg(name), name, {"exercise", "check", exercise, path_});
-    startJob(tr("Running %1").arg(name), name, QStringList{"launch", path_} + card_->form().launchOptions());
+        return startJob(tr("Checking %1").arg(name), stem, {"exercise", "check", exercise, path_});
+    startJob(tr("Running %1").arg(name), stem, QStringList{"launch", path_} + card_->form().launchOptions());
 }
 
 void OutsideLab::showWhatIf(const WhatIfEstimate& estimate) {

@@ -53,8 +53,9 @@ struct Panel {
     std::function<QSize(const QWidget& mirrored)> pictureSize;  ///< the copy's minimum size
     std::function<Sheet()> sheet;                               ///< its data, for a spreadsheet
     std::function<void(const QString& name)> showSection = {};
-    bool needsRun = false;      ///< it is empty without one
-    bool showsOutside = false;  ///< it needs no model, so it can show a script or trace
+    std::function<void(bool on)> setCompact = {};  ///< leaves out what an example's question does not need
+    bool needsRun = false;                         ///< it is empty without one
+    bool showsOutside = false;                     ///< it needs no model, so it can show a script or trace
 };
 
 /// The name of the panel that has this name, or a section of this name.
@@ -79,6 +80,8 @@ Panel panel(const char* name, const QString& tab, PanelPlace place, Focus& focus
         made.setPaused = [widget](bool on) { widget->setPaused(on); };
     if constexpr (requires { widget->setShowsPredictions(true); })
         made.setShowsPredictions = [widget](bool on) { widget->setShowsPredictions(on); };
+    if constexpr (requires { widget->setCompact(true); })
+        made.setCompact = [widget](bool on) { widget->setCompact(on); };
     if constexpr (requires { widget->pictureSize(); })
         made.pictureSize = [](const QWidget& mirrored) {
             return static_cast<const Widget&>(mirrored).pictureSize();

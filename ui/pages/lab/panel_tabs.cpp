@@ -14,7 +14,7 @@ namespace rondo::ui {
 
 namespace {
 
-constexpr int kMaxLowerTabs = 7, kMaxProjectorTabs = 3;
+constexpr int kMaxLowerTabs = 7, kMaxCompactTabs = 3;
 
 /// The panels behind Ctrl+1 to Ctrl+9, Ctrl+0 and then the same digits with Shift. Users rely on this order.
 /// Ctrl+3 belongs to the scrubber.
@@ -61,9 +61,27 @@ PanelTabs::PanelTabs(std::vector<Panel> table, const SettingsDocument& document,
                     Q_EMIT featureChanged();
             });
     forwardSettings();
-    onThemeChange(*lower_, this, [this] {
-        lower_->setMaxTabs(themeOf(*lower_).sparse ? kMaxProjectorTabs : kMaxLowerTabs);
-    });
+    onThemeChange(*lower_, this, [this] { forwardCompactness(); });
+}
+
+void PanelTabs::setCompact(bool on) {
+    if (std::exchange(compact_, on) == on) return;
+    forwardCompactness();
+    chooseTabs();
+}
+
+void PanelTabs::setSubject(const QStringList& names) {
+    subject_.clear();
+    for (const QString& name : names) subject_ << panelNameFor(name);
+    chooseTabs();
+}
+
+/// Featured curves have room for their controls.
+void PanelTabs::forwardCompactness() {
+    lower_->setMaxTabs(compact_ || themeOf(*lower_).sparse ? kMaxCompactTabs : kMaxLowerTabs);
+    for (const Panel& panel : table_)
+        if (panel.setCompact)
+            panel.setCompact(compact_ && (panel.place == PanelPlace::Picture || &panel != featured_));
 }
 
 const Panel* PanelTabs::find(const QString& name) const {
@@ -163,6 +181,13 @@ void PanelTabs::chooseTabs() {
     std::stable_partition(pages.begin(), pages.end(), [this](const QWidget* page) {
         return page == lower_->widget(0) || wanted_.contains(page->property("view").toString());
     });
+    if (compact_) {
+        const QStringList first = QStringList{"timeline", "compare"} + subject_;
+        std::ranges::stable_sort(pages, {}, [&first](const QWidget* page) {
+            const qsizetype place = first.indexOf(page->property("view").toString());
+            return place < 0 ? first.size() : place;
+        });
+    }
     lower_->offer(pages);
 }
 
@@ -189,6 +214,7 @@ void PanelTabs::setFeatured(const Panel& panel) {
         centre_->setCurrentIndex(centre_->addWidget(panel.widget));
     }
     if (panel.place != PanelPlace::Picture) alternative_ = &panel;
+    forwardCompactness();
     Q_EMIT featureChanged();
     // Under a style sheet, a widget that gets another parent falls back to an earlier palette.
     for (const Panel& moved : table_)
@@ -204,6 +230,7 @@ void PanelTabs::feature(const QString& name) {
 
 void PanelTabs::reset() {
     alternative_ = nullptr;
+    subject_.clear();
     wanted_.clear();
     feature({});
     lower_->bringToFront(lower_->widget(0));

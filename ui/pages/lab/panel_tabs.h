@@ -35,6 +35,10 @@ class PanelTabs final : public QObject {
     void showServing(bool on);
     /// Whether panels show what is predicted for a run that has not started.
     void setShowsPredictions(bool on);
+    /// Leaves three tabs and fewer controls, for an example's question.
+    void setCompact(bool on);
+    /// The panels that the open example is about. When compact, the first of them gets the third tab.
+    void setSubject(const QStringList& names);
     /// Brings panels to the front. Within a card, the first name wins.
     void show(const QStringList& names);
 
@@ -72,6 +76,7 @@ class PanelTabs final : public QObject {
     bool concernsRun(const Panel& panel) const;
     void forwardSettings();
     void forwardState();
+    void forwardCompactness();
     void chooseTabs();
     void grantAttention();
     void toFront(const QString& name);
@@ -86,6 +91,8 @@ class PanelTabs final : public QObject {
     LowerTabs* lower_;
     const Panel* featured_;
     const Panel* alternative_ = nullptr;
+    bool compact_ = false;
+    QStringList subject_;
     QStringList wanted_;                    ///< the names of the last show(), whose tabs go first
     std::vector<const Panel*> concerning_;  ///< the panels that concerned the run at the last change
     const Panel* attended_ = nullptr;       ///< the panel that asks for attention

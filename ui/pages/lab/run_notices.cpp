@@ -1,7 +1,9 @@
 #include "ui/pages/lab/run_notices.h"
 
 #include <algorithm>
+#include <utility>
 
+#include "engine/results/memory_remedies.h"
 #include "ui/kit/number_text.h"
 #include "ui/run/settings/setting_labels.h"
 #include "ui/views/panels/message_bar.h"
@@ -16,6 +18,7 @@ RunNotices::RunNotices(const RunStore& store, const RunController& controller, M
 
 void RunNotices::onStore(const RunStore::Changes& changes) {
     if (changes.reset) noticesShown_ = worldsShown_ = 0;
+    if (changes.reset && !std::exchange(warnings_, {}).isEmpty()) Q_EMIT warningsChanged({});
     if (quiet_()) {
         noticesShown_ = store_.notices().size();
         worldsShown_ = store_.worlds().size();
@@ -37,15 +40,22 @@ void RunNotices::showWhyStopped() {
 }
 
 void RunNotices::showNotices() {
+    constexpr int kMaxWarningsInCard = 2;
     const bool replay = controller_.source() == RunController::Source::Replay;
     const auto& notices = store_.notices();
     noticesShown_ = std::min(noticesShown_, notices.size());
     for (; noticesShown_ < notices.size(); ++noticesShown_) {
         const Notice& notice = notices[noticesShown_];
         const bool information = notice.kind == Notice::Kind::Information;
-        if (replay && information) continue;
+        const bool inVerdict =
+            notice.kind == Notice::Kind::Divergence || notice.text.starts_with(kMemoryWarningLead);
+        if ((replay && information) || (besideVerdict_ && inVerdict)) continue;
         const QString text = runWarningText(notice.text, store_.spec());
-        if (!text.isEmpty()) messages_.show(information ? Severity::Information : Severity::Warning, text);
+        if (text.isEmpty()) continue;
+        if (besideVerdict_ && !information && warnings_.size() < kMaxWarningsInCard)
+            Q_EMIT warningsChanged(warnings_ << text);
+        else
+            messages_.show(information ? Severity::Information : Severity::Warning, text);
     }
 }
 

@@ -29,6 +29,12 @@ RunPair::RunPair(LabPage& lab, const KeptRuns& kept, const RecordingsFolder& fol
                  MessageBar& messages)
     : QObject(&lab), lab_(lab), kept_(kept), folder_(folder), focus_(focus), messages_(messages) {}
 
+void RunPair::yieldTo(const RunStore& store) {
+    connect(&store, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
+        if (changes.reset) close();
+    });
+}
+
 SideBySide& RunPair::open() {
     if (!view_) {
         view_ = new SideBySide(focus_);
@@ -56,7 +62,7 @@ void RunPair::showFiles(const QString& a, const QString& b) {
 }
 
 void RunPair::showKept(int a, int b) {
-    const auto& entries = kept_.entries();
+    const auto& entries = kept_.listed();
     const auto first = std::ranges::find(entries, a, &KeptRuns::Entry::id),
                second = std::ranges::find(entries, b, &KeptRuns::Entry::id);
     if (first == entries.end() || second == entries.end()) return;

@@ -11,6 +11,7 @@ class KeptRuns;
 class LabPage;
 class MessageBar;
 class RecordingsFolder;
+class RunStore;
 class SideBySide;
 
 /// Shows two recorded runs side by side in the Lab. Thread: GUI only.
@@ -19,6 +20,8 @@ class RunPair final : public QObject {
   public:
     RunPair(LabPage& lab, const KeptRuns& kept, const RecordingsFolder& folder, const Focus& focus,
             MessageBar& messages);
+    /// Closes the pair when the store gets another run.
+    void yieldTo(const RunStore& store);
     void showFiles(const QString& a, const QString& b);
     /// Looks for the recordings of two kept runs, which are given by their IDs.
     void showKept(int a, int b);

@@ -26,6 +26,8 @@ class RunStarter final : public QObject {
     void run();
     /// The same without asking for a table's label: for scripts, and from a checkpoint, which has its label.
     void runAsSet(const QString& checkpoint = {});
+    /// The same without any question, for a change of settings that are known to be valid.
+    void runAtOnce() { launch({}); }
     /// One step of the run or recording that is shown. Without a run, starts one, which pauses after its
     /// first step.
     void step();

@@ -65,6 +65,9 @@ ViewPicture::ViewPicture(const Panel& panel, const Focus& focus, PictureUse use,
       }()),
       title_(std::move(title)) {
     focus_.mirror(focus);
+    // A replay is at an arbitrary instant, so the picture summarises the run unless the user has paused it.
+    if (const auto playhead = focus.playhead(); playhead && playhead->mode == Playhead::Mode::Replay)
+        focus_.setPlayhead({});
     stage_.setAttribute(Qt::WA_DontShowOnScreen);
     stage_.setAttribute(Qt::WA_QuitOnClose, false);
     stage_.setPalette(paletteOf(paper_.theme));

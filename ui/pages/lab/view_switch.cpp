@@ -35,12 +35,23 @@ ViewSwitch::ViewSwitch(PanelTabs& panels, QWidget* parent)
     refresh();
 }
 
+void ViewSwitch::setCompact(bool on) {
+    compact_ = on;
+    refresh();
+}
+
 void ViewSwitch::themeChanged() {
     others_->setIcon(icon(QStringLiteral("down"), theme().mutedText));
     others_->setIconSize(QSize(theme().space(4), theme().space(4)));
 }
 
 void ViewSwitch::refresh() {
+    const bool menuOnly = compact_ && panels_.featured().place == PanelPlace::Picture &&
+                          panels_.alternative().place == PanelPlace::Curves;
+    restyle(*others_, "named", menuOnly);
+    others_->setText(menuOnly ? tr("View") : QString());
+    others_->setToolButtonStyle(menuOnly ? Qt::ToolButtonTextBesideIcon : Qt::ToolButtonIconOnly);
+    choice_->setVisible(!menuOnly);
     const QString title = panelTitle(panels_.alternative());
     choice_->option(1).setText(title);
     choice_->option(1).setAccessibleName(tr("Main view: %1").arg(title));

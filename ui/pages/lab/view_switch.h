@@ -17,6 +17,8 @@ class ViewSwitch final : public Themed<QWidget> {
     Q_OBJECT
   public:
     explicit ViewSwitch(PanelTabs& panels, QWidget* parent = nullptr);
+    /// Leaves only the menu, unless another view than the topology or the curves has been chosen.
+    void setCompact(bool on);
 
   private:
     void themeChanged() override;
@@ -26,6 +28,7 @@ class ViewSwitch final : public Themed<QWidget> {
     PanelTabs& panels_;
     SegmentedControl* choice_;
     QToolButton* others_;
+    bool compact_ = false;
 };
 
 }  // namespace rondo::ui

@@ -7,6 +7,7 @@
 #include <QScopedValueRollback>
 #include <QSlider>
 #include <cmath>
+#include <utility>
 
 #include "ui/kit/controls.h"
 #include "ui/kit/segmented_control.h"
@@ -77,6 +78,7 @@ PlanEditor* PlanEditor::slider(PlannerDocument& document, const char* flag, int 
         if (!line->isModified()) return;
         editor->document_.type(editor->field_, line->text());
         editor->document_.endGesture();
+        editor->showValue_();
     });
     connect(slider, &ValueSlider::edited, editor,
             [editor](double value) { editor->document_.change(editor->field_, value); });
@@ -152,6 +154,7 @@ void PlanEditor::addBesideLabel(QWidget* control) {
 void PlanEditor::type(const QString& text) {
     const QScopedValueRollback keepsText(typing_, true);
     document_.type(field_, text);
+    lastText_ = shownText();
 }
 
 void PlanEditor::choose(PlanValue value) {
@@ -173,7 +176,10 @@ void PlanEditor::themeChanged() {
 }
 
 bool PlanEditor::present(const Problems& problems) {
-    if (!typing_) showValue_();
+    // Results arrive while the user types, so a field is rewritten only if something else has changed its
+    // value.
+    const bool changed = std::exchange(lastText_, shownText()) != shownText();
+    if (!typing_ && (changed || !input_)) showValue_();
     QStringList sentences;
     for (const Problem& problem : problems)
         if (problem.where == field_.label.toStdString()) sentences << planSentence(problem.what);

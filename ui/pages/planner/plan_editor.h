@@ -49,6 +49,7 @@ class PlanEditor final : public Themed<QWidget> {
     QWidget* sized_ = nullptr;  ///< has the same width in all editors
     std::function<void()> showValue_;
     bool typing_ = false;
+    std::optional<QString> lastText_;  ///< shownText() at the latest present()
 };
 
 }  // namespace rondo::ui

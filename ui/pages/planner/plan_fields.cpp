@@ -1,5 +1,6 @@
 #include "ui/pages/planner/plan_fields.h"
 
+#include <QRegularExpression>
 #include <algorithm>
 #include <cmath>
 #include <vector>
@@ -261,6 +262,9 @@ Result<PlanValue> PlanField::parse(const QString& typed) const {
     QString text = typed.trimmed();
     if (optional && tr("Auto").startsWith(text, Qt::CaseInsensitive)) return PlanValue();
     if (text.endsWith(unit)) text = text.chopped(unit.size()).trimmed();
+    static const QRegularExpression currency(
+        QStringLiteral(R"(^([A-Z]{0,2}\p{Sc}|[A-Z]{3})\s*|\s*(\p{Sc}|[A-Z]{3})$)"));
+    if (flag == u"price") text.remove(currency);
     const bool whole = kind != Kind::Real;
     const bool tokens = flag == u"tokens";
     const TypedNumber number =

@@ -37,7 +37,7 @@ constexpr std::pair<std::string_view, Section> kFormGroups[]{{"name", Section::A
                                                              {"faults", Section::Faults},
                                                              {"attack", Section::Faults},
                                                              {"defence", Section::Faults},
-                                                             {"privacy", Section::Faults}};
+                                                             {"privacy", Section::Privacy}};
 
 /// All parts joined, then without the last, and so on.
 QStringList shorterAndShorter(QStringList parts) {
@@ -119,22 +119,18 @@ QStringList faultsSummary(const RunSpec& spec, bool hideAttack) {
     if (spec.faults.size() > 1) parts << tr("%1 faults").arg(spec.faults.size());
     if (spec.attack.index() != 0 && !hideAttack) parts << optionLabel("attack.kind", nameOf(spec.attack));
     if (spec.defence.index() != 0) parts << optionLabel("defence.kind", nameOf(spec.defence));
-    if (spec.privacy.index() != 0) parts << optionLabel("privacy.kind", nameOf(spec.privacy));
     if (parts.isEmpty()) return {hideAttack && sendsUpdates(spec) ? tr("Hidden") : tr("None")};
     QStringList wordings{parts.join(QStringLiteral(" · "))};
     if (parts.size() > 1) wordings << tr("%1 +%2").arg(parts.front()).arg(parts.size() - 1);
-    if (parts.size() == 1 && spec.privacy.index() != 0)
-        wordings << (std::holds_alternative<DifferentialPrivacySpec>(spec.privacy) ? tr("Privacy (DP)")
-                                                                                   : tr("SecAgg"));
     return wordings << tr("%1 active").arg(parts.size());
 }
 
 }  // namespace
 
 QString sectionTitle(Section section) {
-    constexpr const char* kTitles[kSectionCount]{"Strategy",        "Cluster",     "Data",
-                                                 "Model",           "Optimiser",   "Compression",
-                                                 "Faults, attacks", "All settings"};
+    constexpr const char* kTitles[kSectionCount]{"Strategy",        "Cluster",   "Data",
+                                                 "Model",           "Optimiser", "Compression",
+                                                 "Faults, attacks", "Privacy",   "All settings"};
     return tr(kTitles[static_cast<std::size_t>(section)]);
 }
 
@@ -164,6 +160,8 @@ QStringList sectionSummary(Section section, const ResolvedRun& run, bool hideAtt
             return compressionSummary(spec);
         case Section::Faults:
             return faultsSummary(spec, hideAttack);
+        case Section::Privacy:
+            return {optionLabel("privacy.kind", nameOf(spec.privacy))};
         default:
             return {};
     }

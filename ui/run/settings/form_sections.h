@@ -8,7 +8,7 @@
 namespace rondo::ui {
 
 /// The pages behind the form's front page. All lists every setting, and is the only page for name and seed.
-enum class Section { Strategy, Cluster, Data, Model, Optimiser, Compression, Faults, All };
+enum class Section { Strategy, Cluster, Data, Model, Optimiser, Compression, Faults, Privacy, All };
 inline constexpr std::size_t kSectionCount = static_cast<std::size_t>(Section::All) + 1;
 
 QString sectionTitle(Section section);

@@ -19,6 +19,7 @@ FrontPage::FrontPage(SettingsDocument& document, QWidget* parent)
       upper_(new QVBoxLayout),
       tiles_(new StrategyTiles(this)),
       caption_(styledLabel({}, TextStyle::Caption, this)),
+      question_(styledButton(tr("‹ Question"), ButtonStyle::Link, this)),
       overrides_(new OverridesLine(this)) {
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins(0, 0, 0, 0);
@@ -31,12 +32,16 @@ FrontPage::FrontPage(SettingsDocument& document, QWidget* parent)
     clusterArea_ = addControlArea();
     caption_->setWordWrap(true);
     for (const Section section : {Section::Data, Section::Model, Section::Optimiser, Section::Compression,
-                                  Section::Faults, Section::All}) {
+                                  Section::Faults, Section::Privacy, Section::All}) {
         auto* row = rows_[section] = new SummaryRow(sectionTitle(section), this);
         column->addWidget(row, 1);
         connect(row, &SummaryRow::clicked, this, [this, section] { Q_EMIT sectionChosen(section); });
     }
     column->addStretch();
+    question_->setAccessibleName(tr("Back to the example's question"));
+    question_->setFocusPolicy(Qt::TabFocus);
+    question_->hide();
+    connect(question_, &QPushButton::clicked, this, &FrontPage::questionWanted);
     connect(tiles_, &StrategyTiles::chosen, &document, &SettingsDocument::chooseStrategy);
     connect(&overrides_->resetButton(), &QPushButton::clicked, &document,
             [&document] { document.change("cluster.overrides", boost::json::array(), false); });
@@ -53,8 +58,13 @@ void FrontPage::addHeading(Section section) {
     connect(link, &QPushButton::clicked, this, [this, section] { Q_EMIT sectionChosen(section); });
     auto* line = new QHBoxLayout;
     line->addWidget(styledLabel(sectionTitle(section), TextStyle::Section, this), 1);
+    if (section == Section::Strategy) line->addWidget(question_);
     line->addWidget(link);
     upper_->addLayout(line);
+}
+
+void FrontPage::offerQuestion(bool on) {
+    question_->setVisible(on);
 }
 
 QVBoxLayout* FrontPage::addControlArea() {
@@ -167,6 +177,7 @@ std::vector<QWidget*> FrontPage::tabOrder() const {
                 std::ranges::copy(one->tabOrder(), std::back_inserter(order));
     };
     order.insert(order.begin(), links_.at(Section::Strategy));
+    if (!question_->isHidden()) order.insert(order.begin(), question_);
     addControlsOf(strategyArea_);
     order.push_back(links_.at(Section::Cluster));
     addControlsOf(clusterArea_);

@@ -27,11 +27,14 @@ class FrontPage final : public FormPage {
     std::vector<QWidget*> tabOrder() const override;
     /// From the next present() on, highlights the way to a section.
     void suggest(std::optional<Section> section) { suggested_ = section; }
+    /// Whether a link leads back to the question of an example.
+    void offerQuestion(bool on);
     /// The row or link that opens a section.
     QWidget& entryTo(Section section) const;
 
   Q_SIGNALS:
     void sweepWanted(const rondo::ui::SweepAxis& axis);
+    void questionWanted();
     void sectionChosen(rondo::ui::Section section);
 
   private:
@@ -46,6 +49,7 @@ class FrontPage final : public FormPage {
     QVBoxLayout *upper_, *strategyArea_, *clusterArea_;
     StrategyTiles* tiles_;
     QLabel* caption_;
+    QPushButton* question_;
     OverridesLine* overrides_;
     std::map<Section, QPushButton*> links_;
     std::map<Section, SummaryRow*> rows_;

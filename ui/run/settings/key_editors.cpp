@@ -2,6 +2,7 @@
 
 #include <QAbstractButton>
 #include <QCheckBox>
+#include <QComboBox>
 #include <QHBoxLayout>
 #include <QLineEdit>
 #include <QSlider>
@@ -10,6 +11,7 @@
 #include <cmath>
 #include <utility>
 
+#include "engine/base/plain_number.h"
 #include "engine/base/typed_input.h"
 #include "engine/settings/spec/spec_visitor.h"
 #include "ui/kit/controls.h"
@@ -121,6 +123,28 @@ SweepAxis sweepAxisOf(const FormRow& row, const QString& label) {
     return axis;
 }
 
+/// Stops at the given values. Any other within the setting's limits can be typed.
+ValueSlider::Scale exampleScale(const FormRow& row, const ExampleControl& control) {
+    const auto parse = [row](const QString& text) -> std::optional<double> {
+        const TypedNumber number = typedNumber(text.toStdString(), false);
+        const bool valid = number.sure() && number.value() >= row.low && number.value() <= row.high;
+        return valid ? std::optional(number.value()) : std::nullopt;
+    };
+    ValueSlider::Scale scale{{},
+                             [](double value) { return QString::fromStdString(plainNumber(value)); },
+                             parse,
+                             tr("Enter a number: %1.").arg(QString::fromStdString(row.allowed))};
+    if (row.editor == FormRow::Editor::Integer) scale = countScale(row, {});
+    if (row.unit == "Gbit/s") scale = ValueSlider::Scale::bandwidth();
+    if (row.unit == "µs") scale = ValueSlider::Scale::latency();
+    if (row.path.ends_with(".speed")) scale = ValueSlider::Scale::speed();
+    if (row.path.ends_with(".fraction") || row.path.ends_with(".density")) scale = clientFractionScale();
+    if (row.path == "requests.per_second") scale = requestRateScale();
+    scale.stops.clear();
+    for (const boost::json::value& value : control.values) scale.stops.push_back(value.to_number<double>());
+    return scale;
+}
+
 class SweepButton final : public Themed<QToolButton> {
   public:
     SweepButton(SettingEditor& editor, const SweepAxis& axis) : Themed(&editor) {
@@ -141,11 +165,12 @@ class SweepButton final : public Themed<QToolButton> {
 
 class SliderEditor final : public SettingEditor {
   public:
-    SliderEditor(const FormRow& row, const QString& label, QWidget* parent)
+    SliderEditor(const FormRow& row, const ValueSlider::Scale& scale, const SweepAxis& axis, QWidget* parent)
         : SettingEditor(row, Bare{}, parent),
-          slider_(new ValueSlider(label, keySliderScale(row, label), this)),
-          sweep_(new SweepButton(*this, sweepAxisOf(row, label))) {
+          slider_(new ValueSlider(axis.label, scale, this)),
+          sweep_(new SweepButton(*this, axis)) {
         slider_->addButton(sweep_);
+        if (row.path.starts_with("faults")) sweep_->hide();  // a sweep leaves out faults
         rowWithoutMargins(this)->addWidget(slider_);
         slider_->setFocusProxy(
             nullptr);  // a proxy would be another Tab stop once the form orders its children
@@ -275,6 +300,59 @@ class DropDownEditor final : public SettingEditor {
     }
 };
 
+/// The alternatives of an example below their label: segments if they fit into the card, or else a drop-down.
+class AlternativesEditor final : public SettingEditor {
+  public:
+    AlternativesEditor(const FormRow& row, const ExampleControl& control, QWidget* parent)
+        : SettingEditor(row, Bare{}, parent), values_(control.values) {
+        constexpr int kMaxLetters = 33;
+        QStringList names = control.names;
+        for (auto i = static_cast<std::size_t>(names.size()); i < values_.size(); ++i)
+            names << valueLabel(row, values_[i]);
+        auto* column = new QVBoxLayout(this);
+        column->setContentsMargins({});
+        column->setSpacing(4);
+        column->addWidget(styledLabel(control.label, TextStyle::Body, this));
+        const auto choose = [this](int index) {
+            Q_EMIT edited(path(), values_.at(static_cast<std::size_t>(index)), false);
+        };
+        if (std::ranges::max(names, {}, &QString::size).size() * names.size() <= kMaxLetters) {
+            column->addWidget(segments_ = new SegmentedControl(control.label, names, this));
+            connect(segments_, &SegmentedControl::chosen, this, choose);
+            return;
+        }
+        column->addWidget(list_ = new QComboBox(this));
+        list_->addItems(names);
+        list_->setAccessibleName(control.label);
+        list_->setSizeAdjustPolicy(QComboBox::AdjustToMinimumContentsLengthWithIcon);
+        list_->setFocusPolicy(Qt::StrongFocus);
+        list_->installEventFilter(new WheelGuard(list_));
+        connect(list_, &QComboBox::activated, this, choose);
+    }
+    QWidget* field() const override {
+        if (list_) return list_;
+        return &segments_->option(std::max(0, segments_->current()));
+    }
+    std::vector<QWidget*> tabOrder() const override { return {field()}; }
+
+  private:
+    void showValue(const ShownRow& shown) override {
+        const auto* const found = std::ranges::find(values_, fieldText(shown.row.value), fieldText);
+        const int index = found == values_.end() ? -1 : static_cast<int>(found - values_.begin());
+        if (list_) {
+            list_->setPlaceholderText(valueLabel(shown.row, shown.row.value));
+            return list_->setCurrentIndex(index);
+        }
+        segments_->setCurrent(index);
+        for (int i = 0; i < std::ssize(values_); ++i)
+            segments_->option(i).setFocusPolicy(&segments_->option(i) == field() ? Qt::StrongFocus
+                                                                                 : Qt::ClickFocus);
+    }
+    const boost::json::array values_;
+    SegmentedControl* segments_ = nullptr;
+    QComboBox* list_ = nullptr;
+};
+
 }  // namespace
 
 std::vector<KeyControl> keyControlsOf(const RunSpec& spec) {
@@ -357,11 +435,22 @@ QString strategyCaption(Strategy strategy) {
     }
 }
 
+SettingEditor* makeExampleEditor(const FormRow& row, const ExampleControl& control, QWidget* parent) {
+    constexpr std::size_t kMinStops = 4;
+    if (row.editor == FormRow::Editor::Boolean) return new CheckEditor(row, control.label, parent);
+    if (control.values.empty()) return new SettingEditor(row, parent);
+    if (control.values.size() < kMinStops || !control.values.front().is_number() || !control.names.isEmpty())
+        return new AlternativesEditor(row, control, parent);
+    const ValueSlider::Scale scale = exampleScale(row, control);
+    return new SliderEditor(row, scale, {row.path, control.label, scale.stops, scale.format}, parent);
+}
+
 SettingEditor* makeKeyEditor(const FormRow& row, const QString& label, QWidget* parent) {
     constexpr std::size_t kMaxSegments = 3;
     if (row.editor == FormRow::Editor::Boolean) return new CheckEditor(row, label, parent);
     std::vector<OptionSegment> segments = segmentsOf(row);
-    if (segments.empty()) return new SliderEditor(row, label, parent);
+    if (segments.empty())
+        return new SliderEditor(row, keySliderScale(row, label), sweepAxisOf(row, label), parent);
     if ((segments.size() > kMaxSegments && !row.choices.empty()) || row.path == "cluster.gpu.kind")
         return new DropDownEditor(row, label, parent);
     return new SegmentEditor(row, std::move(segments), label, parent);

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "ui/run/settings/presets.h"
 #include "ui/run/settings/setting_editor.h"
 #include "ui/run/settings/strategies.h"
 
@@ -23,5 +24,8 @@ QString strategyCaption(Strategy strategy);
 
 /// A compact editor of constant height: a slider, a check box, segments for a short choice, or a drop-down.
 SettingEditor* makeKeyEditor(const FormRow& row, const QString& label, QWidget* parent);
+
+/// The same editors for the alternatives of an example's control, with the label above a choice.
+SettingEditor* makeExampleEditor(const FormRow& row, const ExampleControl& control, QWidget* parent);
 
 }  // namespace rondo::ui

@@ -7,12 +7,25 @@
 #include <QJsonObject>
 #include <QMap>
 #include <QSet>
+#include <boost/json/parse.hpp>
 
 #include "engine/shared_cluster/jobs_examples.h"
 
 namespace rondo::ui {
 
 namespace {
+
+std::vector<ExampleControl> controlsFrom(const QJsonArray& entries) {
+    std::vector<ExampleControl> controls;
+    for (const auto& entry : entries) {
+        const QJsonObject control = entry.toObject();
+        const QByteArray values = QJsonDocument(control[u"values"].toArray()).toJson();
+        controls.push_back({control[u"path"].toString().toStdString(), control[u"label"].toString(),
+                            boost::json::parse(values.toStdString()).as_array(),
+                            control[u"names"].toVariant().toStringList()});
+    }
+    return controls;
+}
 
 Preset presetFrom(const QJsonObject& entry, const QString& file) {
     const auto text = [&](const char* key) { return entry[QLatin1String(key)].toString(); };
@@ -29,7 +42,10 @@ Preset presetFrom(const QJsonObject& entry, const QString& file) {
             .keywords = list("keywords"),
             .featured = entry[QLatin1String("featured")].toInt(),
             .feature = text("feature"),
-            .speed = entry[QLatin1String("speed")].toDouble()};
+            .speed = entry[QLatin1String("speed")].toDouble(),
+            .question = text("question"),
+            .controls = controlsFrom(entry[u"controls"].toArray()),
+            .lesson = text("lesson")};
 }
 
 }  // namespace

@@ -2,9 +2,19 @@
 
 #include <QString>
 #include <QStringList>
+#include <boost/json/array.hpp>
+#include <string>
 #include <vector>
 
 namespace rondo::ui {
+
+/// A setting that answers an example's question.
+struct ExampleControl {
+    std::string path;
+    QString label = {};              ///< empty for the form's label
+    boost::json::array values = {};  ///< the alternatives; empty for a path, which takes any value
+    QStringList names = {};          ///< of the alternatives; empty for the form's names
+};
 
 /// An example: a settings file and its entry in presets.json.
 struct Preset {
@@ -19,6 +29,9 @@ struct Preset {
     int featured = 0;           ///< its place among the featured examples, from 1; 0 if it is not featured
     QString feature = {};       ///< the panel that makes its point and is shown large; empty for the topology
     double speed = 0;           ///< simulated seconds per second to watch it at; 0 is as fast as possible
+    QString question = {};
+    std::vector<ExampleControl> controls = {};
+    QString lesson = {};  ///< the name of the lesson that explains it; may be empty
 };
 
 /// The topic of the examples that are shared clusters. Their files are jobs files.

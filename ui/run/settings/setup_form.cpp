@@ -13,6 +13,7 @@
 #include "ui/run/settings/front_page.h"
 #include "ui/run/settings/layer_list.h"
 #include "ui/run/settings/page_header.h"
+#include "ui/run/settings/question_page.h"
 #include "ui/run/settings/setting_labels.h"
 #include "ui/run/settings/settings_page.h"
 
@@ -48,6 +49,8 @@ SetupForm::SetupForm(SettingsDocument& document, QWidget* parent)
     auto* column = new QVBoxLayout(stack);
     column->setContentsMargins(0, 0, 0, 0);
     column->addWidget(front_ = new FrontPage(document, stack));
+    column->addWidget(question_ = new QuestionPage(document, stack));
+    question_->hide();
     setWidget(stack);
     header_->hide();
     auto* parking = new QWidget(this);  // until their pages are built
@@ -58,6 +61,9 @@ SetupForm::SetupForm(SettingsDocument& document, QWidget* parent)
 
     connect(front_, &FrontPage::sweepWanted, this, &SetupForm::sweepWanted);
     connect(front_, &FrontPage::sectionChosen, this, &SetupForm::enter);
+    connect(front_, &FrontPage::questionWanted, this, [this] { showQuestion(true); });
+    connect(question_, &QuestionPage::sweepWanted, this, &SetupForm::sweepWanted);
+    connect(question_, &QuestionPage::allSettingsWanted, this, [this] { showQuestion(false); });
     connect(&header_->backButton(), &QToolButton::clicked, this, &SetupForm::goBack);
     connect(&header_->searchField(), &QLineEdit::textChanged, this, &SetupForm::search);
     connect(&document_, &SettingsDocument::changed, this, [this] { markFailure({}, {}); });
@@ -124,6 +130,7 @@ SettingsPage* SetupForm::makePage(Section section) {
 
 FormPage& SetupForm::page(std::optional<Section> section) {
     FormPage* wanted = front_;
+    if (asksQuestion_) wanted = question_;
     if (section) {
         SettingsPage*& built = pages_[static_cast<std::size_t>(*section)];
         if (!built) built = makePage(*section);
@@ -150,16 +157,38 @@ SettingEditor* SetupForm::editor(const std::string& path) {
     return shown ? page(homeOf(*shown)).editor(path) : nullptr;
 }
 
+void SetupForm::setExample(const Preset& example) {
+    hasQuestion_ = !example.question.isEmpty();
+    if (hasQuestion_) question_->setExample(example);
+    front_->offerQuestion(hasQuestion_);
+    upToDate_.clear();
+    turnTo(hasQuestion_ ? std::nullopt : section_, hasQuestion_);
+    updateTabOrder();
+}
+
+void SetupForm::showQuestion(bool on) {
+    turnTo({}, on && hasQuestion_);
+}
+
 void SetupForm::openSection(std::optional<Section> section) {
-    if (section == section_) return;
+    turnTo(section, asksQuestion_);
+}
+
+void SetupForm::turnTo(std::optional<Section> section, bool asksQuestion) {
+    FormPage& previous = page(section_);
+    asksQuestion_ = asksQuestion;
+    if (section == section_ && &page(section) == &previous) return;
     const bool hadFocus = isAncestorOf(QApplication::focusWidget());
-    FormPage &previous = page(section_), &next = page(section);
+    FormPage& next = page(section);
     const std::optional<Section> left = std::exchange(section_, section);
     if (section) header_->present(*section);
     if (section) header_->show();
     next.show();
     // The keyboard moves before its widget is hidden, or Qt would pass it on to another part of the window.
-    if (hadFocus) (section ? header_->backButton() : front_->entryTo(*left)).setFocus();
+    if (hadFocus && section) header_->backButton().setFocus();
+    if (hadFocus && !section)
+        (asksQuestion ? question_->allSettingsRow() : front_->entryTo(left.value_or(Section::Strategy)))
+            .setFocus();
     header_->setVisible(section.has_value());
     previous.hide();
     header_->searchField().clear();
@@ -168,6 +197,7 @@ void SetupForm::openSection(std::optional<Section> section) {
     flushFormLayouts();
     verticalScrollBar()->setValue(0);
     updateTabOrder();
+    Q_EMIT pageChanged();
 }
 
 void SetupForm::enter(Section section) {
@@ -193,7 +223,9 @@ void SetupForm::pointOut(const QString& path) {
     openSection({});
     suggestedPath_ = path.toStdString();
     const ShownRow* shown = state_.nearest(suggestedPath_);
-    front_->suggest(shown ? homeOf(*shown) : std::nullopt);
+    front_->present(state_);
+    const bool isBehind = shown && (shown->isWrong || !front_->editor(shown->row.path));
+    front_->suggest(isBehind ? std::optional(sectionOf(shown->row.path)) : std::nullopt);
     front_->present(state_);
 }
 
@@ -207,7 +239,7 @@ void SetupForm::search(const QString& query) {
 
 void SetupForm::reveal(const QString& path) {
     if (isStrategyChoice(path) && section_ != Section::Strategy && section_ != Section::All)
-        return openSection({});
+        return showQuestion(false);
     const ShownRow* shown = state_.nearest(path.toStdString());
     if (!shown) return;
     openSection(homeOf(*shown));

@@ -20,11 +20,14 @@ namespace rondo::ui {
 class FormPage;
 class FrontPage;
 class PageHeader;
+class QuestionPage;
 class SettingsPage;
+struct Preset;
 
-/// The settings as a form: a front page, and behind it a page for each section. Pages are built when they are
-/// first needed, and only the visible one follows each change. On a section's page, the row under the mouse
-/// or with the keyboard keeps its place when something above it grows.
+/// The settings as a form: a front page, and behind it a page for each section. An example puts its question
+/// before them. Pages are built when they are first needed, and only the visible one follows each change. On
+/// a section's page, the row under the mouse or with the keyboard keeps its place when something above it
+/// grows.
 class SetupForm final : public Themed<QScrollArea> {
     Q_OBJECT
   public:
@@ -36,7 +39,15 @@ class SetupForm final : public Themed<QScrollArea> {
     StageTable& stages() const { return *stages_; }
     DataPreviewBox& preview() const { return *preview_; }
 
-    /// Empty on the front page.
+    /// Shows the question of the example that the document holds. Without a question, there is only the front
+    /// page.
+    void setExample(const Preset& example);
+    /// Switches between the example's question and the front page.
+    void showQuestion(bool on);
+    bool showsQuestion() const { return asksQuestion_ && !section_; }
+    QuestionPage& questionPage() const { return *question_; }
+
+    /// Empty on the front page and on the question.
     std::optional<Section> section() const { return section_; }
     void openSection(std::optional<Section> section);
     /// Opens the page of a setting and scrolls to it.
@@ -57,6 +68,7 @@ class SetupForm final : public Themed<QScrollArea> {
 
   Q_SIGNALS:
     void sweepWanted(const rondo::ui::SweepAxis& axis);
+    void pageChanged();
     void rebuilt();        ///< tabOrder() has changed
     void settingWanted();  ///< a setting is about to get the keyboard, so the form has to be visible
 
@@ -75,6 +87,7 @@ class SetupForm final : public Themed<QScrollArea> {
     std::optional<Section> homeOf(const ShownRow& shown);
     void enter(Section section);
     void goBack();
+    void turnTo(std::optional<Section> section, bool asksQuestion);
     void search(const QString& query);
     void placeHeader();
     void updateTabOrder();
@@ -85,6 +98,8 @@ class SetupForm final : public Themed<QScrollArea> {
     FormState state_;
     PageHeader* header_;
     FrontPage* front_;
+    QuestionPage* question_;
+    bool hasQuestion_ = false, asksQuestion_ = false;
     std::array<SettingsPage*, kSectionCount> pages_{};
     std::set<const FormPage*> upToDate_;
     std::optional<Section> section_;

@@ -23,13 +23,18 @@ SummaryRow::SummaryRow(const QString& title, QWidget* parent) : Themed(parent) {
     setSizePolicy(QSizePolicy::Preferred, QSizePolicy::Expanding);
 }
 
+void SummaryRow::setRowHeight(int pixels) {
+    setFixedHeight(rowHeight_ = pixels);
+}
+
 void SummaryRow::themeChanged() {
+    if (rowHeight_ > 0) return;
     setMinimumHeight(sizeHint().height());
     setMaximumHeight(theme().space(12));
 }
 
 QSize SummaryRow::sizeHint() const {
-    return {theme().space(40), theme().space(7)};
+    return {theme().space(40), theme().space(6)};
 }
 
 void SummaryRow::present(const QStringList& wordings, Mark mark) {

@@ -18,6 +18,8 @@ class SummaryRow final : public Themed<QAbstractButton> {
     SummaryRow(const QString& title, QWidget* parent);
     /// Shows the first of `wordings` that fits.
     void present(const QStringList& wordings, Mark mark);
+    /// Makes it this high instead of sharing the free space.
+    void setRowHeight(int pixels);
     QString summary() const { return wordings_.value(0); }
     Mark mark() const { return mark_; }
     QSize sizeHint() const override;
@@ -30,6 +32,7 @@ class SummaryRow final : public Themed<QAbstractButton> {
   private:
     QStringList wordings_;
     Mark mark_ = Mark::None;
+    int rowHeight_ = 0;
 };
 
 }  // namespace rondo::ui

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
+#include <utility>
 
 #include "ui/run/sources/event_pump.h"
 #include "ui/run/store/run_forks.h"
@@ -13,9 +15,30 @@ Playback::Playback(const RunStore& store, Focus& focus, QObject* parent)
     frames_.setInterval(EventPump::kFrameMs);
     connect(&frames_, &QTimer::timeout, this, [this] {
         advance(static_cast<double>(sinceFrame_.restart()) / 1000);
-        if (!store_.hasRun() || (store_.over() && !isIn(Playhead::Mode::Live))) frames_.stop();
+        if (!store_.hasRun() || (store_.over() && (!focus_.playhead() || isIn(Playhead::Mode::Held))))
+            frames_.stop();
     });
     connect(&store, &RunStore::changed, this, &Playback::onEvents);
+    connect(&focus, &Focus::instantChanged, this, [this] {
+        if (isIn(Playhead::Mode::Held) && store_.over()) run_.awaitsLoop = false;
+        if (isIn(Playhead::Mode::Replay)) startFrames();
+    });
+}
+
+void Playback::startFrames() {
+    if (frames_.isActive()) return;
+    sinceFrame_.start();
+    frames_.start();
+}
+
+void Playback::setWatched(bool watched) {
+    if (std::exchange(watched_, watched) == watched || !store_.over()) return;
+    if (!watched && isIn(Playhead::Mode::Replay)) {
+        run_.awaitsLoop = true;
+        focus_.setPlayhead({});
+    } else if (watched && !focus_.playhead()) {
+        focus_.setPlayhead(startLoop());
+    }
 }
 
 void Playback::setFrozen(bool frozen) {
@@ -52,9 +75,7 @@ void Playback::onEvents(const RunStore::Changes& changes) {
         run_.lastStepEnd = end;
     }
     if (store_.over()) advance(0);
-    if (frames_.isActive()) return;
-    sinceFrame_.start();
-    frames_.start();
+    startFrames();
 }
 
 void Playback::advance(double wallSeconds) {
@@ -70,6 +91,7 @@ std::optional<Playhead> Playback::nextPlayhead(double wallSeconds) {
         return next < store_.duration() ? std::optional(Playhead{next, Live}) : std::nullopt;
     }
     if (ownSteps(store_).empty() || serves(store_.spec())) return std::nullopt;
+    if (store_.over() && isIn(Replay) && !run_.awaitsLoop) return nextInLoop(wallSeconds);
     if (isIn(Replay) && !store_.over()) {
         const double next = focus_.playhead()->seconds +
                             (run_.replayed.end - run_.replayed.begin) * wallSeconds / kReplaySeconds;
@@ -88,9 +110,40 @@ std::optional<Playhead> Playback::nextPlayhead(double wallSeconds) {
     const double now = follows ? focus_.playhead()->seconds : latest.begin;
     const double next = now + (now < latest.begin ? 2 : 1) * run_.speed * wallSeconds;
     const bool showsLastStep = follows && store_.state() == RunState::Finished && next < latest.seconds;
-    if (store_.over() && !showsLastStep) return std::nullopt;
+    if (store_.over() && !showsLastStep) return startLoop();
     // At the very end of a step, the first ranks are already in the next one.
     return Playhead{std::min(next, std::lerp(latest.begin, latest.seconds, 0.999)), Live};
+}
+
+/// The last typical step, or the first one that a fault has slowed if that fault is the run's bottleneck.
+std::optional<Playhead> Playback::startLoop() {
+    if (!watched_ || !run_.awaitsLoop || !store_.result() || store_.state() == RunState::Failed ||
+        ownSteps(store_).empty() || serves(store_.spec()) || isOutside(store_.spec()))
+        return std::nullopt;
+    run_.awaitsLoop = false;
+    // With a server, the last step has only the final replies, because no computation follows them.
+    // Asynchronous workers finish one after another.
+    const AlgorithmTraits traits = traitsOf(store_.spec());
+    const std::size_t drained = traits.servers == 0 || traits.hasClients() ? 0
+                                : traits.lockStep()                        ? 1
+                                                                           : store_.steps().size() / 2;
+    const std::span<const StepPoint> own = ownSteps(store_);
+    double instant = own[own.size() - 1 - std::min(drained, own.size() - 1)].begin;
+    for (const FaultHappened& fault : store_.faults())
+        if (fault.stamp.rank.value == store_.result()->bottleneck.rank)
+            instant = std::min(instant, secondsOf(fault.stamp.at));
+    const auto step = std::ranges::lower_bound(store_.steps(), instant, {}, &StepPoint::begin);
+    run_.replayed = intervalToMeasure(store_, std::midpoint(step->begin, step->seconds));
+    return Playhead{run_.replayed.begin, Playhead::Mode::Replay};
+}
+
+/// Repeats the step that the playhead is in, so that the user can choose another one.
+std::optional<Playhead> Playback::nextInLoop(double wallSeconds) {
+    const double now = focus_.playhead().value_or(Playhead{}).seconds;
+    if (now < run_.replayed.begin || now >= run_.replayed.end) run_.replayed = intervalToMeasure(store_, now);
+    const auto [begin, end, steps] = run_.replayed;
+    const double next = now + (end - begin) * wallSeconds / kReplaySeconds;
+    return Playhead{next < end ? next : begin, Playhead::Mode::Replay};
 }
 
 /// Without a step that is new and complete there is no playhead, so the picture shows what holds up the run.

@@ -12,7 +12,7 @@ namespace rondo::ui {
 /// The one clock of a run's views: it moves the playhead of a Focus, unless the user holds it. The playhead
 /// stays within complete steps, because spans and messages are only published when they end. It follows a
 /// slow run. If the run is too fast to watch, it replays the latest step slowly, and then the step that is
-/// the latest by then. Thread: GUI only.
+/// the latest by then. After the run it repeats the last step for as long as it is watched. Thread: GUI only.
 class Playback final : public QObject {
     Q_OBJECT
   public:
@@ -27,6 +27,8 @@ class Playback final : public QObject {
     void setFrozen(bool frozen);
     /// Moves the playhead once through a run that is over.
     void playThrough();
+    /// Whether the views are on the screen. A run that is over is replayed only while they are.
+    void setWatched(bool watched);
     /// Called for every frame.
     void advance(double wallSeconds);
 
@@ -34,6 +36,9 @@ class Playback final : public QObject {
     void onEvents(const RunStore::Changes& changes);
     std::optional<Playhead> nextPlayhead(double wallSeconds);
     std::optional<Playhead> startReplay(const RunInterval& interval);
+    std::optional<Playhead> nextInLoop(double wallSeconds);
+    std::optional<Playhead> startLoop();
+    void startFrames();
     bool isIn(Playhead::Mode mode) const { return focus_.playhead() && focus_.playhead()->mode == mode; }
 
     /// What is known about the run on the screen. Wall-clock times are those of `clock`.
@@ -45,11 +50,13 @@ class Playback final : public QObject {
         double incompleteUntil = 0;               ///< events have been dropped shortly before this time
         RunInterval replayed;
         bool frozen = false, playsThrough = false;
+        bool awaitsLoop = true;  ///< the replay after the run has yet to start, or to start again
     };
 
     const RunStore& store_;
     Focus& focus_;
     double pace_ = 0;
+    bool watched_ = false;
     Progress run_;
     QTimer frames_;
     QElapsedTimer sinceFrame_;

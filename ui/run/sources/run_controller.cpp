@@ -90,6 +90,7 @@ void RunController::start(const RunSpec& spec, StartRun command) {
     player_.load({});
     pump_.discardWaiting();
     source_ = Source::Live;
+    simulated_ = spec.runOn == RunOn::Virtual;
     killedOnPurpose_ = willPause_ = trained_ = false;
     failure_.clear();
     file_ = folder_.newFile(QString::fromStdString(spec.name));

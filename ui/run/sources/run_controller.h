@@ -94,6 +94,9 @@ class RunController final : public QObject {
     State state() const { return state_; }
     Source source() const { return source_; }
     bool busy() const { return state_ != State::Idle; }
+    /// A run of this window is under way in simulated time, so stopping it loses nothing that a rerun would
+    /// not give.
+    bool simulating() const { return live() && simulated_; }
     /// Preparing, with a pause requested; state() becomes Paused once the run has paused.
     bool willPause() const { return state_ == State::Preparing && willPause_; }
     double speed() const { return speed_; }
@@ -154,6 +157,7 @@ class RunController final : public QObject {
     QString failure_;
     bool playWhenLoaded_ = false;
     bool willPause_ = false;
+    bool simulated_ = false;  ///< the latest live run
     bool killedOnPurpose_ = false;
     bool trained_ = false;  ///< a run has ended in the present training process, and none has begun since
 };

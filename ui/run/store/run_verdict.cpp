@@ -5,6 +5,7 @@
 #include <set>
 
 #include "ui/run/store/fault_times.h"
+#include "ui/run/store/lane_sums.h"
 #include "ui/run/store/local_steps.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/run/store/run_forks.h"
@@ -12,34 +13,6 @@
 namespace rondo::ui {
 
 namespace {
-
-double overlapSeconds(const LaneSpan& span, std::int64_t begin, std::int64_t end) {
-    return 1e-9 * static_cast<double>(
-                      std::max<std::int64_t>(0, std::min(span.end, end) - std::max(span.begin, begin)));
-}
-
-TimeSplit splitOfLanes(const SpanLane& compute, const SpanLane* network, std::int64_t begin,
-                       std::int64_t end) {
-    TimeSplit split;
-    double accounted = 0;
-    for (const LaneSpan& span : compute.visible(begin, end)) {
-        const double seconds = overlapSeconds(span, begin, end);
-        if (computesIn(span.phase)) split.compute += seconds;
-        if (span.phase == Phase::Synchronise) split.transfer += seconds;
-        if (span.phase != Phase::Wait) accounted += seconds;
-    }
-    for (const LaneSpan& span : network ? network->visible(begin, end) : std::span<const LaneSpan>()) {
-        if (span.phase != Phase::Synchronise) continue;
-        const std::int64_t from = std::max(begin, span.begin), to = std::min(end, span.end);
-        double exposed = overlapSeconds(span, begin, end);
-        for (const LaneSpan& other : compute.visible(from, to))
-            if (other.phase != Phase::Wait) exposed -= overlapSeconds(other, from, to);
-        split.transfer += std::max(0.0, exposed);
-        accounted += std::max(0.0, exposed);
-    }
-    split.waiting = std::max(0.0, 1e-9 * static_cast<double>(end - begin) - accounted);
-    return split;
-}
 
 /// The number of steps at the end of `steps` since a fault began or ended or the workers changed; at least
 /// one.
@@ -171,7 +144,7 @@ std::vector<TimeSplit> timeSplitIn(const RunStore& store, const RunInterval& int
         splits.resize(static_cast<std::size_t>(lane.rank()) + 1);
         if (begin < lane.forgottenBefore().value_or(begin))
             return {};  // missing spans would count as waiting
-        splits.back() = splitOfLanes(lane, laneOf(store, lane.rank(), Lane::Communication), begin, end);
+        splits.back() = exactSplitOf(store, lane, begin, end);
     }
     return splits;
 }
@@ -205,6 +178,11 @@ RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor) {
     if (report && verdict.bottleneck.text.empty()) verdict.bottleneck = report->bottleneck;
     if (verdict.ofWholeRun) verdict.interval.begin = forkSeconds(store);
     return verdict;
+}
+
+bool hasDiverged(const RunStore& store) {
+    return std::ranges::any_of(store.notices(),
+                               [](const Notice& notice) { return notice.kind == Notice::Kind::Divergence; });
 }
 
 std::vector<std::int64_t> fatallyKilledWorkers(const RunStore& store) {

@@ -36,6 +36,8 @@ struct RunVerdict : SpeedVerdict {
 /// Of intervalToMeasure(), or of the whole run if it is over and there is no cursor.
 RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor);
 
+bool hasDiverged(const RunStore& store);
+
 /// The workers whose loss has ended the run, in ascending order; empty if it has not failed for that reason.
 std::vector<std::int64_t> fatallyKilledWorkers(const RunStore& store);
 

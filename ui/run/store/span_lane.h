@@ -26,6 +26,8 @@ struct LaneSpan {
     std::int16_t peer = kNone;        ///< of a wait: the rank whose message ended it
 
     static LaneSpan of(const Span& event);
+    /// All steps that a simulated client makes in one round.
+    bool isLocalTraining() const { return phase == Phase::Forward && fused; }
     double seconds() const { return static_cast<double>(end - begin) * 1e-9; }
 };
 static_assert(sizeof(LaneSpan) == 32);

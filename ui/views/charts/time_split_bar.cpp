@@ -7,7 +7,6 @@
 #include "ui/kit/number_text.h"
 #include "ui/kit/phases.h"
 #include "ui/tr.h"
-#include "ui/views/timeline/time_window.h"
 
 namespace rondo::ui {
 
@@ -28,17 +27,6 @@ void labelSplitPart(QPainter& painter, const QRectF& box, double fraction, const
 }
 
 }  // namespace
-
-TimeSplit timeSplitBetween(const RunStore& store, AreaSums& sums, int rank, double begin, double end) {
-    const SpanLane* lane = laneOf(store, rank, Lane::Compute);
-    if (!lane || lane->spans().empty()) return {};
-    const std::int64_t from = std::max(nsOf(begin), lane->spans().front().begin), to = nsOf(end);
-    if (to <= from) return {};
-    TimeSplit split = sums.splitOf(rank, from, to);
-    if (!traitsOf(store.spec()).hasClients())
-        split.waiting += std::max(0.0, static_cast<double>(to - from) * 1e-9 - totalOf(split));
-    return split;
-}
 
 TimeSplit& operator+=(TimeSplit& sum, const TimeSplit& split) {
     sum.compute += split.compute;

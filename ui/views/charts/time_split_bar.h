@@ -4,17 +4,13 @@
 #include <vector>
 
 #include "ui/kit/swatch_row.h"
-#include "ui/views/timeline/lane_sums.h"
+#include "ui/run/store/lane_sums.h"
 
 namespace rondo::ui {
 
 inline double totalOf(const TimeSplit& split) {
     return split.compute + split.transfer + split.waiting;
 }
-
-/// A rank's split of [begin, end), in run seconds. Gaps between its spans count as waiting, except for
-/// clients, which take no part in most rounds. Time whose spans are forgotten is left out.
-TimeSplit timeSplitBetween(const RunStore& store, AreaSums& sums, int rank, double begin, double end);
 
 TimeSplit& operator+=(TimeSplit& sum, const TimeSplit& split);
 

@@ -13,6 +13,7 @@
 #include "ui/run/store/run_forks.h"
 #include "ui/views/charts/time_split_bar.h"
 #include "ui/views/timeline/shown_ranks.h"
+#include "ui/views/timeline/time_window.h"
 
 namespace rondo::ui {
 
@@ -90,7 +91,7 @@ void WhyView::measureSplits() {
         const auto index = static_cast<std::size_t>(rank);
         splits_.push_back({rank, reported && index < store_.result()->timeSplit.size()
                                      ? store_.result()->timeSplit[index]
-                                     : timeSplitBetween(store_, sums_, rank, interval.begin, interval.end)});
+                                     : sums_.splitOf(rank, nsOf(interval.begin), nsOf(interval.end))});
     }
 }
 

@@ -7,8 +7,8 @@
 #include "ui/kit/sheet.h"
 #include "ui/kit/themed.h"
 #include "ui/run/store/focus.h"
+#include "ui/run/store/lane_sums.h"
 #include "ui/run/store/verdict_feed.h"
-#include "ui/views/timeline/lane_sums.h"
 
 namespace rondo::ui {
 

@@ -1,6 +1,8 @@
 #include "ui/views/comparison/pair_words.h"
 
 #include <algorithm>
+#include <cmath>
+#include <limits>
 
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
@@ -9,14 +11,66 @@
 
 namespace rondo::ui {
 
-QString pairHeadline(const KeptRun& a, const KeptRun& b) {
+namespace {
+
+/// NaN before the first evaluation and after the last.
+double accuracyAt(const std::vector<CurvePoint>& curve, double seconds) {
+    const auto next = std::ranges::lower_bound(curve, seconds, {}, &CurvePoint::seconds);
+    if (next != curve.end() && next->seconds == seconds) return next->value;
+    if (next == curve.end() || next == curve.begin()) return std::numeric_limits<double>::quiet_NaN();
+    const CurvePoint& last = *std::prev(next);
+    return std::lerp(last.value, next->value, (seconds - last.seconds) / (next->seconds - last.seconds));
+}
+
+}  // namespace
+
+QString pairHeadline(const KeptRun& a, const KeptRun& b, bool hideAttack) {
     const auto speedup = b.speedupOver(a);
     if (!speedup) return tr("Both runs are shown on one clock.");
     const QString unit = clientsOf(a.spec) && clientsOf(b.spec) ? tr("round") : tr("step");
     const double ratio = std::max(*speedup, 1 / *speedup);
-    if (ratio < KeptRun::kNotableSpeedup) return tr("A %1 takes about equally long in both runs.").arg(unit);
-    return (*speedup > 1 ? tr("B is %1 faster per %2 than A.") : tr("A is %1 faster per %2 than B."))
-        .arg(quantityLabel(ratio, Quantity::Times), unit);
+    const bool bySamples = a.differsInBatchFrom(b);
+    if (ratio < KeptRun::kNotableSpeedup)
+        return bySamples ? tr("Both runs process about as many samples per second.")
+                         : tr("A %1 takes about equally long in both runs.").arg(unit);
+    const KeptRun &fast = *speedup > 1 ? b : a, &slow = *speedup > 1 ? a : b;
+    const QString times = quantityLabel(ratio, Quantity::Times);
+    QString winner = differencePhrase(fast.spec, slow.spec, hideAttack),
+            loser = differencePhrase(slow.spec, fast.spec, hideAttack);
+    if (winner.isEmpty() || loser.isEmpty()) {
+        winner = &fast == &a ? tr("A") : tr("B");
+        loser = &fast == &a ? tr("B") : tr("A");
+    } else if (!winner.startsWith(u"the ") || winner.contains(u" and ")) {
+        return bySamples ? tr("With %1, throughput is %2 as high as with %3.").arg(winner, times, loser)
+                         : tr("With %1, a %2 is %3 faster than with %4.").arg(winner, unit, times, loser);
+    }
+    winner[0] = winner[0].toUpper();
+    return bySamples ? tr("%1 processes %2 as many samples per second as %3.").arg(winner, times, loser)
+                     : tr("%1 is %2 faster per %3 than %4.").arg(winner, times, unit, loser);
+}
+
+ChartSpec pairAccuracyChart(const KeptRun& a, const KeptRun& b, bool hideAttack) {
+    constexpr int kIntervals = 100;
+    if (a.accuracy.size() < 2 || b.accuracy.size() < 2) return {};
+    ChartSpec chart{
+        {tr("Time"),
+         [](double seconds) { return seconds == 0 ? QStringLiteral("0") : durationText(seconds); }},
+        {tr("Test accuracy"), shortPercentText, false, 1},
+        {},
+        {}};
+    const double end = std::max(a.accuracy.back().seconds, b.accuracy.back().seconds);
+    for (int i = 0; i < kIntervals; ++i) chart.xs.push_back(end * i / kIntervals);
+    for (const KeptRun* run : {&a, &b})
+        for (const CurvePoint& point : run->accuracy) chart.xs.push_back(point.seconds);
+    std::ranges::sort(chart.xs);
+    for (const KeptRun* run : {&a, &b}) {
+        const QString letter = run == &a ? tr("A") : tr("B");
+        const QString label = differenceLabel(run->spec, (run == &a ? b : a).spec, hideAttack);
+        ChartSeries& series = chart.series.emplace_back(
+            ChartSeries{label.isEmpty() ? letter : tr("%1 · %2").arg(letter, label), {}});
+        for (const double seconds : chart.xs) series.values.push_back(accuracyAt(run->accuracy, seconds));
+    }
+    return chart;
 }
 
 QString pairSettingsText(const RunSpec& a, const RunSpec& b) {
@@ -34,8 +88,8 @@ QString pairWeightsText(const RunStore& a, const RunStore& b) {
     if (!ofA->weightsSha256.empty() && ofA->weightsSha256 == ofB->weightsSha256)
         return tr("Bitwise identical weights");
     const QString first = significantText(*ofA->updateL2), second = significantText(*ofB->updateL2);
-    return first == second ? tr("Weights moved by %1 in both").arg(first)
-                           : tr("Weights moved by %1 vs. %2").arg(first, second);
+    return first == second ? tr("Distance from the initial weights: %1 in both").arg(first)
+                           : tr("Distance from the initial weights: %1 vs. %2").arg(first, second);
 }
 
 QStringList pairResultWordings(const KeptRun& a, const KeptRun& b, const QString& weights) {

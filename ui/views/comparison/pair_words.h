@@ -2,14 +2,18 @@
 
 #include <QStringList>
 
+#include "ui/kit/line_chart.h"
 #include "ui/views/curves/kept_runs.h"
 
 namespace rondo::ui {
 
 // What differs between two runs, which are called A and B.
 
-/// "B is 3.4× faster per step than A."
-QString pairHeadline(const KeptRun& a, const KeptRun& b);
+/// "The ring is 2.6× faster per step than the parameter server." It compares samples per second if the global
+/// batches differ.
+QString pairHeadline(const KeptRun& a, const KeptRun& b, bool hideAttack = false);
+/// Test accuracy over time, with a series for each run. It has none unless both runs were evaluated.
+ChartSpec pairAccuracyChart(const KeptRun& a, const KeptRun& b, bool hideAttack);
 /// The settings that differ, as a sentence.
 QString pairSettingsText(const RunSpec& a, const RunSpec& b);
 /// The results that differ, and the names of those that do not; the longest wording first.

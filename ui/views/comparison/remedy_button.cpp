@@ -2,69 +2,96 @@
 
 #include <QMenu>
 #include <algorithm>
+#include <utility>
 
+#include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
 
 namespace rondo::ui {
 
-RemedyButton::RemedyButton(const RunStore& store) : store_(store), all_(new QMenu(this)) {
+RemedyButton::RemedyButton(const RunStore& store, QAction& sideBySide, QAction& runAll)
+    : store_(store), sideBySide_(sideBySide), runAll_(runAll), all_(new QMenu(this)) {
     setObjectName(QStringLiteral("remedyButton"));
     setProperty("framed", true);
     setFocusPolicy(Qt::StrongFocus);
-    setAccessibleName(tr("Run a remedy"));
-    setToolTip(tr("Runs this change, and shows it beside the present run. The gain is a prediction."));
-    setMenu(all_);
-    setPopupMode(MenuButtonPopup);
-    setEnabled(false);
     // The new run withdraws the offer while the signal is under way, so the signal has a copy.
     connect(this, &QToolButton::clicked, this, [this] { std::function<void()>{offered_}(); });
     connect(&store, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (changes.reset || changes.state) search();
     });
+    for (const QAction* action : {&sideBySide, &runAll})
+        connect(action, &QAction::changed, this, &RemedyButton::present);
+    present();
+}
+
+void RemedyButton::setFinding(Finding finding) {
+    if (std::exchange(finding_, finding) != finding && !isOutside(store_.spec())) search();
 }
 
 void RemedyButton::search() {
     job_.cancel();
-    if (isEnabled()) offer({});
-    // A prediction describes neither injected faults nor the past of a branch.
-    const bool predictable =
-        store_.faults().empty() && store_.all<RunBranched>().empty() && !isOutside(store_.spec());
-    if (!store_.ended() || store_.state() == RunState::Failed || store_.steps().empty() || !predictable)
-        return;
-    job_.start([run = store_.resolved()](const std::stop_token& stop) { return speedRemedies(run, stop); },
-               [this](const std::vector<SpeedRemedy>& remedies) { offer(remedies); });
+    offer({});
+    // A remedy starts from the settings, which describe neither injected faults nor the past of a branch.
+    const bool predictable = (store_.faults().empty() || finding_ != Finding::Speed) &&
+                             store_.all<RunBranched>().empty() && !isOutside(store_.spec());
+    const auto& report = store_.result();
+    if (!report || store_.state() == RunState::Failed || !predictable || finding_ == Finding::None) return;
+    job_.start([run = store_.resolved(), finding = finding_,
+                cause = namedCause(report->bottleneck, store_.prediction())](
+                   const std::stop_token& stop) { return remediesFor(run, finding, cause, stop); },
+               [this](const std::vector<RunRemedy>& remedies) { offer(remedies); });
 }
 
-void RemedyButton::offer(const std::vector<SpeedRemedy>& remedies) {
-    std::vector<Offer> offers;
-    offers.reserve(remedies.size());
-    for (const SpeedRemedy& remedy : remedies)
-        offers.push_back({QString::fromStdString(remedy.text()), [this, remedy] { Q_EMIT chosen(remedy); }});
-    const auto free = std::ranges::find(remedies, SpeedRemedy::Price::None, &SpeedRemedy::price);
-    present(offers, free == remedies.end() ? 0 : static_cast<std::size_t>(free - remedies.begin()));
+void RemedyButton::offer(const std::vector<RunRemedy>& remedies) {
+    const QString tip =
+        finding_ == Finding::Speed
+            ? tr("Runs this change, and shows it beside the present run. The gain is a prediction.")
+            : tr("Runs this change, and compares it with the present run.");
+    remedies_.clear();
+    for (const RunRemedy& remedy : remedies)
+        remedies_.push_back({QString::fromStdString(remedy.text()), tip,
+                             [this, remedy, finding = finding_] { Q_EMIT chosen(remedy, finding); },
+                             remedy.price == RunRemedy::Price::None});
+    present();
 }
 
 void RemedyButton::offerWhatIfs(const OutsideReport& trace) {
-    std::vector<Offer> offers;
-    offers.reserve(trace.remedies.size());
+    remedies_.clear();
     for (const WhatIfEstimate& estimate : trace.remedies)
-        offers.push_back({tr("%1: %2 less time (estimate)")
-                              .arg(QString::fromStdString(estimate.title),
-                                   shortPercentText(1 - estimate.stepSeconds / trace.stepSeconds)),
-                          [this, estimate] { Q_EMIT whatIfChosen(estimate); }});
-    present(offers, 0);
+        remedies_.push_back({tr("%1: %2 less time (estimate)")
+                                 .arg(QString::fromStdString(estimate.title),
+                                      shortPercentText(1 - estimate.stepSeconds / trace.stepSeconds)),
+                             tr("Replays the trace with this change, and shows both side by side."),
+                             [this, estimate] { Q_EMIT whatIfChosen(estimate); }});
+    present();
 }
 
-void RemedyButton::present(const std::vector<Offer>& offers, std::size_t preferred) {
+void RemedyButton::present() {
+    std::vector<Offer> offers = remedies_;
+    const auto offerOf = [](QAction& action) {
+        return Offer{action.text(), action.toolTip(), [&action] { action.trigger(); }};
+    };
+    if (sideBySide_.isEnabled()) offers.insert(offers.begin(), offerOf(sideBySide_))->preferred = true;
+    if (runAll_.isVisible() && runAll_.isEnabled()) offers.push_back(offerOf(runAll_));
     setEnabled(!offers.empty());
-    if (!offers.empty()) {
-        all_->clear();
-        for (const Offer& one : offers) all_->addAction(one.text, this, one.accept);
-        offered_ = offers[preferred].accept;
-        setText(offers[preferred].text);
-        setAccessibleDescription(text());
+    if (parentWidget()) setVisible(!offers.empty());
+    if (offers.empty()) return;
+    // Deleted later, because one of these actions may be the caller.
+    for (QAction* entry : all_->actions()) {
+        all_->removeAction(entry);
+        entry->deleteLater();
     }
-    Q_EMIT offerChanged();
+    for (const Offer& one : offers) all_->addAction(one.text, this, one.accept);
+    const bool split = offers.size() > 1;
+    setMenu(split ? all_ : nullptr);
+    setPopupMode(split ? MenuButtonPopup : DelayedPopup);
+    restyle(*this, "split", split);
+    const auto preferred = std::ranges::find(offers, true, &Offer::preferred);
+    const Offer& first = preferred == offers.end() ? offers.front() : *preferred;
+    offered_ = first.accept;
+    setText(first.text);
+    setAccessibleName(first.text);
+    setToolTip(first.tip);
 }
 
 }  // namespace rondo::ui

@@ -2,39 +2,47 @@
 
 #include <QToolButton>
 #include <functional>
+#include <vector>
 
+#include "engine/results/findings.h"
 #include "engine/results/outside_report.h"
-#include "engine/results/speed_remedies.h"
 #include "ui/kit/side_job.h"
 #include "ui/run/store/run_store.h"
 
 namespace rondo::ui {
 
-/// Offers to speed up the finished run in a store. The button has the best remedy that costs nothing, or else
-/// the best of all, and its menu has them all. It is disabled while there is none. Thread: GUI only.
+/// The one button beside a verdict. It offers the first of these that applies, and its menu has the rest: two
+/// runs side by side, a remedy for the finished run in the store, and the example's comparison. Among
+/// remedies it prefers the best that costs nothing. It is hidden while there is no offer. Thread: GUI only.
 class RemedyButton final : public QToolButton {
     Q_OBJECT
   public:
-    explicit RemedyButton(const RunStore& store);
+    /// Each action is on offer while it is visible and enabled. They must outlive the button.
+    RemedyButton(const RunStore& store, QAction& sideBySide, QAction& runAll);
+    /// What the verdict on the run leads with. The remedies address that alone.
+    void setFinding(Finding finding);
     /// For a trace whose files are at hand.
     void offerWhatIfs(const OutsideReport& trace);
 
   Q_SIGNALS:
     void whatIfChosen(const rondo::WhatIfEstimate& estimate);
-    void offerChanged();
-    void chosen(const rondo::SpeedRemedy& remedy);
+    void chosen(const rondo::RunRemedy& remedy, rondo::Finding finding);
 
   private:
     struct Offer {
-        QString text;
+        QString text, tip;
         std::function<void()> accept;
+        bool preferred = false;
     };
     void search();
-    void present(const std::vector<Offer>& offers, std::size_t preferred);
-    void offer(const std::vector<SpeedRemedy>& remedies);
+    void offer(const std::vector<RunRemedy>& remedies);
+    void present();
 
     const RunStore& store_;
+    QAction &sideBySide_, &runAll_;
     QMenu* all_;
+    Finding finding_ = Finding::None;
+    std::vector<Offer> remedies_;
     std::function<void()> offered_;
     SideJob job_;
 };

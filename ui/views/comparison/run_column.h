@@ -37,6 +37,8 @@ class RunColumn final : public Themed<QWidget> {
     Focus& focus() { return focus_; }
     TimelineView& timeline() const { return *timeline_; }
 
+    std::optional<int> slot() const { return source_.slot; }
+
   Q_SIGNALS:
     void loaded();
     void failed(const QString& why);

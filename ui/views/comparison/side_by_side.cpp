@@ -40,6 +40,8 @@ SideBySide::SideBySide(const Focus& shared)
       header_(new QWidget),
       headline_(new FittingLabel),
       results_(new FittingLabel),
+      resultLines_(new FittingLabel),
+      accuracy_(new LineChart),
       replay_(new ReplayBar(this)),
       clock_(styledLabel({}, TextStyle::Caption)) {
     setAccessibleName(tr("Two runs side by side"));
@@ -66,22 +68,34 @@ void SideBySide::makeCards() {
     QPushButton* back = styledButton(tr("Back to one run"), ButtonStyle::Secondary);
     back->setToolTip(tr("Close the comparison (Esc)"));
     connect(back, &QPushButton::clicked, this, &SideBySide::closeWanted);
-    auto* head = new QGridLayout(header_);
-    head->setVerticalSpacing(2);
-    head->addWidget(headline_, 0, 0);
-    head->addWidget(results_, 1, 0);
-    head->addWidget(back, 0, 1, 2, 1);
-    head->setColumnStretch(0, 1);
+    auto* lines = new QVBoxLayout;
+    lines->setSpacing(2);
+    lines->addWidget(headline_);
+    lines->addWidget(results_);
+    auto* head = new QHBoxLayout(header_);
+    head->addLayout(lines, 1);
+    head->addWidget(back);
     replay_->layout()->addWidget(clock_);
     auto* grid = new QGridLayout(this);
     grid->setContentsMargins({});
     grid->setSpacing(kCardGap);
-    grid->addWidget(cardAround("pairHeader", header_), 0, 0, 1, 2);
+    grid->addWidget(cardAround("pairHeader", header_), 0, 0, 1, 3);
     for (int i = 0; RunColumn * column : columns_) {
-        grid->addWidget(cardAround("pairRun", column), 1, i);
-        grid->setColumnStretch(i++, 1);
+        QWidget* card = cardAround("pairRun", column);
+        card->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Preferred);
+        grid->addWidget(card, 1, i);
+        grid->setColumnStretch(i++, 9);
     }
-    grid->addWidget(cardAround("pairClock", replay_), 2, 0, 1, 2);
+    auto* chart = new QWidget;
+    auto* titled = new QVBoxLayout(chart);
+    titled->addWidget(styledLabel(tr("Test accuracy"), TextStyle::Title));
+    titled->addWidget(accuracy_, 5);
+    titled->addWidget(resultLines_, 3);
+    resultLines_->setWordWrap(true);
+    resultLines_->setProperty("muted", true);
+    grid->addWidget(accuracyCard_ = cardAround("pairAccuracy", chart), 1, 2);
+    grid->addWidget(cardAround("pairClock", replay_), 2, 0, 1, 3);
+    showAccuracy({});
     grid->setRowStretch(1, 1);
 }
 
@@ -90,6 +104,18 @@ void SideBySide::themeChanged() {
     header_->layout()->setContentsMargins(theme().space(3), vertical, theme().space(1), vertical);
     replay_->layout()->setContentsMargins(theme().space(1), 0, theme().space(3), 0);
     clock_->setFixedWidth(theme().space(36));
+}
+
+void SideBySide::showAccuracy(ChartSpec chart) {
+    const bool shown = !chart.series.empty();
+    if (shown) {
+        chart.series[0].slot = columns_[0]->slot().value_or(RunStyle::kPreviousSlot);
+        chart.series[1].slot = columns_[1]->slot().value_or(RunStyle::kCurrentSlot);
+        accuracy_->present(std::move(chart));
+    }
+    static_cast<QGridLayout*>(layout())->setColumnStretch(2, shown ? 5 : 0);
+    accuracyCard_->setVisible(shown);
+    results_->setVisible(!shown);
 }
 
 void SideBySide::clear() {
@@ -112,14 +138,17 @@ void SideBySide::onLoaded() {
         const OutsideReport* details = outsideReportOf(column->store());
         return details && details->estimated;
     });
-    const QString headline =
-        estimated ? tr("By this estimate: %1").arg(pairHeadline(*a, *b)) : pairHeadline(*a, *b);
-    const bool secret = columns_[0]->focus().liarsHidden() &&
-                        (a->spec.attack != b->spec.attack || a->spec.liars != b->spec.liars);
+    const bool hideAttack = columns_[0]->focus().liarsHidden();
+    QString headline = pairHeadline(*a, *b, hideAttack);
+    if (estimated) headline = tr("By this estimate: %1").arg(headline);
+    showAccuracy(pairAccuracyChart(*a, *b, hideAttack));
+    const bool secret = hideAttack && (a->spec.attack != b->spec.attack || a->spec.liars != b->spec.liars);
     headline_->setWordings(
         {secret ? headline : headline + u' ' + pairSettingsText(a->spec, b->spec), headline});
-    results_->setWordings(
-        pairResultWordings(*a, *b, pairWeightsText(columns_[0]->store(), columns_[1]->store())));
+    QStringList results =
+        pairResultWordings(*a, *b, pairWeightsText(columns_[0]->store(), columns_[1]->store()));
+    results_->setWordings(results);
+    resultLines_->setWordings(results.replaceInStrings(QStringLiteral(" · "), QStringLiteral("\n")));
 
     const TimeWindow ofA = tellingStepsOf(columns_[0]->store()), ofB = tellingStepsOf(columns_[1]->store());
     double begin = std::max(ofA.begin, ofB.begin);

@@ -2,14 +2,16 @@
 
 #include <array>
 
+#include "ui/kit/line_chart.h"
 #include "ui/views/comparison/run_column.h"
 
 namespace rondo::ui {
 
 class ReplayBar;
 
-/// Two recordings on one clock and one time scale, headed by what differs in their settings and results.
-/// Replay plays the interval that the timelines show. Thread: GUI only.
+/// Two recordings on one clock and one time scale, headed by what differs in their settings and results,
+/// beside a shared chart of their accuracy. Replay plays the interval that the timelines show. Thread: GUI
+/// only.
 class SideBySide final : public Themed<QWidget> {
     Q_OBJECT
   public:
@@ -27,11 +29,15 @@ class SideBySide final : public Themed<QWidget> {
     void themeChanged() override;
     void makeCards();
     void onLoaded();
+    void showAccuracy(ChartSpec chart);
     void showReplay(double position);
 
     std::array<RunColumn*, 2> columns_;
     QWidget* header_;
     FittingLabel *headline_, *results_;
+    FittingLabel* resultLines_;  ///< below the chart, instead of `results_`
+    LineChart* accuracy_;
+    QWidget* accuracyCard_ = nullptr;
     ReplayBar* replay_;
     QLabel* clock_;
 };

@@ -4,6 +4,7 @@
 #include <QComboBox>
 
 #include "ui/kit/widgets.h"
+#include "ui/views/comparison/sweep_trainer.h"
 #include "ui/views/panels/fitting_label.h"
 
 namespace rondo::ui {
@@ -33,7 +34,7 @@ SweepPanel::SweepPanel()
         refresh();
     });
     connect(cancel_, &QPushButton::clicked, this, [this] {
-        job_.cancel();
+        cancel();
         refresh();
     });
     refresh();
@@ -48,6 +49,45 @@ void SweepPanel::paintEvent(QPaintEvent*) {
     QPainter(this).fillRect(rect(), theme().panel);
 }
 
+void SweepPanel::setEngine(const QString& engine) {
+    trainer_ = new SweepTrainer(engine, this);
+    connect(trainer_, &SweepTrainer::finished, this, [this](const Report& report) {
+        SweepPoint& point = points_.at(trained_++);
+        point.accuracy = report.testAccuracy.value_or(SweepPoint::kUnknown);
+        point.testLoss = report.testLoss.value_or(SweepPoint::kUnknown);
+        point.epsilon = report.epsilon.value_or(SweepPoint::kUnknown);
+        trainNext();
+    });
+    connect(trainer_, &SweepTrainer::failed, this, [this](const QString& why) {
+        failure_ = why;
+        refresh();
+    });
+}
+
+bool SweepPanel::trains() const {
+    return trainer_ && sweepNeedsTraining(run_.spec(), axis_.path);
+}
+
+bool SweepPanel::underWay() const {
+    return job_.pending() || (trainer_ && trainer_->running());
+}
+
+void SweepPanel::cancel() {
+    job_.cancel();
+    if (trainer_) trainer_->cancel();
+}
+
+void SweepPanel::trainNext() {
+    for (; trains() && trained_ < points_.size(); ++trained_) {
+        const SweepPoint& point = points_[trained_];
+        if (const auto swept = point.valid ? sweptRun(run_, axis_.path, point.value) : std::nullopt) {
+            trainer_->start(swept->spec());
+            break;
+        }
+    }
+    refresh();
+}
+
 void SweepPanel::sweep(SweepAxis axis) {
     axis_ = std::move(axis);
     chosenMetric_.clear();
@@ -57,7 +97,7 @@ void SweepPanel::sweep(SweepAxis axis) {
 void SweepPanel::setPreview(const ResolvedRun& next) {
     outdated_ |= next.spec() != run_.spec();
     run_ = next;
-    if (outdated_) isVisible() ? start() : job_.cancel();
+    if (outdated_) isVisible() ? start() : cancel();
 }
 
 void SweepPanel::showEvent(QShowEvent*) {
@@ -78,7 +118,10 @@ void SweepPanel::mirror(const SweepPanel& shown) {
 void SweepPanel::start() {
     if (axis_.values.empty()) return;
     outdated_ = false;
+    cancel();
     points_.clear();
+    trained_ = 0;
+    failure_.clear();
     job_.start(
         [this, run = run_, path = axis_.path, values = axis_.values](const SideJob::Token& token) {
             for (const double value : values) {
@@ -89,7 +132,7 @@ void SweepPanel::start() {
                 });
             }
         },
-        [this] { refresh(); });
+        [this] { trainNext(); });
     refresh();
 }
 
@@ -99,20 +142,28 @@ QStringList SweepPanel::statusWordings() const {
         return {(underWay() ? tr("Predicted %1 of %2 values…") : tr("Cancelled after %1 of %2 values."))
                     .arg(points_.size())
                     .arg(axis_.values.size())};
+    if (!failure_.isEmpty()) return {tr("Training failed: %1").arg(failure_), tr("Training failed.")};
+    if (trains() && trained_ < points_.size())
+        return {
+            (underWay() ? tr("Trained %1 of %2 values…") : tr("Cancelled after training %1 of %2 values."))
+                .arg(trained_)
+                .arg(points_.size())};
     QStringList invalid;
     for (const SweepPoint& point : points_)
         if (!point.valid) invalid << axis_.format(point.value);
-    const QString method = run_.spec().faults.empty()
-                               ? tr("Predicted for the simulated cluster.")
-                               : tr("Predicted for the simulated cluster, without faults.");
+    const QString how = trains() ? tr("Trained once per value on") : tr("Predicted for");
+    const QString method = (run_.spec().faults.empty() ? tr("%1 the simulated cluster.")
+                                                       : tr("%1 the simulated cluster, without faults."))
+                               .arg(how);
     if (invalid.isEmpty()) return {method};
     return {tr("%1 The other settings rule out %2.").arg(method, invalid.join(QStringLiteral(", "))),
             tr("%1 Invalid values are left out.").arg(method), method};
 }
 
 void SweepPanel::refresh() {
+    const bool awaitsTraining = trains() && trained_ == 0 && underWay();
     const std::vector<ChartSpec> charts =
-        showsPredictions_ ? sweepCharts(axis_, points_) : std::vector<ChartSpec>();
+        showsPredictions_ && !awaitsTraining ? sweepCharts(axis_, points_) : std::vector<ChartSpec>();
     metrics_->clear();
     for (const ChartSpec& chart : charts) metrics_->addItem(chart.y.title);
     metrics_->setCurrentText(chosenMetric_);

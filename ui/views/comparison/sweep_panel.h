@@ -12,8 +12,10 @@ class QPushButton;
 namespace rondo::ui {
 
 class FittingLabel;
+class SweepTrainer;
 
-/// A metric against one setting, predicted point by point in the background. While it is visible, it follows
+/// A metric against one setting, predicted point by point in the background, and then trained if the setting
+/// affects learning. While it is visible, it follows
 /// the other settings in the form. Thread: GUI only.
 class SweepPanel final : public Themed<QWidget> {
     Q_OBJECT
@@ -21,12 +23,14 @@ class SweepPanel final : public Themed<QWidget> {
     SweepPanel();
     /// It appears only when a sweep is asked for.
     static bool concerns(const RunSpec&) { return false; }
+    /// `engine` is rondo-cli. Without it, no point is trained.
+    void setEngine(const QString& engine);
     void sweep(SweepAxis axis);
     void setPreview(const ResolvedRun& next);
     void setShowsPredictions(bool on);
     void mirror(const SweepPanel& shown);
     Sheet sheet() const { return chart_->sheet(); }
-    bool underWay() const { return job_.pending(); }
+    bool underWay() const;
 
   protected:
     void themeChanged() override;
@@ -35,6 +39,9 @@ class SweepPanel final : public Themed<QWidget> {
 
   private:
     void start();
+    void cancel();
+    bool trains() const;
+    void trainNext();
     void refresh();
     QStringList statusWordings() const;
 
@@ -47,6 +54,9 @@ class SweepPanel final : public Themed<QWidget> {
     QComboBox* metrics_;
     QPushButton* cancel_;
     LineChart* chart_;
+    SweepTrainer* trainer_ = nullptr;
+    std::size_t trained_ = 0;  ///< the points that training has dealt with
+    QString failure_;          ///< why training has ended early
     SideJob job_;
 };
 

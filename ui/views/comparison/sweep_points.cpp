@@ -1,6 +1,7 @@
 #include "ui/views/comparison/sweep_points.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 #include "engine/estimate/memory/memory_ledger.h"
@@ -10,29 +11,12 @@
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/run/settings/adjustment.h"
+#include "ui/run/settings/json_paths.h"
 #include "ui/tr.h"
 
 namespace rondo::ui {
 
 namespace {
-
-std::optional<ResolvedRun> sweptRun(const ResolvedRun& run, const std::string& path, double value) {
-    RunSpec before = run.spec();
-    before.runOn = RunOn::Virtual;
-    before.faults.clear();
-    before = adjusted(run.spec(), before, "run_on");
-    const auto json = withValue(toStandardJson(before), path,
-                                value == std::floor(value) ? boost::json::value(std::llround(value)) : value);
-    if (!json) return std::nullopt;
-    RunSpec next;
-    Problems problems;
-    readInto(next, json->as_object(), problems);
-    next = adjusted(before, next, path);
-    const bool comparable = next.model == before.model && next.data == before.data &&
-                            next.batch == before.batch && next.algorithm.index() == before.algorithm.index();
-    if (!problems.empty() || !comparable || !validate(run.with(next)).empty()) return std::nullopt;
-    return run.with(next);
-}
 
 void predictInto(SweepPoint& point, const ResolvedRun& run) {
     constexpr double kUnknown = SweepPoint::kUnknown;
@@ -71,6 +55,43 @@ bool needsLogScale(const std::vector<double>& values, double ratio) {
 }
 
 }  // namespace
+
+bool sweepNeedsTraining(const RunSpec& spec, const std::string& path) {
+    constexpr std::array kLearningSettings{"algorithm.fraction",
+                                           "algorithm.clients",
+                                           "algorithm.local_epochs",
+                                           "algorithm.staleness",
+                                           "algorithm.period",
+                                           "batch",
+                                           "optimizer",
+                                           "privacy",
+                                           "attack",
+                                           "defence",
+                                           "distill",
+                                           "split",
+                                           "compression"};
+    return traitsOf(spec).trains && !spec.weights.modelled &&
+           std::ranges::any_of(kLearningSettings, [&](const char* group) { return isWithin(path, group); });
+}
+
+std::optional<ResolvedRun> sweptRun(const ResolvedRun& run, const std::string& path, double value) {
+    RunSpec before = run.spec();
+    before.runOn = RunOn::Virtual;
+    before.faults.clear();
+    before = adjusted(run.spec(), before, "run_on");
+    const auto json = withValue(toStandardJson(before), path,
+                                value == std::floor(value) ? boost::json::value(std::llround(value)) : value);
+    if (!json) return std::nullopt;
+    RunSpec next;
+    Problems problems;
+    readInto(next, json->as_object(), problems);
+    next = adjusted(before, next, path);
+    const bool comparable = next.model == before.model && next.data == before.data &&
+                            (next.batch == before.batch || path == "batch") &&
+                            next.algorithm.index() == before.algorithm.index();
+    if (!problems.empty() || !comparable || !validate(run.with(next)).empty()) return std::nullopt;
+    return run.with(next);
+}
 
 SweepPoint predictSweepPoint(const ResolvedRun& run, const std::string& path, double value) {
     try {
@@ -127,6 +148,10 @@ std::vector<ChartSpec> sweepCharts(const SweepAxis& axis, std::vector<SweepPoint
          {tr("Theory: model state"), column(&SweepPoint::modelState), true},
          {tr("Capacity"), column(&SweepPoint::capacity), true}});
     add(false, {tr("Traffic per step"), bytesText}, {{predicted, column(&SweepPoint::stepBytes)}});
+    add(true, {tr("Privacy loss ε"), epsilonText}, {{tr("Spent by the run"), column(&SweepPoint::epsilon)}});
+    add(true, {tr("Test loss"), significantText}, {{tr("After training"), column(&SweepPoint::testLoss)}});
+    add(true, {tr("Test accuracy"), shortPercentText, false, 1},
+        {{tr("After training"), column(&SweepPoint::accuracy)}});
     return charts;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <limits>
+#include <optional>
 
 #include "engine/model/resolved_run.h"
 #include "ui/kit/line_chart.h"
@@ -16,7 +17,13 @@ struct SweepPoint {
     double throughput = kUnknown, stepSeconds = kUnknown, computeSeconds = kUnknown, stepBytes = kUnknown;
     double bubble = kUnknown, textbookBubble = kUnknown, latencySeconds = kUnknown;
     double peakMemory = kUnknown, modelState = kUnknown, capacity = kUnknown;
+    double accuracy = kUnknown, testLoss = kUnknown, epsilon = kUnknown;  ///< measured by training
 };
+
+/// True if the setting changes what a run learns, which only training can tell.
+bool sweepNeedsTraining(const RunSpec& spec, const std::string& path);
+/// The run behind a point; empty if the point is invalid.
+std::optional<ResolvedRun> sweptRun(const ResolvedRun& run, const std::string& path, double value);
 
 /// Predicts `run` on the simulated cluster, without its faults and with this value. The point is invalid if
 /// the value would need another model, batch or strategy. Thread: any.

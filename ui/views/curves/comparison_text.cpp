@@ -86,7 +86,7 @@ Sheet sheetOf(const KeptRuns& kept, double target) {
                  QStringLiteral("step_seconds"),
                  QStringLiteral("peak_memory_bytes")},
                 {}};
-    for (const KeptRuns::Entry& entry : kept.entries()) sheet.rows.push_back(cellsOf(entry, target));
+    for (const KeptRuns::Entry& entry : kept.listed()) sheet.rows.push_back(cellsOf(entry, target));
     return sheet;
 }
 

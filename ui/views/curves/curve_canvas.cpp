@@ -126,6 +126,9 @@ double CurveCanvas::momentAt(double x) const {
 
 ChartHeader CurveCanvas::headerOf(const CurveChart& chart) const {
     ChartHeader header{chart.titles()};
+    // Each client measures it on its own data after its own steps, so it is lower with non-IID data.
+    if (chart.quantity == CurveQuantity::Loss && store_.hasRun() && traitsOf(store_.spec()).trainsLocally())
+        header = {{tr("Clients' local training loss"), tr("Clients' local loss"), tr("Local loss")}};
     const ThinnedCurve& curve = (*curves_)[chart.quantity];
     if (curve.empty()) return header;
     double value = curve.last().value;

@@ -28,6 +28,7 @@ class CurveCanvas final : public Themed<QCustomPlot> {
         bool logarithmic = false;
         bool shapeOnly = false;  ///< the model does not learn, so progress is plotted instead
         QString axisTitle;       ///< written below the plots, if no control names the axis
+        bool fewPlots = false;   ///< at most two, and high enough to be read
     };
     /// Everything that is drawn, laid out for the present size.
     struct Scene {

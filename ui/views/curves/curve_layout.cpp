@@ -45,7 +45,7 @@ std::vector<CurveQuantity> CurveCanvas::wantedQuantities() const {
     };
     std::vector wanted =
         occurs(Backdoor) ? std::vector{Backdoor, Accuracy, Loss} : std::vector{Accuracy, Loss};
-    if (occurs(Epsilon)) wanted.push_back(Epsilon);
+    if (occurs(Epsilon)) wanted.insert(settings_.fewPlots ? wanted.end() - 1 : wanted.end(), Epsilon);
     if (std::ranges::any_of(runs, &PlottedRun::hasRateSchedule)) wanted.push_back(Rate);
     return wanted;
 }
@@ -115,11 +115,13 @@ void CurveCanvas::layOutCharts(const QRectF& space) const {
     const double stripHeight = std::max(header + labels + 3 * line, space.height() / 3);
     const bool rateStrip =
         sideBySide && space.height() >= 2 * stripHeight && std::erase(quantities, CurveQuantity::Rate) > 0;
-    const double fit = sideBySide ? space.width() / theme().space(58)
-                                  : (space.height() - labels) / (header + 2.5 * line + gap);
-    quantities.resize(std::clamp<std::size_t>(
-        static_cast<std::size_t>(std::max(0.0, fit)), 1,
-        theme().sparse ? std::min<std::size_t>(2, quantities.size()) : quantities.size()));
+    const double fit =
+        sideBySide ? space.width() / theme().space(58)
+                   : (space.height() - labels) / (header + (settings_.fewPlots ? 6 : 2.5) * line + gap);
+    quantities.resize(std::clamp<std::size_t>(static_cast<std::size_t>(std::max(0.0, fit)), 1,
+                                              theme().sparse || settings_.fewPlots
+                                                  ? std::min<std::size_t>(2, quantities.size())
+                                                  : quantities.size()));
     std::ranges::sort(quantities);
 
     const auto count = static_cast<double>(quantities.size());
@@ -133,7 +135,7 @@ void CurveCanvas::layOutCharts(const QRectF& space) const {
         chart.frame.xHigh = 1.01 * rightEnd();
         gutter = std::max(gutter, chart.gutter(theme()));
     }
-    const bool labelEach = sideBySide || space.height() / count >= 8 * line;
+    const bool labelEach = sideBySide || space.height() / count >= (settings_.fewPlots ? 16 : 8) * line;
     const double across = sideBySide ? (space.width() + 3 * gap) / count : 0;
     const double down = sideBySide ? 0 : (space.height() + gap - (labelEach ? 0 : labels - gap)) / count;
     QRectF box(space.topLeft(),

@@ -125,6 +125,12 @@ void CurvePlot::setPreview(const RunSpec& next) {
     if (std::exchange(nextIsShapeOnly_, next.weights.modelled) != next.weights.modelled) apply();
 }
 
+void CurvePlot::setCompact(bool on) {
+    if (std::exchange(compact_, on) == on) return;
+    controls_->setVisible(!on);
+    apply();
+}
+
 void CurvePlot::setAlong(Along along) {
     chosenAxis_ = along;
     apply();
@@ -183,7 +189,8 @@ void CurvePlot::apply() {
     canvas_->setSettings({{along, smooth_->isChecked()},
                           log_->isChecked(),
                           shapeOnly,
-                          exported_ || shapeOnly ? title : QString()});
+                          exported_ || shapeOnly || compact_ ? title : QString(),
+                          compact_});
 }
 
 }  // namespace rondo::ui

@@ -34,6 +34,8 @@ class CurvePlot final : public Themed<QWidget> {
     /// The same, and also at the time cursor.
     void setBranchAction(QAction& branch);
     void setPreview(const RunSpec& next);
+    /// Leaves out the controls, and shows fewer and larger plots.
+    void setCompact(bool on);
 
     /// Until this is called or the user chooses, the axis shows steps, or time if the previous run took its
     /// steps at another speed.
@@ -66,7 +68,7 @@ class CurvePlot final : public Themed<QWidget> {
     const RunStore& store_;
     const KeptRuns* kept_ = nullptr;
     std::optional<Along> chosenAxis_;
-    bool nextIsShapeOnly_ = false, exported_ = false;
+    bool nextIsShapeOnly_ = false, exported_ = false, compact_ = false;
     CurveCanvas* canvas_;
     QWidget* controls_;
     QComboBox* axis_;

@@ -1,8 +1,10 @@
 // KeptRuns: earlier experiments, and the previous run of the current one.
 #include <algorithm>
+#include <limits>
 #include <map>
 #include <utility>
 
+#include "ui/kit/run_style.h"
 #include "ui/views/curves/kept_runs.h"
 
 namespace rondo::ui {
@@ -18,10 +20,25 @@ void KeptRuns::startExperiment(const QString& name) {
     const bool hadRuns = !entries_.empty() || !removed_.empty();
     archive();
     experiment_ = name.simplified();
+    remembers_ = true;
+    if (hadRuns) regroup();
+    forgetPrevious();
+}
+
+void KeptRuns::forgetPrevious() {
     latest_ = beforeLatest_ = nullptr;
     storeIsForeign_ = true;
-    if (hadRuns) regroup();
+    relist();
     Q_EMIT previousForgotten();
+}
+
+void KeptRuns::setRemembers(bool on) {
+    if (std::exchange(remembers_, on) != on) forgetPrevious();
+}
+
+void KeptRuns::setHidesAttack(bool on) {
+    hidesAttack_ = on;
+    relist();
 }
 
 void KeptRuns::showEarlier(std::size_t index) {
@@ -68,9 +85,11 @@ void KeptRuns::restore(std::vector<Entry> runs) {
 }
 
 void KeptRuns::follow(const RunStore& store) {
+    followed_ = &store;
     connect(&store, &RunStore::changed, this, [this, &store](const RunStore::Changes& changes) {
         if (changes.reset) storeIsForeign_ = false;
-        if (changes.state && store.over() && !storeIsForeign_) remember(store);
+        if (changes.state && store.over() && !storeIsForeign_ && remembers_) remember(store);
+        if (changes.reset || changes.state) relist();
     });
 }
 
@@ -82,7 +101,47 @@ void KeptRuns::remember(const RunStore& store) {
 }
 
 std::shared_ptr<const KeptRun> KeptRuns::previous(const RunStore& store) const {
-    return latest_ && latest_->isIn(store) ? beforeLatest_ : latest_;
+    const auto& run = latest_ && latest_->isIn(store) ? beforeLatest_ : latest_;
+    return run && (!store.hasRun() || run->spec.origin == store.spec().origin) ? run : nullptr;
+}
+
+void KeptRuns::relist() {
+    constexpr int kCurrentId = std::numeric_limits<int>::max();
+    listed_ = entries_;
+    const auto add = [this](int id, int slot, const std::shared_ptr<const KeptRun>& run, const RunSpec& other,
+                            const QString& plain) {
+        const QString label = differenceLabel(run->spec, other, hidesAttack_);
+        if (!has(*run))
+            listed_.push_back({id, slot, label.isEmpty() ? plain : tr("%1 (%2)").arg(label, plain.toLower()),
+                               true, false, run});
+    };
+    if (const auto before = followed_ && followed_->hasRun() ? previous(*followed_) : nullptr) {
+        add(kCurrentId - 1, RunStyle::kPreviousSlot, before, followed_->spec(), tr("Previous run"));
+        if (latest_ && latest_->isIn(*followed_) && followed_->over())
+            add(kCurrentId, RunStyle::kCurrentSlot, latest_, before->spec, tr("This run"));
+    }
+    Q_EMIT listChanged();
+}
+
+int KeptRuns::keepListed(int id) {
+    const auto found = std::ranges::find(listed_, id, &Entry::id);
+    if (found == listed_.end() || found->slot >= 0 || room() == 0) return id;
+    entries_.push_back({nextId_++, freeSlot(), nameFor(*found->run), true, false, found->run});
+    regroup();
+    return entries_.back().id;
+}
+
+std::optional<std::pair<KeptRuns::Entry, KeptRuns::Entry>> KeptRuns::latestPair() const {
+    if (!followed_ || !followed_->over() || !latest_ || !latest_->isIn(*followed_)) return std::nullopt;
+    const auto before = previous(*followed_);
+    const auto entryOf = [this](const KeptRun& run) {
+        return std::ranges::find_if(listed_, [&](const Entry& entry) {
+            return entry.run->begun == run.begun && entry.run->spec == run.spec;
+        });
+    };
+    if (!before || entryOf(*before) == listed_.end() || entryOf(*latest_) == listed_.end())
+        return std::nullopt;
+    return std::pair(*entryOf(*before), *entryOf(*latest_));
 }
 
 }  // namespace rondo::ui

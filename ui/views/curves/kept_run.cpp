@@ -4,6 +4,7 @@
 
 #include "engine/algorithms/topology.h"
 #include "engine/estimate/memory/memory_ledger.h"
+#include "engine/results/findings.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/run/store/run_verdict.h"
 #include "ui/run/store/step_history.h"
@@ -63,6 +64,9 @@ void takeReport(KeptRun& run, const Report& report) {
         run.steps = report.steps;
         run.payloadBytes = report.traffic.payloadBytes;
     }
+    if (report.samplesPerSecond > 0) run.samplesPerSecond = report.samplesPerSecond;
+    if (!report.history.empty()) run.consensusDistance = report.history.back().consensusDistance;
+    run.learntNothing = !noLearningText(report).empty() && !isTooShortToLearn(report);
     if (report.seconds > 0) run.seconds = report.seconds;
     if (report.testAccuracy) run.testAccuracy = report.testAccuracy;
     if (report.trainLoss) run.finalLoss = report.trainLoss;
@@ -124,6 +128,8 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
     run.spec = store.spec();
     run.algorithm = algorithmWords(run.spec);
     run.status = statusWords(store);
+    run.finished = store.state() == RunState::Finished;
+    run.diverged = hasDiverged(store);
     run.begun = store.started()->unixMilliseconds;
     run.forks = forksOf(store.all<RunBranched>());
     run.stepsPerEpoch = ui::stepsPerEpoch(store);
@@ -160,7 +166,17 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
     return run;
 }
 
+bool KeptRun::differsInBatchFrom(const KeptRun& other) const {
+    if (!samplesPerSecond || !other.samplesPerSecond || !stepSeconds || !other.stepSeconds || isOutside(spec))
+        return false;
+    constexpr double kTolerance = 0.02;
+    return std::abs(*samplesPerSecond * *stepSeconds / (*other.samplesPerSecond * *other.stepSeconds) - 1) >
+           kTolerance;
+}
+
 std::optional<double> KeptRun::speedupOver(const KeptRun& other) const {
+    if (samplesPerSecond && other.samplesPerSecond && differsInBatchFrom(other))
+        return *samplesPerSecond / *other.samplesPerSecond;
     if (!(stepSeconds > 0 && other.stepSeconds > 0)) return std::nullopt;
     return *other.stepSeconds / *stepSeconds;
 }

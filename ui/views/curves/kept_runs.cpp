@@ -63,6 +63,7 @@ void KeptRuns::regroup() {
         group.asOne = std::none_of(group.members.begin(), group.members.end(), apart);
         for (const std::size_t member : group.members) entries_[member].apart = !group.asOne;
     }
+    relist();
     Q_EMIT changed();
 }
 
@@ -148,6 +149,12 @@ std::optional<std::size_t> KeptRuns::add(std::vector<Entry> runs) {
 }
 
 void KeptRuns::remove(std::span<const int> ids) {
+    for (const Entry& entry : std::vector(listed_))
+        if (std::ranges::count(ids, entry.id) > 0 && (entry.run == latest_ || entry.run == beforeLatest_) &&
+            entry.slot < 0) {
+            (entry.run == latest_ ? latest_ : beforeLatest_) = nullptr;
+            regroup();
+        }
     std::vector<Entry> gone, left;
     for (Entry& entry : entries_) {
         const bool named = std::find(ids.begin(), ids.end(), entry.id) != ids.end();
@@ -172,6 +179,7 @@ void KeptRuns::putBack() {
 }
 
 void KeptRuns::setShown(int id, bool shown) {
+    if (!shown) id = keepListed(id);
     for (Entry& entry : entries_) {
         if (entry.id != id || entry.shown == shown) continue;
         entry.shown = shown;
@@ -181,6 +189,7 @@ void KeptRuns::setShown(int id, bool shown) {
 
 void KeptRuns::rename(int id, const QString& name) {
     const QString wanted = name.simplified();
+    if (!wanted.isEmpty()) id = keepListed(id);
     for (Entry& entry : entries_) {
         if (entry.id != id || wanted.isEmpty() || entry.name == wanted) continue;
         entry.name = freeName(wanted, id);

@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "engine/settings/spec/run_spec.h"
@@ -47,6 +48,9 @@ struct KeptRun {
         meanBubble;  ///< TimeShares::bubble, whereas `bubble` is the report's bubble_fraction
     std::optional<double> stepSeconds;                 ///< the mean, without evaluations
     std::optional<double> peakMemory, memoryCapacity;  ///< bytes of the fullest rank
+    // Comparison files do not store these.
+    std::optional<double> samplesPerSecond, consensusDistance;
+    bool finished = false, diverged = false, learntNothing = false;
 
     /// Empty when there is no run, or it has no step and no answer yet.
     static std::optional<KeptRun> of(const RunStore& store);
@@ -59,7 +63,9 @@ struct KeptRun {
         return store.hasRun() && begun == store.started()->unixMilliseconds && spec == store.spec();
     }
     Lineage lineage() const { return {forks, spec, begun}; }
-    /// The other run's step time divided by this one's; empty if either is unknown.
+    /// True if a step of the other run has another number of samples, so that step times don't compare.
+    bool differsInBatchFrom(const KeptRun& other) const;
+    /// By throughput if the batches differ, and else by step time; empty if that is unknown.
     std::optional<double> speedupOver(const KeptRun& other) const;
     /// The first evaluation that reached an accuracy (0–1); empty when none did.
     std::optional<CurvePoint> reached(double target) const;
@@ -139,23 +145,43 @@ class KeptRuns final : public QObject {
     /// The latest completed run of this experiment other than the one in the store; null if there is none.
     std::shared_ptr<const KeptRun> previous(const RunStore& store) const;
 
+    /// Forgets the previous run and the one in the store, because the next belongs to another experiment.
+    void forgetPrevious();
+    /// While it is off, runs are not remembered. A lesson's runs are not part of the Lab's experiment.
+    void setRemembers(bool on);
+    /// The run in the store is being replaced before its end, so the one before it remains the previous run.
+    void supersedeRun() { storeIsForeign_ = storeIsForeign_ || latest_; }
+    /// Whether the names in listed() must not give away the attack.
+    void setHidesAttack(bool on);
+
     const std::vector<Entry>& entries() const { return entries_; }
+    /// entries(), followed by the previous and the current run unless they are kept. Renaming or hiding one
+    /// of these two keeps it.
+    const std::vector<Entry>& listed() const { return listed_; }
+    /// The entries of listed() for the previous run and for the current one, once that is over.
+    std::optional<std::pair<Entry, Entry>> latestPair() const;
     const std::vector<Group>& groups() const { return groups_; }
 
   Q_SIGNALS:
     void changed();
+    void listChanged();  ///< listed(); also after changed()
     /// previous() has been forgotten. It also changes when the store is reset.
     void previousForgotten();
 
   private:
     void regroup();  ///< after each change of the entries
+    void relist();
+    /// Keeps a run that is only listed, and returns its new ID. Any other ID is returned as it is.
+    int keepListed(int id);
     void archive();
     void remember(const RunStore& store);
     int freeSlot(int wanted = -1) const;
     QString freeName(const QString& wanted, int except = -1) const;
     QString nameFor(const KeptRun& run) const;
 
-    std::vector<Entry> entries_, removed_;
+    std::vector<Entry> entries_, removed_, listed_;
+    const RunStore* followed_ = nullptr;
+    bool remembers_ = true, hidesAttack_ = false;
     std::vector<Group> groups_;
     int nextId_ = 1;
     bool expectsRun_ = false;
@@ -173,5 +199,11 @@ QString algorithmWords(const RunSpec& spec);
 QStringList differencesOf(const RunSpec& spec, const RunSpec& other);
 /// The same in one line; with more than three differences, the first three and "…".
 QString differenceWords(const RunSpec& spec, const RunSpec& other);
+
+/// What sets `spec` apart from `other`, to follow "with" in a sentence: "the median", "8 workers". Empty if
+/// nothing does.
+QString differencePhrase(RunSpec spec, const RunSpec& other, bool hideAttack);
+/// The same as a label: "Median", "8 workers".
+QString differenceLabel(const RunSpec& spec, const RunSpec& other, bool hideAttack);
 
 }  // namespace rondo::ui

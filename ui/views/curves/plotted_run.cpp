@@ -97,19 +97,10 @@ void dropCommonPrefix(const std::vector<PlottedRun*>& runs) {
 QStringList previousRunNames(const RunSpec& previous, const RunStore& store, bool hideAttack) {
     const QString plain = tr("previous run");
     if (!store.hasRun()) return {plain};
-    RunSpec described = previous;
-    if (hideAttack) described.attack = store.spec().attack;
-    const QStringList differences = differencesOf(described, store.spec());
-    if (differences.isEmpty() && described.attack != previous.attack) return {plain};
-    if (differences.isEmpty()) return {tr("previous run: same settings"), plain};
-    QStringList names;
-    for (qsizetype named = std::min<qsizetype>(differences.size(), 3); named > 0; --named) {
-        QString words = differences.mid(0, named).join(QStringLiteral(", "));
-        if (named < differences.size())
-            words = tr("%1 and %2 more").arg(words).arg(differences.size() - named);
-        names << tr("previous run: %1").arg(words) << tr("previous: %1").arg(words);
-    }
-    return names << plain;
+    const QString label = differenceLabel(previous, store.spec(), hideAttack);
+    if (!label.isEmpty()) return {tr("%1 (previous run)").arg(label), label, plain};
+    if (previous.attack != store.spec().attack || previous.liars != store.spec().liars) return {plain};
+    return {tr("previous run: same settings"), plain};
 }
 
 /// The groups that are drawn as mean and range. Marks their members in `drawn`.
@@ -239,7 +230,8 @@ std::vector<PlottedRun> comparedRuns(const KeptRuns& kept, const RunStore& store
         }
     }
     std::optional<PlottedRun> ghost;
-    if (const auto previous = ghostRun(kept, store))
+    const auto previous = ghostRun(kept, store);
+    if (previous)
         ghost = families.plot(*previous, previousRunNames(previous->spec, store, hideAttack),
                               RunStyle::previous(theme));
 
@@ -253,6 +245,11 @@ std::vector<PlottedRun> comparedRuns(const KeptRuns& kept, const RunStore& store
     const QStringList unlabelled = current.names;
     if (store.hasRun())
         families.label(current, lineageOf(store), ofCurrent ? ofCurrent->name : QString(), hideAttack);
+    const auto before =
+        store.hasRun() && !ofCurrent && current.names == unlabelled ? kept.previous(store) : nullptr;
+    if (const QString label = before ? differenceLabel(store.spec(), before->spec, hideAttack) : QString();
+        !label.isEmpty())
+        current.names.prepend(label);
     if (ofCurrent || current.names != unlabelled)
         current.names.prepend(tr("%1 (this run)").arg(current.names.first()));
 

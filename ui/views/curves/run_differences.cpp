@@ -1,9 +1,12 @@
 // How the settings of two runs differ, in words.
+#include <QRegularExpression>
 #include <algorithm>
+#include <string_view>
 
 #include "engine/settings/form.h"
 #include "engine/settings/setting_differences.h"
 #include "ui/kit/number_text.h"
+#include "ui/run/settings/field_text.h"
 #include "ui/run/settings/option_labels.h"
 #include "ui/tr.h"
 #include "ui/views/curves/kept_runs.h"
@@ -24,7 +27,7 @@ QString overrideWords(const WorkerOverride& one) {
     const QString worker = tr("worker %1").arg(one.worker);
     if (one.gbitPerS) return tr("%1 at %2").arg(worker, gigabitsText(*one.gbitPerS));
     if (one.latencyUs) return tr("%1 with %2 latency").arg(worker, durationText(*one.latencyUs * 1e-6));
-    return one.speed < 1 ? tr("%1 %2× slower").arg(worker, significantText(1 / one.speed))
+    return one.speed < 1 ? tr("%1 slowed %2×").arg(worker, significantText(1 / one.speed))
                          : tr("%1 at %2× speed").arg(worker, significantText(one.speed));
 }
 
@@ -58,9 +61,80 @@ QString kindWords(const RunSpec& spec, const FormRow& row, const boost::json::va
     return group == u"algorithm" ? kind + firstChoice(spec) : kind;
 }
 
-}  // namespace
+struct SettingPhrase {
+    std::string_view path, value;
+    const char* phrase;  ///< without a `value`, %1 stands for any
+};
 
-QStringList differencesOf(const RunSpec& spec, const RunSpec& other) {
+constexpr SettingPhrase kSettingPhrases[]{{"defence.kind", "none", "the average"},
+                                          {"defence.kind", "median", "the median"},
+                                          {"defence.kind", "trimmed_mean", "the trimmed mean"},
+                                          {"defence.kind", "geometric_median", "the geometric median"},
+                                          {"algorithm.kind", "parameter_server", "the parameter server"},
+                                          {"algorithm.kind", "federated", "FedAvg"},
+                                          {"algorithm.collective", "ring", "the ring"},
+                                          {"algorithm.collective", "tree", "the tree"},
+                                          {"algorithm.collective", "", "%1 all-reduce"},
+                                          {"algorithm.mode", "sync", "synchronous updates"},
+                                          {"algorithm.mode", "async", "asynchronous updates"},
+                                          {"algorithm.mode", "stale", "bounded staleness"},
+                                          {"algorithm.divide_by", "nothing", "an unscaled learning rate"},
+                                          {"algorithm.divide_by", "", "the learning rate divided by %1"},
+                                          {"algorithm.graph", "edges", "custom edges"},
+                                          {"algorithm.graph", "", "a %1"},
+                                          {"algorithm.reduce", "", "a %1"},
+                                          {"algorithm.partition", "manual", "a manual partition"},
+                                          {"algorithm.partition", "", "a partition by %1"},
+                                          {"algorithm.stage", "", "ZeRO stage %1"},
+                                          {"algorithm.zero", "", "ZeRO stage %1"},
+                                          {"algorithm.average", "true", "averaged gradients"},
+                                          {"algorithm.average", "false", "summed gradients"},
+                                          {"algorithm.recompute", "true", "recomputation"},
+                                          {"algorithm.recompute", "false", "no recomputation"},
+                                          {"algorithm.recompute", "none", "no recomputation"},
+                                          {"algorithm.recompute", "", "%1 recomputation"},
+                                          {"batch_split", "equal", "an equal split"},
+                                          {"batch_split", "speed", "a split by speed"},
+                                          {"split.kind", "iid", "IID data"},
+                                          {"serving.kind", "pipeline", "a pipeline"}};
+
+/// Acronyms and names keep their capitals.
+QString asCommonNoun(const QString& label) {
+    const QString first = label.section(u' ', 0, 0), rest = first.mid(1);
+    const QStringList names{"Krum", "Adam", "Nesterov", "Gaussian", "Dirichlet", "Poisson", "Top-k"};
+    return rest != rest.toLower() || names.contains(first) ? label : label.left(1).toLower() + label.mid(1);
+}
+
+QString settingPhrase(const RunSpec& spec, const FormRow& row, const boost::json::value& value) {
+    if (const auto* ring = std::get_if<AllReduceAlgorithm>(&spec.algorithm);
+        row.path == "algorithm.kind" && ring && ring->collective == Collective::Ring)
+        return tr("the ring");
+    const std::string text = fieldText(value).toStdString();
+    QString shown = asCommonNoun(valueLabel(row, value));
+    for (const auto& [path, option, phrase] : kSettingPhrases)
+        if (path == row.path && (option.empty() || option == text)) return tr(phrase).replace("%1", shown);
+    const QString label = asCommonNoun(QString::fromStdString(row.label));
+    if (value == "none" || value == false || value.is_null()) return tr("no %1").arg(label);
+    if (value.is_bool()) return label;
+    if (!row.choices.empty()) return shown;
+    if (row.editor == FormRow::Editor::Pairs)
+        return countedText(std::ssize(value.as_array()), tr("1 edge"), tr("%1 edges"));
+    if (row.editor == FormRow::Editor::Integer && label.endsWith(u's')) {
+        const QString one = label.chopped(label.endsWith(u"ches") ? 2 : 1);
+        return tr("%1 %2").arg(fieldText(value), value == 1 ? one : label);
+    }
+    if (row.unit == "×") shown = fieldText(value);
+    if (row.unit == "Gbit/s") shown = gigabitsText(value.to_number<double>());
+    if (label.endsWith(u's')) return tr("%1 of %2").arg(label, shown);
+    return (QStringLiteral("aeio").contains(label.front()) ? tr("an %1 of %2") : tr("a %1 of %2"))
+        .arg(label, shown);
+}
+
+QString settingKeywords(const RunSpec& spec, const FormRow& row, const boost::json::value& value) {
+    return row.editor == FormRow::Editor::Kind ? kindWords(spec, row, value) : valueWords(row, value);
+}
+
+QStringList describeDifferences(const RunSpec& spec, const RunSpec& other, decltype(settingPhrase) describe) {
     QStringList said;
     std::string replaced;  // an object of another kind: its kind describes it
     for (const SettingDifference& one : settingDifferences(other, spec)) {
@@ -69,16 +143,41 @@ QStringList differencesOf(const RunSpec& spec, const RunSpec& other) {
         if (!replaced.empty() && path.starts_with(replaced)) continue;
         const bool isKind = one.row.editor == FormRow::Editor::Kind;
         if (isKind) replaced = path.substr(0, path.rfind('.') + 1);
-        said << (isKind ? kindWords(spec, one.row, *one.b) : valueWords(one.row, *one.b));
+        said << describe(spec, one.row, *one.b);
     }
     if (spec.cluster.overrides != other.cluster.overrides)
         said << overridesWords(spec.cluster, other.cluster);
     if (spec.faults.size() != other.faults.size())
         said << (spec.faults.empty() ? tr("no faults")
                                      : countedText(std::ssize(spec.faults), tr("1 fault"), tr("%1 faults")));
+    else if (spec.faults.size() == 1 && spec.faults.front().factor != other.faults.front().factor)
+        said << tr("a %1× slowdown").arg(significantText(spec.faults.front().factor));
     else if (spec.faults != other.faults)
         said << tr("other faults");
     return said;
+}
+
+}  // namespace
+
+QStringList differencesOf(const RunSpec& spec, const RunSpec& other) {
+    return describeDifferences(spec, other, settingKeywords);
+}
+
+QString differencePhrase(RunSpec spec, const RunSpec& other, bool hideAttack) {
+    if (spec.origin == RunOrigin::Trace || spec.origin != other.origin) return {};  // they share no settings
+    if (hideAttack) {
+        spec.attack = other.attack;
+        spec.liars = other.liars;
+    }
+    const QStringList phrases = describeDifferences(spec, other, settingPhrase);
+    return phrases.size() > 2 ? tr("%1 and %2 other changes").arg(phrases.first()).arg(phrases.size() - 1)
+                              : phrases.join(tr(" and "));
+}
+
+QString differenceLabel(const RunSpec& spec, const RunSpec& other, bool hideAttack) {
+    static const QRegularExpression article(QStringLiteral("^(the|an?) "));
+    const QString words = differencePhrase(spec, other, hideAttack).remove(article);
+    return words.left(1).toUpper() + words.mid(1);
 }
 
 QString differenceWords(const RunSpec& spec, const RunSpec& other) {

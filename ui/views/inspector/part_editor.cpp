@@ -282,6 +282,7 @@ void PartEditor::perform(Action action) {
         default:
             const std::vector<FaultChoice> choices = faults_.choices();
             if (const FaultChoice* choice = choiceForAction(choices, action)) faults_.apply(*choice);
+            if (action == Action::Kill) Q_EMIT finished();
     }
 }
 

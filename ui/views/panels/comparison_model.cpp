@@ -72,8 +72,8 @@ bool isToTarget(int column) {
 }  // namespace
 
 ComparisonModel::ComparisonModel(KeptRuns& kept, QObject* parent) : Themed(parent), kept_(kept) {
-    connect(&kept_, &KeptRuns::changed, this, [this] {
-        const int rows = static_cast<int>(kept_.entries().size() + kept_.groups().size());
+    connect(&kept_, &KeptRuns::listChanged, this, [this] {
+        const int rows = static_cast<int>(kept_.listed().size() + kept_.groups().size());
         if (rows == rows_) {
             // A name or a tick changed; a reset would lose the selection.
             if (rows > 0) Q_EMIT dataChanged(index(0, 0), index(rows - 1, kColumns - 1));
@@ -83,7 +83,7 @@ ComparisonModel::ComparisonModel(KeptRuns& kept, QObject* parent) : Themed(paren
         rows_ = rows;
         endResetModel();
     });
-    rows_ = static_cast<int>(kept_.entries().size() + kept_.groups().size());
+    rows_ = static_cast<int>(kept_.listed().size() + kept_.groups().size());
 }
 
 void ComparisonModel::setTarget(double accuracy) {
@@ -98,12 +98,12 @@ void ComparisonModel::themeChanged() {
 
 const KeptRuns::Entry* ComparisonModel::entryAt(int row) const {
     const auto place = static_cast<std::size_t>(row);
-    return row >= 0 && place < kept_.entries().size() ? &kept_.entries()[place] : nullptr;
+    return row >= 0 && place < kept_.listed().size() ? &kept_.listed()[place] : nullptr;
 }
 
 const KeptRuns::Group* ComparisonModel::groupAt(int row) const {
-    const auto place = static_cast<std::size_t>(row) - kept_.entries().size();
-    return row >= static_cast<int>(kept_.entries().size()) && place < kept_.groups().size()
+    const auto place = static_cast<std::size_t>(row) - kept_.listed().size();
+    return row >= static_cast<int>(kept_.listed().size()) && place < kept_.groups().size()
                ? &kept_.groups()[place]
                : nullptr;
 }
@@ -184,30 +184,30 @@ QString ComparisonModel::textOf(const KeptRun& run, int column) const {
 }
 
 bool ComparisonModel::applies(int column) const {
-    return std::ranges::any_of(kept_.entries(), [&](const KeptRuns::Entry& entry) {
+    return std::ranges::any_of(kept_.listed(), [&](const KeptRuns::Entry& entry) {
         const KeptRun& run = *entry.run;
         if (column == Status) return run.status != tr("finished");
-        if (column == Algorithm) return run.algorithm != kept_.entries().front().run->algorithm;
+        if (column == Algorithm) return run.algorithm != kept_.listed().front().run->algorithm;
         if (column == Payload && serves(run.spec)) return false;
         return column == EnergyEach ? figure(run, column) > 0 : figure(run, column).has_value();
     });
 }
 
 bool ComparisonModel::isSameInAll(int column) const {
-    const auto& entries = kept_.entries();
+    const auto& entries = kept_.listed();
     return entries.size() > 1 && std::ranges::all_of(entries, [&](const KeptRuns::Entry& entry) {
                return textOf(*entry.run, column) == textOf(*entries.front().run, column);
            });
 }
 
 QString ComparisonModel::textOf(const KeptRuns::Group& group, int column) const {
-    const KeptRun& first = *kept_.entries()[group.members.front()].run;
+    const KeptRun& first = *kept_.listed()[group.members.front()].run;
     if (column == Status) return {};
     if (column == Workers || column == Algorithm) return textOf(first, column);
     double sum = 0, least = 0, most = 0;
     std::size_t known = 0;
     for (const std::size_t member : group.members) {
-        const auto value = figure(*kept_.entries()[member].run, column);
+        const auto value = figure(*kept_.listed()[member].run, column);
         if (!value || !std::isfinite(*value)) continue;
         least = known == 0 ? *value : std::min(least, *value);
         most = known == 0 ? *value : std::max(most, *value);
@@ -239,7 +239,7 @@ QVariant ComparisonModel::data(const QModelIndex& index, int role) const {
         if (role != Qt::DisplayRole && role != Qt::ToolTipRole) return {};
         return entry ? textOf(*entry->run, column) : textOf(*group, column);
     }
-    const KeptRuns::Entry& shown = entry ? *entry : kept_.entries()[group->members.front()];
+    const KeptRuns::Entry& shown = entry ? *entry : kept_.listed()[group->members.front()];
     switch (role) {
         case Qt::DisplayRole:
         case Qt::EditRole:

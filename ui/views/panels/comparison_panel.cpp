@@ -87,8 +87,8 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& referen
     for (QToolButton* one : {remove_, putBack_, copy_, export_}) bar->addWidget(one);
 
     auto* empty =
-        new QLabel(tr("Press K after a run to keep it. Its curves stay in the plots, and its results are "
-                      "listed here for comparison with later runs of this experiment."));
+        new QLabel(tr("Change a setting and run again, and both runs are listed here. Press K after a run to "
+                      "keep it for later comparisons."));
     empty->setProperty("muted", true);
     empty->setAlignment(Qt::AlignCenter);
     empty->setWordWrap(true);
@@ -108,7 +108,7 @@ ComparisonPanel::ComparisonPanel(KeptRuns& kept, QAction& keep, QAction& referen
     earlier_->setPopupMode(QToolButton::InstantPopup);
     earlier_->setMenu(new QMenu(earlier_));
     connect(earlier_->menu(), &QMenu::aboutToShow, this, &ComparisonPanel::listEarlier);
-    connect(&kept_, &KeptRuns::changed, this, &ComparisonPanel::refresh);
+    connect(&kept_, &KeptRuns::listChanged, this, &ComparisonPanel::refresh);
     connect(target_, &QDoubleSpinBox::valueChanged, this, [this](double percent) {
         model_->setTarget(percent / 100);
         refresh();
@@ -165,7 +165,7 @@ QSize ComparisonPanel::pictureSize() const {
 
 void ComparisonPanel::showLatest() {
     table_->scrollToBottom();  // unlike scrollTo it first gives new rows their places
-    table_->scrollTo(model_->index(static_cast<int>(kept_.entries().size()) - 1, 0));
+    table_->scrollTo(model_->index(static_cast<int>(kept_.listed().size()) - 1, 0));
 }
 
 void ComparisonPanel::setTarget(double accuracy) {
@@ -190,7 +190,7 @@ void ComparisonPanel::refresh() {
     earlier_->setText(theme().sparse ? tr("Earlier (%1)").arg(kept_.earlier().size())
                                      : tr("Earlier experiments (%1)").arg(kept_.earlier().size()));
     earlier_->setVisible(!kept_.earlier().empty());
-    const auto count = kept_.entries().size();
+    const auto count = kept_.listed().size();
     const bool any = count > 0;
     setWindowTitle(any ? tr("Compare (%1)").arg(count) : tr("Compare"));  // its tab shows it
     pages_->setCurrentIndex(any ? 1 : 0);
@@ -205,7 +205,7 @@ void ComparisonPanel::refresh() {
 /// The two selected runs, or else the only two that there are; otherwise empty.
 std::vector<int> ComparisonPanel::pair() const {
     std::vector<int> ids = selected();
-    if (kept_.entries().size() == 2) ids = {kept_.entries()[0].id, kept_.entries()[1].id};
+    if (kept_.listed().size() == 2) ids = {kept_.listed()[0].id, kept_.listed()[1].id};
     std::ranges::sort(ids);
     return ids.size() == 2 ? ids : std::vector<int>();
 }
@@ -225,7 +225,7 @@ void ComparisonPanel::chooseColumns() {
                              SecondsToTarget, StepsToTarget, Loss, Payload, Steps, Workers})
         if (model_->applies(column) && model_->isSameInAll(column))
             same << model_->titleOf(column).toLower() + u' ' +
-                        model_->textOf(*kept_.entries().front().run, column);
+                        model_->textOf(*kept_.listed().front().run, column);
     QStringList parts;
     if (model_->applies(Accuracy) && !model_->applies(StepsToTarget))
         parts << tr("No run reached the target");

@@ -1,8 +1,6 @@
 #include "ui/views/panels/preset_hint.h"
 
-#include <QAction>
 #include <QHBoxLayout>
-#include <QToolButton>
 #include <utility>
 
 #include "ui/kit/controls.h"
@@ -11,28 +9,17 @@
 
 namespace rondo::ui {
 
-PresetHint::PresetHint(QAction& compare, QWidget* parent) : PresetHint(parent) {
-    compare_->setDefaultAction(&compare);
-}
-
 PresetHint::PresetHint(QWidget* parent)
-    : QWidget(parent),
+    : QFrame(parent),
       textArea_(new QWidget(this)),
       words_(new QWidget(this)),
       text_(new FittingLabel(this)),
-      more_(styledButton(tr("More"), ButtonStyle::Link, this)),
-      compare_(new QToolButton(this)) {
+      more_(styledButton(tr("More"), ButtonStyle::Link, this)) {
     setObjectName(QStringLiteral("presetHint"));
     text_->setWordWrap(true);
     text_->setProperty("textStyle", "caption");
     more_->setObjectName(QStringLiteral("moreHint"));
     more_->setAccessibleName(tr("Show the full hint"));
-    QSizePolicy reserved = more_->sizePolicy();
-    reserved.setRetainSizeWhenHidden(true);
-    more_->setSizePolicy(reserved);
-    compare_->setObjectName(QStringLiteral("compareAll"));
-    compare_->setToolButtonStyle(Qt::ToolButtonTextOnly);
-    compare_->setFocusPolicy(Qt::StrongFocus);
     const auto rowIn = [](QWidget* parent, QWidget* stretched) {
         auto* row = new QHBoxLayout(parent);
         row->setContentsMargins(0, 0, 0, 0);
@@ -41,10 +28,26 @@ PresetHint::PresetHint(QWidget* parent)
     };
     rowIn(words_, text_)->addWidget(more_);
     rowIn(textArea_, words_);
-    rowIn(this, textArea_)->addWidget(compare_);
-    connect(text_, &FittingLabel::fitted, this, [this] { more_->setVisible(text_->isShortened()); });
+    rowIn(this, textArea_);
+    connect(text_, &FittingLabel::fitted, this,
+            [this] { more_->setVisible(text_->isShortened() && verdict_.isEmpty()); });
     connect(more_, &QPushButton::clicked, this, &PresetHint::showFullText);
     refresh();
+}
+
+void PresetHint::setButton(QWidget& button) {
+    layout()->addWidget(&button);
+}
+
+void PresetHint::setVerdict(const QStringList& wordings, Tone tone) {
+    if (wordings == verdict_ && tone == tone_) return;
+    verdict_ = wordings;
+    tone_ = tone;
+    refresh();
+}
+
+QString PresetHint::note() const {
+    return forNextRun_ && note_.isEmpty() ? tr("The run on the screen is not from this example.") : note_;
 }
 
 void PresetHint::set(const Preset& preset, const QString& name) {
@@ -67,11 +70,13 @@ void PresetHint::showFor(const QString& name) {
 void PresetHint::setForNextRun(bool on) {
     forNextRun_ = on;
     refresh();
+    Q_EMIT noteChanged();
 }
 
 void PresetHint::setNote(const QString& note) {
     note_ = note;
     refresh();
+    Q_EMIT noteChanged();
 }
 
 void PresetHint::setFallback(const QString& text) {
@@ -98,6 +103,7 @@ bool PresetHint::showsNote() const {
 }
 
 QStringList PresetHint::wordings() const {
+    if (!verdict_.isEmpty()) return verdict_;
     if (showsNote()) return leadingSentences(note_);
     if (text().isEmpty()) return leadingSentences(fallback_);
     if (forNextRun_) return leadingSentences(tr("For the next run: %1. %2").arg(preset_.title, text()));
@@ -105,9 +111,17 @@ QStringList PresetHint::wordings() const {
 }
 
 void PresetHint::refresh() {
-    compare_->setVisible(!sweep().isEmpty());
-    textArea_->setProperty("hasHint", !text().isEmpty());
-    restyle(*text_, "note", showsNote());
+    QSizePolicy reserved = more_->sizePolicy();
+    reserved.setRetainSizeWhenHidden(verdict_.isEmpty());
+    more_->setSizePolicy(reserved);
+    const char* verdictTone = tone_ == Tone::Alert ? "alert" : tone_ == Tone::Outcome ? "outcome" : "plain";
+    const QString tone = verdict_.isEmpty() ? "" : verdictTone;
+    if (property("tone") != tone) {
+        for (QWidget* styled : std::initializer_list<QWidget*>{this, text_}) restyle(*styled, "tone", tone);
+        layout()->setContentsMargins(tone.isEmpty() ? QMargins() : QMargins(12, 0, 6, 0));
+    }
+    textArea_->setProperty("hasHint", !text().isEmpty() || !verdict_.isEmpty());
+    restyle(*text_, "note", showsNote() && verdict_.isEmpty());
     text_->setWordings(wordings());
 }
 

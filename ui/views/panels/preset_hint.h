@@ -1,26 +1,31 @@
 #pragma once
 
-#include <QWidget>
+#include <QFrame>
+#include <cstdint>
 
 #include "ui/run/settings/presets.h"
 
-class QAction;
 class QPushButton;
-class QToolButton;
 
 namespace rondo::ui {
 
 class FittingLabel;
 
-/// The line above the Lab's cards. It says what to watch for in the open example, with a button for the
-/// example's comparison. A note about the next run takes the hint's place. Its size never depends on its
+/// The line above the Lab's cards, with room for one button. It shows a verdict, or else says what to watch
+/// for in the open example. A note about the next run takes the hint's place. Its size never depends on its
 /// text.
-class PresetHint final : public QWidget {
+class PresetHint final : public QFrame {
     Q_OBJECT
   public:
     explicit PresetHint(QWidget* parent = nullptr);
-    /// `compare` runs all the variants that an example compares. It must outlive the hint.
-    explicit PresetHint(QAction& compare, QWidget* parent = nullptr);
+    enum class Tone : std::uint8_t { Plain, Outcome, Alert };
+    /// Adopts the button at the end of the line.
+    void setButton(QWidget& button);
+    /// Shown instead of the hint and the note, unless there are no wordings.
+    void setVerdict(const QStringList& wordings, Tone tone);
+    QString verdict() const { return verdict_.value(0); }
+    /// The note, or that the run on the screen is not the example's; empty if neither applies.
+    QString note() const;
     /// `name` is the example's name for its run.
     void set(const Preset& preset, const QString& name);
     void clear();
@@ -28,14 +33,17 @@ class PresetHint final : public QWidget {
     void showFor(const QString& name);
     /// While another run is on screen, the hint says that it is about the next run.
     void setForNextRun(bool on);
+    bool isForNextRun() const { return forNextRun_; }
     /// Shown instead of the hint, unless it is empty.
     void setNote(const QString& note);
     /// Shown when there is neither a hint nor a note.
     void setFallback(const QString& text);
-    /// The part of the line that is not taken by the comparison's button.
+    /// The part of the line that is not taken by the button.
     QWidget& textArea() const { return *textArea_; }
     /// Leaves the right end of the text area empty while a message lies over it.
     void setCovered(int pixels);
+    /// The open example; empty if the settings are not an example's.
+    Preset example() const { return name_ == presetName_ ? preset_ : Preset(); }
     /// The example's hint; empty if the settings are not an example's.
     QString text() const;
     /// The runs that the example compares, in the syntax of `rondo-cli run --sweep`; empty for a single run.
@@ -44,6 +52,7 @@ class PresetHint final : public QWidget {
   Q_SIGNALS:
     /// The example, or whether it matches the settings, has changed.
     void changed();
+    void noteChanged();
 
   private:
     bool showsNote() const;
@@ -53,11 +62,12 @@ class PresetHint final : public QWidget {
 
     Preset preset_;
     QString presetName_, name_, note_, fallback_;
+    QStringList verdict_;
+    Tone tone_ = Tone::Plain;
     bool forNextRun_ = false;
     QWidget *textArea_, *words_;
     FittingLabel* text_;
     QPushButton* more_;
-    QToolButton* compare_;
 };
 
 }  // namespace rondo::ui

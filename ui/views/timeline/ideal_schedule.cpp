@@ -4,7 +4,7 @@
 #include <limits>
 
 #include "engine/algorithms/pipeline/schedule_stream.h"
-#include "ui/views/timeline/lane_sums.h"
+#include "ui/run/store/lane_sums.h"
 
 namespace rondo::ui {
 

@@ -4,8 +4,8 @@
 #include <span>
 #include <vector>
 
+#include "ui/run/store/lane_sums.h"
 #include "ui/run/store/step_history.h"
-#include "ui/views/timeline/lane_sums.h"
 #include "ui/views/timeline/time_window.h"
 
 namespace rondo::ui {

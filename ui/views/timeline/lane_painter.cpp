@@ -219,7 +219,8 @@ void LanePainter::paintLabel(QPainter& painter, const LaneSpan& span, const QRec
     const double digits = box.width() / type_->digit;
     if (!numbered && digits < (span.bucket == kNone ? 4 : 2.5)) return;
     painter.setPen(inks_[static_cast<std::size_t>(span.phase)]);
-    const bool asks = transferLabel && (span.phase == Phase::Synchronise || span.bucket != kNone);
+    const bool asks =
+        transferLabel && (span.phase == Phase::Synchronise || span.bucket != kNone || span.isLocalTraining());
     const QStringList wordings = asks ? transferLabel(span) : QStringList();
     for (const QString& text : wordings)
         if (drawIfItFits(painter, box, text, std::max(3.0, 0.6 * static_cast<double>(text.size())))) return;

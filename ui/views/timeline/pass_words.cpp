@@ -31,6 +31,7 @@ QString bubbleText(double share) {
 }
 
 QString passName(const LaneSpan& span, bool transferIncludesWaiting) {
+    if (span.isLocalTraining()) return tr("Local training");
     QString name = span.phase == Phase::Synchronise ? transferName(transferIncludesWaiting)
                                                     : phaseName(span.phase, span.fused);
     if (span.microBatch != kNone) name = tr("%1 of micro-batch %2").arg(name).arg(span.microBatch);

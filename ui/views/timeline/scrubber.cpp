@@ -4,6 +4,7 @@
 #include <QMenu>
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "ui/kit/cards.h"
 #include "ui/kit/controls.h"
@@ -19,6 +20,8 @@ Scrubber::Scrubber(const RunStore& store, Focus& focus, QWidget* parent)
     QBoxLayout* row = gaplessBox(QBoxLayout::LeftToRight, this, 2);
     setAttribute(Qt::WA_StyledBackground);
     row->setContentsMargins(8, 0, 0, 0);
+    pause_ = addButton(tr("Pause or resume the replay"), tr("Enter"));
+    pause_->setObjectName(QStringLiteral("pauseReplay"));
     back_ = addButton(tr("Step the playhead back"), tr("Left"));
     unit_ = addButton(tr("Choose what the playhead steps by"), tr("Up or Down"));
     forward_ = addButton(tr("Step the playhead forward"), tr("Right"));
@@ -41,6 +44,7 @@ Scrubber::Scrubber(const RunStore& store, Focus& focus, QWidget* parent)
         button->setAutoRepeat(true);
         connect(button, &QToolButton::clicked, this, [this, button] { step(unit(), button == forward_); });
     }
+    connect(pause_, &QToolButton::clicked, this, &Scrubber::togglePause);
     connect(release_, &QToolButton::clicked, this, [this] { focus_.setPlayhead({}); });
     connect(slider_, &QSlider::valueChanged, this, [this](int position) {
         hold(std::lerp(forkSeconds(store_), end(), static_cast<double>(position) / kSliderPositions));
@@ -64,7 +68,28 @@ void Scrubber::takeKeyboard() {
     slider_->setFocus(Qt::ShortcutFocusReason);
 }
 
+void Scrubber::setCompact(bool on) {
+    compact_ = on;
+    for (QToolButton* button : {back_, unit_, forward_}) button->setVisible(!on);
+    QSizePolicy keepsPlace = release_->sizePolicy();
+    keepsPlace.setRetainSizeWhenHidden(true);
+    release_->setSizePolicy(keepsPlace);
+    refresh();
+}
+
+void Scrubber::togglePause() {
+    if (store_.steps().empty()) return;
+    const double seconds = focus_.playhead().value_or(Playhead{store_.steps().back().begin}).seconds;
+    if (replaying_) return hold(seconds);
+    focus_.setPlayhead(Playhead{seconds, Playhead::Mode::Replay});
+}
+
+void Scrubber::showPauseIcon() {
+    pause_->setIcon(icon(replaying_ ? QStringLiteral("pause") : QStringLiteral("run"), theme().text));
+}
+
 void Scrubber::themeChanged() {
+    showPauseIcon();
     back_->setIcon(icon(QStringLiteral("left"), theme().text));
     forward_->setIcon(icon(QStringLiteral("right"), theme().text));
     // Their texts change, and nothing may move under the mouse.
@@ -91,6 +116,8 @@ bool Scrubber::actOnKey(int key) {
         step(PlayheadUnit::Step, key == Qt::Key_PageDown);
     else if (key == Qt::Key_Up || key == Qt::Key_Down)
         chooseNextUnit(key == Qt::Key_Down ? 1 : -1);
+    else if (key == Qt::Key_Return || key == Qt::Key_Enter)
+        pause_->click();
     else if (key == Qt::Key_Home)
         hold(forkSeconds(store_));
     else if (key == Qt::Key_End || (key == Qt::Key_Escape && isHeld()))
@@ -129,7 +156,11 @@ void Scrubber::refresh() {
     setEnabled(length > 0);
     unit_->setText(units_.checkedAction()->text());
     release_->setText(store_.over() ? tr("Whole run") : tr("Live"));
-    release_->setEnabled(isHeld());
+    const bool moves = focus_.playhead() && !isHeld();
+    if (std::exchange(replaying_, moves) != moves) showPauseIcon();
+    pause_->setEnabled(store_.over() && !store_.steps().empty() && !serves(store_.spec()));
+    release_->setEnabled(isHeld() || (moves && store_.over()));
+    release_->setVisible(!compact_ || isHeld());
     if (slider_->isSliderDown()) return;
     const QSignalBlocker unheard(slider_);
     const double seconds = focus_.playhead() ? focus_.playhead()->seconds : end();

@@ -14,12 +14,15 @@ namespace rondo::ui {
 
 /// Moves and holds the playhead: a slider over the whole run, and buttons that step by message, phase or
 /// step. Left and Right step, Up and Down choose by what, Page Up and Page Down go by steps, Home goes to the
-/// start, and End releases the playhead. Thread: GUI only.
+/// start, and End releases the playhead. After a run, a button pauses and resumes the replay of a step.
+/// Thread: GUI only.
 class Scrubber final : public Themed<QWidget> {
     Q_OBJECT
   public:
     Scrubber(const RunStore& store, Focus& focus, QWidget* parent = nullptr);
     void takeKeyboard();
+    /// Leaves out the buttons that step, whose keys still work.
+    void setCompact(bool on);
 
   protected:
     void themeChanged() override;
@@ -32,6 +35,8 @@ class Scrubber final : public Themed<QWidget> {
     bool actOnKey(int key);
     void step(PlayheadUnit by, bool forwards);
     void hold(double seconds);
+    void togglePause();
+    void showPauseIcon();
     bool isHeld() const;
     /// In run seconds, the last instant that is known for all ranks.
     double end() const;
@@ -40,7 +45,9 @@ class Scrubber final : public Themed<QWidget> {
     const RunStore& store_;
     Focus& focus_;
     QActionGroup units_{this};  ///< in the order of PlayheadUnit
-    QToolButton *back_ = nullptr, *unit_ = nullptr, *forward_ = nullptr, *release_ = nullptr;
+    QToolButton *back_ = nullptr, *unit_ = nullptr, *forward_ = nullptr, *release_ = nullptr,
+                *pause_ = nullptr;
+    bool compact_ = false, replaying_ = false;
     QSlider* slider_ = nullptr;
 };
 

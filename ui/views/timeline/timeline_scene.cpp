@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <cmath>
 
+#include "ui/kit/number_text.h"
 #include "ui/kit/phases.h"
 #include "ui/kit/swatch_row.h"
 #include "ui/tr.h"
 #include "ui/views/timeline/lane_columns.h"
+#include "ui/views/timeline/transfer_labels.h"
 
 namespace rondo::ui {
 
@@ -80,7 +82,30 @@ QRectF TimelineScene::placeOf(const PlacedSpan& span, RowPart part) const {
     return row.isEmpty() ? row : QRectF(left, row.top(), right - left, row.height());
 }
 
+namespace {
+
+/// With the number of steps, if it is the same for all clients.
+QString localTrainingName(const RunStore& store) {
+    const std::int64_t steps = localStepsOfClient(store, 0);
+    bool same = steps > 0;
+    for (int client = 1; same && client < store.clients().count(); ++client)
+        same = localStepsOfClient(store, client) == steps;
+    return same ? tr("Local training, %1").arg(countedText(steps, tr("1 step"), tr("%1 steps")))
+                : tr("Local training");
+}
+
+}  // namespace
+
 QString TimelineScene::nameOf(Phase phase) const {
+    // Recordings of earlier versions divide a client's training into a forward and a backward span.
+    const auto isBackward = [](const LaneSpan& span) { return span.phase == Phase::BackwardInput; };
+    const auto hasBackward = [&](const SpanLane& lane) {
+        return std::ranges::any_of(lane.spans().first(std::min<std::size_t>(4, lane.spans().size())),
+                                   isBackward);
+    };
+    if (phase == Phase::Forward && store->virtualTime() && traitsOf(store->spec()).trainsLocally() &&
+        std::ranges::none_of(store->lanes(), hasBackward))
+        return localTrainingName(*store);
     return phase == Phase::Synchronise
                ? transferName(store->transferIncludesWaiting())
                : phaseName(phase, !store->splitBackward() || !stagesOf(store->spec()));

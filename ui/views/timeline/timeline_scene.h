@@ -9,8 +9,8 @@
 #include "ui/kit/rank_words.h"
 #include "ui/kit/theme.h"
 #include "ui/run/store/focus.h"
+#include "ui/run/store/lane_sums.h"
 #include "ui/views/timeline/lane_layout.h"
-#include "ui/views/timeline/lane_sums.h"
 #include "ui/views/timeline/message_path.h"
 #include "ui/views/timeline/time_window.h"
 

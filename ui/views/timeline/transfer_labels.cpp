@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "ui/kit/large_words.h"
+#include "ui/kit/number_text.h"
 #include "ui/kit/phases.h"
 #include "ui/kit/rank_words.h"
 #include "ui/run/store/outside_facts.h"
@@ -36,6 +37,13 @@ QStringList shardWordings(const ShardNames& names, const LaneSpan& span) {
     return {phaseName(span.phase, span.fused) + u' ' + layer, layer};
 }
 
+QStringList localTrainingWordings(const RunStore& store, int client) {
+    const std::int64_t steps = localStepsOfClient(store, client);
+    if (steps == 0) return {tr("local training")};
+    const QString count = countedText(steps, tr("1 step"), tr("%1 steps"));
+    return {tr("local training, %1").arg(count), count};
+}
+
 }  // namespace
 
 const std::vector<const Message*>& TransferLabels::messagesOf(int rank) {
@@ -56,6 +64,7 @@ QStringList TransferLabels::label(int rank, const LaneSpan& span) {
     if (const LabelDefined* own = spanLabel(store_, span); own && !own->name.empty())
         return {spanLabelText(store_, span), QString::fromStdString(own->name).section(u',', 0, 0)};
     if (isOutside(store_.spec())) return {};
+    if (span.isLocalTraining() && clientsOf(store_.spec())) return localTrainingWordings(store_, rank);
     if (shards_ && span.bucket >= 0) return shardWordings(*shards_, span);
     const QString text = span.phase == Phase::Synchronise ? name(rank, span) : QString();
     if (text.isEmpty()) return {};
@@ -92,6 +101,16 @@ QString TransferLabels::name(int rank, const LaneSpan& transfer) {
         if (traits.hasClients()) return directionLabel(sent, received, tr("upload"), tr("download"));
     }
     return directionLabel(sent, received, tr("send"), tr("receive"));
+}
+
+std::int64_t localStepsOfClient(const RunStore& store, int client) {
+    const RunSpec& spec = store.spec();
+    // A preview gives all clients equally many samples.
+    const std::int64_t samples =
+        client < store.clients().count()
+            ? store.clients().samples(client)
+            : store.resolved().data().trainSamples.value_or(0) / clientsOf(spec)->clients;
+    return traitsOf(spec).localEpochs * ((samples + spec.batch - 1) / spec.batch);
 }
 
 }  // namespace rondo::ui

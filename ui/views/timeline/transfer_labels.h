@@ -33,4 +33,7 @@ class TransferLabels {
     std::map<int, std::vector<const Message*>> byRank_;
 };
 
+/// The steps that a client of a federated run makes in one round; 0 if its number of samples is unknown.
+std::int64_t localStepsOfClient(const RunStore& store, int client);
+
 }  // namespace rondo::ui

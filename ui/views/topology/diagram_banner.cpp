@@ -130,20 +130,47 @@ QStringList attackWordings(const DiagramScene& scene) {
     return {tr("%1, although none is Byzantine.").arg(rejects), tr("%1.").arg(rejects)};
 }
 
-bool hasDiverged(const DiagramScene& scene) {
-    return std::ranges::any_of(scene.run().notices(),
-                               [](const Notice& notice) { return notice.kind == Notice::Kind::Divergence; });
+/// Empty if the model fits. The diagrams that draw memory have their own words for it.
+QStringList memoryWordings(const DiagramScene& scene, const Diagram& diagram) {
+    const auto& report = scene.run().result();
+    const auto& memory = report && report->memory ? report->memory : scene.events().prediction().memory;
+    const AlgorithmTraits traits = traitsOf(scene.spec());
+    if (traits.sharding || traits.represented)
+        if (QStringList own = diagram.finding(); !own.isEmpty()) return own;
+    if (!memory || memory->fits) return {};
+    const QString lead = tr("The model does not fit in memory.");
+    return {tr("%1 %2").arg(lead, QString::fromStdString(memory->shortfall)), lead};
 }
 
-/// What harms the model; empty if nothing does.
-QStringList findingWordings(const DiagramScene& scene, const Diagram& diagram) {
+/// Says first that the run learnt nothing or diverged, and then what may be the cause.
+DiagramBanner learningBanner(const DiagramScene& scene) {
+    const auto& report = scene.run().result();
+    QStringList sentences;
+    const QString nothing = report ? QString::fromStdString(noLearningText(*report)) : QString();
+    if (!nothing.isEmpty()) sentences << nothing;
+    const bool diverged = hasDiverged(scene.run());
+    if (diverged) sentences << tr("Training diverged.");
+    const QStringList attack = attackWordings(scene);
+    DiagramBanner banner{{}, true, diverged ? Finding::Divergence : Finding::Learning};
+    for (const QString& cause : attack) banner.wordings << (sentences + QStringList{cause}).join(u' ');
+    if (!sentences.isEmpty())
+        banner.wordings << sentences.join(u' ') << firstSentenceOf(sentences.first())
+                        << (diverged ? sentences.last() : tr("The model learnt nothing."));
+    if (scene.focus.liarsHidden()) banner.finding = Finding::None;
+    return banner;
+}
+
+/// What harms the model; without wordings if nothing does.
+DiagramBanner findingBanner(const DiagramScene& scene, const Diagram& diagram) {
     if (!scene.hasRun() && !scene.showsPredictions) return {};
-    QStringList wordings = attackWordings(scene);
-    if (wordings.isEmpty()) wordings = diagram.finding();
-    if (!hasDiverged(scene)) return wordings;
-    const QString diverged = tr("Training diverged.");
-    if (wordings.isEmpty()) return {diverged};
-    return QStringList{tr("%1 %2").arg(wordings.first(), diverged)} + wordings;
+    DiagramBanner learning = learningBanner(scene);
+    const auto& report = scene.run().result();
+    // A few dozen steps are run for their timing or memory, which then remains the subject.
+    const bool isBrief = report && isTooShortToLearn(*report) && learning.finding != Finding::Divergence;
+    if (!learning.wordings.isEmpty() && !isBrief) return learning;
+    if (QStringList memory = memoryWordings(scene, diagram); !memory.isEmpty())
+        return {memory, true, Finding::Memory};
+    return {diagram.finding(), true};
 }
 
 QStringList privacyWordings(const DiagramScene& scene, const RunVerdict& verdict) {
@@ -187,20 +214,22 @@ DiagramBanner DiagramBanner::of(const DiagramScene& scene, const Diagram& diagra
     // The picture marks a killed worker, and a message explains it.
     if (!fatallyKilledWorkers(scene.run()).empty()) return {{tr("The run ended early.")}};
     if (scene.run().state() == RunState::Failed) return {failureWordings(scene.run()), true};
-    const QStringList findings = findingWordings(scene, diagram);
-    if (scene.bottleneck.text.empty()) {
-        if (findings.isEmpty()) return {undiagnosedWordings(scene, predicting)};
-        return {findings, true};
-    }
+    if (DiagramBanner finding = findingBanner(scene, diagram); !finding.wordings.isEmpty()) return finding;
+    if (scene.bottleneck.text.empty()) return {undiagnosedWordings(scene, predicting)};
     const QStringList bottleneck = bottleneckWordings(scene, verdict.step);
-    const QStringList headlines = findings.isEmpty() ? subjectWordings(scene, verdict) : findings;
-    if (headlines.isEmpty()) return {bottleneck, scene.bottleneck.kind != BottleneckKind::None};
-    const QString sentence = firstSentenceOf(bottleneck.first());
-    const QString speed =
-        scene.hasRun() && !verdict.step ? tr("As for speed, %1").arg(midSentence(sentence)) : sentence;
-    QStringList wordings;
-    for (const QString& headline : headlines.mid(0, 2)) wordings << tr("%1 %2").arg(headline, speed);
-    return {wordings + headlines, !findings.isEmpty()};
+    const QString speed = firstSentenceOf(bottleneck.first());
+    if (const QStringList tooShort = learningBanner(scene).wordings; scene.hasRun() && !tooShort.isEmpty())
+        return {
+            QStringList{tr("%1 %2").arg(tooShort.first(), speed), tr("%1 %2").arg(tooShort.last(), speed)} +
+                bottleneck,
+            true, Finding::Speed};
+    QStringList subject = subjectWordings(scene, verdict);
+    if (subject.isEmpty()) return {bottleneck, scene.bottleneck.kind != BottleneckKind::None, Finding::Speed};
+    // Compression is there for speed, whereas privacy and non-IID data have nothing to do with it.
+    if (scene.spec().privacy.index() != 0 || std::holds_alternative<NoCompression>(scene.spec().compression))
+        return {subject};
+    subject.prepend(tr("%1 %2").arg(subject.first(), speed));
+    return {subject, false, Finding::Speed};
 }
 
 }  // namespace rondo::ui

@@ -2,16 +2,18 @@
 
 #include <QStringList>
 
+#include "engine/results/findings.h"
 #include "ui/run/store/run_verdict.h"
 #include "ui/views/topology/diagram.h"
 
 namespace rondo::ui {
 
-/// The sentences above a diagram: why the run failed, or else its bottleneck. What harms the model (an
-/// attack, divergence, the diagram's own finding) comes before the bottleneck, which only costs time.
+/// The verdict on a run: why it failed, or else what harms the model (no learning, divergence, an attack, a
+/// lack of memory), or else its subject or its bottleneck.
 struct DiagramBanner {
     QStringList wordings;  ///< longest first
     bool alert = false;
+    Finding finding = Finding::None;  ///< what a remedy beside these sentences must address
 
     /// `predicting`: a prediction is on its way.
     static DiagramBanner of(const DiagramScene& scene, const Diagram& diagram, const RunVerdict& verdict,

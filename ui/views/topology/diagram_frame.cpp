@@ -81,7 +81,7 @@ double paintTimeSplitKey(QPainter& painter, const QRectF& row, const DiagramScen
 
 }  // namespace
 
-DiagramFrame DiagramFrame::of(const QRectF& view, const Theme& theme, bool hasKey) {
+DiagramFrame DiagramFrame::of(const QRectF& view, const Theme& theme, const Rows& rows) {
     const double line = std::ceil(QFontMetricsF(titleFont(theme)).height());
     const QRectF inner = view.adjusted(theme.space(2), theme.space(1), -theme.space(2), -theme.space(1));
     const bool tall = inner.height() >= 22 * line;
@@ -90,15 +90,20 @@ DiagramFrame DiagramFrame::of(const QRectF& view, const Theme& theme, bool hasKe
     DiagramFrame frame;
     frame.heading = {inner.left(), inner.top(), inner.width(), row};
     frame.banner = {inner.left(), frame.heading.bottom() + 2, inner.width(),
-                    bannerLines * line + theme.space(2) + 2};
+                    rows.banner ? bannerLines * line + theme.space(2) + 2 : 0};
     frame.legend = {inner.left(), inner.bottom() - row, inner.width(), row};
     frame.buttons = frame.legend.adjusted(inner.width() - 2 * row - theme.space(1), 0, 0, 0);
-    if (hasKey) frame.key = frame.legend;
-    if (hasKey && tall && !theme.sparse)
+    if (rows.key) frame.key = frame.legend;
+    if (rows.key && tall && !theme.sparse)
         frame.legend = {inner.left(), frame.key.top() - line, inner.width(), line};
     const double top = frame.banner.bottom() + theme.space(1) + 2;
-    frame.picture = {inner.left(), top, inner.width(),
-                     std::max(1.0, frame.legend.top() - theme.space(1) - top)};
+    double bottom = frame.legend.top() - theme.space(1);
+    if (rows.formula && bottom - top >= 13 * line) {
+        const double height = (rows.banner ? 1 : 2) * line;
+        frame.formula = {inner.left(), bottom - height, inner.width(), height};
+        bottom -= height + theme.space(1);
+    }
+    frame.picture = {inner.left(), top, inner.width(), std::max(1.0, bottom - top)};
     return frame;
 }
 
@@ -117,6 +122,7 @@ void DiagramFrame::paintHeading(QPainter& painter, const DiagramScene& scene, co
 }
 
 void DiagramFrame::paintBanner(QPainter& painter, const Theme& theme, const DiagramBanner& text) const {
+    if (banner.isEmpty()) return;
     painter.setPen(Qt::NoPen);
     painter.setBrush(text.alert ? theme.faultSoft : theme.raised);
     painter.drawRoundedRect(banner, kControlRadius, kControlRadius);
@@ -129,6 +135,24 @@ void DiagramFrame::paintBanner(QPainter& painter, const Theme& theme, const Diag
         if (needed.height() <= inside.height() && needed.width() <= inside.width())
             return painter.drawText(inside, kFlags, wording);
     }
+}
+
+void DiagramFrame::paintFormula(QPainter& painter, const Theme& theme, const StepFormula& text) const {
+    if (formula.isEmpty()) return;
+    const QString equation = QString::fromStdString(text.equation),
+                  values = QString::fromStdString(text.values);
+    painter.setFont(captionFont(theme));
+    painter.setPen(theme.text);
+    if (!banner.isEmpty()) {
+        paintFittingText(painter, formula,
+                         {values.isEmpty() ? equation : tr("%1, with %2").arg(equation, values), equation},
+                         Qt::AlignCenter);
+        return;
+    }
+    const double line = formula.height() / 2;
+    if (paintFittingText(painter, formula.adjusted(0, 0, 0, -line), {equation}, Qt::AlignCenter) <= 0) return;
+    painter.setPen(theme.mutedText);
+    paintFittingText(painter, formula.adjusted(0, line, 0, 0), {values}, Qt::AlignCenter);
 }
 
 void DiagramFrame::paintFooter(QPainter& painter, const DiagramScene& scene, const Diagram& diagram,

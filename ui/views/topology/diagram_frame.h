@@ -4,6 +4,7 @@
 #include <QRectF>
 #include <QStringList>
 
+#include "engine/results/step_formula.h"
 #include "ui/views/topology/diagram.h"
 #include "ui/views/topology/diagram_banner.h"
 
@@ -12,14 +13,20 @@ namespace rondo::ui {
 /// The rows around a diagram: title and banner above it, legend and key below. Their places depend on the
 /// size, the theme and the kind of diagram alone, so nothing moves during a run.
 struct DiagramFrame {
+    /// The rows that a view may leave out.
+    struct Rows {
+        bool key = false, banner = true, formula = false;
+    };
     QRectF heading, banner, picture, legend;
+    QRectF formula;  ///< below the picture; empty without one
     QRectF key;      ///< empty without a key; may be the same row as `legend`
     QRectF buttons;  ///< at the right end of the last row
 
-    static DiagramFrame of(const QRectF& view, const Theme& theme, bool hasKey);
+    static DiagramFrame of(const QRectF& view, const Theme& theme, const Rows& rows);
     void paintHeading(QPainter& painter, const DiagramScene& scene, const Diagram& diagram,
                       bool withTitle) const;
     void paintBanner(QPainter& painter, const Theme& theme, const DiagramBanner& text) const;
+    void paintFormula(QPainter& painter, const Theme& theme, const StepFormula& text) const;
     /// The legend gives way to the latest fault. `hint` says what the user can do; it is left out first.
     void paintFooter(QPainter& painter, const DiagramScene& scene, const Diagram& diagram,
                      const QStringList& hint, bool hasButtons) const;

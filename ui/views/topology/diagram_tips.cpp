@@ -42,7 +42,8 @@ QString describeNode(const DiagramScene& scene, const DiagramNode& node, const Q
             lines << tr("%1 of each global batch").arg(samples);
         lines << faultTipLines(scene, scene.faultOf(node.rank));
         if (const auto span = scene.showsMoment() ? scene.spanOf(node.rank) : std::nullopt)
-            lines << phaseSentence(span->phase, span->fused);
+            lines << (span->isLocalTraining() ? tr("Local training")
+                                              : phaseSentence(span->phase, span->fused));
     }
     if (const TimeSplit shares = scene.sharesOf(node.rank, node.count); shares != TimeSplit{})
         lines << markedIfPredicted(

@@ -330,8 +330,12 @@ class FederatedDiagram final : public Diagram {
 
     QStringList privacyWordings() const {
         const auto& measured = scene_.run().all<TrustMeasured>();
-        const auto after = std::partition_point(measured.begin(), measured.end(), [this](const auto& one) {
-            return !scene_.focus.instant() || secondsOf(one.stamp.at) <= *scene_.focus.instant();
+        // The picture shows a whole round, so ε includes that round.
+        const auto& rounds = scene_.run().steps();
+        const auto round =
+            scene_.focus.instant() ? stepIndexAt(rounds, *scene_.focus.instant()) : std::nullopt;
+        const auto after = std::partition_point(measured.begin(), measured.end(), [&](const auto& one) {
+            return !round || secondsOf(one.stamp.at) <= rounds[*round].seconds;
         });
         if (after == measured.begin() || !std::isfinite(std::prev(after)->epsilon))
             return {tr("Differential privacy")};

@@ -189,7 +189,7 @@ class OutsideDiagram final : public Diagram {
         const QString phase = phaseSentence(span->phase).toLower();
         const LabelDefined* label = spanLabel(scene_.run(), *span);
         if (!label || computesIn(span->phase)) return {phase};
-        return {phase + u'\n' + QString::fromStdString(label->name), phase};
+        return {tr("%1\nin %2").arg(phase, QString::fromStdString(label->name)), phase};
     }
 
     QPointF centre_;

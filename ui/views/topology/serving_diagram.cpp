@@ -274,7 +274,7 @@ class ServingDiagram final : public Diagram {
                                     : QString();
         const bool bursts = scene_.spec().requests.arrivals == Arrivals::Burst && load.basis != Basis::Moment;
         paintEnd(in, {tr("Requests"), tr("In")},
-                 rate(load.requestsPerSecond) + (bursts ? tr("\nwith bursts") : QString()));
+                 rate(load.requestsPerSecond) + (bursts ? tr("\non average") : QString()));
         for (const double along : {0.15, 0.38, 0.61})
             paintMessageDot(painter, in.at(along), theme.communication, theme);
         paintEnd(out, {tr("Responses"), tr("Out")}, rate(load.responsesPerSecond) + latency);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/inference/serving/arrivals.h"
 #include "engine/inference/serving/saturation.h"
 #include "engine/results/step_preview.h"
 #include "engine/settings/validate.h"
@@ -43,7 +44,7 @@ ServingLoad ServingLoad::of(const DiagramScene& scene, const std::optional<Servi
         const auto* replicas = std::get_if<ReplicaServing>(&spec.serving);
         const bool scales = replicas && replicas->elastic.least > 0;
         load.running = scales ? static_cast<int>(replicas->elastic.least) : shownMesh(spec).data;
-        if (spec.requests.arrivals != Arrivals::File) load.requestsPerSecond = spec.requests.perSecond;
+        if (spec.requests.arrivals != Arrivals::File) load.requestsPerSecond = meanRate(spec.requests);
         if (predicted) takeServingMeans(load, *predicted);
         return load;
     }

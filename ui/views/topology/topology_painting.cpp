@@ -53,6 +53,7 @@ void TopologyView::paintEvent(QPaintEvent*) {
     paintEditing(painter);
     frame_.paintHeading(painter, scene(), *diagram_, !title_);
     frame_.paintBanner(painter, theme, banner());
+    if (formula_) frame_.paintFormula(painter, theme, *formula_);
     frame_.paintFooter(painter, scene(), *diagram_, hint(), !addWorker_->isHidden());
     if (hasFocus()) paintFocusFrame(painter, rect(), theme);
 }

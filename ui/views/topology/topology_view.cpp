@@ -97,13 +97,19 @@ void TopologyView::mirror(const TopologyView& shown) {
     invites_ = false;
     feed_.mirror(shown.feed_);
     selectedMessage_ = shown.selectedMessage_;
-    relayout();
+    setShowsFormula(shown.showsFormula_);
 }
 
 bool TopologyView::drawable() const {
     const RunSpec& spec = scene().spec();
     return scene().editable && traitsOf(spec).layout == RankLayout::Neighbours && spec.workers > 1 &&
            spec.workers <= kMaxEditableGossipWorkers;
+}
+
+DiagramBanner TopologyView::banner() const {
+    DiagramBanner shown = DiagramBanner::of(scene(), *diagram_, feed_.verdict(), feed_.isPredicting());
+    if (!invites_ || !scene().showsPredictions) shown.finding = Finding::None;
+    return shown;
 }
 
 QString TopologyView::bannerText() const {
@@ -145,6 +151,7 @@ void TopologyView::resizeEvent(QResizeEvent*) {
 void TopologyView::rebuild() {
     selectedMessage_.reset();
     diagram_ = makeDiagram(scene());
+    deriveFormula();
     relayout();
 }
 
@@ -158,9 +165,10 @@ void TopologyView::relayout() {
     laidOutFor_ = layoutInputs();
     feed_.scene().editable = laidOutFor_.editable;
     if (!drawable()) newEdge_.reset();
-    frame_ = DiagramFrame::of(rect(), scene().theme, diagram_->showsTimeSplit());
+    frame_ = DiagramFrame::of(
+        rect(), scene().theme,
+        {diagram_->showsTimeSplit(), !compact_, showsFormula_ && mayHaveStepFormula(scene().spec())});
     placeTitle();
-    placeVerdictButton();
     diagram_->layOut(frame_.picture);
     if (!heldHandle()) heldBoundary_.reset();
     background_ = {};
@@ -168,12 +176,14 @@ void TopologyView::relayout() {
     describeForScreenReaders();
     update();
     Q_EMIT layoutChanged();
+    Q_EMIT bannerChanged();
 }
 
 void TopologyView::refresh() {
     if (layoutInputs() != laidOutFor_ || diagram_->isOutdated()) relayout();
     describeForScreenReaders();
     update();
+    Q_EMIT bannerChanged();
 }
 
 void TopologyView::setTitleWidget(QWidget& title) {
@@ -190,21 +200,22 @@ void TopologyView::placeTitle() {
     frame_.heading.setLeft(place.right());
 }
 
-void TopologyView::setVerdictButton(QWidget& button) {
-    if (!std::exchange(verdictButton_, &button)) button.setParent(this);
+void TopologyView::setCompact(bool on) {
+    if (std::exchange(compact_, on) != on) relayout();
+}
+
+void TopologyView::setShowsFormula(bool on) {
+    showsFormula_ = on;
+    deriveFormula();
     relayout();
 }
 
-/// The button ends the heading's row, so that neither the verdict nor the picture has to shrink.
-void TopologyView::placeVerdictButton() {
-    if (!verdictButton_) return;
-    QRect place = frame_.heading.toRect();
-    place.setLeft(place.right() - verdictButton_->sizeHint().width());
-    const bool shown = verdictButton_->isEnabled() && invites_ && showsRun() && scene().showsPredictions &&
-                       place.left() >= frame_.heading.left();
-    verdictButton_->setGeometry(place);
-    verdictButton_->setVisible(shown);
-    if (shown) frame_.heading.setRight(place.left() - theme().space(1));
+void TopologyView::deriveFormula() {
+    const bool shown = showsFormula_ && scene().showsPredictions && scene().events().hasRun();
+    // The predicted step of earlier settings stays in the scene until the next one arrives.
+    formula_ = shown && !feed_.isPredicting()
+                   ? stepFormulaOf(scene().resolved(), scene().events().prediction())
+                   : std::nullopt;
 }
 
 void TopologyView::placeButtons() {
@@ -212,7 +223,8 @@ void TopologyView::placeButtons() {
     const int side = place.height();
     removeWorker_->setGeometry(place.left(), place.top(), side, side);
     addWorker_->setGeometry(place.right() + 1 - side, place.top(), side, side);
-    const bool offered = scene().editable && (addWorker_->isEnabled() || removeWorker_->isEnabled());
+    const bool offered =
+        !compact_ && scene().editable && (addWorker_->isEnabled() || removeWorker_->isEnabled());
     for (QToolButton* button : {removeWorker_, addWorker_}) {
         button->setIconSize(QSize(side, side) * 0.6);
         button->setVisible(offered);
@@ -221,6 +233,8 @@ void TopologyView::placeButtons() {
 
 void TopologyView::describeForScreenReaders() {
     QStringList lines{diagram_->title().value(0), bannerText()};
+    if (formula_)
+        lines << QString::fromStdString(formula_->equation) << QString::fromStdString(formula_->values);
     if (const DiagramHandle* handle = heldHandle())
         lines << handle->name;
     else if (const DiagramNode* node = focus_.rank() ? shapes().nodeOf(*focus_.rank()) : nullptr)

@@ -36,9 +36,10 @@ class TopologyView final : public Themed<QWidget> {
     /// Messages can be selected while the run is paused.
     void setPaused(bool on);
     void setWorkerButtons(bool canAdd, bool canRemove);
-    /// Adopts a button that appears beside the verdict on a run while it is enabled. Call it again when the
-    /// button changes.
-    void setVerdictButton(QWidget& button);
+    /// Leaves out the banner, which the caller shows, and the buttons for the number of workers.
+    void setCompact(bool on);
+    /// Shows the formula of a step below the picture, for runs that have one.
+    void setShowsFormula(bool on);
     /// Adopts a widget that replaces the title.
     void setTitleWidget(QWidget& title);
     /// Shows what `shown` shows, without controls and hints, for an exported image.
@@ -51,7 +52,9 @@ class TopologyView final : public Themed<QWidget> {
     /// True if gossip edges can be added and removed now.
     bool drawable() const;
     const Diagram& diagram() const { return *diagram_; }
+    DiagramBanner banner() const;
     QString bannerText() const;
+    const std::optional<StepFormula>& formula() const { return formula_; }
     std::optional<int> rankAt(QPointF point) const;
     /// Where a click selects it; empty if it isn't drawn.
     std::optional<QPoint> pointOf(int rank) const;
@@ -75,6 +78,7 @@ class TopologyView final : public Themed<QWidget> {
     void linkRemoved(int a, int b);
     void boundaryMoved(int boundary, int firstLayer);  ///< as in StagesSpec::cutAt
     void layoutChanged();
+    void bannerChanged();  ///< banner() may have changed
 
   protected:
     void themeChanged() override;
@@ -108,9 +112,6 @@ class TopologyView final : public Themed<QWidget> {
 
     const DiagramScene& scene() const { return feed_.scene(); }
     const DiagramLayout& shapes() const { return diagram_->layout(); }
-    DiagramBanner banner() const {
-        return DiagramBanner::of(scene(), *diagram_, feed_.verdict(), feed_.isPredicting());
-    }
 
     // topology_view.cpp
     void rebuild();
@@ -119,7 +120,7 @@ class TopologyView final : public Themed<QWidget> {
     LayoutInputs layoutInputs() const;
     void placeButtons();
     void placeTitle();
-    void placeVerdictButton();
+    void deriveFormula();
     void describeForScreenReaders();
     void onChanged(const RunStore::Changes& changes);
     void onInstant();
@@ -155,8 +156,9 @@ class TopologyView final : public Themed<QWidget> {
     QPixmap background_;            ///< null if it must be painted again
     LabelPlacer backgroundLabels_;  ///< with what the background has reserved
     QToolButton *removeWorker_, *addWorker_;
-    QWidget *title_ = nullptr, *verdictButton_ = nullptr;
-    bool invites_ = true, paused_ = false;
+    QWidget* title_ = nullptr;
+    bool invites_ = true, paused_ = false, compact_ = false, showsFormula_ = false;
+    std::optional<StepFormula> formula_;
 
     std::optional<NewEdge> newEdge_;
     std::optional<HeldBoundary> heldBoundary_;

@@ -145,15 +145,12 @@ class TestRunStarting final : public QObject {
         QVERIFY(parts_->messages.text().contains("no room"));
     }
 
-    void runOfAPreset_isKnownByItsName() {
+    void variantOfAPreset_isNamedByItsValues() {
         parts_->document.change("name", "Ring", false);
         parts_->comparison.setSweep({"workers=2,4", "seed=1..2"});
         QCOMPARE(parts_->comparison.actions().all->text(), QString("Run all 4 and compare"));
         parts_->comparison.actions().all->trigger();
-        for (const char* name : {"Ring", "Ring · one worker alone", "Workers: 4 · Seed: 2"})
-            QVERIFY2(parts_->comparison.isOfPreset(name), name);
-        for (const char* name : {"Tree", "Workers: 4 · Seed: 3", "Ringlet"})
-            QVERIFY2(!parts_->comparison.isOfPreset(name), name);
+        QCOMPARE(parts_->starter.latest().name, std::string("Workers: 2 · Seed: 1"));
     }
 
     void settingsForAClass_waitForItsMachines() {

@@ -186,13 +186,13 @@ class tst_curve_plot : public QObject {
             plot.store.clear();
             plot.store.apply(slow);
             QCOMPARE(plot.scene().legend.texts(),
-                     QStringList({"this run", "previous run: all links 1 Gbit/s"}));
+                     QStringList({"Worker 0 at 10 Mbit/s (this run)", "All links 1 Gbit/s (previous run)"}));
         }
         QVERIFY(plot.scene().compared[0].isPrevious);
         // By steps the two curves would lie on top of each other.
         QCOMPARE(plot.view.findChild<QComboBox*>()->currentText(), QString("Seconds"));
         plot.store.apply(ComparedRun{.begun = 3}.events());
-        QCOMPARE(plot.scene().legend.texts().last(), QString("previous run: worker 0 at 10 Mbit/s"));
+        QCOMPARE(plot.scene().legend.texts().last(), QString("Worker 0 at 10 Mbit/s (previous run)"));
         plot.kept.startExperiment("Another");
         QVERIFY(plot.scene().compared.empty());
     }
@@ -203,7 +203,7 @@ class tst_curve_plot : public QObject {
         plot.kept.keep(plot.store);
         QVERIFY(plot.scene().compared.empty());
         plot.store.apply(ComparedRun{.workers = 2, .begun = 2}.events());
-        QCOMPARE(plot.scene().legend.texts(), QStringList({"this run", "Ring"}));
+        QCOMPARE(plot.scene().legend.texts(), QStringList({"2 workers (this run)", "Ring"}));
     }
 
     void hiddenAttack_isNotNamedByTheGhost() {
@@ -214,7 +214,7 @@ class tst_curve_plot : public QObject {
             spec.algorithm = ParameterServerAlgorithm{};
             spec.attack = SignFlipAttack{};
         }));
-        QCOMPARE(plot.scene().legend.texts().last(), QString("previous run: no attack"));
+        QCOMPARE(plot.scene().legend.texts().last(), QString("No attack (previous run)"));
         plot.focus.hideLiars(true);
         QCOMPARE(plot.scene().legend.texts().last(), QString("previous run"));
     }

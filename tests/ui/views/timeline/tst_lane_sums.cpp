@@ -2,7 +2,7 @@
 
 #include "engine/base/random.h"
 #include "tests/support/test_main.h"
-#include "ui/views/timeline/lane_sums.h"
+#include "ui/run/store/lane_sums.h"
 
 namespace tst_lane_sums {
 

@@ -92,7 +92,7 @@ class tst_timeline_preview : public QObject {
             QVERIFY2(texts.contains(QLatin1String(text)), text);
         const auto tipOf = [&](int rank) {
             const QRect lane = view.placeOf(rank, Lane::Compute).toRect();
-            return view.tipAt({lane.left() + lane.width() * 2 / 5, lane.center().y()});
+            return view.tipAt({lane.left() + lane.width() * 3 / 5, lane.center().y()});
         };
         QVERIFY2(tipOf(0).startsWith("Worker 0: Transfer (push)"), qPrintable(tipOf(0)));
         QVERIFY2(tipOf(3).startsWith("Worker 3 waits"), qPrintable(tipOf(3)));
@@ -100,13 +100,13 @@ class tst_timeline_preview : public QObject {
         QVERIFY2(view.tipAt({20, y}).contains("link"), qPrintable(view.tipAt({20, y})));
     }
 
-    void firstStepOfAServer_isToldFromLaterOnes() {
+    void stepOfAServer_isATypicalOne() {
         RunStore store;
         Focus focus;
         TimelineView view(store, focus);
         view.resize(1062, 182);
         view.setPreview(slowLink(1000));
-        QCOMPARE(textsOf(view).filter("First step: ").filter("later steps: ").size(), 1);
+        QCOMPARE(textsOf(view).filter("One step: ").size(), 1);
     }
 
     void prediction_followsTheSettingsOnlyWhenPainted() {

@@ -22,6 +22,10 @@ StageShare shareOf(const PhaseTimes& times, std::int64_t ns);
 /// The time of each phase in [from, to). Reads every span.
 PhaseTimes phaseTimesOf(std::span<const LaneSpan> spans, std::int64_t from, std::int64_t to);
 
+/// How a rank spent [from, to). As in the report, a transfer that overlaps with computation counts as
+/// compute, evaluations are left out, and the rest is waiting. Reads every span.
+TimeSplit exactSplitOf(const RunStore& store, const SpanLane& compute, std::int64_t from, std::int64_t to);
+
 /// How long a lane was in each phase during any stretch of time, without reading all its spans.
 class LaneSums {
   public:
@@ -45,9 +49,8 @@ class AreaSums {
     void reset() { lanes_.clear(); }
     /// For [from, to), ns.
     PhaseTimes timesOf(const SpanLane& lane, std::int64_t from, std::int64_t to);
-    /// As in the report, a transfer that overlaps with computation counts as compute, and waiting for the
-    /// rank's own transfer counts as transfer. In an interval of more than 512 spans, that overlap is
-    /// estimated from the latest of them.
+    /// exactSplitOf() from the rank's first span on. The overlap is estimated from the latest 512 transfers,
+    /// and a client does not wait while it takes no part in a round.
     TimeSplit splitOf(int rank, std::int64_t from, std::int64_t to);
 
   private:

@@ -1,0 +1,122 @@
+// Every example has a question, and each alternative of its controls runs and changes a result on the screen.
+// The runs are shortened, except in the exhaustive variant, which also logs each outcome.
+#include <QTest>
+
+#include "tests/support/exhaustive.h"
+#include "tests/support/test_main.h"
+#include "tests/support/window/example_input.h"
+#include "tests/support/window/window_folder.h"
+#include "ui/pages/course/player/lesson_list.h"
+#include "ui/views/panels/comparison_model.h"
+#include "ui/views/panels/preset_hint.h"
+
+namespace tst_example_controls {
+
+using namespace rondo;
+using namespace rondo::ui;
+
+class TestExampleControls final : public QObject {
+    Q_OBJECT
+    /// The row of the Compare tab, the consensus distance, the queue's length, and how the run ended.
+    QStringList shownResults() const {
+        const auto run = KeptRun::of(window_->store());
+        if (!run) return {window_->controller().failure()};
+        KeptRuns none;
+        const ComparisonModel table(none);
+        QStringList results{run->status, QString::number(run->consensusDistance.value_or(0), 'g', 3)};
+        for (int column = ComparisonModel::Workers; column < table.columnCount(); ++column)
+            if (table.figure(*run, column)) results << table.textOf(*run, column);
+        return results;
+    }
+    bool runEnds() const {
+        if (!window_->controller().busy()) window_->startRun();
+        window_->controller().setSpeed(0);
+        return QTest::qWaitFor([this] { return !window_->controller().busy(); }, 250'000);
+    }
+    void shorten() const {
+        RunSpec spec = window_->document().validSpec();
+        const bool changesLater = !spec.faults.empty() || (stagesOf(spec) && stagesOf(spec)->freezeAfter > 0);
+        if (test::exhaustive() || changesLater || serves(spec) || spec.weights.modelled) return;
+        spec.stop = clientsOf(spec) ? StopSpec{.rounds = 2}
+                                    : StopSpec{.steps = traitsOf(spec).stepsPerRound > 1 ? 100 : 12};
+        window_->document().changeTo(spec, "stop");
+    }
+
+    test::WindowFolder folder_{test::kEngine};
+    std::unique_ptr<MainWindow> window_;
+    const std::vector<Preset> examples_ = findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"));
+
+  private Q_SLOTS:
+    void initTestCase() { window_ = folder_.open(false); }
+    void cleanupTestCase() { window_.reset(); }
+
+    void everyExample_asksAQuestionOfItsOwn() {
+        const auto lessons = findLessons(QStringLiteral(RONDO_ROOT "/resources/lessons"));
+        QSet<QString> questions;
+        for (const Preset& example : examples_) {
+            QVERIFY2(example.question.endsWith('?'), qPrintable(example.file));
+            QVERIFY2(!example.controls.empty() && example.controls.size() <= 3, qPrintable(example.file));
+            QVERIFY2(example.lesson.isEmpty() ||
+                         std::ranges::count(lessons, example.lesson, &LessonEntry::name) == 1,
+                     qPrintable(example.lesson));
+            questions << example.question;
+        }
+        QCOMPARE(questions.size(), std::ssize(examples_));
+    }
+
+    void alternatives_runAndChangeAResult_data() {
+        QTest::addColumn<std::size_t>("index");
+        for (std::size_t i = 0; i < examples_.size(); ++i)
+            QTest::newRow(qPrintable(QFileInfo(examples_[i].file).baseName())) << i;
+    }
+    void alternatives_runAndChangeAResult() {
+        QFETCH(std::size_t, index);
+        const Preset& example = examples_[index];
+        SettingsDocument& document = window_->document();
+        window_->openFirst(example.file);
+        QVERIFY(window_->setup().showsQuestion());
+        QCOMPARE(window_->setup().questionPage().editors().size(), example.controls.size());
+        if (!document.resolved().data().shapeKnown) {
+            const QString mnist = QStringLiteral(RONDO_ROOT "/../shared/data/mnist-10k");
+            if (!QFileInfo::exists(mnist)) QSKIP("This example needs the MNIST files.");
+            document.change("data.path", boost::json::value(mnist.toStdString()), false);
+        }
+        shorten();
+        const RunSpec original = document.validSpec();
+        QVERIFY(runEnds());
+        const QStringList before = shownResults();
+        QStringList problems;
+        for (const ExampleControl& control : example.controls) {
+            const QString own = fieldText(valueAt(document.json(), control.path));
+            QVERIFY2(control.values.empty() || std::ranges::count(control.values, own, fieldText) == 1,
+                     control.path.c_str());
+            for (const boost::json::value& value : control.values) {
+                if (fieldText(value) == own) continue;
+                const QString what = QString::fromStdString(control.path) + '=' + fieldText(value);
+                QVERIFY2(test::chooseAlternative(window_->setup(), control, fieldText(value)),
+                         qPrintable(what));
+                QVERIFY2(document.problems().empty(), qPrintable(what + ": " + document.problemText()));
+                QVERIFY(runEnds());
+                if (window_->store().state() != RunState::Finished)
+                    problems << what + ": " + window_->controller().failure();
+                if (shownResults() == before) problems << what + " changes nothing";
+                if (test::exhaustive())
+                    qInfo("%s", qUtf8Printable(window_->findChild<PresetHint*>()->verdict()));
+                // The way back must restore the example, which need not run again.
+                QVERIFY(test::chooseAlternative(window_->setup(), control, own));
+                RunSpec back = document.validSpec();
+                back.name = original.name;
+                if (back != original) problems << "after " + what + ": " + differenceWords(back, original);
+                if (window_->controller().busy()) window_->controller().stop();
+                QTRY_VERIFY_WITH_TIMEOUT(!window_->controller().busy(), 60'000);
+            }
+        }
+        QVERIFY2(problems.isEmpty(), qUtf8Printable(problems.join('\n')));
+    }
+};
+
+RONDO_TEST(TestExampleControls)
+
+}  // namespace tst_example_controls
+
+#include "tst_example_controls.moc"

@@ -1,0 +1,289 @@
+// An example in the window: its question, the verdict and its button, a change as a comparison, the replay
+// after the run, and what remains of it when something else is opened.
+#include <QTabBar>
+#include <QTest>
+#include <QToolButton>
+
+#include "tests/support/test_main.h"
+#include "tests/support/window/form_input.h"
+#include "tests/support/window/keep_picture.h"
+#include "tests/support/window/on_screen.h"
+#include "tests/support/window/text_audit.h"
+#include "tests/support/window/window_folder.h"
+#include "ui/kit/line_chart.h"
+#include "ui/kit/segmented_control.h"
+#include "ui/pages/lab/example_runner.h"
+#include "ui/pages/run_name.h"
+#include "ui/run/settings/question_page.h"
+#include "ui/views/comparison/side_by_side.h"
+#include "ui/views/comparison/sweep_panel.h"
+#include "ui/views/curves/curve_canvas.h"
+#include "ui/views/curves/curve_plot.h"
+#include "ui/views/panels/message_bar.h"
+#include "ui/views/panels/metrics_card.h"
+#include "ui/views/panels/preset_hint.h"
+#include "ui/views/timeline/timeline_view.h"
+#include "ui/views/topology/topology_view.h"
+
+namespace tst_example_page {
+
+using namespace rondo;
+using namespace rondo::ui;
+using namespace rondo::test;
+
+class TestExamplePage final : public QObject {
+    Q_OBJECT
+    void open(const QString& name) {
+        window_->openFirst(RONDO_ROOT "/resources/runs/" + name + ".json");
+        QCoreApplication::processEvents();
+    }
+    bool ends() const {
+        return QTest::qWaitFor([this] { return !window_->controller().busy() && window_->store().ended(); },
+                               120'000);
+    }
+    bool run() const { return clickOn(window_->topBar(), "Run") && ends(); }
+    QString verdict() const { return window_->findChild<PresetHint*>()->verdict(); }
+    QToolButton& button() const { return *window_->findChild<QToolButton*>("remedyButton"); }
+    const CurveCanvas::Scene& curves() const { return window_->panels().get<CurvePlot>().canvas().scene(); }
+    bool pictureShows(const QString& words) const {
+        return std::ranges::any_of(TextRecorder::record(window_->panels().get<TopologyView>()),
+                                   [&](const PaintedText& painted) { return painted.text.contains(words); });
+    }
+    /// Each tab and each segment counts.
+    int visibleControls() const {
+        int count = 0;
+        for (const QWidget* widget : window_->centralWidget()->findChildren<QWidget*>()) {
+            if (!widget->isVisible()) continue;
+            if (const auto* tabs = qobject_cast<const QTabBar*>(widget))
+                for (int i = 0; i < tabs->count(); ++i) count += tabs->isTabVisible(i) ? 1 : 0;
+            for (const char* kind : {"QAbstractButton", "QAbstractSlider", "QComboBox", "QLineEdit"})
+                count += widget->inherits(kind) ? 1 : 0;
+        }
+        return count;
+    }
+
+    std::unique_ptr<WindowFolder> folder_;
+    std::unique_ptr<MainWindow> window_;
+
+  private Q_SLOTS:
+    void init() {
+        folder_ = std::make_unique<WindowFolder>(kEngine);
+        window_ = folder_->openAsInstalled();
+        window_->findChild<ExampleRunner*>()->setPatience(1e9);
+        window_->show();
+        QVERIFY(QTest::qWaitForWindowActive(window_.get()));
+    }
+    void cleanup() { window_.reset(); }
+
+    void differentialPrivacy_hasFewControlsAndHighCurves() {
+        open("differential-privacy");
+        QVERIFY(run());
+        for (const bool compared : {false, true}) {
+            if (compared) QVERIFY(clickSlider(window_->setup(), "privacy.noise_multiplier", 4) && ends());
+            QCoreApplication::processEvents();
+            keepPicture(*window_, compared ? "privacy-compared" : "privacy");
+            qInfo("%d controls, curves of %.0f pixels", visibleControls(),
+                  curves().charts.front().frame.area.height());
+            QVERIFY(visibleControls() <= 30);
+            QCOMPARE(curves().charts.size(), std::size_t{2});
+            for (const CurveChart& chart : curves().charts) QVERIFY(chart.frame.area.height() >= 130);
+        }
+        QVERIFY2(verdict().startsWith("With a noise multiplier of 4, accuracy reaches"),
+                 qPrintable(verdict()));
+    }
+
+    void theMedian_isComparedWithTheAverage_afterThreeClicksFromHome() {
+        window_->showPlace(Place::Home);
+        QVERIFY(clickOn(*window_, "Byzantine clients"));
+        QVERIFY(run());
+        QVERIFY2(verdict().startsWith("The model learnt nothing"), qPrintable(verdict()));
+        QTRY_COMPARE(button().text(), QString("Use the median"));
+        QCOMPARE(window_->messages().count(), 0);
+        keepPicture(*window_, "attack");
+        QVERIFY(clickInForm(window_->setup(), "Median"));
+        QVERIFY(window_->controller().busy() && ends());
+        QVERIFY2(QRegularExpression(
+                     R"(^With the median, accuracy reaches \d\d%. With the average, training diverged.$)")
+                     .match(verdict())
+                     .hasMatch(),
+                 qPrintable(verdict()));
+        const QString legend = curves().legend.texts().join('|');
+        QVERIFY2(legend.startsWith("Median") && legend.contains("|Average"), qPrintable(legend));
+        QCOMPARE(window_->kept().listed().size(), std::size_t{2});
+        QVERIFY(window_->kept().entries().empty());
+        keepPicture(*window_, "median");
+
+        QVERIFY(clickOn(*window_, "Side by side"));
+        QTRY_VERIFY(window_->findChild<SideBySide*>());
+        const auto* chart = window_->findChild<SideBySide*>()->findChild<LineChart*>();
+        QTRY_VERIFY(chart->isVisible());
+        QCOMPARE(chart->spec().series.at(1).name, QString("B · Median"));
+        QCOMPARE(chart->spec().series.at(1).values.back(), window_->store().result()->testAccuracy);
+        keepPicture(*window_, "median-side-by-side");
+        QCOMPARE(textProblems(*window_), QStringList());
+    }
+
+    void theButton_addressesWhatTheVerdictNames_data() {
+        QTest::addColumn<QString>("lead");
+        QTest::addColumn<QString>("remedy");
+        QTest::newRow("break-sum") << "The model learnt nothing"
+                                   << "Average the gradients";
+        QTest::newRow("zero-does-not-fit") << "The model does not fit"
+                                           << "ZeRO stage 3";
+        QTest::newRow("krum-rare") << "The model learnt nothing"
+                                   << "Use plain averaging";
+    }
+    void theButton_addressesWhatTheVerdictNames() {
+        QFETCH(QString, lead);
+        QFETCH(QString, remedy);
+        open(QTest::currentDataTag());
+        QVERIFY(run());
+        QVERIFY2(verdict().startsWith(lead), qPrintable(verdict()));
+        QTRY_VERIFY2(button().isVisible() && button().text().startsWith(remedy), qPrintable(button().text()));
+        QCOMPARE(window_->messages().count(), 0);
+        button().click();
+        QVERIFY(ends());
+        QVERIFY2(verdict().startsWith("With "), qPrintable(verdict()));
+        QVERIFY(!window_->panels().get<TopologyView>().bannerText().startsWith(lead));
+    }
+
+    void otherGlobalBatches_areComparedByThroughput() {
+        open("simulated-ring-8");
+        window_->document().change("stop.steps", 10, false);
+        QVERIFY(run());
+        QVERIFY(clickSlider(window_->setup(), "workers", 2) && ends());
+        QVERIFY2(verdict().contains("samples/s"), qPrintable(verdict()));
+        QVERIFY(clickOn(*window_, "Side by side"));
+        QVERIFY(comesToShow(*window_, "With 8 workers, throughput is"));
+    }
+
+    void aChangeDuringARun_replacesIt_andKeepsTheFinishedOne() {
+        open("server-or-ring");
+        QVERIFY(run());
+        const RunSpec finished = window_->store().spec();
+        QVERIFY(clickSlider(window_->setup(), "workers", 32));
+        QTRY_VERIFY_WITH_TIMEOUT(!window_->store().steps().empty(), 60'000);
+        const bool interrupts = window_->controller().busy();
+        QVERIFY(clickSlider(window_->setup(), "workers", 4));
+        QTRY_COMPARE_WITH_TIMEOUT(window_->store().spec().workers, 4, 60'000);
+        QVERIFY(ends());
+        QCOMPARE(window_->kept().previous(window_->store())->spec.workers,
+                 interrupts ? finished.workers : 32);
+    }
+
+    void afterASlowRun_aChangeWaitsForRun() {
+        window_->findChild<ExampleRunner*>()->setPatience(0);
+        open("server-or-ring");
+        QVERIFY(run());
+        QVERIFY(clickInForm(window_->setup(), "Ring"));
+        QVERIFY(!window_->controller().busy());
+        QVERIFY(labelsOf(window_->setup()).contains("The last run was slow") && !verdict().isEmpty());
+        QVERIFY(run());
+        QVERIFY2(verdict().startsWith("With the ring, 90% accuracy takes"), qPrintable(verdict()));
+    }
+
+    void aNewPipeline_hasOneStepTime() {
+        window_->showPlace(Place::Home);
+        QVERIFY(clickOn(*window_, "New experiment") && clickInForm(window_->setup(), "Pipeline"));
+        const auto& picture = window_->panels().get<TopologyView>();
+        QTRY_VERIFY(picture.formula());
+        keepPicture(*window_, "new-pipeline");
+        const QString time =
+            QString::fromStdString(picture.formula()->equation).section("= ", -1).simplified();
+        QVERIFY2(window_->findChild<MetricsCard*>()->words().simplified().contains(time), qPrintable(time));
+        QVERIFY(std::ranges::any_of(
+            TextRecorder::record(window_->panels().get<TimelineView>()),
+            [&](const PaintedText& painted) { return painted.text.simplified() == "One step: " + time; }));
+        QVERIFY(run());
+        keepPicture(*window_, "new-pipeline-after");
+    }
+
+    void allSettings_leadsToTheFormAndBack_andTheLessonOpens() {
+        open("pipeline-gpipe");
+        QVERIFY(clickInForm(window_->setup(), "All settings"));
+        QVERIFY(!window_->setup().showsQuestion() && verdict().isEmpty());
+        keepPicture(*window_, "all-settings");
+        QVERIFY(clickInForm(window_->setup(), "‹ Question"));
+        QVERIFY(clickInForm(window_->setup(), "Open the lesson"));
+        QVERIFY(window_->inLesson() && window_->place() == Place::Course);
+    }
+
+    void aSweepOfALearningSetting_trains() {
+        open("federated");
+        window_->document().change("stop.rounds", 3, false);
+        QVERIFY(run());
+        QVERIFY(clickOn(*window_, "Sweep Client fraction"));
+        auto* panel = window_->findChild<SweepPanel*>();
+        QVERIFY(comesToShow(*panel, "Trained once per value"));
+        keepPicture(*window_, "sweep");
+        const ChartSpec& chart = panel->findChild<LineChart*>()->spec();
+        QCOMPARE(chart.y.title, QString("Test accuracy"));
+        const std::vector<double>& accuracies = chart.series.front().values;
+        QCOMPARE(accuracies.at(2), window_->store().result()->testAccuracy);  // the example's own fraction
+        QVERIFY(accuracies.front() != accuracies.back());
+    }
+
+    void theLastStep_isReplayed_whileItIsVisibleAndNotPaused() {
+        open("two-racks");
+        QVERIFY(run());
+        QTRY_VERIFY(pictureShows("eplay"));
+        QVERIFY(pictureShows("Step = compute + 2(g−1)"));
+        keepPicture(*window_, "replay");
+        window_->showPlace(Place::Home);
+        QVERIFY(!pictureShows("eplay"));
+        window_->showPlace(Place::Lab);
+        QVERIFY(pictureShows("eplay"));
+        QVERIFY(clickOn(*window_, "Pause or resume the replay"));
+        QVERIFY(!pictureShows("eplay") && verdict().startsWith("Step 200"));
+        QVERIFY(clickOn(*window_, "Pause or resume the replay"));
+        QVERIFY(pictureShows("eplay"));
+    }
+
+    void localTraining_isOneSpanWithItsSteps() {
+        open("federated");
+        window_->document().change("stop.rounds", 2, false);
+        QVERIFY(run());
+        window_->panels().show({"timeline"});
+        QCoreApplication::processEvents();
+        keepPicture(*window_, "local-training");
+        // Five epochs over 80 samples, in batches of 10.
+        QVERIFY(std::ranges::any_of(
+            TextRecorder::record(window_->panels().get<TimelineView>()),
+            [](const PaintedText& painted) { return painted.text.endsWith("40 steps"); }));
+        QVERIFY(window_->panels()
+                    .get<CurvePlot>()
+                    .canvas()
+                    .headerOf(curves().charts.front())
+                    .titles.front()
+                    .contains("local"));
+    }
+
+    void nothingOfAnExample_outlivesIt_data() {
+        QTest::addColumn<bool>("byUndo");
+        QTest::newRow("a trace is opened") << false;
+        QTest::newRow("its opening is undone") << true;
+    }
+    void nothingOfAnExample_outlivesIt() {
+        QFETCH(bool, byUndo);
+        open("server-or-ring");
+        QVERIFY(run());
+        if (byUndo) {
+            window_->document().undoStack().undo();
+            QVERIFY(!window_->store().hasRun());
+        } else {
+            window_->openFile(RONDO_ROOT "/resources/traces/slow-data-loader");
+            QTRY_VERIFY_WITH_TIMEOUT(isOutside(window_->store().spec()) && window_->store().over(), 60'000);
+        }
+        QCoreApplication::processEvents();
+        QVERIFY(!window_->setup().showsQuestion() && !window_->kept().previous(window_->store()));
+        QCOMPARE(window_->findChild<PresetHint*>()->text(), QString());
+        QVERIFY(!button().isVisible() || !button().text().startsWith("Run both"));
+        QVERIFY(!window_->topBar().runName()->name().contains("server", Qt::CaseInsensitive));
+    }
+};
+
+RONDO_TEST(TestExamplePage)
+
+}  // namespace tst_example_page
+
+#include "tst_example_page.moc"

@@ -1,0 +1,30 @@
+#pragma once
+
+#include <algorithm>
+
+#include "tests/support/window/form_input.h"
+#include "ui/kit/segmented_control.h"
+#include "ui/run/settings/question_page.h"
+
+namespace rondo::test {
+
+/// Operates a control of an example's question. `value` is the fieldText() of one of its alternatives.
+inline bool chooseAlternative(ui::SetupForm& form, const ui::ExampleControl& control, const QString& value) {
+    const ui::SettingEditor* editor = form.questionPage().editor(control.path);
+    const auto index =
+        static_cast<int>(std::ranges::find(control.values, value, ui::fieldText) - control.values.begin());
+    if (!editor || index == std::ssize(control.values)) return false;
+    if (editor->slider()) {
+        editor->slider()->slider().setValue(index);
+    } else if (auto* list = editor->findChild<QComboBox*>()) {
+        list->setCurrentIndex(index);
+        Q_EMIT list->activated(index);
+    } else if (const auto* segments = editor->findChild<ui::SegmentedControl*>()) {
+        segments->option(index).click();
+    } else {
+        editor->findChild<QCheckBox*>()->click();
+    }
+    return true;
+}
+
+}  // namespace rondo::test
