@@ -177,7 +177,7 @@ std::string faultRows(const std::vector<FaultHappened>& faults, bool ofClients) 
                         (ofClients ? formatText(": client %d", worker)
                          : fault.peer.value == kNone
                              ? formatText(": worker %d", worker)
-                             : formatText(": link from worker %d to rank %d", worker, fault.peer.value)) +
+                             : formatText(": link between ranks %d and %d", worker, fault.peer.value)) +
                         " at " + withUnit(secondsOf(fault.stamp.at), " s") +
                         formatText(" (%s %d)", ofClients ? "round" : "step", fault.step + 1) +
                         (std::isfinite(fault.seconds) ? ", for " + withUnit(fault.seconds, " s") : ""));

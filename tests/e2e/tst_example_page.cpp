@@ -195,7 +195,7 @@ class TestExamplePage final : public QObject {
             TextRecorder::record(window_->panels().get<TimelineView>()),
             [&](const PaintedText& painted) { return painted.text.simplified() == "One step: " + time; }));
         QVERIFY(run());
-        keepPicture(*window_, "new-pipeline-after");
+        QVERIFY2(window_->findChild<MetricsCard*>()->words().simplified().contains(time), qPrintable(time));
     }
 
     void allSettings_leadsToTheFormAndBack_andTheLessonOpens() {

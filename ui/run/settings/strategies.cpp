@@ -76,7 +76,7 @@ void letComputeDominate(const ResolvedRun& before, RunSpec& next) {
 }
 
 void preparePipeline(const ResolvedRun& before, RunSpec& next) {
-    constexpr std::int64_t kMinBatch = 128;
+    constexpr std::int64_t kMinBatch = 160;  // divides the default data, so that all steps take equally long
     if (const auto* mesh = std::get_if<HybridAlgorithm>(&next.algorithm))
         next.workers = std::min(mesh->data * mesh->pipeline * mesh->tensor, RunLimits::workers);
     else if (next.runOn != RunOn::Lab)

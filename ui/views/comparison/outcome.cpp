@@ -124,8 +124,6 @@ class OutcomeFacts {
         if (!complete_ || serves(a_.spec)) return;
         addIfApart([](const KeptRun& run) { return run.payloadBytes ? Figure(*run.payloadBytes) : Figure(); },
                    tr("traffic is %1"), bytesText, 1.01);
-        if (!a_.diverged && !b_.diverged)
-            addIfApart(&KeptRun::finalLoss, tr("the final loss is %1"), significantText, 1.25);
     }
 
     const KeptRun &a_, &b_;
