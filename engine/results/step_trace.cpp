@@ -49,14 +49,14 @@ std::optional<StepTrace> traceSteps(const ResolvedRun& run, std::int64_t steps, 
 }
 
 std::optional<std::vector<Event>> traceSteadyServerStep(const ResolvedRun& run) {
-    auto trace = traceSteps(run, 3, true);
+    auto trace = traceSteps(run, 4, true);  // so that the run does not end within the third step
     if (!trace) return std::nullopt;
     std::vector<Nanoseconds> updates;
     for (const Event& event : trace->events)
         if (const auto* span = std::get_if<Span>(&event);
             span && span->phase == Phase::Update && span->stamp.rank.value == run.spec().workers)
             updates.push_back(span->stamp.at);
-    if (updates.size() != 3) return std::nullopt;
+    if (updates.size() != 4) return std::nullopt;
     const auto from = updates[1], to = updates[2];
     std::vector<Event> steady;
     const auto keep = [&](auto piece) {

@@ -5,6 +5,7 @@
 #include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/example_input.h"
+#include "tests/support/window/test_part.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/pages/course/player/lesson_list.h"
 #include "ui/views/panels/comparison_model.h"
@@ -46,6 +47,11 @@ class TestExampleControls final : public QObject {
     std::unique_ptr<MainWindow> window_;
     const std::vector<Preset> examples_ = findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"));
 
+    const test::Part part_;
+
+  public:
+    explicit TestExampleControls(test::Part part) : part_(part) {}
+
   private Q_SLOTS:
     void initTestCase() { window_ = folder_.open(false); }
     void cleanupTestCase() { window_.reset(); }
@@ -66,7 +72,8 @@ class TestExampleControls final : public QObject {
 
     void alternatives_runAndChangeAResult_data() {
         QTest::addColumn<std::size_t>("index");
-        for (std::size_t i = 0; i < examples_.size(); ++i)
+        for (auto i = static_cast<std::size_t>(part_.index); i < examples_.size();
+             i += static_cast<std::size_t>(part_.count))
             QTest::newRow(qPrintable(QFileInfo(examples_[i].file).baseName())) << i;
     }
     void alternatives_runAndChangeAResult() {
@@ -115,7 +122,9 @@ class TestExampleControls final : public QObject {
     }
 };
 
-RONDO_TEST(TestExampleControls)
+RONDO_TEST_MAIN(int argc, char** argv) {
+    return test::runPart<TestExampleControls>(argc, argv);
+}
 
 }  // namespace tst_example_controls
 

@@ -10,6 +10,7 @@
 
 #include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/test_part.h"
 #include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/pages/lab/lower_tabs.h"
@@ -27,10 +28,7 @@ using namespace rondo;
 using namespace rondo::ui;
 using State = RunController::State;
 
-/// This process checks every `count`-th example, starting with the one at `index`.
-struct Part {
-    int index = 0, count = 1;
-};
+using test::Part;
 
 class TestExamplesLegible final : public QObject {
     Q_OBJECT
@@ -47,6 +45,10 @@ class TestExamplesLegible final : public QObject {
     }
     void audit(const QString& what) {
         QCoreApplication::processEvents();
+        // A new size reaches one more of the nested layouts with each pass.
+        constexpr int kLayoutDepth = 8;
+        for (int pass = 0; pass < kLayoutDepth; ++pass)
+            QCoreApplication::sendPostedEvents(nullptr, QEvent::LayoutRequest);
         for (const QString& problem : test::textProblems(*window_)) problems_ << what + ": " + problem;
     }
     /// Every view that states a figure states the same one.
@@ -208,15 +210,8 @@ class TestExamplesLegible final : public QObject {
     }
 };
 
-/// "2/4" checks the second of four parts.
 RONDO_TEST_MAIN(int argc, char** argv) {
-    const QApplication application(argc, argv);
-    QApplication::setStyle(QStringLiteral("Fusion"));
-    QStringList arguments = QApplication::arguments();
-    const QStringList part = arguments.value(1).split('/');
-    if (part.size() == 2) arguments.removeAt(1);
-    TestExamplesLegible test(part.size() == 2 ? Part{part[0].toInt() - 1, part[1].toInt()} : Part{});
-    return QTest::qExec(&test, arguments);
+    return test::runPart<TestExamplesLegible>(argc, argv);
 }
 
 }  // namespace tst_examples_legible

@@ -53,6 +53,22 @@ RunSpec servingSpec(RunOn runOn) {
 #define COMPARE_SECONDS(a, b, tolerance) \
     QVERIFY2(std::abs((a) - (b)) <= (tolerance), qPrintable(QStringLiteral("%1 and %2").arg(a).arg(b)))
 
+/// The spans of a simulated run, cut to the time from the first server's second update to its third.
+std::vector<Event> thirdServerStepOf(const RunSpec& spec) {
+    const std::vector<Span> spans = eventsOfKind<Span>(TracedRun(spec).events);
+    std::vector<Nanoseconds> updates;
+    for (const Span& span : spans)
+        if (span.phase == Phase::Update && span.stamp.rank.value == spec.workers)
+            updates.push_back(span.stamp.at);
+    std::vector<Event> cut;
+    for (Span span : spans) {
+        for (Nanoseconds* time : {&span.begin, &span.stamp.at})
+            *time = std::clamp(*time, updates.at(1), updates.at(2));
+        cut.emplace_back(span);
+    }
+    return cut;
+}
+
 void checkAgainstSpans(const Report& report, const std::vector<Event>& events) {
     QCOMPARE(report.error, std::string());
     for (const Span& span : eventsOfKind<Span>(events))
@@ -180,14 +196,8 @@ class TestTimeSplit : public QObject {
         std::vector<TimeSplit> measured = splitOfSpans(run.events);
         if (const auto* server = std::get_if<ParameterServerAlgorithm>(&spec.algorithm);
             server && server->mode == ServerMode::Sync) {
-            // The preview of a server is a step in the steady state.
-            spec.stop.steps = 3;
-            const auto longer = splitOfSpans(TracedRun(spec).events);
-            spec.stop.steps = 2;
-            measured = splitOfSpans(TracedRun(spec).events);
-            for (std::size_t rank = 0; rank < measured.size(); ++rank)
-                for (const auto part : {&TimeSplit::compute, &TimeSplit::transfer, &TimeSplit::waiting})
-                    measured[rank].*part = longer[rank].*part - measured[rank].*part;
+            spec.stop.steps = 4;
+            measured = splitOfSpans(thirdServerStepOf(spec));
         }
         QCOMPARE(predicted.size(), measured.size());
         for (std::size_t rank = 0; rank < measured.size(); ++rank)

@@ -37,7 +37,8 @@ QString pairHeadline(const KeptRun& a, const KeptRun& b, bool hideAttack) {
     const QString times = quantityLabel(ratio, Quantity::Times);
     QString winner = differencePhrase(fast.spec, slow.spec, hideAttack),
             loser = differencePhrase(slow.spec, fast.spec, hideAttack);
-    if (winner.isEmpty() || loser.isEmpty()) {
+    // Two runs of a script may also differ in their code.
+    if (winner.isEmpty() || loser.isEmpty() || isOutside(a.spec) || isOutside(b.spec)) {
         winner = &fast == &a ? tr("A") : tr("B");
         loser = &fast == &a ? tr("B") : tr("A");
     } else if (!winner.startsWith(u"the ") || winner.contains(u" and ")) {
