@@ -253,7 +253,9 @@ std::span<const std::int64_t> ClientSplit::samplesOf(std::int64_t client) const 
 ClientSplit splitAmongClients(const RunSpec& spec, const Samples& train) {
     Splitter splitter({clientsOf(spec)->clients}, spec.seed, spec.quantitySkew, train);
     splitter.split(spec.split);
-    splitter.requireSamples();
+    const bool keepsEmptyClients = std::holds_alternative<ColumnSplit>(spec.split) &&
+                                   std::holds_alternative<DifferentialPrivacySpec>(spec.privacy);
+    if (!keepsEmptyClients) splitter.requireSamples();
     return ClientSplit(splitter.parts());
 }
 

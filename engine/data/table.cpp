@@ -315,7 +315,10 @@ Table::Table(std::string text, bool cut, const LoadWatch& watch, HeaderRow heade
             watch.at(static_cast<double>(reader.begin()) / static_cast<double>(text_.size()));
     }
     for (const Note& note : notes)
-        if (survey.isTotal(note.cells)) skipped_.push_back(note.at.line());
+        if (survey.isTotal(note.cells))
+            skipped_.push_back(note.at.line());
+        else
+            notes_.emplace_back(note.cells[0].text);
     std::ranges::sort(skipped_);
     columns_ = survey.filledColumns(head.names);
     survey.describe(*this);
@@ -324,6 +327,7 @@ Table::Table(std::string text, bool cut, const LoadWatch& watch, HeaderRow heade
 Table Table::select(const std::vector<bool>& mask, bool value, const LoadWatch& watch) const {
     Table part;
     part.hasHeader_ = hasHeader_;
+    part.notes_ = notes_;
     part.separator_ = separator_;
     part.firstLine_ = firstLine_;
     part.columns_ = columns_;

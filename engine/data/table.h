@@ -85,6 +85,8 @@ class Table {
     const std::vector<std::size_t>& skippedLines() const { return skipped_; }
     /// The lines of types or units below the names that only HeaderRow::Auto skips.
     const std::vector<std::size_t>& typeLines() const { return typeLines_; }
+    /// The lines below the rows that have text in their first cell alone, which count as notes.
+    const std::vector<std::string>& notes() const { return notes_; }
     /// The first rows as they are written, a text for each column.
     std::vector<std::vector<std::string>> beginning(std::size_t count) const;
 
@@ -112,6 +114,7 @@ class Table {
     std::int64_t rows_ = 0;
     std::vector<Column> columns_;
     std::vector<std::size_t> skipped_, typeLines_;
+    std::vector<std::string> notes_;
 };
 
 }  // namespace rondo

@@ -81,6 +81,15 @@ void measureColumn(ColumnSchema& column, const TableColumn& cells, const SampleN
     if (squares / count > 0) column.std = std::sqrt(squares / count);
 }
 
+/// The rows of the last clients look like notes below the table if only their first cell is filled. Unlike a
+/// note, a client's name is one word or is repeated.
+void addClientsAmongNotes(const std::vector<std::string>& notes, std::vector<std::string>& clients) {
+    for (const std::string& note : notes)
+        if ((note.find(' ') == std::string::npos || std::ranges::count(notes, note) > 1) &&
+            !meansMissing(note) && std::ranges::count(clients, note) == 0)
+            clients.push_back(note);
+}
+
 std::string spellingPairs(const std::vector<std::pair<std::string, std::string>>& pairs,
                           const char* between) {
     std::vector<std::string> texts;
@@ -380,7 +389,13 @@ void TableReading::findClients(const SampleNumbers& kept) {
     for (const std::uint32_t row : kept) hasRows[cells.codes[row]] = true;
     std::vector<std::string>& names = schema_.columns[*client_].categories;
     for (std::size_t code = 0; code < hasRows.size(); ++code)
-        if (hasRows[code]) names.push_back(cells.words[code]);
+        // Under differential privacy, the list of clients must not depend on which of their rows are usable.
+        if (hasRows[code] || (schema_.rowsByClient && !meansMissing(cells.words[code])))
+            names.push_back(cells.words[code]);
+    if (schema_.rowsByClient && *client_ == 0) addClientsAmongNotes(train_->file().table.notes(), names);
+    if (const auto empty = std::ssize(names) - std::ranges::count(hasRows, true); empty > 0)
+        schema_.warnings.push_back("No row is usable for " + counted(empty, "client") +
+                                   ". Under differential privacy, such a client stays and sends zeros");
     // Numbered clients keep their order: 2 comes before 10.
     std::ranges::sort(names, {}, [](const std::string& name) {
         return std::pair(cellNumber(name).value, std::string_view(name));

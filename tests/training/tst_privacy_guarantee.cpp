@@ -3,8 +3,10 @@
 #include <QTest>
 #include <boost/json/parse.hpp>
 #include <cmath>
+#include <fstream>
 
 #include "engine/algorithms/federated/privacy_guarantee.h"
+#include "engine/base/random.h"
 #include "engine/events/recording.h"
 #include "engine/results/stored_epsilon.h"
 #include "engine/training/branch/branch_plan.h"
@@ -58,6 +60,28 @@ void verifyNoEpsilon(const Report& report, const std::string& setting) {
     VERIFY_FACTS(noticesOf(report), "…no privacy guarantee…" + setting + "…");
 }
 
+enum class RowChange : std::uint8_t { None, NoFeature, NoCells, UnknownLabel, Outliers };
+
+/// Writes six rows for each of `clients` sites. Those of the site `changed` are subject to `change`.
+void writeSites(const QString& file, std::uint64_t seed, int clients, int changed, RowChange change) {
+    std::ofstream table(file.toStdString());
+    table << "site,age,drug,label\n";
+    Random random(seed);
+    for (int row = 0; row < 6 * clients; ++row) {
+        const RowChange own = row / 6 == changed ? change : RowChange::None;
+        const double age = 50 + 9 * random.normal();
+        const char* drug = random.below(2) == 0 ? "aspirin" : "statin";
+        table << 's' << row / 6 << ',';
+        if (own == RowChange::NoCells)
+            table << ",,\n";
+        else if (own == RowChange::Outliers)
+            table << 1e4 * age << ",rare,a\n";
+        else
+            table << (own == RowChange::NoFeature ? "" : std::to_string(age)) << ',' << drug << ','
+                  << (own == RowChange::UnknownLabel ? 'z' : "ab"[row % 2]) << '\n';
+    }
+}
+
 class TestPrivacyGuarantee : public QObject {
     Q_OBJECT
     QTemporaryDir folder_;
@@ -95,6 +119,58 @@ class TestPrivacyGuarantee : public QObject {
             const Report report = reportOf(changes);
             QVERIFY2(report.rounds == 2 && report.epsilon == plain.epsilon, qPrintable(changes.front()));
         }
+    }
+
+    void oneClientsRows_moveTheSumByNoMoreThanTheBound() {
+        constexpr int kClients = 8;
+        constexpr double kClippingNorm = 0.01;
+        const QString train = folder_.filePath("train.csv"), test = folder_.filePath("test.csv");
+        const QList<QStringList> variants{{},
+                                          {"algorithm.kind=large_batch"},
+                                          {kMasks, "privacy.added_by=clients"},
+                                          {"algorithm.fraction=0.5", "workers=2"},
+                                          {"compression.kind=top_k", "run_on=threads"},
+                                          {"attack.kind=label_flip", "attack.fraction=0.5"}};
+        std::uint64_t seed = 0;
+        for (const QStringList& variant : variants) {
+            writeSites(test, 100 + ++seed, 4, kNone, RowChange::None);
+            const int changed = seed % 2 == 0 ? kClients - 1 : static_cast<int>(seed);
+            const RunSpec spec = specWith(
+                QStringList{
+                    QString(R"(data={"kind": "csv", "path": "%1", "test_path": "%2", "missing": "drop"})")
+                        .arg(train, test),
+                    kByColumn, QString("seed=%1").arg(seed), "algorithm.clients=8", "stop.rounds=1",
+                    "privacy.noise_multiplier=50", "privacy.clipping_norm=0.01"} +
+                variant);
+            const auto weightsAfter = [&](RowChange change) {
+                writeSites(train, seed, kClients, changed, change);
+                RunControl control(static_cast<int>(spec.workers), spec.runOn == RunOn::Virtual);
+                NullSink sink;
+                const TrainingResult result = runTraining(spec, control, sink, {});
+                return std::isfinite(result.report.epsilon.value_or(HUGE_VAL)) ? result.weights
+                                                                               : std::vector<float>();
+            };
+            const std::vector<float> before = weightsAfter(RowChange::None);
+            const double divisor = kClients * clientsOf(spec)->fraction;
+            for (const RowChange change :
+                 {RowChange::NoFeature, RowChange::NoCells, RowChange::UnknownLabel, RowChange::Outliers}) {
+                const std::vector<float> after = weightsAfter(change);
+                QVERIFY(!after.empty() && after.size() == before.size());
+                double squares = 0;
+                for (std::size_t i = 0; i < after.size(); ++i) squares += std::pow(after[i] - before[i], 2);
+                const double moved = std::sqrt(squares) * divisor / kClippingNorm;
+                QVERIFY2(moved <= 1.01 * (change == RowChange::Outliers ? 2 : 1),
+                         qPrintable(QString("%1 clipping norms with %2").arg(moved).arg(variant.join(' '))));
+            }
+        }
+    }
+
+    void heldOutRows_areCalledPublic() {
+        const Report report = reportOf({kSites, kByColumn});
+        const std::string facts = "…does not cover…held out…20%…public…data.test_path…";
+        VERIFY_FACTS(noticesOf(report), facts);
+        VERIFY_FACTS(std::string(toJson(report).at("privacy").at("trust").as_string()), facts);
+        QVERIFY(noticesOf(reportOf({})).find("held out") == std::string::npos);
     }
 
     void anInjectedPause_voidsEpsilonUnderADeadline() {

@@ -47,6 +47,18 @@ std::string notCoveredByEpsilon(bool secure) {
 
 }  // namespace
 
+std::string publicRowsText(const RunSpec& spec) {
+    const auto* table = std::get_if<CsvData>(&spec.data);
+    if (table && table->testPath.empty())
+        return "ε does not cover the rows that are held out for testing (" +
+               (table->test < 1 ? roundedNumber(100 * table->test) + "%" : plainNumber(table->test)) +
+               " of the file's rows). They are treated as public, and their categories and statistics are "
+               "stored with the model. Set data.test_path to a public table to protect all rows.";
+    if (table || !isFromFiles(spec.data)) return {};
+    return "ε does not cover the test samples, including any that are held out from your files. They are "
+           "treated as public.";
+}
+
 std::string describeRandomness(bool secure) {
     return secure
                ? "Secure mode is on: the noise and the client sampling come from OpenSSL and cannot be "
@@ -76,6 +88,8 @@ std::optional<PrivacySummary> summarisePrivacy(const RunSpec& spec, std::int64_t
     const std::string flaw = whyEpsilonIsVoid(spec);
     if (server && !changed && flaw.empty()) summary.serverEpsilon = server->after(rounds);
     summary.trust = changed ? trustAfterChange(*epsilon) : trustUnderNoise(*noise, summary.serverEpsilon);
+    if (const std::string rows = publicRowsText(spec); !rows.empty() && (!changed || std::isfinite(*epsilon)))
+        summary.trust += ' ' + rows;
     if (!flaw.empty()) summary.trust = "There is no (ε, δ) guarantee, because " + flaw + ".";
     summary.randomness = describeRandomness(summary.secure);
     if (!summary.secure && secureRounds > 0)

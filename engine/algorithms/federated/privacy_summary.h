@@ -32,6 +32,9 @@ std::optional<PrivacySummary> summarisePrivacy(const RunSpec& spec, std::int64_t
                                                std::int64_t secureRounds = 0,
                                                std::optional<double> epsilon = {});
 
+/// A warning if the run holds out some of the clients' rows, which are then public; otherwise empty.
+std::string publicRowsText(const RunSpec& spec);
+
 /// The sentence that says where the noise comes from.
 std::string describeRandomness(bool secure);
 

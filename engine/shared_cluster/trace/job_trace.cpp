@@ -75,7 +75,8 @@ class TraceReader {
 
     bool isFromSlurm() const {
         return trace_.file.table.columns()[*columns_.devices].words > 0 ||
-               std::ranges::count(trace_.names, "JobID") > 0;
+               std::ranges::count(trace_.names, "JobID") > 0 ||
+               std::ranges::any_of(ids_.distinct(), isSlurmStepId);
     }
 
     void findSteps() {

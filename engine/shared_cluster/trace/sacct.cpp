@@ -152,6 +152,11 @@ std::optional<double> gpusInTres(std::string_view cell) {
     return complete ? std::optional(typed) : std::nullopt;
 }
 
+bool isSlurmStepId(std::string_view id) {
+    const std::size_t dot = id.find_first_not_of("0123456789_+");
+    return dot != 0 && dot != std::string_view::npos && id[dot] == '.' && isSlurmStepName(id.substr(dot + 1));
+}
+
 bool isSlurmStepName(std::string_view name) {
     return std::ranges::any_of(std::array{"batch", "extern", "interactive"}, [name](std::string_view step) {
         return name.ends_with('+') ? step.starts_with(name.substr(0, name.size() - 1)) : step == name;

@@ -20,5 +20,7 @@ std::optional<double> gpusInTres(std::string_view cell);
 
 /// True for the name of a step that Slurm adds itself, such as "batch", even if it is cut to "bat+".
 bool isSlurmStepName(std::string_view name);
+/// True for the id of such a step: "90.batch" or "90_3.extern".
+bool isSlurmStepId(std::string_view id);
 
 }  // namespace rondo

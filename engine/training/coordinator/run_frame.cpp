@@ -7,6 +7,7 @@
 
 #include "engine/algorithms/doubts.h"
 #include "engine/algorithms/federated/privacy_guarantee.h"
+#include "engine/algorithms/federated/privacy_summary.h"
 #include "engine/algorithms/planned_steps.h"
 #include "engine/algorithms/representative.h"
 #include "engine/algorithms/robustness/attacks.h"
@@ -255,6 +256,7 @@ void RunFrame::publishPrivacyNotices() {
                                                  (inherited ? ". It was lost before the checkpoint" : "") +
                                                  ", because " + epsilonVoidBecause_ + ".");
     }
+    if (const std::string rows = publicRowsText(spec_); !rows.empty()) notice(Notice::Kind::Warning, rows);
     const auto warnOfModel = [this](const std::string& setting) {
         notice(Notice::Kind::Warning,
                "ε treats the model in " + setting +

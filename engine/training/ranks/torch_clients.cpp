@@ -81,7 +81,9 @@ ClientWork TorchClients::train(std::int64_t client, std::int64_t round) {
     ClientWork work;
     work.own = static_cast<std::int64_t>(samples.size());
     chosen_.assign(samples.begin(), samples.end());
-    if (averaging_)
+    if (samples.empty())
+        replica_.trainedGradients().zero_();
+    else if (averaging_)
         trainLocally(samples, seed, work);
     else
         takeGradient(samples, seed, work);

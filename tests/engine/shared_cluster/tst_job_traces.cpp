@@ -112,6 +112,8 @@ class TestJobTraces : public QObject {
             "106-16:00:00      0 1-01:01:01 gres/gpu=2 \n  00:00:30     45   00:00:30 gres/gpu=1 \n");
         add("PBS", "devices from Resource_List.ngpus",
             "JobID,Submit,Elapsed,Resource_List.ngpus\n7.pbs01,0,90061,2\n8[1].batch.example,45,30,1\n");
+        add("Slurm's steps under other column names", "2 job steps",
+            "job_id,submit,elapsed,gpus\n90,0,90061,2\n90.batch,0,90061,2\n90.0,0,90000,2\n91,45,30,1\n");
         add("Unix milliseconds", "Unix time in milliseconds",
             "createdAt,GPUs,runtime\n1700000000500,2,25:01:01\n1700000045500,1,00:30\n");
         add("units in names", "Duration (min) (minutes)",
