@@ -79,7 +79,7 @@ target_compile_definitions(app_tests PRIVATE RONDO_SHIFTED_CLOCK="$<TARGET_FILE:
 add_dependencies(app_tests rondo-cli rondo-bench shifted_clock)
 if(RONDO_UI)
     rondo_tests(ui LIBRARIES rondo_ui HEADERS_OF rondo_ui)
-    rondo_tests(e2e LIBRARIES rondo_ui HEADERS_OF rondo_ui QUARTERED tst_examples_legible)
+    rondo_tests(e2e LIBRARIES rondo_ui HEADERS_OF rondo_ui QUARTERED tst_examples_legible tst_example_controls)
     rondo_tests(hints LIBRARIES rondo_ui $<LINK_ONLY:rondo_training> HEADERS_OF rondo_ui QUARTERED tst_hints)
     # Each makes all runs of all lessons.
     set_tests_properties(e2e/tst_lesson_played app/tst_lesson_claims PROPERTIES TIMEOUT 600 COST 100)
@@ -96,10 +96,13 @@ foreach(script prepare quick style)
     rondo_test(scripts/test_${script} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/scripts/test_${script}.py --verbose)
 endforeach()
 rondo_test(app/test_plan_memory /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/app/test_plan_memory.py ${PROJECT_BINARY_DIR} --verbose)
-foreach(script launch script_mistakes exercises traces)
+foreach(script launch script_mistakes script_fidelity grading traces)
     rondo_test(outside/test_${script} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/outside/test_${script}.py ${PROJECT_BINARY_DIR} --verbose)
 endforeach()
-set_tests_properties(outside/test_exercises PROPERTIES TIMEOUT 600 COST 100)  # starts early, so that no core idles at the end
+foreach(exercise broadcast ring-all-reduce halving-doubling all-to-all ddp sharded-adam pipeline-1f1b fedavg)
+    rondo_test(outside/test_exercises_${exercise} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/outside/test_exercises.py
+        ${PROJECT_BINARY_DIR} --verbose -k ${exercise})
+endforeach()
 set(RONDO_WEB_TESTS ${CMAKE_CURRENT_SOURCE_DIR}/web)
 rondo_test(web/test_page /usr/bin/python3 -B ${RONDO_WEB_TESTS}/test_page.py ${PROJECT_BINARY_DIR} --verbose)
 # One short trial, which checks the counts but not the speed.

@@ -1,17 +1,15 @@
 #include <algorithm>
 #include <cstdio>
-#include <cstdlib>
-#include <filesystem>
 
 #include "app/cli/commands.h"
 #include "app/cli/outside_command.h"
 #include "app/command_line/program.h"
 #include "engine/base/json/json_fields.h"
 #include "engine/base/plain_number.h"
-#include "engine/base/scope_exit.h"
 #include "engine/base/text.h"
 #include "engine/base/text_columns.h"
 #include "engine/outside/exercise/exercise_check.h"
+#include "engine/outside/exercise/submissions.h"
 #include "engine/outside/outside_tables.h"
 
 namespace rondo::cli {
@@ -51,6 +49,7 @@ boost::json::object checkJson(const ExerciseCheck& check, const std::string& fil
     boost::json::object json{{"file", file}};
     JsonFieldWriter writer(json);
     ExerciseCheck::fields(writer, check);
+    json["graded"] = isGraded(check);
     return json;
 }
 
@@ -64,29 +63,11 @@ int checkOneSolution(const Exercise& exercise, const ExerciseOptions& options, O
     return check.passed && recorded ? kDone : kRunFailed;
 }
 
-/// Runs in an empty folder, so that stray files do not land among the submissions.
-ExerciseCheck gradeSubmission(const Exercise& exercise, ScriptLaunch launch) {
-    if (launch.script.empty())
-        return {.exercise = exercise.name,
-                .feedback = "The folder needs exactly one Python file, or one named " +
-                            solutionFileOf(exercise, {}) + '.'};
-    if (const auto source = readScript(launch.script); !source)
-        return {.exercise = exercise.name, .feedback = source.error()};
-    launch.folder = std::filesystem::temp_directory_path() / "rondo-grade-XXXXXX";
-    if (!::mkdtemp(launch.folder.data()))
-        throw std::system_error(errno, std::generic_category(), launch.folder);
-    const ScopeExit removeFolder([&] {
-        std::error_code ignored;
-        std::filesystem::remove_all(launch.folder, ignored);
-    });
-    launch.onOutput = {};
-    launch.onProgress = {};
-    return checkSolution(exercise, launch).check;
-}
-
 /// Each cost is the worst ratio to its target over the world sizes.
 std::string gradeRow(const std::string& student, const ExerciseCheck& check) {
-    std::string row = csvCell(student) + (check.passed ? ",1" : ",0") + (check.correct ? ",1," : ",0,");
+    std::string row = csvCell(student) + ',';
+    for (const bool holds : {check.passed, check.correct})
+        row += !isGraded(check) ? "," : holds ? "1," : "0,";
     for (const std::string_view name : namesOf(ExerciseCost{})) {
         std::optional<double> worst;
         for (const CostCheck& cost : check.costs)
@@ -98,16 +79,18 @@ std::string gradeRow(const std::string& student, const ExerciseCheck& check) {
 }
 
 int gradeSubmissions(const Exercise& exercise, const ExerciseOptions& options, OutsideCommand& command) {
-    const auto submissions = valueOrThrow(submissionsIn(exercise, options.path));
+    const auto submissions = valueOrThrow(submissionsIn(exercise, options.path, options.csv));
     std::string csv = "student,passed,correct,";
     for (const std::string_view name : namesOf(ExerciseCost{})) csv.append(name).append("_ratio,");
     csv += "feedback\n";
     boost::json::array grades;
+    std::size_t ungraded = 0;
     for (const auto& [student, file] : submissions) {
         command.showProgress("Grading " + std::to_string(grades.size() + 1) + " of " +
                              std::to_string(submissions.size()));
         const ExerciseCheck check = gradeSubmission(exercise, limitedLaunch(file, options, command));
         if (command.stopToken().stop_requested()) break;
+        ungraded += isGraded(check) ? 0 : 1;
         csv += gradeRow(student, check);
         grades.emplace_back(checkJson(check, file)).as_object()["student"] = student;
     }
@@ -117,6 +100,11 @@ int gradeSubmissions(const Exercise& exercise, const ExerciseOptions& options, O
     command.printResult(
         boost::json::object{{"exercise", exercise.name}, {"submissions", grades}},
         saved ? "Wrote " + counted(grades.size(), "grade") + " to " + options.csv + ".\n" : csv);
+    if (ungraded > 0)
+        std::fprintf(
+            stderr,
+            "rondo-cli: the exercise's check.py failed on %zu of %zu submissions, which have no grade\n",
+            ungraded, submissions.size());
     if (!complete)
         std::fprintf(stderr, "rondo-cli: stopped after %zu of %zu submissions\n", grades.size(),
                      submissions.size());

@@ -11,6 +11,7 @@
 #include "engine/base/atomic_file.h"
 #include "engine/base/typed_input.h"
 #include "engine/outside/profiler/trace_files.h"
+#include "engine/outside/script/script_file.h"
 #include "engine/results/sweep.h"
 #include "engine/settings/run_inputs.h"
 #include "engine/shared_cluster/planned_run.h"
@@ -113,7 +114,9 @@ CommandFiles filesOf(const LaunchOptions& options) {
 }
 
 CommandFiles filesOf(const ExerciseOptions& options) {
-    const auto isScript = [](std::string_view name) { return name.ends_with(".py"); };
+    const auto isScript = [](std::string_view name) {
+        return !scriptStem(std::string(name)).empty() || name.ends_with(".zip");
+    };
     return {{{"--record", options.output.record}, {"--csv", options.csv}},
             {{"the solution", options.path}, {"a submission", options.path, isScript, 3}}};
 }

@@ -349,7 +349,7 @@ void addExercises(Grammar& cli) {
                         .output);
     auto& grade =
         add(Action::Grade, "grade", "Grade a folder of submissions as CSV. They run with your rights",
-            "folder FOLDER", "It has a Python file or a subfolder for each student");
+            "folder FOLDER", "It has a script, notebook, zip archive or subfolder for each student");
     cli.option("--csv FILE", grade.csv, "Write the grades to this file instead of standard output");
     cli.json(grade.output.json);
 }
@@ -357,7 +357,7 @@ void addExercises(Grammar& cli) {
 void addOwnCode(Grammar& cli) {
     cli.section("Your own PyTorch code");
     auto& launch = cli.command<LaunchOptions>("launch", "Run a torchrun script on the simulated cluster");
-    cli.option("script FILE", launch.script, "A Python script that uses torch.distributed");
+    cli.option("script FILE", launch.script, "A Python script or notebook that uses torch.distributed");
     cli.option("--workers,--nproc-per-node,--nproc_per_node", launch.workers, "The number of ranks")
         ->capture_default_str();
     cli.option("--set PATH=VALUE", launch.assignments,
@@ -621,9 +621,8 @@ Parsed parseCommandLine(int argc, char** argv) {
     if (describesItself(app, argc, argv)) return {};
     // A script's arguments bypass CLI11, which would split those that look like lists.
     char** const end = argv + argc;
-    char** const dashes = argc > 1 && std::string_view(argv[1]) == "launch"
-                              ? std::find(argv, end, std::string_view("--"))
-                              : end;
+    const bool launches = argc > 1 && std::string_view(argv[1]) == "launch";
+    char** const dashes = launches ? std::find(argv, end, std::string_view("--")) : end;
     try {
         app.parse(static_cast<int>(dashes - argv), argv);
         if (dashes != end) std::get<LaunchOptions>(cli.chosen.value()).arguments.assign(dashes + 1, end);
@@ -632,7 +631,12 @@ Parsed parseCommandLine(int argc, char** argv) {
         if (const auto rest = app.remaining(true);
             dynamic_cast<const CLI::RequiredError*>(&error) && !rest.empty())
             std::fprintf(stderr, "rondo-cli: %s: unknown command or option\n", rest.front().c_str());
-        return {{}, app.exit(error) == 0 ? kDone : kBadInput};
+        if (app.exit(error) == 0) return {{}, kDone};
+        if (launches && dynamic_cast<const CLI::ExtrasError*>(&error))
+            std::fputs(
+                "A script's own arguments go after two dashes: rondo-cli launch train.py -- --epochs 1\n",
+                stderr);
+        return {{}, kBadInput};
     }
     return {std::move(cli.chosen)};
 }

@@ -209,7 +209,7 @@ class Launch(CommandLineTest):
         for work in (first, second):
             dist.recv(torch.empty(2))
             work.wait()
-        """)["notices"]
+        """, init=INIT.replace("nccl", "gloo"))["notices"]
         self.assertIn("isend() at script.py:4 changes before wait()", notice)
 
     def test_spawned_ranks_and_processes(self):

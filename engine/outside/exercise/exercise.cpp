@@ -17,6 +17,7 @@ namespace rondo {
 namespace {
 
 constexpr std::string_view kExerciseMark = "# Rondo exercise: ";
+constexpr std::size_t kMaxPartBytes = 1'000'000;
 
 Result<Exercise> readExercise(const std::filesystem::path& folder) {
     const std::string file = folder / "exercise.json";
@@ -85,24 +86,31 @@ std::string solutionFileOf(const Exercise& exercise, const std::string& folder) 
     return std::filesystem::path(folder) / (name + ".py");
 }
 
-Result<std::string> startExercise(const Exercise& exercise, const std::string& folder) {
-    constexpr std::size_t kMaxBytes = 1'000'000;
-    const auto statement = readTextFile(exercise.folder + "/statement.md", kMaxBytes, "a statement");
-    const auto starter = readTextFile(exercise.folder + "/starter.py", kMaxBytes, "a starter file");
+Result<std::string> statementOf(const Exercise& exercise) {
+    return readTextFile(exercise.folder + "/statement.md", kMaxPartBytes, "a statement");
+}
+
+Result<std::string> starterOf(const Exercise& exercise) {
+    const auto statement = statementOf(exercise);
+    const auto starter = readTextFile(exercise.folder + "/starter.py", kMaxPartBytes, "a starter file");
     if (!statement || !starter) return (statement ? starter : statement).problems();
+    const bool builtIn = exercisesFolder() / exercise.name == exercise.folder;
+    std::string text = std::string(kExerciseMark) + (builtIn ? exercise.name : exercise.folder) + "\n#\n";
+    std::istringstream lines(*statement);
+    for (std::string line; std::getline(lines, line);) text += (line.empty() ? "#" : "# ") + line + '\n';
+    return text + *starter;
+}
+
+Result<std::string> startExercise(const Exercise& exercise, const std::string& folder) {
+    const auto text = starterOf(exercise);
+    if (!text) return text.problems();
     const std::string file = solutionFileOf(exercise, folder);
     std::error_code error;
     if (std::filesystem::exists(file, error))
         return Problem{file, "this file exists and may hold your work; choose another folder to start again"};
     std::filesystem::create_directories(folder, error);
-
-    const bool builtIn = exercisesFolder() / exercise.name == exercise.folder;
-    std::string text = std::string(kExerciseMark) + (builtIn ? exercise.name : exercise.folder) + "\n#\n";
-    std::istringstream lines(*statement);
-    for (std::string line; std::getline(lines, line);) text += (line.empty() ? "#" : "# ") + line + '\n';
-    text += *starter;
     AtomicFile out(file);
-    out.write(std::as_bytes(std::span(text)));
+    out.write(std::as_bytes(std::span(*text)));
     if (Problems problems = out.finish(); !problems.empty()) return problems;
     return file;
 }

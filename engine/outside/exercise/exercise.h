@@ -23,7 +23,10 @@ Result<Exercise> findExercise(const std::string& nameOrFolder);
 
 /// The file in `folder` in which the exercise is solved.
 std::string solutionFileOf(const Exercise& exercise, const std::string& folder);
-/// Writes that file, which begins with the statement. It never replaces one.
+Result<std::string> statementOf(const Exercise& exercise);
+/// What that file holds at first: the statement as a comment, and the starter code.
+Result<std::string> starterOf(const Exercise& exercise);
+/// Writes that file. It never replaces one.
 Result<std::string> startExercise(const Exercise& exercise, const std::string& folder);
 /// The exercise that the first line of such a file names; empty for any other script.
 std::string exerciseNamedIn(const std::string& source);

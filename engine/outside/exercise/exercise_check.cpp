@@ -11,6 +11,8 @@ namespace rondo {
 
 namespace {
 
+constexpr std::string_view kNotGraded = "Not graded, because ";
+
 double measuredCost(ExerciseCost cost, const Report& report, const RankRequest& target) {
     switch (cost) {
         case ExerciseCost::BytesPerRank:
@@ -55,18 +57,60 @@ std::string excessText(const CostCheck& check, const Report& report) {
     return "it takes " + factor + " the best known time" + figures;
 }
 
-/// Why a run has no result to measure; empty if it has one.
+/// What is wrong with the exercise's check; empty if the run does not show anything.
+std::string faultOfCheck(const ScriptOutcome& outcome, const std::string& checkFile) {
+    const auto isInCheck = [&](const auto& place) { return place.file == checkFile; };
+    if (const auto& mistake = outcome.report.outside->problem) {
+        if (mistake->kind != MistakeKind::Exception || !std::ranges::all_of(mistake->ranks, isInCheck))
+            return {};
+        return "the exercise's check failed. " + mistake->text +
+               " Either check.py has a mistake, or it does not handle what the solution gave it.";
+    }
+    const bool ranToItsEnd = std::ranges::count_if(outcome.exits, [&](const RankRequest& exit) {
+                                 return exit.name == "end" && (exit.file.empty() || isInCheck(exit));
+                             }) == outcome.report.spec.workers;
+    return ranToItsEnd && outcome.targets.empty() ? "the exercise's check.py sets no target. It must call "
+                                                    "check.target() after it has checked the values."
+                                                  : "";
+}
+
+/// Right values can be no more than luck or a detour if less was sent than any algorithm needs.
+std::string shortfallOf(const ScriptOutcome& outcome) {
+    const Report& report = outcome.report;
+    for (const RankRequest& target : outcome.targets)
+        for (std::size_t index = 0; index <= lastOf(ExerciseCost{}); ++index) {
+            const auto cost = static_cast<ExerciseCost>(index);
+            if (target.name != nameOf(cost)) continue;
+            const bool isBytes = cost == ExerciseCost::BytesPerRank || cost == ExerciseCost::TotalBytes;
+            if (isBytes && target.amount > 0 && report.spec.workers > 1 && report.traffic.payloadBytes == 0 &&
+                target.minimum != 0)
+                return "The ranks send no data to each other. All data must travel in messages.";
+            const CostCheck check{cost, report.spec.workers, measuredCost(cost, report, target)};
+            if (const double minimum = target.minimum.value_or(0);
+                check.measured * toleranceOf(cost) < minimum)
+                return check.title() + ": " + check.textOf(check.measured) +
+                       ", but no correct solution needs less than " + check.textOf(minimum) +
+                       (isBytes ? ". All data must travel in messages, at full precision." : ".");
+        }
+    return {};
+}
+
+/// Why a run is not correct; empty if it is.
 std::string whyIncorrect(const ScriptOutcome& outcome) {
     const Report& report = outcome.report;
     if (const auto& mistake = report.outside->problem)
         return mistake->text + (mistake->advice.empty() ? "" : " ") + mistake->advice;
     if (report.status != RunState::Finished)
         return report.error.empty() ? "The check was stopped." : report.error;
-    // Every rank sets the targets after it has checked its values.
+    // A rank that exits within the solution has a place in it, and one that calls os._exit() has no name.
+    const bool leftEarly = std::ranges::any_of(
+        outcome.exits, [](const RankRequest& exit) { return exit.name != "end" || !exit.file.empty(); });
     const auto& targets = outcome.targets;
-    const bool checked = !targets.empty() && std::ranges::count(targets, targets.front().name,
-                                                                &RankRequest::name) == report.spec.workers;
-    return checked ? "" : "A rank exited before its result was checked.";
+    const bool allSetTargets =
+        !targets.empty() &&
+        std::ranges::count(targets, targets.front().name, &RankRequest::name) == report.spec.workers;
+    return leftEarly && !allSetTargets ? "A rank exited before its result was checked."
+                                       : shortfallOf(outcome);
 }
 
 /// Adds the costs of a correct run, and returns feedback on the first that is too high.
@@ -92,33 +136,11 @@ std::string checkCosts(const ScriptOutcome& outcome, std::vector<CostCheck>& che
     return feedback;
 }
 
-bool isHiddenEntry(const std::filesystem::path& path) {
-    const std::string name = path.filename();
-    return name.starts_with('.') || name.starts_with("__");
-}
-
-/// The file that is named like the starter, or else the only Python file, at any depth.
-std::string solutionWithin(const Exercise& exercise, const std::filesystem::path& folder) {
-    namespace fs = std::filesystem;
-    std::vector<std::string> scripts, named;
-    std::error_code error;
-    for (fs::recursive_directory_iterator entry(folder, error); entry != fs::end(entry);
-         entry.increment(error)) {
-        if (isHiddenEntry(entry->path()))
-            entry.disable_recursion_pending();
-        else if (entry->path().extension() == ".py")
-            (entry->path().filename() == solutionFileOf(exercise, {}) ? named : scripts)
-                .push_back(entry->path());
-    }
-    const auto& candidates = named.empty() ? scripts : named;
-    return candidates.size() == 1 ? candidates.front() : "";
-}
-
 }  // namespace
 
 CheckedSolution checkSolution(const Exercise& exercise, ScriptLaunch launch) {
     launch.shownSource = std::filesystem::absolute(launch.script).lexically_normal();
-    launch.script = exercise.folder + "/check.py";
+    launch.script = std::filesystem::absolute(exercise.folder + "/check.py").lexically_normal();
     ExerciseCheck check{exercise.name, true, true, "Correct, and it meets every target."};
     std::optional<ScriptOutcome> shown;
     for (const RunSpec& spec : exercise.runs) {
@@ -127,10 +149,11 @@ CheckedSolution checkSolution(const Exercise& exercise, ScriptLaunch launch) {
         launch.arguments = {launch.shownSource, plainNumber(link.latency), plainNumber(link.bytesPerSecond),
                             plainNumber(spec.cluster.deviceGflops * 1e9)};
         ScriptOutcome outcome = launchScript(launch);
-        const std::string mistake = whyIncorrect(outcome);
-        check.correct = mistake.empty();
-        const std::string feedback = check.correct
-                                         ? checkCosts(outcome, check.costs)
+        const std::string fault = faultOfCheck(outcome, launch.script), mistake = whyIncorrect(outcome);
+        check.correct = fault.empty() && mistake.empty();
+        const std::string feedback = check.correct ? checkCosts(outcome, check.costs)
+                                     : !fault.empty()
+                                         ? std::string(kNotGraded) + fault
                                          : "It fails with " + counted(spec.workers, "rank") + ". " + mistake;
         if (check.passed || !feedback.empty()) shown = std::move(outcome);
         if (feedback.empty()) continue;
@@ -144,22 +167,8 @@ CheckedSolution checkSolution(const Exercise& exercise, ScriptLaunch launch) {
     return {std::move(check), *std::move(shown)};
 }
 
-Result<std::vector<Submission>> submissionsIn(const Exercise& exercise, const std::string& folder) {
-    std::vector<Submission> all;
-    std::error_code error, ignored;
-    for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
-        const std::filesystem::path& path = entry.path();
-        if (isHiddenEntry(path)) continue;
-        if (entry.is_directory(ignored))
-            all.push_back({path.filename(), solutionWithin(exercise, path)});
-        else if (path.extension() == ".py")
-            all.push_back({path.stem(), path});
-    }
-    if (error) return Problem{folder, error.message()};
-    if (all.empty())
-        return Problem{folder, "no submissions; expected a Python file or a subfolder for each student"};
-    std::ranges::sort(all, {}, &Submission::student);
-    return all;
+bool isGraded(const ExerciseCheck& check) {
+    return !check.feedback.starts_with(kNotGraded);
 }
 
 }  // namespace rondo

@@ -1,8 +1,5 @@
 #pragma once
 
-#include <string>
-#include <vector>
-
 #include "engine/outside/exercise/exercise.h"
 #include "engine/outside/script/launch.h"
 #include "engine/results/outside_report.h"
@@ -16,11 +13,7 @@ struct CheckedSolution {
 /// Runs the script of `launch` at each of the exercise's world sizes, up to the first mistake.
 CheckedSolution checkSolution(const Exercise& exercise, ScriptLaunch launch);
 
-struct Submission {
-    std::string student;  ///< the name of its file or folder
-    std::string file;     ///< empty if a folder has no file that is clearly the solution
-};
-/// The Python files and the subfolders of a folder, by name.
-Result<std::vector<Submission>> submissionsIn(const Exercise& exercise, const std::string& folder);
+/// False if the exercise's own check has failed, so that nothing is known about the solution.
+bool isGraded(const ExerciseCheck& check);
 
 }  // namespace rondo

@@ -12,8 +12,8 @@
 #include "engine/base/quantity.h"
 #include "engine/base/resources.h"
 #include "engine/base/text.h"
-#include "engine/base/text_file.h"
 #include "engine/outside/script/mistakes.h"
+#include "engine/outside/script/script_file.h"
 #include "engine/outside/script/script_world.h"
 #include "engine/settings/outside_settings.h"
 
@@ -47,7 +47,7 @@ class ScriptSession {
     explicit ScriptSession(const ScriptLaunch& launch)
         : launch_(launch),
           mainFile_(normalPath(launch.shownSource.empty() ? launch.script : launch.shownSource)),
-          mainText_(valueOrThrow(readScript(mainFile_))),
+          main_(valueOrThrow(readScript(mainFile_))),
           world_(std::make_unique<ScriptWorld>(launch.spec, launch.records)) {}
 
     ScriptOutcome run() {
@@ -124,6 +124,9 @@ class ScriptSession {
 
     void runWorlds() {
         imported_ = steadyNow();
+        boost::json::object notebooks;
+        if (main_.isNotebook) notebooks[mainFile_] = main_.code;
+        python_->send({{"notebooks", notebooks}});
         std::vector<RankRequest> requests = runAlone({{"rank", 0}});
         if (requests.back().action != Action::Spawn) return world_->run(*python_, std::move(requests));
         while (requests.back().action == Action::Spawn || requests.back().action == Action::Clock) {
@@ -199,9 +202,10 @@ class ScriptSession {
         for (const LabelDefined& label : world_->record().labels())
             if (files.size() < kMaxFiles) files.insert(label.file);
         files.erase(mainFile_);
-        world_->record().attach(SourceAttached{{}, mainFile_, mainText_});
+        world_->record().attach(SourceAttached{{}, mainFile_, main_.code});
         for (const std::string& file : files)
-            if (const auto text = readScript(file)) world_->record().attach(SourceAttached{{}, file, *text});
+            if (const auto text = readScript(file))
+                world_->record().attach(SourceAttached{{}, file, text->code});
     }
 
     ScriptOutcome finish(RunState status, const std::string& error,
@@ -209,6 +213,9 @@ class ScriptSession {
         if (python_) python_->flushOutput();
         python_.reset();
         attachSources(mistake);
+        if (main_.skippedCommands > 0)
+            world_->record().warn("Rondo skipped " + counted(main_.skippedCommands, "IPython command") +
+                                  " in the notebook. They begin with % or !.");
         Report report = world_->finish(mistake);
         report.status = status;
         report.error = error;
@@ -218,11 +225,12 @@ class ScriptSession {
             report.notices.emplace_back(
                 "The ranks sent nothing to each other. Check that there are several workers, and that the "
                 "script calls init_process_group() and takes its distributed path.");
-        return {std::move(world_->record()), std::move(report), world_->targets()};
+        return {std::move(world_->record()), std::move(report), world_->targets(), world_->exits()};
     }
 
     const ScriptLaunch& launch_;
-    const std::string mainFile_, mainText_;
+    const std::string mainFile_;
+    const ScriptText main_;
     std::unique_ptr<ScriptWorld> world_;
     std::optional<PythonProcess> python_;
     std::optional<Nanoseconds> imported_;
@@ -235,13 +243,6 @@ class ScriptSession {
 
 ScriptOutcome launchScript(const ScriptLaunch& launch) {
     return ScriptSession(launch).run();
-}
-
-Result<std::string> readScript(const std::string& file) {
-    constexpr std::size_t kMaxBytes = 2'000'000;
-    if (std::error_code error; std::filesystem::is_other(file, error))
-        return Problem{file, "a script must be a regular file"};
-    return readTextFile(file, kMaxBytes, "a script");
 }
 
 }  // namespace rondo

@@ -35,13 +35,11 @@ struct ScriptOutcome {
     OutsideRun run;
     Report report;
     std::vector<RankRequest> targets;  ///< that the check of an exercise has set
+    std::vector<RankRequest> exits;    ///< the last request of each rank that has exited
 };
 
 /// Runs a script to its end, its first mistake or a stop. No process outlives the
 /// call. Throws BadInput if the script cannot be read or there is no usable Python.
 ScriptOutcome launchScript(const ScriptLaunch& launch);
-
-/// A script's text, for display.
-Result<std::string> readScript(const std::string& file);
 
 }  // namespace rondo

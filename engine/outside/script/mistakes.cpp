@@ -18,6 +18,11 @@ std::string elementsText(std::int64_t count, const std::string& dtype) {
     return groupedDigits(count) + ' ' + dtype + (count == 1 ? " element" : " elements");
 }
 
+/// Autocast computes in bfloat16 where a script expects float16. Python converts such a message.
+bool standsFor(const std::string& dtype, const std::string& other) {
+    return dtype == "autocast float16" && other.ends_with("float16");
+}
+
 /// `what` continues "calls send()" for each of the two.
 [[noreturn]] void throwMismatch(const PostedCall& first, const PostedCall& second,
                                 FunctionRef<std::string(const RankRequest&)> what, const char* advice) {
@@ -104,7 +109,7 @@ void checkCallsAgree(const PostedCall& first, const PostedCall& second) {
         throwMismatch(
             first, second, [](const RankRequest&) { return std::string(); },
             "All members of a group must call the same collectives in the same order.");
-    if (a.dtype != b.dtype)
+    if (a.dtype != b.dtype && !standsFor(a.dtype, b.dtype) && !standsFor(b.dtype, a.dtype))
         throwMismatch(
             first, second, [](const RankRequest& call) { return " with " + call.dtype; },
             "The tensors must have the same dtype. A real backend would reinterpret the bytes without a "
@@ -141,20 +146,47 @@ void checkSplitsAgree(const MatchedCalls& collective) {
         }
 }
 
-ScriptMistake reportedMistake(Rank rank, const RankRequest& failure) {
-    const std::string who = failure.file.empty()
+std::string sentenceAbout(Rank rank, const RankRequest& request) {
+    const std::string who = request.file.empty()
                                 ? "Rank " + std::to_string(rank.value)
-                                : "At " + sourcePlace(failure.file, failure.line) + ", " + rankCalled(rank);
+                                : "At " + sourcePlace(request.file, request.line) + ", " + rankCalled(rank);
+    const bool punctuated =
+        !request.text.empty() && std::string_view(".?!").find(request.text.back()) != std::string_view::npos;
+    return who + ' ' + request.text + (punctuated ? "" : ".");
+}
+
+ScriptMistake reportedMistake(Rank rank, const RankRequest& failure) {
     const char* advice = failure.problem == MistakeKind::NeverWaited
                              ? "Keep the handle that an asynchronous call returns, and call its wait() "
                                "before you use the tensor or exit."
                              : "";
-    const bool punctuated =
-        !failure.text.empty() && std::string_view(".?!").find(failure.text.back()) != std::string_view::npos;
     return {failure.problem,
-            who + ' ' + failure.text + (punctuated ? "" : "."),
+            sentenceAbout(rank, failure),
             advice,
             {{rank.value, failure.file, failure.line, failure.text}}};
+}
+
+std::string groupOrderNotice(const std::vector<std::vector<RankRequest>>& callsByRank, bool finished) {
+    const auto membersText = [](const RankRequest& call) {
+        std::vector<std::int32_t> members(call.members.size());
+        std::ranges::transform(call.members, members.begin(), &Rank::value);
+        return members.empty() ? "no rank" : rankListText(members);
+    };
+    const auto most = std::ranges::max_element(callsByRank, {}, &std::vector<RankRequest>::size);
+    for (std::size_t call = 0; call < most->size(); ++call)
+        for (Rank rank{0}; rank.index() < callsByRank.size(); ++rank.value) {
+            const std::vector<RankRequest>& own = callsByRank[rank.index()];
+            const bool skips = call >= own.size();
+            if (skips ? !finished : own[call].members == (*most)[call].members) continue;
+            RankRequest remark = (*most)[call];
+            remark.text = "calls new_group() for " + membersText(remark) + ", but " + rankCalled(rank) +
+                          (skips ? " skips that call"
+                                 : " calls it for " + membersText(own[call]) + atPlaceOf(own[call])) +
+                          ". All ranks must create every group, in the same order. Otherwise a real backend "
+                          "may hang or connect the wrong ranks.";
+            return sentenceAbout(Rank{static_cast<std::int32_t>(most - callsByRank.begin())}, remark);
+        }
+    return {};
 }
 
 ScriptMistake explainDeadlock(const std::vector<BlockedRank>& blocked,

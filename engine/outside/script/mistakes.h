@@ -34,4 +34,10 @@ ScriptMistake explainDeadlock(const std::vector<BlockedRank>& blocked,
 /// " at ring.py:17"; empty if the place is unknown.
 std::string atPlaceOf(const RankRequest& request);
 
+/// "At script.py:3, rank 2 " and the request's text, as a sentence.
+std::string sentenceAbout(Rank rank, const RankRequest& request);
+
+/// A notice if the ranks' NewGroup requests differ; otherwise empty. Only a `finished` run can lack a call.
+std::string groupOrderNotice(const std::vector<std::vector<RankRequest>>& callsByRank, bool finished);
+
 }  // namespace rondo

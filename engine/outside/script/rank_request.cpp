@@ -38,6 +38,7 @@ RankRequest readRankRequest(const boost::json::value& json) {
     io.optional("text", request.text);
     io.optional("amount", request.amount);
     io.optional("measured", request.measured);
+    io.optional("minimum", request.minimum);
     io.optional("phase", request.phase);
     io.optional("step", request.step, 0);
     io.optional("problem", request.problem);

@@ -36,10 +36,12 @@ struct RankRequest {
         Compute,
         Sleep,
         Group,
+        NewGroup,
         Post,
         Step,
         Loss,
         Notice,
+        Remark,
         Target,
         Wait,
         Poll,
@@ -49,15 +51,15 @@ struct RankRequest {
         Spawn
     };
     friend constexpr auto namesOf(Action) {
-        return nameList("compute", "sleep", "group", "post", "step", "loss", "notice", "target", "wait",
-                        "poll", "clock", "exit", "fail", "spawn");
+        return nameList("compute", "sleep", "group", "new_group", "post", "step", "loss", "notice", "remark",
+                        "target", "wait", "poll", "clock", "exit", "fail", "spawn");
     }
 
     Action action = Action::Exit;
     std::string file;
     std::int32_t line = 0;
     std::string name, span, text;
-    std::optional<double> amount, measured;
+    std::optional<double> amount, measured, minimum;
     Phase phase = Phase::Other;
     std::int32_t step = 0;
     MistakeKind problem = MistakeKind::Exception;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/base/quantity.h"
 #include "engine/outside/script/mistakes.h"
 #include "engine/outside/script/script_verdict.h"
 
@@ -21,7 +22,8 @@ ScriptWorld::ScriptWorld(const RunSpec& spec, bool records)
     : record_(spec, records),
       network_(scheduler_, spec, transferObserver()),
       matcher_(static_cast<int>(spec.workers)),
-      collectives_(scheduler_, network_, [this](PostedCall& call) { complete(call); }) {
+      collectives_(scheduler_, network_, [this](PostedCall& call) { complete(call); }),
+      newGroups_(static_cast<std::size_t>(spec.workers)) {
     for (Rank rank{0}; rank.value < spec.workers; ++rank.value) ranks_.push_back({{record_, rank}});
 }
 
@@ -73,6 +75,10 @@ void ScriptWorld::play(Rank rank, RankRequest& request) {
             return compute(rank, request);
         case Action::Group:
             return matcher_.defineGroup(request.group, request.members);
+        case Action::NewGroup:
+            return newGroups_[rank.index()].push_back(request);
+        case Action::Remark:
+            return remark(rank, request);
         case Action::Post:
             return post(rank, std::move(request));
         case Action::Wait:
@@ -145,6 +151,7 @@ void ScriptWorld::await(Rank rank, const RankRequest& request) {
     const PostedCall& call = *state.calls.at(request.call);
     const bool polls = request.action == RankRequest::Action::Poll;
     if (!call.complete && (!polls || ++state.futilePolls > kMaxFutilePolls + std::ssize(state.calls))) {
+        const Picoseconds began = now();
         state.blockedIn = request;
         state.lanes.beginWaiting(now(), labelFor(call.request.name, request));
         state.callCompleted.await(scheduler_,
@@ -152,7 +159,29 @@ void ScriptWorld::await(Rank rank, const RankRequest& request) {
         state.lanes.end(now(), call.partner);
         state.blockedIn.reset();
         state.futilePolls = 0;
+        if (request.amount && secondsOf(now() - began) > *request.amount)
+            remarkOnTimeout(rank, request, call.request.name);
     }
+}
+
+/// Only the first rank with a remark is named.
+void ScriptWorld::remark(Rank rank, const RankRequest& request) {
+    if (remarks_.emplace(request.file, request.line, request.text).second)
+        record_.warn(sentenceAbout(rank, request));
+}
+
+void ScriptWorld::remarkOnTimeout(Rank rank, RankRequest wait, const std::string& callName) {
+    wait.text = "waits in " + callName + "() for longer than its timeout of " +
+                quantityText(wait.amount.value_or(0), Quantity::Time) +
+                ". Rondo keeps waiting, but a real backend would raise an error.";
+    remark(rank, wait);
+}
+
+std::vector<RankRequest> ScriptWorld::exits() const {
+    std::vector<RankRequest> all;
+    all.reserve(exited_.size());
+    for (const auto& entry : exited_) all.push_back(entry.second);
+    return all;
 }
 
 /// It names every call that has completed, so that waiting for those costs no further exchange.
@@ -193,6 +222,16 @@ ScriptMistake ScriptWorld::deadlock() const {
 }
 
 Report ScriptWorld::finish(std::optional<ScriptMistake> mistake) {
+    constexpr double kShortestDefaultTimeout = 600;
+    const bool isDeadlock = mistake && mistake->kind == MistakeKind::Deadlock;
+    for (Rank rank{0}; isDeadlock && rank.index() < ranks_.size(); ++rank.value) {
+        const RankState& state = ranks_[rank.index()];
+        if (state.blockedIn && state.blockedIn->amount.value_or(HUGE_VAL) < kShortestDefaultTimeout)
+            remarkOnTimeout(rank, *state.blockedIn, state.calls.at(state.blockedIn->call)->request.name);
+    }
+    if (const std::string notice = groupOrderNotice(newGroups_, exited_.size() == ranks_.size());
+        !notice.empty())
+        record_.warn(notice);
     OutsideReport details;
     details.problem = std::move(mistake);
     details.messageRounds = network_.rounds();

@@ -3,6 +3,8 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
+#include <tuple>
 #include <vector>
 
 #include "engine/outside/script/python_process.h"
@@ -34,6 +36,7 @@ class ScriptWorld {
     std::int64_t steps() const { return std::ssize(stepEnds_); }
     /// The Target requests of an exercise's check.
     const std::vector<RankRequest>& targets() const { return targets_; }
+    std::vector<RankRequest> exits() const;
 
   private:
     struct RankState {
@@ -57,6 +60,8 @@ class ScriptWorld {
     void post(Rank rank, RankRequest request);
     void await(Rank rank, const RankRequest& request);
     void complete(PostedCall& call);
+    void remark(Rank rank, const RankRequest& request);
+    void remarkOnTimeout(Rank rank, RankRequest wait, const std::string& callName);
     void endStep(RankState& state);
     std::int32_t labelFor(const std::string& name, const RankRequest& place);
     PortNetwork::Observer transferObserver();
@@ -73,6 +78,8 @@ class ScriptWorld {
     std::vector<Nanoseconds> stepEnds_;
     std::map<std::size_t, LossSum> losses_;  ///< by step
     std::vector<RankRequest> targets_;
+    std::vector<std::vector<RankRequest>> newGroups_;                       ///< by rank
+    std::set<std::tuple<std::string, std::int32_t, std::string>> remarks_;  ///< file, line and text
     std::size_t printedBytes_ = 0;
     bool sentMessages_ = false;  ///< with point-to-point calls
 };

@@ -3,6 +3,8 @@
 #include <map>
 #include <optional>
 
+#include "engine/base/text.h"
+#include "engine/events/labels.h"
 #include "engine/results/exports/csv_lines.h"
 #include "engine/results/exports/curve.h"
 #include "engine/results/exports/run_export.h"
@@ -36,22 +38,39 @@ class CsvCurve final : public RunExport {
 
 class CsvSpans final : public RunExport {
   public:
-    CsvSpans() {
-        bytes_ = "rank,lane,phase,step,micro_batch,bucket,chunk,waits_for,begin_seconds,end_seconds\r\n";
-    }
     void take(const Event& event) override {
+        if (const auto* label = std::get_if<LabelDefined>(&event)) labels_.push_back(*label);
         const auto* span = std::get_if<Span>(&event);
         if (!span) return;
+        writeHeaderOnce();
         lines_ << span->stamp.rank.value << nameOf(span->lane)
                << exportedName(span->phase, span->fused, span->transferOnly);
-        lines_.index(span->step, 1).index(span->microBatch).index(span->bucket).index(span->chunk);
+        lines_.index(span->step, 1)
+            .index(span->microBatch)
+            .index(isLabelled_ ? kNone : span->bucket)
+            .index(span->chunk);
         lines_.index(span->peer.value) << span->begin << span->stamp.at;
+        if (isLabelled_) writeLabel(labelOf(labels_, span->bucket));
         lines_.end();
     }
-    void finish() override {}
+    void finish() override { writeHeaderOnce(); }
 
   private:
+    /// A script or trace defines its labels before its first span.
+    void writeHeaderOnce() {
+        if (std::exchange(hasHeader_, true)) return;
+        isLabelled_ = !labels_.empty();
+        bytes_ += "rank,lane,phase,step,micro_batch,bucket,chunk,waits_for,begin_seconds,end_seconds";
+        bytes_ += isLabelled_ ? ",name,file,line\r\n" : "\r\n";
+    }
+    void writeLabel(const LabelDefined* label) {
+        lines_ << csvCell(label ? label->name : "") << csvCell(label ? label->file : "");
+        lines_.index(label && label->line > 0 ? label->line : kNone);
+    }
+
     CsvLines lines_{bytes_};
+    std::vector<LabelDefined> labels_;
+    bool hasHeader_ = false, isLabelled_ = false;
 };
 
 class CsvLinks final : public RunExport {

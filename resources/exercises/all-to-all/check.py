@@ -5,10 +5,11 @@ check = Check()
 n = check.world_size
 count = 2**18 // n
 outputs = [torch.zeros(count) for _ in range(n)]
-check.function("all_to_all")(outputs, [check.values(check.rank * n + peer, count) for peer in range(n)])
+check.function("all_to_all")(outputs, [check.floats(check.rank * n + peer, count) for peer in range(n)])
 for peer in range(n):
-    check.expect(f"outputs[{peer}]", outputs[peer], check.values(peer * n + check.rank, count))
+    check.expect(f"outputs[{peer}]", outputs[peer], check.floats(peer * n + check.rank, count))
 
-check.target("bytes_per_rank", (n - 1) * 4 * count, "Send each block straight to the rank that needs it.")
+necessary = (n - 1) * 4 * count
+check.target("bytes_per_rank", necessary, "Send each block straight to the rank that needs it.", minimum=necessary)
 check.target("rounds", n - 1, "One message to each other rank is enough.")
 check.target("seconds", (n - 1) * check.message_seconds(4 * count), "In round k, let every rank send to the rank k places after it.")

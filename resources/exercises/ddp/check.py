@@ -1,19 +1,17 @@
-import functools
 import itertools
 
 import torch
 from rondo.exercise import Check
 
-LAYERS, WIDTH, SAMPLES, BUCKETS = 8, 512, 256, 4
+LAYERS, WIDTH, SAMPLES, DISTINCT_SAMPLES, BUCKETS = 8, 512, 256, 8, 4
 LAYER_BYTES = 4 * WIDTH * WIDTH
 check = Check(allowed=["all_reduce"])
 n = check.world_size
-expected = {}
 
 
-def remember(layer: int, gradient: torch.Tensor) -> None:
-    """The ranks' losses differ by a factor, so each rank can tell the mean from its own gradient."""
-    expected[layer] = gradient / (check.rank + 1) * (n + 1) / 2
+def samples_of(rank: int) -> torch.Tensor:
+    """A batch repeats these few samples, so that every rank can afford to compute the gradients of all ranks."""
+    return check.floats(rank, DISTINCT_SAMPLES * WIDTH).view(-1, WIDTH)
 
 
 def step_seconds(cuts: tuple[int, ...]) -> float:
@@ -28,15 +26,16 @@ def step_seconds(cuts: tuple[int, ...]) -> float:
 
 torch.manual_seed(0)
 model = torch.nn.Sequential(*(torch.nn.Linear(WIDTH, WIDTH, bias=False) for _ in range(LAYERS)))
-for index, parameter in enumerate(model.parameters()):
-    parameter.register_hook(functools.partial(remember, index))
-check.function("backward")(model, (check.rank + 1) * model(torch.randn(SAMPLES, WIDTH)).square().sum())
-if len(expected) < LAYERS:
-    check.fail("does not run the backward pass")
-for index, parameter in enumerate(model.parameters()):
-    check.expect(f"the gradient of layer {index}", parameter.grad, expected[index])
+parameters, repeats = list(model.parameters()), SAMPLES // DISTINCT_SAMPLES
+with check.uncharged():
+    mean_loss = model(torch.cat([samples_of(rank) for rank in range(n)])).square().sum() * repeats / n
+    expected = torch.autograd.grad(mean_loss, parameters)
+check.function("backward")(model, model(samples_of(check.rank).repeat(repeats, 1)).square().sum())
+for index, parameter in enumerate(parameters):
+    check.expect(f"the gradient of layer {index}", parameter.grad, expected[index], tolerance=1e-4)
 
-check.target("bytes_per_rank", 2 * (n - 1) * LAYERS * LAYER_BYTES / n, "Reduce each gradient only once.")
+necessary = 2 * (n - 1) * LAYERS * LAYER_BYTES / n
+check.target("bytes_per_rank", necessary, "Reduce each gradient only once.", minimum=necessary)
 check.target("rounds", BUCKETS * 2 * (n - 1), "Every all-reduce costs 2(N−1) latencies, so join gradients into at most four buckets.")
 check.target("seconds", min(map(step_seconds, itertools.combinations(range(1, LAYERS), BUCKETS - 1))),
              "Start each bucket's all-reduce during the backward pass, and wait only at its end.")

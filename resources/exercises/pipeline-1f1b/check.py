@@ -18,7 +18,7 @@ class Stage:
         self.peak = 0
 
     def forward(self, index: int, x: Optional[torch.Tensor] = None) -> torch.Tensor:
-        expected = check.values(index, BYTES // 4) + own
+        expected = check.floats(index, BYTES // 4) + own
         if own > 0:
             check.expect(f"the input of micro-batch {index}", x, expected)
         self.held.add(index)
@@ -27,7 +27,7 @@ class Stage:
         return expected + 1
 
     def backward(self, index: int, gradient: Optional[torch.Tensor] = None) -> torch.Tensor:
-        expected = check.values(index, BYTES // 4) + 2 * stages - own
+        expected = check.floats(index, BYTES // 4) + 2 * stages - own
         if index not in self.held:
             check.fail(f"runs the backward pass of micro-batch {index} without its forward pass")
         if own < stages - 1:
@@ -44,7 +44,8 @@ if missing := set(range(MICRO_BATCHES)) - stage.finished:
     check.fail(f"never runs the backward pass of micro-batch {min(missing)}")
 
 advice = "Each micro-batch needs one message in each direction between neighbouring stages."
-check.target("total_bytes", 2 * MICRO_BATCHES * (stages - 1) * BYTES, advice)
+necessary = 2 * MICRO_BATCHES * (stages - 1) * BYTES
+check.target("total_bytes", necessary, advice, minimum=necessary)
 check.target("rounds", min(2, stages - 1) * MICRO_BATCHES, advice)
 check.target("memory", (stages - own) * BYTES, "After p−s−1 forward passes, alternate one forward and one backward pass.",
              measured=stage.peak * BYTES)

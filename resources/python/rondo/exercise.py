@@ -1,8 +1,15 @@
 """What the check.py of an exercise needs. Every rank runs that file; resources/manual/exercises.md has an example."""
 from __future__ import annotations
 
-import runpy
+import ast
+import contextlib
+import functools
+import inspect
+import math
 import sys
+import traceback
+import types
+from pathlib import Path
 from typing import Any, Callable, Collection, NoReturn
 
 import torch
@@ -14,26 +21,56 @@ COSTS = ("bytes_per_rank", "total_bytes", "memory", "rounds", "seconds")
 POINT_TO_POINT = ("send", "recv")
 
 
+def _parameter_count(source: str, function: str) -> int | None:
+    with contextlib.suppress(SyntaxError):
+        for statement in ast.parse(source).body:
+            if isinstance(statement, ast.FunctionDef) and statement.name == function:
+                return len(statement.args.posonlyargs + statement.args.args)
+    return None
+
+
 class Check:
     """Creating it initialises the process group and loads the solution."""
     uncharged = staticmethod(meter.uncharged)
 
     def __init__(self, allowed: Collection[str] = POINT_TO_POINT) -> None:
         """`allowed` are the kinds of call that the solution may make, besides barriers."""
-        self._site = sources.Site(sys.argv[1])
+        self._check_file, self._site = sys.argv[0], sources.Site(sys.argv[1])
         self.latency, self.bytes_per_second, self.flops_per_second = map(float, sys.argv[2:5])
-        sources.hide(sys.argv[0])
+        sources.hide(self._check_file)
         dist.init_process_group("gloo")
         self.rank: int = dist.get_rank()
         self.world_size: int = dist.get_world_size()
         self.peers: Collection[int] = range(self.world_size)  # the ranks to which this one may send
         self._allowed = allowed
+        self._in_solution = False
         process_group.observers.append(self._check_call)
         sys.path.append(self._site.file.rpartition("/")[0])
-        self._solution = runpy.run_path(self._site.file, run_name="solution")
+        solution = sys.modules["solution"] = types.ModuleType("solution")
+        solution.__file__ = self._site.file
+        self._solution = vars(solution)
+        self._run_solution(lambda: exec(compile(sources.read(self._site.file), self._site.file, "exec", dont_inherit=True), self._solution))
+
+    def _run_solution(self, action: Callable[[], Any], has_starter_signature: bool = False) -> Any:
+        """An exception without a line of the solution would be taken for the check's own, although a wrong signature causes one too."""
+        before, self._in_solution = self._in_solution, True
+        try:
+            return action()
+        except Exception as error:
+            files = [frame.filename for frame in traceback.extract_tb(error.__traceback__)] + [getattr(error, "filename", None) or "<>"]
+            if has_starter_signature or any(map(sources.is_user_code, map(str, files))):
+                raise
+            self.fail(f"cannot run the solution ({type(error).__name__}: {error}). Keep the functions and parameters of the starter file")
+        finally:
+            self._in_solution = before
+
+    def _exercise_text(self, name: str) -> str:
+        return Path(self._check_file).with_name(name).read_text(errors="replace")
 
     def _check_call(self, call: calls.Call, kind: str, peer: int) -> None:
         if kind not in (*self._allowed, "barrier"):
+            if not self._in_solution and not call.site.file:
+                raise RuntimeError(f"the check itself calls {call.name}(), which would count as the solution's cost")
             self.fail(f"calls {call.name}(), but this exercise allows only {' and '.join(self._allowed)}")
         if kind == "send" and peer not in self.peers:
             self.fail(f"sends to rank {peer}, but it has links only to {sorted(self.peers)}")
@@ -41,16 +78,30 @@ class Check:
     def function(self, name: str) -> Callable[..., Any]:
         """A function of the solution."""
         found: Callable[..., Any] | None = self._solution.get(name)
+        starter = self._exercise_text("starter.py")
         if not callable(found):
+            if "def " in starter and name not in starter + self._exercise_text("statement.md"):
+                raise NameError(f"neither starter.py nor statement.md mentions a function {name}()")
             self.fail(f"finds no function {name}(). Keep the names of the starter file")
-        if hasattr(found, "__code__"):
-            self._site = sources.Site(found.__code__.co_filename, found.__code__.co_firstlineno)
-        return found
+        if not inspect.isroutine(found) and not isinstance(found, functools.partial):
+            return found
+        has_starter_signature = False
+        if (code := getattr(found, "__code__", None)) and sources.is_user_code(code.co_filename):
+            self._site = sources.Site(code.co_filename, code.co_firstlineno)
+            has_starter_signature = _parameter_count(starter, name) == code.co_argcount
+        return functools.wraps(found)(functools.partial(self._call_solution, found, has_starter_signature))
+
+    def _call_solution(self, function: Callable[..., Any], has_starter_signature: bool, /, *args: Any, **kwargs: Any) -> Any:
+        return self._run_solution(lambda: function(*args, **kwargs), has_starter_signature)
 
     def fail(self, text: str) -> NoReturn:
         """`text` continues "Rank 2 "."""
         site = sources.current_site()
         rank.current().fail("wrong_result", text, site if site.file else self._site)
+
+    def floats(self, seed: int, count: int) -> torch.Tensor:
+        """Normally distributed float32 values, which no narrower type can hold. Every rank gets the same ones for a seed."""
+        return torch.randn(count, generator=torch.Generator().manual_seed(seed), dtype=torch.float32)
 
     def values(self, seed: int, count: int) -> torch.Tensor:
         """Small whole numbers as float32, whose sums are exact in any order. Every rank gets the same ones for a seed."""
@@ -73,8 +124,12 @@ class Check:
     def message_seconds(self, size: float) -> float:
         return self.latency + size / self.bytes_per_second
 
-    def target(self, cost: str, amount: float, advice: str = "", measured: float | None = None) -> None:
-        """Limits a cost. Every rank calls it once for each cost, after it has checked its values. Only memory needs `measured`."""
+    def target(self, cost: str, amount: float, advice: str = "", measured: float | None = None, minimum: float | None = None) -> None:
+        """Limits a cost. Every rank calls it once for each cost, after it has checked its values. Only memory needs `measured`.
+        A solution that needs less than `minimum` is incorrect."""
         if cost not in COSTS:
             raise ValueError(f"the costs are {', '.join(COSTS)}, not {cost}")
-        rank.current().request("target", name=cost, amount=amount, text=advice, measured=measured)
+        figures = {key: float(value) for key, value in dict(amount=amount, measured=measured, minimum=minimum).items() if value is not None}
+        if "amount" not in figures or not all(map(math.isfinite, figures.values())):
+            raise ValueError(f"the target for {cost} needs finite numbers, not {figures}")
+        rank.current().request("target", sources.Site(), None, name=cost, text=str(advice), **figures)

@@ -2,13 +2,15 @@
 from __future__ import annotations
 
 import collections
-import contextlib
-from typing import Any, Iterable, Iterator, Sequence
+import datetime
+import functools
+from typing import Any, Iterable, Sequence
 
 import torch
 
 from . import payloads, rank
 from .devices import plain_tensors
+from .futures import futures
 from .patching import Function, wrap
 from .sources import called_function, current_site
 
@@ -16,7 +18,7 @@ from .sources import called_function, current_site
 class Call:
     """One send, receive or collective of this rank."""
 
-    def __init__(self, kind: str, outputs: Sequence[torch.Tensor], stream: str) -> None:
+    def __init__(self, kind: str, outputs: Sequence[torch.Tensor], stream: str, on_gpu: bool) -> None:
         """Calls in the same `stream` run in order, as a group's collectives do in NCCL. It is empty if there is no such guarantee."""
         owner = rank.current()
         self.id = owner.call_count
@@ -26,6 +28,8 @@ class Call:
         self.name = function or kind
         self.outputs = outputs
         self.stream = stream
+        self.on_gpu = on_gpu
+        self.completes_on_use = False  # the script has waited for it in a way that need not block yet
         self.sender = -1
         self.done = False
         self._sent: tuple[torch.Tensor, payloads.Part] | None = None
@@ -34,11 +38,11 @@ class Call:
         if self.by_user and outputs and function != "recv":  # recv() waits at once
             unfilled[self] = [_memory_of(tensor) for tensor in outputs]
 
-    def complete(self, action: str = "wait") -> bool:
+    def complete(self, action: str = "wait", timeout: float | None = None) -> bool:
         """Waits for the call, or with "poll" asks whether it has completed."""
         owner = rank.current()
         if not self.done and self.id not in owner.completed:
-            owner.ask(action, current_site(), call=self.id)
+            owner.ask(action, current_site(), call=self.id, amount=timeout)
         if self.id in owner.completed:
             self.sender, parts = owner.completed.pop(self.id)
             del owner.open_calls[self.id]
@@ -49,7 +53,25 @@ class Call:
                 elif self._sent:
                     self._warn_if_changed(*self._sent)
             self.done, self.outputs, self._sent = True, [], None
+        futures.run_callbacks()
         return self.done
+
+    def complete_on_use(self) -> None:
+        self.completes_on_use = True
+        if not all(map(_memory_of, self.outputs)):  # its use would go unnoticed
+            self.complete()
+
+    def abandon(self) -> None:
+        """For a call that is still open when the script ends."""
+        self._sent = None
+        if not self.by_user:
+            self.outputs = []
+        elif not self.completes_on_use:
+            if not self.complete("poll"):
+                rank.current().fail("never_waited", f"exits without calling wait() on its {self.name}()", self.site)
+            rank.current().notice(f"never calls wait() on its {self.name}(). It had completed when the rank exited, but a real "
+                                  "backend may cancel a call whose handle is dropped, and reports errors only in wait().", self.site)
+        self.complete()
 
     def watch_send_buffer(self, tensor: torch.Tensor, values: payloads.Part) -> None:
         if self.by_user and self.name != "send":  # send() waits at once
@@ -65,6 +87,7 @@ class Call:
         received = [part for part in parts if part is not None]
         if len(received) < len(parts) or not payloads.has_values(self.outputs[0]):
             return
+        received = [payloads.converted(part, self.outputs[0].dtype) for part in received]
         if len(self.outputs) == 1:
             received = [b"".join(received)]
         room, sizes = [payloads.byte_count(tensor) for tensor in self.outputs], [len(part) for part in received]
@@ -77,37 +100,57 @@ class Call:
 unfilled: dict[Call, list[range]] = {}  # the memory that the user's open calls will write to
 
 
-def _memory_of(tensor: Any) -> range:
-    if type(tensor) not in (torch.Tensor, torch.nn.Parameter) or tensor.layout != torch.strided or tensor.is_meta:
+def _span_of(tensor: Any) -> range:
+    """The addresses from a tensor's first element to its last."""
+    if type(tensor) not in (torch.Tensor, torch.nn.Parameter) or tensor.layout != torch.strided or tensor.is_meta or not tensor.numel():
         return range(0)
-    start = tensor.data_ptr()
-    return range(start, start + payloads.byte_count(tensor)) if tensor.is_contiguous() else range(0)
+    start, last = tensor.data_ptr(), sum((size - 1) * stride for size, stride in zip(tensor.shape, tensor.stride()))
+    return range(start, start + (last + 1) * tensor.element_size())
 
 
-def check_ready(values: Iterable[Any], stream: str = "") -> None:
-    """Ends the run if one of the tensors is the output of a call that the user has not waited for."""
-    for used in filter(None, map(_memory_of, values)):
+def _memory_of(tensor: Any) -> range:
+    span = _span_of(tensor)
+    return span if span and tensor.is_contiguous() else range(0)
+
+
+def _overwrites(output: range, tensor: Any, used: range) -> bool:
+    """A tensor with gaps counts only if it lies within the output."""
+    overlap = range(max(used.start, output.start), min(used.stop, output.stop))
+    return bool(overlap) and (overlap == used or tensor.is_contiguous())
+
+
+def check_ready(values: Iterable[Any], stream: str = "", reader: str = "") -> None:
+    """Ends the run if one of the tensors is the output of a call that the user has not waited for. There is only a notice for a
+    strided view, and for a `reader` such as numpy(), whose result the script may not use until later."""
+    for tensor in values:
+        used = _span_of(tensor)
         for call, outputs in list(unfilled.items()):
-            if not any(max(used.start, output.start) < min(used.stop, output.stop) for output in outputs):
+            if not any(_overwrites(output, tensor, used) for output in outputs):
                 continue
-            if not stream or call.stream != stream:
+            if call.completes_on_use or (stream and call.stream == stream):
+                call.complete()
+            elif reader or not tensor.is_contiguous():
+                rank.current().notice(f"{reader or 'uses a view of'} the tensor of {call.name}() at {call.site} before it has called "
+                                      "wait(), so it may get the old values.", current_site())
+            else:
                 rank.current().fail("never_waited", f"uses the tensor of {call.name}() at {current_site()}, before it has called wait()",
                                     call.site)
-            call.complete()
 
 
-def complete_all() -> None:
+def synchronize() -> None:
+    """torch.cuda.synchronize() does not block for Gloo's calls."""
     for call in list(rank.current().open_calls.values()):
-        call.complete()
+        if call.on_gpu or not call.by_user:
+            call.complete()
+        else:
+            call.complete_on_use()
 
 
 def check_all_waited() -> None:
     """Call it when the script ends. Libraries may leave calls open, which are completed here."""
-    for call in rank.current().open_calls.values():
-        if call.by_user:
-            rank.current().fail("never_waited", f"exits without calling wait() on its {call.name}()", call.site)
-        call.outputs = []
-    complete_all()
+    open_calls = rank.current().open_calls
+    while open_calls:
+        min(open_calls.values(), key=lambda call: not call.by_user or call.completes_on_use).abandon()
 
 
 class Work(torch._C._distributed_c10d.Work):  # type: ignore[misc]
@@ -115,15 +158,17 @@ class Work(torch._C._distributed_c10d.Work):  # type: ignore[misc]
     _unwaited: set[Work] = set()
     _recent: collections.deque[Work] = collections.deque(maxlen=4096)
 
-    def __init__(self, calls: list[Call], members: list[int], tensors: Sequence[torch.Tensor]) -> None:
+    def __init__(self, calls: list[Call], members: list[int], tensors: Sequence[torch.Tensor], timeout: float) -> None:
         super().__init__()
+        self._timeout = timeout
         self._calls, self._members, self._tensors = calls, members, list(tensors)
         if not all(call.by_user for call in calls):
             Work._unwaited.add(self)
 
     def wait(self, timeout: object = None) -> bool:
+        seconds = timeout.total_seconds() if isinstance(timeout, datetime.timedelta) else 0
         for call in self._calls:
-            call.complete()
+            call.complete(timeout=seconds or self._timeout)
         if self in Work._unwaited:
             Work._unwaited.remove(self)
             Work._recent.append(self)
@@ -136,6 +181,10 @@ class Work(torch._C._distributed_c10d.Work):  # type: ignore[misc]
     def is_completed(self) -> bool:
         return all(call.complete("poll") for call in self._calls)
 
+    def has_ended(self) -> bool:
+        """Unlike is_completed(), it does not ask the engine."""
+        return all(call.done or call.id in rank.current().completed for call in self._calls)
+
     def source_rank(self) -> int:
         return self._members.index(self._calls[0].sender)
 
@@ -145,61 +194,21 @@ class Work(torch._C._distributed_c10d.Work):  # type: ignore[misc]
         return self._tensors
 
     def get_future(self) -> torch.futures.Future:
-        return futures.of(self)
+        for call in self._calls:
+            if call.by_user:
+                call.complete_on_use()
+        return futures.of(self, all(call.by_user and not call.done for call in self._calls))
 
 
-class Futures:
-    """DDP waits for its futures inside C++, where the engine would not see it block. Futures that are created during the backward
-    pass therefore complete at its end, just before DDP's own callback, which keeps the overlap. All others complete at once."""
-
-    def __init__(self) -> None:
-        self._deferring = False
-        self._pending: collections.deque[tuple[Work, list[torch.Tensor], torch.futures.Future]] = collections.deque()
-
-    def install(self) -> None:
-        def wait(original: Function, future: torch.futures.Future) -> Any:
-            if not future.done():
-                self._complete()
-            return original(future)
-        wrap(torch._C.Future, "wait", wait)
-
-    @contextlib.contextmanager
-    def deferring(self, enabled: bool) -> Iterator[None]:
-        before, self._deferring = self._deferring, enabled
-        try:
-            yield
-        finally:
-            self._deferring = before
-
-    def of(self, work: Work) -> torch.futures.Future:
-        future = torch.futures.Future()
-        tensors = work.result()
-        if self._deferring:
-            self._pending.append((work, tensors, future))
-            torch.autograd.Variable._execution_engine.queue_callback(self._complete)
-        else:
-            work.wait()
-            future.set_result(tensors)
-        return future
-
-    def _complete(self) -> None:
-        with self.deferring(False):
-            while self._pending:
-                work, tensors, future = self._pending.popleft()
-                work.wait()
-                future.set_result(tensors)
-
-
-futures = Futures()
-
-
-def _read_values(original: Function, tensor: torch.Tensor, /, *args: Any, **kwargs: Any) -> Any:
+def _read_values(reader: str, original: Function, tensor: torch.Tensor, /, *args: Any, **kwargs: Any) -> Any:
     if unfilled and rank.current().is_caller():
-        check_ready([tensor])
+        check_ready([tensor], reader=reader)
     return original(tensor, *args, **kwargs)
 
 
 def install() -> None:
     futures.install()
-    for name in ("tolist", "__repr__"):  # they read a tensor without an operator that the meter would see
-        wrap(torch.Tensor, name, _read_values)
+    # They read a tensor without an operator that the meter would see.
+    for name, reader in {"tolist": "", "__repr__": "", "numpy": "takes a NumPy array of", "__reduce_ex__": "saves",
+                         "__deepcopy__": "copies", "__dlpack__": "exports"}.items():
+        wrap(torch.Tensor, name, functools.partial(_read_values, reader))

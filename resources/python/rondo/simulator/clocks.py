@@ -10,6 +10,7 @@ import timeit
 import types
 
 from . import rank
+from .futures import futures
 from .patching import replace_for_script
 from .sources import current_site
 
@@ -41,6 +42,7 @@ def _sleep(seconds: float) -> None:
         return time.sleep(seconds)
     rank.current().request("sleep", current_site(), amount=float(seconds), name="sleep")
     rank.current().ask("clock", current_site())  # the script may be waiting for another rank's file
+    futures.run_callbacks()
 
 
 def _replace_datetime_now(epoch: int) -> None:

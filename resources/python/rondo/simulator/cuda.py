@@ -20,7 +20,7 @@ _GPU = types.SimpleNamespace(name="Simulated GPU", total_memory=16 << 30, major=
 
 def _synchronize(*args: Any, **kwargs: Any) -> None:
     if rank.current().is_caller():
-        calls.complete_all()
+        calls.synchronize()
 
 
 class Event:
@@ -91,9 +91,6 @@ def _install_queries(gpu_count: int) -> None:
         "get_device_properties": returning(_GPU),
         "get_device_name": returning(_GPU.name),
         "get_device_capability": returning((_GPU.major, _GPU.minor)),
-        "initial_seed": torch.initial_seed,
-        "get_rng_state": lambda device=None: torch.get_rng_state(),
-        "set_rng_state": lambda new_state, device=None: torch.set_rng_state(new_state),
         "stream": returning(contextlib.nullcontext()),
         "synchronize": _synchronize,
     }
@@ -110,6 +107,8 @@ def _install_tensor_types() -> None:
     for name in ("Float", "Double", "Half", "BFloat16", "Long", "Int", "Short", "Char", "Byte", "Bool"):
         setattr(torch.cuda, f"{name}Tensor", getattr(torch, f"{name}Tensor"))
     convert_arguments(torch, "set_default_tensor_type", t=devices.to_cpu_type)
+    wrap(torch, "from_numpy", devices.created_on_host)
+    wrap(torch.nn.Module, "to", devices.move_module)
 
 
 def _ignore_nsight_markers() -> None:
@@ -124,12 +123,17 @@ def _sync_batch_norm(layer: torch.nn.SyncBatchNorm, inputs: torch.Tensor) -> tor
     if not layer.training or not dist.is_initialized():
         return torch.nn.modules.batchnorm._BatchNorm.forward(layer, inputs)
     from torch.distributed.nn.functional import all_reduce
-    channels_last = inputs.float().movedim(1, -1)
+    channels_last = inputs.to(torch.promote_types(inputs.dtype, torch.float32)).movedim(1, -1)
     rows = channels_last.reshape(-1, layer.num_features)
-    local = torch.cat([rows.sum(0), rows.square().sum(0), rows.new_full((1,), len(rows))])
+    # A sum of squares in float32 would lose the variance of values far from zero.
+    centre = rows.detach().sum(0) / max(len(rows), 1)
+    offsets, centre = rows - centre, centre.double()
+    offset_sums = offsets.sum(0).double()
+    local = torch.cat([offset_sums + len(rows) * centre, offsets.square().sum(0) + centre * (2 * offset_sums + len(rows) * centre),
+                       centre.new_full((1,), len(rows))])
     sums, squares, count = all_reduce(local, group=layer.process_group or dist.group.WORLD).split(layer.num_features)
-    mean = sums / count
-    variance = (squares / count - mean.square()).clamp(min=0)
+    variance = (squares / count - (sums / count).square()).clamp(min=0).to(rows.dtype)
+    mean, count = (sums / count).to(rows.dtype), count.to(rows.dtype)
     if layer.track_running_stats:
         layer.num_batches_tracked += 1
         momentum = 1 / int(layer.num_batches_tracked) if layer.momentum is None else layer.momentum
@@ -139,6 +143,13 @@ def _sync_batch_norm(layer: torch.nn.SyncBatchNorm, inputs: torch.Tensor) -> tor
     return (outputs * layer.weight + layer.bias if layer.affine else outputs).movedim(-1, 1).to(inputs.dtype).contiguous()
 
 
+def _create_autocast(original: Function, context: torch.autocast, device_type: str, dtype: Any = None, *args: Any, **kwargs: Any) -> None:
+    """bfloat16 has the size of float16 and needs no loss scaling, so it does no harm that GradScaler turns itself off."""
+    if dtype == torch.float16 or (dtype is None and device_type == "cuda"):
+        devices.placement.emulates_float16 |= bool(args[0] if args else kwargs.get("enabled", True))
+    original(context, to_cpu(device_type), torch.bfloat16 if dtype in devices.HALF_TYPES else dtype, *args, **kwargs)
+
+
 def _install_training() -> None:
     """The parts of PyTorch that store a device, or check it in Python."""
     ddp = torch.nn.parallel.DistributedDataParallel
@@ -146,14 +157,11 @@ def _install_training() -> None:
     ddp._passing_sync_batchnorm_handle = ignore
     wrap(ddp, "_check_comm_hook", lambda check, model, hook: getattr(hook, "__name__", "").startswith("bf16_") or check(model, hook))
     torch.nn.SyncBatchNorm.forward = _sync_batch_norm
-    wrap(torch, "load", lambda load, f, map_location=None, *args, **kwargs:
-         load(f, map_location if str(map_location) == "meta" else "cpu", *args, **kwargs))
+    wrap(torch, "load", devices.load)
     convert_arguments(torch.utils.data.DataLoader, "__init__", pin_memory=returning(False), multiprocessing_context=ignore)
     for optimizer in (torch.optim.Adam, torch.optim.AdamW, torch.optim.SGD):
         convert_arguments(optimizer, "__init__", fused=returning(False), capturable=returning(False))
-    # bfloat16 has the size of float16 and needs no loss scaling, so it does no harm that GradScaler turns itself off.
-    convert_arguments(torch.autocast, "__init__", device_type=to_cpu,
-                      dtype=lambda dtype: torch.bfloat16 if dtype in devices.HALF_TYPES else dtype)
+    wrap(torch.autocast, "__init__", _create_autocast)
     warnings.filterwarnings("ignore", message=".*GradScaler is enabled")
     convert_arguments(torch.random, "fork_rng", devices=returning([]))
 

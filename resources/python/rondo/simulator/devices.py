@@ -1,31 +1,64 @@
 """Maps GPUs to the CPU. A device such as cuda:1 stays what it is, so that the script takes its GPU branches, until it is used."""
 from __future__ import annotations
 
+import gc
 import sys
-import weakref
-from types import FrameType
+from types import FrameType, FunctionType, ModuleType
 from typing import Any, Iterable, Iterator, Sequence
 
 import torch
+from torch.multiprocessing.reductions import StorageWeakRef
 from torch.overrides import TorchFunctionMode
 
-from . import sources
+from . import generators, sources
 
 HALF_TYPES = (torch.float16, torch.bfloat16)
+
+
+def _storage_of(tensor: torch.Tensor) -> Any:
+    """None for sparse, distributed and other special tensors."""
+    if type(tensor) not in (torch.Tensor, torch.nn.Parameter):
+        return None
+    try:
+        return _untyped_storage(tensor)
+    except RuntimeError:
+        return None
+
+
+_untyped_storage = getattr(torch._C._TensorBase, "untyped_storage", None) or getattr(torch._C._TensorBase, "_storage")
 
 
 class Placement:
     """Where the script believes its tensors are, which decides what .device answers and whether a move copies.
 
-    Tensors that the script creates on the host are remembered. Once it has used a GPU, all others count as being there."""
+    From the script's first use of a GPU on, the host's storages are remembered. All others, such as gradients, count as on the GPU."""
 
     def __init__(self) -> None:
         self.gpu_index = 0
         self.uses_gpu = False
-        self.host: weakref.WeakValueDictionary[int, torch.Tensor] = weakref.WeakValueDictionary()
+        self.is_certain = True  # False if the script uses types such as torch.cuda.FloatTensor, which are the host's here
+        self.emulates_float16 = False  # autocast computes in bfloat16 instead
+        self._host: dict[int, StorageWeakRef] = {}  # a weak reference keeps its address from being reused
+        self._sweep_at = 1024
 
     def of(self, tensor: torch.Tensor) -> str:
-        return "cuda" if self.uses_gpu and id(tensor) not in self.host and not tensor.is_meta else "cpu"
+        if not self.uses_gpu or tensor.is_meta:
+            return "cpu"
+        storage = _storage_of(tensor)
+        return "cpu" if storage is not None and storage._cdata in self._host else "cuda"
+
+    def put_on_host(self, tensors: Iterable[torch.Tensor]) -> None:
+        for storage in map(_storage_of, tensors):
+            if storage is not None and storage._cdata not in self._host:
+                self._host[storage._cdata] = StorageWeakRef(storage)
+        if len(self._host) > self._sweep_at:
+            self._host = {address: storage for address, storage in self._host.items() if not storage.expired()}
+            self._sweep_at = 2 * len(self._host) + 1024
+
+    def record_host_tensors(self) -> None:
+        if not self.uses_gpu:
+            with plain_tensors():
+                self.put_on_host(value for value in gc.get_objects() if type(value) in (torch.Tensor, torch.nn.Parameter))
 
 
 placement = Placement()
@@ -54,7 +87,23 @@ def tensors_in(values: Iterable[Any]) -> Iterator[torch.Tensor]:
             yield from tensors_in(value)
 
 
-def _type_of(device: Any) -> str:
+def reachable_tensors(root: object) -> Iterator[torch.Tensor]:
+    """The tensors that pickling `root` would meet, in containers and attributes."""
+    waiting, seen = [root], set()
+    while waiting:
+        value = waiting.pop()
+        if id(value) in seen or isinstance(value, (type, ModuleType, FunctionType, str, int, float)):
+            continue
+        seen.add(id(value))
+        if isinstance(value, torch.Tensor):
+            yield value
+        elif isinstance(value, (dict, list, tuple, set)):
+            waiting += value.values() if isinstance(value, dict) else value
+        else:
+            waiting += getattr(value, "__dict__", {}).values()
+
+
+def type_of(device: Any) -> str:
     if type(device) is int:
         return "cuda"
     return str(device).partition(":")[0] if isinstance(device, (str, torch.device)) else ""
@@ -68,8 +117,9 @@ def select(device: Any) -> None:
 
 def to_cpu(device: Any) -> Any:
     """Replaces a GPU by the CPU, and leaves any other value alone."""
-    if _type_of(device) != "cuda":
+    if type_of(device) != "cuda":
         return device
+    placement.record_host_tensors()
     placement.uses_gpu = True
     select(device)
     return "cpu" if isinstance(device, str) else torch.device("cpu")
@@ -81,16 +131,19 @@ def to_cpu_type(tensor_type: Any) -> Any:
 
 
 def _called_by_script() -> bool:
-    frame: FrameType | None = sys._getframe(2)
-    while frame is not None and frame.f_code.co_filename.endswith(("/torch/overrides.py", "/torch/utils/_device.py")):
+    frame: FrameType | None = sys._getframe(1)
+    while frame is not None and frame.f_code.co_filename.endswith((__file__, "/torch/overrides.py", "/torch/utils/_device.py")):
         frame = frame.f_back
     return frame is not None and not sources.is_runtime(frame.f_code.co_filename)
 
 
-def _stays_on_host(args: Sequence[Any]) -> bool:
-    inputs = list(tensors_in(args))
+def _runs_on_host(target: str, args: Sequence[Any], kwargs: dict[str, Any]) -> bool:
+    """Libraries see the real devices, so their "cpu" may stand for a GPU."""
+    if target:
+        return target == "cpu" and _called_by_script()
+    inputs = list(tensors_in((*args, *kwargs.values())))
     if inputs:
-        return all(id(tensor) in placement.host for tensor in inputs)
+        return all(placement.of(tensor) == "cpu" for tensor in inputs)
     return getattr(sys.modules.get("torch.utils._device"), "CURRENT_DEVICE", None) is None
 
 
@@ -106,17 +159,47 @@ class DeviceMapping(TorchFunctionMode):  # type: ignore[misc]
         target = ""
         if name in _DEVICE_FUNCTIONS or "device" in kwargs or "pin_memory" in kwargs:
             function, args, kwargs, target = _redirect(function, name, args, dict(kwargs))
+        if not placement.uses_gpu or name in ("__get__", "__set__"):
+            return function(*args, **kwargs)
+        if generators.gpu.serves(name) and not _runs_on_host(target, args, kwargs):
+            return generators.gpu.call(function, *args, **kwargs)
         result = function(*args, **kwargs)
-        if not isinstance(result, torch.Tensor):
+        if not (outputs := list(tensors_in([result]))):
             return result
+        on_host = _runs_on_host(target, args, kwargs)
         if args and result is args[0]:
             # A real move copies. Otherwise an all-reduce of the moved tensor would overwrite the original.
-            if target not in ("cpu", "cuda") or target == placement.of(result) or (target == "cpu" and not _called_by_script()):
+            if not (target == "cuda" or (target and on_host)) or target == placement.of(result) or result.is_meta:
                 return result
-            result = result.clone()
-        if _called_by_script() and (target == "cpu" or (not target and _stays_on_host(args))):
-            placement.host[id(result)] = result
+            outputs = [result := result.clone()]
+        elif target == "cuda" and name in ("as_tensor", "asarray") and args and not isinstance(args[0], torch.Tensor):
+            return result.clone()  # it may share an array's memory
+        if on_host:
+            placement.put_on_host(outputs)
         return result
+
+
+def move_module(original: Any, module: torch.nn.Module, /, *args: Any, **kwargs: Any) -> Any:
+    """Module.to() loses the device when it parses its arguments, so the tensors are moved here."""
+    if "cuda" in map(type_of, (*args, kwargs.get("device"))):
+        module._apply(lambda tensor: tensor.to("cuda") if _storage_of(tensor) is not None else tensor)
+    return original(module, *args, **kwargs)
+
+
+def created_on_host(original: Any, /, *args: Any, **kwargs: Any) -> Any:
+    """For functions that make tensors without passing through DeviceMapping."""
+    result = original(*args, **kwargs)
+    if placement.uses_gpu:
+        with plain_tensors():
+            placement.put_on_host(reachable_tensors(result))
+    return result
+
+
+def load(original: Any, f: Any, map_location: Any = None, *args: Any, **kwargs: Any) -> Any:
+    """A file does not tell whether a tensor came from the simulated GPU, so only `map_location` puts it there."""
+    if type_of(map_location) == "cuda" or isinstance(map_location, dict):
+        return original(f, to_cpu("cuda"), *args, **kwargs)
+    return created_on_host(original, f, map_location if str(map_location) == "meta" else "cpu", *args, **kwargs)
 
 
 _DEVICE_FUNCTIONS = frozenset(("device", "to", "_parse_to", "cuda", "cpu", "pin_memory", "record_stream", "type",
@@ -154,9 +237,11 @@ def _redirect(function: Any, name: str, args: Sequence[Any], kwargs: dict[str, A
     if name == "cuda":
         select(args[1] if len(args) > 1 else kwargs.get("device"))
         return torch.Tensor.to, (args[0], to_cpu("cuda")), {}, "cuda"
-    target = "cpu" if name == "cpu" else _type_of(kwargs.get("device"))
+    target = "cpu" if name == "cpu" else type_of(kwargs.get("device"))
     if name in ("to", "_parse_to"):
-        target = next(filter(None, map(_type_of, args)), target)
+        target = next(filter(None, map(type_of, args)), target)
+        if name == "to" and len(args) > 1 and isinstance(args[1], torch.Tensor):
+            target = placement.of(args[1])
         args = [to_cpu(value) for value in args]
     if "device" in kwargs:
         kwargs["device"] = to_cpu(kwargs["device"])

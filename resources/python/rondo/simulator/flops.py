@@ -49,8 +49,4 @@ FORMULAS: dict[str, Formula] = {
     "_transformer_encoder_layer_fwd": lambda args, result: _fused_attention(args[0], args[3], args[5], args[14], args[16]),
     "mkldnn_rnn_layer": lambda args, result: _linear_layers(*args[:3]),
     "mkldnn_rnn_layer_backward": lambda args, result: 2 * _linear_layers(*args[:3]),
-    # Under inference_mode(), these arrive before PyTorch has decomposed them.
-    **dict.fromkeys(("linear", "matmul"), lambda args, result: int(2 * result.numel() * args[0].size(-1))),
-    **dict.fromkeys(("conv1d", "conv2d", "conv3d"), lambda args, result: _convolution(args[0], args[1], result, False)),
-    "scaled_dot_product_attention": lambda args, result: _attention(*args[:3]),
 }

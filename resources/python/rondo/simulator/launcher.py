@@ -1,88 +1,33 @@
-"""Runs the script, and replaces the ways in which a script starts its own ranks.
+"""Installs the simulator and runs the script.
 
 Rank 0 starts first. If it spawns processes, it was the script's launcher: the other ranks never start, and each spawn is a new world."""
 from __future__ import annotations
 
+import ast
 import contextlib
 import importlib
-import multiprocessing
-import multiprocessing.queues
 import os
 import re
 import resource
 import sys
 import traceback
 import types
-from multiprocessing.process import BaseProcess
-from typing import Any, Callable, Sequence
+from typing import Callable
 
 import torch
 
-from . import clocks, cuda, meter, process_group, rank, sources
-from .devices import DeviceMapping
-from .patching import Function, NotSimulated, ignore, returning, wrap
+from . import clocks, cuda, generators, meter, process_group, sources
+from .devices import DeviceMapping, placement
+from .spawner import Spawner
 from .world import Engine, World, end_all_processes
 
 
-class Spawner:
-    def __init__(self, engine: Engine) -> None:
-        self._engine = engine
-        self._in_spawned_rank = False
-        self._started: list[BaseProcess] = []
-
-    def install(self) -> None:
-        for module in (torch.multiprocessing, sys.modules["torch.multiprocessing.spawn"]):
-            for name in ("spawn", "start_processes"):
-                setattr(module, name, self._spawn)
-        for module in (torch.multiprocessing, multiprocessing):
-            setattr(module, "set_start_method", ignore)  # only a fork inherits the simulator
-        wrap(BaseProcess, "start", self._start)
-        for owner, name in ((BaseProcess, "join"), (BaseProcess, "is_alive"),
-                            (multiprocessing.queues.Queue, "get"), (multiprocessing.queues.SimpleQueue, "get")):
-            wrap(owner, name, self._wait)
-
-    def run_started(self) -> None:
-        """Runs the processes that the script has started with Process.start() as ranks."""
-        processes, self._started = self._started, []
-        if processes:
-            self._spawn(lambda index: processes[index].run(), nprocs=len(processes))
-
-    def _may_spawn(self) -> bool:
-        own = rank.current()
-        return own.index == 0 and own.call_count == 0 and own.is_caller() and not self._in_spawned_rank
-
-    def _spawn(self, fn: Function, args: Sequence[Any] = (), nprocs: int = 1, join: bool = True, *rest: Any, **options: Any) -> Any:
-        if not self._may_spawn():
-            raise NotSimulated("A rank cannot spawn further ranks.")
-
-        def body(index: int) -> None:
-            self._in_spawned_rank = True
-            fn(index, *args)
-        rank.current().has_spawned = True
-        self._engine.socket.sendall(rank.encode([{"do": "spawn", "amount": int(nprocs), **sources.current_site()._asdict()}]))
-        World(self._engine, nprocs, body).run()
-        return None if join else types.SimpleNamespace(join=returning(True), pids=returning([]), processes=[])
-
-    def _start(self, original: Function, process: BaseProcess) -> None:
-        if not sources.is_user_code(sys._getframe(2).f_code.co_filename) or not self._may_spawn():
-            original(process)
-            return
-        # The world size is known only when the script first waits for its processes. From then on, they have exited.
-        self._started.append(process)
-        setattr(process, "_popen", types.SimpleNamespace(pid=None, wait=returning(0), poll=returning(0),
-                                                         terminate=ignore, kill=ignore, close=ignore))
-
-    def _wait(self, original: Function, /, *args: Any, **kwargs: Any) -> Any:
-        self.run_started()
-        return original(*args, **kwargs)
-
-
-def _preload(source: bytes) -> None:
+def _preload(source: str) -> None:
     """Imports once what every rank would otherwise import for itself."""
     modules = ["numpy.random", "torch.cuda.nccl", "torch.distributed.device_mesh"]
-    if re.search(rb"\b(nn|optim|compile|fsdp|pipelining)\b", source):
+    if re.search(r"\b(nn|optim|compile|fsdp|pipelining)\b", source):
         modules.append("torch._dynamo")
-    modules += [name.decode() for name in re.findall(rb"^(?:from|import) (torch\.distributed\.[\w.]+)", source, re.MULTILINE)]
+    modules += re.findall(r"^(?:from|import) (torch\.distributed\.[\w.]+)", source, re.MULTILINE)
     for module in modules:
         with contextlib.suppress(Exception):  # the script meets the same error, at its own line
             importlib.import_module(module)
@@ -95,14 +40,16 @@ def _limit_memory(extra_bytes: int) -> None:
     resource.setrlimit(resource.RLIMIT_AS, (limit, limit))
 
 
-def _script_body(arguments: list[str], source: bytes, spawner: Spawner) -> Callable[[int], None]:
+def _script_body(arguments: list[str], source: bytes | str, spawner: Spawner) -> Callable[[int], None]:
     def body(index: int) -> None:
         sys.argv = arguments
         sys.path.insert(0, os.path.dirname(os.path.realpath(arguments[0])))
         main = sys.modules["__main__"] = types.ModuleType("__main__")
         main.__file__ = arguments[0]
+        script = ast.parse(source, arguments[0])
+        spawner.mark_guard(script)
         with DeviceMapping(), meter.Meter():
-            exec(compile(source, arguments[0], "exec", dont_inherit=True), vars(main))
+            exec(compile(script, arguments[0], "exec", dont_inherit=True), vars(main))
             spawner.run_started()
     return body
 
@@ -110,11 +57,14 @@ def _script_body(arguments: list[str], source: bytes, spawner: Spawner) -> Calla
 def launch(descriptor: int, world_size: int, memory_bytes: int, arguments: list[str]) -> None:
     try:
         engine = Engine(descriptor)
-        with open(arguments[0], "rb") as script:
-            source = script.read()
+        for file, code in engine.receive()["notebooks"].items():
+            sources.add_notebook(file, code)
+        source = sources.read(arguments[0])
+        text = source if isinstance(source, str) else source.decode(errors="replace")
+        placement.is_certain = not re.search(r"cuda\.\w+Tensor", text)
         torch.set_num_threads(1)
-        multiprocessing.set_start_method("fork", force=True)
-        _preload(source)
+        _preload(text)
+        generators.install()
         process_group.install()
         meter.install()
         cuda.install(world_size)

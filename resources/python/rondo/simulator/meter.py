@@ -12,12 +12,14 @@ from torch.utils._mode_utils import no_dispatch
 from torch.utils._python_dispatch import TorchDispatchMode
 from torch.utils._pytree import tree_map
 
-from . import calls, flops, rank
-from .devices import HALF_TYPES, DeviceMapping, plain_tensors, tensors_in
+from . import calls, flops, rank, sources
+from .devices import HALF_TYPES, DeviceMapping, created_on_host, placement, plain_tensors, tensors_in
+from .futures import Completion, futures
 from .patching import Function, wrap
 
 _UNCHARGED = "uncharged"
 _phases: list[str] = []
+_CONSTRUCTORS = {torch.ops.aten.lift_fresh.default, torch.ops.aten.empty.memory_format}  # torch.FloatTensor() calls these directly
 
 
 @contextlib.contextmanager
@@ -41,6 +43,14 @@ def _inside_module() -> bool:
     return frame is not None and frame.f_code.co_name == "_call_impl"
 
 
+def _dispatched_by_script() -> bool:
+    """True if the operator has not passed through DeviceMapping or a function of PyTorch."""
+    frame: FrameType | None = sys._getframe(2)
+    while frame is not None and frame.f_code.co_filename.endswith("/_python_dispatch.py"):
+        frame = frame.f_back
+    return frame is not None and not sources.is_runtime(frame.f_code.co_filename)
+
+
 def _phase_of(args: Sequence[Any]) -> str:
     outer = _phases[-1] if _phases else "other"
     if _inside_module():
@@ -54,6 +64,12 @@ class Operator(NamedTuple):
     is_product: bool
     uses_values: bool
     in_place: bool
+    is_composite: bool  # it consists of other operators, and arrives whole only in inference mode
+
+
+def _has_kernel(function: Any, key: str) -> bool:
+    name = ".".join(filter(None, (function._schema.name, function._schema.overload_name)))
+    return bool(torch._C._dispatch_has_kernel(name) and torch._C._dispatch_has_kernel_for_dispatch_key(name, key))
 
 
 @functools.lru_cache(maxsize=None)
@@ -62,7 +78,10 @@ def _describe(function: Any) -> Operator:
     aliases = [argument.alias_info for argument in function._schema.arguments if argument.alias_info]
     in_place = any(alias.is_write for alias in aliases)
     shape_only = name.endswith("_like") or name.startswith(("new_", "is_", "sym_", "_has_"))
-    return Operator(flops.FORMULAS.get(name), name in flops.PRODUCTS, in_place or not (aliases or shape_only), in_place)
+    uses_values = in_place or not (aliases or shape_only)
+    is_composite = uses_values and name not in flops.FORMULAS and _has_kernel(function, "CompositeImplicitAutograd")
+    return Operator(flops.FORMULAS.get(name), name in flops.PRODUCTS, uses_values, in_place,
+                    is_composite and not _has_kernel(function, "CPU"))
 
 
 def _in_float32(function: Function, args: Sequence[Any], kwargs: dict[str, Any], half: torch.dtype) -> Any:
@@ -93,6 +112,11 @@ class Meter(TorchDispatchMode):  # type: ignore[misc]
         if subclasses & {"DTensor", "AsyncCollectiveTensor"}:
             return NotImplemented  # the operations on the local shards arrive here next
         operator = _describe(function)
+        if operator.is_composite and "FakeTensor" not in subclasses:
+            with plain_tensors(), self:
+                return function._op_dk(torch._C.DispatchKey.CompositeImplicitAutograd, *args, **(kwargs or {}))
+        if function in _CONSTRUCTORS and placement.is_certain and _dispatched_by_script():
+            return created_on_host(function, *args, **(kwargs or {}))
         if not (operator.formula or calls.unfilled or _phases):
             return _execute(function, operator, args, kwargs or {})
         with plain_tensors():
@@ -123,12 +147,12 @@ class AutogradEngine:
         if _UNCHARGED not in _phases:
             rank.current().begin_backward()
         # Function modes are off inside backward(), but hooks and recomputation may name GPUs.
-        with DeviceMapping(), phase("backward_input"), calls.futures.deferring(True):
+        with DeviceMapping(), phase("backward_input"), futures.completing(Completion.AFTER_BACKWARD):
             return self._engine.run_backward(*args, **kwargs)
 
     def queue_callback(self, callback: Function) -> None:
         def run() -> None:
-            with calls.futures.deferring(False):
+            with futures.completing(Completion.AT_ONCE):
                 callback()
         self._engine.queue_callback(run)
 
@@ -156,4 +180,4 @@ def install() -> None:
     torch.autograd.Variable._execution_engine = AutogradEngine(torch.autograd.Variable._execution_engine)
     wrap(torch.optim.Optimizer, "__init__", _create_optimizer)
     if torch.__version__.startswith("1."):  # there, torch.Tensor(2, 3) fails under any dispatch mode
-        torch.Tensor.__new__ = no_dispatch()(torch.Tensor.__new__)
+        torch.Tensor.__new__ = functools.partial(created_on_host, no_dispatch()(torch.Tensor.__new__))

@@ -12,6 +12,23 @@ REDUCTIONS = {"SUM": torch.add, "AVG": torch.add, "PRODUCT": torch.mul, "MIN": t
               "BAND": torch.bitwise_and, "BOR": torch.bitwise_or, "BXOR": torch.bitwise_xor}
 
 
+class Float16Part(bytes):
+    dtype = torch.float16
+
+
+class BFloat16Part(bytes):
+    dtype = torch.bfloat16
+
+
+_PART_TYPES: dict[torch.dtype, type[bytes]] = {torch.float16: Float16Part, torch.bfloat16: BFloat16Part}
+
+
+def converted(part: bytes, dtype: torch.dtype) -> bytes:
+    """Autocast computes in bfloat16 where the script expects float16, so the two ends of a call may differ in that."""
+    own = getattr(part, "dtype", dtype)
+    return part if own == dtype or not part else read(torch.frombuffer(bytearray(part), dtype=own).to(dtype)) or b""
+
+
 def has_values(tensor: torch.Tensor) -> bool:
     return not tensor.is_meta and type(tensor).__name__ != "FakeTensor"
 
@@ -31,7 +48,7 @@ def read(tensor: torch.Tensor) -> Part:
     if not has_values(tensor):
         return None
     dense = _dense(tensor)
-    return bytes((ctypes.c_char * byte_count(dense)).from_address(_address(dense)))
+    return _PART_TYPES.get(dense.dtype, bytes)((ctypes.c_char * byte_count(dense)).from_address(_address(dense)))
 
 
 def write(tensor: torch.Tensor, data: bytes) -> None:
@@ -65,7 +82,8 @@ def _reduce(parts: Sequence[Part], like: Payload) -> Part:
     """Reduces in rank order, so that results repeat exactly."""
     if not all(parts):
         return parts[0]
-    tensors = (torch.frombuffer(bytearray(part or b""), dtype=getattr(torch, like.dtype)) for part in parts)
+    dtype = getattr(parts[0], "dtype", None) or getattr(torch, like.dtype)
+    tensors = (torch.frombuffer(bytearray(converted(part or b"", dtype)), dtype=dtype) for part in parts)
     total = functools.reduce(lambda left, right: REDUCTIONS[like.op](left, right, out=left), tensors)
     if like.op == "AVG":
         total.div_(len(parts), rounding_mode=None if total.is_floating_point() else "trunc")

@@ -1,7 +1,9 @@
 """The torch.distributed backend. Whichever backend a script asks for, it gets this one, which opens no ports."""
 from __future__ import annotations
 
+import datetime
 import inspect
+import os
 import sys
 import types
 import zlib
@@ -10,10 +12,11 @@ from typing import Any, Callable, Sequence
 import torch
 import torch.distributed as dist
 
-from . import calls, payloads, rank
+from . import backend_rules, calls, payloads, rank, uneven_inputs
 from .calls import Call, Work
-from .devices import plain_tensors
+from .devices import HALF_TYPES, placement, plain_tensors
 from .patching import Function, NotSimulated, convert_arguments, ignore, refusing, replace_for_script, returning, wrap
+from .sources import current_site
 
 Tensors = Sequence[torch.Tensor]
 BACKEND = "rondo"
@@ -38,6 +41,8 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
         self._members: list[int] = list(options.global_ranks_in_group or range(options.group_size))
         self._name = str(options.group_id)
         self._description = ""
+        self._timeout: float = options.timeout.total_seconds()
+        self._backend = _backend_of_new_group  # empty if PyTorch chooses it by each tensor's device
         self._key = f"{self._name}:{zlib.crc32(repr(self._members).encode())}"
         Group._alive.append(self)
         rank.current().request("group", group=self._key, members=self._members)
@@ -47,6 +52,7 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
         if peer is not None and not 0 <= peer < len(self._members):
             raise ValueError(f"there is no rank {peer}; the ranks are 0 to {len(self._members) - 1}")
         owner = rank.current()
+        owner.require_main_thread()
         stream = self._key if "nccl" in _requested_backend and kind not in ("send", "recv") else ""
         with plain_tensors():
             if calls.unfilled:
@@ -54,7 +60,11 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
             if inputs or outputs:
                 fields.update(self._describe(kind, inputs, outputs))
             parts = [payloads.read(tensor) for tensor in inputs]
-            call = Call(kind, outputs, stream)
+            by_device = self._backend not in ("gloo", "nccl") and any(placement.of(tensor) == "cuda" for tensor in (*inputs, *outputs))
+            call = Call(kind, outputs, stream, on_gpu=self._backend == "nccl" or by_device)
+            if call.by_user:
+                for text in backend_rules.violations(self._backend, kind, call.name, inputs, outputs, op, kind == "recv" and peer is None):
+                    owner.notice(text, call.site)
         payload = None
         if kind == "send":
             call.watch_send_buffer(inputs[0], parts[0])
@@ -74,11 +84,14 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
         first = (outputs if kind in ("scatter", "reduce_scatter") or not inputs else inputs)[0]
         if first.is_sparse:
             raise NotSimulated("Sparse tensors cannot be sent. Use dense ones, for example with nn.Embedding(sparse=False).")
-        if any(tensor.dtype != first.dtype for tensor in (*inputs, *outputs)):
+        dtypes = {tensor.dtype for tensor in (*inputs, *outputs)}
+        is_from_autocast = placement.emulates_float16 and torch.bfloat16 in dtypes and dtypes.issubset(HALF_TYPES)
+        if len(dtypes) > 1 and not is_from_autocast:
             raise ValueError(f"all tensors of {kind}() must have the same dtype")
         if kind in ("scatter", "reduce_scatter", "all_to_all") and inputs and len(inputs) != len(self._members):
             raise ValueError(f"{kind}() needs {len(self._members)} input tensors, one for each rank, but got {len(inputs)}")
-        fields = {"dtype": str(first.dtype).rpartition(".")[2], "element_bytes": first.element_size()}
+        dtype = "autocast float16" if is_from_autocast else str(first.dtype).rpartition(".")[2]
+        fields = {"dtype": dtype, "element_bytes": first.element_size()}
         if kind == "all_to_all":
             if len(outputs) != len(inputs):
                 raise ValueError(f"all_to_all() needs {len(inputs)} output tensors, one for each rank, but got {len(outputs)}")
@@ -88,7 +101,7 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
         return {**fields, "elements": first.numel()}
 
     def _work(self, tensors: Tensors, *posted: Call) -> Work:
-        return Work(list(posted), self._members, tensors)
+        return Work(list(posted), self._members, tensors, self._timeout)
 
     def _split(self, tensor: torch.Tensor, sizes: Sequence[int] = ()) -> Tensors:
         if not sizes and len(tensor) % len(self._members) != 0:
@@ -192,21 +205,47 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
 
 
 _requested_backend = "nccl"
+_default_backend = _backend_of_new_group = ""  # as the script names them
 
 
 def _init_process_group(original: Function, backend: Any = None, *args: Any, **kwargs: Any) -> None:
-    global _requested_backend
+    global _requested_backend, _default_backend
     owner = rank.current()
     if owner.has_spawned:
         raise NotSimulated("The process that spawns the ranks cannot be a rank itself.")
     given = {**dict(zip(("init_method", "timeout", "world_size", "rank"), args)), **kwargs}
     if given.get("world_size") not in (None, -1, owner.world_size):
         raise ValueError(f"the script asks for world_size={given['world_size']}, but the number of workers is {owner.world_size}")
+    wanted = os.environ.get("RANK", "") if given.get("rank") in (None, -1) else str(given["rank"])
+    if owner.is_spawned and wanted.isdecimal():
+        owner.claim(int(wanted))
     if given.get("rank") not in (None, -1, owner.index):
         raise ValueError(f"rank {owner.index} asks for rank={given['rank']}; use int(os.environ['RANK']), or leave the argument out")
     _requested_backend = str(backend or "nccl").lower()
-    original(BACKEND, store=dist.HashStore(), rank=owner.index, world_size=owner.world_size)
+    _default_backend = str(backend or "").lower()
+    timeout = {"timeout": given["timeout"]} if isinstance(given.get("timeout"), datetime.timedelta) else {}
+    original(BACKEND, store=dist.HashStore(), rank=owner.index, world_size=owner.world_size, **timeout)
     dist.group.WORLD.barrier(name="init_process_group").wait()
+
+
+def _replace_backend(backend: object) -> Any:
+    global _backend_of_new_group
+    _backend_of_new_group = _default_backend if backend == BACKEND else str(backend).lower()
+    return dist.Backend(BACKEND)
+
+
+def _new_group(original: Function, ranks: Any = None, *args: Any, **kwargs: Any) -> Any:
+    """The engine compares these calls between the ranks."""
+    group = original(ranks, *args, **kwargs)
+    if not kwargs.get("use_local_synchronization") and rank.current().is_caller():
+        members = range(rank.current().world_size) if ranks is None else ranks
+        rank.current().request("new_group", current_site(), members=sorted(map(int, members)))
+    return group
+
+
+def _monitored_barrier(group: Any = None, timeout: Any = None, wait_all_ranks: bool = False) -> None:
+    if work := dist.barrier(group, async_op=True):
+        work.wait(datetime.timedelta(seconds=timeout) if isinstance(timeout, (int, float)) else timeout)
 
 
 def install() -> None:
@@ -214,14 +253,16 @@ def install() -> None:
     devices = {"devices": ["cpu"]} if "devices" in inspect.signature(dist.Backend.register_backend).parameters else {}
     dist.Backend.register_backend(BACKEND, lambda options, _: Group(options), extended_api=True, **devices)
     c10d._store_based_barrier = ignore
-    convert_arguments(c10d, "_new_process_group_helper", backend=returning(dist.Backend(BACKEND)), device_id=ignore,
+    convert_arguments(c10d, "_new_process_group_helper", backend=_replace_backend, device_id=ignore,
                       pg_options=ignore, backend_options=ignore)
+    wrap(c10d, "_ensure_all_tensors_same_dtype", lambda ensure, *tensors: placement.emulates_float16 or ensure(*tensors))
     wrap(c10d, "init_process_group", _init_process_group)
     for module in filter(None, (dist, sys.modules.get("torch.distributed.device_mesh"))):
         setattr(module, "init_process_group", c10d.init_process_group)
     convert_arguments(dist, "barrier", device_ids=ignore)
     replace_for_script(dist, is_nccl_available=returning(True), get_backend=lambda group=None: _requested_backend,
-                       monitored_barrier=lambda group=None, *args, **kwargs: dist.barrier(group))
+                       monitored_barrier=_monitored_barrier)
+    wrap(dist, "new_group", _new_group)
     if not hasattr(dist, "ProcessGroupNCCL"):
         dist.ProcessGroupNCCL = type("ProcessGroupNCCL", (), {"Options": types.SimpleNamespace})
     dist.TCPStore.__init__ = no_store = refusing("Simulated ranks share no key-value store. Use broadcast_object_list() instead.")
@@ -229,3 +270,4 @@ def install() -> None:
     replace_for_script(sys.modules.get("torch.distributed.rpc"),
                        init_rpc=refusing("torch.distributed.rpc is not simulated. Use send(), recv() and collectives."))
     calls.install()
+    uneven_inputs.install()

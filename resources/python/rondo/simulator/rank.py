@@ -13,20 +13,22 @@ import rondo
 from .channel import Channel
 from .patching import NotSimulated
 from .payloads import Part, Payload
-from .sources import Site, current_site
+from .sources import Site, called_function, current_site
 
 if TYPE_CHECKING:
     from .calls import Call
 
 _MAX_BATCH = 2000
 _MAX_TEXT = 4000
+_MAIN_THREAD_ONLY = "A simulated rank can communicate only from its main thread. Use async_op=True for overlap."
 
 
 class Rank:
     """Requests are collected until the rank needs an answer. The engine then plays them in simulated time."""
 
-    def __init__(self, index: int, world_size: int, channel: Channel) -> None:
+    def __init__(self, index: int, world_size: int, channel: Channel, is_spawned: bool) -> None:
         self.index = index
+        self.is_spawned = is_spawned
         self.world_size = world_size
         self.open_calls: dict[int, Call] = {}
         self.completed: dict[int, tuple[int, list[Part]]] = {}  # the sender and result of open calls that have completed
@@ -40,6 +42,8 @@ class Rank:
         self._requests: list[dict[str, Any]] = []
         self._payloads: list[Payload] = []
         self._last_compute: object = None
+        self._noticed: set[tuple[Site, str]] = set()
+        self._thread_call: Site | None = None
         self._steps = 0
         self._step_has_work = False
 
@@ -47,9 +51,19 @@ class Rank:
         """False in the script's other threads and processes, such as a DataLoader's workers."""
         return self._owner == (os.getpid(), threading.get_ident())
 
+    def require_main_thread(self) -> None:
+        """An exception ends only its own thread, so the main thread reports the refusal with its next request."""
+        if self.is_caller():
+            return
+        if called_function():
+            self._thread_call = self._thread_call or current_site()
+        raise NotSimulated(_MAIN_THREAD_ONLY)
+
     def request(self, action: str, site: Site = Site(), payload: Payload | None = None, **fields: Any) -> None:
-        if not self.is_caller():
-            raise NotSimulated("A simulated rank can communicate only from its main thread. Use async_op=True for overlap.")
+        self.require_main_thread()
+        if thread_call := self._thread_call:
+            self._thread_call = None
+            self.fail("exception", f"communicates from another thread. {_MAIN_THREAD_ONLY}", thread_call)
         if len(self._requests) >= _MAX_BATCH:
             self._requests.append({"do": "clock"})
             self._exchange()
@@ -74,6 +88,18 @@ class Rank:
         """Ends the run. Unlike an exception, the script cannot catch it."""
         self.finish("fail", site, problem=problem, text=text[:_MAX_TEXT])
         os._exit(1)
+
+    def notice(self, text: str, site: Site) -> None:
+        """Warns of something that goes wrong on a real cluster. `text` continues "At script.py:3, rank 2 "."""
+        if self.is_caller() and (site, text) not in self._noticed:
+            self._noticed.add((site, text))
+            self.request("remark", site, text=text)
+
+    def claim(self, index: int) -> None:
+        """A spawned process takes the rank that it asks for, unless another one has asked for it before."""
+        self.blocked = True
+        self._channel.send((index, []))
+        self._receive()
 
     def compute(self, flops: int, phase: str) -> None:
         site = current_site()
@@ -111,7 +137,10 @@ class Rank:
 
     def _exchange(self) -> int:
         self._send()
-        now, completed = self._channel.receive()
+        return self._receive()
+
+    def _receive(self) -> int:
+        self.index, now, completed = self._channel.receive()
         self.completed.update(completed)
         self.blocked = False
         return int(now)

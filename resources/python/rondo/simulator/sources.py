@@ -1,7 +1,9 @@
 """Tells the user's code from libraries, so that every event and mistake has a line that the user wrote."""
 from __future__ import annotations
 
+import codecs
 import functools
+import linecache
 import os
 import sys
 from types import FrameType
@@ -13,6 +15,7 @@ _RONDO = os.path.dirname(os.path.dirname(os.path.dirname(__file__))) + os.sep
 _TORCH = os.path.dirname(torch.__file__) + os.sep
 _STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
 _hidden: set[str] = set()
+_notebooks: dict[str, str] = {}
 
 
 class Site(NamedTuple):
@@ -46,6 +49,25 @@ def hide(file: str) -> None:
     """Treats a file like a library."""
     _hidden.add(file)
     is_user_code.cache_clear()
+
+
+def is_hidden(file: str) -> bool:
+    return file in _hidden
+
+
+def add_notebook(file: str, code: str) -> None:
+    """Makes read() and tracebacks use the code that the engine has taken from a notebook."""
+    _notebooks[file] = code
+    linecache.cache[file] = (len(code), None, code.splitlines(keepends=True), file)
+
+
+def read(file: str) -> bytes | str:
+    """A file's code, as compile() takes it."""
+    if file in _notebooks:
+        return _notebooks[file]
+    with open(file, "rb") as source:
+        content = source.read()
+    return content.decode("utf-16") if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else content
 
 
 def first_site(places: Iterable[tuple[str, int]]) -> Site:

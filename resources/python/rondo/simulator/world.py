@@ -9,20 +9,16 @@ import io
 import json
 import multiprocessing.util
 import os
-import random
 import re
 import select
 import signal
 import socket
-import sys
 import tempfile
 import traceback
 from multiprocessing.context import ForkProcess
 from typing import Any, Callable, NoReturn
 
-import torch
-
-from . import calls, rank, sources
+from . import calls, generators, rank, sources
 from .channel import Channel
 from .patching import NotSimulated
 from .payloads import Payload, PayloadStore
@@ -51,9 +47,11 @@ def end_all_processes() -> NoReturn:
 
 
 class World:
-    def __init__(self, engine: Engine, size: int, body: Callable[[int], None]) -> None:
-        self._engine, self._size, self._body = engine, size, body
-        self._ranks: dict[int, tuple[ForkProcess, Channel]] = {}
+    def __init__(self, engine: Engine, size: int, body: Callable[[int], None], is_spawned: bool = False) -> None:
+        self._engine, self._size, self._body, self._is_spawned = engine, size, body, is_spawned
+        self._processes: dict[int, tuple[ForkProcess, Channel]] = {}  # by their number, in the order of starting
+        self._numbers = list(range(size))  # of each rank's process
+        self._settled: set[int] = set()  # the ranks that keep their process
         self._payloads = PayloadStore()
         self._crash_log = tempfile.TemporaryFile()
         self._running = 0
@@ -66,32 +64,46 @@ class World:
         while "rank" in (answer := self._engine.receive()):
             self._running = answer["rank"]
             requests, payloads = self._resume(self._running, answer)
+            while isinstance(requests, int):
+                self._grant(self._running, requests)
+                requests, payloads = self._resume(self._running, {"now_ns": answer.get("now_ns", 0)})
+            if b'"do": "exit"' in requests:
+                self._settled.add(self._running)
             self._engine.socket.sendall(requests)
             for payload in payloads:
                 self._payloads.add(self._running, Payload(*payload))
         signal.signal(signal.SIGUSR1, handler)
         self._crash_log.close()
-        for process, channel in self._ranks.values():
+        for process, channel in self._processes.values():
             channel.socket.close()
             process.join(1)
 
     def _forward_signal(self, number: int, frame: object) -> None:
-        if self._running in self._ranks and (pid := self._ranks[self._running][0].pid):
-            os.kill(pid, number)
+        if (running := self._processes.get(self._numbers[self._running])) and running[0].pid:
+            os.kill(running[0].pid, number)
 
-    def _resume(self, index: int, answer: dict[str, Any]) -> tuple[bytes, list[Any]]:
+    def _grant(self, index: int, wanted: int) -> None:
+        """Exchanges the processes of two ranks that have not communicated yet."""
+        if 0 <= wanted < self._size and self._settled.isdisjoint((index, wanted)):
+            self._numbers[index], self._numbers[wanted] = self._numbers[wanted], self._numbers[index]
+            index = wanted
+        self._settled.add(index)
+
+    def _resume(self, index: int, answer: dict[str, Any]) -> tuple[bytes | int, list[Any]]:
+        """Runs a rank until it has requests and their payloads, or claims another rank."""
+        number = self._numbers[index]
         try:
-            if index not in self._ranks:
+            if number not in self._processes:
                 self._fork(index)
             else:
                 store = self._payloads
                 completed = {call: (sender, store.take_result(index, call) if sender < 0 else store.take_message(sender, sender_call))
                              for call, sender, sender_call in answer.get("completed", ())}
-                self._ranks[index][1].send((answer["now_ns"], completed))
-            requests, payloads = self._receive(*self._ranks[index])
+                self._processes[number][1].send((index, answer["now_ns"], completed))
+            requests, payloads = self._receive(*self._processes[number])
             return requests, payloads
         except (EOFError, ConnectionError):
-            return rank.encode([self._describe_end(self._ranks[index][0])]), []
+            return rank.encode([self._describe_end(self._processes[number][0])]), []
         except (RuntimeError, MemoryError, OSError) as error:
             return rank.encode([{"do": "fail", "text": f"cannot continue ({type(error).__name__}: {error})"}]), []
 
@@ -100,7 +112,7 @@ class World:
         process = ForkProcess(target=self._run_rank, args=(index, far))
         process.start()
         far.socket.close()
-        self._ranks[index] = process, near
+        self._processes[self._numbers[index]] = process, near
 
     def _receive(self, process: ForkProcess, channel: Channel) -> Any:
         poll = select.poll()
@@ -127,15 +139,15 @@ class World:
         return {"do": "fail", "text": text, **sources.first_site((file, int(line)) for file, line in stack)._asdict()}
 
     def _run_rank(self, index: int, channel: Channel) -> None:
-        own = rank.Rank(index, self._size, channel)
+        own = rank.Rank(index, self._size, channel, self._is_spawned)
         rank.become(own)
         faulthandler.enable(self._crash_log, all_threads=False)
         signal.signal(signal.SIGUSR1, _report_position)
         atexit._clear()
-        _prepare_environment(index, self._size)
+        _prepare_environment(self._numbers[index], self._size)
         site = Site()
         try:
-            self._body(index)
+            self._body(self._numbers[index])
         except SystemExit as stop:
             site = _site_of(stop)
             if stop.code:
@@ -145,7 +157,7 @@ class World:
         atexit._run_exitfuncs()
         calls.check_all_waited()
         _flush_open_files()
-        own.finish("exit", site)
+        own.finish("exit", site, name="end")
         getattr(multiprocessing.util, "_exit_function")()  # flushes queues; Python 3.13 has it among the cleared exit functions
 
 
@@ -167,19 +179,18 @@ def _prepare_environment(index: int, size: int) -> None:
     os.environ.update(dict.fromkeys(("WORLD_SIZE", "LOCAL_WORLD_SIZE", "ROLE_WORLD_SIZE"), str(size)))
     os.environ.update(GROUP_RANK="0", GROUP_WORLD_SIZE="1", MASTER_ADDR="127.0.0.1", MASTER_PORT="29500", TORCHELASTIC_RUN_ID="none",
                       TORCHELASTIC_RESTART_COUNT="0", TORCHELASTIC_MAX_RESTARTS="0")
-    # Real ranks draw different numbers unless the script seeds them. These do too, but the same ones in every run.
-    seed = 1000 + index
-    torch.default_generator.manual_seed(seed)
-    random.seed(seed)
-    if "numpy.random" in sys.modules:
-        sys.modules["numpy.random"].seed(seed)
+    generators.seed_rank(index)
 
 
 def _site_of(error: BaseException) -> Site:
     places = [(frame.f_code.co_filename, line) for frame, line in traceback.walk_tb(error.__traceback__)]
     if isinstance(error, SyntaxError) and error.filename:
         places.append((error.filename, error.lineno or 0))
-    return sources.first_site(reversed(places))
+    site = sources.first_site(reversed(places))
+    # An exercise's check is at fault if no solution is running, and for a mistyped name anywhere.
+    innermost = next((Site(*place) for place in reversed(places) if not sources.is_runtime(place[0])), site)
+    is_faulty_check = sources.is_hidden(innermost.file) and (not site.file or isinstance(error, (NameError, ImportError)))
+    return innermost if is_faulty_check else site
 
 
 def _explain(error: BaseException) -> str:

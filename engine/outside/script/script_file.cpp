@@ -1,0 +1,119 @@
+#include "engine/outside/script/script_file.h"
+
+#include <algorithm>
+#include <cctype>
+#include <filesystem>
+#include <sstream>
+
+#include "engine/base/json/read_json.h"
+#include "engine/base/text_file.h"
+
+namespace rondo {
+
+namespace {
+
+constexpr std::size_t kMaxCodeBytes = 2'000'000, kMaxNotebookBytes = 50'000'000;
+
+bool hasEnding(std::string_view name, std::string_view ending) {
+    return name.size() > ending.size() &&
+           std::ranges::equal(name.substr(name.size() - ending.size()), ending,
+                              [](unsigned char own, char wanted) { return std::tolower(own) == wanted; });
+}
+
+/// A cell's source is a string or a list of lines.
+std::string sourceOfCell(const boost::json::value& source) {
+    if (const auto* text = source.if_string()) return std::string(*text);
+    std::string text;
+    if (const auto* lines = source.if_array())
+        for (const boost::json::value& line : *lines)
+            if (line.is_string()) text += line.get_string();
+    return text;
+}
+
+/// True for a cell that begins with a command such as %%bash, under which there is no Python.
+bool isForeignCell(std::string_view source) {
+    std::istringstream words{std::string(source.substr(0, source.find('\n')))};
+    std::string command, file;
+    words >> command;
+    for (std::string word; words >> word;) file = word;
+    if (command == "%%writefile" || command == "%%file") return !hasEnding(file, ".py");
+    return command.starts_with("%%") && command != "%%time" && command != "%%capture";
+}
+
+/// A continued expression may begin with "% " or "!=".
+bool isIpythonCommand(std::string_view line) {
+    if (line.size() < 2) return false;
+    if (line[0] == '!') return line[1] != '=';
+    return line[0] == '%' && (line[1] == '%' || std::isalpha(static_cast<unsigned char>(line[1])) != 0);
+}
+
+void appendCell(std::string source, ScriptText& script) {
+    constexpr std::string_view kTimed = "%time ";
+    source.erase(0, source.find_first_not_of("\r\n"));
+    const bool isForeign = isForeignCell(source);
+    script.skippedCommands += isForeign ? 1 : 0;
+    std::istringstream lines(source);
+    for (std::string line; std::getline(lines, line);) {
+        const std::size_t indent = std::min(line.find_first_not_of(" \t"), line.size());
+        const std::string_view statement = std::string_view(line).substr(indent);
+        if (isForeign) {
+            line.insert(0, "# ");
+        } else if (statement.starts_with(kTimed)) {
+            line.erase(indent, kTimed.size());
+        } else if (isIpythonCommand(statement)) {
+            line.insert(indent, indent > 0 ? "pass  # " : "# ");
+            ++script.skippedCommands;
+        }
+        script.code.append(line).append("\n");
+    }
+}
+
+Result<ScriptText> notebookCode(const std::string& file, const boost::json::array& cells) {
+    ScriptText script{.code = {}, .isNotebook = true};
+    int number = 0;
+    for (const boost::json::value& entry : cells) {
+        const auto* cell = entry.if_object();
+        if (!cell || !cell->contains("source") || !cell->contains("cell_type") ||
+            cell->at("cell_type") != "code")
+            continue;
+        if (++number > 1) script.code += "\n# Code cell " + std::to_string(number) + '\n';
+        appendCell(sourceOfCell(cell->at("source")), script);
+    }
+    if (number == 0) return Problem{file, "this notebook has no code cells"};
+    return script;
+}
+
+Result<ScriptText> codeIn(const std::string& file, std::string text) {
+    constexpr std::size_t kMaxDepth = 200;  // outputs may hold any JSON
+    const std::size_t first = text.find_first_not_of(" \t\n");
+    if (first != std::string::npos && text[first] == '{') {
+        const JsonText json = readJson(text, kMaxDepth);
+        const auto* cells = json.value.is_object() ? json.value.get_object().if_contains("cells") : nullptr;
+        if (cells && cells->is_array()) return notebookCode(file, cells->get_array());
+        if (hasEnding(file, ".ipynb") || text.find("\"cell_type\"") != std::string::npos)
+            return Problem{file,
+                           "this notebook is damaged, or older than format 4; save it again in Jupyter"};
+    }
+    return ScriptText{std::move(text)};
+}
+
+}  // namespace
+
+Result<ScriptText> readScript(const std::string& file) {
+    if (std::error_code error; std::filesystem::is_other(file, error))
+        return Problem{file, "a script must be a regular file"};
+    auto text = readTextFile(file, kMaxNotebookBytes, "a script or notebook");
+    if (!text) return text.problems();
+    auto script = codeIn(file, std::move(text.value()));
+    if (script && script->code.size() > kMaxCodeBytes)
+        return Problem{file, "is too large for a script, which can have 2 MB of code"};
+    return script;
+}
+
+std::string scriptStem(const std::string& name) {
+    for (const std::string_view ending : {".py", ".ipynb", ".py.txt", ".ipynb.txt"})
+        if (hasEnding(name, ending)) return name.substr(0, name.size() - ending.size());
+    return {};
+}
+
+}  // namespace rondo

@@ -1,0 +1,41 @@
+"""Notices for calls that the simulator can make, but that Gloo or NCCL would refuse or get wrong."""
+from __future__ import annotations
+
+from typing import Iterator, Sequence
+
+import torch
+
+from .devices import placement
+
+# Gloo treats a tensor as one block of memory in these, which is harmless if only the order of its dimensions differs.
+_ELEMENTWISE = ("all_reduce", "reduce", "broadcast", "scatter")
+
+
+def _has_gaps(tensor: torch.Tensor) -> bool:
+    return not tensor.permute(sorted(range(tensor.dim()), key=tensor.stride, reverse=True)).is_contiguous()
+
+
+def _has_unusable_layout(backend: str, kind: str, tensor: torch.Tensor) -> bool:
+    if tensor.is_contiguous() or (backend != "nccl" and kind == "all_gather"):
+        return False
+    if backend == "nccl":
+        return not any(tensor.is_contiguous(memory_format=order) for order in (torch.channels_last, torch.channels_last_3d))
+    return kind not in _ELEMENTWISE or _has_gaps(tensor)
+
+
+def violations(backend: str, kind: str, name: str, inputs: Sequence[torch.Tensor], outputs: Sequence[torch.Tensor], op: str,
+               from_any_source: bool) -> Iterator[str]:
+    """Each continues "Rank 2 ". `name` is the function that the script has called."""
+    if "object" in name:
+        return
+    in_place = inputs if kind in ("all_gather", "gather") else outputs if kind == "reduce_scatter" else (*inputs, *outputs)
+    if any(_has_unusable_layout(backend, kind, tensor) for tensor in in_place):
+        yield f"gives {name}() a tensor that is not contiguous. A real backend refuses it or uses the wrong elements. Call contiguous()."
+    if backend != "nccl":
+        return
+    if placement.is_certain and any(not tensor.is_meta and placement.of(tensor) == "cpu" for tensor in (*inputs, *outputs)):
+        yield f"gives {name}() a tensor on the CPU, which NCCL refuses. Move it to the GPU, or use Gloo."
+    if op in ("BAND", "BOR", "BXOR"):
+        yield f"uses ReduceOp.{op}, which NCCL does not support."
+    if from_any_source:
+        yield f"calls {name}() without a source rank, which NCCL does not support."

@@ -1,0 +1,129 @@
+"""Grades that must not be wrong: shortcuts, every kind of submission, and a teacher's own exercise with and without mistakes."""
+import csv
+import json
+import textwrap
+import unittest
+import zipfile
+
+from command_line import ROOT, CommandLineTest, manual_example
+
+SHIFT = "w = d.isend(x + 0, (d.get_rank() + 1) % d.get_world_size()); d.recv(x); w.wait()"
+
+
+def solution(body=SHIFT, function="shift"):
+    return f"import torch, torch.distributed as d\ndef {function}(x): {body}\n"
+
+
+def notebook(*sources):
+    cells = [{"cell_type": "markdown", "source": ["Not Python"]}]
+    cells += [{"cell_type": "code", "execution_count": None, "source": source.splitlines(True)} for source in sources]
+    return json.dumps({"cells": cells, "nbformat": 4})
+
+
+class Grading(CommandLineTest):
+    def own_exercise(self, check=None):
+        self.write("shift/exercise.json", '{"title": "Shift", "workers": [2]}' if check else manual_example("exercises.md", '"workers"'))
+        self.write("shift/check.py", check or manual_example("exercises.md", "Check("))
+        self.write("shift/statement.md", "Shift x to the right.")
+        self.write("shift/starter.py", solution("pass"))
+
+    def grades(self):
+        self.cli("exercise", "grade", "shift", "in", "--csv", "in/grades.csv")
+        return {row["student"]: row for row in csv.DictReader((self.folder / "in/grades.csv").read_text().splitlines())}
+
+    def test_grading_an_own_exercise(self):
+        self.own_exercise()
+        submissions = {
+            "a/deep/shift.py": (SHIFT, "meets every target"),
+            "=b.py": ("open('stray', 'w'); d.all_reduce(x)", "allows only send and recv"),
+            "c.py": ("bytearray(3 * 10**9)", "out of memory"),
+            "d.py": ("raise SystemExit", "exited before"),
+            "e/notes.txt": ("", "exactly one Python file"),
+        }
+        for file, (body, _) in submissions.items():
+            self.write("in/" + file, solution(body))
+        rows = self.grades()
+        for student, (_, words) in zip(("a", "'=b", "c", "d", "e"), submissions.values()):
+            self.assertIn(words, rows[student]["feedback"])
+            self.assertEqual(rows[student]["passed"], str(int(student == "a")))
+        self.assertEqual(list(self.folder.rglob("stray")), [])
+        (self.folder / "shift/starter.py").unlink()
+        self.assertIn("starter.py", self.cli("exercise", "start", "shift", ".", code=2).stderr)
+
+    def test_every_entry_gets_a_row(self):
+        self.own_exercise(manual_example("exercises.md", "Check("))
+        self.write("in/upper.PY", solution())
+        self.write("in/notepad.py.txt", "").write_text(solution(), encoding="utf-16")
+        self.write("in/book.ipynb", notebook("!pip install torch", "%%bash\nls -l", "%%writefile shift.py\n" + solution()))
+        self.write("in/upper.ipynb", notebook(solution())[:-20])
+        for name in ("essay.pdf", "broken.zip", ".DS_Store", "grades.csv"):
+            self.write("in/" + name, "?")
+        with zipfile.ZipFile(self.folder / "in/packed.zip", "w") as archive:
+            for name in ("work/shift.py", "work/helper.py", "__MACOSX/work/._shift.py", "../../escaped.py"):
+                archive.writestr(name, solution())
+        rows = self.grades()
+        self.assertEqual({student: row["passed"] for student, row in rows.items()},
+                         {"upper.PY": "1", "notepad": "1", "book": "1", "packed": "1", "upper.ipynb": "0", "essay.pdf": "0", "broken": "0"})
+        for student, words in (("upper.ipynb", "damaged"), ("essay.pdf", "not a Python file"), ("broken", "zip archive")):
+            self.assertIn(words, rows[student]["feedback"])
+
+    def test_a_faulty_check_gives_no_grade(self):
+        start = "from rondo.exercise import Check\ncheck = Check()\nx = check.values(check.rank, 4)\n"
+        self.write("in/right.py", solution())
+        for rest, words in (("check.function('shift')(x)", "sets no target"),
+                            ("check.function('shift')(x); check.expect('x', x, y)", "check.py:4, rank"),
+                            ("check.function('rotate')(x)", "mentions a function rotate()"),
+                            ("import torch.distributed as d; d.all_reduce(x)", "the check itself calls all_reduce()"),
+                            ("check.function('shift')(x, 1)", "check.py:4, rank"),
+                            ("if x", "SyntaxError")):
+            with self.subTest(rest):
+                self.own_exercise(start + rest)
+                row = self.grades()["right"]
+                self.assertEqual((row["passed"], row["correct"]), ("", ""))
+                self.assertIn(words, row["feedback"])
+                self.assertIn("no grade", self.last.stderr)
+
+    def test_a_released_exercise_keeps_its_whole_numbers_and_loose_targets(self):
+        self.own_exercise(textwrap.dedent("""
+            from rondo.exercise import Check
+            check = Check()
+            x = check.values(check.rank, 1000).char()
+            check.function("shift")(x)
+            check.expect("x", x.float(), check.values(1 - check.rank, 1000), tolerance=0)
+            check.target("bytes_per_rank", 1e6)
+            """))
+        self.assertTrue(self.json("exercise", "check", "shift", self.write("right.py", solution()))["passed"])
+
+    def test_shortcuts_are_incorrect(self):
+        through_files = ("torch.save(x, f'{d.get_rank()}.pt'); d.barrier(); "
+                         "x.copy_(sum(torch.load(f'{rank}.pt') for rank in range(d.get_world_size())))")
+        token = "; w = d.isend(x[:1] + 0, 1 - d.get_rank()); d.recv(x[:1] + 0); w.wait()"
+        narrow = "y = x.half(); w = d.isend(y + 0, 1 - d.get_rank()); d.recv(y); w.wait(); x += y"
+        ddp = (ROOT / "tests/outside/solutions/ddp/right.py").read_text()
+        for name, code, words in (("ring-all-reduce", "from torch.distributed import all_reduce", "allows only send and recv"),
+                                  ("ring-all-reduce", "def all_reduce(x, group): pass", "parameters of the starter file"),
+                                  ("ring-all-reduce", "\0", "null bytes"),
+                                  ("ring-all-reduce", solution(through_files, "all_reduce"), "send no data"),
+                                  ("ring-all-reduce", solution(through_files + token, "all_reduce"), "no correct solution"),
+                                  ("ring-all-reduce", solution(narrow, "all_reduce"), "values wrong"),
+                                  ("ddp", ddp.replace("loss.backward()", "(loss * 0).backward()"), "values wrong")):
+            with self.subTest(words):
+                result = self.json("exercise", "check", name, self.write("shortcut.py", code), code=1)
+                self.assertEqual((result["correct"], result["graded"]), (False, True))
+                self.assertIn(words, result["feedback"])
+
+    def test_time_limit(self):
+        endless = self.write("endless.py", "while True: pass")
+        self.assertIn("time limit", self.json("exercise", "check", "broadcast", endless, "--time-limit", 0.3, code=1)["feedback"])
+
+    def test_launch_runs_a_notebook(self):
+        file = self.write("lab.ipynb", notebook("%matplotlib inline\nn = (7\n% 4)", "%time print('cell', n)\n1 / 0"))
+        report = self.json("launch", file, "--workers", 1, code=1)
+        self.assertIn("cell 3", self.last.stderr)
+        self.assertIn("1 / 0", self.last.stderr)
+        self.assertIn("At lab.ipynb:7", report["problem"]["text"])
+        self.assertIn("skipped 1 IPython command", report["notices"][0])
+
+
+if __name__ == "__main__":
+    unittest.main()
