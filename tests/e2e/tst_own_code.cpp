@@ -8,10 +8,13 @@
 
 #include "engine/outside/exercise/exercise.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/keep_picture.h"
 #include "tests/support/window/on_screen.h"
 #include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
+#include "ui/pages/home/card.h"
 #include "ui/pages/lab/outside_job.h"
+#include "ui/pages/lab/script_on_disk.h"
 #include "ui/run/settings/setup_form.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/comparison/side_by_side.h"
@@ -41,6 +44,11 @@ class TestOwnCode final : public QObject {
         return file.fileName();
     }
     TopologyView& picture() const { return window_->panels().get<TopologyView>(); }
+    SourceView& editor() const { return *window_->findChild<SourceView*>(); }
+    static QString contentOf(const QString& path) {
+        QFile file(path);
+        return file.open(QIODevice::ReadOnly) ? QString::fromUtf8(file.readAll()) : QString();
+    }
     bool showsResult() const {
         return QTest::qWaitFor([this] { return outsideReportOf(window_->store()) && picture().isVisible(); },
                                60'000);
@@ -107,11 +115,72 @@ class TestOwnCode final : public QObject {
         QCOMPARE(window_->store().state(), RunState::Stopped);
     }
 
-    void starterOfAnExercise_isChecked() {
-        window_->openFile(QString::fromStdString(
-            *startExercise(*findExercise("broadcast"), scripts_.path().toStdString())));
+    void anExercise_showsItsStatement_thenItsGrade_andIsTickedWhenSolved() {
+        const QString file =
+            QString::fromStdString(*startExercise(*findExercise("broadcast"), scripts_.path().toStdString()));
+        window_->openFile(file);
+        QVERIFY(comesToShow(*window_, "Copy the tensor x from rank src to every other rank, in place."));
+        QVERIFY(!window_->store().hasRun() && editor().isVisible());
+        QTRY_COMPARE(textProblems(*window_).join('\n'), QString());
+        keepPicture(*window_, "exercise-statement");
+        window_->startRun();
         QVERIFY(showsResult());
-        QVERIFY(comesToShow(*window_, "It fails with 2 ranks"));
+        QVERIFY(picture().bannerText().startsWith("Not solved."));
+        keepPicture(*window_, "exercise-failed");
+
+        const auto solveWith = [&](const QString& solution, const QString& grade) {
+            editor().moveCursor(QTextCursor::End);
+            editor().insertPlainText(
+                contentOf(RONDO_ROOT "/tests/outside/solutions/broadcast/" + solution + ".py"));
+            window_->startRun();
+            QTRY_VERIFY_WITH_TIMEOUT(picture().isVisible() && picture().bannerText().startsWith(grade),
+                                     120'000);
+            QCOMPARE(textProblems(picture()), QStringList());
+            keepPicture(*window_, "exercise-" + solution);
+        };
+        solveWith("wasteful", "Correct, but");
+        QVERIFY(picture().bannerText().contains("rounds 7 (target 3)"));
+        solveWith("right", "Solved.");
+        window_->showPlace(Place::Course);
+        QStringList solved;
+        for (const Card* card : window_->findChildren<Card*>())
+            if (card->accessibleDescription().startsWith("Solved")) solved << card->accessibleName();
+        QCOMPARE(solved, QStringList{"Exercise 1: Broadcast"});
+    }
+
+    void anEdit_isSavedAndRun_andReplacesNoNewerVersion() {
+        const QString file = writeScript("dist.barrier()\n");
+        window_->openFile(file);
+        QVERIFY(showsResult());
+        editor().setFocus();
+        editor().moveCursor(QTextCursor::End);
+        QTest::keyClicks(&editor(), "if True:");
+        QTest::keyClick(&editor(), Qt::Key_Return);
+        QTest::keyClicks(&editor(), "dist.recv(x)");
+        window_->startRun();
+        QTRY_VERIFY_WITH_TIMEOUT(picture().isVisible() && picture().bannerText().startsWith("Deadlock"),
+                                 60'000);
+        QVERIFY(contentOf(file).endsWith("if True:\n    dist.recv(x)"));
+
+        QTest::keyClicks(&editor(), " # mine");
+        writeScript("# theirs");
+        QTest::keyClick(&editor(), Qt::Key_S, Qt::ControlModifier);
+        QVERIFY(contentOf(file).endsWith("# theirs"));
+        QVERIFY(contentOf(scripts_.filePath("script_2.py")).endsWith("# mine"));
+        QTest::keyClicks(&editor(), ", unsaved");
+        window_->document().setWorkers(3);
+        QVERIFY(contentOf(scripts_.filePath("script_2_2.py")).endsWith("# mine, unsaved"));
+    }
+
+    void aShippedScript_isSavedAsACopy() {
+        const QString shipped = RONDO_ROOT "/resources/scripts/neighbours.py", before = contentOf(shipped);
+        const QByteArray home = qgetenv("HOME");
+        qputenv("HOME", scripts_.path().toUtf8());
+        const QString copy = ScriptOnDisk(shipped).save(before + "# changed").path;
+        qputenv("HOME", home);
+        QCOMPARE(contentOf(shipped), before);
+        QVERIFY(copy.endsWith("/Rondo/neighbours_2.py") && contentOf(copy).endsWith("# changed"));
+        QFile::remove(copy);
     }
 
     void trace_namesItsStraggler_andShowsAnEstimateBesideIt() {
@@ -124,7 +193,7 @@ class TestOwnCode final : public QObject {
         QVERIFY(
             window_->panels().get<BreakdownView>().findChild<QTableWidget*>()->item(0, 0)->text().startsWith(
                 "aten::"));
-        QVERIFY(clickOn(*window_, "Run a remedy"));
+        QVERIFY(clickOn(*window_, "No straggler: 42% less time (estimate)"));
         QVERIFY(comesToShow(*window_, "By this estimate: B is"));
     }
 

@@ -50,6 +50,7 @@ QWidget* HomePlaces::makeHome() {
 QWidget* HomePlaces::makeCourse() {
     course_ =
         new CoursePage(resources_, [this](const LessonEntry& lesson) { return lessons_.progressOf(lesson); });
+    course_->setSolvedSource([this] { return session_.texts(kSolvedExercisesKey); });
     connect(course_, &CoursePage::lessonChosen, this, &HomePlaces::lessonChosen);
     connect(course_, &CoursePage::exerciseChosen, this, &HomePlaces::exerciseChosen);
     return course_;

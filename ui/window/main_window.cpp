@@ -278,6 +278,7 @@ void MainWindow::closeEvent(QCloseEvent* event) {
     // Nothing is asked: unsaved settings are kept in the session and come back next time.
     session_.keep("geometry", saveGeometry());
     files_->keep();
+    outside_->keepEdits();
     pages_->saveSession();
     QMainWindow::closeEvent(event);
 }

@@ -9,6 +9,7 @@
 #include "ui/pages/course/lesson_guide.h"
 #include "ui/pages/course/lesson_screen.h"
 #include "ui/pages/home/card_contents.h"
+#include "ui/pages/home/course_page.h"
 #include "ui/pages/lab/brancher.h"
 #include "ui/pages/lab/comparison.h"
 #include "ui/pages/lab/comparison_files.h"
@@ -165,6 +166,10 @@ void MainWindow::connectOutside() {
         if (place() != Place::Lab) return;
         panels_->show({hasTraceback ? "output" : "timeline"});
         topBar().runButton()->setFocus();
+    });
+    connect(outside_, &OutsideLab::solved, this, [this](const QString& exercise) {
+        if (const QStringList solved = session_.texts(kSolvedExercisesKey); !solved.contains(exercise))
+            session_.keep(kSolvedExercisesKey, solved + QStringList{exercise});
     });
     // Whatever concerns the form's settings brings it back.
     connect(&document_, &SettingsDocument::changed, outside_, &OutsideLab::leave);

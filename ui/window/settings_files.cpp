@@ -286,8 +286,8 @@ void SettingsFiles::openByDialog() {
     const QString file = QFileDialog::getOpenFileName(
         &window_, tr("Open settings, a recording, a comparison, a dataset, a script or a trace"),
         session_.folder(),
-        tr("Supported files (%1 %2 *.py *.gz);;Settings, recordings, comparisons (%1);;Datasets "
-           "(%2);;Scripts and profiler traces (*.py *.json *.gz);;All files (*)")
+        tr("Supported files (%1 %2 *.py *.ipynb *.gz);;Settings, recordings, comparisons (%1);;Datasets "
+           "(%2);;Scripts and profiler traces (*.py *.ipynb *.json *.gz);;All files (*)")
             .arg(own, datasets),
         nullptr, QFileDialog::HideNameFilterDetails);
     if (!file.isEmpty()) open(file);

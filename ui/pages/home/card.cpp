@@ -29,8 +29,11 @@ void Card::setContent(Content content) {
     setText(content_.title);
     setShortcut({});  // an ampersand in the title is not a mnemonic
     const auto& lesson = content_.lesson;
-    setAccessibleName(lesson ? tr("Lesson %1: %2").arg(lesson->number).arg(content_.title) : content_.title);
-    setAccessibleDescription(lesson ? tr("%1. %2").arg(lesson->note, content_.subtitle) : content_.subtitle);
+    const QString numbered = lesson && lesson->isExercise ? tr("Exercise %1: %2") : tr("Lesson %1: %2");
+    setAccessibleName(lesson ? numbered.arg(lesson->number).arg(content_.title) : content_.title);
+    setAccessibleDescription(lesson && !lesson->note.isEmpty()
+                                 ? tr("%1. %2").arg(lesson->note, content_.subtitle)
+                                 : content_.subtitle);
     update();
 }
 

@@ -14,13 +14,14 @@ namespace rondo::ui {
 class Card final : public Themed<QAbstractButton> {
     Q_OBJECT
   public:
-    /// The row above a lesson's title.
+    /// The row above the title of a lesson or exercise.
     struct LessonRow {
         int number = 0;
         bool finished = false;
         double progress = 0;  ///< the fraction of its pages that the user has passed
         QString note = {};    ///< its duration or progress
         QString action = {};  ///< "Start" or "Continue", for the lesson to take next
+        bool isExercise = false;
     };
     struct Content {
         QString title, subtitle;

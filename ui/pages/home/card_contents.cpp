@@ -83,7 +83,7 @@ std::vector<Preset> ownCodeExamples(const QString& resources) {
     const QString scriptHint =
         tr("Runs a copy of this script in your documents, which you can edit. It needs PyTorch.");
     std::vector<Preset> all{
-        {.file = "/scripts/ring_all_reduce.py",
+        {.file = "/scripts/neighbours.py",
          .title = tr("Send and receive"),
          .hint = scriptHint,
          .subtitle = tr("A hand-written PyTorch script"),

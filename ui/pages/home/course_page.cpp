@@ -48,12 +48,17 @@ CoursePage::CoursePage(const QString& resources, ProgressOf progressOf, QWidget*
 }
 
 void CoursePage::addExercises(QVBoxLayout& column) {
-    const std::vector<Exercise> exercises = builtInExercises();
-    auto* grid = new CardGrid(tr("Programming exercises"), 5, widget());
-    for (const Exercise& exercise : exercises)
-        grid->add({QString::fromStdString(exercise.title), QString::fromStdString(exercise.summary)});
-    connect(grid, &CardGrid::chosen, this, [this, exercises](std::size_t index) {
-        Q_EMIT exerciseChosen(QString::fromStdString(exercises[index].name));
+    exercises_ = new CardGrid(tr("Programming exercises"), 5, widget());
+    for (const Exercise& exercise : builtInExercises()) {
+        exerciseNames_ << QString::fromStdString(exercise.name);
+        exercises_->add(
+            {QString::fromStdString(exercise.title),
+             QString::fromStdString(exercise.summary),
+             {},
+             Card::LessonRow{.number = static_cast<int>(exerciseNames_.size()), .isExercise = true}});
+    }
+    connect(exercises_, &CardGrid::chosen, this, [this](std::size_t index) {
+        Q_EMIT exerciseChosen(exerciseNames_[static_cast<qsizetype>(index)]);
     });
     QLabel* lead = styledLabel(
         tr("Write each algorithm with torch.distributed. Rondo checks its values, bytes, rounds and time."),
@@ -62,7 +67,7 @@ void CoursePage::addExercises(QVBoxLayout& column) {
     column.addSpacing(2 * kCardRadius);
     column.addWidget(styledLabel(tr("Programming exercises"), TextStyle::Heading, widget()));
     column.addWidget(lead);
-    column.addWidget(grid);
+    column.addWidget(exercises_);
 }
 
 void CoursePage::themeChanged() {
@@ -75,6 +80,17 @@ void CoursePage::showEvent(QShowEvent* event) {
     course_.refresh();
     for (std::size_t i = 0; i < course_.lessons().size(); ++i)
         lessons_->card(i).setContent(fullLessonContent(course_, i, resources_));
+    const QStringList solved = solved_ ? solved_() : QStringList();
+    for (int i = 0; i < exerciseNames_.size(); ++i) {
+        Card& card = exercises_->card(static_cast<std::size_t>(i));
+        Card::Content content = card.content();
+        const bool isSolved = solved.contains(exerciseNames_[i]);
+        content.lesson = {.number = i + 1,
+                          .finished = isSolved,
+                          .note = isSolved ? tr("Solved") : QString(),
+                          .isExercise = true};
+        card.setContent(content);
+    }
     completed_->setText(
         tr("%1 of %2 lessons completed").arg(course_.finishedCount()).arg(course_.lessons().size()));
     bar_->setValue(course_.finishedCount());

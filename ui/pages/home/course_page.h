@@ -1,6 +1,7 @@
 #pragma once
 
 #include <QScrollArea>
+#include <functional>
 
 #include "ui/kit/themed.h"
 #include "ui/pages/home/course.h"
@@ -13,6 +14,9 @@ namespace rondo::ui {
 
 class CardGrid;
 
+/// In the session: the names of the exercises that have passed their check.
+inline constexpr const char* kSolvedExercisesKey = "solved_exercises";
+
 /// All lessons in order, each with its number, subtitle, duration and the user's progress.
 class CoursePage final : public Themed<QScrollArea> {
     Q_OBJECT
@@ -20,6 +24,7 @@ class CoursePage final : public Themed<QScrollArea> {
     /// `resources` is the folder that holds pages/course/ and pages/runs/. Progress is read whenever the page
     /// is shown.
     CoursePage(const QString& resources, ProgressOf progressOf, QWidget* parent = nullptr);
+    void setSolvedSource(std::function<QStringList()> solved) { solved_ = std::move(solved); }
 
   Q_SIGNALS:
     void exerciseChosen(const QString& name);
@@ -37,7 +42,9 @@ class CoursePage final : public Themed<QScrollArea> {
     Course course_;
     QLabel* completed_;
     QProgressBar* bar_;
-    CardGrid* lessons_;
+    CardGrid *lessons_, *exercises_ = nullptr;
+    QStringList exerciseNames_;
+    std::function<QStringList()> solved_;
 };
 
 }  // namespace rondo::ui

@@ -256,7 +256,7 @@ void LabPage::showCards() {
     fillCards(curvesInCentre);
     strip_->setVisible(!cover_);
     rows_->setVisible(!cover_);
-    formCard_->setVisible(!cover_ && !enlarged_ && leftCardWidth() > 0);
+    formCard_->setVisible((cover_ ? substitute_.staysBesideCover : !enlarged_) && leftCardWidth() > 0);
     centreCard_->setVisible(allows(curvesInCentre ? Curves : Picture));
     rightColumn_->setVisible(allows(curvesInCentre ? Picture : Curves) &&
                              (enlarged_ || hasRoomForRightColumn()));

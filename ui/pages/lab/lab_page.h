@@ -66,6 +66,7 @@ class LabPage final : public Themed<QWidget> {
         QWidget* widget = nullptr;  ///< which it adopts; null brings back the form
         bool isSource = false;      ///< source code needs more room, and stays on a projector
         bool hasCurves = true;
+        bool staysBesideCover = false;
         bool operator==(const FormSubstitute&) const = default;
     };
     void replaceForm(const FormSubstitute& substitute);

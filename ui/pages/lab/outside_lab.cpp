@@ -2,11 +2,10 @@
 
 #include <QDesktopServices>
 #include <QDir>
-#include <QStandardPaths>
 
-#include "engine/base/text_file.h"
 #include "engine/outside/exercise/exercise.h"
 #include "engine/outside/profiler/trace_files.h"
+#include "engine/outside/script/script_file.h"
 #include "ui/pages/lab/lab_page.h"
 #include "ui/pages/lab/outside_job.h"
 #include "ui/pages/lab/run_pair.h"
@@ -14,6 +13,7 @@
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/outside/outside_card.h"
 #include "ui/views/outside/script_form.h"
+#include "ui/views/outside/statement_view.h"
 #include "ui/views/panels/message_bar.h"
 
 namespace rondo::ui {
@@ -21,18 +21,12 @@ namespace rondo::ui {
 namespace {
 
 bool isPythonFile(const QString& path) {
-    return path.endsWith(u".py", Qt::CaseInsensitive);
-}
-
-QString ownScriptsFolder() {
-    return QStandardPaths::writableLocation(QStandardPaths::DocumentsLocation) + QStringLiteral("/Rondo");
+    return !scriptStem(QFileInfo(path).fileName().toStdString()).empty();
 }
 
 QString exerciseOfScript(const QString& path) {
-    constexpr std::size_t kFirstLineBytes = 4096;
-    if (!QFileInfo(path).isFile()) return {};
-    const auto start = beginningOf(path.toStdString(), kFirstLineBytes);
-    return start ? QString::fromStdString(exerciseNamedIn(textFrom(*start))) : QString();
+    const auto script = readScript(path.toStdString());
+    return script ? QString::fromStdString(exerciseNamedIn(script->code)) : QString();
 }
 
 }  // namespace
@@ -70,10 +64,13 @@ void OutsideLab::makeWidgets() {
     card_->setParent(&parts_.lab);
     card_->hide();
     job_ = new OutsideJob(parts_.program, &parts_.lab);
+    statement_ = new StatementView(&parts_.lab);
+    connect(card_, &OutsideCard::saveWanted, this, &OutsideLab::saveEdits);
     connect(job_, &OutsideJob::recorded, this, &OutsideLab::onRecorded);
     connect(job_, &OutsideJob::failed, this, &OutsideLab::onFailed);
     connect(parts_.transport.actions().stop, &QAction::triggered, job_, &OutsideJob::stop);
     connect(card_, &OutsideCard::editorWanted, this, [this] {
+        if (!saveEdits()) return;
         const bool opened = QDesktopServices::openUrl(QUrl::fromLocalFile(path_));
         parts_.messages.show(opened ? Severity::Information : Severity::Warning,
                              tr("Edit %1 and save it.").arg(path_));
@@ -100,14 +97,64 @@ void OutsideLab::begin(const QString& path, const QStringList& traces) {
     card_->form().load({.origin = RunOrigin::Script});
     card_->form().clearArguments();
     traces_ = traces.isEmpty() && !isPythonFile(path_) ? QStringList{path_} : traces;
-    if (traces_.isEmpty()) {
-        // Many editors replace the file, which only its folder notices.
-        watcher_ = new QFileSystemWatcher({path_, QFileInfo(path_).path()}, this);
-        for (const auto changed : {&QFileSystemWatcher::fileChanged, &QFileSystemWatcher::directoryChanged})
-            connect(watcher_, changed, &settle_, qOverload<>(&QTimer::start));
-    }
+    if (traces_.isEmpty()) watchFile();
     Q_EMIT opening(QFileInfo(path_).fileName());
-    run();
+    if (!showStatementIfUntouched()) run();
+}
+
+void OutsideLab::watchFile() {
+    delete watcher_;
+    // Many editors replace the file, which only its folder notices.
+    watcher_ = new QFileSystemWatcher({path_, QFileInfo(path_).path()}, this);
+    for (const auto changed : {&QFileSystemWatcher::fileChanged, &QFileSystemWatcher::directoryChanged})
+        connect(watcher_, changed, &settle_, qOverload<>(&QTimer::start));
+}
+
+bool OutsideLab::showStatementIfUntouched() {
+    if (!traces_.isEmpty()) return false;
+    const auto script = readScript(path_.toStdString());
+    const std::string name = script ? exerciseNamedIn(script->code) : "";
+    if (name.empty()) return false;
+    const auto exercise = findExercise(name);
+    if (!exercise) return false;
+    if (const auto starter = starterOf(*exercise); !starter || *starter != script->code) return false;
+    fingerprint_ = fingerprintOf(path_);
+    onDisk_ = ScriptOnDisk(path_);
+    showsStatement_ = true;
+    parts_.pair.close();
+    card_->presentCode(QString::fromStdString(script->code));
+    statement_->present(*exercise);
+    parts_.lab.cover(statement_);
+    refresh();
+    return true;
+}
+
+bool OutsideLab::saveEdits() {
+    const auto code = card_->editedCode();
+    if (!code) return true;
+    const ScriptOnDisk::Saved saved = onDisk_.save(*code);
+    if (!saved.message.isEmpty())
+        parts_.messages.show(saved.path.isEmpty() ? Severity::Error : Severity::Warning, saved.message);
+    if (saved.path.isEmpty()) return false;
+    parts_.messages.withdraw(tr("%1 has changed.").arg(QFileInfo(path_).fileName()));
+    path_ = saved.path;
+    fingerprint_ = fingerprintOf(path_);
+    onDisk_ = ScriptOnDisk(path_);
+    card_->setSaved();
+    watchFile();
+    refresh();
+    return true;
+}
+
+void OutsideLab::keepEdits() {
+    const auto code = card_ ? card_->editedCode() : std::nullopt;
+    if (!code) return;
+    card_->setSaved();
+    const QString reason = tr("%1 itself is unchanged.").arg(QFileInfo(path_).fileName());
+    // Queued, because whatever replaces the script clears the messages first.
+    QTimer::singleShot(0, this, [this, saved = onDisk_.saveCopy(*code, reason)] {
+        parts_.messages.show(saved.path.isEmpty() ? Severity::Error : Severity::Warning, saved.message);
+    });
 }
 
 void OutsideLab::openExample(const QString& path) {
@@ -134,6 +181,8 @@ void OutsideLab::start(bool besidePrevious) {
         return parts_.messages.offer(tr("A recording cannot run. Open its script or trace instead."),
                                      tr("Show my settings"), [this] { leave(); });
     if (job_->running()) return;
+    parts_.messages.dismissAll();
+    if (!saveEdits()) return;
     const QString name = QFileInfo(path_).fileName(), stem = QFileInfo(path_).baseName();
     previous_ = besidePrevious ? parts_.controller.recordingFile() : QString();
     estimating_ = false;
@@ -143,13 +192,16 @@ void OutsideLab::start(bool besidePrevious) {
         return parts_.messages.show(Severity::Error, problem);
     }
     fingerprint_ = fingerprintOf(path_);
-    if (const QString exercise = exerciseOfScript(path_); !exercise.isEmpty())
-        return startJob(tr("Checking %1").arg(name), stem, {"exercise", "check", exercise, path_});
+    onDisk_ = ScriptOnDisk(path_);
+    exercise_ = exerciseOfScript(path_);
+    if (!exercise_.isEmpty())
+        return startJob(tr("Checking %1").arg(name), stem, {"exercise", "check", exercise_, path_});
     startJob(tr("Running %1").arg(name), stem, QStringList{"launch", path_} + card_->form().launchOptions());
 }
 
 void OutsideLab::showWhatIf(const WhatIfEstimate& estimate) {
     estimating_ = true;
+    parts_.messages.dismissAll();
     startJob(
         tr("Replaying the trace"), tr("%1 (estimate)").arg(QString::fromStdString(estimate.title)),
         QStringList{"trace"} + traces_ + QStringList{"--what-if", QString::fromStdString(estimate.change)});
@@ -160,7 +212,7 @@ void OutsideLab::startJob(const QString& title, const QString& name, const QStri
     if (file.isEmpty())
         return onFailed(
             tr("The recordings folder %1 cannot be created.").arg(parts_.controller.recordings().path()));
-    parts_.messages.dismissAll();
+    showsStatement_ = false;
     parts_.pair.close();
     parts_.lab.cover(job_);
     job_->start({title, file, arguments, traces_.isEmpty()});
@@ -197,6 +249,8 @@ void OutsideLab::onStore(const RunStore::Changes& changes) {
         parts_.lab.cover(nullptr);
         card_->present(!path_.isEmpty());
         Q_EMIT shown(!path_.isEmpty());
+        const OutsideReport* details = outsideReportOf(store);
+        if (!path_.isEmpty() && details && details->check && details->check->passed) Q_EMIT solved(exercise_);
         const QString previous = std::exchange(previous_, {});
         if (!previous.isEmpty() && store.state() != RunState::Failed)
             parts_.pair.showFiles(previous, recording_);
@@ -217,9 +271,10 @@ void OutsideLab::offerRerun() {
 
 void OutsideLab::forgetFile() {
     if (path_.isEmpty()) return;
+    keepEdits();
     parts_.messages.withdraw(tr("%1 has changed.").arg(QFileInfo(path_).fileName()));
     job_->cancel();
-    if (!job_->isHidden()) parts_.lab.cover(nullptr);
+    if (std::exchange(showsStatement_, false) || !job_->isHidden()) parts_.lab.cover(nullptr);
     delete std::exchange(watcher_, nullptr);
     path_ = recording_ = previous_ = QString();
 }
@@ -237,8 +292,10 @@ void OutsideLab::leave() {
 void OutsideLab::refresh() {
     const RunStore& store = parts_.controller.store();
     const bool outside = isOutside(store.spec());
-    parts_.lab.replaceForm(
-        {outside ? card_ : nullptr, store.spec().origin == RunOrigin::Script, !outside || hasLoss(store)});
+    if (card_) card_->setEditable(!path_.isEmpty() && traces_.isEmpty() && onDisk_.isEditable());
+    parts_.lab.replaceForm({outside || showsStatement_ ? card_ : nullptr,
+                            showsStatement_ || store.spec().origin == RunOrigin::Script,
+                            !outside || hasLoss(store), showsStatement_});
     const QString name =
         path_.isEmpty() ? QString::fromStdString(store.spec().name) : QFileInfo(path_).fileName();
     parts_.transport.setOutside(

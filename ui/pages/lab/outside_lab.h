@@ -5,6 +5,7 @@
 #include <QTimer>
 #include <QUrl>
 
+#include "ui/pages/lab/script_on_disk.h"
 #include "ui/run/sources/run_controller.h"
 
 namespace rondo {
@@ -19,6 +20,7 @@ class MessageBar;
 class OutsideCard;
 class OutsideJob;
 class RunPair;
+class StatementView;
 class Transport;
 
 /// True for a Python script, a profiler trace, or a folder of traces.
@@ -56,16 +58,23 @@ class OutsideLab final : public QObject {
     void showWhatIf(const WhatIfEstimate& estimate);
     /// Brings back the form.
     void leave();
+    /// Saves changes that would otherwise be lost as a new file.
+    void keepEdits();
 
   Q_SIGNALS:
     void opening(const QString& name);
     /// Its whole recording is in the store. `hasFile` is false if only a recording was opened.
     void shown(bool hasFile);
+    /// `exercise` is as the solution's first line names it.
+    void solved(const QString& exercise);
 
   private:
     void makeWidgets();
     void begin(const QString& path, const QStringList& traces);
     void start(bool besidePrevious);
+    bool saveEdits();
+    void watchFile();
+    bool showStatementIfUntouched();
     void startJob(const QString& title, const QString& name, const QStringList& arguments);
     void onRecorded(const QString& file);
     void onFailed(const QString& why);
@@ -77,6 +86,10 @@ class OutsideLab final : public QObject {
     const Parts parts_;
     OutsideCard* card_ = nullptr;  ///< created when it is first needed, like the job
     OutsideJob* job_ = nullptr;
+    StatementView* statement_ = nullptr;
+    bool showsStatement_ = false;
+    ScriptOnDisk onDisk_;
+    QString exercise_;  ///< that the script solves
     QString path_, recording_;
     QStringList traces_;  ///< the files or folders to read; empty for a script
     QString previous_;    ///< the recording to show beside the one that is being made

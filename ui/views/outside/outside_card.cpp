@@ -16,6 +16,7 @@
 #include "ui/views/outside/script_form.h"
 #include "ui/views/outside/source_view.h"
 #include "ui/views/panels/fitting_label.h"
+#include "ui/views/topology/grade_words.h"
 
 namespace rondo::ui {
 
@@ -53,16 +54,17 @@ QString traceSummaryHtml(const Report& report) {
     return html;
 }
 
-QString feedbackOn(const RunStore& store) {
+QString feedbackHtml(const RunStore& store) {
     constexpr std::size_t kMaxCharacters = 400;  // the Output tab has the whole traceback
     const OutsideReport* details = outsideReportOf(store);
     if (!details) return {};
-    if (details->check)
-        return QString::fromStdString(rondo::shortened(details->check->feedback, kMaxCharacters))
-            .simplified();
+    if (const auto& check = details->check) {
+        const QString targets = check->correct ? targetsHtml(*check, store.spec().workers) : QString();
+        return targets +
+               (check->passed ? QString() : escapedHtml(rondo::shortened(check->feedback, kMaxCharacters)));
+    }
     const std::string advice = details->problem ? details->problem->advice : "";
-    return QString::fromStdString(rondo::shortened(store.result()->error, kMaxCharacters) + ' ' + advice)
-        .simplified();
+    return escapedHtml(rondo::shortened(store.result()->error, kMaxCharacters) + ' ' + advice).simplified();
 }
 
 /// By file. Without an instant, these are the places of the script's mistake.
@@ -89,6 +91,7 @@ OutsideCard::OutsideCard(const RunStore& store, const Focus& focus)
       focus_(focus),
       tabs_(new SegmentedControl(tr("Script"), {tr("Source"), tr("Cluster")})),
       edit_(styledButton(tr("Open in editor"), ButtonStyle::Link)),
+      save_(styledButton(tr("Save"), ButtonStyle::Link)),
       pages_(new QStackedWidget),
       files_(new QComboBox),
       source_(new SourceView),
@@ -99,12 +102,12 @@ OutsideCard::OutsideCard(const RunStore& store, const Focus& focus)
     files_->setAccessibleName(tr("Source file"));
     positions_->setProperty("textStyle", "caption");
     summary_->setObjectName(QStringLiteral("traceSummary"));
-    summary_->setTextFormat(Qt::RichText);
     summary_->setAlignment(Qt::AlignTop);
     feedback_->setObjectName(QStringLiteral("scriptFeedback"));
     feedback_->setMargin(kCardGap);
     setSurface(*feedback_, Surface::Well);
     for (QLabel* label : {summary_, feedback_}) {
+        label->setTextFormat(Qt::RichText);
         label->setWordWrap(true);
         label->setTextInteractionFlags(Qt::TextSelectableByMouse);
     }
@@ -120,7 +123,9 @@ OutsideCard::OutsideCard(const RunStore& store, const Focus& focus)
     auto* header = new QHBoxLayout;
     header->addWidget(tabs_);
     header->addStretch(1);
+    header->addWidget(save_);
     header->addWidget(edit_);
+    save_->hide();
     auto* column = new QVBoxLayout(this);
     column->addLayout(header);
     column->addWidget(pages_, 1);
@@ -128,6 +133,9 @@ OutsideCard::OutsideCard(const RunStore& store, const Focus& focus)
 
     connect(tabs_, &SegmentedControl::chosen, pages_, &QStackedWidget::setCurrentIndex);
     connect(edit_, &QPushButton::clicked, this, &OutsideCard::editorWanted);
+    connect(save_, &QPushButton::clicked, this, &OutsideCard::saveWanted);
+    connect(source_, &SourceView::saveWanted, this, &OutsideCard::saveWanted);
+    connect(source_, &SourceView::modificationChanged, this, &OutsideCard::refreshEditing);
     connect(files_, &QComboBox::activated, this, [this](int index) {
         showFile(index);
         showPositions(false);
@@ -140,7 +148,7 @@ void OutsideCard::present(bool hasFile) {
     const OutsideReport* details = outsideReportOf(store_);
     tabs_->setVisible(isScript);
     edit_->setVisible(isScript && hasFile);
-    feedback_->setText(feedbackOn(store_));
+    feedback_->setText(feedbackHtml(store_));
     feedback_->setVisible(!feedback_->text().isEmpty());
     tabs_->setCurrent(kSourcePage);
     pages_->setCurrentIndex(isScript ? kSourcePage : kSummaryPage);
@@ -154,8 +162,53 @@ void OutsideCard::present(bool hasFile) {
     for (const SourceAttached& source : store_.all<SourceAttached>())
         files_->addItem(QString::fromStdString(sourcePlace(source.file, 0)));
     files_->setVisible(files_->count() > 1);
+    showsRun_ = true;
     showFile(0);
     showPositions(true);
+}
+
+void OutsideCard::presentCode(const QString& code) {
+    for (QWidget* unused : std::initializer_list<QWidget*>{tabs_, files_, feedback_}) unused->hide();
+    edit_->show();
+    files_->clear();
+    pages_->setCurrentIndex(kSourcePage);
+    showsRun_ = false;
+    showCode(code);
+    source_->moveCursor(QTextCursor::End);
+    positions_->setWordings({tr("Write your solution here. Run saves and checks it."), {}});
+}
+
+void OutsideCard::setEditable(bool editable) {
+    editable_ = editable;
+    refreshEditing();
+}
+
+std::optional<QString> OutsideCard::editedCode() const {
+    return source_->document()->isModified() ? std::optional(source_->code()) : std::nullopt;
+}
+
+void OutsideCard::setSaved() {
+    source_->document()->setModified(false);
+}
+
+void OutsideCard::refreshEditing() {
+    const bool edited = source_->document()->isModified();
+    source_->setReadOnly(!editable_ || files_->currentIndex() > 0);
+    save_->setVisible(edited);
+    if (edited && std::exchange(showsRun_, false)) {
+        source_->mark({}, false);
+        positions_->setWordings({tr("Run saves your changes and runs them."), {}});
+    }
+    files_->setEnabled(showsRun_);
+}
+
+void OutsideCard::showCode(const QString& code) {
+    const QSignalBlocker unedited(source_);
+    source_->mark({}, false);
+    // Showing the same code again keeps the place and the undo history.
+    if (code != source_->code()) source_->setPlainText(code);
+    setSaved();
+    refreshEditing();
 }
 
 void OutsideCard::showForm() {
@@ -166,21 +219,21 @@ void OutsideCard::showForm() {
 void OutsideCard::showFile(int index) {
     const auto& sources = store_.all<SourceAttached>();
     files_->setCurrentIndex(index);
-    source_->mark({}, false);
-    source_->setPlainText(index < std::ssize(sources)
-                              ? QString::fromStdString(sources[static_cast<std::size_t>(index)].text)
-                              : QString());
+    showCode(index < std::ssize(sources)
+                 ? QString::fromStdString(sources[static_cast<std::size_t>(index)].text)
+                 : QString());
 }
 
 void OutsideCard::showPositions(bool mayChangeFile) {
     const auto& sources = store_.all<SourceAttached>();
-    if (sources.empty() || std::ssize(sources) != files_->count()) return;
+    if (!showsRun_ || sources.empty() || std::ssize(sources) != files_->count()) return;
     const auto instant = focus_.instant() < store_.duration() ? focus_.instant() : std::nullopt;
     auto positions = positionsAt(store_, instant);
     const auto shownFile = [&] { return sources[static_cast<std::size_t>(files_->currentIndex())].file; };
     const auto occupied = std::ranges::find_if(
         sources, [&](const SourceAttached& source) { return positions.contains(source.file); });
-    if (mayChangeFile && !positions.contains(shownFile()) && occupied != sources.end())
+    if (mayChangeFile && !source_->hasFocus() && !positions.contains(shownFile()) &&
+        occupied != sources.end())
         showFile(static_cast<int>(occupied - sources.begin()));
 
     QStringList parts;

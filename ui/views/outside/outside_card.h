@@ -1,6 +1,7 @@
 #pragma once
 
 #include <QWidget>
+#include <optional>
 
 #include "ui/run/store/focus.h"
 #include "ui/run/store/run_store.h"
@@ -25,26 +26,38 @@ class OutsideCard final : public QWidget {
     OutsideCard(const RunStore& store, const Focus& focus);
     /// Shows the store's run. `hasFile` is false for a recording, whose script can be neither edited nor run.
     void present(bool hasFile);
+    /// Shows a script that has not run yet.
+    void presentCode(const QString& code);
+    /// Lets the user change the script's main file.
+    void setEditable(bool editable);
+    /// The main file's code if the user has changed it since it was shown or saved.
+    std::optional<QString> editedCode() const;
+    void setSaved();
     ScriptForm& form() const { return *form_; }
     void showForm();
 
   Q_SIGNALS:
     void editorWanted();
+    void saveWanted();
 
   private:
     void showFile(int index);
+    void showCode(const QString& code);
     void showPositions(bool mayChangeFile);
+    void refreshEditing();
 
     const RunStore& store_;
     const Focus& focus_;
     SegmentedControl* tabs_;
-    QPushButton* edit_;
+    QPushButton *edit_, *save_;
     QStackedWidget* pages_;
     QComboBox* files_;
     SourceView* source_;
     FittingLabel* positions_;
     ScriptForm* form_;
     QLabel *summary_, *feedback_;
+    bool editable_ = false;
+    bool showsRun_ = false;  ///< false once the code differs from what has run
 };
 
 }  // namespace rondo::ui

@@ -1,5 +1,6 @@
 #include "ui/views/outside/source_view.h"
 
+#include <QKeyEvent>
 #include <QPainter>
 #include <QTextBlock>
 
@@ -14,6 +15,32 @@ SourceView::SourceView(QWidget* parent) : Themed(parent), gutter_(new QWidget(th
     setReadOnly(true);
     gutter_->installEventFilter(this);
     connect(this, &QPlainTextEdit::updateRequest, gutter_, qOverload<>(&QWidget::update));
+}
+
+QString SourceView::code() const {
+    return document()->toRawText().replace(QChar::ParagraphSeparator, u'\n');
+}
+
+bool SourceView::event(QEvent* event) {
+    const bool savesCode = event->type() == QEvent::ShortcutOverride && !isReadOnly() &&
+                           static_cast<QKeyEvent*>(event)->matches(QKeySequence::Save);
+    if (savesCode) event->accept();
+    return savesCode || Themed::event(event);
+}
+
+void SourceView::keyPressEvent(QKeyEvent* event) {
+    if (isReadOnly()) return Themed::keyPressEvent(event);
+    const QString indent(4, u' ');
+    if (event->matches(QKeySequence::Save)) return Q_EMIT saveWanted();
+    if (event->key() == Qt::Key_Tab && !textCursor().hasSelection()) return insertPlainText(indent);
+    if (event->key() == Qt::Key_Tab) return;  // it would replace the selection
+    if (event->key() == Qt::Key_Backtab) return void(QWidget::focusNextPrevChild(false));
+    if (event->key() != Qt::Key_Return && event->key() != Qt::Key_Enter) return Themed::keyPressEvent(event);
+    const QString before = textCursor().block().text().left(textCursor().positionInBlock());
+    const qsizetype spaces =
+        std::ranges::find_if_not(before, [](QChar c) { return c.isSpace(); }) - before.begin();
+    insertPlainText(u'\n' + before.left(spaces) + (before.endsWith(u':') ? indent : QString()));
+    ensureCursorVisible();
 }
 
 void SourceView::themeChanged() {
@@ -62,7 +89,8 @@ void SourceView::revealMarks() {
     const auto isShown = [this](const QTextEdit::ExtraSelection& line) {
         return viewport()->rect().contains(cursorRect(line.cursor));
     };
-    if (lines.isEmpty() || std::ranges::any_of(lines, isShown)) return;
+    const bool isBeingEdited = hasFocus() && !isReadOnly();
+    if (isBeingEdited || lines.isEmpty() || std::ranges::any_of(lines, isShown)) return;
     setTextCursor(lines.first().cursor);
     centerCursor();
 }

@@ -10,7 +10,7 @@ class QSyntaxHighlighter;
 
 namespace rondo::ui {
 
-/// Read-only Python source, with line numbers and the ranks that are at each line.
+/// Python source, with line numbers and the ranks that are at each line. It is read-only at first.
 class SourceView final : public Themed<QPlainTextEdit> {
     Q_OBJECT
   public:
@@ -20,9 +20,16 @@ class SourceView final : public Themed<QPlainTextEdit> {
     /// Scrolls only if none of the lines is visible.
     void mark(const RanksByLine& ranks, bool isMistake);
     const RanksByLine& marks() const { return marks_; }
+    /// Unlike toPlainText(), it keeps non-breaking spaces.
+    QString code() const;
+
+  Q_SIGNALS:
+    void saveWanted();
 
   protected:
     void themeChanged() override;
+    bool event(QEvent* event) override;
+    void keyPressEvent(QKeyEvent* event) override;
     void resizeEvent(QResizeEvent* event) override;
     bool eventFilter(QObject* watched, QEvent* event) override;
 

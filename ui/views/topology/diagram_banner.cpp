@@ -4,10 +4,13 @@
 #include <cmath>
 
 #include "engine/algorithms/robustness/robust_aggregation.h"
+#include "engine/outside/exercise/exercise_check.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
+#include "ui/run/store/outside_facts.h"
 #include "ui/tr.h"
 #include "ui/views/topology/federated_round.h"
+#include "ui/views/topology/grade_words.h"
 
 namespace rondo::ui {
 
@@ -77,6 +80,18 @@ QStringList failureWordings(const RunStore& run) {
                                 cause.section(QStringLiteral(": "), 0, 0)})
         wordings << (part.endsWith(QLatin1Char('.')) ? tr("%1 %2") : tr("%1 %2.")).arg(failed, part);
     return wordings << failed;
+}
+
+DiagramBanner gradeBanner(const RunStore& run, const ExerciseCheck& check) {
+    if (check.correct) return {gradeWordings(check), !check.passed};
+    if (run.state() == RunState::Stopped) return {{tr("The check was stopped.")}};
+    if (!isGraded(check))
+        return {{tr("Not graded, because the exercise's check.py has failed."), tr("Not graded.")}, true};
+    QStringList wordings = run.state() == RunState::Failed
+                               ? failureWordings(run)
+                               : QStringList{QString::fromStdString(check.feedback)};
+    for (QString& wording : wordings) wording = tr("Not solved. %1").arg(wording);
+    return {wordings << tr("Not solved."), true};
 }
 
 QStringList bottleneckWordings(const DiagramScene& scene, std::optional<int> step) {
@@ -213,6 +228,8 @@ DiagramBanner DiagramBanner::of(const DiagramScene& scene, const Diagram& diagra
                                 bool predicting) {
     // The picture marks a killed worker, and a message explains it.
     if (!fatallyKilledWorkers(scene.run()).empty()) return {{tr("The run ended early.")}};
+    const OutsideReport* outside = outsideReportOf(scene.run());
+    if (outside && outside->check) return gradeBanner(scene.run(), *outside->check);
     if (scene.run().state() == RunState::Failed) return {failureWordings(scene.run()), true};
     if (DiagramBanner finding = findingBanner(scene, diagram); !finding.wordings.isEmpty()) return finding;
     if (scene.bottleneck.text.empty()) return {undiagnosedWordings(scene, predicting)};
