@@ -37,9 +37,11 @@ class TestExampleControls final : public QObject {
     void shorten() const {
         RunSpec spec = window_->document().validSpec();
         const bool changesLater = !spec.faults.empty() || (stagesOf(spec) && stagesOf(spec)->freezeAfter > 0);
-        if (test::exhaustive() || changesLater || serves(spec) || spec.weights.modelled) return;
-        spec.stop = clientsOf(spec) ? StopSpec{.rounds = 2}
-                                    : StopSpec{.steps = traitsOf(spec).stepsPerRound > 1 ? 100 : 12};
+        if (test::exhaustive() || changesLater || serves(spec) || largeRunOf(spec)) return;
+        if (clientsOf(spec) && spec.stop.epochs) return;
+        spec.stop = clientsOf(spec)         ? StopSpec{.rounds = 2, .accuracy = spec.stop.accuracy}
+                    : spec.weights.modelled ? StopSpec{.steps = 1}
+                                            : StopSpec{.steps = traitsOf(spec).stepsPerRound > 1 ? 100 : 12};
         window_->document().changeTo(spec, "stop");
     }
 
@@ -94,7 +96,9 @@ class TestExampleControls final : public QObject {
         const QStringList before = shownResults();
         QStringList problems;
         for (const ExampleControl& control : example.controls) {
-            const QString own = fieldText(valueAt(document.json(), control.path));
+            const boost::json::value stated = valueAt(document.json(), control.path);
+            const QString own =
+                stated.is_null() && control.path == "defence.kind" ? "none" : fieldText(stated);
             QVERIFY2(control.values.empty() || std::ranges::count(control.values, own, fieldText) == 1,
                      control.path.c_str());
             for (const boost::json::value& value : control.values) {

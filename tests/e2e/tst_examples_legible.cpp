@@ -15,6 +15,7 @@
 #include "tests/support/window/window_folder.h"
 #include "ui/pages/lab/lower_tabs.h"
 #include "ui/pages/lab/panel_tabs.h"
+#include "ui/pages/lab/run_starter.h"
 #include "ui/run/settings/presets.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/metrics_card.h"
@@ -183,7 +184,7 @@ class TestExamplesLegible final : public QObject {
             RunController& controller = window_->controller();
             controller.setSpeed(0);
             for (int step = 0; step < 3 && !window_->store().over(); ++step) {
-                controller.step(window_->document().validSpec());
+                window_->findChild<RunStarter*>()->step();
                 QVERIFY(QTest::qWaitFor(
                     [&] { return controller.state() == State::Paused || !controller.busy(); }, 60'000));
             }

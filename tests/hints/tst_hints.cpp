@@ -346,6 +346,7 @@ class TestHints : public QObject {
         const Report bySpeed = reportOf(brief(preset_->spec()));
         QCOMPARE(bySpeed.batchSizes, (std::vector<std::int64_t>{32, 32, 64, 128}));
         QCOMPARE(bySpeed.bottleneck.kind, BottleneckKind::None);
+        preset_->window().setup().showQuestion(false);
         const auto buttons = preset_->window().findChildren<QPushButton*>();
         const auto button = std::ranges::find(buttons, QStringLiteral("Split equally"), &QPushButton::text);
         QVERIFY(button != buttons.end() && (*button)->isVisibleTo(&preset_->window()));

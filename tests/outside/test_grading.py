@@ -94,6 +94,12 @@ class Grading(CommandLineTest):
             """))
         self.assertTrue(self.json("exercise", "check", "shift", self.write("right.py", solution()))["passed"])
 
+    def test_stored_exercises_and_recordings_still_open(self):
+        stored = ROOT / "tests/outside/released"
+        self.assertTrue(self.json("exercise", "check", stored / "broadcast", stored / "../solutions/broadcast/right.py")["passed"])
+        self.assertEqual(self.json("replay", stored / "script.rondo")["traffic"]["payload_bytes"], 2 * 2**20)
+        self.assertEqual(self.json("replay", stored / "trace.rondo")["ranks"], [1])
+
     def test_shortcuts_are_incorrect(self):
         through_files = ("torch.save(x, f'{d.get_rank()}.pt'); d.barrier(); "
                          "x.copy_(sum(torch.load(f'{rank}.pt') for rank in range(d.get_world_size())))")

@@ -126,8 +126,7 @@ class ScriptSession {
         imported_ = steadyNow();
         boost::json::object notebooks;
         if (main_.isNotebook) notebooks[mainFile_] = main_.code;
-        python_->send({{"notebooks", notebooks}});
-        std::vector<RankRequest> requests = runAlone({{"rank", 0}});
+        std::vector<RankRequest> requests = runAlone({{"rank", 0}, {"notebooks", notebooks}});
         if (requests.back().action != Action::Spawn) return world_->run(*python_, std::move(requests));
         while (requests.back().action == Action::Spawn || requests.back().action == Action::Clock) {
             const bool spawns = requests.back().action == Action::Spawn;

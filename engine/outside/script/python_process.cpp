@@ -150,17 +150,13 @@ std::vector<RankRequest> PythonProcess::receive() {
     throw std::runtime_error("the script's Python process ended unexpectedly");
 }
 
-void PythonProcess::send(const boost::json::object& message) {
-    const std::string line = boost::json::serialize(message) + '\n';
+std::vector<RankRequest> PythonProcess::exchange(const boost::json::object& answer) {
+    const std::string line = boost::json::serialize(answer) + '\n';
     for (std::string_view rest = line; !rest.empty();) {
         const ssize_t sent = ::send(ends_[kRequests].number, rest.data(), rest.size(), MSG_NOSIGNAL);
         if (sent < 0 && errno != EINTR) break;  // receive() reports it
         rest.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(0, sent)));
     }
-}
-
-std::vector<RankRequest> PythonProcess::exchange(const boost::json::object& answer) {
-    send(answer);
     return receive();
 }
 

@@ -35,7 +35,6 @@ class PythonProcess {
     /// Waits for the next batch of requests, and passes on everything that was printed before it. Throws
     /// ScriptInterrupted, or std::runtime_error if Python has ended.
     std::vector<RankRequest> receive();
-    void send(const boost::json::object& message);
     std::vector<RankRequest> exchange(const boost::json::object& answer);
     /// After an interruption, asks the running rank for its source line. Empty if it does not answer soon.
     std::optional<RankRequest> position();

@@ -91,11 +91,11 @@ SettingEditor* QuestionPage::makeEditor(const FormRow& row, ExampleControl contr
     return made;
 }
 
-/// Another kind drops the settings of its group, so the way back to the example's kind restores them.
+/// Another kind or partition replaces settings of its group, so the way back to the example's restores them.
 void QuestionPage::apply(const std::string& path, const boost::json::value& value, bool typing) {
     const std::string group(parentPath(path));
-    if (path.ends_with(".kind") && valueAt(original_, path) == value &&
-        valueAt(document().json(), path) != value)
+    const bool replacesOthers = path.ends_with(".kind") || path == "algorithm.partition";
+    if (replacesOthers && valueAt(original_, path) == value && valueAt(document().json(), path) != value)
         document().change(group, valueAt(original_, group), false);
     else
         document().change(path, value, typing);

@@ -110,6 +110,7 @@ void convertRunLength(const RunSpec& before, RunSpec& next) {
         next.stop.rounds.reset();
     }
     if (serves(next) || local == traitsOf(before.algorithm).trainsLocally()) return;
+    if (clientsOf(before) && clientsOf(next) && next.stop.accuracy) return;  // the rounds are only a limit
     if (local && next.stop.steps) {
         next.stop.steps.reset();
         next.stop.rounds = kNewRounds;

@@ -57,7 +57,7 @@ def _script_body(arguments: list[str], source: bytes | str, spawner: Spawner) ->
 def launch(descriptor: int, world_size: int, memory_bytes: int, arguments: list[str]) -> None:
     try:
         engine = Engine(descriptor)
-        for file, code in engine.receive()["notebooks"].items():
+        for file, code in engine.peek()["notebooks"].items():
             sources.add_notebook(file, code)
         source = sources.read(arguments[0])
         text = source if isinstance(source, str) else source.decode(errors="replace")

@@ -35,9 +35,15 @@ class Engine:
         self.socket = socket.socket(fileno=descriptor)
         self.socket.set_inheritable(False)
         self._lines = self.socket.makefile("rb")
+        self._next_line = b""
+
+    def peek(self) -> Any:
+        self._next_line = self._next_line or self._lines.readline() or end_all_processes()
+        return json.loads(self._next_line)
 
     def receive(self) -> Any:
-        return json.loads(self._lines.readline() or end_all_processes())
+        answer, self._next_line = self.peek(), b""
+        return answer
 
 
 def end_all_processes() -> NoReturn:

@@ -229,6 +229,19 @@ class TestPlannerPage final : public QObject {
         QVERIFY(copiedCommand().endsWith("--tokens 1500000000000 --price 2"));
     }
 
+    void aField_keepsWhatIsTyped_whileResultsArrive() {
+        type("tokens", "1T");
+        auto* field = editor("tokens").findChild<QLineEdit*>();
+        field->selectAll();
+        for (const char key : std::string_view("2000B")) {
+            QTest::keyClick(field, key);
+            awaitSearch();
+        }
+        QCOMPARE(field->text(), "2000B");
+        type("price", "$2.50");
+        QVERIFY(copiedCommand().endsWith("--tokens 2000000000000 --price 2.5"));
+    }
+
     void openInLab_waitsForTheSearchOfTheLatestEdit() {
         PlannerDocument& planner = document();
         for (const int gpus : {64, 128}) planner.change(planField("devices"), gpus);

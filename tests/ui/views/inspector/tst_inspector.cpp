@@ -123,6 +123,8 @@ class TestInspector final : public QObject {
         QVERIFY(lab_->popover.button(Action::Kill).toolTip().contains("evaluates the model"));
         lab_->click(5);
         lab_->press(Action::Kill);
+        QVERIFY(lab_->popover.isHidden());
+        lab_->click(5);
         QVERIFY(!lab_->popover.button(Action::Kill).isEnabled() && lab_->popover.note().contains("step 20"));
         lab_->click(LinkId{1, 6});
         lab_->press(Action::Cut);
