@@ -186,7 +186,7 @@ class TrainingDiagnosis {
         const bool bandwidth = delay.kind == BottleneckKind::Link && !delay.rank && prediction_.delay &&
                                prediction_.delay->cause == delay.cause;
         const char* lead = bandwidth ? "Limited bandwidth costs " : "This costs ";
-        const std::string cost =
+        std::string cost =
             (delay.kind == BottleneckKind::Bubble ? "It takes " : lead) + percentOfTime(fraction);
         // The cost of a straggler or of shared cores is itself time spent in computation.
         if (!shares_.compute || delay.kind == BottleneckKind::Cpu || delay.kind == BottleneckKind::Worker)

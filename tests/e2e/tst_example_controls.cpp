@@ -37,7 +37,7 @@ class TestExampleControls final : public QObject {
     void shorten() const {
         RunSpec spec = window_->document().validSpec();
         const bool changesLater = !spec.faults.empty() || (stagesOf(spec) && stagesOf(spec)->freezeAfter > 0);
-        if (test::exhaustive() || changesLater || serves(spec) || largeRunOf(spec)) return;
+        if (test::exhaustive() || changesLater || serves(spec) || traitsOf(spec).represented) return;
         if (clientsOf(spec) && spec.stop.epochs) return;
         spec.stop = clientsOf(spec)         ? StopSpec{.rounds = 2, .accuracy = spec.stop.accuracy}
                     : spec.weights.modelled ? StopSpec{.steps = 1}

@@ -1,10 +1,15 @@
 #pragma once
 
+#include <QCheckBox>
+#include <QComboBox>
+#include <QSlider>
 #include <algorithm>
 
-#include "tests/support/window/form_input.h"
 #include "ui/kit/segmented_control.h"
+#include "ui/kit/value_slider.h"
+#include "ui/run/settings/field_text.h"
 #include "ui/run/settings/question_page.h"
+#include "ui/run/settings/setup_form.h"
 
 namespace rondo::test {
 

@@ -113,7 +113,7 @@ QString settingPhrase(const RunSpec& spec, const FormRow& row, const boost::json
     QString shown = asCommonNoun(valueLabel(row, value));
     for (const auto& [path, option, phrase] : kSettingPhrases)
         if (path == row.path && (option.empty() || option == text)) return tr(phrase).replace("%1", shown);
-    const QString label = asCommonNoun(QString::fromStdString(row.label));
+    QString label = asCommonNoun(QString::fromStdString(row.label));
     if (value == "none" || value == false || value.is_null()) return tr("no %1").arg(label);
     if (value.is_bool()) return label;
     if (!row.choices.empty()) return shown;

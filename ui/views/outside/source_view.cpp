@@ -25,6 +25,9 @@ bool SourceView::event(QEvent* event) {
     const bool savesCode = event->type() == QEvent::ShortcutOverride && !isReadOnly() &&
                            static_cast<QKeyEvent*>(event)->matches(QKeySequence::Save);
     if (savesCode) event->accept();
+    // Tab indents, so Shift+Tab is the keyboard's way out.
+    if (event->type() == QEvent::KeyPress)
+        setTabChangesFocus(static_cast<QKeyEvent*>(event)->key() == Qt::Key_Backtab);
     return savesCode || Themed::event(event);
 }
 
@@ -34,7 +37,6 @@ void SourceView::keyPressEvent(QKeyEvent* event) {
     if (event->matches(QKeySequence::Save)) return Q_EMIT saveWanted();
     if (event->key() == Qt::Key_Tab && !textCursor().hasSelection()) return insertPlainText(indent);
     if (event->key() == Qt::Key_Tab) return;  // it would replace the selection
-    if (event->key() == Qt::Key_Backtab) return void(QWidget::focusNextPrevChild(false));
     if (event->key() != Qt::Key_Return && event->key() != Qt::Key_Enter) return Themed::keyPressEvent(event);
     const QString before = textCursor().block().text().left(textCursor().positionInBlock());
     const qsizetype spaces =

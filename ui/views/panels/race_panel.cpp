@@ -247,7 +247,8 @@ void RacePanel::follow() {
 void RacePanel::showRacers(std::vector<Racer> racers) {
     QStringList notes;
     for (const Racer& racer : racers) notes << theoryWords(racer);
-    const QString scope = setup_->settings().run ? tr(" These times leave out the optimiser step.") : QString();
+    const QString scope =
+        setup_->settings().run ? tr(" These times leave out the optimiser step.") : QString();
     verdict_->setText((finishWords(racers) + scope + QLatin1Char(' ') + weightsWords(racers)).trimmed());
     view_->setRacers(std::move(racers));
     view_->setNotes(notes);
