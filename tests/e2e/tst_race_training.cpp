@@ -65,7 +65,7 @@ class tst_race_training : public QObject {
             QCOMPARE(*run.activations, std::ranges::max(computed[i].schedule.peakActivations()));
         }
         window_->findChild<RunPair*>()->showKept(kept()[0].id, kept()[3].id);
-        QVERIFY(test::comesToShow(*window_, "Weights moved by"));
+        QVERIFY(test::comesToShow(*window_, "Distance from the initial weights"));
     }
 
     void twoSchedules_standSideBySide_evenIfEquallyFast() {
