@@ -126,13 +126,17 @@ void measureExamples() {
     const auto waitFor = [](const std::function<bool()>& condition) {
         while (!condition()) QCoreApplication::processEvents(QEventLoop::WaitForMoreEvents);
     };
+    const auto finishRun = [&] {
+        window->controller().setSpeed(0);  // an example may play in slow motion
+        waitFor([&] { return !window->controller().busy(); });
+    };
     const RunStore& store = window->store();
     std::vector<double> times;
     for (const Preset& example : findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"))) {
         if (example.featured == 0) continue;
         window->openFirst(example.file);
         window->startRun();
-        waitFor([&] { return !window->controller().busy(); });
+        finishRun();
         const ExampleControl& control = example.controls.front();
         for (const boost::json::value& value : control.values) {
             if (fieldText(value) == fieldText(valueAt(window->document().json(), control.path))) continue;
@@ -142,7 +146,7 @@ void measureExamples() {
             }));
             if (!window->controller().busy() && store.spec() != window->document().validSpec())
                 times.pop_back();
-            waitFor([&] { return !window->controller().busy(); });
+            finishRun();
         }
     }
     std::puts("examples");
@@ -171,12 +175,11 @@ void runForAWhile(MainWindow& window) {
 int main(int argc, char** argv) {
     TimedApplication application(argc, argv);
     QApplication::setStyle(QStringLiteral("Fusion"));
-    measurePlanner();
-    if (QApplication::arguments().contains(QStringLiteral("planner"))) return 0;
-    measureExamples();
-    if (QApplication::arguments().contains(QStringLiteral("examples"))) return 0;
-    measureLessons();
-    if (QApplication::arguments().contains(QStringLiteral("lessons"))) return 0;
+    const auto isWanted = [&](const char* part) { return argc < 2 || std::string_view(argv[1]) == part; };
+    if (isWanted("planner")) measurePlanner();
+    if (isWanted("examples")) measureExamples();
+    if (isWanted("lessons")) measureLessons();
+    if (!isWanted("runs")) return 0;
     const std::pair<const char*, const char*> runs[]{
         {"ring of 8", R"({"workers": 8})"},
         {"ring", R"({"algorithm": {"kind": "all_reduce", "overlap": false}})"},
