@@ -175,11 +175,12 @@ void Scheduler::fetchAhead() const {
     asm volatile("");  // otherwise GCC takes the function for empty and removes calls to it
 }
 
-void Scheduler::run() {
+void Scheduler::run(const std::function<void()>& onStall) {
     try {
         while (alive_ > 0 && !cancelled_) {
             if (events_.empty()) {
-                idle();
+                if (onStall) onStall();
+                if (events_.empty()) idle();
                 continue;
             }
             const Event event = events_.pop();

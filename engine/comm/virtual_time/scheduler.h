@@ -46,8 +46,9 @@ class Scheduler {
     /// A new fiber, ready at the present time. `name` is used in deadlock messages.
     FiberId spawn(std::function<void()> body, std::string name);
     /// Runs until every fiber has returned. After an exception in one fiber it cancels the others and
-    /// rethrows it. If no fiber can continue, throws a Deadlock error that says what each waits for.
-    void run();
+    /// rethrows it. If no fiber can continue, and `onStall` wakes none, throws a Deadlock error that says
+    /// what each waits for.
+    void run(const std::function<void()>& onStall = {});
 
     // To be called from inside a fiber.
     FiberId current() const { return current_; }

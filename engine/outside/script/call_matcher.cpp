@@ -25,20 +25,25 @@ MatchedCalls CallMatcher::post(const std::shared_ptr<PostedCall>& call) {
     requireProtocol(named != groups_.end(), "a call has an unknown group");
     Group& group = named->second;
     if (request.peer.value != kNone || request.kind == CallKind::Send) group.indexOf(request.peer);
-    const std::size_t splits = request.kind == CallKind::AllToAll ? group.members.size() : 0;
-    requireProtocol(request.sends.size() == splits && request.receives.size() == splits,
-                    "wrong number of splits");
+    const bool hasSplits = request.kind == CallKind::AllToAll || !request.sends.empty();
+    const std::size_t splits = hasSplits ? group.members.size() : 0;
+    requireProtocol(
+        request.sends.size() == splits && (request.receives.empty() || request.receives.size() == splits),
+        "wrong number of splits");
     return call->isMessage() ? postMessage(group, call) : postCollective(group, call);
 }
 
 MatchedCalls CallMatcher::postMessage(Group& group, const std::shared_ptr<PostedCall>& call) {
     const bool sends = call->request.kind == CallKind::Send;
-    const std::pair key(sends ? call->request.peer : call->rank, call->request.tag);
+    const std::pair key(sends ? call->request.peer : call->rank,
+                        call->request.api == CallApi::Mpi ? 0 : call->request.tag);
     Mailbox& mailbox = group.mailboxes[key];
     Queue& others = sends ? mailbox.receives : mailbox.sends;
     const auto other = std::ranges::find_if(others, [&](const auto& candidate) {
-        const Rank wanted = (sends ? candidate : call)->request.peer;
-        return wanted.value == kNone || wanted == (sends ? call : candidate)->rank;
+        const RankRequest& wanted = (sends ? candidate : call)->request;
+        const PostedCall& offered = *(sends ? call : candidate);
+        return (wanted.peer.value == kNone || wanted.peer == offered.rank) &&
+               wanted.acceptsTag(offered.request.tag);
     });
     if (other == others.end()) {
         (sends ? mailbox.sends : mailbox.receives).push_back(call);

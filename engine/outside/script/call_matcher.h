@@ -39,7 +39,8 @@ class CallMatcher {
 
   private:
     using Queue = std::deque<std::shared_ptr<PostedCall>>;
-    /// The unmatched messages of one receiver and tag, in the order in which they were posted.
+    /// The unmatched messages of one receiver and tag, in the order in which they were posted. MPI's tags
+    /// share one mailbox, because a receive may accept any of them.
     struct Mailbox {
         Queue sends, receives;
     };

@@ -223,7 +223,7 @@ class ScriptSession {
         if (status == RunState::Finished && report.traffic.messages == 0)
             report.notices.emplace_back(
                 "The ranks sent nothing to each other. Check that there are several workers, and that the "
-                "script calls init_process_group() and takes its distributed path.");
+                "script takes its distributed path. In PyTorch, that begins with init_process_group().");
         return {std::move(world_->record()), std::move(report), world_->targets(), world_->exits()};
     }
 

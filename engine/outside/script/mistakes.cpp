@@ -4,11 +4,66 @@
 
 #include "engine/base/quantity.h"
 #include "engine/base/rank_list.h"
+#include "engine/base/typed_input.h"
 #include "engine/events/labels.h"
 
 namespace rondo {
 
 namespace {
+
+constexpr std::string_view kDeadlockLead = "Deadlock: ";
+
+/// The advice for each kind of mistake, in the terms of one interface.
+struct ApiAdvice {
+    const char *reductionPrefix, *otherGroup, *allSend, *allReceive, *missingCollective, *otherCollective,
+        *dtype, *size, *root, *splits, *neverWaited;
+};
+constexpr ApiAdvice kTorchAdvice{
+    .reductionPrefix = " with ReduceOp.",
+    .otherGroup = "A send and its receive must use the same process group.",
+    .allSend =
+        "A send completes only when its receive has been posted. Use isend() and wait after receiving, or "
+        "let odd ranks receive first.",
+    .allReceive = "No rank reaches its send. Use irecv() and wait after sending, or let one rank send first.",
+    .missingCollective =
+        "All members of a group must call its collectives in the same order, and all ranks must call every "
+        "new_group().",
+    .otherCollective = "All members of a group must call the same collectives in the same order.",
+    .dtype =
+        "The tensors must have the same dtype. A real backend would reinterpret the bytes without a warning.",
+    .size = "The tensors must have the same size. A real backend would hang, crash or return wrong data.",
+    .root = "All ranks must name the same src or dst.",
+    .splits = "Each output split must have the size of the matching input split.",
+    .neverWaited =
+        "Keep the handle that an asynchronous call returns, and call its wait() before you use the tensor or "
+        "exit."};
+constexpr ApiAdvice kMpiAdvice{
+    .reductionPrefix = " with ",
+    .otherGroup = "A send and its receive must use the same communicator.",
+    .allSend =
+        "A blocking send may wait until its receive has been posted. Use Sendrecv(), or Isend() with a "
+        "Wait() after receiving, or let odd ranks receive first.",
+    .allReceive =
+        "No rank reaches its send. Use Sendrecv(), or Irecv() with a Wait() after sending, or let one rank "
+        "send first.",
+    .missingCollective =
+        "All ranks of a communicator must call its collectives, including Split(), in the same order.",
+    .otherCollective = "All ranks of a communicator must call the same collectives in the same order.",
+    .dtype =
+        "The datatypes must match, because MPI does not convert them. Lowercase methods such as send() "
+        "pickle an object, and match only other lowercase methods.",
+    .size =
+        "A receive buffer must be large enough for its message (MPI_ERR_TRUNCATE), and all ranks must give a "
+        "collective the same count.",
+    .root = "All ranks must name the same root.",
+    .splits = "Each receive count must equal the matching send count.",
+    .neverWaited =
+        "Keep the request that a non-blocking call returns, and call its Wait() before you use the buffer or "
+        "exit."};
+
+const ApiAdvice& adviceFor(const RankRequest& call) {
+    return call.api == CallApi::Mpi ? kMpiAdvice : kTorchAdvice;
+}
 
 std::string rankCalled(Rank rank) {
     return "rank " + std::to_string(rank.value);
@@ -70,9 +125,10 @@ std::string nearMissAmong(const std::vector<BlockedRank>& blocked) {
         for (const BlockedRank& receiver : blocked) {
             const RankRequest &send = sender.call.request, &receive = receiver.call.request;
             if (send.kind != CallKind::Send || receive.kind != CallKind::Receive ||
-                send.peer != receiver.call.rank || receive.peer != sender.call.rank)
+                send.peer != receiver.call.rank ||
+                (receive.peer != sender.call.rank && receive.peer.value != kNone))
                 continue;
-            if (send.tag == receive.tag) return "A send and its receive must use the same process group.";
+            if (receive.acceptsTag(send.tag)) return adviceFor(send).otherGroup;
             return "The tags differ: " + rankCalled(sender.call.rank) + " sends with tag " +
                    std::to_string(send.tag) + ", but " + rankCalled(receiver.call.rank) + " expects tag " +
                    std::to_string(receive.tag) + '.';
@@ -86,15 +142,12 @@ std::string deadlockAdvice(const std::vector<BlockedRank>& blocked) {
         return std::ranges::all_of(
             blocked, [kind](const BlockedRank& rank) { return rank.call.request.kind == kind; });
     };
-    if (allAre(CallKind::Send))
-        return "A send completes only when its receive has been posted. Use isend() and wait after "
-               "receiving, or let odd ranks receive first.";
-    if (allAre(CallKind::Receive))
-        return "No rank reaches its send. Use irecv() and wait after sending, or let one rank send first.";
+    const ApiAdvice& advice = adviceFor(blocked.front().call.request);
+    if (allAre(CallKind::Send)) return advice.allSend;
+    if (allAre(CallKind::Receive)) return advice.allReceive;
     if (std::ranges::all_of(blocked, [](const BlockedRank& rank) { return rank.call.isMessage(); }))
         return "Each send needs a receive that names its sender. Check the source and destination ranks.";
-    return "All members of a group must call its collectives in the same order, and all ranks must call "
-           "every new_group().";
+    return advice.missingCollective;
 }
 
 }  // namespace
@@ -105,35 +158,36 @@ std::string atPlaceOf(const RankRequest& request) {
 
 void checkCallsAgree(const PostedCall& first, const PostedCall& second) {
     const RankRequest &a = first.request, &b = second.request;
-    if (!first.isMessage() && a.kind != b.kind)
+    const ApiAdvice& advice = adviceFor(a);
+    const bool isMpi = a.api == CallApi::Mpi;
+    if (!first.isMessage() && (a.kind != b.kind || (isMpi && !sameName(a.name, b.name))))
         throwMismatch(
-            first, second, [](const RankRequest&) { return std::string(); },
-            "All members of a group must call the same collectives in the same order.");
+            first, second, [](const RankRequest&) { return std::string(); }, advice.otherCollective);
     if (a.dtype != b.dtype && !standsFor(a.dtype, b.dtype) && !standsFor(b.dtype, a.dtype))
         throwMismatch(
-            first, second, [](const RankRequest& call) { return " with " + call.dtype; },
-            "The tensors must have the same dtype. A real backend would reinterpret the bytes without a "
-            "warning.");
-    if (a.elements != b.elements)
+            first, second, [](const RankRequest& call) { return " with " + call.dtype; }, advice.dtype);
+    requireProtocol(a.sends.size() == b.sends.size(), "only some calls have splits");
+    if (isMpi && first.isMessage() ? a.elements > b.elements : a.elements != b.elements)
         throwMismatch(
             first, second,
             [](const RankRequest& call) { return " with " + elementsText(call.elements, call.dtype); },
-            "The tensors must have the same size. A real backend would hang, crash or return wrong data.");
+            advice.size);
     if (a.op != b.op)
         throwMismatch(
-            first, second, [](const RankRequest& call) { return " with ReduceOp." + call.op; },
+            first, second, [&](const RankRequest& call) { return advice.reductionPrefix + call.op; },
             "All ranks must use the same reduction.");
     if (!first.isMessage() && a.peer != b.peer)
         throwMismatch(
             first, second, [](const RankRequest& call) { return " with root " + rankCalled(call.peer); },
-            "All ranks must name the same src or dst.");
+            advice.root);
 }
 
 void checkSplitsAgree(const MatchedCalls& collective) {
     for (std::size_t from = 0; from < collective.size(); ++from)
         for (std::size_t to = 0; to < collective[from]->request.sends.size(); ++to) {
             const PostedCall& sender = *collective[from];
-            if (sender.request.sends[to] == collective[to]->request.receives[from]) continue;
+            const auto& room = collective[to]->request.receives;
+            if (room.empty() || sender.request.sends[to] == room[from]) continue;
             const PostedCall receiver =
                 *collective[to];  // a copy, which tells the roles apart if one rank has both
             const auto what = [&](const RankRequest& call) {
@@ -141,8 +195,7 @@ void checkSplitsAgree(const MatchedCalls& collective) {
                                                       " for " + rankCalled(receiver.rank)
                                                 : " with room for " + groupedDigits(call.receives[from]);
             };
-            throwMismatch(sender, receiver, what,
-                          "Each output split must have the size of the matching input split.");
+            throwMismatch(sender, receiver, what, adviceFor(sender.request).splits);
         }
 }
 
@@ -156,10 +209,7 @@ std::string sentenceAbout(Rank rank, const RankRequest& request) {
 }
 
 ScriptMistake reportedMistake(Rank rank, const RankRequest& failure) {
-    const char* advice = failure.problem == MistakeKind::NeverWaited
-                             ? "Keep the handle that an asynchronous call returns, and call its wait() "
-                               "before you use the tensor or exit."
-                             : "";
+    const char* advice = failure.problem == MistakeKind::NeverWaited ? adviceFor(failure).neverWaited : "";
     return {failure.problem,
             sentenceAbout(rank, failure),
             advice,
@@ -189,10 +239,16 @@ std::string groupOrderNotice(const std::vector<std::vector<RankRequest>>& callsB
     return {};
 }
 
+bool isMpiTest(const RankRequest& request) {
+    return request.action == RankRequest::Action::Poll && request.api == CallApi::Mpi;
+}
+
 ScriptMistake explainDeadlock(const std::vector<BlockedRank>& blocked,
                               const std::map<Rank, RankRequest>& exited) {
-    ScriptMistake mistake{
-        MistakeKind::Deadlock, "Deadlock: " + whoWaitsWhere(blocked), deadlockAdvice(blocked), {}};
+    ScriptMistake mistake{MistakeKind::Deadlock,
+                          std::string(kDeadlockLead) + whoWaitsWhere(blocked),
+                          deadlockAdvice(blocked),
+                          {}};
     for (const auto& [call, wait, awaited] : blocked)
         mistake.ranks.push_back({call.rank.value, wait.file, wait.line,
                                  "waits in " + call.request.name + "() for " + rankListText(awaited),
@@ -211,7 +267,17 @@ ScriptMistake explainDeadlock(const std::vector<BlockedRank>& blocked,
             "ranks.";
     }
     mistake.text += '.';
+    if (std::ranges::any_of(
+            blocked, isMpiTest, [](const BlockedRank& rank) -> auto& { return rank.wait; }))
+        mistake.text +=
+            " Rondo assumes this after tens of thousands of calls of Test() without a message. If the loop "
+            "would end by itself, test less often.";
     return mistake;
+}
+
+std::string bufferingNotice(const ScriptMistake& deadlock) {
+    return "The script depends on MPI buffering small messages. With larger ones it would deadlock: " +
+           deadlock.text.substr(kDeadlockLead.size()) + ' ' + deadlock.advice;
 }
 
 }  // namespace rondo

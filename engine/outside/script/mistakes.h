@@ -22,6 +22,9 @@ void checkSplitsAgree(const MatchedCalls& collective);
 /// A mistake that the rank has reported itself.
 ScriptMistake reportedMistake(Rank rank, const RankRequest& failure);
 
+/// True for a poll after which the rank may do other work.
+bool isMpiTest(const RankRequest& request);
+
 struct BlockedRank {
     const PostedCall& call;
     const RankRequest& wait;
@@ -30,6 +33,9 @@ struct BlockedRank {
 /// `exited` has the last request of each rank that is gone. `blocked` must not be empty.
 ScriptMistake explainDeadlock(const std::vector<BlockedRank>& blocked,
                               const std::map<Rank, RankRequest>& exited);
+
+/// The notice for a deadlock from which only MPI's buffering has saved the script.
+std::string bufferingNotice(const ScriptMistake& deadlock);
 
 /// " at ring.py:17"; empty if the place is unknown.
 std::string atPlaceOf(const RankRequest& request);

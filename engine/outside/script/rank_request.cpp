@@ -13,6 +13,7 @@ void readPostedCall(JsonFieldReader& io, RankRequest& request) {
     io("kind", request.kind);
     io("peer", request.peer);
     io.optional("tag", request.tag);
+    io.optional("bufferable", request.bufferable);
     io.optional("dtype", request.dtype);
     io.optional("op", request.op);
     io.optional("elements", request.elements, 0, kMaxElements);
@@ -43,6 +44,7 @@ RankRequest readRankRequest(const boost::json::value& json) {
     io.optional("step", request.step, 0);
     io.optional("problem", request.problem);
     io.optional("call", request.call, 0);
+    io.optional("api", request.api);
     io.optional("group", request.group);
     io.optional("members", request.members);
     if (request.action == RankRequest::Action::Post) readPostedCall(io, request);

@@ -29,6 +29,12 @@ constexpr auto namesOf(CallKind) {
                     "scatter", "reduce_scatter", "all_to_all");
 }
 
+/// The interface through which a script makes a call. It decides how calls match, and the words for mistakes.
+enum class CallApi : std::uint8_t { Torch, Mpi };
+constexpr auto namesOf(CallApi) {
+    return nameList("torch", "mpi");
+}
+
 /// What a rank of a script asks of the engine. resources/python/README.md says which action has which fields.
 struct RankRequest {
     /// From Wait on, an action ends a batch of requests.
@@ -66,11 +72,17 @@ struct RankRequest {
 
     std::int64_t call = 0, tag = 0;
     CallKind kind = CallKind::Barrier;
+    CallApi api = CallApi::Torch;
+    bool bufferable = false;  ///< a send that may complete before its receive is posted
     std::string group, dtype, op;
     Rank peer{kNone};  ///< the other end, or a collective's root
     std::int64_t elements = 0, elementBytes = 0;
     std::vector<Rank> members;
-    std::vector<std::int64_t> sends, receives;  ///< of an all-to-all: elements, by member
+    /// Elements by member, for a collective whose parts may differ in size. Without `receives`, any size
+    /// fits.
+    std::vector<std::int64_t> sends, receives;
+
+    bool acceptsTag(std::int64_t sent) const { return tag == sent || (api == CallApi::Mpi && tag == kNone); }
 };
 
 /// Reads one line from Python, which is never empty. Throws std::runtime_error if it breaks the protocol.

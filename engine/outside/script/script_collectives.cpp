@@ -21,16 +21,39 @@ void pairwiseAllToAll(Communicator& comm, const std::vector<std::int64_t>& eleme
     }
 }
 
-void sendMessagesOf(const RankRequest& call, Rank root, Communicator& comm) {
-    const Values part = Values::counted(static_cast<std::size_t>(call.elements));
+/// N−1 steps around the ring. In step k, each rank passes on the block of the rank k + `lag` places before
+/// it.
+void passBlocksAround(Communicator& comm, int lag, FunctionRef<std::int64_t(std::size_t)> elementsOf) {
+    const int size = comm.worldSize(), own = comm.rank().value;
+    const auto before = [&](int places) { return Rank{(own - places + size) % size}; };
+    for (int step = 0; step < size - 1; ++step)
+        sendReceive(comm, before(-1), shapeOnlyParcel(elementsOf(before(step + lag).index())), before(1), 0,
+                    [](ReceivedBytes) {});
+}
+
+void scatterBlocks(Communicator& comm, const std::vector<std::int64_t>& elements) {
+    std::vector<SendTicket> tickets;
+    for (Rank to{0}; to.value < comm.worldSize(); ++to.value)
+        if (to != comm.rank()) tickets.push_back(comm.beginSend(to, shapeOnlyParcel(elements[to.index()])));
+    for (const SendTicket ticket : tickets) comm.finishSend(ticket);
+}
+
+void sendMessagesOf(const MatchedCalls& calls, Rank root, Communicator& comm) {
+    const RankRequest& call = calls[comm.rank().index()]->request;
+    const bool isEven = call.sends.empty();
+    const auto sentBy = [&](std::size_t member) { return calls[member]->request.sends[root.index()]; };
+    const Rank source = call.kind == CallKind::Broadcast ? root : comm.rank();
+    const Values part =
+        Values::counted(static_cast<std::size_t>(isEven ? call.elements : sentBy(source.index())));
     const Values whole = Values::counted(part.size() * static_cast<std::size_t>(comm.worldSize()));
     switch (call.kind) {
         case CallKind::AllReduce:
             return ringAllReduce(comm, part);
         case CallKind::AllGather:
-            return ringAllGather(comm, whole);
+            return isEven ? ringAllGather(comm, whole) : passBlocksAround(comm, 0, sentBy);
         case CallKind::ReduceScatter:
-            return ringReduceScatter(comm, whole);
+            return isEven ? ringReduceScatter(comm, whole)
+                          : passBlocksAround(comm, 1, [&](std::size_t member) { return call.sends[member]; });
         case CallKind::Broadcast:
             return broadcast(comm, root, part);
         case CallKind::Reduce:
@@ -39,7 +62,8 @@ void sendMessagesOf(const RankRequest& call, Rank root, Communicator& comm) {
         case CallKind::Gather:
             return starReduce(comm, root, part);
         case CallKind::Scatter:
-            return starBroadcast(comm, root, part);
+            return isEven || comm.rank() != root ? starBroadcast(comm, root, part)
+                                                 : scatterBlocks(comm, call.sends);
         case CallKind::AllToAll:
             return pairwiseAllToAll(comm, call.sends);
         case CallKind::Barrier:  // control traffic takes no simulated time
@@ -128,8 +152,8 @@ void ScriptCollectives::runMember(Stream& stream, Rank member) {
     PostedCall& call = *calls[member.index()];
     const auto root = std::ranges::find(calls, call.request.peer, &PostedCall::rank);
     Member comm(*this, stream, member);
-    sendMessagesOf(call.request,
-                   Rank{root == calls.end() ? 0 : static_cast<std::int32_t>(root - calls.begin())}, comm);
+    sendMessagesOf(calls, Rank{root == calls.end() ? 0 : static_cast<std::int32_t>(root - calls.begin())},
+                   comm);
     onComplete_(call);
     if (--stream.unfinished > 0) return;
     stream.queue.pop_front();

@@ -49,7 +49,10 @@ void ScriptWorld::run(PythonProcess& python, std::vector<RankRequest> first) {
     for (Rank rank{0}; rank.index() < ranks_.size(); ++rank.value)
         scheduler_.spawn([&, rank] { runRank(rank, python, std::exchange(first, {})); }, {});
     try {
-        scheduler_.run();
+        scheduler_.run([this] {
+            bufferBlockedSends();
+            resumeTestingRanks();
+        });
     } catch (const CommError& error) {
         if (error.kind() != CommError::Kind::Deadlock) throw;
         throw MistakeFound(deadlock());
@@ -125,6 +128,7 @@ void ScriptWorld::post(Rank rank, RankRequest request) {
     const auto call = std::make_shared<PostedCall>(PostedCall{rank, std::move(request), label});
     requireProtocol(ranks_[rank.index()].calls.emplace(call->request.call, call).second,
                     "a call is posted twice");
+    futileResumes_ = 0;
     MatchedCalls matched = matcher_.post(call);
     if (matched.empty()) return;
     if (!call->isMessage()) return collectives_.enqueue(std::move(matched));
@@ -132,15 +136,43 @@ void ScriptWorld::post(Rank rank, RankRequest request) {
     const auto onArrival = [this, matched] {
         for (const auto& end : matched) complete(*end);
     };
-    network_.send(
-        {matched.front(), matched.back(), call->request.elements * call->request.elementBytes, onArrival});
+    const RankRequest& sent = matched.front()->request;
+    network_.send({matched.front(), matched.back(), sent.elements * sent.elementBytes, onArrival});
 }
 
 void ScriptWorld::complete(PostedCall& call) {
     RankState& state = ranks_[call.rank.index()];
+    if (state.buffered.erase(call.request.call) > 0) return;
     call.complete = true;
     state.completed.push_back(call.request.call);
     state.callCompleted.notify(scheduler_);
+}
+
+/// MPI may buffer a small message, but need not. Doing so only when no rank can continue runs the scripts
+/// that work in practice, and shows exactly which of them depend on it.
+void ScriptWorld::bufferBlockedSends() {
+    const bool mayContinue = std::ranges::any_of(
+        ranks_, [](const RankState& state) { return state.blockedIn && isMpiTest(*state.blockedIn); });
+    for (RankState& state : ranks_) {
+        if (!state.blockedIn) continue;
+        const auto& call = state.calls.at(state.blockedIn->call);
+        if (!call->request.bufferable || call->complete) continue;
+        if (!avoidedDeadlock_ && !mayContinue) avoidedDeadlock_ = deadlock();
+        complete(*call);
+        state.buffered[call->request.call] = {call, *state.blockedIn};
+    }
+}
+
+/// NumPy takes no simulated time, so a rank that calls Test() between pieces of work looks like one that only
+/// waits.
+void ScriptWorld::resumeTestingRanks() {
+    constexpr int kMaxFutileResumes = 500;
+    for (RankState& state : ranks_) {
+        if (!state.blockedIn || !isMpiTest(*state.blockedIn) || futileResumes_ >= kMaxFutileResumes) continue;
+        ++futileResumes_;
+        state.futilePolls = 0;
+        state.callCompleted.notify(scheduler_);
+    }
 }
 
 void ScriptWorld::await(Rank rank, const RankRequest& request) {
@@ -154,8 +186,9 @@ void ScriptWorld::await(Rank rank, const RankRequest& request) {
         const Picoseconds began = now();
         state.blockedIn = request;
         state.lanes.beginWaiting(now(), labelFor(call.request.name, request));
-        state.callCompleted.await(scheduler_,
-                                  [&] { return polls ? !state.completed.empty() : call.complete; });
+        state.callCompleted.await(scheduler_, [&] {
+            return polls ? !state.completed.empty() || state.futilePolls == 0 : call.complete;
+        });
         state.lanes.end(now(), call.partner);
         state.blockedIn.reset();
         state.futilePolls = 0;
@@ -213,12 +246,19 @@ void ScriptWorld::print(const std::string& line) {
 
 ScriptMistake ScriptWorld::deadlock() const {
     std::vector<BlockedRank> blocked;
+    std::map<Rank, RankRequest> exited = exited_;
+    const auto add = [&](const PostedCall& call, const RankRequest& wait) {
+        blocked.push_back({call, wait, matcher_.awaitedRanks(call)});
+        exited.erase(call.rank);
+    };
     for (const RankState& state : ranks_) {
-        if (!state.blockedIn) continue;
-        const PostedCall& call = *state.calls.at(state.blockedIn->call);
-        blocked.push_back({call, *state.blockedIn, matcher_.awaitedRanks(call)});
+        // If buffering has not helped, the send that nothing receives is closer to the cause.
+        if (const auto send = state.buffered.begin(); send != state.buffered.end())
+            add(*send->second.call, send->second.wait);
+        else if (state.blockedIn)
+            add(*state.calls.at(state.blockedIn->call), *state.blockedIn);
     }
-    return explainDeadlock(blocked, exited_);
+    return explainDeadlock(blocked, exited);
 }
 
 Report ScriptWorld::finish(std::optional<ScriptMistake> mistake) {
@@ -232,6 +272,7 @@ Report ScriptWorld::finish(std::optional<ScriptMistake> mistake) {
     if (const std::string notice = groupOrderNotice(newGroups_, exited_.size() == ranks_.size());
         !notice.empty())
         record_.warn(notice);
+    if (avoidedDeadlock_ && !isDeadlock) record_.warn(bufferingNotice(*avoidedDeadlock_));
     OutsideReport details;
     details.problem = std::move(mistake);
     details.messageRounds = network_.rounds();

@@ -39,13 +39,19 @@ class ScriptWorld {
     std::vector<RankRequest> exits() const;
 
   private:
+    /// A send that has returned although its receive was not posted.
+    struct BufferedSend {
+        std::shared_ptr<PostedCall> call;
+        RankRequest wait;
+    };
     struct RankState {
         ScriptLanes lanes;
         std::map<std::int64_t, std::shared_ptr<PostedCall>> calls =
             {};  ///< that it does not know to be complete
         std::optional<RankRequest> blockedIn = {};
         FiberCondition callCompleted = {};
-        std::vector<std::int64_t> completed = {};  ///< since the last answer
+        std::vector<std::int64_t> completed = {};            ///< since the last answer
+        std::map<std::int64_t, BufferedSend> buffered = {};  ///< until they arrive
         std::size_t steps = 0;
         int futilePolls = 0;
     };
@@ -60,6 +66,8 @@ class ScriptWorld {
     void post(Rank rank, RankRequest request);
     void await(Rank rank, const RankRequest& request);
     void complete(PostedCall& call);
+    void bufferBlockedSends();
+    void resumeTestingRanks();
     void remark(Rank rank, const RankRequest& request);
     void remarkOnTimeout(Rank rank, RankRequest wait, const std::string& callName);
     void endStep(RankState& state);
@@ -80,6 +88,8 @@ class ScriptWorld {
     std::vector<RankRequest> targets_;
     std::vector<std::vector<RankRequest>> newGroups_;                       ///< by rank
     std::set<std::tuple<std::string, std::int32_t, std::string>> remarks_;  ///< file, line and text
+    std::optional<ScriptMistake> avoidedDeadlock_;  ///< the first one that buffering has resolved
+    int futileResumes_ = 0;                         ///< of testing ranks, since the last call was posted
     std::size_t printedBytes_ = 0;
     bool sentMessages_ = false;  ///< with point-to-point calls
 };

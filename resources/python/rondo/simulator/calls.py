@@ -38,23 +38,26 @@ class Call:
         if self.by_user and outputs and function != "recv":  # recv() waits at once
             unfilled[self] = [_memory_of(tensor) for tensor in outputs]
 
-    def complete(self, action: str = "wait", timeout: float | None = None) -> bool:
+    def complete(self, action: str = "wait", timeout: float | None = None, **fields: Any) -> bool:
         """Waits for the call, or with "poll" asks whether it has completed."""
         owner = rank.current()
         if not self.done and self.id not in owner.completed:
-            owner.ask(action, current_site(), call=self.id, amount=timeout)
+            owner.ask(action, current_site(), call=self.id, amount=timeout, **fields)
         if self.id in owner.completed:
             self.sender, parts = owner.completed.pop(self.id)
             del owner.open_calls[self.id]
             unfilled.pop(self, None)
-            with plain_tensors():
-                if self.outputs:
-                    self._fill(parts)
-                elif self._sent:
-                    self._warn_if_changed(*self._sent)
+            self._deliver(parts)
             self.done, self.outputs, self._sent = True, [], None
         futures.run_callbacks()
         return self.done
+
+    def _deliver(self, parts: list[payloads.Part]) -> None:
+        with plain_tensors():
+            if self.outputs:
+                self._fill(parts)
+            elif self._sent:
+                self._warn_if_changed(*self._sent)
 
     def complete_on_use(self) -> None:
         self.completes_on_use = True

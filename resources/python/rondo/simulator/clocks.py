@@ -14,7 +14,7 @@ from .futures import futures
 from .patching import replace_for_script
 from .sources import current_site
 
-_RESOLUTION_NS = 1000  # time.time() cannot resolve much less
+RESOLUTION_NS = 1000  # time.time() cannot resolve much less
 
 
 class Clock:
@@ -22,11 +22,11 @@ class Clock:
 
     def __init__(self) -> None:
         self._offset = 0
-        self._last = -_RESOLUTION_NS
+        self._last = -RESOLUTION_NS
 
     def nanoseconds(self) -> int:
         now = rank.current().ask("clock", current_site()) if rank.current().is_caller() else self._last - self._offset
-        self._offset = max(self._offset, self._last + _RESOLUTION_NS - now)
+        self._offset = max(self._offset, self._last + RESOLUTION_NS - now)
         self._last = now + self._offset
         return self._last
 

@@ -16,7 +16,7 @@ from typing import Callable
 
 import torch
 
-from . import clocks, cuda, generators, meter, process_group, sources
+from . import clocks, cuda, generators, meter, mpi, process_group, sources
 from .devices import DeviceMapping, placement
 from .spawner import Spawner
 from .world import Engine, World, end_all_processes
@@ -66,6 +66,7 @@ def launch(descriptor: int, world_size: int, memory_bytes: int, arguments: list[
         _preload(text)
         generators.install()
         process_group.install()
+        mpi.install()
         meter.install()
         cuda.install(world_size)
         clocks.install()

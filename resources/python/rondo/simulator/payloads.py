@@ -82,6 +82,9 @@ def _reduce(parts: Sequence[Part], like: Payload) -> Part:
     """Reduces in rank order, so that results repeat exactly."""
     if not all(parts):
         return parts[0]
+    if like.op.startswith("MPI."):
+        from .mpi.operations import reduce_buffers  # other scripts run without NumPy
+        return reduce_buffers([part or b"" for part in parts], like.dtype, like.op)
     dtype = getattr(parts[0], "dtype", None) or getattr(torch, like.dtype)
     tensors = (torch.frombuffer(bytearray(converted(part or b"", dtype)), dtype=dtype) for part in parts)
     total = functools.reduce(lambda left, right: REDUCTIONS[like.op](left, right, out=left), tensors)
@@ -96,7 +99,7 @@ def _results(members: list[Payload]) -> list[list[Part]]:
     if first.kind in ("all_reduce", "reduce"):
         return [[_reduce(columns[0], first)]] * size
     if first.kind in ("all_gather", "gather"):
-        return [columns[0]] * size
+        return [columns[0] if first.kind == "all_gather" or member == first.root else [] for member in range(size)]
     if first.kind == "reduce_scatter":
         return [[_reduce(column, first)] for column in columns]
     if first.kind == "scatter":

@@ -31,6 +31,36 @@ def _reduction(options: Any) -> str:
     raise NotSimulated(f"The supported reductions are {', '.join(payloads.REDUCTIONS)}.")
 
 
+class Membership:
+    """This rank's place in a group, through which it posts its calls. `key` names the group on all of its members."""
+
+    def __init__(self, key: str, members: list[int], index: int) -> None:
+        self.key, self.members, self.index = key, members, index
+        rank.current().request("group", group=key, members=members)
+
+    def check_peer(self, peer: int | None) -> None:
+        if peer is not None and not 0 <= peer < len(self.members):
+            raise ValueError(f"there is no rank {peer}; the ranks are 0 to {len(self.members) - 1}")
+
+    def post(self, call: Call, kind: str, parts: list[payloads.Part], peer: int | None, op: str = "", result_of: str = "",
+             **fields: Any) -> None:
+        """`peer` is the other end of a message, or the root of a collective. A collective sends the messages of its `kind`, and has
+        the result of that kind too, unless `result_of` names another."""
+        owner = rank.current()
+        payload = None
+        if kind == "send":
+            payload = payloads.Payload(call.id, kind, parts)
+        elif kind != "recv":
+            owner.collective_counts[self.key] += 1
+            payload = payloads.Payload(call.id, result_of or kind, parts, (self.key, owner.collective_counts[self.key]), self.index,
+                                       peer or 0, fields.get("dtype", ""), op)
+        global_peer = -1 if peer is None else self.members[peer]
+        for observer in observers:
+            observer(call, kind, global_peer)
+        fields.setdefault("name", call.name)
+        owner.request("post", call.site, payload, call=call.id, kind=kind, group=self.key, peer=global_peer, op=op, **fields)
+
+
 class Group(dist.ProcessGroup):  # type: ignore[misc]
     """PyTorch dictates the names of the methods. Their ranks are numbered within the group."""
     _alive: list[Group] = []
@@ -43,17 +73,14 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
         self._description = ""
         self._timeout: float = options.timeout.total_seconds()
         self._backend = _backend_of_new_group  # empty if PyTorch chooses it by each tensor's device
-        self._key = f"{self._name}:{zlib.crc32(repr(self._members).encode())}"
+        self._membership = Membership(f"{self._name}:{zlib.crc32(repr(self._members).encode())}", self._members, self._member)
         Group._alive.append(self)
-        rank.current().request("group", group=self._key, members=self._members)
 
     def _post(self, kind: str, inputs: Tensors, outputs: Tensors, peer: int | None = None, op: str = "", **fields: Any) -> Call:
-        """`peer` is the other end of a message, or the root of a collective."""
-        if peer is not None and not 0 <= peer < len(self._members):
-            raise ValueError(f"there is no rank {peer}; the ranks are 0 to {len(self._members) - 1}")
+        self._membership.check_peer(peer)
         owner = rank.current()
         owner.require_main_thread()
-        stream = self._key if "nccl" in _requested_backend and kind not in ("send", "recv") else ""
+        stream = self._membership.key if "nccl" in _requested_backend and kind not in ("send", "recv") else ""
         with plain_tensors():
             if calls.unfilled:
                 calls.check_ready(inputs, stream)
@@ -65,19 +92,9 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
             if call.by_user:
                 for text in backend_rules.violations(self._backend, kind, call.name, inputs, outputs, op, kind == "recv" and peer is None):
                     owner.notice(text, call.site)
-        payload = None
         if kind == "send":
             call.watch_send_buffer(inputs[0], parts[0])
-            payload = payloads.Payload(call.id, kind, parts)
-        elif kind != "recv":
-            owner.collective_counts[self._key] += 1
-            payload = payloads.Payload(call.id, kind, parts, (self._key, owner.collective_counts[self._key]), self._member, peer or 0,
-                                       fields.get("dtype", ""), op)
-        global_peer = -1 if peer is None else self._members[peer]
-        for observer in observers:
-            observer(call, kind, global_peer)
-        fields.setdefault("name", call.name)
-        owner.request("post", call.site, payload, call=call.id, kind=kind, group=self._key, peer=global_peer, op=op, **fields)
+        self._membership.post(call, kind, parts, peer, op, **fields)
         return call
 
     def _describe(self, kind: str, inputs: Tensors, outputs: Tensors) -> dict[str, Any]:

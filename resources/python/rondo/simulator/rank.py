@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 _MAX_BATCH = 2000
 _MAX_TEXT = 4000
-_MAIN_THREAD_ONLY = "A simulated rank can communicate only from its main thread. Use async_op=True for overlap."
+_MAIN_THREAD_ONLY = "A simulated rank can communicate only from its main thread. Use async_op=True or Isend() for overlap."
 
 
 class Rank:
@@ -84,9 +84,9 @@ class Rank:
         self.request(action, site, **fields)
         self._send()
 
-    def fail(self, problem: str, text: str, site: Site) -> NoReturn:
+    def fail(self, problem: str, text: str, site: Site, **fields: Any) -> NoReturn:
         """Ends the run. Unlike an exception, the script cannot catch it."""
-        self.finish("fail", site, problem=problem, text=text[:_MAX_TEXT])
+        self.finish("fail", site, problem=problem, text=text[:_MAX_TEXT], **fields)
         os._exit(1)
 
     def notice(self, text: str, site: Site) -> None:

@@ -12,6 +12,7 @@ from typing import Iterable, NamedTuple
 import torch
 
 _RONDO = os.path.dirname(os.path.dirname(os.path.dirname(__file__))) + os.sep
+_MPI = os.path.join(os.path.dirname(__file__), "mpi", "")
 _TORCH = os.path.dirname(torch.__file__) + os.sep
 _STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
 _hidden: set[str] = set()
@@ -82,13 +83,15 @@ def current_site() -> Site:
 
 
 def called_function() -> str:
-    """The function of torch.distributed that the user's code is calling; empty if a library such as DDP made the call."""
-    name = ""
+    """The function of torch.distributed or mpi4py that the script is calling; empty if a library such as DDP has called PyTorch."""
+    name = mpi_name = ""
     frame: FrameType | None = sys._getframe(1)
     while frame is not None and not is_user_code(file := frame.f_code.co_filename):
         if file.endswith("/distributed_c10d.py"):
             name = frame.f_code.co_name
+        elif file.startswith(_MPI):
+            name = mpi_name = frame.f_code.co_name
         elif not file.startswith(_RONDO) and not file.endswith(("/c10d_logger.py", "/overrides.py", "/_device.py", "warnings.py")):
-            return ""
+            return mpi_name
         frame = frame.f_back
     return name
