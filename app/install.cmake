@@ -25,10 +25,18 @@ endfunction()
 
 rondo_install(rondo-cli worker rondo-worker)
 install(TARGETS rondo-trainer rondo-bench DESTINATION libexec/rondo COMPONENT worker)
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/resources/runs ${PROJECT_SOURCE_DIR}/resources/bench ${PROJECT_SOURCE_DIR}/resources/manual
-        ${PROJECT_SOURCE_DIR}/resources/jobs ${PROJECT_SOURCE_DIR}/resources/web ${PROJECT_SOURCE_DIR}/resources/python
-        ${PROJECT_SOURCE_DIR}/resources/scripts ${PROJECT_SOURCE_DIR}/resources/exercises DESTINATION share/rondo COMPONENT worker
+set(RONDO_CLI_RESOURCES runs manual jobs python scripts exercises homework)
+list(TRANSFORM RONDO_CLI_RESOURCES PREPEND ${PROJECT_SOURCE_DIR}/resources/)
+install(DIRECTORY ${RONDO_CLI_RESOURCES} ${PROJECT_SOURCE_DIR}/resources/bench ${PROJECT_SOURCE_DIR}/resources/web
+        DESTINATION share/rondo COMPONENT worker
         PATTERN __pycache__ EXCLUDE PATTERN update EXCLUDE PATTERN tsconfig.json EXCLUDE PATTERN .eslintrc.json EXCLUDE)
+
+# The wheel's package rondo_lab, which is installed only on request (setup/make_wheel.py).
+install(TARGETS rondo-cli DESTINATION bin COMPONENT wheel EXCLUDE_FROM_ALL)
+install(DIRECTORY ${RONDO_CLI_RESOURCES} ${PROJECT_SOURCE_DIR}/resources/traces DESTINATION share/rondo COMPONENT wheel EXCLUDE_FROM_ALL
+        PATTERN __pycache__ EXCLUDE PATTERN update EXCLUDE PATTERN images EXCLUDE)
+install(DIRECTORY ${RONDO_INSTALLED}/rondo_lab/ DESTINATION . COMPONENT wheel EXCLUDE_FROM_ALL PATTERN __pycache__ EXCLUDE)
+
 if(RONDO_UI)
     rondo_install(rondo desktop rondo)
     install(DIRECTORY ${PROJECT_SOURCE_DIR}/resources/recordings ${PROJECT_SOURCE_DIR}/resources/lessons ${PROJECT_SOURCE_DIR}/resources/traces
@@ -72,4 +80,6 @@ set(CPACK_COMPONENT_DESKTOP_DESCRIPTION "desktop lab for distributed machine lea
 Choose a strategy such as all-reduce, pipeline parallelism or federated learning,
 and watch the loss, the traffic on every link and each worker's timeline, next
 to what theory predicts.")
+get_cmake_property(CPACK_COMPONENTS_ALL COMPONENTS)
+list(REMOVE_ITEM CPACK_COMPONENTS_ALL wheel)
 include(CPack)

@@ -46,6 +46,12 @@ void build(const std::string& program, const fs::path& folder) {
     const std::string sources = sourceFolder();
     fs::path file = here / program;
     std::error_code failed;
+    if (fs::exists(here / "../__init__.py", failed) && here.parent_path().filename() == "rondo_lab")
+        throw std::runtime_error(
+            "this command needs LibTorch, but the pip edition of Rondo does not train. It has launch, "
+            "exercise, trace, plan, predict, jobs and export.\nThe full edition is Rondo's portable archive "
+            "or Debian package, which app/package builds from the sources. See " +
+            resourcesFolder() + "/manual/getting-started.md");
     if (sources.empty() && !fs::exists(file, failed)) {
         file = (here / "../libexec/rondo" / program).lexically_normal();
         if (!fs::exists(file, failed))

@@ -5,10 +5,12 @@
 #include "app/cli/outside_command.h"
 #include "app/command_line/program.h"
 #include "engine/base/json/json_fields.h"
+#include "engine/base/output_check.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
 #include "engine/base/text_columns.h"
 #include "engine/outside/exercise/exercise_check.h"
+#include "engine/outside/exercise/homework.h"
 #include "engine/outside/exercise/submissions.h"
 #include "engine/outside/outside_tables.h"
 
@@ -50,6 +52,14 @@ boost::json::object checkJson(const ExerciseCheck& check, const std::string& fil
     JsonFieldWriter writer(json);
     ExerciseCheck::fields(writer, check);
     json["graded"] = isGraded(check);
+    for (std::size_t index = 0; index < check.costs.size(); ++index) {
+        const CostCheck& cost = check.costs[index];
+        boost::json::object& entry = json["costs"].at(index).as_object();
+        entry["title"] = cost.title();
+        entry["text"] = "With " + counted(cost.workers, "rank") + ": " + cost.textOf(cost.measured) +
+                        ", which " + (cost.passed ? "meets" : "misses") + " the target of " +
+                        cost.textOf(cost.target) + '.';
+    }
     return json;
 }
 
@@ -111,6 +121,56 @@ int gradeSubmissions(const Exercise& exercise, const ExerciseOptions& options, O
     return complete && (saved || options.csv.empty()) ? kDone : kRunFailed;
 }
 
+std::string commaSeparated(const std::vector<std::string>& names) {
+    std::string text;
+    for (const std::string& name : names) text += (text.empty() ? "" : ", ") + name;
+    return text;
+}
+
+std::string exportText(const Homework& homework, const std::string& out, bool isNotebook) {
+    std::string text = "Wrote " + out + ". ";
+    text += !isNotebook ? "Upload it as the autograder of a Gradescope assignment with " +
+                              plainNumber(homework.points) + " points.\n"
+            : homework.wheel.isFile ? "Hand it out with the wheel, which students put into the same folder.\n"
+                                    : "Students can open it in Colab or Jupyter.\n";
+    if (!isBuiltIn(homework.exercise))
+        text += "It contains " + commaSeparated(homework.files.included) +
+                (isNotebook ? ", which students can read.\n" : ".\n");
+    if (!homework.files.leftOut.empty())
+        text += "It leaves out " + commaSeparated(homework.files.leftOut) +
+                ". If the check needs one of these, name it in quotes in check.py.\n";
+    return text;
+}
+
+int exportExercise(const Exercise& exercise, const ExerciseOptions& options, OutsideCommand& command) {
+    const Homework homework{
+        exercise,          filesNeededBy(exercise), valueOrThrow(wheelAddressFrom(options.wheel)),
+        options.timeLimit, options.memoryLimitGb,   options.points};
+    const bool isNotebook = options.to == "notebook";
+    const std::string out =
+        options.out.empty() ? newFileName(exercise.name, isNotebook ? ".ipynb" : ".zip") : options.out;
+    std::vector<InputFile> inputs{{"--wheel", options.wheel}};
+    for (const auto& file : homework.files.contents)
+        inputs.push_back({"the exercise", exercise.folder + '/' + file.first});
+    const std::vector<OutputFile> outputs{{"--out", out}};
+    if (Problems problems = checkOutputs(outputs, inputs); !problems.empty())
+        throw BadInput(std::move(problems));
+
+    if (!writeFile(out, isNotebook ? homeworkNotebook(homework) : gradescopeAutograder(homework)))
+        return kRunFailed;
+    if (!homework.wheel.hasOriginalName)
+        std::fputs(
+            "warning: pip will probably refuse --wheel, which must end in the wheel's original name, "
+            "rondo_lab-VERSION-py3-none-PLATFORM.whl\n",
+            stderr);
+    boost::json::object json{{"exercise", exercise.name}, {"to", options.to}, {"file", out}};
+    JsonFieldWriter writer(json);
+    writer("included", homework.files.included);
+    writer("left_out", homework.files.leftOut);
+    command.printResult(json, exportText(homework, out, isNotebook));
+    return kDone;
+}
+
 }  // namespace
 
 int exerciseCommand(const ExerciseOptions& options) {
@@ -120,6 +180,7 @@ int exerciseCommand(const ExerciseOptions& options) {
     const Exercise exercise = valueOrThrow(findExercise(options.name));
     if (options.action == Action::Start) return writeStarter(exercise, options, command);
     if (options.action == Action::Check) return checkOneSolution(exercise, options, command);
+    if (options.action == Action::Export) return exportExercise(exercise, options, command);
     return gradeSubmissions(exercise, options, command);
 }
 

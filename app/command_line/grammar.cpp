@@ -330,9 +330,9 @@ void addExercises(Grammar& cli) {
         auto& options = cli.command<ExerciseOptions>(name, help, &family);
         options.action = action;
         cli.option("exercise NAME", options.name, "A built-in exercise, or the folder of your own");
-        cli.option(path, options.path, pathHelp);
+        cli.option(path, action == Action::Export ? options.out : options.path, pathHelp);
         if (action == Action::Start) return options;
-        addPython(cli, options.python);
+        if (action != Action::Export) addPython(cli, options.python);
         cli.option("--time-limit", options.timeLimit, "Wall-clock seconds for each world size")
             ->check(CLI::Range(0.1, 86'400.0))
             ->capture_default_str();
@@ -352,12 +352,25 @@ void addExercises(Grammar& cli) {
             "folder FOLDER", "It has a script, notebook, zip archive or subfolder for each student");
     cli.option("--csv FILE", grade.csv, "Write the grades to this file instead of standard output");
     cli.json(grade.output.json);
+    auto& homework =
+        add(Action::Export, "export", "Write an exercise as a Jupyter notebook or a Gradescope autograder",
+            "--out FILE", "The .ipynb or .zip file. By default, it is named after the exercise");
+    cli.option("--to", homework.to, "What to write")
+        ->required()
+        ->transform(CLI::IsMember({"notebook", "gradescope"}, CLI::ignore_case));
+    cli.option("--wheel FILE|URL", homework.wheel, "Where it gets Rondo's wheel")->required();
+    cli.option("--points", homework.points, "The autograder's score for a solution that meets every target")
+        ->check(CLI::Range(0.01, 100'000.0))
+        ->capture_default_str();
+    cli.json(homework.output.json);
 }
 
 void addOwnCode(Grammar& cli) {
     cli.section("Your own PyTorch code");
-    auto& launch = cli.command<LaunchOptions>("launch", "Run a torchrun script on the simulated cluster");
-    cli.option("script FILE", launch.script, "A Python script or notebook that uses torch.distributed");
+    auto& launch =
+        cli.command<LaunchOptions>("launch", "Run a torchrun or mpi4py script on the simulated cluster");
+    cli.option("script FILE", launch.script,
+               "A Python script or notebook that uses torch.distributed or mpi4py");
     cli.option("--workers,--nproc-per-node,--nproc_per_node", launch.workers, "The number of ranks")
         ->capture_default_str();
     cli.option("--set PATH=VALUE", launch.assignments,

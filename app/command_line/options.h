@@ -73,11 +73,12 @@ struct LaunchOptions {
     OutsideOutput output;
 };
 struct ExerciseOptions {
-    enum class Action { List, Start, Check, Grade } action = Action::List;
+    enum class Action { List, Start, Check, Grade, Export } action = Action::List;
     std::string name;  ///< or folder
     std::string path;  ///< the solution, or a folder
     std::string python, csv;
-    double timeLimit = 30, memoryLimitGb = 1;
+    std::string to, wheel, out;  ///< of an export
+    double timeLimit = 30, memoryLimitGb = 1, points = 100;
     OutsideOutput output;
 };
 struct ProfilerTraceOptions {

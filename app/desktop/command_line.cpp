@@ -155,9 +155,8 @@ void addOptions(CLI::App& app, Arguments& arguments, Request& request) {
     };
     add("file", kPresetOrFile, arguments.file,
         "What to open: an example such as welcome or busy-cluster, settings or jobs (.json), a job trace, a "
-        "recording "
-        "(.rondo), a comparison "
-        "(.rondocmp) or a dataset");
+        "recording (.rondo), a comparison (.rondocmp), a dataset, a PyTorch or mpi4py script (.py, .ipynb), "
+        "or a profiler trace or a folder of them");
     add("--lesson", "NAME|FILE", arguments.lesson, "Open a built-in lesson such as ring, or your own file");
     app.add_flag("--start", request.start, "Start the run immediately");
     auto* screenshots = add("--screenshot", "FOLDER", arguments.screenshots,

@@ -8,7 +8,7 @@ import re
 import shutil
 import subprocess
 import sys
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from pathlib import Path
 
 # These belong to the system's glibc and must match its loader.
@@ -16,6 +16,8 @@ GLIBC = re.compile(r"ld-linux|lib(c|m|mvec|dl|rt|pthread|resolv|util|anl)\.so")
 # Debian 12 links LibTorch against OpenCV and FFmpeg for Caffe2's image and video operators, which Rondo never calls. They would
 # bring in more than 200 other libraries, so the archive has stand-ins instead.
 UNUSED = re.compile(r"lib(opencv_\w+|avcodec|avformat|avutil|swscale|swresample)\.so")
+# Debian 12's libstdc++ and libexpat need glibc 2.36 only for these. The archive brings its own, and so runs on Ubuntu 22.04.
+BACKPORTED = {"arc4random@GLIBC_2.36", "arc4random_buf@GLIBC_2.36"}
 QT_PLUGINS = [
     "platforms/libqxcb.so", "platforms/libqwayland-generic.so", "platforms/libqoffscreen.so",
     "wayland-shell-integration/libxdg-shell.so", "wayland-decoration-client/libbradient.so",
@@ -83,11 +85,34 @@ def write_stand_in(real: Path, imported: set[str], target: Path) -> None:
     script.unlink()
 
 
+def backport(library: Path) -> None:
+    """If a library needs nothing else from glibc 2.36, makes it take the BACKPORTED functions from a library beside it."""
+    wanted = {symbol for symbol in symbols(library, "--undefined-only") if symbol.endswith("@GLIBC_2.36")}
+    if not wanted or not wanted <= BACKPORTED:
+        return
+    # patchelf cannot drop a required version, so its entry (Elf_Vernaux) gets the hash and the name of an older one.
+    table = run("readelf", "--version-info", library).partition("Version needs section")[2]
+    start = int(re.findall(r"Offset: (\w+)", table)[0], 16)
+    of_libc = table.partition("File: libc.so.6")[2].partition("File: ")[0]
+    entries = {int(minor): start + int(offset, 16) for offset, minor in re.findall(r"(\w+): +Name: GLIBC_2\.(\d+)", of_libc)}
+    content = bytearray(library.read_bytes())
+    for field in (0, 8):
+        target, source = entries[36] + field, entries[min(entries)] + field
+        content[target:target + 4] = content[source:source + 4]
+    library.write_bytes(content)
+    own = library.with_name("libarc4random.so")
+    run("gcc", "-shared", "-fPIC", "-O2", "-s", Path(__file__).with_name("arc4random.c"), "-o", own)
+    for symbol in wanted:
+        run("patchelf", "--clear-symbol-version", symbol.partition("@")[0], library)
+    run("patchelf", "--add-needed", own.name, library)
+
+
 class Bundle:
     """An installed tree that gains the libraries of its binaries."""
 
-    def __init__(self, tree: Path) -> None:
+    def __init__(self, tree: Path, from_system: Collection[str] = ()) -> None:
         self.tree = tree
+        self.from_system = from_system  # the libraries that are not bundled, besides glibc's
         self.libraries = tree / "lib/rondo"
         self.originals: set[Path] = set()  # the system's files that were copied
 
@@ -106,8 +131,9 @@ class Bundle:
             for name in needed(binary):
                 if UNUSED.match(name):
                     unused.add(name)
-                elif not GLIBC.match(name) and not (self.libraries / name).exists():
+                elif not GLIBC.match(name) and name not in self.from_system and not (self.libraries / name).exists():
                     waiting.append(self.copy(files[name], self.libraries / name))
+                    backport(self.libraries / name)
             if any(map(UNUSED.match, needed(binary))):
                 imported.update(symbols(binary, "--undefined-only"))
             # Unlike DT_RUNPATH, DT_RPATH also takes precedence over a user's LD_LIBRARY_PATH.
@@ -143,7 +169,8 @@ class Bundle:
             shutil.copyfile(notice, folder / f"{package}.copyright")
         (folder / "README").write_text(
             "This archive contains files from the Debian packages below (name, version, source package). Only their library search\n"
-            "path was changed. PACKAGE.copyright has each licence, and common-licenses has the full texts that those files refer to.\n"
+            "path was changed, and where they find arc4random().\n"
+            "PACKAGE.copyright has each licence, and common-licenses has the full texts that those files refer to.\n"
             "The sources of these exact versions are at https://snapshot.debian.org/package/SOURCE/.\n\n" + "\n".join(rows) + "\n")
 
     def min_glibc(self) -> str:
@@ -171,9 +198,13 @@ def packages_of(files: Iterable[Path]) -> list[str]:
                    if not line.startswith("diversion ")})
 
 
+def version_of(build: Path) -> str:
+    return run(build / "app/rondo-cli", "--version").split()[1]
+
+
 def main() -> None:
     build, folder = Path(sys.argv[1]).resolve(), Path(sys.argv[2]).resolve()
-    suffix = f"{run(build / 'app/rondo-cli', '--version').split()[1]}-linux-{platform.machine()}"
+    suffix = f"{version_of(build)}-linux-{platform.machine()}"
     worker = "    bin/rondo-cli worker --join ws://HOST:PORT --code CODE    joins a class\n" \
              "    bin/rondo-cli run welcome                                 trains in the terminal\n"
 

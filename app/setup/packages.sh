@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Installs Debian packages without ever removing one. Sourced by app/prepare, which sets $build and defines fail.
+# Installs Debian packages without ever removing one. Sourced by app/prepare, which sets $build and $ready_made, and defines fail.
 # shellcheck disable=SC2154
 
 is_installed() {
@@ -22,7 +22,8 @@ install_packages() {
     echo "These packages are missing: ${missing[*]}"
     if [ "$(id -u)" != 0 ]; then
         may_use_sudo || fail "installing them needs root or sudo. Ask an administrator to run this, then try again:
-    apt-get update && ${install[*]}"
+    apt-get update && ${install[*]}
+These packages exist on Debian 12 and 13. $ready_made"
         sudo=(sudo)
     fi
     echo "Updating the package lists …"
@@ -31,11 +32,12 @@ install_packages() {
 
     if ! plan=$(LC_ALL=C apt-get install --simulate --no-install-recommends "${missing[@]}" 2>&1); then
         tail -n 15 <<<"$plan" >&2
-        fail "apt cannot install these packages, which are available on Debian 12 and 13. Nothing was changed."
+        fail "apt cannot install these packages, which are available on Debian 12 and 13. Nothing was changed.
+$ready_made"
     fi
     if grep -q '^Remv ' <<<"$plan"; then
         fail "installing them would remove $(awk '/^Remv / { print $2 }' <<<"$plan" | xargs), so nothing was changed.
-Resolve the conflict with apt yourself, or use the portable archive, which needs no packages (see resources/manual/getting-started.md)."
+Resolve the conflict with apt yourself. $ready_made"
     fi
     local count
     count=$(grep -c '^Inst ' <<<"$plan" || true)

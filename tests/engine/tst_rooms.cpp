@@ -32,18 +32,24 @@ std::map<std::string, int> rowsOf(const std::string& top) {
     return rows;
 }
 
+/// The rule between the top folders, from the table in README.md.
+bool mayUse(const std::string& top, const std::string& other) {
+    if (other == "net" || other == "ui" || other == "app") return top == other || top == "app";
+    return other != "tests";
+}
+
 class TestRooms : public QObject {
     Q_OBJECT
   private Q_SLOTS:
     void folders_includeOnlyFoldersAboveThem_data() {
         QTest::addColumn<QString>("top");
-        for (const char* top : {"engine", "ui"}) QTest::newRow(top) << top;
+        for (const char* top : {"engine", "net", "ui", "app"}) QTest::newRow(top) << top;
     }
     void folders_includeOnlyFoldersAboveThem() {
         QFETCH(QString, top);
         const auto rows = rowsOf(top.toStdString());
         QVERIFY2(rows.size() > 3, "the table of folders was not found");
-        static const std::regex include("^#include [<\"]([a-z_0-9/]+)/[a-z_0-9]+\\.h[>\"].*");
+        static const std::regex include("^#include (?!<net/if)[<\"]([a-z_0-9/]+)/[a-z_0-9]+\\.h[>\"].*");
         QStringList problems;
         for (const auto& entry : fs::recursive_directory_iterator(kRoot / top.toStdString())) {
             if (entry.path().extension() != ".h" && entry.path().extension() != ".cpp") continue;
@@ -56,12 +62,13 @@ class TestRooms : public QObject {
                 continue;
             }
             std::smatch found;
-            for (const std::string& line : linesOf(entry.path()))
-                if (std::regex_match(line, found, include) && found[1] != folder)
-                    if (const auto other = rows.find(found[1]);
-                        other != rows.end() && other->second > rows.at(folder))
-                        problems << QString::fromStdString(file + " includes " + found[1].str() +
-                                                           "/, which stands below");
+            for (const std::string& line : linesOf(entry.path())) {
+                if (!std::regex_match(line, found, include)) continue;
+                const auto other = rows.find(found[1]);
+                if (other == rows.end() ? !mayUse(top.toStdString(), *fs::path(found[1].str()).begin())
+                                        : other->second > rows.at(folder))
+                    problems << QString::fromStdString(file + " must not include " + found[1].str() + '/');
+            }
         }
         problems.removeDuplicates();
         QVERIFY2(problems.isEmpty(), qPrintable("\n" + problems.join('\n')));

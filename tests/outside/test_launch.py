@@ -242,7 +242,8 @@ class Launch(CommandLineTest):
     def test_manual_example_also_runs_without_rondo_cli(self):
         script = self.write("train.py", manual_example("pytorch-scripts.md", "rondo.span"))
         self.assertEqual(self.json("launch", script)["steps"], 5)
-        variables = {"RANK": "0", "WORLD_SIZE": "1", "MASTER_ADDR": "127.0.0.1", "MASTER_PORT": "0", "GLOO_SOCKET_IFNAME": "lo"}
+        variables = {"RANK": "0", "WORLD_SIZE": "1", "MASTER_ADDR": "127.0.0.1", "MASTER_PORT": "0", "GLOO_SOCKET_IFNAME": "lo",
+                     "USE_LIBUV": "0"}
         subprocess.run([PYTHON, "-B", script], env={**os.environ, **variables, "PYTHONPATH": ROOT / "resources/python"}, check=True)
 
 

@@ -14,7 +14,7 @@ STAND_INS = {
     "dpkg-query": 'case " $FAKE_MISSING " in *" ${*: -1} "*) exit 1 ;; esac\n'
                   'case $* in *boost-json*) echo installed 1.83.0-4 ;; *) printf installed ;; esac',
     "apt-get": 'echo "apt-get $*" >>"$CALLS"\n'
-               'case $* in *--simulate*) printf "%b" "$FAKE_PLAN" ;; install*) exit "${FAKE_EXIT:-0}" ;; esac',
+               'case $* in *--simulate*) printf "%b" "$FAKE_PLAN"; [[ $FAKE_PLAN != E:* ]] ;; install*) exit "${FAKE_EXIT:-0}" ;; esac',
 }
 
 
@@ -57,6 +57,12 @@ class Prepare(unittest.TestCase):
         result = self.prepare(uid="1000")
         self.assertEqual((result.returncode, self.calls), (1, []))
         self.assertIn("apt-get update && apt-get install --no-remove --no-install-recommends libtorch-dev", result.stderr)
+
+    def test_a_system_that_cannot_build_is_pointed_to_the_archive_and_the_wheel(self):
+        for settings in ({"plan": "E: Unable to locate package libtorch-dev"}, {"uid": "1000"}):
+            result = self.prepare(**settings)
+            self.assertEqual((result.returncode, self.installs), (1, []))
+            self.assertRegex(result.stderr, "(?s)libtorch-dev.*archive.*wheel")
 
     def test_a_user_with_sudo_installs_through_it(self):
         self.assertEqual(self.prepare(uid="1000", sudo="yes").returncode, 0)

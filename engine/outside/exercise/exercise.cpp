@@ -80,6 +80,10 @@ Result<Exercise> findExercise(const std::string& nameOrFolder) {
     return Problem{nameOrFolder, "no such exercise; give the folder of one, or one of " + names};
 }
 
+bool isBuiltIn(const Exercise& exercise) {
+    return exercisesFolder() / exercise.name == exercise.folder;
+}
+
 std::string solutionFileOf(const Exercise& exercise, const std::string& folder) {
     std::string name = exercise.name;
     std::ranges::replace(name, '-', '_');
@@ -90,12 +94,16 @@ Result<std::string> statementOf(const Exercise& exercise) {
     return readTextFile(exercise.folder + "/statement.md", kMaxPartBytes, "a statement");
 }
 
+Result<std::string> starterCodeOf(const Exercise& exercise) {
+    return readTextFile(exercise.folder + "/starter.py", kMaxPartBytes, "a starter file");
+}
+
 Result<std::string> starterOf(const Exercise& exercise) {
     const auto statement = statementOf(exercise);
-    const auto starter = readTextFile(exercise.folder + "/starter.py", kMaxPartBytes, "a starter file");
+    const auto starter = starterCodeOf(exercise);
     if (!statement || !starter) return (statement ? starter : statement).problems();
-    const bool builtIn = exercisesFolder() / exercise.name == exercise.folder;
-    std::string text = std::string(kExerciseMark) + (builtIn ? exercise.name : exercise.folder) + "\n#\n";
+    std::string text =
+        std::string(kExerciseMark) + (isBuiltIn(exercise) ? exercise.name : exercise.folder) + "\n#\n";
     std::istringstream lines(*statement);
     for (std::string line; std::getline(lines, line);) text += (line.empty() ? "#" : "# ") + line + '\n';
     return text + *starter;

@@ -20,10 +20,12 @@ struct Exercise {
 std::vector<Exercise> builtInExercises();
 /// A built-in exercise by its name, or a teacher's by its folder. It runs none of the exercise's code.
 Result<Exercise> findExercise(const std::string& nameOrFolder);
+bool isBuiltIn(const Exercise& exercise);
 
 /// The file in `folder` in which the exercise is solved.
 std::string solutionFileOf(const Exercise& exercise, const std::string& folder);
 Result<std::string> statementOf(const Exercise& exercise);
+Result<std::string> starterCodeOf(const Exercise& exercise);
 /// What that file holds at first: the statement as a comment, and the starter code.
 Result<std::string> starterOf(const Exercise& exercise);
 /// Writes that file. It never replaces one.

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
+#include <optional>
 #include <sstream>
+#include <vector>
 
 #include "engine/base/json/read_json.h"
 #include "engine/base/text_file.h"
@@ -30,14 +32,60 @@ std::string sourceOfCell(const boost::json::value& source) {
     return text;
 }
 
-/// True for a cell that begins with a command such as %%bash, under which there is no Python.
-bool isForeignCell(std::string_view source) {
+/// The first line of a cell, if that is a command such as %%bash.
+struct CellCommand {
+    std::string name;
+    std::string file;  ///< that %%writefile writes
+    bool appends = false;
+};
+
+CellCommand commandOfCell(std::string_view source) {
+    source.remove_prefix(std::min(source.find_first_not_of(" \t\r\n"), source.size()));
+    if (!source.starts_with("%%")) return {};
     std::istringstream words{std::string(source.substr(0, source.find('\n')))};
-    std::string command, file;
-    words >> command;
-    for (std::string word; words >> word;) file = word;
-    if (command == "%%writefile" || command == "%%file") return !hasEnding(file, ".py");
-    return command.starts_with("%%") && command != "%%time" && command != "%%capture";
+    CellCommand command;
+    words >> command.name;
+    if (command.name != "%%writefile" && command.name != "%%file") return command;
+    for (std::string word; words >> word;) {
+        std::erase_if(word, [](char c) { return c == '"' || c == '\''; });
+        if (word == "-a" || word == "--append")
+            command.appends = true;
+        else
+            command.file = std::filesystem::path(word).filename();
+    }
+    return command;
+}
+
+/// True for a cell under whose command there is no Python.
+bool isForeignCell(std::string_view source) {
+    const CellCommand command = commandOfCell(source);
+    return !command.name.empty() && command.name != "%%time" && command.name != "%%capture" &&
+           !hasEnding(command.file, ".py");
+}
+
+/// The solution's file name if this is a tool cell of an exported exercise; otherwise empty.
+std::string solutionNamedIn(std::string_view source) {
+    const std::size_t mark = source.find(kToolCellMark);
+    if (mark == std::string_view::npos) return {};
+    source.remove_prefix(mark + kToolCellMark.size());
+    return std::string(source.substr(0, source.find_first_of(" \r\n")));
+}
+
+/// What running all cells of an exported exercise leaves in the solution file, after one line for the
+/// command.
+std::optional<std::string> writtenSolution(const std::vector<std::string>& cells) {
+    std::string file;
+    for (const std::string& cell : cells)
+        if (file.empty()) file = solutionNamedIn(cell);
+    std::optional<std::string> code;
+    for (const std::string& cell : cells) {
+        const CellCommand command = commandOfCell(cell);
+        if (file.empty() || command.file != file) continue;
+        if (!command.appends || !code) code = "# %%writefile " + file + '\n';
+        *code += cell.substr(std::min(cell.find('\n', cell.find('%')), cell.size() - 1) + 1);
+        if (!code->ends_with('\n')) *code += '\n';
+    }
+    return code;
 }
 
 /// A continued expression may begin with "% " or "!=".
@@ -69,17 +117,21 @@ void appendCell(std::string source, ScriptText& script) {
 }
 
 Result<ScriptText> notebookCode(const std::string& file, const boost::json::array& cells) {
-    ScriptText script{.code = {}, .isNotebook = true};
-    int number = 0;
+    std::vector<std::string> sources;
     for (const boost::json::value& entry : cells) {
         const auto* cell = entry.if_object();
         if (!cell || !cell->contains("source") || !cell->contains("cell_type") ||
             cell->at("cell_type") != "code")
             continue;
-        if (++number > 1) script.code += "\n# Code cell " + std::to_string(number) + '\n';
-        appendCell(sourceOfCell(cell->at("source")), script);
+        sources.push_back(sourceOfCell(cell->at("source")));
     }
-    if (number == 0) return Problem{file, "this notebook has no code cells"};
+    if (sources.empty()) return Problem{file, "this notebook has no code cells"};
+    if (auto solution = writtenSolution(sources)) return ScriptText{*std::move(solution), true};
+    ScriptText script{.code = {}, .isNotebook = true};
+    for (std::size_t cell = 0; cell < sources.size(); ++cell) {
+        if (cell > 0) script.code += "\n# Code cell " + std::to_string(cell + 1) + '\n';
+        if (solutionNamedIn(sources[cell]).empty()) appendCell(sources[cell], script);
+    }
     return script;
 }
 
@@ -94,6 +146,10 @@ Result<ScriptText> codeIn(const std::string& file, std::string text) {
             return Problem{file,
                            "this notebook is damaged, or older than format 4; save it again in Jupyter"};
     }
+    if (!solutionNamedIn(text).empty())
+        return Problem{file,
+                       "this exercise's notebook was converted to a script, which cannot run; use the .ipynb "
+                       "file itself"};
     return ScriptText{std::move(text)};
 }
 

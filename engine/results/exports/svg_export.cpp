@@ -7,6 +7,7 @@
 #include "engine/base/text_columns.h"
 #include "engine/results/exports/exported_shards.h"
 #include "engine/results/exports/svg_page.h"
+#include "engine/settings/outside_settings.h"
 
 namespace rondo {
 
@@ -59,6 +60,7 @@ class SvgExport final : public RunExport {
             name_ = nameOfRun(*started);
             page_.shards = shardNamesOf(*started);
             workers_ = started->workers;
+            expectsLoss_ = recordedOrigin(started->spec) == RunOrigin::BuiltIn;
         } else if (std::holds_alternative<ClientsDescribed>(event)) {
             page_.member = "client";
         } else if (const auto* step = std::get_if<StepCompleted>(&event)) {
@@ -72,10 +74,10 @@ class SvgExport final : public RunExport {
         drawTitle(page_, name_);
         page_.body += svg::words(12, page_.y += 20, facts());
         page_.y += 12;
-        if (std::none_of(curve_.rows().begin(), curve_.rows().end(), isMeasured))
-            page_.body += svg::words(12, page_.y += 16, "The recording contains no loss or accuracy.");
-        else
+        if (std::any_of(curve_.rows().begin(), curve_.rows().end(), isMeasured))
             drawCurve(page_, curve_, faults_);
+        else if (expectsLoss_)
+            page_.body += svg::words(12, page_.y += 16, "The recording contains no loss or accuracy.");
         drawTimeline(page_, spans_, drawnSteps());
         page_.y += 12;
         bytes_ = page_.whole();
@@ -116,6 +118,7 @@ class SvgExport final : public RunExport {
     const StepRange wanted_;
     std::string name_ = "Run";
     std::int32_t workers_ = 0;
+    bool expectsLoss_ = true;
     std::int64_t completed_ = 0;
     SvgPage page_;
     Curve curve_;
