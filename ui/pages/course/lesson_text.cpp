@@ -2,6 +2,7 @@
 
 #include <QHelpEvent>
 #include <QTextBlock>
+#include <QTextFrame>
 #include <QToolTip>
 #include <cmath>
 #include <memory>
@@ -45,6 +46,10 @@ void LessonText::present(const QString& markdown, const Theme& theme) {
     ensurePolished();
     showMarkdown(*this, markdown, theme);
     styleLinks(theme);
+    // The tail of an italic f reaches to the left of its line.
+    QTextFrameFormat frame = document()->rootFrame()->frameFormat();
+    frame.setLeftMargin(std::round(theme.fontPixels / 10.0));
+    document()->rootFrame()->setFrameFormat(frame);
     setVisible(!markdown.trimmed().isEmpty());
     updateGeometry();
 }
@@ -72,7 +77,7 @@ void LessonText::styleLinks(const Theme& theme) {
 
 int LessonText::heightForWidth(int width) const {
     const std::unique_ptr<QTextDocument> copy(document()->clone());
-    copy->setDocumentMargin(0);
+    copy->rootFrame()->setFrameFormat(document()->rootFrame()->frameFormat());
     copy->setTextWidth(width);
     return static_cast<int>(std::ceil(copy->size().height()));
 }

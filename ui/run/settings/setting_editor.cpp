@@ -265,6 +265,10 @@ bool SettingEditor::needsFullWidth(const Theme& theme) const {
     if (unit > (kFieldEms - kMinFieldEms) * theme.fontPixels) return true;
     const QFontMetrics metrics(bodyFont(theme));
     constexpr int kComboFrame = 30;  // padding and arrow
+    const bool isOptional = row_.editor == Editor::OptionalInteger || row_.editor == Editor::OptionalReal;
+    if (isOptional &&
+        metrics.horizontalAdvance(tr("Not set")) + kComboFrame + unit > kFieldEms * theme.fontPixels)
+        return true;
     return std::ranges::any_of(row_.choices, [&](const std::string& choice) {
         return metrics.horizontalAdvance(optionLabel(row_.path, choice)) + kComboFrame >
                kFieldEms * theme.fontPixels;

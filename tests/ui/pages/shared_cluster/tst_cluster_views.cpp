@@ -225,6 +225,8 @@ class TestClusterViews : public QObject {
         drag(view, worker, target);
         QCOMPARE(moves.takeFirst(), (QVariantList{0, 1, 0}));
 
+        // In Qt 6.8, a menu takes a click only if the pointer has come from a known position.
+        QTest::mouseMove(view.windowHandle(), {5, 5});
         QTest::keyClick(&view, Qt::Key_Right);
         QTest::keyClick(&view, Qt::Key_Right);
         QTest::keyClick(&view, Qt::Key_Return);
@@ -234,7 +236,7 @@ class TestClusterViews : public QObject {
         move->trigger();
         QCOMPARE(moves.takeFirst(), (QVariantList{1, 0, 1}));
         QTest::mouseClick(menu, Qt::LeftButton, {}, menu->actionGeometry(menu->actions().back()).center());
-        QCOMPARE(failures.takeFirst(), QVariantList{0});
+        QCOMPARE(failures.value(0), QVariantList{0});
 
         view.setEditable(false);
         drag(view, worker, target);
