@@ -1,6 +1,6 @@
 // Frame times of the whole window during live runs with 1,024 ranks, and the time from an edit or a lesson's
 // control to its repainted preview, each against its limit. Run it by hand, alone on the machine:
-// QT_QPA_PLATFORM=offscreen build/tests/bench_window [planner|examples|lessons]
+// QT_QPA_PLATFORM=offscreen build/tests/bench_window [planner|examples|lessons|runs]
 #include <QApplication>
 #include <QElapsedTimer>
 #include <QThread>
@@ -137,6 +137,8 @@ void measureExamples() {
         window->openFirst(example.file);
         window->startRun();
         finishRun();
+        std::printf("example %s\n", qPrintable(example.title));
+        std::fflush(stdout);
         const ExampleControl& control = example.controls.front();
         for (const boost::json::value& value : control.values) {
             if (fieldText(value) == fieldText(valueAt(window->document().json(), control.path))) continue;

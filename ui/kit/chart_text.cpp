@@ -3,6 +3,8 @@
 #include <QFontMetricsF>
 #include <cmath>
 
+#include "ui/kit/text_size.h"
+
 namespace rondo::ui {
 
 namespace {
@@ -18,9 +20,8 @@ QRectF wrappedBounds(const QString& text, const QFont& font, double width) {
 }  // namespace
 
 QString firstFitting(const QStringList& wordings, const QFont& font, double width) {
-    const QFontMetricsF metrics(font);
     for (const QString& wording : wordings)
-        if (metrics.horizontalAdvance(wording) <= width) return wording;
+        if (cachedTextWidth(wording, font) <= width) return wording;
     return {};
 }
 
@@ -36,7 +37,7 @@ void ChartHeader::paint(QPainter& painter, const QRectF& row, const Theme& theme
         painter.setFont(fontOf(theme, style));
         const QString text = firstFitting(wordings, painter.font(), right - left);
         if (text.isEmpty()) return;
-        const double width = QFontMetricsF(painter.font()).horizontalAdvance(text);
+        const double width = cachedTextWidth(text, painter.font());
         painter.setPen(colour);
         painter.drawText(QPointF(atLeft ? left : right - width, baseline), text);
         atLeft ? left += width + gap : right -= width + gap;

@@ -6,13 +6,14 @@
 
 #include "ui/kit/chart_text.h"
 #include "ui/kit/strokes.h"
+#include "ui/kit/text_size.h"
 
 namespace rondo::ui {
 
 namespace {
 
-double swatchWidth(const Swatch& swatch, const QFontMetricsF& metrics, const Theme& theme) {
-    return std::ceil(theme.space(3) + theme.space(1) + 1 + metrics.horizontalAdvance(swatch.name));
+double swatchWidth(const Swatch& swatch, const QFont& font, const Theme& theme) {
+    return std::ceil(theme.space(3) + theme.space(1) + 1 + cachedTextWidth(swatch.name, font));
 }
 
 void paintSwatchSquare(QPainter& painter, const QRectF& box, const Swatch& swatch, const Theme& theme) {
@@ -35,9 +36,9 @@ Swatch phaseSwatch(Phase phase, const QString& name, const Theme& theme) {
 }
 
 double swatchRowWidth(std::span<const Swatch> swatches, const Theme& theme) {
-    const QFontMetricsF metrics(captionFont(theme));
+    const QFont font = captionFont(theme);
     double width = 0;
-    for (const Swatch& swatch : swatches) width += swatchWidth(swatch, metrics, theme) + theme.space(3);
+    for (const Swatch& swatch : swatches) width += swatchWidth(swatch, font, theme) + theme.space(3);
     return std::max(0.0, width - theme.space(3));
 }
 
@@ -53,7 +54,7 @@ void paintSwatchRow(QPainter& painter, const QRectF& row, std::span<const Swatch
         paintSwatchSquare(painter, {x, std::round(row.center().y() - side / 2), side, side}, swatch, theme);
         painter.setPen(theme.mutedText);
         painter.drawText(QPointF(x + side + theme.space(1) + 1, baseline), swatch.name);
-        x += swatchWidth(swatch, metrics, theme) + theme.space(3);
+        x += swatchWidth(swatch, painter.font(), theme) + theme.space(3);
     }
     painter.restore();
 }

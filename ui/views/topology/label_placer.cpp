@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "ui/kit/text_size.h"
+
 namespace rondo::ui {
 
 namespace {
@@ -64,7 +66,7 @@ bool LabelPlacer::hasLabelAt(QPointF point) const {
 }
 
 QSizeF LabelPlacer::sizeOf(const Theme& theme, const QString& text, LabelTone tone) {
-    const QSizeF size = QFontMetricsF(fontOfTone(theme, tone)).size(0, text);
+    const QSizeF size = cachedTextSize(text, fontOfTone(theme, tone));
     const QSizeF padding = standsOnPlate(tone) ? QSizeF(theme.space(4), theme.space(1) + 1) : QSizeF(2, 0);
     return QSizeF(std::ceil(size.width()), std::ceil(size.height())) + padding;
 }
@@ -147,9 +149,8 @@ std::optional<QRectF> LabelPlacer::paintInCorner(QPainter& painter, const Theme&
 
 double paintFittingText(QPainter& painter, const QRectF& box, const QStringList& wordings,
                         Qt::Alignment alignment) {
-    const QFontMetricsF metrics(painter.font());
     for (const QString& text : wordings) {
-        const QSizeF size = metrics.size(0, text);
+        const QSizeF size = cachedTextSize(text, painter.font());
         if (text.isEmpty() || size.width() + 1 > box.width() || size.height() > box.height()) continue;
         painter.drawText(box, static_cast<int>(alignment), text);
         return size.width();
