@@ -161,12 +161,15 @@ class Bundle:
         if (boost / "packages").exists():
             listing += (boost / "packages").read_text()
         rows = sorted(set(listing.splitlines()))
+        first_with: dict[bytes, str] = {}  # Boost's packages share one very long notice
         for package in (row.split()[0] for row in rows):
             notices = [root / "usr/share/doc" / package / "copyright" for root in (Path("/"), boost)]
             notice = next((file for file in notices if file.exists()), None)
             if notice is None:
                 sys.exit(f"app/package: {notices[0]} is missing, and the archive must contain that licence")
-            shutil.copyfile(notice, folder / f"{package}.copyright")
+            text = notice.read_bytes()
+            first = first_with.setdefault(text, package)
+            (folder / f"{package}.copyright").write_bytes(text if first == package else f"See {first}.copyright.\n".encode())
         (folder / "README").write_text(
             "This archive contains files from the Debian packages below (name, version, source package). Only their library search\n"
             "path was changed, and where they find arc4random().\n"

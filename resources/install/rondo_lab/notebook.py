@@ -8,7 +8,7 @@ import tempfile
 import zipfile
 from pathlib import Path
 
-from IPython.display import SVG, display
+from IPython.display import display
 
 from . import PROGRAM, environment
 
@@ -26,6 +26,12 @@ def _run(folder: Path, *arguments: object) -> str:
         finally:
             process.terminate()
     return (beginning + end).replace(f"{folder}/", "")
+
+
+def _show(svg: bytes) -> None:
+    """Some versions of nbconvert remove the shapes from an inline SVG, but leave an image alone."""
+    image = f'<img alt="Each rank\'s timeline" src="data:image/svg+xml;base64,{base64.b64encode(svg).decode()}">'
+    display({"image/svg+xml": svg.decode(), "text/html": image}, raw=True)
 
 
 def check(exercise: str, solution: str, time_limit: float = 30, memory_limit: float = 1, files: str = "") -> None:
@@ -46,4 +52,4 @@ def check(exercise: str, solution: str, time_limit: float = 30, memory_limit: fl
                    "--time-limit", time_limit, "--memory-limit", memory_limit), end="")
         _run(folder, "export", recording, "--to", "svg", "--out", picture)
         if picture.exists():
-            display(SVG(picture.read_bytes()))
+            _show(picture.read_bytes())
