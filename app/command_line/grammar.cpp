@@ -386,8 +386,9 @@ void addOwnCode(Grammar& cli) {
     cli.option("paths FILE", trace.paths, "Traces (.json or .json.gz), or folders of them")
         ->allow_extra_args();
     cli.option("--what-if CHANGE", trace.whatIf,
-               "Estimate the step time with no_straggler, overlap, bandwidth=FACTOR or speed=FACTOR. Can be "
-               "repeated. --record then records the estimate");
+               "Estimate the step time with no_straggler, no_loading, no_transfers, no_cpu_overhead, "
+               "overlap, bandwidth=FACTOR, "
+               "speed=FACTOR or loading=FACTOR. Can be repeated. --record then records the estimate");
     addOutputs(cli, trace.output);
 }
 

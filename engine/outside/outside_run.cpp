@@ -147,7 +147,7 @@ Report OutsideRun::measure(double seconds, OutsideReport details) const {
 std::vector<StepCompleted> OutsideRun::stepsUntil(Nanoseconds end) const {
     std::vector<StepCompleted> steps = steps_;
     if (steps.empty()) steps.emplace_back();
-    steps.back().stamp.at = end;
+    if (spec_.origin == RunOrigin::Script) steps.back().stamp.at = end;
     for (const Delivery& message : messages_)
         steps[static_cast<std::size_t>(stepContaining(steps, message.begin))].payloadBytes +=
             message.payloadBytes;
@@ -206,21 +206,25 @@ TimeSplit meanTimeSplit(const Report& report) {
 
 Bottleneck verdictAmong(const std::vector<Delay>& delays, const Report& report) {
     const TimeSplit mean = meanTimeSplit(report);
+    LongestDelay longest(mean.compute + mean.transfer + mean.waiting);
+    for (const Delay& delay : delays) longest.consider(delay);
+    return verdictOn(longest.delay(), mean);
+}
+
+Bottleneck verdictOn(const Delay& delay, const TimeSplit& mean, bool namesSeveralRanks) {
     const double total = mean.compute + mean.transfer + mean.waiting;
     if (!(total > 0)) return {.text = "The ranks spent no time on computation or communication."};
-    LongestDelay longest(total);
-    for (const Delay& delay : delays) longest.consider(delay);
     const std::string computation = formatPercent(mean.compute / total);
-    if (!longest.found())
+    if (delay.cause.empty())
         return {.text = "Computation takes " + computation +
                         " of the time, and no single overhead limits this run."};
-    const Delay& delay = longest.delay();
     const double fraction = std::min(1.0, delay.stepSeconds / total);
     if (delay.kind == BottleneckKind::Worker && delay.rank)
         return {delay.kind, delay.rank, fraction,
-                delay.cause + ". Waiting for it costs " + formatPercent(fraction) + " of the time."};
+                delay.cause + (namesSeveralRanks ? ". Waiting for them costs " : ". Waiting for it costs ") +
+                    formatPercent(fraction) + " of the time."};
     std::string text = delay.cause + ". This takes " + formatPercent(fraction) + " of the time";
-    if (mean.compute > 0 && delay.kind != BottleneckKind::Data) {
+    if (mean.compute > 0 && delay.kind != BottleneckKind::Data && fraction + mean.compute / total < 1.01) {
         const std::string remainder = remainderClause(fraction, mean.compute / total);
         text += (remainder.empty() ? ", and computation takes " : ", computation takes ") + computation +
                 remainder;

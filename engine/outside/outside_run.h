@@ -50,7 +50,7 @@ class OutsideRun {
     void warn(const std::string& text);
     /// Declares a rank, and for how long it was observed. Time without an activity counts as idle.
     void observe(Rank rank, Nanoseconds duration) { ranks_[rank].observed = duration; }
-    /// The last step is extended to the end of the run, and a run without steps has one.
+    /// A script's last step is extended to the end of the run, and a run without steps has one.
     void completeStep(Nanoseconds end, double loss = std::numeric_limits<double>::quiet_NaN());
 
     /// The report without a status and a verdict. It adds the ranks to `details`.
@@ -86,5 +86,7 @@ TimeSplit meanTimeSplit(const Report& report);
 /// The verdict for the longest of `delays` that reaches its threshold. Their times are a rank's mean over the
 /// whole run, like those of meanTimeSplit().
 Bottleneck verdictAmong(const std::vector<Delay>& delays, const Report& report);
+/// The verdict for one delay, or for none if it has no cause. `namesSeveralRanks` is about that cause.
+Bottleneck verdictOn(const Delay& delay, const TimeSplit& mean, bool namesSeveralRanks = false);
 
 }  // namespace rondo

@@ -22,8 +22,8 @@ static void check(Input input) {
             text.remove_prefix(count);
             return count;
         };
-        if (auto trace = profiler::readRank("trace.json", read, job.names))
-            job.ranks.push_back(std::move(trace).value());
+        if (auto traces = profiler::readRanks("trace.json", read, job.names))
+            std::ranges::move(traces.value(), std::back_inserter(job.ranks));
     }
     if (job.ranks.empty()) return;
     try {
@@ -47,6 +47,7 @@ static std::vector<std::string> seeds() {
         {"ph": "X", "cat": "user_annotation", "name": "ProfilerStep#1", "tid": 1, "ts": 0, "dur": 90},
         {"ph": "X", "cat": "user_annotation", "name": "Optimizer.step#"S\GD"", "tid": 1, "ts": 1, "dur": 9},
         {"ph": "X", "cat": "cuda_runtime", "name": "cudaLaunchKernel", "tid": 1, "ts": 2, "dur": 1, "args": {"correlation": 1}},
+        {"ph": "X", "cat": "cuda_runtime", "name": "cudaStreamSynchronize", "tid": 1, "ts": "12", "dur": 50},
         {"ph": "X", "cat": "kernel", "name": "gemm", "tid": 7, "ts": 5.5, "dur": 30, "args": {"correlation": 1, "x": inf}},
         {"ph": "X", "cat": "kernel", "name": "ncclDevKernel", "tid": 8, "ts": 20, "dur": 40, "args": {"Collective name": "allreduce",
         "In msg nelems": 9, "dtype": "Float", "Process Group Name": "0"}}], "baseTimeNanoseconds": 1700000000000000000})";

@@ -60,7 +60,7 @@ class Traces(CommandLineTest):
 
     def test_verdicts(self):
         for kind, options in (("none", {}), ("link", {"transfer": 2000}), ("data", {"load": 2000}), ("cpu", {"gap": 2000}),
-                              ("bubble", {"transfer": 2000, "call": "coalesced"}), ("none", {"late_start": 5000})):
+                              ("link", {"transfer": 2000, "call": "coalesced"}), ("none", {"late_start": 5000})):
             self.assertEqual(self.trace(gpu_job(**options))["bottleneck"]["kind"], kind, options)
 
     def test_what_if(self):
@@ -155,6 +155,24 @@ class RealTraces(CommandLineTest):
                         if file.parent.name != "old-format-2021":  # the reference does not recognise its memory copies
                             self.assertAlmostEqual(split["idle"] * 1e6, gpu["idle"], delta=1)
                         self.assertAlmostEqual(100 * (overlap or 0), gpu["overlap_percent"] or 0, delta=0.01)
+
+    def test_figures_that_were_computed_from_the_events(self):
+        """SOURCES.md has them, in microseconds."""
+        names = ("ddp-4-ranks-merged", "vllm-rank-0-of-8", "ddp-cpu-ahead-rank-0-of-8", "qwen-launch-limit", "sglang-blocked-cpu",
+                 "ascend-npu")
+        merged, vllm, ahead, qwen, sglang, ascend = (self.json("trace", REAL / name, "--what-if", "speed=2") for name in names)
+        for split, compute, idle in zip([*merged["time_split"], *vllm["time_split"]], (47634, 43711, 43631, 42112, 8652),
+                                        (48853, 49133, 46978, 87408, 72891), strict=True):
+            self.assertAlmostEqual(split["compute"] * 1e6, compute, delta=1)
+            self.assertAlmostEqual(split["idle"] * 1e6, idle, delta=1)
+        self.assertEqual([sum(row["calls"] for row in report["collectives"]) for report in (merged, vllm)], [21, 74])
+        self.assertRegex(merged["bottleneck"]["text"], r"wait for the CPU.*Rank 3 .*\(21 of 21\)")
+        for report, step in ((merged, 46100), (ahead, (18980 + 18983 + 18554) / 3), (qwen, 33131), (ascend, 14092)):
+            self.assertAlmostEqual(report["step_seconds"] * 1e6 / step, 1, delta=0.02)
+        self.assertGreater(qwen["what_if"]["step_seconds"] * 1e6, 28834)
+        self.assertNotRegex(" ".join(ahead["unknown"] + qwen["unknown"] + ascend["unknown"]), "record_shapes|ProfilerActivity")
+        for report in (sglang, ascend):
+            self.assertIn("does not decide", report["bottleneck"]["text"])
 
     def test_verdicts_and_removing_a_straggler(self):
         dlrm = self.json("trace", REAL / "dlrm-8-ranks")

@@ -108,37 +108,67 @@ void warnAboutFiles(TracedJob& job) {
         if (trace.header.skippedEvents > 0)
             job.warnings.push_back("Rondo skipped " + counted(trace.header.skippedEvents, "damaged event") +
                                    " in " + name + '.');
+        if (trace.shortenedKernels > 0)
+            job.warnings.push_back("Rondo shortened " + counted(trace.shortenedKernels, "kernel") + " in " +
+                                   name +
+                                   " whose duration is implausible beside the others on the same stream.");
+        if (&trace != &job.ranks.front() && trace.file == (&trace - 1)->file)
+            job.warnings.push_back(name + " was merged from several ranks, which Rondo has separated again.");
         if (trace.hasOtherGpus)
             job.warnings.push_back(name + " has several GPUs. Only the one with the most kernels is shown.");
     }
 }
 
-/// The step time comes from the steps, and all other figures from the windows, so a large difference needs
-/// explaining.
+/// The step time and the verdict come from the steps, but the ranks' times from the windows.
 void reconcileWindowsWithSteps(TracedJob& job) {
-    constexpr double kMaxRatio = 1.5;
     double windows = 0, steps = 0;
+    bool missesMuch = false;
     for (const RankTrace& trace : job.ranks) {
+        const std::vector<Interval> periods = trace.periods();
         windows += toSeconds(trace.window.length());
-        steps += toSeconds(trace.steps.back().end - trace.steps.front().begin);
+        steps += toSeconds(periods.back().end - periods.front().begin);
+        const Time missed =
+            std::max(trace.window.begin - periods.front().begin, periods.back().end - trace.window.end);
+        missesMuch |= toSeconds(missed) > 0.15 * meanSeconds(periods);
     }
-    if (windows > kMaxRatio * steps)
+    if (windows > 1.25 * steps)
         job.warnings.emplace_back(
-            "The trace's events extend far beyond its steps. The step time covers only the steps, but the "
-            "timeline and the verdict cover all events.");
-    if (steps <= kMaxRatio * windows) return;
-    // Without markers, the rest may be the start of the program or of the profiler.
+            "The trace's events extend far beyond its steps. The step time and the verdict cover only the "
+            "steps, but the ranks' times cover all events.");
+    if (!missesMuch) return;
     if (job.ranks.front().stepsAre != RankTrace::Steps::Marked) {
         job.warnings.emplace_back(
-            "Much of the trace lies before the first or after the last GPU event. The step time includes "
-            "that part, but the timeline and the verdict do not.");
+            "Part of a step lies before the first or after the last GPU event. The step time and the verdict "
+            "include it, but the ranks' times do not.");
         return;
     }
     for (RankTrace& trace : job.ranks)
-        trace.window = {std::min(trace.window.begin, trace.steps.front().begin),
-                        std::max(trace.window.end, trace.steps.back().end)};
+        trace.window = hullOf(trace.window, {trace.periods().front().begin, trace.steps.back().end});
     job.warnings.emplace_back(
-        "Much of the step time lies before the first or after the last GPU event, and counts as idle time.");
+        "Part of a step lies before the first or after the last GPU event, and counts as idle time.");
+}
+
+/// A server's front end writes a trace too.
+void dropOtherProcesses(TracedJob& job) {
+    const auto isRank = [](const RankTrace& trace) {
+        return trace.onGpu || !trace.comms.empty() || trace.header.rank != kNone;
+    };
+    if (std::ranges::none_of(job.ranks, isRank)) return;
+    for (const RankTrace& trace : job.ranks)
+        if (!isRank(trace))
+            job.warnings.push_back(shownFileName(trace.file) +
+                                   " was skipped, because that process has no rank, GPU or communication.");
+    std::erase_if(job.ranks, std::not_fn(isRank));
+}
+
+void warnAboutLateProfiler(TracedJob& job) {
+    const std::vector<Interval> steps = job.steps();
+    Time longest = 0;
+    for (const RankTrace& trace : job.ranks) longest = std::max(longest, headStartOf(trace, steps));
+    if (toSeconds(longest) > 0.25 * meanSeconds(steps))
+        job.warnings.push_back(
+            "The ranks' profilers started up to " + quantityText(toSeconds(longest), Quantity::Time) +
+            " apart. The step time and the verdict leave that wait out, but the ranks' times include it.");
 }
 
 /// Returns false, and lets all traces start together, unless their clocks are close enough to be the same.
@@ -149,9 +179,7 @@ bool applyOrigins(TracedJob& job) {
         if (!first || !trace.header.origin ||
             std::abs(toSeconds(*trace.header.origin) - toSeconds(*first)) > kMaxApartSeconds)
             return false;
-    for (RankTrace& trace : job.ranks)
-        if (const Time offset = *trace.header.origin - *first; offset != 0)
-            trace.retime([offset](Time time) { return time + offset; });
+    for (RankTrace& trace : job.ranks) trace.shift(*trace.header.origin - *first);
     return true;
 }
 
@@ -163,6 +191,7 @@ std::string shownFileName(const std::string& path) {
 }
 
 void assembleJob(TracedJob& job) {
+    dropOtherProcesses(job);
     numberRanks(job);
     chooseWindow(job);
     std::ranges::sort(job.ranks, {}, &RankTrace::rank);
@@ -170,9 +199,14 @@ void assembleJob(TracedJob& job) {
     warnAboutFiles(job);
     reconcileWindowsWithSteps(job);
     matchCalls(job, applyOrigins(job));
-    Time start = job.ranks.front().window.begin;
+    warnAboutLateProfiler(job);
+    startAtZero(job);
+}
+
+void startAtZero(TracedJob& job) {
+    Time start = job.steps().front().begin;
     for (const RankTrace& trace : job.ranks) start = std::min(start, trace.window.begin);
-    for (RankTrace& trace : job.ranks) trace.retime([start](Time time) { return time - start; });
+    for (RankTrace& trace : job.ranks) trace.shift(-start);
 }
 
 }  // namespace rondo::profiler

@@ -57,16 +57,69 @@ EventName::Role roleOfName(std::string_view name) {
     if (name.starts_with("aten::")) return Role::Operator;
     if (name.starts_with("ProfilerStep#")) return Role::Step;
     if (name.starts_with("gloo:")) return Role::GlooCall;
-    if (name.starts_with("nccl:") || name.starts_with("rccl:") || name == "record_param_comms")
-        return Role::Enqueue;
-    if (name == "c10d::send" || name == "c10d::recv_") return Role::MessageCall;
-    if (name.starts_with("void ")) name.remove_prefix(5);
-    return name.starts_with("nccl") || name.starts_with("rccl") || name.starts_with("msccl")
-               ? Role::CommKernel
-               : Role::Scope;
+    if (name.find("ccl:") == 1 || name == "record_param_comms") return Role::Enqueue;  // NCCL, RCCL or XCCL
+    return name == "c10d::send" || name == "c10d::recv_" ? Role::MessageCall : Role::Scope;
+}
+
+/// The kernels that communicate, by the first of these words in their name. Template arguments do not count.
+std::optional<CommKind> commKernelKind(std::string_view name) {
+    using enum CommKind;
+    constexpr std::string_view kUnnamed = "(anonymous namespace)";
+    std::string plain(name);
+    for (std::size_t at = 0; (at = plain.find(kUnnamed)) != std::string::npos;)
+        plain.erase(at, kUnnamed.size());
+    plain.erase(std::min(plain.find_first_of("<("), plain.size()));
+    const std::optional<CommKind> computes, asNamed = commKindIn(plain);
+    for (const std::string_view library : {"nccl", "rccl", "msccl", "oneccl"})
+        if (plain.find(library) != std::string::npos) return asNamed;
+    return firstMentioned(plain,
+                          {// These compute, also if they are named after a collective beside them.
+                           {"triton", computes},
+                           {"smallreduce", computes},
+                           {"gemm", computes},
+                           {"getdispatchlayout", computes},
+                           {"epilogueimpl", computes},
+                           // DeepEP, whose dispatch and combine exchange tokens between the experts
+                           {"deepep::", asNamed == Barrier ? Barrier : AllToAll},
+                           // vLLM, SGLang and AITER
+                           {"crossdevicereduce", AllReduce},
+                           // PyTorch's symmetric memory, FlashInfer, TensorRT-LLM, QuickReduce and NVSHMEM
+                           {"symmetricmemory::barrier", Barrier},
+                           {"allreduce", AllReduce},
+                           {"allgather", AllGather},
+                           {"reducescatter", ReduceScatter},
+                           {"alltoall", AllToAll},
+                           {"multimem", asNamed},
+                           {"nvshmem", asNamed}},
+                          computes);
+}
+
+EventName::Runtime runtimeKindOf(std::string_view name) {
+    using enum EventName::Runtime;
+    return firstMentioned(name,
+                          {{"synchronize", Sync},
+                           {"queuefinish", Sync},
+                           {"eventwait", Sync},
+                           {"hostfunc", Other},
+                           {"launch", Launch},
+                           {"memcpy", Copy},
+                           {"get", Query},
+                           {"event", Query},
+                           {"capturing", Query}},
+                          Other);
 }
 
 }  // namespace
+
+Category categoryNamed(std::string_view name) {
+    if (name == "cpu_op" || name == "user_annotation" || name == "Operator" || name.empty())
+        return Category::Host;
+    if (name == "kernel" || name == "Kernel" || name == "mtia_ccp_events") return Category::Kernel;
+    if (name.ends_with("_runtime") || name.ends_with("_driver") || name == "Runtime" || name == "hpu_op")
+        return Category::Runtime;
+    return name.starts_with("gpu_mem") || name == "Memcpy" || name == "Memset" ? Category::Copy
+                                                                               : Category::Ignored;
+}
 
 CommKind commKindIn(std::string_view name) {
     using enum CommKind;
@@ -110,8 +163,7 @@ NameId EventNames::idOf(std::string_view text) {
     const std::string_view start =
         text.substr(0, 100);  // the names of kernels can have thousands of characters
     names_.push_back({std::string(text), roleOfName(text), phaseOfPyTorchName(text), phaseMentionedIn(start),
-                      commKindIn(start),
-                      firstMentioned(start, {{"synchronize", true}, {"memcpy", true}}, false)});
+                      commKindIn(start), commKernelKind(start), runtimeKindOf(start)});
     return ids_[names_.back().text] = static_cast<NameId>(names_.size() - 1);
 }
 

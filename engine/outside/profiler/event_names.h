@@ -1,6 +1,7 @@
 #pragma once
 
 #include <deque>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -37,10 +38,17 @@ inline bool isPointToPoint(CommKind kind) {
 inline bool synchronises(CommKind kind) {
     return kind >= CommKind::AllReduce && kind <= CommKind::Barrier;
 }
+inline bool isRooted(CommKind kind) {
+    return kind >= CommKind::Broadcast && kind <= CommKind::Scatter;
+}
 /// From any of PyTorch's and NCCL's spellings: "_allgather_base", "ncclKernel_AllGather_RING".
 CommKind commKindIn(std::string_view name);
 /// 0 for an unknown dtype.
 int elementBytesOf(std::string_view dtype);
+
+enum class Category : std::uint8_t { Ignored, Host, Runtime, Kernel, Copy };
+/// For the names of Kineto's ActivityType, and those of 2021.
+Category categoryNamed(std::string_view name);
 
 /// What the name of an event says about it.
 struct EventName {
@@ -49,16 +57,17 @@ struct EventName {
         Operator,  ///< of ATen
         Step,      ///< ProfilerStep#N
         Enqueue,   ///< the CPU's side of an NCCL call
-        CommKernel,
         GlooCall,
         MessageCall,  ///< c10d::send or recv_, which names the peer of a Gloo call
     };
+    enum class Runtime : std::uint8_t { Other, Launch, Copy, Sync, Query };
     std::string text;
     Role role = Role::Scope;
     Phase phase = Phase::Other;      ///< if PyTorch wrote the name
     Phase userPhase = Phase::Other;  ///< if a user's record_function() did
     CommKind kind = CommKind::Unknown;
-    bool blocksOnGpu = false;  ///< of a call to the CUDA runtime
+    std::optional<CommKind> asKernel;  ///< empty if a kernel of this name computes
+    Runtime runtime = Runtime::Other;  ///< if it is a call to a device's runtime
 };
 
 /// Stores and classifies each different name once.

@@ -70,7 +70,8 @@ CommFacts CommFacts::of(const TraceEvent& event, CommKind named, EventNames& nam
             bytesOf(given.inputElements),
             given.groupSize > 0 ? given.groupSize : kNone,
             given.sequence,
-            std::max(kind == CommKind::Send ? given.destination : given.source, peerInName(event.name))};
+            kind == CommKind::Send ? given.destination : given.source,
+            std::max(given.peerInGroup, peerInName(event.name))};
 }
 
 void CommFacts::complement(const CommFacts& other) {
@@ -78,7 +79,7 @@ void CommFacts::complement(const CommFacts& other) {
     for (const auto field : {&CommFacts::group, &CommFacts::groupRanks})
         if (this->*field == kNone) this->*field = other.*field;
     for (const auto field : {&CommFacts::bytes, &CommFacts::inputBytes, &CommFacts::groupSize,
-                             &CommFacts::sequence, &CommFacts::peer})
+                             &CommFacts::sequence, &CommFacts::peer, &CommFacts::peerInGroup})
         if (this->*field == kNone) this->*field = other.*field;
 }
 
@@ -90,11 +91,29 @@ void HostThread::addScope(const Work& scope) {
 }
 
 void HostThread::flatten() {
+    keepOutermost(operators, [](const Work&, const Work&) {});
+    for (Work& scope : scopes) {
+        const auto inside = std::ranges::lower_bound(operators, scope.begin, {}, &Interval::begin);
+        scope.isPython &= inside != operators.end() && inside->begin < scope.end;
+    }
     sortIntervals(scopes);
     scopes = innermostOf(scopes);
     keepOutermost(calls, [](CommFacts& outer, const CommFacts& inner) { outer.complement(inner); });
-    keepOutermost(operators, [](const Work&, const Work&) {});
     for (Work& one : operators) one.phase = phaseAt(one.begin);
+}
+
+void separateClosures(std::map<std::uint64_t, HostThread>& threads) {
+    std::vector<Interval> backward;
+    for (const auto& entry : threads)
+        for (const Work& scope : entry.second.scopes)
+            if (scope.phase == Phase::BackwardInput) backward.push_back(scope);
+    std::ranges::sort(backward, {}, &Interval::end);
+    for (auto& entry : threads)
+        for (Work& scope : entry.second.scopes) {
+            if (scope.phase != Phase::Update) continue;
+            const auto after = std::ranges::upper_bound(backward, scope.end, {}, &Interval::end);
+            if (after != backward.begin() && (after - 1)->begin > scope.begin) scope.begin = (after - 1)->end;
+        }
 }
 
 Phase HostThread::phaseAt(Time time) const {

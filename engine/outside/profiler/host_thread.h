@@ -8,7 +8,8 @@ namespace rondo::profiler {
 struct CommFacts : Interval {
     CommKind kind = CommKind::Unknown;
     NameId group = kNone, groupRanks = kNone;
-    std::int64_t bytes = kNone, inputBytes = kNone, groupSize = kNone, sequence = kNone, peer = kNone;
+    std::int64_t bytes = kNone, inputBytes = kNone, groupSize = kNone, sequence = kNone;
+    std::int64_t peer = kNone, peerInGroup = kNone;
 
     static CommFacts of(const TraceEvent& event, CommKind named, EventNames& names);
     /// Fills in what is unknown.
@@ -20,6 +21,7 @@ struct HostThread {
     std::deque<Work> operators;
     std::vector<Work> scopes;
     std::vector<CommFacts> calls;
+    bool launchesKernels = false;
 
     bool isInsideOperator(const Interval& event) const {
         return !operators.empty() && operators.back().begin <= event.begin &&
@@ -31,5 +33,9 @@ struct HostThread {
     /// Only after flatten().
     Phase phaseAt(Time time) const;
 };
+
+/// An optimiser's step() may run the whole step as a closure, as in Lightning. Its update then begins only
+/// after the last backward pass. Call it before flatten().
+void separateClosures(std::map<std::uint64_t, HostThread>& threads);
 
 }  // namespace rondo::profiler

@@ -12,6 +12,10 @@ struct Interval {
     Time length() const { return end - begin; }
 };
 
+inline Interval hullOf(Interval a, Interval b) {
+    return {std::min(a.begin, b.begin), std::max(a.end, b.end)};
+}
+
 inline double toSeconds(Time time) {
     return static_cast<double>(time) * 1e-9;
 }
@@ -31,6 +35,13 @@ const typename Sorted::value_type* intervalAt(const Sorted& intervals, Time time
     const auto after = std::partition_point(intervals.begin(), intervals.end(),
                                             [time](const Interval& one) { return one.begin <= time; });
     return after != intervals.begin() && time <= (after - 1)->end ? &*(after - 1) : nullptr;
+}
+
+/// Of sorted intervals, the index of the last that has begun at `time`, or else of the first.
+std::size_t indexAt(const auto& intervals, Time time) {
+    const auto after =
+        std::ranges::upper_bound(intervals.begin() + 1, intervals.end(), time, {}, &Interval::begin);
+    return static_cast<std::size_t>(after - intervals.begin() - 1);
 }
 
 /// A union of intervals.

@@ -111,10 +111,10 @@ TracedJob readJob(const std::vector<std::string>& paths, const std::function<voi
             if (onProgress) onProgress(std::clamp((done + source.bytesRead()) / total, 0.0, 1.0));
             return source.read(buffer);
         };
-        if (auto trace = readRank(file, read, job.names))
-            job.ranks.push_back(std::move(trace).value());
+        if (auto traces = readRanks(file, read, job.names))
+            std::ranges::move(traces.value(), std::back_inserter(job.ranks));
         else if (problems.size() < kMaxProblems)
-            problems.push_back(trace.problems().front());
+            problems.push_back(traces.problems().front());
         done += sizeOfFile(file);
     }
     if (job.ranks.empty()) throw BadInput(problems);

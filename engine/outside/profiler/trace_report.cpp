@@ -3,6 +3,9 @@
 #include <set>
 
 #include "engine/base/plain_words.h"
+#include "engine/outside/profiler/assemble_job.h"
+#include "engine/outside/profiler/match_calls.h"
+#include "engine/outside/profiler/rank_timeline.h"
 #include "engine/outside/profiler/trace_verdict.h"
 #include "engine/settings/spec/spec_visitor.h"
 
@@ -32,17 +35,22 @@ std::vector<KernelTotal> kernelTotalsOf(const TracedJob& job) {
 /// The bytes on a rank's link for each byte of the collective, as nccl-tests defines the bus bandwidth.
 double busFactorOf(CommKind kind, double ranks) {
     if (kind == CommKind::AllReduce) return 2 * (ranks - 1) / ranks;
-    return synchronises(kind) ? (ranks - 1) / ranks : 1;
+    return synchronises(kind) || kind == CommKind::Gather || kind == CommKind::Scatter ? (ranks - 1) / ranks
+                                                                                       : 1;
 }
 
 std::vector<CollectiveTotal> collectiveTotalsOf(const TracedJob& job) {
     struct Sums {
         double calls = 0, transfer = 0, waiting = 0;
+        bool isPartlyTimed = false;
     };
     std::vector<std::int64_t> largest(job.matches.size(), kNone);  // the members of an all-to-all may differ
+    std::vector<Time> longest(job.matches.size());  // a root may finish long before its data has arrived
     for (std::size_t index = 0; index < largest.size(); ++index)
-        for (const Match::Member member : job.matches[index].members)
+        for (const Match::Member member : job.matches[index].members) {
             largest[index] = std::max(largest[index], job.commOf(member).bytes);
+            longest[index] = std::max(longest[index], job.commOf(member).transfer);
+        }
     std::map<std::tuple<CommKind, std::int64_t, std::int64_t, bool>, Sums> byKind;
     for (const RankTrace& trace : job.ranks)
         for (const Comm& comm : trace.comms) {
@@ -54,7 +62,9 @@ std::vector<CollectiveTotal> collectiveTotalsOf(const TracedJob& job) {
                                  separated ? members : comm.groupSize, separated}];
             const double share = 1 / static_cast<double>(members);
             sums.calls += share;
-            sums.transfer += share * toSeconds(separated ? comm.transfer : comm.length());
+            sums.transfer +=
+                share * toSeconds(separated ? longest[static_cast<std::size_t>(comm.match)] : comm.length());
+            sums.isPartlyTimed |= comm.isPartlyTimed;
             sums.waiting += share * toSeconds(comm.length() - comm.transfer);
         }
     std::vector<CollectiveTotal> totals;
@@ -71,7 +81,7 @@ std::vector<CollectiveTotal> collectiveTotalsOf(const TracedJob& job) {
                                                                      {},
                                                                      {}});
         if (separated) total.waitingSeconds = sums.waiting / sums.calls;
-        if (separated && bytes > 0 && sums.transfer > 0)
+        if (separated && bytes > 0 && sums.transfer > 0 && !sums.isPartlyTimed)
             total.busGbPerS = static_cast<double>(bytes) * busFactorOf(kind, static_cast<double>(ranks)) /
                               total.transferSeconds / 1e9;
     }
@@ -82,14 +92,9 @@ std::vector<CollectiveTotal> collectiveTotalsOf(const TracedJob& job) {
     return totals;
 }
 
-bool anyCall(const TracedJob& job, FunctionRef<bool(const Comm&)> fits) {
-    return std::ranges::any_of(
-        job.ranks, [&](const RankTrace& trace) { return std::ranges::any_of(trace.comms, fits); });
-}
-
 std::string inferStrategy(const TracedJob& job) {
     const auto uses = [&](CommKind kind) {
-        return anyCall(job, [kind](const Comm& comm) { return comm.kind == kind; });
+        return job.anyCall([kind](const Comm& comm) { return comm.kind == kind; });
     };
     std::string strategy;
     const auto add = [&](bool applies, const char* name) {
@@ -97,7 +102,7 @@ std::string inferStrategy(const TracedJob& job) {
     };
     add(job.names.anyStartsWith("FSDP::") || job.names.anyStartsWith("FullyShardedDataParallel"), "FSDP");
     add(job.names.anyStartsWith("DistributedDataParallel"), "DDP");
-    add(uses(CommKind::Send) || uses(CommKind::Receive), "Pipeline");
+    add(isPipeline(job), "Pipeline");
     add(uses(CommKind::AllToAll), "All-to-all");
     add(strategy.empty() && uses(CommKind::AllReduce), "All-reduce");
     return strategy;
@@ -109,64 +114,83 @@ std::vector<std::string> unknownsOf(const TracedJob& job, bool transferIncludesW
         if (applies) unknown.push_back(sentence);
     };
     const RankTrace& first = job.ranks.front();
-    const bool lacksRanks = std::ssize(job.ranks) < job.worldSize;
-    add(lacksRanks,
+    add(job.lacksRanks(),
         "Transfer and waiting can be told apart only with the traces of all ranks. Profile every rank, and "
         "open their folder.");
-    add(!lacksRanks && transferIncludesWaiting,
-        "Some calls could not be matched across ranks, so their transfers include waiting. PyTorch 2.5 or "
-        "later records their groups and peers, with record_shapes=True.");
+    add(!job.lacksRanks() && transferIncludesWaiting,
+        std::string("Some calls could not be matched across ranks, so their transfers include waiting.") +
+            (first.hasShapes
+                 ? ""
+                 : " PyTorch 2.5 or later records their groups and peers, with record_shapes=True."));
     add(first.stepsAre != RankTrace::Steps::Marked,
         std::string("There are no step markers, so ") +
             (first.stepsAre == RankTrace::Steps::ByOptimizer ? "each optimiser step ends a step"
                                                              : "the whole trace counts as one step") +
             ". Give the profiler a schedule, and call its step().");
     add(first.stepsAre == RankTrace::Steps::Marked && first.steps.size() == 1 && !job.matches.empty(),
-        "In a single step, the waiting includes the profilers' staggered starts. Record more with "
+        "A single step cannot tell a straggler from a rank that is late once. Record more with "
         "schedule(active=3).");
-    add(anyCall(job, [](const Comm& comm) { return comm.bytes == kNone && comm.kind != CommKind::Barrier; }),
-        first.header.origin ? "Some collectives have no size. Add record_shapes=True."
-                            : "Collectives have no size, because this PyTorch was built without Kineto.");
-    add(!first.onGpu, "There are no GPU events. If the job uses GPUs, add ProfilerActivity.CUDA.");
-    const auto hasPhase = [](const Work& work) { return work.phase != Phase::Other; };
-    add(first.onGpu && first.scopes.empty() && std::ranges::none_of(first.work, hasPhase),
+    add(job.anyCall([](const Comm& comm) {
+        return comm.bytes == kNone && comm.kind != CommKind::Barrier && !comm.precedesTrace;
+    }),
+        !first.header.origin ? "Collectives have no size, because this PyTorch was built without Kineto."
+        : first.hasShapes || job.names.anyStartsWith("cudaGraphLaunch") ||
+                job.names.anyStartsWith("hipGraphLaunch")
+            ? "Some collectives have no size. PyTorch records none in CUDA graphs, or for the kernels of "
+              "other libraries."
+            : "Some collectives have no size. Add record_shapes=True.");
+    add(!first.onGpu && !first.hasUnreadDevice && !first.lacksKernels,
+        "There are no GPU events. If the job uses GPUs, add ProfilerActivity.CUDA.");
+    add(first.onGpu && !first.hasOperators && first.scopes.empty() &&
+            first.stepsAre != RankTrace::Steps::Marked,
         "There are no phases. They need ProfilerActivity.CPU.");
     add(true, "A trace has no loss, single messages or link speeds.");
     return unknown;
 }
 
-/// A step ends when the last kernel or call that it launched has ended on every rank.
-void addSteps(const TracedJob& job, OutsideRun& run) {
-    std::vector<Time> ends;
-    for (const RankTrace& trace : job.ranks) {
-        ends.resize(std::max(ends.size(), trace.steps.size()));
-        const auto extend = [&](const auto& item) {
-            Time& end = ends[static_cast<std::size_t>(item.step)];
-            end = std::max(end, std::min(item.end, trace.window.end));
-        };
-        std::ranges::for_each(trace.work, extend);
-        std::ranges::for_each(trace.comms, extend);
-    }
-    for (const Time end : ends) run.completeStep(Nanoseconds(end));
+/// Says where an estimate rests on more than the trace shows.
+void qualifyEstimate(const JobModel& model, const WhatIf& change, OutsideRun& run) {
+    const TracedJob& job = model.job;
+    if (job.anyCall([&](const Comm& comm) { return !job.isSeparated(comm); }))
+        run.warn(
+            "The estimate treats unmatched calls as pure transfers, and cannot change ranks whose traces are "
+            "missing.");
+    if (job.ranks.front().onGpu && !std::ranges::all_of(model.uses, &TimeUse::knowsHost))
+        run.warn(
+            "The estimated gain is an upper bound, because the trace does not show when the CPU waits for "
+            "the GPU.");
+    if (!job.ranks.front().onGpu && change.speed > 1)
+        run.warn(
+            "The estimate speeds up operators and the annotated blocks that contain none, but not the Python "
+            "code between operators.");
+    if (std::ranges::count(model.dependencies, Dependency::Kind::Batch, &Dependency::kind) > 0)
+        run.warn(
+            "The data loader's workers set the pace, so only faster loading shortens the steps that wait for "
+            "them.");
+    else if (job.names.anyStartsWith("enumerate(DataLoader)#_MultiProcessing"))
+        run.warn("The estimate assumes that the data loader's workers keep up, which the trace cannot tell.");
 }
 
-TraceOutcome describeJob(const TracedJob& job, OutsideReport details, bool records) {
+TraceOutcome describeJob(const JobModel& model, OutsideReport details, const std::optional<WhatIf>& change,
+                         bool records) {
+    const TracedJob& job = model.job;
     constexpr std::size_t kMaxDeviceBytes = 60;
     OutsideRun run({.name = job.name,
                     .origin = RunOrigin::Trace,
                     .workers = std::min<std::int64_t>(job.worldSize, RunLimits::workers)},
                    records);
     for (const std::string& warning : job.warnings) run.warn(warning);
-    std::vector<RankEvidence> evidence;
-    Time end = 0;
-    for (const RankTrace& trace : job.ranks) {
-        evidence.push_back(addTimeline(job, trace, run));
-        details.overlap.push_back(evidence.back().overlap);
-        end = std::max(end, trace.window.end);
+    if (change) qualifyEstimate(model, *change, run);
+    const TraceVerdict verdict = diagnoseTrace(model);
+    Time end = model.steps.back().end;
+    for (std::size_t rank = 0; rank < job.ranks.size(); ++rank) {
+        addTimeline(job, job.ranks[rank], model.uses[rank], verdict.blamesHost, run);
+        details.overlap.push_back(model.uses[rank].overlap);
+        end = std::max(end, job.ranks[rank].window.end);
     }
-    addSteps(job, run);
+    for (const Interval& step : model.steps) run.completeStep(Nanoseconds(step.end));
     details.worldSize = job.worldSize;
-    details.transferIncludesWaiting = anyCall(job, [&](const Comm& comm) { return !job.isSeparated(comm); });
+    details.transferIncludesWaiting = job.anyCall([&](const Comm& comm) { return !job.isSeparated(comm); });
     if (const auto latest = latestArrivalIn(job)) details.latestRank = latest->rank.value;
     details.device =
         job.ranks.front().onGpu ? plainWords(job.ranks.front().header.device, kMaxDeviceBytes) : "CPU";
@@ -174,12 +198,8 @@ TraceOutcome describeJob(const TracedJob& job, OutsideReport details, bool recor
     details.kernels = kernelTotalsOf(job);
     details.collectives = collectiveTotalsOf(job);
     details.unknown = unknownsOf(job, details.transferIncludesWaiting);
-    if (details.whatIf && details.transferIncludesWaiting)
-        run.warn(
-            "The estimate treats unmatched calls as pure transfers, and cannot change ranks whose traces are "
-            "missing.");
     Report report = run.measure(toSeconds(end), std::move(details));
-    report.bottleneck = diagnoseTrace(job, evidence, report);
+    report.bottleneck = verdict.bottleneck;
     return {std::move(run), std::move(report)};
 }
 
@@ -187,29 +207,37 @@ TraceOutcome describeJob(const TracedJob& job, OutsideReport details, bool recor
 
 TraceOutcome measureJob(const TracedJob& job, const std::optional<WhatIf>& change, bool records) {
     constexpr double kMinGain = 0.01;
+    const JobModel model(job);
     OutsideReport details;
-    details.stepSeconds = meanStepSeconds(job);
-    if (change) details.whatIf = estimate(job, *change);
-    // Without all ranks, a faster network would be credited with the waiting too.
-    std::vector<WhatIf> remedies{{.speed = 2}};
-    if (anyCall(job, [&](const Comm& comm) { return job.isSeparated(comm); }))
-        remedies.insert(remedies.end(), {{.bandwidth = 2}, {.overlap = true}});
+    details.stepSeconds = meanSeconds(model.steps);
+    if (change) details.whatIf = change->estimateOf(model.stepSecondsWith(*change));
+    std::vector<WhatIf> remedies;
     if (!job.matches.empty()) remedies.push_back({.noStraggler = true});
+    // Without all ranks, a faster network would be credited with the waiting too.
+    if (job.anyCall([&](const Comm& comm) { return job.isSeparated(comm); }))
+        remedies.insert(remedies.end(), {{.bandwidth = 2}, {.overlap = true}});
+    const RankTrace& first = job.ranks.front();
+    if (!first.hasUnreadDevice) remedies.push_back({.speed = 2});
+    if (!first.hasUnreadDevice && !first.lacksKernels &&
+        model.gainOf({.noCpuOverhead = true}) > 10 * kMinGain)
+        remedies.push_back({.noCpuOverhead = true});
+    if (model.gainOf({.noLoading = true}) > kMinGain)
+        remedies.insert(remedies.end(), {{.loading = 2}, {.noLoading = true}});
     for (const WhatIf& remedy : remedies)
-        if (auto result = estimate(job, remedy); result.stepSeconds < (1 - kMinGain) * details.stepSeconds)
-            details.remedies.push_back(std::move(result));
-    std::ranges::sort(details.remedies, {}, &WhatIfEstimate::stepSeconds);
-    return describeJob(job, std::move(details), records);
+        if (model.gainOf(remedy) > kMinGain)
+            details.remedies.push_back(remedy.estimateOf(model.stepSecondsWith(remedy)));
+    std::ranges::stable_sort(details.remedies, {}, &WhatIfEstimate::stepSeconds);
+    return describeJob(model, std::move(details), change, records);
 }
 
 TraceOutcome replayJob(TracedJob job, const WhatIf& change) {
     OutsideReport details;
     details.estimated = true;
-    details.whatIf = estimate(job, change);
-    details.stepSeconds = details.whatIf->stepSeconds;
+    details.stepSeconds = applyWhatIf(job, change);
+    details.whatIf = change.estimateOf(details.stepSeconds);
     job.name = details.whatIf->title + " (estimate)";
-    applyWhatIf(job, change);
-    return describeJob(job, std::move(details), true);
+    startAtZero(job);
+    return describeJob(JobModel(job), std::move(details), change, true);
 }
 
 }  // namespace rondo::profiler

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "engine/outside/outside_run.h"
+#include "engine/outside/profiler/traced_job.h"
 #include "engine/outside/profiler/what_if.h"
 
 namespace rondo::profiler {

@@ -8,6 +8,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "engine/outside/profiler/event_names.h"
 #include "engine/outside/profiler/json_repair.h"
 
 namespace rondo::profiler {
@@ -39,10 +40,19 @@ std::int64_t countIn(const Lookup& value) {
 
 std::optional<Time> microsecondsIn(dom::element value) {
     double number = 0;
-    if (value.get(number) != simdjson::SUCCESS || std::abs(number) * 1000 > static_cast<double>(kMaxTime))
-        return std::nullopt;
+    if (value.get(number) != simdjson::SUCCESS) {
+        const std::string_view text = textIn(dom::element(value));
+        if (std::from_chars(text.data(), text.data() + text.size(), number).ec != std::errc())
+            return std::nullopt;
+    }
+    if (!(std::abs(number) * 1000 <= static_cast<double>(kMaxTime))) return std::nullopt;
     const auto whole = static_cast<Time>(number);  // a double cannot hold Unix nanoseconds
     return whole * 1000 + std::lround((number - static_cast<double>(whole)) * 1000);
+}
+
+std::uint64_t idIn(dom::element value) {
+    return value.is_int64() ? static_cast<std::uint64_t>(value.get_int64().value_unsafe())
+                            : std::hash<std::string_view>{}(textIn(dom::element(value)));
 }
 
 /// The elements of a shape such as [16, 512].
@@ -56,6 +66,8 @@ std::int64_t elementsIn(const Lookup& shape) {
 
 class ParsedEvent final : public TraceEvent {
   public:
+    bool isDamaged = false;  ///< a kernel without possible times
+
     /// False unless it is a complete event with its times.
     bool read(dom::object fields) {
         bool complete = false;
@@ -74,12 +86,17 @@ class ParsedEvent final : public TraceEvent {
             } else if (key == "dur") {
                 duration = microsecondsIn(value);
             } else if (key == "tid") {
-                thread = value.is_int64() ? static_cast<std::uint64_t>(value.get_int64().value_unsafe())
-                                          : std::hash<std::string_view>{}(textIn(found));
+                thread = idIn(value);
+            } else if (key == "pid") {
+                process = idIn(value);
+                if (const std::string_view text = textIn(found); text.starts_with('['))
+                    processLabel = text.substr(0, text.find(']') + 1);
             } else if (key == "args") {
                 arguments_ = found;
             }
         }
+        isDamaged =
+            complete && (!start || !duration || *duration < 0) && categoryNamed(category) == Category::Kernel;
         if (!complete || !start || !duration || *duration < 0) return false;
         begin = *start;
         end = begin + *duration;
@@ -87,6 +104,9 @@ class ParsedEvent final : public TraceEvent {
     }
 
     std::int64_t argument(std::string_view key) const override { return countIn(arguments_[key]); }
+    bool hasArgument(std::string_view key) const override {
+        return arguments_[key].error() == simdjson::SUCCESS;
+    }
 
     CommArguments commArguments() const override {
         const std::string_view dtype = textIn(arguments_["dtype"]);
@@ -100,8 +120,9 @@ class ParsedEvent final : public TraceEvent {
                 .inputElements = elementsIn(arguments_["Input Dims"].at(0)),
                 .groupSize = argument("Group size"),
                 .sequence = argument("Seq"),
-                .source = std::max(peer, argument("Src Rank")),
-                .destination = std::max(peer, argument("Dst Rank"))};
+                .peerInGroup = peer,
+                .source = argument("Src Rank"),
+                .destination = argument("Dst Rank")};
     }
 
   private:
@@ -184,7 +205,9 @@ class PieceReader {
         if (parser_.parse(piece_).get(list) != simdjson::SUCCESS) return false;
         for (const dom::element item : list) {
             dom::object fields;
-            if (ParsedEvent event; item.get(fields) == simdjson::SUCCESS && event.read(fields)) take_(event);
+            ParsedEvent event;
+            if (item.get(fields) == simdjson::SUCCESS && event.read(fields)) take_(event);
+            header_.skippedEvents += event.isDamaged ? 1 : 0;
         }
         return true;
     }
@@ -225,6 +248,7 @@ class PieceReader {
         if (const Time base = countIn(root["baseTimeNanoseconds"]); base > 0 && base < kMaxTime)
             header_.origin = base;
         if (header_.device.empty()) header_.device = textIn(root["deviceProperties"].at(0)["name"]);
+        if (header_.host.empty()) header_.host = textIn(root["host_name"]);
         dom::array groups, ranks;
         if (info["pg_config"].get(groups) != simdjson::SUCCESS) return;
         for (const dom::element group : groups) {

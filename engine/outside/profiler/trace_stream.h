@@ -21,7 +21,8 @@ struct CommArguments {
     std::string_view name, group, groupRanks, dtype;
     std::int64_t elements = kNone;       ///< of the larger of input and output
     std::int64_t inputElements = kNone;  ///< from record_shapes
-    std::int64_t groupSize = kNone, sequence = kNone, source = kNone, destination = kNone;
+    std::int64_t groupSize = kNone, sequence = kNone, peerInGroup = kNone;
+    std::int64_t source = kNone, destination = kNone;  ///< global ranks
 };
 
 /// A complete event ("ph": "X"). It and its texts are valid only during the call that receives it.
@@ -30,9 +31,12 @@ class TraceEvent {
     std::string_view name, category;
     Time begin = 0, end = 0;
     std::uint64_t thread = 0;  ///< or stream
+    std::uint64_t process = 0;
+    std::string_view processLabel;  ///< "[TP01]" in a process id such as "[TP01] 4321"
 
     /// A non-negative integer argument; kNone if there is none.
     virtual std::int64_t argument(std::string_view key) const = 0;
+    virtual bool hasArgument(std::string_view key) const = 0;
     virtual CommArguments commArguments() const = 0;
     virtual ~TraceEvent() = default;
 };
@@ -42,7 +46,7 @@ struct TraceHeader {
     std::int64_t rank = kNone, worldSize = kNone;
     std::optional<Time>
         origin;  ///< Unix time of the events' zero; empty if the process counted from its own start
-    std::string device;
+    std::string device, host;
     std::map<std::string, std::vector<std::int64_t>> groups;  ///< ranks by name
     bool truncated = false;
     std::int64_t skippedEvents = 0;  ///< that were damaged beyond repair

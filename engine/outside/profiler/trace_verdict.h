@@ -1,6 +1,7 @@
 #pragma once
 
-#include "engine/outside/profiler/rank_timeline.h"
+#include "engine/outside/profiler/replay.h"
+#include "engine/results/report.h"
 
 namespace rondo::profiler {
 
@@ -11,8 +12,11 @@ struct LatestArrival {
 };
 std::optional<LatestArrival> latestArrivalIn(const TracedJob& job);
 
-/// `evidence` is in the order of the job's ranks.
-Bottleneck diagnoseTrace(const TracedJob& job, const std::vector<RankEvidence>& evidence,
-                         const Report& report);
+struct TraceVerdict {
+    Bottleneck bottleneck;
+    bool blamesHost = false;  ///< on all ranks or on a straggler
+};
+/// A cause that has a what-if costs what that gains. The replay follows each chain of waits to its origin.
+TraceVerdict diagnoseTrace(const JobModel& model);
 
 }  // namespace rondo::profiler

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "engine/base/result.h"
-#include "engine/outside/profiler/traced_job.h"
 #include "engine/results/outside_report.h"
 
 namespace rondo::profiler {
@@ -9,20 +8,16 @@ namespace rondo::profiler {
 /// A change to a traced job. The default changes nothing.
 struct WhatIf {
     bool noStraggler = false;  ///< in each step, no rank needs longer for its own work than the median rank
-    double bandwidth = 1, speed = 1;
+    double bandwidth = 1, speed = 1, loading = 1;
     bool overlap = false;  ///< a rank waits for a transfer only if its link has had no time for it
+    bool noLoading = false, noTransfers = false, noCpuOverhead = false;
+    std::vector<std::size_t> stragglers =
+        {};  ///< if there are any, noStraggler changes only these; ascending indices
 
     /// Combines the values of --what-if.
     static Result<WhatIf> parse(const std::vector<std::string>& changes);
+    WhatIfEstimate estimateOf(double stepSeconds) const;
+    bool operator==(const WhatIf&) const = default;
 };
-
-/// Replays the measured durations along their dependencies: a call's transfer starts when its last member has
-/// arrived, and a rank continues when the call that it needs has ended.
-WhatIfEstimate estimate(const TracedJob& job, const WhatIf& change);
-/// Gives the job the times of that replay.
-void applyWhatIf(TracedJob& job, const WhatIf& change);
-
-/// The mean over ranks and steps.
-double meanStepSeconds(const TracedJob& job);
 
 }  // namespace rondo::profiler

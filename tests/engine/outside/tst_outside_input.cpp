@@ -38,7 +38,9 @@ class TestOutsideInput final : public QObject {
             text.remove_prefix(count);
             return count;
         };
-        return profiler::readRank("trace.json", source, names);
+        const auto traces = profiler::readRanks("trace.json", source, names);
+        if (!traces) return traces.problems();
+        return traces->front();
     }
 
     QTemporaryDir folder_;
@@ -80,7 +82,7 @@ class TestOutsideInput final : public QObject {
             QVERIFY(trace->header.truncated);
             job.ranks = {*trace, *trace};
             profiler::assembleJob(job);
-            const double measured = profiler::meanStepSeconds(job);
+            const double measured = profiler::meanSeconds(job.steps());
             QVERIFY(profiler::replayJob(std::move(job), {.noStraggler = true, .speed = 2}).report.seconds <
                     measured);
         }

@@ -1,0 +1,19 @@
+#pragma once
+
+#include "engine/outside/profiler/rank_events.h"
+
+namespace rondo::profiler {
+
+/// A communication kernel or a Gloo call, with what its own event says.
+struct LaunchedCall {
+    Comm comm;
+    CommFacts facts;
+    const HostThread* thread;  ///< that made the call; null if that is unknown
+    Time calledAt;
+};
+
+/// Finds each call's kind, size, group and peers, mostly in the CPU's events around its launch. `trace`
+/// already has its header and its work.
+std::vector<Comm> readCalls(std::vector<LaunchedCall> calls, const RankTrace& trace, EventNames& names);
+
+}  // namespace rondo::profiler
