@@ -12,8 +12,10 @@
 #include "tests/support/window/on_screen.h"
 #include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
+#include "tests/support/window/worksheet_dialogs.h"
 #include "ui/pages/home/card.h"
 #include "ui/pages/lab/outside_job.h"
+#include "ui/pages/lab/panel_tabs.h"
 #include "ui/pages/lab/script_on_disk.h"
 #include "ui/run/settings/setup_form.h"
 #include "ui/run/store/outside_facts.h"
@@ -23,7 +25,9 @@
 #include "ui/views/outside/script_form.h"
 #include "ui/views/outside/source_view.h"
 #include "ui/views/panels/message_bar.h"
+#include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
+#include "ui/window/settings_files.h"
 
 namespace tst_own_code {
 
@@ -50,8 +54,11 @@ class TestOwnCode final : public QObject {
         return file.open(QIODevice::ReadOnly) ? QString::fromUtf8(file.readAll()) : QString();
     }
     bool showsResult() const {
-        return QTest::qWaitFor([this] { return outsideReportOf(window_->store()) && picture().isVisible(); },
-                               60'000);
+        return QTest::qWaitFor(
+            [this] {
+                return outsideReportOf(window_->store()) && window_->panels().featured().widget->isVisible();
+            },
+            60'000);
     }
 
     QTemporaryDir scripts_;
@@ -189,12 +196,51 @@ class TestOwnCode final : public QObject {
         QVERIFY(picture().bannerText().startsWith("Rank 1 is a straggler"));
         QVERIFY(comesToShow(*window_, "DDP (inferred)"));
         QVERIFY(window_->store().messages().empty() && !window_->panels().curves()->isVisible());
+        QCOMPARE(window_->panels().featured().name, "timeline");
+        QVERIFY(window_->panels().get<BreakdownView>().isVisible());
+        QCOMPARE(textProblems(window_->panels().get<TimelineView>()), QStringList());
+        QVERIFY(clickOn(*window_, "Topology"));
         QCOMPARE(textProblems(picture()), QStringList());
         QVERIFY(
             window_->panels().get<BreakdownView>().findChild<QTableWidget*>()->item(0, 0)->text().startsWith(
                 "aten::"));
         QVERIFY(clickOn(*window_, "No straggler: 42% less time (estimate)"));
         QVERIFY(comesToShow(*window_, "By this estimate: B is"));
+    }
+
+    void tracesFromTheDialog_showTheirCpus_andOneStepTime() {
+        // Each GPU waits 4 ms for its CPU. Rank 0 also waits 6 ms for the profiler of rank 1.
+        QString names;
+        for (const int rank : {0, 1}) {
+            const auto event = [](const char* category, const char* name, int fromMs, int toMs) {
+                return QString("{`ph`: `X`, `cat`: `%1`, `name`: `%2`, `ts`: %3e3, `dur`: %4e3}")
+                    .arg(category, name)
+                    .arg(fromMs)
+                    .arg(toMs - fromMs);
+            };
+            const int start = 6 * rank;
+            const QStringList events{event("user_annotation", "ProfilerStep#1", start, 13),
+                                     event("kernel", "gemm", start, start + 1),
+                                     event("kernel", "gemm", start + 5, start + 6),
+                                     event("kernel", "ncclKernel_AllReduce", start + 6, 13)};
+            QFile file(scripts_.filePath(QString("rank%1.json").arg(rank)));
+            QVERIFY(file.open(QIODevice::WriteOnly));
+            file.write(("{`traceEvents`: [" + events.join(',') + "]}").toUtf8().replace('`', '"'));
+            names += '"' + file.fileName() + "\" ";
+        }
+        const WorksheetDialogs dialogs({}, names);
+        window_->findChild<SettingsFiles*>()->openByDialog();
+        QVERIFY(showsResult());
+        QCOMPARE(outsideReportOf(window_->store())->stepSeconds, 0.007);
+        auto& timeline = window_->panels().get<TimelineView>();
+        QStringList texts;
+        for (const PaintedText& painted : TextRecorder::record(timeline)) texts << painted.text.simplified();
+        QCOMPARE(texts.count("CPU"), 2);
+        QVERIFY2(texts.contains("Step 1 · 7 ms") && texts.contains("10 ms"), qPrintable(texts.join('|')));
+        QCOMPARE(textProblems(timeline), QStringList());
+
+        window_->document().change("workers", 3, false);
+        QTRY_VERIFY(picture().isVisible() && timeline.isVisible());
     }
 
     void severalDroppedTraces_openAsOneJob() {

@@ -283,14 +283,24 @@ void SettingsFiles::startNew() {
 void SettingsFiles::openByDialog() {
     const QString own = QStringLiteral("*.json *.rondo *.%1").arg(kComparisonSuffix);
     const QString datasets = QStringLiteral("*.csv *.tsv *.arff *.npz *.npy *.zip");
-    const QString file = QFileDialog::getOpenFileName(
-        &window_, tr("Open settings, a recording, a comparison, a dataset, a script or a trace"),
+    const QStringList files = QFileDialog::getOpenFileNames(
+        &window_, tr("Open settings, a recording, a comparison, a dataset, a script or traces"),
         session_.folder(),
         tr("Supported files (%1 %2 *.py *.ipynb *.gz);;Settings, recordings, comparisons (%1);;Datasets "
            "(%2);;Scripts and profiler traces (*.py *.ipynb *.json *.gz);;All files (*)")
             .arg(own, datasets),
         nullptr, QFileDialog::HideNameFilterDetails);
-    if (!file.isEmpty()) open(file);
+    if (files.isEmpty()) return;
+    if (files.size() == 1) return open(files.front());
+    QList<QUrl> urls;
+    for (const QString& file : files) urls << QUrl::fromLocalFile(file);
+    const QStringList traces = tracesAmong(urls);
+    if (traces.isEmpty())
+        return messages_.show(
+            Severity::Warning,
+            tr("Choose one file. Only the profiler traces of one job can be opened together."));
+    session_.keepFolderOf(traces.front());
+    Q_EMIT tracesChosen(traces);
 }
 
 bool SettingsFiles::save() {

@@ -207,8 +207,10 @@ void LabPage::setFavoursCurves(bool on) {
 void LabPage::updateCompactness() {
     const bool compact =
         parts_.form->showsQuestion() && showsForm() && !substitute_.widget && !showsOtherRun_;
-    strip_->setFixedHeight(compact ? 2 * QFontMetrics(titleFont(theme())).lineSpacing() + theme().space(2)
-                                   : hintRowHeight(theme()));
+    strip_->setFixedHeight(
+        compact || (substitute_.widget && parts_.panels->featured().place == PanelPlace::Lower)
+            ? 2 * QFontMetrics(titleFont(theme())).lineSpacing() + theme().space(2)
+            : hintRowHeight(theme()));
     if (std::exchange(compact_, compact) == compact) return;
     parts_.panels->setCompact(compact);
     parts_.scrubber->setCompact(compact);

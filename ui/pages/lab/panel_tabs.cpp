@@ -23,6 +23,14 @@ constexpr std::array kPanelShortcuts{
     "clients",  "ask",     "mistakes", "serving",     "updates",   "curious",    "bandwidth", "stepTime",
     "why",      "results", "data",     "memory",      "sweep",     "operations", "output"};
 
+/// The first of the panels that has a tab, apart from `except`.
+QWidget* firstTabAmong(const std::vector<const Panel*>& panels, const LowerTabs& tabs,
+                       const QWidget* except = nullptr) {
+    for (const Panel* panel : panels)
+        if (panel->widget != except && tabs.indexOf(panel->widget) >= 0) return panel->widget;
+    return tabs.widget(0);
+}
+
 }  // namespace
 
 QString panelTitle(const Panel& panel) {
@@ -55,10 +63,19 @@ PanelTabs::PanelTabs(std::vector<Panel> table, const SettingsDocument& document,
     // Queued, because the controller may see a new run before the panels do.
     connect(&controller_, &RunController::stateChanged, this, &PanelTabs::forwardState, Qt::QueuedConnection);
     connect(&store_, &RunStore::changed, this,
-            [this, wasOutside = false](const RunStore::Changes& changes) mutable {
+            [this, shown = RunOrigin::BuiltIn](const RunStore::Changes& changes) mutable {
                 if (changes.reset || changes.state) chooseTabs();
-                if (std::exchange(wasOutside, isOutside(store_.spec())) != isOutside(store_.spec()))
-                    Q_EMIT featureChanged();
+                const RunOrigin before = std::exchange(shown, store_.spec().origin);
+                if (shown == before) return;
+                // A trace has no messages for the picture, so its timeline is the large view.
+                const QString timeline = QStringLiteral("timeline");
+                if (shown == RunOrigin::Trace) feature(timeline);
+                if (before == RunOrigin::Trace && featured_ == find(timeline)) {
+                    alternative_ = nullptr;
+                    feature({});
+                    lower_->bringToFront(find(timeline)->widget);
+                }
+                Q_EMIT featureChanged();
             });
     forwardSettings();
     onThemeChange(*lower_, this, [this] { forwardCompactness(); });
@@ -169,7 +186,8 @@ void PanelTabs::chooseTabs() {
     for (const Panel* panel : before) {
         if (concernsRun(*panel)) continue;
         if (panel == featured_) setFeatured(table_.front());
-        if (panel->widget == lower_->currentWidget()) lower_->bringToFront(lower_->widget(0));
+        if (panel->widget == lower_->currentWidget())
+            lower_->bringToFront(firstTabAmong(concerning_, *lower_));
         if (panel != alternative_) continue;
         alternative_ = nullptr;
         Q_EMIT featureChanged();
@@ -209,7 +227,7 @@ void PanelTabs::setFeatured(const Panel& panel) {
     }
     if (panel.place == PanelPlace::Lower) {
         if (lower_->currentWidget() == panel.widget)
-            lower_->bringToFront(lower_->widget(lower_->currentIndex() == 0 ? 1 : 0));
+            lower_->bringToFront(firstTabAmong(concerning_, *lower_, panel.widget));
         lower_->removeTab(lower_->indexOf(panel.widget));
         centre_->setCurrentIndex(centre_->addWidget(panel.widget));
     }

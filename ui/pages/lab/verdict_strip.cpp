@@ -27,7 +27,8 @@ VerdictStrip::VerdictStrip(const Parts& parts)
     connect(&parts_.picture, &TopologyView::bannerChanged, this, &VerdictStrip::refresh);
     connect(&parts_.line, &PresetHint::noteChanged, this,
             [this] { parts_.lab.setShowsOtherRun(parts_.line.isForNextRun()); });
-    connect(&parts_.lab, &LabPage::compactChanged, this, &VerdictStrip::refresh);
+    for (const auto changed : {&LabPage::compactChanged, &LabPage::rebuilt})
+        connect(&parts_.lab, changed, this, &VerdictStrip::refresh);
     parts_.kept.setHidesAttack(parts_.focus.liarsHidden());
 }
 
@@ -47,7 +48,7 @@ void VerdictStrip::refresh() {
     if (!showsRun || !parts_.focus.cursor()) button_->setFinding(showsRun ? banner.finding : Finding::None);
     if (compares)
         parts_.line.setVerdict(outcome_.wordings, outcome_.alert ? Tone::Alert : Tone::Outcome);
-    else if (parts_.lab.isCompact())
+    else if (parts_.lab.isCompact() || (isOutside(parts_.store.spec()) && parts_.picture.isHidden()))
         parts_.line.setVerdict(banner.wordings, banner.alert ? Tone::Alert : Tone::Plain);
     else
         parts_.line.setVerdict({}, Tone::Plain);

@@ -7,6 +7,7 @@
 #include "engine/base/json/read_json.h"
 #include "engine/comm/control/recovery.h"
 #include "engine/data/data_files.h"
+#include "engine/results/outside_report.h"
 #include "engine/results/step_preview.h"
 #include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
@@ -124,12 +125,30 @@ void RunStore::take(const RunStateChanged& event, Changes& changes) {
     changes.state = true;
 }
 
+namespace {
+
+/// A trace may begin before its first step, with a wait for other profilers or with the kernels of earlier
+/// steps.
+void beginFirstStepInTime(StepHistory& history, double meanStepSeconds) {
+    std::vector<StepPoint> steps = history.points();
+    if (steps.empty() || steps.size() != history.ever()) return;
+    const double begin = steps.back().seconds - static_cast<double>(steps.size()) * meanStepSeconds;
+    if (!(begin > 0 && begin < steps.front().seconds)) return;
+    steps.front().begin = begin;
+    history.clear();
+    for (const StepPoint& step : steps) history.add(step);
+}
+
+}  // namespace
+
 void RunStore::take(const RunEnded& event, Changes& changes) {
     run_.ended = true;
     run_.state = event.state;
     run_.report = QByteArray::fromStdString(event.report);
     run_.result = readReport(event.report);
     if (run_.result && run_.trust.any()) run_.trust.end(run_.result->leftOut);
+    if (spec().origin == RunOrigin::Trace && run_.result && run_.result->outside)
+        beginFirstStepInTime(run_.steps, run_.result->outside->stepSeconds);
     changes.state = true;
 }
 

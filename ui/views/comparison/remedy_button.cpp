@@ -57,7 +57,11 @@ void RemedyButton::offer(const std::vector<RunRemedy>& remedies) {
 
 void RemedyButton::offerWhatIfs(const OutsideReport& trace) {
     remedies_.clear();
-    for (const WhatIfEstimate& estimate : trace.remedies)
+    std::vector<WhatIfEstimate> estimates = trace.remedies;
+    if (store_.result() && store_.result()->bottleneck.kind == BottleneckKind::Worker)
+        std::ranges::stable_partition(estimates,
+                                      [](const WhatIfEstimate& one) { return one.change == "no_straggler"; });
+    for (const WhatIfEstimate& estimate : estimates)
         remedies_.push_back({tr("%1: %2 less time (estimate)")
                                  .arg(QString::fromStdString(estimate.title),
                                       shortPercentText(1 - estimate.stepSeconds / trace.stepSeconds)),

@@ -50,6 +50,7 @@ QString traceSummaryHtml(const Report& report) {
             html += QStringLiteral("<p style='margin:6px 0'>%1</p>").arg(escapedHtml(sentence));
     };
     section(tr("Verdict"), {report.bottleneck.text});
+    section(tr("Notices"), report.notices);
     section(tr("What this trace cannot tell"), report.outside->unknown);
     return html;
 }

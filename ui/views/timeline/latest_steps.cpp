@@ -22,7 +22,9 @@ TimeWindow latestBatches(const RunStore& store) {
 }
 
 std::size_t stepsToShow(const RunStore& store) {
-    constexpr std::size_t kFewClients = 12;
+    constexpr std::size_t kFewClients = 12, kTracedSteps = 10;
+    if (store.spec().origin == RunOrigin::Trace) return kTracedSteps;  // a stall may lie in any of them
+
     const AlgorithmTraits traits = traitsOf(store.spec());
     if (!traits.flushes) return 2;
     if (traits.shardsModel() || traits.sharding) return 1;

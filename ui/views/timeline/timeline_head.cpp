@@ -9,6 +9,7 @@
 #include "ui/views/timeline/pass_words.h"
 #include "ui/views/timeline/shown_ranks.h"
 #include "ui/views/timeline/timeline_parts.h"
+#include "ui/views/timeline/trace_lanes.h"
 
 namespace rondo::ui {
 
@@ -66,6 +67,7 @@ std::vector<Swatch> TimelineHead::legend() const {
             if (scene_.phases.test(static_cast<std::size_t>(phase)))
                 swatches.push_back(phaseSwatch(phase, scene_.nameOf(phase), scene_.theme));
     };
+    if (hasCpuLanes(*scene_.store)) swatches.push_back({tr("GPU waits for CPU"), scene_.theme.mutedText});
     // A narrow legend leaves out the last entries first.
     add({Forward, Recompute, BackwardInput, BackwardWeight, Update, Other, Synchronise, Wait, Load,
          Evaluate});

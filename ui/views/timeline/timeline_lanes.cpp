@@ -11,6 +11,7 @@
 #include "ui/tr.h"
 #include "ui/views/timeline/schedule_marks.h"
 #include "ui/views/timeline/timeline_parts.h"
+#include "ui/views/timeline/trace_lanes.h"
 #include "ui/views/timeline/transfer_labels.h"
 
 namespace rondo::ui {
@@ -111,21 +112,23 @@ void TimelineLanes::drawSpans(QPainter& painter) {
     const TimeWindow& window = scene_.window;
     TransferLabels labels(store, window);
     std::vector<std::int64_t> edges;
+    const bool showsCpu = hasCpuLanes(store);
     for (const LaneRow& row : scene_.layout.rows) {
         const SpanLane* lane = scene_.laneOf(row);
         if (!lane) continue;
-        const QRectF place(lanes.left(), row.top, lanes.width(), row.height);
+        const LaneRow own = showsCpu && row.lane == Lane::Compute ? paintCpuLane(painter, scene_, row) : row;
+        const QRectF place(lanes.left(), own.top, lanes.width(), own.height);
         const LanePainter::TransferLabel label = [&](const LaneSpan& span) {
             return labels.label(row.rank, span);
         };
         const auto spans = lane->visible(nsOf(window.begin), nsOf(window.end));
         // An overlay would distort the proportions of columns, and hide compute behind its waits.
         if (row.overlay) {
-            if (edges.empty() && !needsColumns(spans.size(), place.width()))
+            if (edges.empty() && !isDrawnInColumns(scene_, *lane))
                 painter_->paintTransfers(painter, spans, window, place);
             continue;
         }
-        if (needsColumns(spans.size(), place.width())) {
+        if (isDrawnInColumns(scene_, *lane)) {
             if (edges.empty()) edges = scene_.columns();
             const auto times = [&](std::int64_t from, std::int64_t to) {
                 return scene_.sums->timesOf(*lane, from, to);
@@ -136,7 +139,7 @@ void TimelineLanes::drawSpans(QPainter& painter) {
                                      label);
             continue;
         }
-        drawBoxes(painter, row, spans, label);
+        drawBoxes(painter, own, spans, label);
     }
 }
 
@@ -144,7 +147,8 @@ void TimelineLanes::drawBoxes(QPainter& painter, const LaneRow& row, std::span<c
                               const LanePainter::TransferLabel& label) {
     const RunStore& store = *scene_.store;
     const QRectF place(scene_.lanes().left(), row.top, scene_.lanes().width(), row.height);
-    const LaneRow* next = &row == &scene_.layout.rows.back() ? nullptr : &row + 1;
+    const auto after = std::ranges::upper_bound(scene_.layout.rows, row.top, {}, &LaneRow::top);
+    const LaneRow* next = after == scene_.layout.rows.end() ? nullptr : &*after;
     const int covered = next && next->overlay ? next->height : 0;
     std::vector<LaneSpan> boxes(spans.begin(), spans.end());
     // A transfer that blocks the computation is in both lanes of a rank, and is drawn only in the lower one.

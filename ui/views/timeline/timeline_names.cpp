@@ -5,6 +5,7 @@
 
 #include "ui/kit/strokes.h"
 #include "ui/views/timeline/timeline_parts.h"
+#include "ui/views/timeline/trace_lanes.h"
 
 namespace rondo::ui {
 
@@ -52,7 +53,8 @@ int rankNamesWidth(const TimelineScene& scene, const TimelineStages& stages) {
         widest = std::max(widest, metrics.horizontalAdvance(rankName(rank, names)));
     for (const MemberChanged& machine : scene.store->all<MemberChanged>())
         widest = std::max(widest, metrics.horizontalAdvance(rankName(machine.rank.value, names)));
-    return scene.theme.space(2) + std::max(widest + scene.theme.space(6), stages.detailsWidth());
+    return scene.theme.space(2) + std::max(widest + scene.theme.space(6), stages.detailsWidth()) +
+           cpuLaneNamesWidth(scene);
 }
 
 void paintRankNames(QPainter& painter, const TimelineScene& scene, const TimelineStages& stages) {

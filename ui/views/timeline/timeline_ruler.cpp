@@ -15,8 +15,8 @@ namespace {
 /// Paints the labels of the ruler from left to right, and leaves out those that would collide.
 class RulerLabels {
   public:
-    RulerLabels(QPainter& painter, const TimelineScene& scene)
-        : painter_(painter), scene_(scene), area_(scene.ruler()), metrics_(painter.font()) {}
+    RulerLabels(QPainter& painter, const TimelineScene& scene, const QRect& row)
+        : painter_(painter), scene_(scene), area_(row), metrics_(painter.font()) {}
 
     void paintCursorTime(double seconds) {
         const double x = std::round(scene_.xOf(seconds));
@@ -85,10 +85,15 @@ void labelSteps(RulerLabels& labels, const TimelineScene& scene, std::span<const
 void paintRuler(QPainter& painter, const TimelineScene& scene) {
     if (!scene.hasRuler()) return;
     painter.setFont(captionFont(scene.theme));
-    RulerLabels labels(painter, scene);
+    QRect row = scene.ruler();
+    row.setHeight(scene.theme.space(4));
+    RulerLabels labels(painter, scene, row);
     if (scene.focus.cursor() && !scene.predicted) labels.paintCursorTime(*scene.focus.cursor());
-    if (const auto steps = stepsToLabel(scene); !steps.empty() && !scene.predicted)
-        return labelSteps(labels, scene, steps);
+    if (const auto steps = stepsToLabel(scene); !steps.empty() && !scene.predicted) {
+        if (row == scene.ruler()) return labelSteps(labels, scene, steps);
+        RulerLabels below(painter, scene, row.translated(0, row.height()));
+        labelSteps(below, scene, steps);
+    }
     const double distance =
         tickStep(scene.window.length(), std::max(1, scene.lanes().width() / scene.theme.space(24)));
     for (const double tick : ticksBetween(std::max(0.0, scene.window.begin), scene.window.end, distance))

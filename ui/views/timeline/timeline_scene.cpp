@@ -12,20 +12,29 @@
 
 namespace rondo::ui {
 
+namespace {
+
+/// A trace has one row for its steps and one for the time.
+int rulerHeightOf(const TimelineScene& scene) {
+    const int rows = scene.store && scene.store->spec().origin == RunOrigin::Trace ? 2 : 1;
+    return scene.hasRuler() ? rows * scene.theme.space(4) : 0;
+}
+
+}  // namespace
+
 QRect TimelineScene::head() const {
     return {theme.space(2), 0, widget.width() - 2 * theme.space(2), chartHeadHeight(theme)};
 }
 
 QRect TimelineScene::lanes() const {
-    const int top = head().height() * (1 + legendLines),
-              bottom = widget.height() - (hasRuler() ? theme.space(4) : 0) - 3;
+    const int top = head().height() * (1 + legendLines), bottom = widget.height() - rulerHeightOf(*this) - 3;
     return {gutter, top, std::max(1, widget.width() - theme.space(2) - gutter), std::max(1, bottom - top)};
 }
 
 QRect TimelineScene::ruler() const {
     const QRect area = lanes();
     return {area.left(), area.top() + std::min(area.height(), layout.contentHeight) + 2, area.width(),
-            hasRuler() ? theme.space(4) : 0};
+            rulerHeightOf(*this)};
 }
 
 std::vector<std::int64_t> TimelineScene::columns() const {

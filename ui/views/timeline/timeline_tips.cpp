@@ -5,6 +5,7 @@
 #include "ui/tr.h"
 #include "ui/views/timeline/pass_words.h"
 #include "ui/views/timeline/timeline_parts.h"
+#include "ui/views/timeline/trace_lanes.h"
 #include "ui/views/timeline/transfer_labels.h"
 
 namespace rondo::ui {
@@ -54,6 +55,8 @@ QString singleSpanTip(const TimelineScene& scene, const SpanLane& lane, const La
     }
     QString tip = span.phase == Phase::Wait ? tr("%1 %2").arg(rank, waitWords(lane, span, scene.names()))
                                             : tr("%1: %2\n%3").arg(rank, name, durationText(span.seconds()));
+    if (span.peer == lane.rank() && hasCpuLanes(*scene.store))
+        tip = tr("%1: the GPU waits %2 for the CPU").arg(rank, durationText(span.seconds()));
     if (span.step != kNone && !scene.predicted) tip += tr("\nStep %1").arg(stepNumber(span.step));
     if (span.bucket < 0 || traitsOf(scene.store->spec()).represented) return tip;
     if (isOutside(scene.store->spec())) return tip + u'\n' + spanLabelText(*scene.store, span);
@@ -69,8 +72,7 @@ QString laneTipAt(const TimelineScene& scene, const TimelineStages& stages, cons
     const double seconds = scene.secondsAt(point.x() + 0.5);
     if (const auto before = lane.forgottenBefore(); before && nsOf(seconds) < *before)
         return forgottenWords();
-    const auto visible = lane.visible(nsOf(scene.window.begin), nsOf(scene.window.end));
-    if (needsColumns(visible.size(), scene.lanes().width())) return columnTip(scene, lane, seconds);
+    if (isDrawnInColumns(scene, lane)) return columnTip(scene, lane, seconds);
     if (const LaneSpan* span = spanAtPoint(scene, point)) return singleSpanTip(scene, lane, *span);
     return stages.idleTip(lane, seconds);
 }
