@@ -100,7 +100,10 @@ struct RankTrace {
 struct Match {
     struct Member {
         std::size_t rank, comm;  ///< indices
-        auto operator<=>(const Member&) const = default;
+        bool operator==(const Member&) const = default;
+        auto operator<=>(const Member& other) const {
+            return std::pair(rank, comm) <=> std::pair(other.rank, other.comm);
+        }
     };
     std::vector<Member> members;  ///< ascending
     bool complete = false;        ///< no member's trace is missing
