@@ -123,6 +123,14 @@ class TestExamplePage final : public QObject {
         QCOMPARE(textProblems(*window_), QStringList());
     }
 
+    void anExampleAboutLearning_leadsWithItsAccuracy_notWithALink() {
+        open("break-same-shard");
+        QVERIFY(run());
+        QVERIFY2(verdict().startsWith("The model reaches"), qPrintable(verdict()));
+        QVERIFY(!button().isVisible());
+        keepPicture(*window_, "same-shard");
+    }
+
     void theButton_addressesWhatTheVerdictNames_data() {
         QTest::addColumn<QString>("lead");
         QTest::addColumn<QString>("remedy");

@@ -40,13 +40,12 @@ void layOutTransport(QWidget& parent, RunName* name, FittingLabel* status, QPush
                      std::initializer_list<QToolButton*> otherButtons) {
     status->setProperty("textStyle", "caption");
     status->setAlignment(Qt::AlignRight | Qt::AlignVCenter);
-    status->setContentsMargins(0, 0, 2, 0);  // the last letter can overhang its advance
+    status->setContentsMargins(0, 0, 4, 0);  // the last letter can overhang its advance
     auto* row = new QHBoxLayout(&parent);
     row->setContentsMargins(0, 0, 0, 0);
     row->setSpacing(6);
     row->addWidget(name, 3, Qt::AlignVCenter);
     row->addWidget(status, 2);
-    row->addSpacing(2);
     row->addWidget(mainButton);
     for (QToolButton* button : otherButtons) {
         button->setProperty("framed", true);

@@ -62,7 +62,7 @@ class TraceDiagnosis {
         verdict.text += largest.remark;
         if (verdict.kind != BottleneckKind::Worker && largest.use != Use::Unmatched &&
             largest.cost() > shareOf(largest.use) + 0.05 && !job_.matches.empty())
-            verdict.text += " That includes the waiting that it causes on other ranks.";
+            verdict.text += " Its cost includes the waiting that it causes on other ranks.";
         if (!verdict.rank) verdict.text += concentrationOf(largest.use) + latestArrival(largest);
         return {verdict, largest.use == Use::Host};
     }

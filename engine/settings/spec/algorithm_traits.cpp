@@ -180,7 +180,7 @@ AlgorithmTraits traitsOf(const AlgorithmSpec& algorithm, int workers) {
 AlgorithmTraits traitsOf(const RunSpec& spec) {
     const int workers = static_cast<int>(spec.workers);
     if (spec.origin != RunOrigin::BuiltIn)
-        return {.title = spec.origin == RunOrigin::Script ? "PyTorch script" : "Profiler trace",
+        return {.title = spec.origin == RunOrigin::Script ? "Python script" : "Profiler trace",
                 .exchange = "The program decides what its ranks exchange.",
                 .outside = true,
                 .mesh = {.data = workers}};

@@ -1,13 +1,29 @@
 #include "ui/pages/lab/verdict_strip.h"
 
+#include "ui/kit/number_text.h"
 #include "ui/pages/lab/comparison.h"
 #include "ui/pages/lab/lab_page.h"
 #include "ui/pages/lab/run_pair.h"
+#include "ui/tr.h"
 #include "ui/views/comparison/remedy_button.h"
 #include "ui/views/panels/preset_hint.h"
 #include "ui/views/topology/topology_view.h"
 
 namespace rondo::ui {
+
+namespace {
+
+/// An example that features its curves or its data asks what the model learns, which a bottleneck does not
+/// answer. A worker that the user has slowed down becomes the subject again.
+DiagramBanner aboutSubject(DiagramBanner banner, const Preset& example, const RunStore* run) {
+    if (example.feature.isEmpty() || banner.finding != Finding::Speed) return banner;
+    if (run && (!run->faults().empty() || !run->spec().cluster.overrides.empty())) return banner;
+    if (!run || !run->result() || !run->result()->testAccuracy) return {{example.subtitle}};
+    if (!noLearningText(*run->result()).empty()) return banner;
+    return {{tr("The model reaches %1 test accuracy.").arg(percentText(*run->result()->testAccuracy))}};
+}
+
+}  // namespace
 
 VerdictStrip::VerdictStrip(const Parts& parts)
     : QObject(&parts.lab),
@@ -25,6 +41,7 @@ VerdictStrip::VerdictStrip(const Parts& parts)
     connect(&parts_.focus, &Focus::liarsHiddenChanged, this,
             [this] { parts_.kept.setHidesAttack(parts_.focus.liarsHidden()); });
     connect(&parts_.picture, &TopologyView::bannerChanged, this, &VerdictStrip::refresh);
+    connect(&parts_.line, &PresetHint::changed, this, &VerdictStrip::refresh);
     connect(&parts_.line, &PresetHint::noteChanged, this,
             [this] { parts_.lab.setShowsOtherRun(parts_.line.isForNextRun()); });
     for (const auto changed : {&LabPage::compactChanged, &LabPage::rebuilt})
@@ -41,8 +58,10 @@ void VerdictStrip::compareRuns() {
 
 void VerdictStrip::refresh() {
     using Tone = PresetHint::Tone;
-    const DiagramBanner banner = parts_.picture.banner();
     const bool showsRun = parts_.picture.showsRun(), compares = showsRun && !outcome_.wordings.isEmpty();
+    const DiagramBanner banner =
+        aboutSubject(parts_.picture.banner(), parts_.lab.isCompact() ? parts_.line.example() : Preset(),
+                     showsRun ? &parts_.store : nullptr);
     sideBySide_.setEnabled(compares);
     // At the time cursor the banner judges a single step, whereas a remedy is for the whole run.
     if (!showsRun || !parts_.focus.cursor()) button_->setFinding(showsRun ? banner.finding : Finding::None);

@@ -101,6 +101,9 @@ QStringList pairResultWordings(const KeptRun& a, const KeptRun& b, const QString
     for (const int column : {Accuracy, LatencyOfMost, AnswersPerSecond, Seconds, Memory, Bubble, Activations,
                              Epsilon, Payload, Steps}) {
         if (!table.figure(a, column) || !table.figure(b, column)) continue;
+        if (column == Seconds && a.spec.origin == RunOrigin::Trace)
+            continue;  // it covers more than the steps
+
         const QString title = table.titleOf(column), ofA = table.textOf(a, column),
                       ofB = table.textOf(b, column);
         if (ofA == ofB)
