@@ -113,6 +113,13 @@ rondo_test(web/test_page /usr/bin/python3 -B ${RONDO_WEB_TESTS}/test_page.py ${P
 # One short trial, which checks the counts but not the speed.
 rondo_test(web/voters /usr/bin/python3 -B ${RONDO_WEB_TESTS}/voters.py ${PROJECT_BINARY_DIR} --trials 1 --seconds 0.5)
 set_tests_properties(web/test_page web/voters PROPERTIES SKIP_RETURN_CODE 77)
+if(RONDO_UI)
+    foreach(script run_page own_lesson course)
+        rondo_test(web/test_${script} /usr/bin/python3 -B ${RONDO_WEB_TESTS}/test_${script}.py ${PROJECT_BINARY_DIR} --verbose)
+        set_tests_properties(web/test_${script} PROPERTIES SKIP_RETURN_CODE 77)
+    endforeach()
+    set_tests_properties(web/test_course PROPERTIES TIMEOUT 3600 COST 100)  # .ci/nightly exports and plays all lessons
+endif()
 
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS slow.txt)
 file(STRINGS slow.txt slow_tests REGEX "^[^#]")

@@ -98,6 +98,7 @@ int carryOut(const Command& command) {
             [](const ExerciseOptions& options) { return checkAndRun(options, exerciseCommand); },
             [](const ProfilerTraceOptions& options) { return checkAndRun(options, traceCommand); },
             [](const LessonOptions& options) { return checkAndRun(options, lessonCommand); },
+            [](const LessonGradeOptions& options) { return checkAndRun(options, lessonGradeCommand); },
             [](const ScheduleOptions& options) { return checkAndRun(options, scheduleCommand); },
             [](const WatchOptions& options) { return checkAndRun(options, watchCommand); },
             [](const AnswerOptions& options) { return checkAndRun(options, answerCommand); },

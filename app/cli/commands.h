@@ -10,6 +10,7 @@ int compareCommand(const CompareOptions& options);
 int exerciseCommand(const ExerciseOptions& options);
 int launchCommand(const LaunchOptions& options);
 int lessonCommand(const LessonOptions& options);
+int lessonGradeCommand(const LessonGradeOptions& options);
 int planCommand(const PlanOptions& options);
 int predictCommand(const PredictOptions& options);
 int replayCommand(const ReplayOptions& options);

@@ -1,7 +1,6 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <cstdio>
-#include <filesystem>
 
 #include "app/cli/commands.h"
 #include "app/cli/lesson_runs.h"
@@ -16,15 +15,6 @@
 namespace rondo::cli {
 
 namespace {
-
-/// A file, or else the lesson of the course with this name.
-std::string lessonFileNamed(const std::string& name) {
-    std::error_code error;
-    if (std::filesystem::exists(name, error)) return name;
-    for (const auto& entry : std::filesystem::directory_iterator(resourcesFolder() + "/lessons", error))
-        if (entry.path().filename().string().ends_with("-" + name + ".md")) return entry.path().string();
-    return name;
-}
 
 /// The lesson as a student reads it, with the result of each numeric question.
 std::string textWithNumbers(const Lesson& lesson, const RunReports& reports) {

@@ -14,6 +14,7 @@
 #include "engine/base/atomic_file.h"
 #include "engine/base/json/read_json.h"
 #include "engine/base/platform/process.h"
+#include "engine/base/resources.h"
 #include "engine/base/scope_exit.h"
 #include "engine/base/text_file.h"
 #include "engine/lessons/lesson_settings.h"
@@ -69,9 +70,22 @@ boost::json::value makeRun(const LessonRun& run, const RunSpec& spec, const std:
 
 }  // namespace
 
-RunReports makeLessonRuns(const Lesson& lesson, const std::string& presets, const LessonOptions& options) {
+std::string lessonFileNamed(const std::string& name) {
+    std::error_code error;
+    if (fs::exists(name, error) && !fs::is_directory(name, error)) return name;
+    for (const auto& entry : fs::directory_iterator(resourcesFolder() + "/lessons", error))
+        if (entry.path().filename().string().ends_with("-" + name + ".md")) return entry.path().string();
+    return name;
+}
+
+std::string makeScratchFolder() {
     std::string scratch = (fs::temp_directory_path() / "rondo-lesson-XXXXXX").string();
     if (::mkdtemp(scratch.data()) == nullptr) throw std::runtime_error(scratch + " cannot be created");
+    return scratch;
+}
+
+RunReports makeLessonRuns(const Lesson& lesson, const std::string& presets, const LessonOptions& options) {
+    const std::string scratch = makeScratchFolder();
     std::error_code error;
     const ScopeExit cleanUp([&] { fs::remove_all(scratch, error); });
     if (!options.keep.empty() && (fs::create_directories(options.keep, error), error))

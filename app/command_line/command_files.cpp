@@ -121,6 +121,16 @@ CommandFiles filesOf(const ExerciseOptions& options) {
             {{"the solution", options.path}, {"a submission", options.path, isScript, 3}}};
 }
 
+CommandFiles filesOf(const LessonGradeOptions& options) {
+    const auto isAnswers = [](std::string_view name) {
+        return name.ends_with(".json") || name.ends_with(".zip");
+    };
+    CommandFiles files{{{"--csv", options.csv}},
+                       {{"the answers", options.folder}, {"an answers file", options.folder, isAnswers, 3}}};
+    for (const std::string& lesson : options.lessons) files.inputs.push_back({"--lesson", lesson});
+    return files;
+}
+
 CommandFiles filesOf(const ProfilerTraceOptions& options) {
     CommandFiles files{{{"--record", options.output.record}}};
     for (const std::string& path : options.paths)

@@ -588,7 +588,8 @@ void addClasses(Grammar& cli) {
 
 void addTools(Grammar& cli) {
     cli.section("Tools");
-    CLI::App& lessons = cli.family("lesson", "Tools for writing your own lessons");
+    CLI::App& lessons =
+        cli.family("lesson", "Check your own lessons, and grade the answers that students hand in");
     auto& lesson = cli.command<LessonOptions>("check", "Check a lesson file and list its errors", &lessons);
     cli.option("file FILE", lesson.file, "A lesson in Markdown (.md), or a built-in one such as ring");
     cli.flag("--run", lesson.run,
@@ -598,6 +599,13 @@ void addTools(Grammar& cli) {
                "With --run, keep the reports and recordings in this folder, and reuse those that are there")
         ->needs("--run");
     cli.json(lesson.json);
+    auto& grade = cli.command<LessonGradeOptions>(
+        "grade", "Turn students' answers files into a gradebook, and list common misconceptions", &lessons);
+    cli.option("folder FOLDER", grade.folder, "A folder or zip archive with the answers files");
+    cli.option("--lesson NAME|FILE", grade.lessons,
+               "Grade only this lesson, which may be your own file. Can be repeated");
+    cli.option("--csv FILE", grade.csv, "Write the gradebook to this file instead of standard output");
+    cli.json(grade.json);
 
     CLI::App& benchmarks =
         cli.family("bench", "Benchmark this computer against baselines measured in the same run");

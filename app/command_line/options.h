@@ -177,6 +177,12 @@ struct LessonOptions {
     std::string keep;                  ///< a folder for the reports and recordings of the runs
     bool json = false;
 };
+struct LessonGradeOptions {
+    std::string folder;                ///< with the students' answers files
+    std::vector<std::string> lessons;  ///< names or files; if there are none, any built-in lesson
+    std::string csv;
+    bool json = false;
+};
 struct PredictOptions {
     SettingsOptions settings;
     bool json = false;
@@ -210,6 +216,6 @@ using Command =
                  WatchOptions, AnswerOptions, ReplayOptions, CompareOptions, ExportOptions,
                  ExportModelOptions, QuantizeOptions, InferOptions, ReconstructOptions, LessonOptions,
                  PredictOptions, PlanOptions, ScheduleOptions, ProfileOptions, BenchOptions, EngineOptions,
-                 LaunchOptions, ExerciseOptions, ProfilerTraceOptions>;
+                 LaunchOptions, ExerciseOptions, ProfilerTraceOptions, LessonGradeOptions>;
 
 }  // namespace rondo::cli

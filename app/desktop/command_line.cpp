@@ -87,14 +87,15 @@ struct ClassArguments {
     bool secure() const { return join.starts_with("wss://") || watch.starts_with("wss://"); }
 };
 struct Arguments {
-    std::string file, lesson, screenshots, theme, size;
+    std::string file, screenshots, theme, size, html, course;
+    std::vector<std::string> lessons;
     ClassArguments otherClass;
 };
 
 /// The file of the lesson with this name, or its file; a problem lists those there are.
 Result<QString> lessonNamed(const std::string& name, const QString& resources) {
     const QString typed = QString::fromStdString(name);
-    if (QFileInfo::exists(typed)) {
+    if (const QFileInfo file(typed); file.exists() && !file.isDir()) {
         const auto lesson = readLesson(name, resources.toStdString() + "/runs");
         if (!lesson) return lesson.problems();
         return typed;
@@ -147,6 +148,48 @@ void hideCode(int argc, char** argv, const std::string& code) {
         if (char* at = std::strstr(argv[i], code.c_str())) std::memset(at, '*', code.size());
 }
 
+void addExportOptions(CLI::App& app, Arguments& arguments, ui::RunPageOptions& page) {
+    const auto add = [&app](const char* name, const char* type, std::string& path, const char* help) {
+        CLI::Option* option = app.add_option(name, path, help)->type_name(type);
+        for (const char* other : {"--start", "--screenshot", "--join", "--watch"}) option->excludes(other);
+        return option->check(
+            [](const std::string& given) { return given.empty() ? "the path is empty" : ""; });
+    };
+    CLI::Option* html = add("--export-html", "FILE", arguments.html,
+                            "Write the recording as one web page, then quit. It needs no display");
+    html->excludes("--lesson");
+    app.add_option("--step", page.step, "With --export-html, the step to replay. Default: a typical one")
+        ->needs(html)
+        ->check(CLI::Range(1, std::numeric_limits<int>::max()).description({}));
+    app.add_flag("--with-source", page.withSource, "With --export-html, include a script's source code")
+        ->needs(html);
+    app.add_flag("--hide-attackers", page.hideAttackers, "With --export-html, do not show who is Byzantine")
+        ->needs(html);
+    add("--export-course", "FOLDER", arguments.course,
+        "Write all built-in lessons as web pages, or those that you name with one or more --lesson, then "
+        "quit. It "
+        "needs no display")
+        ->excludes(html);
+}
+
+/// Empty if the arguments name what an export needs.
+std::string problemOfExport(const Arguments& arguments) {
+    if (arguments.course.empty() && arguments.lessons.size() > 1)
+        return "--lesson: the window opens one lesson; only --export-course takes several";
+    if (!arguments.course.empty() && !arguments.file.empty())
+        return arguments.file + ": --export-course takes its lessons with --lesson";
+    if (arguments.html.empty()) return {};
+    const QString file = QString::fromStdString(arguments.file);
+    if (file.isEmpty())
+        return "--export-html: name a recording, as in rondo run.rondo --export-html run.html";
+    if (isJobsRecording(arguments.file))
+        return arguments.file + ": a shared cluster has no web page; use rondo-cli export --to svg";
+    if (ui::looksLikeRecording(file) || file.endsWith(QStringLiteral(".rondo"))) return problemOf(file);
+    return arguments.file +
+           ": --export-html needs a recording; make one with the option --record of rondo-cli run, launch or "
+           "trace";
+}
+
 void addOptions(CLI::App& app, Arguments& arguments, Request& request) {
     useWrappedHelp(app);
     app.set_version_flag("--version", std::string("Rondo ") + RONDO_VERSION, "Print the version and exit");
@@ -157,7 +200,9 @@ void addOptions(CLI::App& app, Arguments& arguments, Request& request) {
         "What to open: an example such as welcome or busy-cluster, settings or jobs (.json), a job trace, a "
         "recording (.rondo), a comparison (.rondocmp), a dataset, a PyTorch or mpi4py script (.py, .ipynb), "
         "or a profiler trace or a folder of them");
-    add("--lesson", "NAME|FILE", arguments.lesson, "Open a built-in lesson such as ring, or your own file");
+    app.add_option("--lesson", arguments.lessons, "Open a built-in lesson such as ring, or your own file")
+        ->type_name("NAME|FILE")
+        ->allow_extra_args(false);
     app.add_flag("--start", request.start, "Start the run immediately");
     auto* screenshots = add("--screenshot", "FOLDER", arguments.screenshots,
                             "Save start.png and after-<seconds>s.png in this folder, then quit. Implies "
@@ -178,6 +223,7 @@ void addOptions(CLI::App& app, Arguments& arguments, Request& request) {
     add("--code", "CODE", given.code, "The join code that the host shows, such as K7M-Q2X");
     add("--name", "NAME", given.name, "This worker's name in the class. Default: the computer's hostname");
     add("--fingerprint", "HEX|FILE", given.fingerprint, kFingerprintHelp);
+    addExportOptions(app, arguments, request.runPage);
     app.footer(std::string("To train without a window, use rondo-cli.\n") + kManualPointer);
     takeTypedNumbers(app);
 }
@@ -190,10 +236,13 @@ std::string take(const Arguments& arguments, const QString& resources, Request& 
     if (!given.join.empty()) request.join = placeOf(given, given.join);
     if (!given.watch.empty()) request.watch = placeOf(given, given.watch);
     if (request.watch) request.watch->name.clear();
-    if (!arguments.lesson.empty()) {
-        const auto lesson = lessonNamed(arguments.lesson, resources);
+    if (std::string problem = problemOfExport(arguments); !problem.empty()) return problem;
+    request.html = QString::fromStdString(arguments.html);
+    request.course = QString::fromStdString(arguments.course);
+    for (const std::string& name : arguments.lessons) {
+        const auto lesson = lessonNamed(name, resources);
         if (!lesson) return lesson.error();
-        request.lesson = *lesson;
+        request.lessons << *lesson;
     }
     if (!arguments.size.empty()) {
         static const QRegularExpression pattern(QStringLiteral("^(\\d{3,5})\\s*[xX\u00D7]\\s*(\\d{3,5})$"));

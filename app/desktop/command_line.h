@@ -1,18 +1,19 @@
 #pragma once
 
 #include <QSize>
-#include <QString>
+#include <QStringList>
 #include <optional>
 #include <string>
 
+#include "ui/html/run_page.h"
 #include "ui/run/sources/join_process.h"
 
 namespace rondo::desktop {
 
 /// What the command line asks for.
 struct Request {
-    QString file;    ///< settings or a recording, already checked; empty: the one of last time
-    QString lesson;  ///< its file; empty: none
+    QString file;         ///< settings or a recording, already checked; empty: the one of last time
+    QStringList lessons;  ///< their files; only --export-course takes several
     bool start = false;
     QString screenshots;  ///< folder; empty: none
     double after = 10;    ///< seconds
@@ -20,6 +21,10 @@ struct Request {
     QSize size;           ///< invalid: the one of last time
     bool startupTime = false, onlyTryDisplay = false;
     std::optional<ui::JoinPlace> join, watch;  ///< the class of another computer
+    QString html, course;                      ///< the file or folder to export, instead of opening a window
+    ui::RunPageOptions runPage;
+
+    bool exports() const { return !html.isEmpty() || !course.isEmpty(); }
 };
 
 /// The request, or the exit code to leave with: 0 after --help, 2 for arguments that can't be used; the

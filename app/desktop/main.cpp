@@ -10,6 +10,7 @@
 
 #include "app/desktop/command_line.h"
 #include "app/desktop/display.h"
+#include "app/desktop/exports.h"
 #include "engine/base/platform/process.h"
 #include "engine/base/resources.h"
 #include "engine/base/terminal.h"
@@ -65,6 +66,7 @@ int main(int argc, char** argv) {
 
     const bool pictures = !request->screenshots.isEmpty();
     if (pictures) rondo::desktop::needNoDisplay();
+    if (request->exports()) qputenv("QT_QPA_PLATFORM", "offscreen");  // the pages do not depend on a screen
     useBundledFontsIfNeeded(resources);
     rondo::desktop::explainMissingDisplay(true);
     QApplication application(argc, argv);
@@ -77,6 +79,7 @@ int main(int argc, char** argv) {
     QApplication::setDesktopFileName(QStringLiteral("rondo"));
     QApplication::setStyle(
         QStringLiteral("Fusion"));  // the same on every desktop; our themes set its colours
+    if (request->exports()) return rondo::desktop::exportPages(*request, resources);
 
     const QString data = QStandardPaths::writableLocation(QStandardPaths::GenericDataLocation);
     rondo::ui::MainWindow window(
@@ -96,7 +99,7 @@ int main(int argc, char** argv) {
     }
     const bool recording = !request->file.isEmpty() && rondo::ui::looksLikeRecording(request->file);
     if (!request->file.isEmpty()) window.openFirst(request->file, request->start);
-    if (!request->lesson.isEmpty()) window.openLesson(request->lesson);
+    if (!request->lessons.isEmpty()) window.openLesson(request->lessons.front());
     // --screenshot starts a run after the first frame, so without a file start.png shows Home.
     const bool asked =
         !request->file.isEmpty() || (request->start && !pictures) || request->join || request->watch;

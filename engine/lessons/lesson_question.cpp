@@ -35,30 +35,39 @@ AnswerValues LessonQuestion::solutionForClass() const {
     return solution;
 }
 
+double toleranceOf(const LessonQuestion& question) {
+    const double parts = question.kind == Question::Kind::Curve ? 10 : 20;
+    return question.hasOptions() ? 0 : question.within.value_or((question.high - question.low) / parts);
+}
+
 Verdict verdictOn(const LessonQuestion& question, const AnswerValues& answer, const AnswerValues& result) {
-    using To = LessonQuestion::Reply::To;
     if (answer.empty() || answer.size() != result.size()) return {};
     double bias = 0, distance = 0;
     for (std::size_t i = 0; i < answer.size(); ++i) {
         bias += answer[i] - result[i];
         distance += std::abs(answer[i] - result[i]) / static_cast<double>(answer.size());
     }
-    const double parts = question.kind == Question::Kind::Curve ? 10 : 20;
-    const double within =
-        question.hasOptions() ? 0 : question.within.value_or((question.high - question.low) / parts);
-    const bool correct = distance <= within;
+    const AnswerSide side = distance <= toleranceOf(question) ? AnswerSide::Within
+                            : bias < 0                        ? AnswerSide::Below
+                                                              : AnswerSide::Above;
+    return verdictOn(question, side, answer.front());
+}
+
+Verdict verdictOn(const LessonQuestion& question, AnswerSide side, double firstValue) {
+    using To = LessonQuestion::Reply::To;
+    const bool correct = side == AnswerSide::Within;
     const auto applies = [&](const LessonQuestion::Reply& reply) {
         switch (reply.to) {
             case To::Option:
-                return reply.value == answer.front();
+                return reply.value == firstValue;
             case To::Near:
-                return !correct && std::abs(reply.value - answer.front()) <= within;
+                return !correct && std::abs(reply.value - firstValue) <= toleranceOf(question);
             case To::Correct:
                 return correct;
             case To::TooLow:
-                return !correct && bias < 0;
+                return side == AnswerSide::Below;
             case To::TooHigh:
-                return !correct && bias >= 0;
+                return side == AnswerSide::Above;
             case To::Wrong:
                 return !correct;
         }
@@ -67,7 +76,30 @@ Verdict verdictOn(const LessonQuestion& question, const AnswerValues& answer, co
     const LessonQuestion::Reply* best = nullptr;
     for (const LessonQuestion::Reply& reply : question.replies)
         if (applies(reply) && (!best || reply.to < best->to)) best = &reply;
-    return {correct, best ? best->text : std::string()};
+    Verdict verdict{correct, best ? best->text : std::string()};
+    if (correct || question.hasOptions()) return verdict;
+    const bool isTypical = best && best->to == To::Near && question.kind == Question::Kind::Number;
+    verdict.mistake = isTypical                   ? "about " + answerText(question, {best->value})
+                      : side == AnswerSide::Below ? "too low"
+                                                  : "too high";
+    return verdict;
+}
+
+AnswerValues curveResult(const LessonQuestion& question,
+                         const std::vector<std::pair<double, double>>& points) {
+    const double scale = question.figure == "test_accuracy" && question.unit == "%" ? 100 : 1;
+    AnswerValues curve;
+    for (int place = 0; !points.empty() && place < Question::kCurvePlaces; ++place) {
+        const double step = points.back().first * place / (Question::kCurvePlaces - 1);
+        const auto next = std::find_if(points.begin(), points.end() - 1,
+                                       [step](const auto& point) { return point.first >= step; });
+        const auto before = next == points.begin() ? next : next - 1;
+        const double apart = next->first - before->first;
+        curve.push_back(scale * (apart > 0
+                                     ? std::lerp(before->second, next->second, (step - before->first) / apart)
+                                     : next->second));
+    }
+    return curve;
 }
 
 }  // namespace rondo

@@ -8,8 +8,8 @@
 
 namespace rondo {
 
-/// How the workers spent an interval, as fractions of it. resources/manual/getting-started.md defines both
-/// figures, and every view takes them from here.
+/// How the workers spent an interval, as fractions of it. resources/manual/predictions-and-verdicts.md
+/// defines both figures, and every view takes them from here.
 struct TimeShares {
     std::optional<double> compute;  ///< empty for federated and serving runs, and if nothing was measured
     std::optional<double> bubble;   ///< only for pipelines

@@ -1,67 +1,14 @@
 #include "net/browser/voting_page.h"
 
-#include <openssl/evp.h>
-#include <openssl/sha.h>
-
-#include <array>
-#include <fstream>
-#include <optional>
-#include <sstream>
-#include <string_view>
+#include "engine/base/web_page.h"
 
 namespace rondo::net {
 
-namespace {
-
-/// A tag that links a file, and the element that holds the file's contents instead.
-struct InlinedTag {
-    std::string_view start, element;
-    std::string hashes;
-};
-
-std::optional<std::string> pageFile(const std::string& path) {
-    const std::ifstream file(path, std::ios::binary);
-    std::ostringstream text;
-    if (!file || !(text << file.rdbuf())) return std::nullopt;
-    return text.str();
-}
-
-std::string policyHashOf(const std::string& text) {
-    std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
-    SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data());
-    std::array<unsigned char, 64> encoded{};
-    const int size = EVP_EncodeBlock(encoded.data(), digest.data(), static_cast<int>(digest.size()));
-    return " 'sha256-" + std::string(encoded.begin(), encoded.begin() + size) + "'";
-}
-
-}  // namespace
-
 Result<VotingPage> readVotingPage(const std::string& folder) {
-    const auto unreadable = [&](const std::string& name) {
-        return Problem{folder + "/" + name, "can't be read; reinstall Rondo"};
-    };
-    const auto index = pageFile(folder + "/index.html");
-    if (!index) return unreadable("index.html");
-    InlinedTag script{"<script src=\"", "script"}, style{"<link rel=\"stylesheet\" href=\"", "style"};
-    std::ostringstream html;
-    std::istringstream lines(*index);
-    for (std::string line; std::getline(lines, line);) {
-        InlinedTag& tag = line.starts_with(script.start) ? script : style;
-        if (!line.starts_with(tag.start)) {
-            html << line << '\n';
-            continue;
-        }
-        const std::string name =
-            line.substr(tag.start.size(), line.find('"', tag.start.size()) - tag.start.size());
-        const auto contents = pageFile(std::string(folder).append("/").append(name));
-        if (!contents) return unreadable(name);
-        html << '<' << tag.element << '>' << *contents << "</" << tag.element << ">\n";
-        tag.hashes += policyHashOf(*contents);
-    }
-    return VotingPage{std::make_shared<const std::string>(html.str()),
-                      "default-src 'none'; script-src" + script.hashes + "; style-src" + style.hashes +
-                          "; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
-                          "require-trusted-types-for 'script'"};
+    const auto page = readWebPage(folder, "index.html");
+    if (!page) return page.problems();
+    return VotingPage{std::make_shared<const std::string>(page->html),
+                      page->policy + "; frame-ancestors 'none'; require-trusted-types-for 'script'"};
 }
 
 }  // namespace rondo::net

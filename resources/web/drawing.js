@@ -3,7 +3,7 @@
 
 /**
  * @typedef {{kind: "choice"|"number"|"order"|"curve", ask: string, options: string[], low: number, high: number,
- *     unit?: string}} Question
+ *     unit?: string, earlier?: {label: string, curve: number[]}[]}} Question `earlier` has curves to compare with.
  */
 
 /**
@@ -50,6 +50,13 @@ function numberText(value) {
 /** @param {number|string} value @param {string} [unit] */
 function withUnit(value, unit = "") {
     return (typeof value === "number" ? numberText(value) : value) + (/^[%×]?$/.test(unit) ? "" : " ") + unit;
+}
+
+/** @param {Question} question @param {number[]} answer */
+function answerText({ kind, options, unit }, answer) {
+    if (kind === "number") return withUnit(answer[0], unit);
+    if (kind === "curve") return `from ${withUnit(answer[0], unit)} to ${withUnit(answer[answer.length - 1], unit)}`;
+    return answer.map((i) => options[i]).join(" → ");
 }
 
 /** @param {number} count @param {string} noun */
@@ -123,9 +130,17 @@ class Chart {
  * The axes of a curve question.
  * @param {Question} question @param {string} description
  */
-function curveChart({ low, high, unit = "" }, description) {
+function curveChart(question, description) {
+    const { low, high, unit = "", earlier = [] } = question;
     const labels = [low, (low + high) / 2, high].map((value) => withUnit(value, unit.length <= 2 ? unit : ""));
-    return new Chart(description, 230, ["First step", "Last step"], labels);
+    const chart = new Chart(description, 230, ["First step", "Last step"], labels);
+    for (const { label, curve } of earlier) {
+        const points = curvePoints(question, curve);
+        chart.line(points, "earlier");
+        const top = Math.max(...points.slice(-points.length / 3).map((point) => point[1]));
+        chart.svg.append(shape("text", { x: chart.right, y: chart.y(top) - 4, "text-anchor": "end" }, label));
+    }
+    return chart;
 }
 
 /** @param {Question} question @param {number[]} curve */

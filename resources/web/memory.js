@@ -11,25 +11,12 @@ const CODE_LIFETIME_MS = 4 * 3600 * 1000;
 
 /** @returns {Memory} */
 function recall() {
-    /** @type {?Memory} */
-    let stored;
-    try {
-        stored = JSON.parse(localStorage.getItem(MEMORY_KEY) || "null");
-    } catch (error) {
-        stored = null;
-    }
-    return history.state || stored || { secret: randomHex(), votes: [] };
+    return readStored(MEMORY_KEY) || { secret: randomHex(), votes: [] };
 }
 
 /** @param {Partial<Memory>} changes */
 function remember(changes) {
-    const memory = Object.assign(recall(), changes);
-    try {
-        localStorage.setItem(MEMORY_KEY, JSON.stringify(memory));
-        if (history.state) history.replaceState(null, "");
-    } catch (error) {
-        history.replaceState(memory, "");  // Storage is blocked, but the tab's history also survives a reload.
-    }
+    writeStored(MEMORY_KEY, Object.assign(recall(), changes));
 }
 
 /** The stored code, unless it is so old that it belongs to an earlier lecture. */

@@ -12,13 +12,6 @@ const MAX_ORDERS_SHOWN = 5;
 const HISTOGRAM_BINS = 20;
 const POLL_FULL = "Your vote was not counted, because this question has reached its limit of votes.";
 
-/** @param {Question} question @param {number[]} answer */
-function answerText({ kind, options, unit }, answer) {
-    if (kind === "number") return withUnit(answer[0], unit);
-    if (kind === "curve") return `from ${withUnit(answer[0], unit)} to ${withUnit(answer[answer.length - 1], unit)}`;
-    return answer.map((i) => options[i]).join(" → ");
-}
-
 /**
  * A bar for each option, or for the most frequent orders.
  * @param {Poll} poll @param {number[]} own

@@ -2,7 +2,6 @@
 
 #include <QBuffer>
 #include <QFontInfo>
-#include <QGuiApplication>
 #include <QHash>
 #include <QImage>
 #include <QPaintEngine>
@@ -15,6 +14,7 @@
 #include <utility>
 
 #include "engine/base/svg.h"
+#include "ui/kit/theme.h"
 
 namespace rondo::ui {
 
@@ -81,6 +81,13 @@ bool isBox(const QPainterPath& path) {
     return path.elementCount() == 5;
 }
 
+/// The font in which text was measured, and then fonts of a similar width for readers who lack it.
+QByteArray familiesOf(const QFont& font) {
+    const QFontInfo used(font);
+    if (used.fixedPitch()) return "DejaVu Sans Mono, monospace";
+    return escaped(used.family()) + ", Helvetica Neue, Arial, Roboto, sans-serif";
+}
+
 double scaleOf(const QTransform& transform) {
     return std::sqrt(std::abs(transform.determinant()));
 }
@@ -118,6 +125,7 @@ class SvgEngine final : public QPaintEngine {
                    Qt::ImageConversionFlags) override;
 
     const QByteArray& body() const { return body_; }
+    const QByteArray& families() const { return families_; }
     const QByteArray& definitions() const { return definitions_; }
 
   private:
@@ -132,6 +140,7 @@ class SvgEngine final : public QPaintEngine {
     void leaveClip();
 
     const QRectF page_;
+    const QByteArray families_ = familiesOf(bodyFont(Theme::light()));
     QByteArray body_, definitions_;
     QByteArray look_, shapes_;  ///< of the path that is not written yet
     QRectF around_;
@@ -245,8 +254,10 @@ void SvgEngine::drawTextItem(const QPointF& at, const QTextItem& item) {
                       attribute("y", shortNumber(place.y())) + attribute("font-size", shortNumber(pixels));
     // Another font on the reader's machine must not run into its neighbours.
     text += attribute("textLength", shortNumber(wide)) + attribute("lengthAdjust", "spacingAndGlyphs");
-    if (QFontInfo(font).fixedPitch()) text += attribute("font-family", "DejaVu Sans Mono, monospace");
+    if (const QByteArray own = familiesOf(font); own != families_) text += attribute("font-family", own);
     if (font.weight() != QFont::Normal) text += attribute("font-weight", QByteArray::number(font.weight()));
+    // Browsers do not inherit this from a group, and would stretch the letters over the spaces.
+    if (words != words.simplified()) text += attribute("xml:space", "preserve");
     if (font.italic()) text += attribute("font-style", "italic");
     if (!upright)
         text += " transform=\"matrix(" + shortNumber(transform_.m11()) + ' ' + shortNumber(transform_.m12()) +
@@ -325,7 +336,6 @@ QPaintEngine* SvgDevice::paintEngine() const {
 
 QByteArray SvgDevice::svg() const {
     const double high = millimetres_ * size_.height() / size_.width();
-    const QByteArray family = escaped(QFontInfo(QGuiApplication::font()).family());
     return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<svg xmlns=\"http://www.w3.org/2000/svg\" "
            "xmlns:xlink=\"http://www.w3.org/1999/xlink\" width=\"" +
            shortNumber(millimetres_) + "mm\" height=\"" + shortNumber(high) + "mm\" viewBox=\"0 0 " +
@@ -333,8 +343,7 @@ QByteArray SvgDevice::svg() const {
            escaped(title_) + "</title>\n<defs>\n" + engine_->definitions() +
            "</defs>\n<g fill=\"none\" fill-rule=\"evenodd\" stroke-linecap=\"square\" "
            "stroke-linejoin=\"bevel\" font-family=\"" +
-           family + ", DejaVu Sans, Verdana, sans-serif\" xml:space=\"preserve\">\n" + engine_->body() +
-           "</g>\n</svg>\n";
+           engine_->families() + "\" xml:space=\"preserve\">\n" + engine_->body() + "</g>\n</svg>\n";
 }
 
 int SvgDevice::metric(PaintDeviceMetric metric) const {

@@ -1,7 +1,9 @@
+#include <QDir>
 #include <QHBoxLayout>
 #include <QMenuBar>
 #include <QPushButton>
 
+#include "ui/html/web_exports.h"
 #include "ui/pages/classroom/hosted_class.h"
 #include "ui/pages/course/learn_menu.h"
 #include "ui/pages/course/lesson_guide.h"
@@ -32,6 +34,9 @@ void MainWindow::makeMenus() {
     comparisonFiles_->fillMenu(*file);
     file->addSeparator();
     pictures_->fillMenu(*file);
+    auto* web = new WebExports({*this, controller_, focus_, session_, *messages_,
+                                QFileInfo(places_.engine.file).dir().filePath(QStringLiteral("rondo"))});
+    web->addRunEntry(*file);
     addQuitEntry(*file, *this);
     menuBar()->addMenu(new EditMenu(document_.undoStack(), this));
     QMenu* run = menuBar()->addMenu(tr("&Run"));
@@ -71,6 +76,8 @@ void MainWindow::makeMenus() {
     view_ = new ViewMenu(*this, session_, focus_);
     view_->fill(*view);
     learn_ = new LearnMenu(*lessons_, glossary_, places_.resources + QStringLiteral("/lessons"), this);
+    learn_->addSeparator();
+    web->addCourseEntries(*learn_);
     menuBar()->addMenu(learn_);
     const auto offerEarlierWork = [this] {
         WorksheetSaver{*this, session_, *messages_}.addEarlierEdition(*learn_, places_.resources,

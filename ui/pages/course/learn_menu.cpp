@@ -26,6 +26,9 @@ LearnMenu::LearnMenu(LessonGuide& lessons, const Glossary& glossary, QString fol
     restart_ = addAction(tr("&Restart lesson"), &lessons_, &LessonGuide::restart);
     worksheet_ = addAction(tr("Save wor&ksheet…"), &lessons_, &LessonGuide::saveWorksheet);
     worksheet_->setToolTip(tr("Save your predictions, results and explanations from the latest lesson"));
+    answers_ = addAction(tr("Save &answers for grading…"), &lessons_, &LessonGuide::saveAnswers);
+    answers_->setToolTip(
+        tr("Save your answers from the latest lesson as a file that your teacher can grade"));
     QAction* terms = windowAction(*window, tr("&Glossary"), {Qt::Key_F1},
                                   tr("Explain the setting or panel that has the focus"));
     addAction(terms);
@@ -60,7 +63,7 @@ void LearnMenu::addLessons() {
 void LearnMenu::refresh() {
     if (lessonEntries_.isEmpty()) addLessons();
     restart_->setEnabled(lessons_.isOpen());
-    worksheet_->setEnabled(lessons_.player() != nullptr);
+    for (QAction* save : {worksheet_, answers_}) save->setEnabled(lessons_.player() != nullptr);
 }
 
 /// Looks for a term in the focused widget, then in its ancestors.

@@ -31,7 +31,7 @@ class LearnMenu final : public QMenu {
     LessonGuide& lessons_;
     const QString folder_;
     GlossaryWindow* words_;
-    QAction *lessonsEnd_, *back_, *restart_, *worksheet_;
+    QAction *lessonsEnd_, *back_, *restart_, *worksheet_, *answers_;
     QList<QAction*> lessonEntries_;
 };
 

@@ -207,11 +207,16 @@ void LessonColumn::addEnding(const QString& nextLesson) {
         row->addWidget(button);
         connect(button, &QPushButton::clicked, this, signal);
     };
-    addButton(tr("Save worksheet…"), "saveWorksheet", &LessonColumn::worksheetWanted);
-    if (!nextLesson.isEmpty()) {
-        addLabel(tr("Up next: %1").arg(nextLesson), TextStyle::Caption, well);
-        addButton(tr("Next lesson"), "nextLesson", &LessonColumn::nextLessonWanted);
-    }
+    addLabel(tr("Save your work to hand it in:"), TextStyle::Caption, well);
+    addButton(tr("Worksheet…"), "saveWorksheet", &LessonColumn::worksheetWanted);
+    addButton(tr("Answers…"), "saveAnswers", &LessonColumn::answersWanted);
+    well.addLayout(row);
+    if (nextLesson.isEmpty()) return;
+    row = new QHBoxLayout;
+    row->setSpacing(theme().space(2));
+    addLabel(tr("Up next: %1").arg(nextLesson), TextStyle::Caption, *row);
+    row->setStretch(0, 1);
+    addButton(tr("Next lesson"), "nextLesson", &LessonColumn::nextLessonWanted);
     well.addLayout(row);
 }
 

@@ -47,6 +47,7 @@ class LessonColumn final : public Themed<QFrame> {
   Q_SIGNALS:
     void termChosen(const QString& term);
     void worksheetWanted();
+    void answersWanted();
     void nextLessonWanted();
 
   private:

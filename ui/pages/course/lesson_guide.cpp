@@ -81,6 +81,8 @@ bool LessonGuide::read(const QString& file) {
         parts_.messages.show(Severity::Error, QString::fromStdString(lesson.error()));
         return false;
     }
+    blankAnswers_ =
+        blankAnswers(*lesson, isBuiltInLesson(file.toStdString(), parts_.resources.toStdString()));
     // Other people's files can have the same name as each other, or as a lesson of the course.
     if (const QFileInfo info(file);
         lesson->format > 1 && info.dir() != QDir(parts_.resources + QStringLiteral("/lessons")))
@@ -138,6 +140,7 @@ void LessonGuide::show() {
     connect(&screen_->stage(), &LessonStage::askAgainWanted, this, &LessonGuide::askAgain);
     connect(column, &LessonColumn::termChosen, this, &LessonGuide::termChosen);
     connect(column, &LessonColumn::worksheetWanted, this, &LessonGuide::saveWorksheet);
+    connect(column, &LessonColumn::answersWanted, this, &LessonGuide::saveAnswers);
     const auto openNext = [this, file = next.file] {
         finish();
         open(file);
@@ -148,16 +151,8 @@ void LessonGuide::show() {
 }
 
 StageView* LessonGuide::makePanel(const LessonView& view) {
-    std::vector<std::shared_ptr<const RunStore>> earlier;
-    const std::string name = view.option("name");
-    const LessonRun& own = *player_->lesson().run(view.runs.front());
-    for (const LessonRun& run : player_->lesson().runs) {
-        if (&run == &own || !LessonPanel::comparesRuns(name)) break;
-        if (name == "compare" || run.name == own.previous)
-            earlier.push_back(player_->results().store(run.name));
-    }
-    auto* panel =
-        new LessonPanel({parts_.controller, parts_.store, parts_.focus, parts_.room}, std::move(earlier));
+    auto* panel = new LessonPanel({parts_.controller, parts_.store, parts_.focus, parts_.room},
+                                  LessonPanel::earlierRuns(*player_, view));
     connect(panel, &LessonPanel::trainingWanted, this, [this](const RunSpec& spec) {
         Q_EMIT starting();
         parts_.controller.run(spec);
@@ -238,6 +233,13 @@ bool LessonGuide::isRunning() const {
 
 bool LessonGuide::expectsFailure() const {
     return isRunning() && failedOnPurpose(parts_.store);
+}
+
+void LessonGuide::saveAnswers() {
+    const WorksheetSource source{player_->lesson(), player_->progress(), player_->results()};
+    if (const auto name =
+            WorksheetSaver{parts_.window, parts_.session, parts_.messages}.saveAnswers(source, blankAnswers_))
+        player_->setStudent(*name);
 }
 
 void LessonGuide::saveWorksheet() {

@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 
+#include "engine/lessons/answers/answers_file.h"
 #include "engine/lessons/glossary.h"
 #include "engine/shared_cluster/jobs_spec.h"
 #include "ui/pages/course/player/lesson_list.h"
@@ -64,6 +65,8 @@ class LessonGuide final : public QObject {
     bool expectsFailure() const;
     /// Asks where to save the worksheet of the latest lesson.
     void saveWorksheet();
+    /// The same for its answers file, which `rondo-cli lesson grade` reads.
+    void saveAnswers();
     LessonProgress progressOf(const LessonEntry& lesson) const;
     /// While it is checked, questions without votes ask for names. It is never stored.
     QAction* namesAction() { return &named_; }
@@ -95,6 +98,7 @@ class LessonGuide final : public QObject {
     LessonHeader* header_;
     QAction named_;
     std::unique_ptr<LessonPlayer> player_;
+    AnswersFile blankAnswers_;  ///< of the player's lesson
     QPointer<LessonScreen> screen_;
     QString undoOffer_;  ///< its message
 };

@@ -7,6 +7,7 @@
 #include "engine/settings/run_spec_json.h"
 #include "ui/kit/themed.h"
 #include "ui/kit/widgets.h"
+#include "ui/pages/course/player/lesson_player.h"
 #include "ui/pages/lab/model_questions.h"
 #include "ui/run/settings/field_text.h"
 #include "ui/run/settings/json_paths.h"
@@ -55,9 +56,19 @@ LessonPanel::~LessonPanel() {
     delete panel();  // before the members that it refers to
 }
 
-bool LessonPanel::comparesRuns(std::string_view name) {
-    return name == "compare" || name == "curves" || name == "load" || name == "serving" ||
-           name == "compression";
+std::vector<std::shared_ptr<const RunStore>> LessonPanel::earlierRuns(LessonPlayer& player,
+                                                                      const LessonView& view) {
+    const std::string name = view.option("name");
+    const bool comparesRuns =
+        name == "compare" || name == "curves" || name == "load" || name == "serving" || name == "compression";
+    std::vector<std::shared_ptr<const RunStore>> earlier;
+    const LessonRun& own = *player.lesson().run(view.runs.front());
+    for (const LessonRun& run : player.lesson().runs) {
+        if (&run == &own || !comparesRuns) break;
+        if (name == "compare" || run.name == own.previous)
+            earlier.push_back(player.results().store(run.name));
+    }
+    return earlier;
 }
 
 /// Null if the panel needs the model of its run, and the training process has another one.

@@ -15,6 +15,7 @@ class QVBoxLayout;
 
 namespace rondo::ui {
 
+class LessonPlayer;
 class RunController;
 
 /// The `panel` view: one of the Lab's panels over a run of the lesson, without predictions. It shares nothing
@@ -32,8 +33,9 @@ class LessonPanel final : public StageView {
     LessonPanel(const Parts& parts, std::vector<std::shared_ptr<const RunStore>> earlier);
     ~LessonPanel() override;
 
-    /// True if the panel with this name draws other runs beside its own.
-    static bool comparesRuns(std::string_view name);
+    /// The runs that the view's panel draws beside its own.
+    static std::vector<std::shared_ptr<const RunStore>> earlierRuns(LessonPlayer& player,
+                                                                    const LessonView& view);
 
     QRectF anchorOf(const LessonNote& /*note*/) const override { return {}; }
     bool isBlank() const override { return !panel_; }

@@ -13,15 +13,10 @@
 
 namespace rondo::ui {
 
-namespace {
-
-/// Empty for a link to anything but the glossary.
 QString linkedTerm(const QString& link) {
     const QLatin1String scheme(kTermScheme.data(), std::ssize(kTermScheme));
     return link.startsWith(scheme) ? QUrl::fromPercentEncoding(link.mid(scheme.size()).toUtf8()) : QString();
 }
-
-}  // namespace
 
 LessonText::LessonText(const Glossary& glossary, QWidget* parent)
     : QTextBrowser(parent), glossary_(glossary) {

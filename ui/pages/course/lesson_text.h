@@ -7,6 +7,9 @@
 
 namespace rondo::ui {
 
+/// The glossary term that a link names; empty for any other link.
+QString linkedTerm(const QString& link);
+
 /// Markdown of a lesson, exactly as high as its text. Glossary terms have a dotted underline, and show their
 /// first sentence on hover. Other links are ordinary text. Thread: GUI only.
 class LessonText final : public QTextBrowser {

@@ -14,8 +14,7 @@ void showMarkdown(QTextEdit& view, const QString& text, const Theme& theme) {
     page.setLayoutEnabled(false);  // otherwise every change below lays out the page again
     page.setDefaultFont(bodyFont(theme));
     page.setDocumentMargin(0);
-    page.setMarkdown(text, QTextDocument::MarkdownFeatures(QTextDocument::MarkdownDialectGitHub) |
-                               QTextDocument::MarkdownNoHTML);
+    page.setMarkdown(text, kMarkdownWithoutHtml);
     QTextCursor cursor(&page);
     for (QTextBlock block = page.begin(); block.isValid(); block = block.next()) {
         QTextBlockFormat format = block.blockFormat();

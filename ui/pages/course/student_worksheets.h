@@ -3,6 +3,7 @@
 #include <QString>
 #include <optional>
 
+#include "engine/lessons/answers/answers_file.h"
 #include "ui/pages/course/worksheet.h"
 
 class QMenu;
@@ -22,6 +23,8 @@ struct WorksheetSaver {
     /// Asks for the student's name and for a file, writes it, and reports how that went. Returns the name, or
     /// nothing if the user cancelled.
     std::optional<QString> save(const WorksheetSource& source) const;
+    /// The same for an answers file. `answers` comes from blankAnswers().
+    std::optional<QString> saveAnswers(const WorksheetSource& source, AnswersFile answers) const;
 
     /// Adds a submenu with the worksheets of the first edition of the built-in lessons, if the session has
     /// work in any of them. `recordings` is the folder that holds the lessons' folders.

@@ -87,14 +87,25 @@ bool isRunRevealed(const WorksheetSource& source, const std::string& run) {
     });
 }
 
+std::vector<int> pagesWithWorksheetPicture(const WorksheetSource& source, int pages) {
+    const auto pageAt = [&](int index) -> const LessonPage& {
+        return source.lesson.pages[static_cast<std::size_t>(index)];
+    };
+    std::vector<int> complete, distinct;
+    for (int i = 0; i < pages; ++i)
+        if (pageAt(i).view && hasAllRuns(source, *pageAt(i).view)) complete.push_back(i);
+    for (const int i : complete)
+        if (std::ranges::none_of(complete, [&](int other) { return isRepeatedBy(pageAt(i), pageAt(other)); }))
+            distinct.push_back(i);
+    return distinct;
+}
+
 std::map<int, Worksheet::Item> worksheetPictures(const WorksheetSource& source, int pages) {
     const auto pageAt = [&](int index) -> const LessonPage& {
         return source.lesson.pages[static_cast<std::size_t>(index)];
     };
-    std::vector<int> complete;
-    for (int i = 0; i < pages; ++i)
-        if (pageAt(i).view && hasAllRuns(source, *pageAt(i).view)) complete.push_back(i);
-    for (const int i : complete)
+    const std::vector<int> distinct = pagesWithWorksheetPicture(source, pages);
+    for (const int i : distinct)
         for (const std::string& run : pageAt(i).view->runs) source.results.store(run);
     awaitRecordings(source.results);
 
@@ -107,9 +118,7 @@ std::map<int, Worksheet::Item> worksheetPictures(const WorksheetSource& source, 
                           caption.isEmpty() ? tr("The run on the page “%1”.").arg(title) : caption,
                           QStringLiteral("page-%1.png").arg(page + 1), picture};
     };
-    for (const int i : complete) {
-        if (std::ranges::any_of(complete, [&](int other) { return isRepeatedBy(pageAt(i), pageAt(other)); }))
-            continue;
+    for (const int i : distinct) {
         const StageScene scene = sceneOf(source.lesson, pageAt(i), source.results);
         add(i, stagePicture(source, scene), scene.caption);
     }

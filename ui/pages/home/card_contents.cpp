@@ -28,20 +28,6 @@ std::optional<ThumbnailSubject> subjectOfExample(const Preset& example) {
     return thumbnailResembling({&spec, 1});
 }
 
-std::optional<ThumbnailSubject> subjectOfLesson(const QString& file, const QString& resources) {
-    if (auto named = thumbnailNamedAfter(file)) return named;
-    const std::string presets = (resources + QStringLiteral("/runs")).toStdString();
-    const auto lesson = readLesson(file.toStdString(), presets);
-    if (!lesson) return std::nullopt;
-    std::vector<RunSpec> specs;
-    for (const LessonRun& run : lesson->runs) {
-        const Experiment experiment = *experimentOf(run, presets);
-        if (experiment.cluster()) return genericClusterThumbnail();
-        specs.push_back(experiment.run().spec());
-    }
-    return thumbnailResembling(specs);
-}
-
 QString learningGoal(const LessonEntry& lesson) {
     return tr("Learn %1.").arg(lesson.learn);
 }
@@ -67,6 +53,20 @@ Card::LessonRow lessonRowOf(const Course& course, std::size_t index) {
 }
 
 }  // namespace
+
+std::optional<ThumbnailSubject> subjectOfLesson(const QString& file, const QString& resources) {
+    if (auto named = thumbnailNamedAfter(file)) return named;
+    const std::string presets = (resources + QStringLiteral("/runs")).toStdString();
+    const auto lesson = readLesson(file.toStdString(), presets);
+    if (!lesson) return std::nullopt;
+    std::vector<RunSpec> specs;
+    for (const LessonRun& run : lesson->runs) {
+        const Experiment experiment = *experimentOf(run, presets);
+        if (experiment.cluster()) return genericClusterThumbnail();
+        specs.push_back(experiment.run().spec());
+    }
+    return thumbnailResembling(specs);
+}
 
 Preset plannerEntry() {
     return {

@@ -16,6 +16,8 @@ Preset plannerEntry();
 std::vector<Preset> ownCodeExamples(const QString& resources);
 Card::Content exampleContent(const Preset& preset);
 
+/// Empty if the lesson cannot be read.
+std::optional<ThumbnailSubject> subjectOfLesson(const QString& file, const QString& resources);
 /// For Home: the number, progress, title and a short subtitle.
 Card::Content briefLessonContent(const Course& course, std::size_t index);
 /// For the Course page: with a thumbnail and the full learning goal.

@@ -24,7 +24,7 @@ QSvgRenderer& thumbnailRenderer(const QString& picture, const Theme& theme) {
     static std::map<std::pair<QString, QString>, QSvgRenderer> renderers;
     if (renderers.empty()) qAddPostRoutine([] { renderers.clear(); });  // fonts need the application
     const auto [entry, isNew] = renderers.try_emplace({picture, theme.name});
-    if (isNew) entry->second.load(themedResource(thumbnailPath(picture), theme).toUtf8());
+    if (isNew) entry->second.load(thumbnailSvg({picture}, theme));
     return entry->second;
 }
 
@@ -40,6 +40,10 @@ QPixmap renderedThumbnail(QSvgRenderer& renderer, QSize size) {
 }
 
 }  // namespace
+
+QByteArray thumbnailSvg(const ThumbnailSubject& subject, const Theme& theme) {
+    return themedResource(thumbnailPath(subject.picture), theme).toUtf8();
+}
 
 std::optional<ThumbnailSubject> thumbnailNamedAfter(const QString& file) {
     const QFileInfo info(file);

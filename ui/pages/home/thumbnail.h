@@ -22,6 +22,8 @@ std::optional<ThumbnailSubject> thumbnailNamedAfter(const QString& file);
 /// For a file without a picture: the picture of a built-in example with the same method as one of `runs`.
 ThumbnailSubject thumbnailResembling(std::span<const RunSpec> runs);
 
+/// The picture as SVG in the theme's colours.
+QByteArray thumbnailSvg(const ThumbnailSubject& subject, const Theme& theme);
 /// Draws the picture in the theme's colours, centred in `area` and as large as fits.
 void paintThumbnail(QPainter& painter, const QRectF& area, const ThumbnailSubject& subject,
                     const Theme& theme);

@@ -10,6 +10,21 @@
 
 namespace rondo::ui {
 
+const StepPoint& typicalStep(const RunStore& store) {
+    // With a server, the last step has only the final replies, because no computation follows them.
+    // Asynchronous workers finish one after another.
+    const AlgorithmTraits traits = traitsOf(store.spec());
+    const std::size_t drained = traits.servers == 0 || traits.hasClients() ? 0
+                                : traits.lockStep()                        ? 1
+                                                                           : store.steps().size() / 2;
+    const std::span<const StepPoint> own = ownSteps(store);
+    double instant = own[own.size() - 1 - std::min(drained, own.size() - 1)].begin;
+    for (const FaultHappened& fault : store.faults())
+        if (store.result() && fault.stamp.rank.value == store.result()->bottleneck.rank)
+            instant = std::min(instant, secondsOf(fault.stamp.at));
+    return *std::ranges::lower_bound(own, instant, {}, &StepPoint::begin);
+}
+
 Playback::Playback(const RunStore& store, Focus& focus, QObject* parent)
     : QObject(parent), store_(store), focus_(focus) {
     frames_.setInterval(EventPump::kFrameMs);
@@ -115,25 +130,13 @@ std::optional<Playhead> Playback::nextPlayhead(double wallSeconds) {
     return Playhead{std::min(next, std::lerp(latest.begin, latest.seconds, 0.999)), Live};
 }
 
-/// The last typical step, or the first one that a fault has slowed if that fault is the run's bottleneck.
 std::optional<Playhead> Playback::startLoop() {
     if (!watched_ || !run_.awaitsLoop || !store_.result() || store_.state() == RunState::Failed ||
         ownSteps(store_).empty() || serves(store_.spec()) || isOutside(store_.spec()))
         return std::nullopt;
     run_.awaitsLoop = false;
-    // With a server, the last step has only the final replies, because no computation follows them.
-    // Asynchronous workers finish one after another.
-    const AlgorithmTraits traits = traitsOf(store_.spec());
-    const std::size_t drained = traits.servers == 0 || traits.hasClients() ? 0
-                                : traits.lockStep()                        ? 1
-                                                                           : store_.steps().size() / 2;
-    const std::span<const StepPoint> own = ownSteps(store_);
-    double instant = own[own.size() - 1 - std::min(drained, own.size() - 1)].begin;
-    for (const FaultHappened& fault : store_.faults())
-        if (fault.stamp.rank.value == store_.result()->bottleneck.rank)
-            instant = std::min(instant, secondsOf(fault.stamp.at));
-    const auto step = std::ranges::lower_bound(store_.steps(), instant, {}, &StepPoint::begin);
-    run_.replayed = intervalToMeasure(store_, std::midpoint(step->begin, step->seconds));
+    const StepPoint& step = typicalStep(store_);
+    run_.replayed = intervalToMeasure(store_, std::midpoint(step.begin, step.seconds));
     return Playhead{run_.replayed.begin, Playhead::Mode::Replay};
 }
 

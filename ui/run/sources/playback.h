@@ -9,6 +9,10 @@
 
 namespace rondo::ui {
 
+/// The last typical step, or the first one that a fault has slowed if that fault is the run's bottleneck. The
+/// run must have steps of its own.
+const StepPoint& typicalStep(const RunStore& store);
+
 /// The one clock of a run's views: it moves the playhead of a Focus, unless the user holds it. The playhead
 /// stays within complete steps, because spans and messages are only published when they end. It follows a
 /// slow run. If the run is too fast to watch, it replays the latest step slowly, and then the step that is

@@ -21,21 +21,10 @@ bool isAnswered(const LessonQuestion& question, const LessonResults& results) {
 AnswerValues measuredCurve(const RunStore& store, const LessonQuestion& question) {
     std::vector<std::pair<double, double>> points;
     if (question.figure == "test_accuracy")
-        for (const Evaluated& one : store.evaluations())
-            points.emplace_back(one.step, one.testAccuracy * (question.unit == "%" ? 100 : 1));
+        for (const Evaluated& one : store.evaluations()) points.emplace_back(one.step, one.testAccuracy);
     else
         for (const StepPoint& one : store.steps()) points.emplace_back(one.step, one.loss);
-    AnswerValues curve;
-    for (int place = 0; !points.empty() && place < Question::kCurvePlaces; ++place) {
-        const double step = points.back().first * place / (Question::kCurvePlaces - 1);
-        const auto next = std::find_if(points.begin(), points.end() - 1,
-                                       [step](const auto& point) { return point.first >= step; });
-        const auto before = next == points.begin() ? next : next - 1;
-        const double apart = next->first - before->first;
-        curve.push_back(apart > 0 ? std::lerp(before->second, next->second, (step - before->first) / apart)
-                                  : next->second);
-    }
-    return curve;
+    return curveResult(question, points);
 }
 
 Question offeredQuestion(const Lesson& lesson, const LessonQuestion& question, const RunReports& reports) {

@@ -23,6 +23,13 @@ QRectF barBetween(const ChartAxis& axis, const QRectF& lane, double from, double
     return {left, lane.top(), from == to ? 0 : std::max(kMinWidth, width), lane.height()};
 }
 
+QString barAxisTitle(const StageScene& scene, const BarTable& table, const BarTable::Column& column) {
+    QString name = table.columns.size() == 1 ? scene.text(scene.view.option("axis")) : QString();
+    if (name.isEmpty() && table.columns.size() == 1 && column.series.size() == 1)
+        name = column.series.front().look.text;
+    return column.axis.titled(name);
+}
+
 /// A logarithmic axis has no zero, so a bar's length would mean nothing. A square marks the value instead.
 QRectF markOnLogAxis(const ChartAxis& axis, const QRectF& lane, double value, double maxSide) {
     const double side = std::min(lane.height(), maxSide);
@@ -85,7 +92,10 @@ void BarsView::layOutRows(const QRectF& area, bool headings) {
                                      !column.series.front().label.empty());
     }
     above += line * static_cast<double>(table_.columns.front().references.size());
-    if (named) below += line + look.space(1);
+    const QString title = barAxisTitle(scene(), table_, table_.columns.front());
+    if (named)
+        below +=
+            (stageTextWidth(look, StageText::Label, title) > area.width() ? 2 : 1) * line + look.space(1);
     rows_ = {.top = area.top() + above, .pitch = (area.height() - above - below) / runs};
     if (headings)
         for (const StageRun& run : scene().runs)
@@ -172,13 +182,11 @@ void BarsView::addColumn(const BarTable::Column& column, const QRectF& area) {
     // Narrow columns have no room for ticks, and every bar has its value.
     if (table_.columns.size() == 1 && column.axis.known) addScale(column.axis, plot);
     if (rows_.heading == 0) addRule(barEdgeAt(column.axis, plot, 0), plot, QPen(look.line, 1));
-    QString name = scene().text(scene().view.option("axis"));
-    if (table_.columns.size() > 1)
-        name.clear();
-    else if (name.isEmpty() && column.series.size() == 1)
-        name = column.series.front().look.text;
-    addText({plot.topLeft(), QPointF(plot.right(), area.bottom())}, Qt::AlignHCenter | Qt::AlignBottom,
-            column.axis.titled(name), StageText::Label, look.mutedText);
+    const QString title = barAxisTitle(scene(), table_, column);
+    const bool overhangs =
+        table_.columns.size() == 1 && stageTextWidth(look, StageText::Label, title) > plot.width();
+    addText(overhangs ? stageArea() : QRectF(plot.topLeft(), QPointF(plot.right(), area.bottom())),
+            Qt::AlignHCenter | Qt::AlignBottom, title, StageText::Label, look.mutedText);
     for (std::size_t run = 0; run < scene().runs.size(); ++run) addRun(column, plot, run);
     addReferences(column, plot);
 }

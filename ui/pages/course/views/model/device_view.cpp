@@ -60,14 +60,24 @@ QRectF drawChipMemory(ProbeCanvas& canvas, const QRectF& box, const ChipMemory& 
     const Theme& theme = canvas.theme;
     const QColor ink = Theme::inkOn(chipColourOf(theme));
     const QString capacity = quantityLabel(memory.capacity, Quantity::Bytes);
-    canvas.write(box, Qt::AlignLeft | Qt::AlignTop, memory.name, StageText::Label, ink);
     // Both wells are equally wide, so a bar shows the fraction in use, which the label states.
-    const QString need =
-        memory.used ? tr("%1 = %2").arg(quantityLabel(*memory.used, Quantity::Bytes),
-                                        quantityLabel(*memory.used / memory.capacity, Quantity::Percent))
-                    : QStringLiteral("?");
-    canvas.write(box, Qt::AlignRight | Qt::AlignTop, tr("%1 of %2").arg(need, capacity), StageText::Strong,
-                 ink);
+    const QString fraction =
+        tr("%1 of %2")
+            .arg(memory.used ? quantityLabel(*memory.used / memory.capacity, Quantity::Percent)
+                             : QStringLiteral("?"),
+                 capacity);
+    QString name = memory.name;
+    QString need =
+        memory.used ? tr("%1 = %2").arg(quantityLabel(*memory.used, Quantity::Bytes), fraction) : fraction;
+    const auto collide = [&] {
+        return stageTextWidth(theme, StageText::Label, name) +
+                   stageTextWidth(theme, StageText::Strong, need) >=
+               box.width() - theme.space(1);
+    };
+    if (collide()) name = name.section(u':', 0, 0);
+    if (collide()) need = fraction;
+    canvas.write(box, Qt::AlignLeft | Qt::AlignTop, name, StageText::Label, ink);
+    canvas.write(box, Qt::AlignRight | Qt::AlignTop, need, StageText::Strong, ink);
     const QRectF well = box.adjusted(0, canvas.line(StageText::Label) + theme.space(1), 0, 0);
     canvas.fill(well, theme.panel, stageRadius(theme));
     if (!memory.used) {

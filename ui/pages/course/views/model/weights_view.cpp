@@ -48,6 +48,12 @@ void drawWeightAxis(ProbeCanvas& canvas, const QRectF& plot, double left, const 
                      StageText::Small, canvas.theme.mutedText);
 }
 
+/// True if neighbouring integers would touch, so that they alternate between two lines.
+bool needsTwoIntegerLines(const Theme& theme, const WeightGrid& grid, double plotWidth) {
+    const double widest = stageTextWidth(theme, StageText::Strong, weightNumberText(-grid.maxInteger));
+    return widest * static_cast<double>(grid.exact.size()) > plotWidth;
+}
+
 /// A bar for each rounded weight, with a marker at its float32 value and its integer below the plot.
 void drawWeightBars(ProbeCanvas& canvas, const QRectF& plot, const WeightGrid& grid, const StageRun& run) {
     const Theme& theme = canvas.theme;
@@ -62,8 +68,10 @@ void drawWeightBars(ProbeCanvas& canvas, const QRectF& plot, const WeightGrid& g
         const QRectF marker(x - mark / 2, grid.yOf(plot, grid.exact[i]) - mark / 2, mark, mark);
         paintStageMark(canvas.painter, marker, {{}, theme.text, StageLegendEntry::Mark::Diamond}, theme);
         canvas.layout.clear.push_back(bar | marker);
-        canvas.write({x - pitch, plot.bottom() + mark, 2 * pitch, 2 * mark}, Qt::AlignHCenter | Qt::AlignTop,
-                     weightNumberText(grid.rounded[i]), StageText::Strong, theme.accent);
+        const double lower = i % 2 == 1 && needsTwoIntegerLines(theme, grid, plot.width()) ? mark : 0;
+        canvas.write({x - pitch, plot.bottom() + mark + lower, 2 * pitch, 2 * mark},
+                     Qt::AlignHCenter | Qt::AlignTop, weightNumberText(grid.rounded[i]), StageText::Strong,
+                     theme.accent);
         const QRectF ring = marker.adjusted(-mark / 2, -mark / 2, mark / 2, mark / 2);
         const double size = std::abs(grid.exact[i]), error = std::abs(grid.exact[i] - grid.rounded[i]);
         if (size > maxSize) canvas.anchor(run, "largest " + grid.format, ring);
@@ -81,7 +89,9 @@ void drawWeightGrid(ProbeCanvas& canvas, const QRectF& area, const WeightGrid& g
     const QRectF below = canvas.heading(area, run, false);
     const double gutter =
         stageTextWidth(theme, StageText::Small, QStringLiteral("−0.00000")) + theme.space(2);
-    const double foot = theme.fontPixels + canvas.line(StageText::Strong);
+    const double foot =
+        (needsTwoIntegerLines(theme, grid, below.width() - gutter) ? 2 : 1) * theme.fontPixels +
+        canvas.line(StageText::Strong);
     const QRectF plot = below.adjusted(gutter, theme.fontPixels * 0.6, 0, -foot);
     if (grid.exact.empty()) return paintStagePlaceholder(canvas.painter, below, theme);
     drawWeightLevels(canvas, plot, grid);

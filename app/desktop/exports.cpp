@@ -1,0 +1,88 @@
+#include "app/desktop/exports.h"
+
+#include <unistd.h>
+
+#include <QDir>
+#include <QTemporaryDir>
+#include <csignal>
+#include <iostream>
+
+#include "engine/base/output_check.h"
+#include "engine/base/scope_exit.h"
+#include "engine/base/terminal.h"
+#include "engine/base/text.h"
+#include "ui/html/course_site.h"
+#include "ui/kit/save_file.h"
+#include "ui/pages/course/player/lesson_list.h"
+
+namespace rondo::desktop {
+
+namespace {
+
+volatile std::sig_atomic_t exportInterrupted = 0;
+
+void exportRunPage(const Request& request, const QString& resources) {
+    const OutputFile outputs[]{{"--export-html", request.html.toStdString()}};
+    const InputFile inputs[]{{"the recording", request.file.toStdString()}};
+    if (Problems problems = checkOutputs(outputs, inputs); !problems.empty())
+        throw BadInput(std::move(problems));
+    const QString problem = ui::saveFile(request.html, ui::runPage(request.file, request.runPage, resources));
+    if (!problem.isEmpty()) throw std::runtime_error(problem.toStdString());
+    std::cerr << "Wrote " << request.html.toStdString() << ".\n";
+}
+
+/// A terminal gets one line that changes. The window reads these lines from standard output.
+void showCourseProgress(int page, int pages, const QString& lesson) {
+    const std::string line =
+        "Page " + std::to_string(page) + " of " + std::to_string(pages) + ": " + lesson.toStdString();
+    if (::isatty(STDERR_FILENO) != 0) return showStatusLine(line);
+    std::cout << line << std::endl;
+}
+
+void exportCoursePages(const Request& request, const QString& resources) {
+    QStringList files = request.lessons;
+    if (files.isEmpty())
+        for (const ui::LessonEntry& lesson : ui::findLessons(resources + QStringLiteral("/lessons")))
+            files << lesson.file;
+    const QTemporaryDir scratch(QDir::temp().filePath(QStringLiteral("rondo-course-XXXXXX")));
+    if (!scratch.isValid())
+        throw std::runtime_error(QDir::tempPath().toStdString() + ": " + scratch.errorString().toStdString());
+    for (const int number : {SIGINT, SIGTERM}) std::signal(number, [](int) { exportInterrupted = 1; });
+    const auto checkCancelled = [] {
+        if (exportInterrupted != 0) throw std::runtime_error("interrupted");
+    };
+    {
+        const ScopeExit clearProgress([] {
+            if (::isatty(STDERR_FILENO) != 0) showStatusLine({});
+        });
+        ui::exportCourse(files, request.course,
+                         {ui::EngineProcess::besideThisProgram(), resources, scratch.path(), checkCancelled},
+                         showCourseProgress);
+    }
+    std::cout << "Wrote " << counted(files.size(), "lesson") << ". Open "
+              << QDir(request.course).filePath(QStringLiteral("index.html")).toStdString()
+              << " in a browser.\n";
+}
+
+}  // namespace
+
+int exportPages(const Request& request, const QString& resources) {
+    // Qt warns about what its offscreen display lacks, which does not concern the pages.
+    qInstallMessageHandler([](QtMsgType type, const QMessageLogContext&, const QString& text) {
+        if (type != QtWarningMsg) std::cerr << text.toStdString() << '\n';
+    });
+    try {
+        request.html.isEmpty() ? exportCoursePages(request, resources) : exportRunPage(request, resources);
+        return finishStandardOutput("rondo", 0);
+    } catch (const BadInput& bad) {
+        std::cerr << bad.what() << '\n';
+        return 2;
+    } catch (const std::exception& error) {
+        std::cerr << (exportInterrupted != 0 ? "The export was cancelled, and no page was written."
+                                             : error.what())
+                  << '\n';
+        return 1;
+    }
+}
+
+}  // namespace rondo::desktop

@@ -1,0 +1,112 @@
+#include "engine/lessons/answers/answers_file.h"
+
+#include <filesystem>
+#include <set>
+
+#include "engine/base/json/json_fault.h"
+#include "engine/base/json/json_fields.h"
+#include "engine/base/text_file.h"
+#include "engine/settings/run_spec_json.h"
+
+namespace rondo {
+
+namespace {
+
+constexpr std::string_view kAnswersFormat = "rondo-answers";
+
+void answersFields(auto& io, auto& file) {
+    io("lesson", file.lesson, 1);
+    io("title", file.title);
+    io("built_in", file.builtIn);
+    io("student", file.student);
+    io.defaulted("saved", file.saved);
+    io.objects("predictions", file.predictions, [](auto& entry, auto& prediction) {
+        entry("question", prediction.question, 1);
+        entry.optional("options", prediction.options);
+        entry("answer", prediction.answer);
+        entry.optional("result", prediction.result);
+    });
+    io.objects("explanations", file.explanations, [](auto& entry, auto& explanation) {
+        entry("ask", explanation.ask);
+        entry("text", explanation.text);
+    });
+}
+
+Problem notAnswers(const std::string& why) {
+    return {{}, "not an answers file: " + why};
+}
+
+Problem damagedAnswers(const std::string& why) {
+    return {{}, "damaged: " + why};
+}
+
+/// The file's object, if it has the format and the version of an answers file.
+Result<boost::json::object> answersObject(std::string bytes) {
+    if (bytes.size() > kMaxAnswersBytes) return notAnswers("it is larger than 1 MB");
+    const std::string kind = kindOfFile(bytes), text = textFrom(std::move(bytes));
+    if (text.find_first_not_of(" \t\n") == std::string::npos) return damagedAnswers("the file is empty");
+    JsonText json = readJson(text);
+    if (!json && text.find(kAnswersFormat) != std::string::npos && kind.empty())
+        return damagedAnswers("it is cut off or is not valid JSON at " + lineAndColumn(text, json.at));
+    if (!json) return notAnswers(kind.empty() ? "it is not JSON" : "it is " + kind);
+    const boost::json::value* format =
+        json.value.is_object() ? json.value.get_object().if_contains("format") : nullptr;
+    if (!format || !format->is_string() || format->get_string() != kAnswersFormat)
+        return notAnswers("it lacks \"format\": \"" + std::string(kAnswersFormat) + '"');
+    boost::json::object& object = json.value.get_object();
+    if (object["version"] != kAnswersVersion)
+        return Problem{{},
+                       "its format version is " + shown(object["version"]) +
+                           ", but this Rondo reads version " + std::to_string(kAnswersVersion)};
+    if (const auto key = repeatedKey(text))
+        return damagedAnswers("the key " + shown(boost::json::value(*key)) + " appears twice");
+    return std::move(object);
+}
+
+}  // namespace
+
+bool isBuiltInLesson(const std::string& file, const std::string& resources) {
+    std::error_code error;
+    return std::filesystem::equivalent(std::filesystem::canonical(file, error).parent_path(),
+                                       resources + "/lessons", error);
+}
+
+AnswersFile blankAnswers(const Lesson& lesson, bool builtIn) {
+    AnswersFile answers{.lesson = lesson.name, .title = lesson.title, .builtIn = builtIn};
+    for (const LessonPage& page : lesson.pages) {
+        if (page.question)
+            answers.predictions.push_back({page.question->name, page.question->forClass().options});
+        if (page.task && page.task->kind == LessonTask::Kind::Explain)
+            answers.explanations.push_back({page.task->ask});
+    }
+    return answers;
+}
+
+std::string answersText(const AnswersFile& answers) {
+    boost::json::object object{{"format", kAnswersFormat}, {"version", kAnswersVersion}};
+    JsonFieldWriter writer(object);
+    answersFields(writer, answers);
+    return prettyPrint(object) + '\n';
+}
+
+Result<AnswersFile> parseAnswers(std::string bytes) {
+    const auto object = answersObject(std::move(bytes));
+    if (!object) return object.problems();
+    AnswersFile answers;
+    Problems problems;
+    JsonFieldReader reader(*object, {}, problems);
+    answersFields(reader, answers);
+    for (const char* list : {"predictions", "explanations"})
+        if (!object->contains(list)) problems.push_back({list, "missing"});
+    if (!problems.empty()) return damagedAnswers(problems.front().text());
+    if (std::max(answers.predictions.size(), answers.explanations.size()) > 10 * kMaxLessonPages)
+        return damagedAnswers("it has more answers than a lesson can ask for");
+    std::set<std::string_view> questions;
+    for (const AnswersFile::Prediction& prediction : answers.predictions)
+        if (!questions.insert(prediction.question).second)
+            return damagedAnswers("it answers the question " +
+                                  shown(boost::json::value(prediction.question)) + " twice");
+    return answers;
+}
+
+}  // namespace rondo

@@ -1,0 +1,165 @@
+"""A teacher's own lesson as a web page: test_own_lesson.py BUILD [unittest's arguments]"""
+import json
+import os
+import signal
+import subprocess
+
+from exported import BUILD, ROOT, ExportTest, Reader, gradebook, main, run
+from teacher import wait_for
+
+LESSON = ROOT / "tests/web/own-lesson.md"
+
+
+class OwnLesson(ExportTest):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        run("rondo", "--export-course", cls.folder / "site", "--lesson", LESSON)
+        cls.page = cls.folder / "site/own-lesson.html"
+
+    def at_question(self, tab=None):
+        tab = tab or self.reader()
+        tab.visit(self.page)
+        tab.choose("See the run")
+        tab.choose("Next")
+        return tab
+
+    def predict(self, tab, text):
+        tab.enter(".editor input", text)
+        tab.press("Enter")
+
+    def reload(self, tab):
+        tab.reload()
+        tab.loaded(self.page)
+
+    def test_the_teachers_text_stays_text(self):
+        tab = self.reader()
+        tab.visit(self.page.with_name("index.html"))
+        tab.sees("Learn how <b>traffic</b> grows.")
+        tab.visit(self.page)
+        self.assertEqual(tab.evaluate("document.title"), "Rings <script>alert(1)</script> & %%DATA%%")
+        self.assertEqual(tab.text_of("h1"), "Four </h1> workers")
+        tab.sees("<img src=x onerror=alert(1)> stays text, and so does a link.")
+        self.assertEqual([tab.count(f"main {tag}") for tag in ("img", "script", "a:not(.term)", "li strong", "li li code", "td")],
+                         [0, 0, 0, 1, 1, 2])
+        self.assertIn("Four </text><script>alert(2)</script>", tab.text_of(".picture text"))
+        self.keep_screenshot(tab, "own-text")
+
+    def test_nothing_gives_the_answer_away_before_the_prediction(self):
+        tab = self.at_question()
+        shown = "document.querySelector('header').outerHTML + document.querySelector('main').outerHTML"
+        for giveaway in ("1.2×", "barely", "The traffic"):  # (2·7/8) / (2·3/4) = 1.17
+            self.assertNotIn(giveaway, tab.evaluate(shown))
+        tab.click("#progress button", 2)
+        tab.press("ArrowRight")
+        self.predict(tab, "5")
+        tab.sees("Enter a number from 0 to 4×.")
+        self.assertEqual(tab.text_of("h1"), "Eight workers")
+        self.predict(tab, "2")
+        self.assertIn("1.2×", tab.text_of(".picture text"))
+        self.assertEqual(tab.count(".editor"), 0)
+
+    def test_each_answer_gets_its_own_reply(self):
+        for answer, reply in (("1,2", "It barely <i>grows</i>."), ("1.06", "It does grow."), ("1.27", "It grows far less."),
+                              ("2.05", "There are also more links."), ("4", "It grows far less.")):
+            tab = self.at_question()
+            self.predict(tab, answer)
+            tab.choose("Next")
+            self.assertEqual(tab.text_of(".outcome > :last-child"), reply)
+
+    def test_a_control_shows_a_run_that_was_trained_beforehand(self):
+        tab = self.at_question()
+        tab.choose("Skip")
+        tab.choose("Next")
+        self.assertNotIn("Your run", tab.picture())
+        tab.choose("Tiny")
+        self.assertIn("Your run", tab.text_of(".picture text"))
+
+    def test_answers_survive_a_reload_also_where_storage_is_blocked(self):
+        for blocked in (False, True):
+            tab = self.reader("phone")
+            if blocked:
+                tab.call("Page.addScriptToEvaluateOnNewDocument",
+                         source="Object.defineProperty(window, 'localStorage', {get() { throw new DOMException('', 'SecurityError'); }})")
+            tab.visit(self.page)
+            self.assertEqual("does not store your answers" in tab.text(), blocked)
+            self.predict(self.at_question(tab), "3")
+            self.reload(tab)
+            tab.sees("Your prediction: 3×")
+
+    def test_a_second_tab_cannot_change_a_prediction(self):
+        first = self.at_question()
+        second = Reader(self.browser, first.context, 1366, 768)
+        second.visit(self.page)
+        self.predict(second, "3")
+        first.call("Page.bringToFront")
+        self.predict(first, "1.2")
+        first.sees("Your prediction: 3×")
+
+    def test_the_keyboard_alone_plays_the_lesson_and_hands_it_in(self):
+        tab = self.reader()
+
+        def tab_to(selector, text=""):
+            for _ in range(30):
+                if tab.evaluate(f"document.activeElement.matches({json.dumps(selector)})"):
+                    return tab.call("Input.insertText", text=text) if text else tab.press("Enter")
+                tab.press("Tab")
+            self.fail(f"Tab does not reach {selector}")
+
+        tab.visit(self.page)
+        tab_to(".term")
+        self.assertEqual(tab.text_of("dialog[open] h2").lower(), "ring all-reduce")
+        self.keep_screenshot(tab, "own-term")
+        for key in ("Escape", "ArrowRight", "Enter"):
+            tab.press(key)
+        tab_to(".editor input", "1.2")
+        for key in ("Enter", "Enter", "Enter"):
+            tab.press(key)
+        tab_to("summary")
+        tab_to(".editor input", "3 3")
+        for key in ("Enter", "Enter"):
+            tab.press(key)
+        tab.sees("The loss falls faster.")
+        tab_to("textarea", " \n\u200b")
+        tab_to(".primary")
+        tab.sees("The explanation on page 5 is empty.")
+        tab_to(".story .primary")
+        tab.sees("Enter your name first.")
+        tab_to(".story input", "=Ada")
+        tab.press("Enter")
+        wait_for((self.downloads / "own-lesson-ada-answers.json").exists, "the download")
+
+        self.assertIn("--lesson", gradebook(self.downloads)[0]["problem"])
+        [row] = gradebook(self.downloads, "--lesson", LESSON)
+        self.assertEqual([row[key] for key in ("student", "own-lesson.status", "own-lesson.growth.verdict", "own-lesson.curve.verdict")],
+                         ["'=Ada", "incomplete", "correct", "wrong"])
+        tab.call("Emulation.setEmulatedMedia", media="print")
+        self.assertNotIn("Download answers", tab.text())
+        for part in ("Name: =Ada", "It barely <i>grows</i>.", "The traffic barely grows.", "Why does the traffic barely grow?"):
+            self.assertIn(part, tab.text())
+
+    def test_a_lesson_of_format_1_has_its_panels_and_its_fault(self):
+        run("rondo", "--export-course", self.folder / "released", "--lesson", ROOT / "tests/app/released/lesson.md")
+        tab = self.reader()
+        tab.visit(self.folder / "released/lesson.html")
+        while tab.text_of("h1") != "Hand in your answers":
+            self.assertEqual((tab.count(".picture svg"), tab.flaws()), (1, []))
+            tab.choose("Skip") if tab.count(".editor") else tab.click(".primary")
+
+    def test_an_export_replaces_no_foreign_file_and_writes_nothing_if_it_is_cancelled(self):
+        site = self.folder / "homepage"
+        site.mkdir()
+        (site / "index.html").write_text("mine")
+        self.assertIn("index.html", run("rondo", "--export-course", site, "--lesson", LESSON, code=2).stderr)
+        self.assertEqual((site / "index.html").read_text(), "mine")
+        (site / "index.html").unlink()
+        with subprocess.Popen([BUILD / "app/rondo", "--export-course", site], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                              text=True, env=os.environ | {"TMPDIR": str(site)}) as export:
+            self.assertRegex(export.stdout.readline(), r"^Page 1 of \d+: ")
+            export.send_signal(signal.SIGINT)
+            self.assertIn("cancelled", export.communicate()[1])
+        self.assertEqual((export.returncode, list(site.glob("*.html")), list(site.glob("rondo-*"))), (1, [], []))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <QByteArray>
+#include <QJsonObject>
+#include <functional>
+
+#include "engine/lessons/glossary.h"
+#include "ui/html/lesson_recorder.h"
+
+namespace rondo::ui {
+
+/// Every combination of a page's controls is drawn beforehand.
+inline constexpr std::size_t kMaxControlPositions = 256;
+std::size_t controlPositions(const LessonPage& page);
+
+/// Plays the recorder's lesson from its first page, and returns the packed data of
+/// resources/web/export/lesson.js. `data` has what the page needs to know about the course. `beginPage` is
+/// called with each page's index. Throws what the recorder throws. Thread: GUI only.
+QByteArray packedLesson(LessonRecorder& recorder, const Glossary& glossary, QJsonObject data,
+                        const std::function<void(int)>& beginPage);
+
+}  // namespace rondo::ui

@@ -1,0 +1,50 @@
+#pragma once
+
+#include <QObject>
+#include <QPointer>
+
+#include "ui/kit/child_process.h"
+#include "ui/pages/session.h"
+#include "ui/run/sources/run_controller.h"
+#include "ui/run/store/focus.h"
+
+class QMenu;
+class QProgressDialog;
+
+namespace rondo::ui {
+
+class MessageBar;
+
+/// The menu entries that export a run or a course as web pages. They run `rondo` as a child process, so the
+/// window stays responsive and its own run is left alone. Thread: GUI only.
+class WebExports final : public QObject {
+    Q_OBJECT
+  public:
+    struct Parts {
+        QWidget& window;
+        const RunController& controller;
+        const Focus& focus;
+        Session& session;
+        MessageBar& messages;
+        QString program;  ///< rondo
+    };
+    explicit WebExports(const Parts& parts);
+    void addRunEntry(QMenu& menu);
+    void addCourseEntries(QMenu& menu);
+
+  private:
+    void exportRun();
+    std::optional<QStringList> askForRunOptions();
+    void exportLessons(const QStringList& files);
+    /// `page` is the file to offer when the export has finished.
+    void start(const QString& title, const QStringList& arguments, const QString& page);
+    void showProgress(const QByteArray& lines);
+    void onFinished(const ChildProcess::Exit& exit);
+
+    const Parts parts_;
+    ChildProcess process_;
+    QPointer<QProgressDialog> progress_;
+    QString page_;
+};
+
+}  // namespace rondo::ui
