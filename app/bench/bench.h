@@ -52,6 +52,9 @@ extern const Measurement measurement;
 namespace stream_bench {
 extern const Measurement measurement;
 }
+namespace watch_bench {
+extern const Measurement measurement;
+}
 namespace trace_bench {
 extern const Measurement measurement;
 }

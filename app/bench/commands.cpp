@@ -34,6 +34,7 @@ constexpr std::array kMeasurements{
     NamedMeasurement{"serving", "", &serving_bench::measurement},
     NamedMeasurement{"stream", "", &stream_bench::measurement},
     NamedMeasurement{"trace", "", &trace_bench::measurement},
+    NamedMeasurement{"watch", "", &watch_bench::measurement},
     NamedMeasurement{"training", "", &training_bench::measurement},
     NamedMeasurement{"training", "processes", &training_over_processes_bench::measurement},
     NamedMeasurement{"updates", "", &updates_bench::measurement},

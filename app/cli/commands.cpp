@@ -49,7 +49,8 @@ void build(const std::string& program, const fs::path& folder) {
     if (fs::exists(here / "../__init__.py", failed) && here.parent_path().filename() == "rondo_lab")
         throw std::runtime_error(
             "this command needs LibTorch, but the pip edition of Rondo does not train. It has launch, "
-            "exercise, trace, plan, predict, jobs and export.\nThe full edition is Rondo's portable archive "
+            "exercise, trace, follow, plan, predict, jobs and export.\nThe full edition is Rondo's portable "
+            "archive "
             "or Debian package, which app/package builds from the sources. See " +
             resourcesFolder() + "/manual/getting-started.md");
     if (sources.empty() && !fs::exists(file, failed)) {
@@ -97,6 +98,7 @@ int carryOut(const Command& command) {
             [](const LaunchOptions& options) { return checkAndRun(options, launchCommand); },
             [](const ExerciseOptions& options) { return checkAndRun(options, exerciseCommand); },
             [](const ProfilerTraceOptions& options) { return checkAndRun(options, traceCommand); },
+            [](const FollowOptions& options) { return checkAndRun(options, followCommand); },
             [](const LessonOptions& options) { return checkAndRun(options, lessonCommand); },
             [](const LessonGradeOptions& options) { return checkAndRun(options, lessonGradeCommand); },
             [](const ScheduleOptions& options) { return checkAndRun(options, scheduleCommand); },

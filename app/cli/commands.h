@@ -19,6 +19,7 @@ int exportCCommand(const ExportModelOptions& options);        ///< export --to c
 int exportWeightsCommand(const ExportModelOptions& options);  ///< export --to safetensors
 int quantizeCommand(const QuantizeOptions& options);
 int scheduleCommand(const ScheduleOptions& options);
+int followCommand(const FollowOptions& options);
 int traceCommand(const ProfilerTraceOptions& options);
 int watchCommand(const WatchOptions& options);
 

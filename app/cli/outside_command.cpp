@@ -4,6 +4,7 @@
 
 #include <cstdio>
 
+#include "app/command_line/outside_text.h"
 #include "app/command_line/program.h"
 #include "engine/base/terminal.h"
 #include "engine/settings/run_spec_json.h"
@@ -21,7 +22,7 @@ OutsideCommand::OutsideCommand(const OutsideOutput& options)
 
 void OutsideCommand::showProgress(const std::string& text) {
     if (options_.forWindow) {
-        if (!text.empty()) print(text + '\n');
+        if (!text.empty() && !events_) print(text + '\n');
     } else if (!options_.quiet && (showsProgress_ || !text.empty()) && ::isatty(STDERR_FILENO)) {
         showStatusLine(text);
         showsProgress_ = !text.empty();
@@ -45,6 +46,42 @@ ScriptLaunch OutsideCommand::launchOf(const std::string& script, const std::stri
             .stop = stopToken(),
             .onOutput = onOutput,
             .onProgress = [this](const std::string& text) { showProgress(text); }};
+}
+
+live::WatchedJob::Audience OutsideCommand::audience() {
+    if (options_.forWindow) {
+        events_.emplace(STDOUT_FILENO).setLossless(true);
+        return {.viewer = &*events_};
+    }
+    // A log gets two lines a second at first, and then ever fewer.
+    const auto showStatus = [this, began = steadyNow(),
+                             next = Nanoseconds{0}](const std::string& text) mutable {
+        if (::isatty(STDERR_FILENO)) return showProgress(text);
+        if (const Nanoseconds now = steadyNow(); now >= next) {
+            next = now + std::max<Nanoseconds>(std::chrono::milliseconds(500), (now - began) / 100);
+            announce(text);
+        }
+    };
+    FollowProgress progress(showStatus, [this](const std::string& text) { announce(text); });
+    return {.onReport = [progress](const Report& report) mutable { progress.take(report); }};
+}
+
+void OutsideCommand::announce(const std::string& text) {
+    showProgress({});
+    if (!options_.quiet) std::fprintf(stderr, "%s\n", text.c_str());
+}
+
+int OutsideCommand::finish(const OutsideRun& run, const Report& report) {
+    const bool recorded = record(run, report);
+    printReport(report);
+    return recorded && report.status != RunState::Failed ? kDone : kRunFailed;
+}
+
+void OutsideCommand::printReport(const Report& report) {
+    printResult(toJson(report), outsideText(report));
+    std::fflush(stdout);
+    if (report.status == RunState::Failed || report.outside->problem)
+        std::fputs(failureText(report).c_str(), stderr);
 }
 
 bool OutsideCommand::record(const OutsideRun& run, const Report& report) {

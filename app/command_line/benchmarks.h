@@ -38,6 +38,7 @@ inline constexpr std::array kBenchmarks{
               "processes"},
     Benchmark{"updates",
               "The rate at which a server aggregates 8 clients' updates over WebSockets, against plain TCP"},
+    Benchmark{"watch", "The CPU time of a DDP step of 50 ms under rondo_watch.py, against an unwatched step"},
     Benchmark{"zero",
               "Resident memory of 4 worker processes at ZeRO stages 0 to 3, against the memory ledger"},
 };

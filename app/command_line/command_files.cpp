@@ -10,6 +10,7 @@
 #include "app/command_line/program.h"
 #include "engine/base/atomic_file.h"
 #include "engine/base/typed_input.h"
+#include "engine/outside/live/record_sources.h"
 #include "engine/outside/profiler/trace_files.h"
 #include "engine/outside/script/script_file.h"
 #include "engine/results/sweep.h"
@@ -110,7 +111,8 @@ CommandFiles filesOf(const JobsOptions& options) {
 }
 
 CommandFiles filesOf(const LaunchOptions& options) {
-    return {{{"--record", options.output.record}}, {{"the script", options.script}}};
+    return {{{"--record", options.output.record}},
+            {{"the script", options.script}, {"--like", options.like}}};
 }
 
 CommandFiles filesOf(const ExerciseOptions& options) {
@@ -131,12 +133,18 @@ CommandFiles filesOf(const LessonGradeOptions& options) {
     return files;
 }
 
+CommandFiles filesOf(const FollowOptions& options) {
+    return {{{"--record", options.output.record}},
+            {{"the job's records", options.folder, live::isRecordFile, 0}}};
+}
+
 CommandFiles filesOf(const ProfilerTraceOptions& options) {
     CommandFiles files{{{"--record", options.output.record}}};
     for (const std::string& path : options.paths)
-        files.inputs.insert(
-            files.inputs.end(),
-            {{"a trace", path}, {"a trace", path, profiler::hasTraceSuffix, profiler::kTraceFolderDepth}});
+        files.inputs.insert(files.inputs.end(),
+                            {{"a trace", path},
+                             {"a trace", path, profiler::hasTraceSuffix, profiler::kTraceFolderDepth},
+                             {"the job's records", path, live::isRecordFile, 0}});
     return files;
 }
 

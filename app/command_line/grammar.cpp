@@ -372,9 +372,13 @@ void addOwnCode(Grammar& cli) {
     cli.option("script FILE", launch.script,
                "A Python script or notebook that uses torch.distributed or mpi4py");
     cli.option("--workers,--nproc-per-node,--nproc_per_node", launch.workers, "The number of ranks")
-        ->capture_default_str();
+        ->capture_default_str()
+        ->each([&launch](const std::string&) { launch.hasWorkers = true; });
     cli.option("--set PATH=VALUE", launch.assignments,
                "Change the cluster, as in --set cluster.link.gbit_per_s=10. Can be repeated");
+    cli.flag("--real", launch.real, "Run it for real on this computer, under torchrun, and watch it");
+    cli.option("--like FILE", launch.like,
+               "Simulate it with the speed, bandwidth and world size in this recording of a watched run");
     addPython(cli, launch.python);
     addOutputs(cli, launch.output);
     cli.current().footer(R"(Everything after -- goes to the script:
@@ -383,13 +387,27 @@ void addOwnCode(Grammar& cli) {
 
     auto& trace = cli.command<ProfilerTraceOptions>(
         "trace", "Find the straggler or bottleneck in torch.profiler traces");
-    cli.option("paths FILE", trace.paths, "Traces (.json or .json.gz), or folders of them")
+    cli.option("paths FILE", trace.paths,
+               "Traces (.json or .json.gz), folders of them, or the folder of a watched job")
         ->allow_extra_args();
     cli.option("--what-if CHANGE", trace.whatIf,
                "Estimate the step time with no_straggler, no_loading, no_transfers, no_cpu_overhead, "
                "overlap, bandwidth=FACTOR, "
                "speed=FACTOR or loading=FACTOR. Can be repeated. --record then records the estimate");
     addOutputs(cli, trace.output);
+
+    auto& follow = cli.command<FollowOptions>(
+        "follow", "Watch a real PyTorch job live, and explain a straggler or a hang");
+    cli.option(
+           "folder FOLDER", follow.folder,
+           "The folder into which rondo_watch.py records the job, or - for the output of its send command")
+        ->required(false);
+    cli.flag("--watcher", follow.printsWatcher, "Only print rondo_watch.py, to copy it to a cluster");
+    addOutputs(cli, follow.output);
+    cli.current().footer(R"(It ends when the job has ended or is deadlocked. Ctrl-C leaves the job running.
+  python3 rondo_watch.py run records torchrun --nproc_per_node 4 train.py &
+  rondo-cli follow records
+  ssh HOST python3 rondo_watch.py send records | rondo-cli follow -)");
 }
 
 void addExperiments(Grammar& cli) {

@@ -63,13 +63,21 @@ struct JobsOptions {
 struct OutsideOutput {
     std::string record;  ///< file
     bool json = false, quiet = false;
-    /// Standard output has only lines of progress, and a line on standard input or its end stops the command.
+    /// Standard output has only lines of progress, or a real job's events, and a line on standard input or
+    /// its end stops the command.
     bool forWindow = false;
 };
 struct LaunchOptions {
     std::string script, python;
     std::int64_t workers = 4;
     std::vector<std::string> assignments, arguments;
+    OutsideOutput output;
+    bool real = false, hasWorkers = false;
+    std::string like;  ///< the recording of a watched run
+};
+struct FollowOptions {
+    std::string folder;  ///< or - for standard input
+    bool printsWatcher = false;
     OutsideOutput output;
 };
 struct ExerciseOptions {
@@ -216,6 +224,6 @@ using Command =
                  WatchOptions, AnswerOptions, ReplayOptions, CompareOptions, ExportOptions,
                  ExportModelOptions, QuantizeOptions, InferOptions, ReconstructOptions, LessonOptions,
                  PredictOptions, PlanOptions, ScheduleOptions, ProfileOptions, BenchOptions, EngineOptions,
-                 LaunchOptions, ExerciseOptions, ProfilerTraceOptions, LessonGradeOptions>;
+                 LaunchOptions, ExerciseOptions, ProfilerTraceOptions, LessonGradeOptions, FollowOptions>;
 
 }  // namespace rondo::cli

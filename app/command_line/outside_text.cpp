@@ -8,6 +8,7 @@
 #include "engine/events/labels.h"
 #include "engine/outside/outside_tables.h"
 #include "engine/results/outside_report.h"
+#include "engine/settings/spec/origin_traits.h"
 
 namespace rondo::cli {
 
@@ -32,31 +33,33 @@ std::string firstRowsOf(TextTable table, std::size_t maxRows) {
 
 std::string outsideText(const Report& report) {
     std::string text = reportRow("status", std::string(nameOf(report.status)));
-    if (report.status == RunState::Failed) return text + noticeRows(report);
+    if (report.status == RunState::Failed && !isRealJob(report.spec.origin)) return text + noticeRows(report);
     for (auto [label, value] : summaryOf(report)) {
         label.front() = static_cast<char>(std::tolower(label.front()));
         text += reportRow(label.c_str(), withoutCommands(value));
     }
     const OutsideReport& details = *report.outside;
-    text += reportRow("bottleneck", withoutCommands(report.bottleneck.text));
+    if (!report.bottleneck.text.empty())
+        text += reportRow("bottleneck", withoutCommands(report.bottleneck.text));
     for (const WhatIfEstimate& estimate : details.whatIf ? std::vector{*details.whatIf} : details.remedies)
         text += reportRow("what if", estimateText(estimate, details.stepSeconds));
-    for (const std::string& sentence : details.unknown) text += reportRow("not in the trace", sentence);
+    for (const std::string& sentence : details.unknown)
+        text += reportRow(isThinned(report.spec.origin) ? "not recorded" : "not in the trace", sentence);
     return text + noticeRows(report) + firstRowsOf(rankTable(report), kMaxOutsideRows) +
            firstRowsOf(collectiveTable(details), kMaxOutsideRows / 2) +
            firstRowsOf(kernelTable(details), kMaxOutsideRows / 2);
 }
 
 std::string failureText(const Report& report) {
-    std::string text = report.error + '\n';
     const auto& mistake = report.outside->problem;
+    std::string text = (report.error.empty() && mistake ? mistake->text : report.error) + '\n';
     if (!mistake) return text;
-    for (std::size_t i = 0;
-         mistake->kind == MistakeKind::Deadlock && i < std::min(mistake->ranks.size(), kMaxOutsideRows);
-         ++i) {
+    const bool listsRanks = mistake->kind == MistakeKind::Deadlock ||
+                            (isRealJob(report.spec.origin) && mistake->ranks.size() > 1);
+    for (std::size_t i = 0; listsRanks && i < std::min(mistake->ranks.size(), kMaxOutsideRows); ++i) {
         const RankAtFault& rank = mistake->ranks[i];
-        text += "  " + sourcePlace(rank.file, rank.line) + ": rank " + std::to_string(rank.rank) + ' ' +
-                rank.doing + '\n';
+        text += "  " + (rank.file.empty() ? "" : sourcePlace(rank.file, rank.line) + ": ") + "rank " +
+                std::to_string(rank.rank) + ' ' + rank.doing + '\n';
     }
     return mistake->advice.empty() ? text : text + mistake->advice + '\n';
 }

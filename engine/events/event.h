@@ -612,6 +612,14 @@ struct OutputWritten {
     static void fields(auto& io, auto& e) { io(e.stamp, e.text); }
     bool operator==(const OutputWritten&) const = default;
 };
+/// The report so far of a real job that is being followed, as JSON. RunEnded has the final one.
+struct ReportUpdated {
+    static constexpr EventFacts facts{.is = EventClass::Evaluation};
+    Stamp stamp;
+    std::string report;
+    static void fields(auto& io, auto& e) { io(e.stamp, e.report); }
+    bool operator==(const ReportUpdated&) const = default;
+};
 
 using AnyEvent =
     std::variant<RunStarted, RunStateChanged, RunEnded, Notice, Evaluated, DecisionBoundary, DataPreview,
@@ -619,7 +627,8 @@ using AnyEvent =
                  CompressionMeasured, FaultHappened, MemberChanged, WorldChanged, RouteChosen, RoomChanged,
                  ClientsDescribed, ClientReturned, ServingMeasured, ModelAnswered, ModelExamined,
                  LiarsDescribed, UpdatesJudged, TrustMeasured, PictureGuessed, RespondentsChanged, VoteCast,
-                 WeightsProjected, BatchDivided, RunBranched, LabelDefined, SourceAttached, OutputWritten>;
+                 WeightsProjected, BatchDivided, RunBranched, LabelDefined, SourceAttached, OutputWritten,
+                 ReportUpdated>;
 inline constexpr std::size_t kEventTypes = std::variant_size_v<AnyEvent>;
 
 /// One event of any type. Copies, moves and comparisons are compiled once, in event.cpp, not in every source

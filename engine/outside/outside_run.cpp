@@ -13,12 +13,10 @@
 
 namespace rondo {
 
-namespace {
-
 /// Numbers each rank's events, and publishes them in batches.
-class NumberedEvents {
+class OutsideRun::NumberedEvents {
   public:
-    explicit NumberedEvents(EventSink& sink) : sink_(sink) {}
+    NumberedEvents(EventSink& sink, Sequences& sequences) : sink_(sink), sequences_(sequences) {}
     void add(Event event) {
         constexpr std::size_t kBatchSize = 512;
         Stamp& stamp = stampOf(event);
@@ -26,16 +24,26 @@ class NumberedEvents {
         stamp.sequence = sequences_[stamp.rank]++;
         const bool urgent = classOf(event) == EventClass::Transition;
         batch_.push_back(std::move(event));
-        if (!urgent && batch_.size() < kBatchSize) return;
+        if (urgent || batch_.size() >= kBatchSize) flush();
+    }
+    void flush() {
         sink_.publish(batch_);
         batch_.clear();
     }
 
   private:
     EventSink& sink_;
-    std::map<Rank, std::uint64_t> sequences_;
+    Sequences& sequences_;
     std::vector<Event> batch_;
 };
+
+namespace {
+
+constexpr ReportLimits kFitsOneBlock{.links = 20'000};
+
+Stamp stampAtEndOf(const Report& report) {
+    return {.at = Nanoseconds(std::llround(report.seconds * 1e9))};
+}
 
 std::int32_t stepContaining(const std::vector<StepCompleted>& steps, Nanoseconds time) {
     return std::partition_point(steps.begin(), steps.end() - 1,
@@ -114,9 +122,10 @@ void OutsideRun::warn(const std::string& text) {
         warnings_.push_back(text);
 }
 
-void OutsideRun::completeStep(Nanoseconds end, double loss) {
+void OutsideRun::completeStep(Nanoseconds end, double loss, std::int32_t index) {
     if (!steps_.empty()) end = std::max(end, steps_.back().stamp.at);
-    steps_.push_back({.stamp = {.at = end}, .step = static_cast<std::int32_t>(steps_.size()), .loss = loss});
+    if (index == kNone) index = static_cast<std::int32_t>(steps_.size());
+    steps_.push_back({.stamp = {.at = end}, .step = index, .loss = loss});
 }
 
 Report OutsideRun::measure(double seconds, OutsideReport details) const {
@@ -146,8 +155,9 @@ Report OutsideRun::measure(double seconds, OutsideReport details) const {
 
 std::vector<StepCompleted> OutsideRun::stepsUntil(Nanoseconds end) const {
     std::vector<StepCompleted> steps = steps_;
+    if (spec_.origin != RunOrigin::Script) return steps;
     if (steps.empty()) steps.emplace_back();
-    if (spec_.origin == RunOrigin::Script) steps.back().stamp.at = end;
+    steps.back().stamp.at = end;
     for (const Delivery& message : messages_)
         steps[static_cast<std::size_t>(stepContaining(steps, message.begin))].payloadBytes +=
             message.payloadBytes;
@@ -155,41 +165,65 @@ std::vector<StepCompleted> OutsideRun::stepsUntil(Nanoseconds end) const {
     return steps;
 }
 
-void OutsideRun::publish(const Report& report, EventSink& sink) const {
-    constexpr ReportLimits kFitsOneBlock{.links = 20'000};
-    const Stamp end{.at = Nanoseconds(std::llround(report.seconds * 1e9))};
-    const std::vector<StepCompleted> steps = stepsUntil(end.at);
-    NumberedEvents events(sink);
-    events.add(RunStarted{.spec = boost::json::serialize(toJson(spec_)),
-                          .prediction = "{}",
-                          .workers = report.outside->worldSize,
-                          .virtualTime = spec_.origin == RunOrigin::Script,
-                          .plannedSteps = report.steps,
-                          .unixMilliseconds = std::chrono::system_clock::now().time_since_epoch() /
-                                              std::chrono::milliseconds(1)});
+void OutsideRun::publishStart(const Report& report, NumberedEvents& events) const {
+    events.add(
+        RunStarted{.spec = boost::json::serialize(toJson(report.spec)),
+                   .prediction = "{}",
+                   .workers = std::max(report.outside->worldSize, static_cast<std::int32_t>(spec_.workers)),
+                   .virtualTime = spec_.origin == RunOrigin::Script,
+                   .plannedSteps = report.status == RunState::Running ? 0 : report.steps,
+                   .unixMilliseconds =
+                       std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1)});
     events.add(RunStateChanged{.state = RunState::Running});
-    for (const LabelDefined& label : labels_) events.add(label);
-    for (const Event& event : attached_) events.add(event);
-    for (const std::string& text : report.notices)
-        events.add(Notice{.kind = Notice::Kind::Warning, .text = text});
+}
 
+void OutsideRun::publishSteps(const std::vector<StepCompleted>& steps, NumberedEvents& events) const {
+    if (steps.empty()) return;
     // Readers of a recording expect a step's events before its StepCompleted.
     std::vector<std::vector<const Activity*>> activitiesOf(steps.size());
     for (const Activity& activity : activities_) {
         const std::int32_t step =
             activity.step == kNone ? stepContaining(steps, activity.begin) : activity.step;
-        activitiesOf[std::min(static_cast<std::size_t>(step), steps.size() - 1)].push_back(&activity);
+        const auto own =
+            std::ranges::lower_bound(steps.begin(), steps.end() - 1, step, {}, &StepCompleted::step);
+        activitiesOf[static_cast<std::size_t>(own - steps.begin())].push_back(&activity);
     }
     auto message = messages_.begin();
-    for (const StepCompleted& step : steps) {
-        for (const Activity* activity : activitiesOf[static_cast<std::size_t>(step.step)])
-            events.add(spanFor(*activity, step.step));
+    for (std::size_t index = 0; index < steps.size(); ++index) {
+        const StepCompleted& step = steps[index];
+        for (const Activity* activity : activitiesOf[index]) events.add(spanFor(*activity, step.step));
         for (; message != messages_.end() && message->end <= step.stamp.at; ++message)
             events.add(messageFor(*message, stepContaining(steps, message->begin)));
         events.add(step);
     }
+}
+
+void OutsideRun::publish(const Report& report, EventSink& sink) const {
+    const Stamp end = stampAtEndOf(report);
+    Sequences sequences;
+    NumberedEvents events(sink, sequences);
+    publishStart(report, events);
+    for (const LabelDefined& label : labels_) events.add(label);
+    for (const Event& event : attached_) events.add(event);
+    // A watched job's notices are part of its summary, as they are while it runs.
+    for (const std::string& text : report.notices)
+        if (spec_.origin != RunOrigin::Live) events.add(Notice{.kind = Notice::Kind::Warning, .text = text});
+    publishSteps(stepsUntil(end.at), events);
     if (dropped_ > 0) events.add(EventsDropped{end, dropped_});
-    events.add(RunEnded{end, report.status, boost::json::serialize(toJson(report, kFitsOneBlock))});
+    // The recording of a job that goes on ends here.
+    events.add(RunEnded{end, report.status == RunState::Running ? RunState::Stopped : report.status,
+                        boost::json::serialize(toJson(report, kFitsOneBlock))});
+}
+
+void OutsideRun::publishNews(const Report& report, EventSink& sink) {
+    NumberedEvents events(sink, published_);
+    if (published_.empty()) publishStart(report, events);
+    for (; labelsPublished_ < labels_.size(); ++labelsPublished_) events.add(labels_[labelsPublished_]);
+    for (const Event& event : std::exchange(attached_, {})) events.add(event);
+    publishSteps(std::exchange(steps_, {}), events);
+    activities_.clear();
+    events.add(ReportUpdated{stampAtEndOf(report), boost::json::serialize(toJson(report, kFitsOneBlock))});
+    events.flush();
 }
 
 TimeSplit meanTimeSplit(const Report& report) {

@@ -50,15 +50,24 @@ class OutsideRun {
     void warn(const std::string& text);
     /// Declares a rank, and for how long it was observed. Time without an activity counts as idle.
     void observe(Rank rank, Nanoseconds duration) { ranks_[rank].observed = duration; }
-    /// A script's last step is extended to the end of the run, and a run without steps has one.
-    void completeStep(Nanoseconds end, double loss = std::numeric_limits<double>::quiet_NaN());
+    /// A script's last step is extended to the end of the run, and a script without steps has one. With
+    /// ascending indices, steps can be left out.
+    void completeStep(Nanoseconds end, double loss = std::numeric_limits<double>::quiet_NaN(),
+                      std::int32_t index = kNone);
 
     /// The report without a status and a verdict. It adds the ranks to `details`.
     Report measure(double seconds, OutsideReport details) const;
     /// Publishes the whole run, from RunStarted to RunEnded.
     void publish(const Report& report, EventSink& sink) const;
+    /// For a run that goes on: publishes what has been added since the last call, and forgets it.
+    void publishNews(const Report& report, EventSink& sink);
 
   private:
+    class NumberedEvents;
+    using Sequences = std::map<Rank, std::uint64_t>;
+    void publishStart(const Report& report, NumberedEvents& events) const;
+    void publishSteps(const std::vector<StepCompleted>& steps, NumberedEvents& events) const;
+
     struct RankTotals {
         Nanoseconds observed{0};
         std::map<Phase, Nanoseconds> phases;  ///< of the compute lane
@@ -78,6 +87,8 @@ class OutsideRun {
     std::vector<StepCompleted> steps_;
     std::vector<std::string> warnings_;
     std::uint64_t dropped_ = 0;
+    Sequences published_;
+    std::size_t labelsPublished_ = 0;
 };
 
 /// The mean over the ranks that the report of a script or trace has.

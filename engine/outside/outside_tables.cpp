@@ -4,6 +4,7 @@
 
 #include "engine/base/plain_number.h"
 #include "engine/base/rank_list.h"
+#include "engine/settings/spec/origin_traits.h"
 
 namespace rondo {
 
@@ -22,17 +23,21 @@ std::vector<std::pair<std::string, std::string>> summaryOf(const Report& report)
     const bool simulated = report.spec.origin == RunOrigin::Script,
                complete = std::ssize(details.ranks) == details.worldSize;
     std::vector<std::pair<std::string, std::string>> rows;
+    if (details.ranks.empty() && !simulated) return rows;
     rows.emplace_back("World size", groupedDigits(details.worldSize) +
                                         (complete ? "" : " (found " + rankListText(details.ranks) + ')'));
     if (!details.device.empty()) rows.emplace_back("Device", details.device);
     if (!details.inferredStrategy.empty())
         rows.emplace_back("Strategy", details.inferredStrategy + " (inferred)");
     if (simulated) rows.emplace_back("Simulated time", durationCell(report.seconds));
-    if (!simulated || report.steps > 1) {
+    if (report.steps > (simulated ? 1 : 0)) {
         rows.emplace_back("Steps", groupedDigits(report.steps));
-        rows.emplace_back("Step time",
-                          durationCell(details.stepSeconds) + (details.estimated ? " (estimated)" : ""));
+        if (details.stepSeconds > 0 || !isThinned(report.spec.origin))
+            rows.emplace_back("Step time",
+                              durationCell(details.stepSeconds) + (details.estimated ? " (estimated)" : ""));
     }
+    if (const auto& range = details.analysedSteps; !range.empty())
+        rows.emplace_back("Analysed steps", groupedDigits(range.front()) + "–" + groupedDigits(range.back()));
     if (report.trainLoss) rows.emplace_back("Last loss", quantityText(*report.trainLoss, Quantity::Number));
     if (simulated) {
         rows.emplace_back("Payload sent", memoryText(report.traffic.payloadBytes));

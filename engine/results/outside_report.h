@@ -10,10 +10,10 @@
 
 namespace rondo {
 
-/// WrongResult comes only from the check of an exercise.
-enum class MistakeKind { Exception, Deadlock, Mismatch, NeverWaited, WrongResult };
+/// WrongResult comes only from the check of an exercise, and Stalled from a real job that may still continue.
+enum class MistakeKind { Exception, Deadlock, Mismatch, NeverWaited, WrongResult, Stalled };
 constexpr auto namesOf(MistakeKind) {
-    return nameList("exception", "deadlock", "mismatch", "never_waited", "wrong_result");
+    return nameList("exception", "deadlock", "mismatch", "never_waited", "wrong_result", "stalled");
 }
 
 /// One rank's part in a mistake.
@@ -68,7 +68,7 @@ struct CollectiveTotal {
     std::string name;
     std::optional<std::int64_t> bytes, groupSize;
     std::int64_t calls = 0;
-    double transferSeconds = 0;
+    std::optional<double> transferSeconds;  ///< empty if only the host of a GPU was watched
     /// Both are empty without the traces of all members. `transferSeconds` then includes waiting.
     std::optional<double> waitingSeconds, busGbPerS;
 
@@ -116,6 +116,8 @@ struct OutsideReport {
     std::vector<KernelTotal> kernels;  ///< the most expensive first, as are the collectives
     std::vector<CollectiveTotal> collectives;
     std::vector<std::string> unknown;  ///< what the trace cannot tell, and how to record it
+    /// Of a watched job, the first and the last step on which its times and its verdict rest; or empty.
+    std::vector<std::int64_t> analysedSteps;
     std::optional<WhatIfEstimate> whatIf;
     std::vector<WhatIfEstimate> remedies;  ///< the largest gain first
     bool estimated = false;                ///< this is the report of a what-if, not of a measurement
@@ -145,6 +147,7 @@ struct OutsideReport {
         io.optional("kernels", r.kernels);
         io.optional("collectives", r.collectives);
         io.optional("unknown", r.unknown);
+        io.optional("analysed_steps", r.analysedSteps);
         io.optional("what_if", r.whatIf);
         io.optional("remedies", r.remedies);
         io.optional("estimated", r.estimated);

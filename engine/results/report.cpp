@@ -8,6 +8,7 @@
 #include "engine/estimate/predict.h"
 #include "engine/results/outside_report.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/settings/spec/origin_traits.h"
 
 namespace rondo {
 
@@ -207,7 +208,8 @@ void writeOutside(const Report& report, json::object& out) {
     std::vector<std::string_view> unknown{
         "data",           "rounds",     "test_accuracy", "test_loss", "samples_per_second", "parameters",
         "weights_sha256", "weights_l2", "update_l2",     "history",   "clock_spread_max",   "predicted"};
-    if (report.spec.origin == RunOrigin::Trace) unknown.insert(unknown.end(), {"traffic", "train_loss"});
+    if (!hasTraffic(report.spec.origin)) unknown.emplace_back("traffic");
+    if (!mayHaveLoss(report.spec.origin)) unknown.emplace_back("train_loss");
     json::object known;
     for (auto& member : out)
         if (std::ranges::count(unknown, std::string_view(member.key())) == 0)
@@ -216,6 +218,7 @@ void writeOutside(const Report& report, json::object& out) {
     json::array found;
     for (const std::int32_t rank : report.outside->ranks)
         found.push_back(out["time_split"].at(static_cast<std::size_t>(rank)));
+    if (isThinned(report.spec.origin) && report.outside->analysedSteps.empty()) found.clear();
     out["time_split"] = std::move(found);
     JsonFieldWriter writer(out);
     OutsideReport::fields(writer, *report.outside);
@@ -231,6 +234,7 @@ void readOutside(JsonFieldReader& reader, Report& report) {
     for (std::size_t i = 0; i < std::min(details.ranks.size(), report.timeSplit.size()); ++i)
         byRank[static_cast<std::size_t>(details.ranks[i])] = report.timeSplit[i];
     report.timeSplit = std::move(byRank);
+    if (details.analysedSteps.size() != 2) details.analysedSteps.clear();
     report.outside = std::make_shared<const OutsideReport>(std::move(details));
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "engine/settings/released_names.h"
+#include "engine/settings/spec/origin_traits.h"
 
 namespace rondo {
 
@@ -19,7 +20,7 @@ namespace {
 json::object comparedMetrics(const RecordedRun& run) {
     const Report& report = run.report;
     const auto when = [](bool known, const auto& value) { return known ? json::value(value) : nullptr; };
-    const bool stepped = run.hasReport || report.steps > 0, hasTraffic = run.spec.origin != RunOrigin::Trace;
+    const bool stepped = run.hasReport || report.steps > 0, hasTraffic = rondo::hasTraffic(run.spec.origin);
     return {{"status", run.cut ? "cut" : nameOf(report.status)},
             {"error", when(!report.error.empty(), report.error)},
             {"steps", when(stepped, report.steps)},

@@ -1,4 +1,7 @@
-"""Started by rondo-cli as: rondo_launch.py WORLD_SIZE MEMORY_BYTES SCRIPT [ARGUMENTS]. README.md has the protocol."""
+"""Started by rondo-cli as: rondo_launch.py (WORLD_SIZE MEMORY_BYTES | --real FOLDER WORLD_SIZE) SCRIPT [ARGUMENTS]
+
+README.md has the protocol.
+"""
 import json
 import os
 import sys
@@ -22,8 +25,11 @@ def why_unusable() -> str:
 def main() -> None:
     reason = why_unusable()
     os.write(ENGINE_DESCRIPTOR, json.dumps([{"do": "fail" if reason else "clock", "text": reason}]).encode() + b"\n")
-    if not reason:
-        sys.dont_write_bytecode = True
+    sys.dont_write_bytecode = True
+    if not reason and sys.argv[1] == "--real":
+        from rondo import real_launch
+        real_launch.launch(ENGINE_DESCRIPTOR, sys.argv[2], int(sys.argv[3]), sys.argv[4:])
+    elif not reason:
         from rondo.simulator.launcher import launch
         launch(ENGINE_DESCRIPTOR, int(sys.argv[1]), int(sys.argv[2]), sys.argv[3:])
 

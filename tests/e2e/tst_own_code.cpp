@@ -259,6 +259,47 @@ class TestOwnCode final : public QObject {
         QVERIFY((outsideReportOf(window_->store())->ranks == std::vector{1, 2}));
     }
 
+    void aScriptOnThisPc_isShownLive_andThenSimulatedBesideIt() {
+        // It goes on until the window has shown it, which a simulated run does not wait for.
+        window_->openFile(writeScript(R"(import os, time
+model = torch.nn.parallel.DistributedDataParallel(torch.nn.Linear(64, 64))
+optimiser = torch.optim.SGD(model.parameters(), lr=0.1)
+for step in range(12):
+    while step == 8 and "RONDO_WATCH" in os.environ and not os.path.exists(__file__ + ".seen"): time.sleep(0.01)
+    model(torch.ones(32, 64)).square().mean().backward()
+    optimiser.step())"));
+        QVERIFY(showsResult());
+        QVERIFY(clickOn(*window_->findChild<QWidget*>("formCard"), "Cluster"));
+        for (SettingEditor* editor : window_->findChild<ScriptForm*>()->findChildren<SettingEditor*>())
+            if (editor->path() == "workers") Q_EMIT editor->edited("workers", 2, false);
+        QVERIFY(clickOn(*window_->findChild<ScriptForm*>(), "This PC"));
+        window_->startRun();
+        const RunStore& store = window_->store();
+        QTRY_VERIFY_WITH_TIMEOUT(store.spec().origin == RunOrigin::Live && store.steps().size() == 8, 90'000);
+        QVERIFY(!store.over() && !store.lanes().empty() && store.messages().empty());
+        QTRY_VERIFY(window_->panels().curves()->isVisible() &&
+                    window_->panels().get<TimelineView>().isVisible());
+        QVERIFY(QFile::copy(scripts_.filePath("script.py"), scripts_.filePath("script.py.seen")));
+        QTRY_VERIFY_WITH_TIMEOUT(store.ended(), 60'000);
+        QCOMPARE(store.result()->steps, 12);
+        QVERIFY(clickOn(*window_, "Simulate with the measured speed"));
+        QTRY_VERIFY_WITH_TIMEOUT(window_->messages().text().contains("has the measured speed"), 60'000);
+        QVERIFY(window_->findChild<SideBySide*>());
+        QVERIFY(store.spec().workers == 2 && store.spec().cluster.link.latencyUs == 0);
+    }
+
+    void aFolderOfRecords_showsItsHang_andGivesWayToTheForm() {
+        window_->openFile(RONDO_ROOT "/tests/outside/released/records-1");
+        QTRY_VERIFY_WITH_TIMEOUT(window_->store().over() && window_->findChild<SourceView*>()->isVisible(),
+                                 60'000);
+        QVERIFY(picture().bannerText().startsWith("Mismatch"));
+        QTRY_COMPARE(editor().marks().size(), std::size_t{2});
+        QVERIFY(editor().isReadOnly());
+        QTRY_COMPARE(textProblems(*window_).join('\n'), QString());
+        window_->document().setWorkers(3);
+        QVERIFY(window_->setup().isVisible() && !window_->store().hasRun());
+    }
+
     void missingScript_leavesTheFormInPlace() {
         window_->openFile(scripts_.filePath("missing.py"));
         QTRY_VERIFY_WITH_TIMEOUT(window_->messages().text().contains("missing.py"), 60'000);

@@ -142,8 +142,8 @@ void MainWindow::makeFrame() {
     new ExampleRunner({form_->questionPage(), *presets_->hint(), document_, controller_, *starter_, *series_,
                        *leftover_, kept_},
                       this);
-    outside_ =
-        new OutsideLab({*lab_, *pair_, *transport_, controller_, focus_, *messages_, places_.engine.file});
+    outside_ = new OutsideLab(
+        {*lab_, *pair_, *transport_, controller_, store_, focus_, *messages_, places_.engine.file});
     frame_ =
         new Frame({.bar = &topBar(), .lab = lab_, .sidePanes = {questions_->pane()}, .messages = messages_});
     setCentralWidget(frame_);
@@ -197,6 +197,10 @@ void MainWindow::showNote() {
                "again."));
     if (store_.spec().origin == RunOrigin::Trace)
         return hint.setNote(tr("Point at the timeline to see each kernel, and who waits for whom."));
+    if (store_.spec().origin == RunOrigin::Live)
+        return hint.setNote(
+            tr("This job is real, and its times are measured. Point at the timeline to see who waits for "
+               "whom."));
     // The class matters more than an example's hint only if the run needs its machines.
     const bool classFirst = document_.validSpec().runOn == RunOn::Lab || hint.text().isEmpty();
     hint.setNote((starter_->note() + ' ' + (classFirst ? hosted_->note() : QString())).trimmed());

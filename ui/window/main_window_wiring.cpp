@@ -160,7 +160,10 @@ void MainWindow::connectOutside() {
         const OutsideReport* details = outsideReportOf(store_);
         if (!hasFile || !details) return;
         statusBar()->clearMessage();
-        strip_->button().offerWhatIfs(*details);
+        // A what-if reads the job again, and a script's records are gone.
+        const bool canReplay = !outside_->hasScript() && !details->problem &&
+                               (store_.spec().origin == RunOrigin::Trace || details->device == "CPU");
+        strip_->button().offerWhatIfs(canReplay ? *details : OutsideReport());
         if (store_.spec().origin == RunOrigin::Script && !details->problem) playback_->playThrough();
         const bool hasTraceback = details->problem && details->problem->kind == MistakeKind::Exception;
         if (place() != Place::Lab) return;

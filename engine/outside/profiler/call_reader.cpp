@@ -91,15 +91,7 @@ class CallReader {
     }
 
     void findTimes(Comm& comm) const {
-        comm.blocksFrom = comm.begin;
-        const auto after = std::ranges::lower_bound(trace_.work, comm.end, {}, &Interval::begin);
-        if (!comm.onGpu && isPointToPoint(comm.kind) && after != trace_.work.begin() &&
-            (after - 1)->begin > comm.begin)
-            comm.blocksFrom = std::min(comm.end, (after - 1)->end);
-        if (comm.kind == CommKind::Receive)
-            comm.isPartlyTimed = std::exchange(comm.begin, comm.blocksFrom) < comm.blocksFrom;
-        comm.ready = comm.begin;
-        comm.transfer = comm.length();
+        findBlockedTime(comm, trace_);
         const auto later = std::ranges::upper_bound(finishedBy_, comm.launch, {}, &Interval::begin);
         // The kernels of a graph share one launch, which says nothing about their order.
         if (comm.hasLaunch && later != finishedBy_.begin() && (later - 1)->begin < comm.launch)
@@ -113,6 +105,18 @@ class CallReader {
 };
 
 }  // namespace
+
+void findBlockedTime(Comm& comm, const RankTrace& trace) {
+    comm.blocksFrom = comm.begin;
+    const auto after = std::ranges::lower_bound(trace.work, comm.end, {}, &Interval::begin);
+    if (!comm.onGpu && isPointToPoint(comm.kind) && after != trace.work.begin() &&
+        (after - 1)->begin > comm.begin)
+        comm.blocksFrom = std::min(comm.end, (after - 1)->end);
+    if (comm.kind == CommKind::Receive)
+        comm.isPartlyTimed = std::exchange(comm.begin, comm.blocksFrom) < comm.blocksFrom;
+    comm.ready = comm.begin;
+    comm.transfer = comm.length();
+}
 
 std::vector<Comm> readCalls(std::vector<LaunchedCall> calls, const RankTrace& trace, EventNames& names) {
     std::ranges::stable_sort(calls, {}, &LaunchedCall::calledAt);

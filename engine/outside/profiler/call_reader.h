@@ -16,4 +16,8 @@ struct LaunchedCall {
 /// already has its header and its work.
 std::vector<Comm> readCalls(std::vector<LaunchedCall> calls, const RankTrace& trace, EventNames& names);
 
+/// Finds from when the call holds its rank up, given the trace's work. Until it is matched, all of it is
+/// transfer.
+void findBlockedTime(Comm& comm, const RankTrace& trace);
+
 }  // namespace rondo::profiler

@@ -22,15 +22,17 @@ struct Series {
     bool operator<(const Series& other) const { return key() < other.key(); }
 };
 
-std::vector<Series> seriesOf(const RankTrace& trace, const Comm& comm) {
+std::vector<Series> seriesOf(const RankTrace& trace, const Comm& comm, bool numbersMessages) {
     if (comm.precedesTrace) return {};
-    const std::int64_t step = trace.steps[indexAt(trace.steps, comm.launch)].number, own = trace.header.rank;
+    const std::int64_t step = numbersMessages ? kNone : trace.steps[indexAt(trace.steps, comm.launch)].number;
+    const std::int64_t own = trace.header.rank;
     if (!isPointToPoint(comm.kind))
         return {{comm.group, comm.kind, comm.sequence == kNone ? step : kNone, comm.sequence}};
     std::vector<Series> all;
     all.reserve(comm.messages.size());
     for (const auto [sends, peer] : comm.messages)
-        all.push_back({comm.group, CommKind::Send, step, kNone, sends ? own : peer, sends ? peer : own});
+        all.push_back({comm.group, CommKind::Send, step, numbersMessages ? comm.sequence : kNone,
+                       sends ? own : peer, sends ? peer : own});
     return all;
 }
 
@@ -46,7 +48,7 @@ std::vector<Match> matchByOrder(const TracedJob& job) {
     std::map<Series, std::map<std::size_t, std::vector<Member>>> all;  // by rank
     for (std::size_t rank = 0; rank < job.ranks.size(); ++rank)
         for (const Member call : callsByLaunch(job, rank))
-            for (const Series& series : seriesOf(job.ranks[rank], job.commOf(call)))
+            for (const Series& series : seriesOf(job.ranks[rank], job.commOf(call), job.isWatched))
                 all[series][rank].push_back(call);
     std::vector<Match> matches;
     for (auto& [series, byRank] : all) {
@@ -197,7 +199,8 @@ void separateByArrival(TracedJob& job, Match& match) {
         Comm& comm = job.commOf(member);
         if (!comm.onGpu && comm.kind == CommKind::Send)  // it has ended when its message has arrived
             for (const Member other : match.members)
-                comm.end = std::clamp(job.commOf(other).end, comm.begin, comm.end);
+                if (!job.isWatched || job.commOf(other).end <= comm.blocksFrom)  // or its wait was measured
+                    comm.end = std::clamp(job.commOf(other).end, comm.begin, comm.end);
         const Member awaited = *std::ranges::find_if(byBegin, [&](Member other) {
             return other == member || comm.dependsOn(job.commOf(other), job.ranks[other.rank].header.rank);
         });
@@ -244,6 +247,8 @@ void matchCalls(TracedJob& job, bool hasCommonClock) {
 
 bool isPipeline(const TracedJob& job) {
     for (std::size_t rank = 0; rank < job.ranks.size(); ++rank) {
+        // Without operators, a delay between two calls looks like a computation.
+        std::size_t needed = job.isWatched ? job.ranks[rank].steps.size() : 1;
         const auto& work = job.ranks[rank].work;
         auto next = work.begin();
         std::set<CommKind> kinds;  // since the last computation
@@ -252,12 +257,12 @@ bool isPipeline(const TracedJob& job) {
             const Comm& comm = job.commOf(call);
             if (!isPointToPoint(comm.kind)) continue;
             for (; next != work.end() && next->launch < comm.launch; ++next) {
-                if (isOneWay()) return true;
+                if (isOneWay() && --needed == 0) return true;
                 kinds.clear();
             }
             kinds.insert(comm.kind);
         }
-        if (isOneWay()) return true;
+        if (isOneWay() && needed == 1) return true;
     }
     return false;
 }

@@ -19,6 +19,13 @@ class TimelineBuilder {
                           .rank = trace_.rank(),
                           .lane = lane,
                           .step = segment.step};
+        if (job_.isWatched) {
+            activity.begin = std::max(activity.begin, Nanoseconds{0});
+            const TracedStep& step = trace_.steps[indexAt(trace_.steps, segment.begin)];
+            activity.step = static_cast<std::int32_t>(
+                (segment.step == kNone ? step : trace_.steps[static_cast<std::size_t>(segment.step)]).number -
+                1);
+        }
         if (segment.use >= Use::Transfer) {
             describeCall(static_cast<const Comm&>(*segment.event), segment.use, activity);
         } else if (segment.use == Use::Host || (segment.use == Use::Loading && trace_.onGpu)) {
@@ -44,8 +51,9 @@ class TimelineBuilder {
 
     void describeCall(const Comm& comm, Use use, Activity& call) {
         call.phase = use == Use::Waiting ? Phase::Wait : Phase::Synchronise;
-        call.label = run_.label(std::string(nameOf(comm.kind)) +
-                                (comm.bytes == kNone ? "" : ", " + memoryText(comm.bytes)));
+        call.label = run_.label(
+            std::string(nameOf(comm.kind)) + (comm.bytes == kNone ? "" : ", " + memoryText(comm.bytes)),
+            comm.file == kNone ? "" : job_.names[comm.file].text, comm.line);
         call.includesWaiting = !job_.isSeparated(comm);
         if (use == Use::Waiting && &job_.ranks[comm.awaited] != &trace_)
             call.peer = job_.ranks[comm.awaited].rank();

@@ -1,5 +1,6 @@
 #include "engine/outside/profiler/trace_report.h"
 
+#include <cmath>
 #include <set>
 
 #include "engine/base/plain_words.h"
@@ -83,10 +84,10 @@ std::vector<CollectiveTotal> collectiveTotalsOf(const TracedJob& job) {
         if (separated) total.waitingSeconds = sums.waiting / sums.calls;
         if (separated && bytes > 0 && sums.transfer > 0 && !sums.isPartlyTimed)
             total.busGbPerS = static_cast<double>(bytes) * busFactorOf(kind, static_cast<double>(ranks)) /
-                              total.transferSeconds / 1e9;
+                              *total.transferSeconds / 1e9;
     }
     std::ranges::stable_sort(totals, std::greater(), [](const CollectiveTotal& total) {
-        return static_cast<double>(total.calls) * (total.transferSeconds + total.waitingSeconds.value_or(0));
+        return static_cast<double>(total.calls) * (*total.transferSeconds + total.waitingSeconds.value_or(0));
     });
     totals.resize(std::min(totals.size(), kMaxTableRows));
     return totals;
@@ -113,6 +114,14 @@ std::vector<std::string> unknownsOf(const TracedJob& job, bool transferIncludesW
     const auto add = [&](bool applies, const std::string& sentence) {
         if (applies) unknown.push_back(sentence);
     };
+    if (job.isWatched) {
+        add(transferIncludesWaiting,
+            "Some calls were not timed on all their ranks, so their transfers include waiting.");
+        add(true,
+            "Records have no operators or single messages. The forward pass includes all other code before "
+            "the backward pass.");
+        return unknown;
+    }
     const RankTrace& first = job.ranks.front();
     add(job.lacksRanks(),
         "Transfer and waiting can be told apart only with the traces of all ranks. Profile every rank, and "
@@ -159,7 +168,11 @@ void qualifyEstimate(const JobModel& model, const WhatIf& change, OutsideRun& ru
         run.warn(
             "The estimated gain is an upper bound, because the trace does not show when the CPU waits for "
             "the GPU.");
-    if (!job.ranks.front().onGpu && change.speed > 1)
+    if (job.isWatched && change.speed > 1)
+        run.warn(
+            "The estimate speeds up everything but data loading and calls, including any sleeps and file "
+            "access.");
+    else if (!job.ranks.front().onGpu && change.speed > 1)
         run.warn(
             "The estimate speeds up operators and the annotated blocks that contain none, but not the Python "
             "code between operators.");
@@ -176,7 +189,7 @@ TraceOutcome describeJob(const JobModel& model, OutsideReport details, const std
     const TracedJob& job = model.job;
     constexpr std::size_t kMaxDeviceBytes = 60;
     OutsideRun run({.name = job.name,
-                    .origin = RunOrigin::Trace,
+                    .origin = job.isWatched ? RunOrigin::Live : RunOrigin::Trace,
                     .workers = std::min<std::int64_t>(job.worldSize, RunLimits::workers)},
                    records);
     for (const std::string& warning : job.warnings) run.warn(warning);
@@ -188,14 +201,18 @@ TraceOutcome describeJob(const JobModel& model, OutsideReport details, const std
         details.overlap.push_back(model.uses[rank].overlap);
         end = std::max(end, job.ranks[rank].window.end);
     }
-    for (const Interval& step : model.steps) run.completeStep(Nanoseconds(step.end));
+    const std::vector<TracedStep>& own = job.ranks.front().steps;
+    for (std::size_t step = 0; step < model.steps.size(); ++step)
+        run.completeStep(Nanoseconds(model.steps[step].end), NAN,
+                         job.isWatched ? static_cast<std::int32_t>(own[step].number - 1) : kNone);
+    if (job.isWatched) details.analysedSteps = {own.front().number, own.back().number};
     details.worldSize = job.worldSize;
     details.transferIncludesWaiting = job.anyCall([&](const Comm& comm) { return !job.isSeparated(comm); });
     if (const auto latest = latestArrivalIn(job)) details.latestRank = latest->rank.value;
     details.device =
         job.ranks.front().onGpu ? plainWords(job.ranks.front().header.device, kMaxDeviceBytes) : "CPU";
     details.inferredStrategy = inferStrategy(job);
-    details.kernels = kernelTotalsOf(job);
+    if (!job.isWatched) details.kernels = kernelTotalsOf(job);
     details.collectives = collectiveTotalsOf(job);
     details.unknown = unknownsOf(job, details.transferIncludesWaiting);
     Report report = run.measure(toSeconds(end), std::move(details));
@@ -217,8 +234,8 @@ TraceOutcome measureJob(const TracedJob& job, const std::optional<WhatIf>& chang
     if (job.anyCall([&](const Comm& comm) { return job.isSeparated(comm); }))
         remedies.insert(remedies.end(), {{.bandwidth = 2}, {.overlap = true}});
     const RankTrace& first = job.ranks.front();
-    if (!first.hasUnreadDevice) remedies.push_back({.speed = 2});
-    if (!first.hasUnreadDevice && !first.lacksKernels &&
+    if (!first.hasUnreadDevice && !job.isWatched) remedies.push_back({.speed = 2});
+    if (!first.hasUnreadDevice && !first.lacksKernels && !job.isWatched &&
         model.gainOf({.noCpuOverhead = true}) > 10 * kMinGain)
         remedies.push_back({.noCpuOverhead = true});
     if (model.gainOf({.noLoading = true}) > kMinGain)

@@ -87,6 +87,8 @@ class TraceDiagnosis {
 
     /// "step 5 of 10" or "2 of 10 steps"
     std::string stepsText(const std::vector<std::size_t>& steps) const {
+        if (job_.isWatched && steps.size() == 1)
+            return "step " + groupedDigits(job_.ranks.front().steps[steps.front()].number);
         const std::string ofAll = " of " + std::to_string(byStep_.size());
         return steps.size() == 1 ? "step " + std::to_string(steps.front() + 1) + ofAll
                                  : std::to_string(steps.size()) + ofAll + " steps";
@@ -165,24 +167,28 @@ class TraceDiagnosis {
                                [this](std::size_t rank) { return job_.ranks[rank].rank().value; });
         auto use =
             static_cast<Use>(std::max_element(excess.begin(), excess.begin() + kOwnUses) - excess.begin());
+        if (job_.isWatched && use == Use::Host) return {};  // Its gaps are waits, not work.
         double seconds = excess.of(use);
         // A slow GPU is slow in every phase.
         if (use < Use::Loading && seconds < 0.8 * excess.sumBefore(Use::Loading)) {
             use = Use::OtherCompute;
             seconds = excess.sumBefore(Use::Loading);
         }
-        const std::array<const char*, kOwnUses> names{"forward pass",
-                                                      "backward pass",
-                                                      "optimiser step",
-                                                      "computation",
-                                                      "data loading",
-                                                      "copying of memory",
-                                                      onGpu_ ? "work on the CPU" : "Python code",
-                                                      "unrecorded time on the GPU"};
-        const bool isPlural = ranks.size() > 1, isSteady = 3 * suspects.steps.size() > 2 * byStep_.size();
+        const std::array<const char*, kOwnUses> names{
+            job_.isWatched ? "forward pass or other code" : "forward pass",
+            "backward pass",
+            "optimiser step",
+            job_.isWatched ? "own code" : "computation",
+            "data loading",
+            "copying of memory",
+            onGpu_ ? "work on the CPU" : "Python code",
+            "unrecorded time on the GPU"};
+        const bool isPlural = ranks.size() > 1, isSteady = 3 * suspects.steps.size() > 2 * byStep_.size() &&
+                                                           (byStep_.size() > 1 || !job_.isWatched);
         std::string text = 'R' + rankListText(ranks).substr(1) + hostOf(suspects);
         text += isSteady ? (isPlural ? " are stragglers" : " is a straggler")
-                         : (isPlural ? " stall only in " : " stalls only in ") + stepsText(suspects.steps);
+                         : (isPlural ? " stall " : " stalls ") +
+                               std::string(job_.isWatched ? "in " : "only in ") + stepsText(suspects.steps);
         text += std::string(isPlural ? ": their " : ": its ") + names.at(static_cast<std::size_t>(use)) +
                 (use == Use::Host ? blockOf(suspects.slowest) : "") + " takes " +
                 duration(seconds / static_cast<double>(ranks.size() *
@@ -248,7 +254,8 @@ class TraceDiagnosis {
                              : "Communication is exposed, but the trace cannot tell whether that is transfer "
                                "or waiting for other ranks"},
                 Use::Unmatched,
-                job_.lacksRanks() || job_.ranks.size() == 1
+                job_.isWatched ? " Some ranks' records lack these calls."
+                : job_.lacksRanks() || job_.ranks.size() == 1
                     ? " Profile every rank to decide."
                     : " To decide, record the calls' groups and peers."};
     }
@@ -302,6 +309,12 @@ class TraceDiagnosis {
     }
 
     Cause host() const {
+        if (job_.isWatched)
+            return {{BottleneckKind::None,
+                     {},
+                     shareOf(Use::Host),
+                     "The records do not decide: the ranks wait for calls that were not timed"},
+                    Use::Host};
         std::string text = !onGpu_ ? "Code outside PyTorch's operators is the largest overhead"
                            : job_.ranks.size() > 1 ? "The GPUs wait for the CPU"
                                                    : "The GPU waits for the CPU";

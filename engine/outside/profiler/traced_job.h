@@ -33,6 +33,8 @@ struct Comm : Work {
     CommKind kind = CommKind::Unknown;
     NameId group = kNone;
     std::int64_t bytes = kNone, groupSize = kNone, sequence = kNone;
+    NameId file = kNone;  ///< of the code that made the call
+    std::int32_t line = 0;
     std::vector<PeerMessage> messages = {};
     bool onGpu = false, precedesTrace = false;
     bool isPartlyTimed = false;  ///< an irecv, whose data may have arrived before its wait()
@@ -114,6 +116,9 @@ struct Match {
 struct TracedJob {
     std::string name;
     std::int32_t worldSize = 0;
+    /// Some steps of a longer job, from rondo_watch.py. It has phases instead of operators, and numbers its
+    /// steps and its messages.
+    bool isWatched = false;
     EventNames names;
     std::vector<RankTrace> ranks;  ///< ascending
     std::vector<Match> matches;

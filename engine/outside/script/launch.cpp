@@ -1,18 +1,13 @@
 #include "engine/outside/script/launch.h"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <cstdlib>
-#include <filesystem>
 #include <set>
-#include <sstream>
 
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
-#include "engine/base/resources.h"
 #include "engine/base/text.h"
 #include "engine/outside/script/mistakes.h"
+#include "engine/outside/script/python_choice.h"
 #include "engine/outside/script/script_file.h"
 #include "engine/outside/script/script_world.h"
 #include "engine/settings/outside_settings.h"
@@ -20,26 +15,6 @@
 namespace rondo {
 
 namespace {
-
-std::string normalPath(const std::string& path) {
-    return std::filesystem::absolute(path).lexically_normal().string();
-}
-
-/// The executables of this name on the PATH, or the one at this path.
-std::vector<std::string> executablesNamed(const std::string& name) {
-    const char* path = std::getenv("PATH");
-    std::istringstream folders(name.find('/') != std::string::npos ? "." : path ? path : "/usr/bin");
-    std::vector<std::string> found;
-    std::set<std::filesystem::path> seen;
-    std::error_code error;
-    for (std::string folder; std::getline(folders, folder, ':');) {
-        const std::string file = normalPath(std::filesystem::path(folder) / name);
-        if (::access(file.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(file, error) &&
-            seen.insert(std::filesystem::canonical(folder, error)).second)
-            found.push_back(file);
-    }
-    return found;
-}
 
 /// One launch: the Python process, and a world for the script or for each of its spawns.
 class ScriptSession {
@@ -52,7 +27,7 @@ class ScriptSession {
 
     ScriptOutcome run() {
         try {
-            startPython();
+            start();
             runWorlds();
         } catch (const MistakeFound& found) {
             return finish(RunState::Failed, found.what(), found.mistake);
@@ -69,43 +44,16 @@ class ScriptSession {
   private:
     using Action = RankRequest::Action;
 
-    void startPython() {
-        const char* fromEnvironment = std::getenv("RONDO_PYTHON");
-        const std::string chosen =
-            launch_.python.empty() && fromEnvironment ? fromEnvironment : launch_.python;
-        const std::string name = chosen.empty() ? "python3" : chosen;
-        std::string reasons;
-        for (const std::string& python : executablesNamed(name)) {
-            const std::string reason = tryPython(python);
-            if (reason.empty()) return;
-            reasons.append(python).append(" ").append(reason).append(". ");
-        }
-        throw BadInput(Problem{
-            "",
-            (reasons.empty() ? name + " was not found. " : reasons) +
-                "Scripts need Python with PyTorch: run `sudo apt install python3-torch` or `pip install "
-                "torch`, or choose another Python with --python or the environment variable RONDO_PYTHON."});
-    }
-
-    /// Returns why this Python cannot be used; empty if it is running.
-    std::string tryPython(const std::string& python) {
-        const std::string entry = resourcesFolder() + "/python/rondo_launch.py";
-        if (!std::filesystem::exists(entry))
-            throw BadInput(Problem{entry, "this file is missing; reinstall Rondo"});
-        std::vector<std::string> command{python, entry, std::to_string(launch_.spec.workers),
-                                         std::to_string(launch_.maxBytes), normalPath(launch_.script)};
-        command.insert(command.end(), launch_.arguments.begin(), launch_.arguments.end());
+    void start() {
+        std::vector<std::string> arguments{std::to_string(launch_.spec.workers),
+                                           std::to_string(launch_.maxBytes), normalPath(launch_.script)};
+        arguments.insert(arguments.end(), launch_.arguments.begin(), launch_.arguments.end());
         const auto onOutput = [this](const std::string& line, bool isError) {
             world_->print(line);
             if (launch_.onOutput) launch_.onOutput(line, isError);
         };
-        python_.emplace(std::move(command), launch_.folder,
-                        PythonProcess::Listener{onOutput, [this] { return shouldStop(); }});
-        try {
-            return python_->receive().back().text;
-        } catch (const std::runtime_error&) {
-            return "does not work as Python 3";
-        }
+        python_ = startPython(launch_, arguments, {onOutput, [this] { return shouldStop(); }},
+                              PythonProcess::Gpus::Hidden);
     }
 
     bool shouldStop() {
@@ -224,14 +172,15 @@ class ScriptSession {
             report.notices.emplace_back(
                 "The ranks sent nothing to each other. Check that there are several workers, and that the "
                 "script takes its distributed path. In PyTorch, that begins with init_process_group().");
-        return {std::move(world_->record()), std::move(report), world_->targets(), world_->exits()};
+        return {std::move(world_->record()), std::move(report), world_->targets(), world_->exits(),
+                world_->flops()};
     }
 
     const ScriptLaunch& launch_;
     const std::string mainFile_;
     const ScriptText main_;
     std::unique_ptr<ScriptWorld> world_;
-    std::optional<PythonProcess> python_;
+    std::unique_ptr<PythonProcess> python_;
     std::optional<Nanoseconds> imported_;
     Nanoseconds lastProgress_{0};
     Picoseconds launcherTime_{0};

@@ -36,6 +36,7 @@ struct ScriptOutcome {
     Report report;
     std::vector<RankRequest> targets;  ///< that the check of an exercise has set
     std::vector<RankRequest> exits;    ///< the last request of each rank that has exited
+    double flops = 0;                  ///< of all ranks
 };
 
 /// Runs a script to its end, its first mistake or a stop. No process outlives the

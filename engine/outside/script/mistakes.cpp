@@ -92,31 +92,13 @@ bool standsFor(const std::string& dtype, const std::string& other) {
     throw MistakeFound(std::move(mistake));
 }
 
-std::string waitText(const BlockedRank& blocked) {
-    const RankRequest& call = blocked.call.request;
-    return "in " + call.name + "()" + atPlaceOf(blocked.wait);
-}
-
-/// "ranks 0–2 wait in barrier() at a.py:7, and rank 3 waits in recv() at a.py:9"
 std::string whoWaitsWhere(const std::vector<BlockedRank>& blocked) {
-    constexpr std::size_t kMaxPlaces = 3;
-    std::vector<std::pair<std::string, std::vector<std::int32_t>>> places;
-    for (const BlockedRank& rank : blocked) {
-        const std::string text = waitText(rank);
-        const auto known =
-            std::ranges::find_if(places, [&](const auto& place) { return place.first == text; });
-        (known == places.end() ? places.emplace_back(text, 0) : *known)
-            .second.push_back(rank.call.rank.value);
-    }
-    std::string text;
-    for (std::size_t i = 0; i < std::min(places.size(), kMaxPlaces); ++i) {
-        const auto& [place, ranks] = places[i];
-        text += (i == 0                   ? ""
-                 : i + 1 == places.size() ? ", and "
-                                          : ", ") +
-                rankListText(ranks) + (ranks.size() == 1 ? " waits " : " wait ") + place;
-    }
-    return places.size() > kMaxPlaces ? text + ", and others wait elsewhere" : text;
+    std::vector<RankClause> clauses;
+    clauses.reserve(blocked.size());
+    for (const auto& [call, wait, awaited] : blocked)
+        clauses.push_back(
+            {call.rank.value, "waits", "wait", " in " + call.request.name + "()" + atPlaceOf(wait)});
+    return joinClauses(clauses);
 }
 
 /// Advice if a send and a receive name each other's ranks and still do not match.
@@ -154,6 +136,31 @@ std::string deadlockAdvice(const std::vector<BlockedRank>& blocked) {
 
 std::string atPlaceOf(const RankRequest& request) {
     return request.file.empty() ? "" : " at " + sourcePlace(request.file, request.line);
+}
+
+std::string joinClauses(const std::vector<RankClause>& clauses) {
+    constexpr std::size_t kMaxPlaces = 3;
+    std::vector<std::pair<const RankClause*, std::vector<std::int32_t>>> places;
+    for (const RankClause& clause : clauses) {
+        const auto known = std::ranges::find_if(places, [&](const auto& place) {
+            return place.first->rest == clause.rest &&
+                   std::string_view(place.first->singular) == clause.singular;
+        });
+        (known == places.end() ? places.emplace_back(&clause, 0) : *known).second.push_back(clause.rank);
+    }
+    std::string text;
+    for (std::size_t i = 0; i < std::min(places.size(), kMaxPlaces); ++i) {
+        const auto& [clause, ranks] = places[i];
+        text += (i == 0                   ? ""
+                 : i + 1 == places.size() ? ", and "
+                                          : ", ") +
+                rankListText(ranks) + ' ' + (ranks.size() == 1 ? clause->singular : clause->plural) +
+                clause->rest;
+    }
+    if (places.size() <= kMaxPlaces) return text;
+    const bool allWait = std::ranges::all_of(
+        clauses, [](const RankClause& one) { return one.plural == std::string_view("wait"); });
+    return text + (allWait ? ", and others wait elsewhere" : ", and others are elsewhere");
 }
 
 void checkCallsAgree(const PostedCall& first, const PostedCall& second) {

@@ -34,6 +34,15 @@ struct BlockedRank {
 ScriptMistake explainDeadlock(const std::vector<BlockedRank>& blocked,
                               const std::map<Rank, RankRequest>& exited);
 
+/// What one rank does: "waits", "wait", " in recv() at a.py:9".
+struct RankClause {
+    std::int32_t rank;
+    const char *singular, *plural;
+    std::string rest;
+};
+/// "ranks 0–2 wait in barrier() at a.py:7, and rank 3 waits in recv() at a.py:9"
+std::string joinClauses(const std::vector<RankClause>& clauses);
+
 /// The notice for a deadlock from which only MPI's buffering has saved the script.
 std::string bufferingNotice(const ScriptMistake& deadlock);
 

@@ -20,12 +20,13 @@ namespace {
 
 constexpr std::size_t kPipeBytes = 1 << 16, kMaxBatchBytes = 1 << 26;
 
-/// The user's environment, with what makes a run repeat exactly and keeps it off real GPUs.
-std::vector<std::string> scriptEnvironment() {
-    const std::vector<std::string> fixed{"OMP_NUM_THREADS=1",      "MKL_NUM_THREADS=1",
-                                         "OPENBLAS_NUM_THREADS=1", "PYTHONHASHSEED=0",
-                                         "PYTHONUNBUFFERED=1",     "PYTHONIOENCODING=utf-8:replace",
-                                         "CUDA_VISIBLE_DEVICES=",  "TORCH_DISTRIBUTED_DEBUG=OFF"};
+/// The user's environment, with what makes a run repeat exactly.
+std::vector<std::string> scriptEnvironment(PythonProcess::Gpus gpus) {
+    std::vector<std::string> fixed{"OMP_NUM_THREADS=1",          "MKL_NUM_THREADS=1",
+                                   "OPENBLAS_NUM_THREADS=1",     "PYTHONHASHSEED=0",
+                                   "PYTHONUNBUFFERED=1",         "PYTHONIOENCODING=utf-8:replace",
+                                   "TORCH_DISTRIBUTED_DEBUG=OFF"};
+    if (gpus == PythonProcess::Gpus::Hidden) fixed.emplace_back("CUDA_VISIBLE_DEVICES=");
     std::vector<std::string> all = fixed;
     for (char** entry = environ; *entry; ++entry) {
         const std::string_view variable = *entry, name = variable.substr(0, variable.find('=') + 1);
@@ -59,7 +60,8 @@ void PythonProcess::Descriptor::close() {
     if (number >= 0) ::close(std::exchange(number, -1));
 }
 
-PythonProcess::PythonProcess(std::vector<std::string> command, const std::string& folder, Listener listener)
+PythonProcess::PythonProcess(std::vector<std::string> command, const std::string& folder, Listener listener,
+                             Gpus gpus)
     : listener_(std::move(listener)) {
     std::array<Descriptor, kChannels> childEnds;
     for (const Channel channel : {kOutput, kErrors, kRequests}) {
@@ -69,7 +71,7 @@ PythonProcess::PythonProcess(std::vector<std::string> command, const std::string
         ends_[channel].number = ends[0];
         childEnds[channel].number = ends[1];
     }
-    std::vector<std::string> environment = scriptEnvironment();
+    std::vector<std::string> environment = scriptEnvironment(gpus);
     const std::vector<char*> arguments = nullTerminated(command), variables = nullTerminated(environment);
     pid_ = ::fork();
     if (pid_ < 0) throw std::system_error(errno, std::generic_category(), "cannot start Python");

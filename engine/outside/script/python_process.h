@@ -26,8 +26,11 @@ class PythonProcess {
         std::function<bool()> shouldStop;
     };
 
+    enum class Gpus : std::uint8_t { Hidden, Visible };
+
     /// `folder` is the working directory, or empty for this process's. Throws std::system_error.
-    PythonProcess(std::vector<std::string> command, const std::string& folder, Listener listener);
+    PythonProcess(std::vector<std::string> command, const std::string& folder, Listener listener,
+                  Gpus gpus = Gpus::Hidden);
     ~PythonProcess();
     PythonProcess(const PythonProcess&) = delete;
     PythonProcess& operator=(const PythonProcess&) = delete;

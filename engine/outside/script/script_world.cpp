@@ -120,6 +120,7 @@ void ScriptWorld::compute(Rank rank, const RankRequest& request) {
     ScriptLanes& lanes = ranks_[rank.index()].lanes;
     lanes.beginComputing(now(), request.phase, labelFor(request.name, request));
     scheduler_.sleepUntil(now() + requestedTime(request, record_.spec().cluster, rank), rank.value);
+    if (request.action == RankRequest::Action::Compute) flops_ += std::max(0.0, request.amount.value_or(0));
     lanes.end(now());
 }
 

@@ -34,6 +34,7 @@ class ScriptWorld {
     Rank runningRank() const { return running_; }
     Picoseconds now() const { return scheduler_.now(); }
     std::int64_t steps() const { return std::ssize(stepEnds_); }
+    double flops() const { return flops_; }
     /// The Target requests of an exercise's check.
     const std::vector<RankRequest>& targets() const { return targets_; }
     std::vector<RankRequest> exits() const;
@@ -91,6 +92,7 @@ class ScriptWorld {
     std::optional<ScriptMistake> avoidedDeadlock_;  ///< the first one that buffering has resolved
     int futileResumes_ = 0;                         ///< of testing ranks, since the last call was posted
     std::size_t printedBytes_ = 0;
+    double flops_ = 0;
     bool sentMessages_ = false;  ///< with point-to-point calls
 };
 

@@ -2,6 +2,7 @@
 
 #include "engine/results/report.h"
 #include "engine/settings/outside_settings.h"
+#include "engine/settings/spec/origin_traits.h"
 
 namespace rondo {
 
@@ -15,7 +16,7 @@ void Curve::take(const Event& event) {
             row.epoch = std::int64_t{step->epoch} + 1;
             row.samples = step->samples;
         }
-        if (origin_ != RunOrigin::Trace) row.payloadBytes = step->payloadBytes;
+        if (hasTraffic(origin_)) row.payloadBytes = step->payloadBytes;
         row.trainLoss = step->loss;
     } else if (const auto* test = std::get_if<Evaluated>(&event)) {
         const auto [place, isNew] = rows_.try_emplace(test->step);

@@ -18,6 +18,7 @@
 #include "engine/results/exports/span_name.h"
 #include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/settings/spec/origin_traits.h"
 
 namespace rondo {
 
@@ -216,7 +217,7 @@ class PerfettoExport final : public RunExport {
         describeRun(nameOfRun(started));
         shards_ = shardNamesOf(started);
         const auto spec = parseRecordedSpec(started.spec);
-        isTrace_ = spec && spec->origin == RunOrigin::Trace;
+        origin_ = spec ? spec->origin : RunOrigin::BuiltIn;
         largeModel_ = spec && traitsOf(*spec).represented;
     }
 
@@ -234,7 +235,9 @@ class PerfettoExport final : public RunExport {
     }
 
     void figure(Figure which, const Stamp& stamp, double value) {
-        if (!std::isfinite(value) || isTrace_) return;
+        if (!std::isfinite(value) ||
+            !(which == Figure::TrainLoss ? mayHaveLoss(origin_) : hasTraffic(origin_)))
+            return;
         describeRun("run");
         event(stamp.at, kValue, kFirstFigure + static_cast<std::uint64_t>(which), 0,
               [&](auto& point) { point.add_double(TrackEvent::value, value); });
@@ -342,7 +345,8 @@ class PerfettoExport final : public RunExport {
             describe(group + i, group, std::string(kRankTracks[i]), static_cast<int>(i));
     }
 
-    bool runDescribed_ = false, largeModel_ = false, isTrace_ = false;
+    bool runDescribed_ = false, largeModel_ = false;
+    RunOrigin origin_ = RunOrigin::BuiltIn;
     std::optional<ShardNames> shards_;
     std::vector<LabelDefined> labels_;
     std::unordered_set<std::string> shardWords_;  ///< keeps the words that `names_` points to

@@ -12,6 +12,7 @@
 #include "engine/results/report.h"
 #include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/settings/spec/origin_traits.h"
 
 namespace rondo {
 
@@ -99,7 +100,7 @@ class TensorboardExport final : public RunExport {
             add(step->stamp, std::int64_t{step->step} + 1, [&](auto& summary) {
                 if (origin_ == RunOrigin::BuiltIn || !std::isnan(step->loss))
                     scalar(summary, "train_loss", step->loss);
-                if (origin_ != RunOrigin::Trace)
+                if (hasTraffic(origin_))
                     scalar(summary, "payload_bytes", static_cast<double>(step->payloadBytes));
             });
         } else if (const auto* test = std::get_if<Evaluated>(&event)) {

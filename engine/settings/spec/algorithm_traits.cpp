@@ -180,7 +180,9 @@ AlgorithmTraits traitsOf(const AlgorithmSpec& algorithm, int workers) {
 AlgorithmTraits traitsOf(const RunSpec& spec) {
     const int workers = static_cast<int>(spec.workers);
     if (spec.origin != RunOrigin::BuiltIn)
-        return {.title = spec.origin == RunOrigin::Script ? "Python script" : "Profiler trace",
+        return {.title = spec.origin == RunOrigin::Script ? "Python script"
+                         : spec.origin == RunOrigin::Live ? "Watched job"
+                                                          : "Profiler trace",
                 .exchange = "The program decides what its ranks exchange.",
                 .outside = true,
                 .mesh = {.data = workers}};

@@ -104,7 +104,8 @@ void RunSpec::describe(SpecVisitor& v) {
     choose(v,
            {.key = "origin",
             .label = "Origin",
-            .help = "What produced a recorded run. Rondo sets it for scripts and profiler traces; settings "
+            .help = "What produced a recorded run. Rondo sets it for scripts, profiler traces and watched "
+                    "jobs; settings "
                     "that it can run are built_in",
             .applies = false,
             .newer = true,

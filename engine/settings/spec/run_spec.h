@@ -30,9 +30,9 @@ constexpr auto namesOf(RunOn) {
 }
 
 /// What produced a run. Settings hold no path of a script or trace, so they can never start one.
-enum class RunOrigin { BuiltIn, Script, Trace };
+enum class RunOrigin { BuiltIn, Script, Trace, Live };
 constexpr auto namesOf(RunOrigin) {
-    return nameList("built_in", "script", "trace");
+    return nameList("built_in", "script", "trace", "live");
 }
 
 /// How the global batch is divided among data-parallel workers.
@@ -51,7 +51,7 @@ struct StopSpec {
 
 struct RunSpec {
     std::string name = "Untitled run";
-    RunOrigin origin = RunOrigin::BuiltIn;  ///< a script has only workers and a cluster, a trace only workers
+    RunOrigin origin = RunOrigin::BuiltIn;  ///< a script has only workers and a cluster, a real job workers
     Task task = Task::Train;  ///< of serving: data, model, workers, cluster, faults and the next three count
     RequestsSpec requests;
     ServingSpec serving;

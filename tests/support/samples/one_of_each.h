@@ -77,6 +77,7 @@ inline std::vector<Event> oneOfEach() {
         LabelDefined{stamp(-1, 23, 0), 3, "send", "ring.py", 17},
         SourceAttached{stamp(-1, 24, 0), "ring.py", "import torch\n"},
         OutputWritten{stamp(2, 25, 44), "loss 0.5\n"},
+        ReportUpdated{stamp(0, 26, 45), R"({"status":"running"})"},
         RunEnded{stamp(-1, 10, 14), RunState::Stopped, std::string(70000, 'r')},
     };
 }

@@ -8,13 +8,14 @@
 
 namespace rondo::ui {
 
-OutsideJob::OutsideJob(QString program, QWidget* parent)
+OutsideJob::OutsideJob(QString program, RunStore& store, QWidget* parent)
     : QFrame(parent),
       program_(std::move(program)),
       title_(styledLabel({}, TextStyle::Heading)),
       progress_(styledLabel({}, TextStyle::Body)),
       output_(styledLabel({}, TextStyle::Caption)),
-      stop_(styledButton(tr("Stop"), ButtonStyle::Secondary)) {
+      stop_(styledButton(tr("Stop"), ButtonStyle::Secondary)),
+      pump_(store) {
     hide();
     setSurface(*this, Surface::Card);
     stop_->setObjectName(QStringLiteral("stopOutsideJob"));
@@ -32,6 +33,7 @@ OutsideJob::OutsideJob(QString program, QWidget* parent)
     constexpr qsizetype kMaxOutputCharacters = 100;
     connect(stop_, &QPushButton::clicked, this, &OutsideJob::stop);
     connect(&process_, &ChildProcess::outputReceived, this, [this](const QByteArray& lines) {
+        if (command_.streams) return pump_.feed({lines.constData(), static_cast<std::size_t>(lines.size())});
         progress_->setText(QString::fromUtf8(lines).trimmed().section(u'\n', -1));
     });
     connect(&process_, &ChildProcess::errorOutputReceived, this,
@@ -43,7 +45,8 @@ void OutsideJob::start(const Command& command) {
     cancel();
     command_ = command;
     title_->setText(command.title);
-    progress_->setText(tr("Starting"));
+    pump_.restartStream();
+    progress_->setText(command.streams ? tr("Waiting for the ranks") : tr("Starting"));
     output_->clear();
     stop_->setText(command.keepsPartialRun ? tr("Stop") : tr("Cancel"));
     const qsizetype dashes = command.arguments.indexOf(u"--"),
@@ -62,11 +65,13 @@ void OutsideJob::stop() {
 
 void OutsideJob::cancel() {
     if (!running()) return;
+    pump_.discardWaiting();
     process_.cancel();
     QFile::remove(command_.recording);
 }
 
 void OutsideJob::onFinished(const ChildProcess::Exit& exit) {
+    pump_.discardWaiting();
     if (const auto ends = readEnds(command_.recording.toStdString()); ends && ends->started)
         return Q_EMIT recorded(command_.recording);
     QFile::remove(command_.recording);

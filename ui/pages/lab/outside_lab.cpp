@@ -4,8 +4,11 @@
 #include <QDir>
 
 #include "engine/outside/exercise/exercise.h"
+#include "engine/outside/live/record_sources.h"
 #include "engine/outside/profiler/trace_files.h"
 #include "engine/outside/script/script_file.h"
+#include "engine/settings/outside_settings.h"
+#include "engine/settings/spec/origin_traits.h"
 #include "ui/pages/lab/lab_page.h"
 #include "ui/pages/lab/outside_job.h"
 #include "ui/pages/lab/run_pair.h"
@@ -32,7 +35,8 @@ QString exerciseOfScript(const QString& path) {
 }  // namespace
 
 bool isScriptOrTrace(const QString& path) {
-    return isPythonFile(path) || profiler::looksLikeTrace(path.toStdString());
+    return isPythonFile(path) || live::isRecordFolder(path.toStdString()) ||
+           profiler::looksLikeTrace(path.toStdString());
 }
 
 QStringList tracesAmong(const QList<QUrl>& urls) {
@@ -42,7 +46,7 @@ QStringList tracesAmong(const QList<QUrl>& urls) {
         const QString path = url.toLocalFile();
         if (!profiler::hasTraceSuffix(path.toStdString()) && !QFileInfo(path).isDir()) continue;
         paths << QFileInfo(path).absoluteFilePath();
-        anyIsTrace = anyIsTrace || profiler::looksLikeTrace(path.toStdString());
+        anyIsTrace = anyIsTrace || isScriptOrTrace(path);
     }
     return anyIsTrace ? paths : QStringList();
 }
@@ -63,9 +67,10 @@ void OutsideLab::makeWidgets() {
     card_ = new OutsideCard(parts_.controller.store(), parts_.focus);
     card_->setParent(&parts_.lab);
     card_->hide();
-    job_ = new OutsideJob(parts_.program, &parts_.lab);
+    job_ = new OutsideJob(parts_.program, parts_.store, &parts_.lab);
     statement_ = new StatementView(&parts_.lab);
     connect(card_, &OutsideCard::saveWanted, this, &OutsideLab::saveEdits);
+    connect(card_, &OutsideCard::simulationWanted, this, &OutsideLab::simulateLikeShownRun);
     connect(job_, &OutsideJob::recorded, this, &OutsideLab::onRecorded);
     connect(job_, &OutsideJob::failed, this, &OutsideLab::onFailed);
     connect(parts_.transport.actions().stop, &QAction::triggered, job_, &OutsideJob::stop);
@@ -185,7 +190,9 @@ void OutsideLab::start(bool besidePrevious) {
     if (!saveEdits()) return;
     const QString name = QFileInfo(path_).fileName(), stem = QFileInfo(path_).baseName();
     previous_ = besidePrevious ? parts_.controller.recordingFile() : QString();
-    estimating_ = false;
+    estimating_ = calibrating_ = false;
+    if (traces_.size() == 1 && live::isRecordFolder(traces_.front().toStdString()))
+        return startJob(tr("Following %1").arg(name), stem, QStringList{"follow"} + traces_);
     if (!traces_.isEmpty()) return startJob(tr("Opening %1").arg(name), stem, QStringList{"trace"} + traces_);
     if (const QString problem = card_->form().problem(); !problem.isEmpty()) {
         card_->showForm();
@@ -215,7 +222,9 @@ void OutsideLab::startJob(const QString& title, const QString& name, const QStri
     showsStatement_ = false;
     parts_.pair.close();
     parts_.lab.cover(job_);
-    job_->start({title, file, arguments, traces_.isEmpty()});
+    const bool streams = arguments.front() == u"follow" ||
+                         (arguments.front() == u"launch" && !calibrating_ && card_->form().isReal());
+    job_->start({title, file, arguments, traces_.isEmpty() || streams, streams});
     refresh();
 }
 
@@ -230,6 +239,8 @@ void OutsideLab::onRecorded(const QString& file) {
 
 void OutsideLab::onFailed(const QString& why) {
     parts_.lab.cover(nullptr);
+    parts_.store.interrupt();
+    calibrating_ = false;
     if (!isOutside(parts_.controller.store().spec())) forgetFile();
     if (!why.isEmpty()) parts_.messages.show(Severity::Error, why);
     refresh();
@@ -240,6 +251,9 @@ void OutsideLab::onStore(const RunStore::Changes& changes) {
     if (!changes.reset && !changes.state) return;
     if (isOutside(store.spec())) makeWidgets();
     if (!card_) return;
+    if (job_->streaming() && store.spec().origin == RunOrigin::Live) return onFollowed();
+    // Whatever else replaces a followed job clears the store first.
+    if (changes.reset && job_->streaming()) forgetFile();
     if (changes.reset && store.hasRun() && parts_.controller.recordingFile() != recording_) forgetFile();
     refresh();
     if (!isOutside(store.spec()) || !store.over()) return;
@@ -247,15 +261,47 @@ void OutsideLab::onStore(const RunStore::Changes& changes) {
     QTimer::singleShot(0, this, [this, &store] {
         if (!isOutside(store.spec()) || job_->running()) return;
         parts_.lab.cover(nullptr);
-        card_->present(!path_.isEmpty());
+        card_->present(hasScript());
         Q_EMIT shown(!path_.isEmpty());
         const OutsideReport* details = outsideReportOf(store);
         if (!path_.isEmpty() && details && details->check && details->check->passed) Q_EMIT solved(exercise_);
         const QString previous = std::exchange(previous_, {});
         if (!previous.isEmpty() && store.state() != RunState::Failed)
             parts_.pair.showFiles(previous, recording_);
+        if (std::exchange(calibrating_, false) && store.state() == RunState::Finished) offerLargerWorld();
         offerRerun();
     });
+}
+
+void OutsideLab::onFollowed() {
+    if (!outsideReportOf(parts_.store)) return;
+    refresh();
+    if (job_->isHidden()) return card_->follow();
+    parts_.lab.cover(nullptr);
+    card_->present(hasScript());
+}
+
+void OutsideLab::simulateLikeShownRun() {
+    if (job_->running() || !saveEdits()) return;
+    previous_ = recording_;
+    estimating_ = false;
+    calibrating_ = true;
+    startJob(tr("Simulating %1").arg(QFileInfo(path_).fileName()), QFileInfo(path_).baseName(),
+             QStringList{"launch", path_, "--like", recording_, "--"} + card_->form().arguments());
+}
+
+void OutsideLab::offerLargerWorld() {
+    RunSpec larger = parts_.store.spec();
+    larger.workers = std::min(4 * larger.workers, kMaxScriptRanks);
+    if (larger.workers == parts_.store.spec().workers) return;
+    parts_.messages.offer(
+        tr("The cluster has the measured speed."), tr("Simulate %1 ranks").arg(larger.workers),
+        [this, larger, simulated = recording_] {
+            if (simulated != recording_ || job_->running()) return;
+            card_->form().load(larger);
+            start(true);
+        },
+        Severity::Information);
 }
 
 void OutsideLab::offerRerun() {
@@ -292,10 +338,12 @@ void OutsideLab::leave() {
 void OutsideLab::refresh() {
     const RunStore& store = parts_.controller.store();
     const bool outside = isOutside(store.spec());
-    if (card_) card_->setEditable(!path_.isEmpty() && traces_.isEmpty() && onDisk_.isEditable());
-    parts_.lab.replaceForm({outside || showsStatement_ ? card_ : nullptr,
-                            showsStatement_ || store.spec().origin == RunOrigin::Script,
-                            !outside || hasLoss(store), showsStatement_});
+    if (card_) card_->setEditable(hasScript() && !job_->streaming() && onDisk_.isEditable());
+    parts_.lab.replaceForm(
+        {outside || showsStatement_ ? card_ : nullptr,
+         showsStatement_ || (hasSource(store.spec().origin) &&
+                             (!isRealJob(store.spec().origin) || hasScript() || mistakeOf(store))),
+         !outside || hasLoss(store), showsStatement_});
     const QString name =
         path_.isEmpty() ? QString::fromStdString(store.spec().name) : QFileInfo(path_).fileName();
     parts_.transport.setOutside(

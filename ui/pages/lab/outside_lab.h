@@ -23,13 +23,13 @@ class RunPair;
 class StatementView;
 class Transport;
 
-/// True for a Python script, a profiler trace, or a folder of traces.
+/// True for a Python script, a profiler trace, or a folder of traces or of a watched job's records.
 bool isScriptOrTrace(const QString& path);
 /// The local files and folders that may be profiler traces; empty unless at least one is.
 QStringList tracesAmong(const QList<QUrl>& urls);
 
-/// Shows scripts and profiler traces in the Lab. Only open() names a file to run; a recording is merely
-/// shown. Thread: GUI only.
+/// Shows scripts, profiler traces and watched jobs in the Lab. Only open() names a file to run; a recording
+/// is merely shown. Thread: GUI only.
 class OutsideLab final : public QObject {
     Q_OBJECT
   public:
@@ -38,6 +38,7 @@ class OutsideLab final : public QObject {
         RunPair& pair;
         Transport& transport;
         RunController& controller;
+        RunStore& store;
         const Focus& focus;
         MessageBar& messages;
         QString program;  ///< rondo-cli
@@ -53,6 +54,7 @@ class OutsideLab final : public QObject {
 
     /// True while a script or trace is shown or on its way.
     bool isActive() const;
+    bool hasScript() const { return !path_.isEmpty() && traces_.isEmpty(); }
     /// Runs the open script again, or reads the trace again.
     void run() { start(false); }
     void showWhatIf(const WhatIfEstimate& estimate);
@@ -79,6 +81,9 @@ class OutsideLab final : public QObject {
     void onRecorded(const QString& file);
     void onFailed(const QString& why);
     void onStore(const RunStore::Changes& changes);
+    void onFollowed();
+    void simulateLikeShownRun();
+    void offerLargerWorld();
     void offerRerun();
     void forgetFile();
     void refresh();
@@ -93,7 +98,7 @@ class OutsideLab final : public QObject {
     QString path_, recording_;
     QStringList traces_;  ///< the files or folders to read; empty for a script
     QString previous_;    ///< the recording to show beside the one that is being made
-    bool estimating_ = false;
+    bool estimating_ = false, calibrating_ = false;
     QByteArray fingerprint_;  ///< of the script when it last ran
     QFileSystemWatcher* watcher_ = nullptr;
     QTimer settle_;

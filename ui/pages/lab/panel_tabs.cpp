@@ -5,6 +5,7 @@
 #include <array>
 #include <utility>
 
+#include "engine/settings/spec/origin_traits.h"
 #include "ui/kit/themed.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/tr.h"
@@ -67,10 +68,10 @@ PanelTabs::PanelTabs(std::vector<Panel> table, const SettingsDocument& document,
                 if (changes.reset || changes.state) chooseTabs();
                 const RunOrigin before = std::exchange(shown, store_.spec().origin);
                 if (shown == before) return;
-                // A trace has no messages for the picture, so its timeline is the large view.
+                // A real job has no messages for the picture, so its timeline is the large view.
                 const QString timeline = QStringLiteral("timeline");
-                if (shown == RunOrigin::Trace) feature(timeline);
-                if (before == RunOrigin::Trace && featured_ == find(timeline)) {
+                if (isRealJob(shown)) feature(timeline);
+                if (isRealJob(before) && !isRealJob(shown) && featured_ == find(timeline)) {
                     alternative_ = nullptr;
                     feature({});
                     lower_->bringToFront(find(timeline)->widget);
@@ -173,7 +174,9 @@ void PanelTabs::forwardState() {
 bool PanelTabs::concernsRun(const Panel& panel) const {
     if (isOutside(store_.spec()))
         return panel.showsOutside && (!panel.concerns || panel.concerns(store_.spec())) &&
-               (panel.place != PanelPlace::Curves || hasLoss(store_));
+               (panel.place != PanelPlace::Curves || hasLoss(store_)) &&
+               (&panel != find(QStringLiteral("output")) || !isRealJob(store_.spec().origin) ||
+                !store_.all<OutputWritten>().empty());
     return !panel.concerns || panel.concerns(document_.validSpec()) ||
            (store_.hasRun() && panel.concerns(store_.spec()));
 }

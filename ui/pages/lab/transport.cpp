@@ -98,7 +98,10 @@ void Transport::refresh() {
 }
 
 void Transport::refreshStatus() {
-    if (outside_ && outside_->busy) return bar_->setStatus({tr("Running")});
+    if (outside_ && outside_->busy) {
+        const bool isLive = store_.result() && !store_.over() && store_.result()->steps > 0;
+        return bar_->setStatus({isLive ? tr("Live · step %L1").arg(store_.result()->steps) : tr("Running")});
+    }
     bar_->setStatus(runStatus(controller_, store_, series_.text()));
 }
 

@@ -11,6 +11,7 @@
 #include "engine/results/step_preview.h"
 #include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/settings/spec/origin_traits.h"
 #include "ui/run/store/machine_names.h"
 #include "ui/run/store/span_lane.h"
 #include "ui/run/store/step_history.h"
@@ -152,6 +153,12 @@ void RunStore::take(const RunEnded& event, Changes& changes) {
     changes.state = true;
 }
 
+void RunStore::take(const ReportUpdated& event, Changes& changes) {
+    if (run_.ended || !isOutside(spec())) return;
+    run_.result = readReport(event.report);
+    changes.state = true;
+}
+
 void RunStore::take(const Notice& event, Changes&) {
     if (notices().size() < most_.notices) listOf<Notice>().push_back(event);
 }
@@ -259,8 +266,12 @@ void RunStore::take(const Message& event, Changes&) {
 }
 
 void RunStore::take(const StepCompleted& event, Changes&) {
-    run_.steps.add({event.step, event.epoch, 0, secondsAt(event.stamp), event.loss,
-                    static_cast<qint64>(event.samples), static_cast<qint64>(event.payloadBytes)});
+    // After steps that were left out, it gets their mean time.
+    const double end = secondsAt(event.stamp);
+    const double gap = steps().empty() ? 0 : static_cast<double>(event.step) - steps().back().step;
+    const double begin = isThinned(spec().origin) && gap > 1 ? end - (end - steps().back().seconds) / gap : 0;
+    run_.steps.add({event.step, event.epoch, begin, end, event.loss, static_cast<qint64>(event.samples),
+                    static_cast<qint64>(event.payloadBytes)});
     run_.openStepEnd = 0;
 }
 

@@ -155,7 +155,8 @@ class RunStore final : public QObject {
     quint64 eventsDropped() const { return run_.eventsDropped; }
     bool ended() const { return run_.ended; }                 ///< RunEnded has come, with hasRun() or without
     const QByteArray& report() const { return run_.report; }  ///< JSON text; empty until the run ended
-    const std::optional<Report>& result() const { return run_.result; }  ///< report(), parsed
+    /// report(), parsed. A real job that is being followed has one before it ends.
+    const std::optional<Report>& result() const { return run_.result; }
 
   Q_SIGNALS:
     void changed(const rondo::ui::RunStore::Changes& changes);
@@ -210,6 +211,7 @@ class RunStore final : public QObject {
     void take(const RunStarted& event, Changes& changes);
     void take(const RunStateChanged& event, Changes& changes);
     void take(const RunEnded& event, Changes& changes);
+    void take(const ReportUpdated& event, Changes& changes);
     void take(const Notice& event, Changes& changes);
     void take(const DecisionBoundary& event, Changes& changes);
     void take(const DataPreview& event, Changes& changes);

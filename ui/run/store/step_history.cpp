@@ -7,7 +7,7 @@
 namespace rondo::ui {
 
 void StepHistory::add(StepPoint point) {
-    if (!points_.empty()) point.begin = points_.back().seconds;
+    if (!points_.empty()) point.begin = std::max(point.begin, points_.back().seconds);
     if (points_.size() >= std::max<std::size_t>(most_, 2)) {
         points_.erase(points_.begin(), points_.begin() + static_cast<std::ptrdiff_t>(points_.size() / 2));
         durations_.clear();

@@ -22,7 +22,7 @@ struct StepPoint {
 class StepHistory {
   public:
     explicit StepHistory(std::size_t most) : most_(most) {}
-    /// Sets its begin to the end of the previous step. The first step keeps its own.
+    /// It begins no earlier than the previous step has ended.
     void add(StepPoint point);
     void clear();
     const std::vector<StepPoint>& points() const { return points_; }

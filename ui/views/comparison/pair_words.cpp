@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 
+#include "engine/settings/spec/origin_traits.h"
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
 #include "ui/views/panels/comparison_model.h"
@@ -75,7 +76,7 @@ ChartSpec pairAccuracyChart(const KeptRun& a, const KeptRun& b, bool hideAttack)
 }
 
 QString pairSettingsText(const RunSpec& a, const RunSpec& b) {
-    if (a.origin == RunOrigin::Trace || a.origin != b.origin) return {};  // they share no settings
+    if (isRealJob(a.origin) || a.origin != b.origin) return {};  // they share no settings
     const QString ofA = differenceWords(a, b), ofB = differenceWords(b, a);
     if (ofA.isEmpty() && ofB.isEmpty()) return tr("The settings are the same.");
     if (ofA.isEmpty() || ofB.isEmpty())
@@ -101,7 +102,8 @@ QStringList pairResultWordings(const KeptRun& a, const KeptRun& b, const QString
     for (const int column : {Accuracy, LatencyOfMost, AnswersPerSecond, Seconds, Memory, Bubble, Activations,
                              Epsilon, Payload, Steps}) {
         if (!table.figure(a, column) || !table.figure(b, column)) continue;
-        if (column == Seconds && a.spec.origin == RunOrigin::Trace)
+        if ((column == Seconds && (isRealJob(a.spec.origin) || isRealJob(b.spec.origin))) ||
+            (column == Steps && isThinned(a.spec.origin) && isThinned(b.spec.origin)))
             continue;  // it covers more than the steps
 
         const QString title = table.titleOf(column), ofA = table.textOf(a, column),

@@ -5,6 +5,7 @@
 #include "engine/algorithms/topology.h"
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/results/findings.h"
+#include "engine/settings/spec/origin_traits.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/run/store/run_verdict.h"
 #include "ui/run/store/step_history.h"
@@ -154,7 +155,7 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
     }
     takeOtherCurves(run, store);
     if (store.result()) takeReport(run, *store.result());
-    if (run.spec.origin == RunOrigin::Trace) run.payloadBytes.reset();
+    if (!hasTraffic(run.spec.origin)) run.payloadBytes.reset();
     const RunVerdict verdict = verdictAt(store, std::nullopt);
     if (run.bubble) run.meanBubble = verdict.shares.bubble;
     if (!serves(run.spec)) run.stepSeconds = verdict.stepSeconds;

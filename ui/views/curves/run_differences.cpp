@@ -5,6 +5,7 @@
 
 #include "engine/settings/form.h"
 #include "engine/settings/setting_differences.h"
+#include "engine/settings/spec/origin_traits.h"
 #include "ui/kit/number_text.h"
 #include "ui/run/settings/field_text.h"
 #include "ui/run/settings/option_labels.h"
@@ -164,7 +165,7 @@ QStringList differencesOf(const RunSpec& spec, const RunSpec& other) {
 }
 
 QString differencePhrase(RunSpec spec, const RunSpec& other, bool hideAttack) {
-    if (spec.origin == RunOrigin::Trace || spec.origin != other.origin) return {};  // they share no settings
+    if (isRealJob(spec.origin) || spec.origin != other.origin) return {};  // they share no settings
     if (hideAttack) {
         spec.attack = other.attack;
         spec.liars = other.liars;

@@ -73,6 +73,8 @@ void BreakdownView::mirror(const BreakdownView& shown) {
 void BreakdownView::refresh() {
     const auto tables = breakdownOf(store_);
     const bool hasReport = outsideReportOf(store_) != nullptr;
+    // The report of a job that is being followed changes all the time.
+    const bool keepsChoice = !store_.over() && table_->rowCount() > 0;
     choice_->setVisible(hasReport);
     table_->setVisible(hasReport);
     empty_->setVisible(!hasReport);
@@ -82,7 +84,9 @@ void BreakdownView::refresh() {
         choice_->option(index).setVisible(hasRows);
         if (hasRows) first = index;
     }
-    showTable(first);
+    showTable(keepsChoice && tables.at(static_cast<std::size_t>(choice_->current())).size() > 1
+                  ? choice_->current()
+                  : first);
 }
 
 void BreakdownView::showTable(int index) {

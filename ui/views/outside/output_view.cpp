@@ -9,7 +9,7 @@ OutputView::OutputView(const RunStore& store) : store_(store) {
     setAccessibleName(tr("The script's output"));
     setReadOnly(true);
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
-        if (changes.reset || changes.state) refresh();
+        if (changes.reset || changes.has<OutputWritten, RunEnded>()) refresh();
     });
     refresh();
 }
@@ -21,7 +21,8 @@ void OutputView::themeChanged() {
 void OutputView::refresh() {
     QStringList lines;
     for (const OutputWritten& line : store_.all<OutputWritten>())
-        lines << QStringLiteral("[%1] ").arg(line.stamp.rank.value) +
+        lines << (line.stamp.rank.value < 0 ? QString()
+                                            : QStringLiteral("[%1] ").arg(line.stamp.rank.value)) +
                      QString::fromStdString(escapeControls(line.text));
     if (!concerns(store_.spec()))
         lines << tr("Open a PyTorch script to run it on the simulated cluster.")

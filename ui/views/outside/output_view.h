@@ -2,6 +2,7 @@
 
 #include <QPlainTextEdit>
 
+#include "engine/settings/spec/origin_traits.h"
 #include "ui/kit/themed.h"
 #include "ui/run/store/run_store.h"
 
@@ -12,7 +13,7 @@ class OutputView final : public Themed<QPlainTextEdit> {
     Q_OBJECT
   public:
     explicit OutputView(const RunStore& store);
-    static bool concerns(const RunSpec& spec) { return spec.origin == RunOrigin::Script; }
+    static bool concerns(const RunSpec& spec) { return hasSource(spec.origin); }
 
   protected:
     void themeChanged() override;

@@ -8,6 +8,7 @@
 #include "engine/base/rank_list.h"
 #include "engine/base/text_columns.h"
 #include "engine/outside/outside_tables.h"
+#include "engine/settings/spec/origin_traits.h"
 #include "ui/kit/cards.h"
 #include "ui/kit/segmented_control.h"
 #include "ui/kit/widgets.h"
@@ -49,9 +50,11 @@ QString traceSummaryHtml(const Report& report) {
         for (const std::string& sentence : sentences)
             html += QStringLiteral("<p style='margin:6px 0'>%1</p>").arg(escapedHtml(sentence));
     };
-    section(tr("Verdict"), {report.bottleneck.text});
+    if (!report.bottleneck.text.empty()) section(tr("Verdict"), {report.bottleneck.text});
     section(tr("Notices"), report.notices);
-    section(tr("What this trace cannot tell"), report.outside->unknown);
+    section(isThinned(report.spec.origin) ? tr("What the records cannot tell")
+                                          : tr("What this trace cannot tell"),
+            report.outside->unknown);
     return html;
 }
 
@@ -65,7 +68,9 @@ QString feedbackHtml(const RunStore& store) {
                (check->passed ? QString() : escapedHtml(rondo::shortened(check->feedback, kMaxCharacters)));
     }
     const std::string advice = details->problem ? details->problem->advice : "";
-    return escapedHtml(rondo::shortened(store.result()->error, kMaxCharacters) + ' ' + advice).simplified();
+    const std::string& error = store.result()->error;
+    const std::string& text = error.empty() && details->problem ? details->problem->text : error;
+    return escapedHtml(rondo::shortened(text, kMaxCharacters) + ' ' + advice).simplified();
 }
 
 /// By file. Without an instant, these are the places of the script's mistake.
@@ -90,9 +95,10 @@ std::map<std::string, SourceView::RanksByLine> positionsAt(const RunStore& store
 OutsideCard::OutsideCard(const RunStore& store, const Focus& focus)
     : store_(store),
       focus_(focus),
-      tabs_(new SegmentedControl(tr("Script"), {tr("Source"), tr("Cluster")})),
+      tabs_(new SegmentedControl(tr("Script"), {tr("Source"), tr("Cluster"), tr("Summary")})),
       edit_(styledButton(tr("Open in editor"), ButtonStyle::Link)),
       save_(styledButton(tr("Save"), ButtonStyle::Link)),
+      simulate_(styledButton(tr("Simulate with the measured speed"), ButtonStyle::Secondary)),
       pages_(new QStackedWidget),
       files_(new QComboBox),
       source_(new SourceView),
@@ -131,9 +137,13 @@ OutsideCard::OutsideCard(const RunStore& store, const Focus& focus)
     column->addLayout(header);
     column->addWidget(pages_, 1);
     column->addWidget(feedback_);
+    column->addWidget(simulate_);
+    simulate_->setToolTip(
+        tr("Simulate the script with this run's speed and bandwidth, and show both side by side"));
 
     connect(tabs_, &SegmentedControl::chosen, pages_, &QStackedWidget::setCurrentIndex);
     connect(edit_, &QPushButton::clicked, this, &OutsideCard::editorWanted);
+    connect(simulate_, &QPushButton::clicked, this, &OutsideCard::simulationWanted);
     connect(save_, &QPushButton::clicked, this, &OutsideCard::saveWanted);
     connect(source_, &SourceView::saveWanted, this, &OutsideCard::saveWanted);
     connect(source_, &SourceView::modificationChanged, this, &OutsideCard::refreshEditing);
@@ -145,31 +155,59 @@ OutsideCard::OutsideCard(const RunStore& store, const Focus& focus)
 }
 
 void OutsideCard::present(bool hasFile) {
-    const bool isScript = store_.spec().origin == RunOrigin::Script;
+    const RunOrigin origin = store_.spec().origin;
     const OutsideReport* details = outsideReportOf(store_);
-    tabs_->setVisible(isScript);
-    edit_->setVisible(isScript && hasFile);
-    feedback_->setText(feedbackHtml(store_));
-    feedback_->setVisible(!feedback_->text().isEmpty());
-    tabs_->setCurrent(kSourcePage);
-    pages_->setCurrentIndex(isScript ? kSourcePage : kSummaryPage);
-    if (!isScript)
-        return summary_->setText(details ? traceSummaryHtml(*store_.result())
-                                         : tr("This recording ends before its summary."));
+    tabs_->setVisible(hasSource(origin));
+    tabs_->option(kFormPage).setVisible(hasFile || !isRealJob(origin));
+    tabs_->option(kSummaryPage).setVisible(isRealJob(origin));
+    edit_->setVisible(hasSource(origin) && hasFile);
+    showsProblem_ = mistakeOf(store_) != nullptr;
+    simulate_->setVisible(hasFile && store_.over() && !showsProblem_ && details &&
+                          !details->analysedSteps.empty());
+    showReport();
+    showPage(isRealJob(origin) && !showsProblem_ ? kSummaryPage : kSourcePage);
+    if (!hasSource(origin)) return;
 
     form_->load(store_.spec());
     form_->setEnabled(hasFile && !(details && details->check));  // an exercise has its own cluster
+    listFiles();
+    showPositions(true);
+}
+
+void OutsideCard::follow() {
+    showReport();
+    if (files_->count() != std::ssize(store_.all<SourceAttached>())) listFiles();
+    const bool hasProblem = mistakeOf(store_) != nullptr;
+    const bool isNew = std::exchange(showsProblem_, hasProblem) != hasProblem;
+    if (isNew) showPage(hasProblem ? kSourcePage : kSummaryPage);
+    if (isNew || hasProblem) showPositions(isNew);
+}
+
+void OutsideCard::showPage(int page) {
+    tabs_->setCurrent(page);
+    pages_->setCurrentIndex(page);
+}
+
+void OutsideCard::showReport() {
+    feedback_->setText(feedbackHtml(store_));
+    feedback_->setVisible(!feedback_->text().isEmpty());
+    if (isRealJob(store_.spec().origin))
+        summary_->setText(outsideReportOf(store_) ? traceSummaryHtml(*store_.result())
+                                                  : tr("This recording ends before its summary."));
+}
+
+void OutsideCard::listFiles() {
     files_->clear();
     for (const SourceAttached& source : store_.all<SourceAttached>())
         files_->addItem(QString::fromStdString(sourcePlace(source.file, 0)));
     files_->setVisible(files_->count() > 1);
     showsRun_ = true;
     showFile(0);
-    showPositions(true);
 }
 
 void OutsideCard::presentCode(const QString& code) {
-    for (QWidget* unused : std::initializer_list<QWidget*>{tabs_, files_, feedback_}) unused->hide();
+    for (QWidget* unused : std::initializer_list<QWidget*>{tabs_, files_, feedback_, simulate_})
+        unused->hide();
     edit_->show();
     files_->clear();
     pages_->setCurrentIndex(kSourcePage);
@@ -213,8 +251,7 @@ void OutsideCard::showCode(const QString& code) {
 }
 
 void OutsideCard::showForm() {
-    tabs_->setCurrent(kFormPage);
-    pages_->setCurrentIndex(kFormPage);
+    showPage(kFormPage);
 }
 
 void OutsideCard::showFile(int index) {

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
+
+#include "engine/settings/spec/origin_traits.h"
 
 namespace rondo::ui {
 
@@ -22,8 +25,9 @@ TimeWindow latestBatches(const RunStore& store) {
 }
 
 std::size_t stepsToShow(const RunStore& store) {
-    constexpr std::size_t kFewClients = 12, kTracedSteps = 10;
-    if (store.spec().origin == RunOrigin::Trace) return kTracedSteps;  // a stall may lie in any of them
+    constexpr std::size_t kFewClients = 12, kTracedSteps = 10, kWatchedSteps = 3;
+    if (isThinned(store.spec().origin)) return kWatchedSteps;
+    if (isRealJob(store.spec().origin)) return kTracedSteps;  // a stall may lie in any of them
 
     const AlgorithmTraits traits = traitsOf(store.spec());
     if (!traits.flushes) return 2;
@@ -47,6 +51,23 @@ double beginOnFirstLane(const RunStore& store, const StepPoint& step) {
     return step.begin;
 }
 
+/// The latest consecutive steps that have spans, or all steps if none has.
+std::span<const StepPoint> latestTimedSteps(const RunStore& store) {
+    const std::span<const StepPoint> steps = store.steps();
+    if (store.lanes().empty() || store.lanes().front().spans().empty()) return steps;
+    const auto spans = store.lanes().front().spans();
+    const auto last = indexOfStep(steps, spans.back().step);
+    if (!last) return steps;
+    std::size_t count = 1;
+    for (auto span = spans.rbegin(); span != spans.rend() && count < stepsToShow(store) && count <= *last;
+         ++span) {
+        const std::int64_t earlier = std::int64_t{spans.back().step} - span->step;
+        if (std::cmp_greater(earlier, count)) break;
+        if (std::cmp_equal(earlier, count)) ++count;
+    }
+    return steps.subspan(*last + 1 - count, count);
+}
+
 }  // namespace
 
 TimeWindow latestSteps(const RunStore& store, std::optional<double> playhead) {
@@ -54,6 +75,7 @@ TimeWindow latestSteps(const RunStore& store, std::optional<double> playhead) {
     std::span<const StepPoint> steps = store.steps();
     if (steps.empty()) return {0, std::max(store.duration(), TimeWindow::kShortest)};
     if (playhead) steps = steps.first(*stepIndexAt(steps, *playhead) + 1);
+    if (!playhead && isThinned(store.spec().origin)) steps = latestTimedSteps(store);
     const StepPoint& last = steps.back();
     const bool brokeOff =
         store.over() && store.state() != RunState::Finished && store.state() != RunState::Stopped;

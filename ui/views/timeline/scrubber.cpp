@@ -6,6 +6,7 @@
 #include <cmath>
 #include <utility>
 
+#include "engine/settings/spec/origin_traits.h"
 #include "ui/kit/cards.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/jumping_slider.h"
@@ -150,7 +151,7 @@ double Scrubber::end() const {
 
 void Scrubber::refresh() {
     QAction* byMessage = units_.actions().front();
-    byMessage->setEnabled(store_.spec().origin != RunOrigin::Trace);
+    byMessage->setEnabled(hasTraffic(store_.spec().origin));
     if (!byMessage->isEnabled() && byMessage->isChecked()) units_.actions().at(1)->setChecked(true);
     const double begin = forkSeconds(store_), length = end() - begin;
     setEnabled(length > 0);

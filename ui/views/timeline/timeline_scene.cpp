@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/settings/spec/origin_traits.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/phases.h"
 #include "ui/kit/swatch_row.h"
@@ -16,7 +17,7 @@ namespace {
 
 /// A trace has one row for its steps and one for the time.
 int rulerHeightOf(const TimelineScene& scene) {
-    const int rows = scene.store && scene.store->spec().origin == RunOrigin::Trace ? 2 : 1;
+    const int rows = scene.store && isRealJob(scene.store->spec().origin) ? 2 : 1;
     return scene.hasRuler() ? rows * scene.theme.space(4) : 0;
 }
 

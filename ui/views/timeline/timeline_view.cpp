@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "engine/results/step_preview.h"
+#include "engine/settings/spec/origin_traits.h"
 #include "ui/kit/chart_text.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/kit/strokes.h"
@@ -287,7 +288,10 @@ QString TimelineView::emptyNote() const {
                (real ? tr("Press Run to measure it, or choose the simulated cluster to see a prediction.")
                      : tr("Press Run to record it."));
     }
-    if (isOutside(run_.spec())) return tr("No time passed before this run ended.");
+    if (isThinned(run_.spec().origin) && !run_.steps().empty())
+        return tr("No step has been timed. On GPUs, watch the job with --profile STEP to get a timeline.");
+    if (isOutside(run_.spec()) && !isThinned(run_.spec().origin))
+        return tr("No time passed before this run ended.");
     if (run_.result() && run_.result()->steps > 0)
         return tr("This run's timeline was not received, for example because you joined after it ended.");
     if (run_.over())

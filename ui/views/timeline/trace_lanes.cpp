@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/settings/spec/origin_traits.h"
 #include "ui/kit/text_size.h"
 #include "ui/tr.h"
 #include "ui/views/timeline/lane_columns.h"
@@ -49,7 +50,7 @@ bool isDrawnInColumns(const TimelineScene& scene, const SpanLane& lane) {
         return one && needsColumns(one->visible(nsOf(scene.window.begin), nsOf(scene.window.end)).size(),
                                    scene.lanes().width());
     };
-    if (scene.store->spec().origin != RunOrigin::Trace) return isCrowded(&lane);
+    if (!isRealJob(scene.store->spec().origin)) return isCrowded(&lane);
     return std::ranges::any_of(scene.layout.rows, [&](const LaneRow& row) {
         return row.lane == lane.lane() && isCrowded(scene.laneOf(row));
     });

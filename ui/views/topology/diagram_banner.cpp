@@ -231,6 +231,10 @@ DiagramBanner DiagramBanner::of(const DiagramScene& scene, const Diagram& diagra
     const OutsideReport* outside = outsideReportOf(scene.run());
     if (outside && outside->check) return gradeBanner(scene.run(), *outside->check);
     if (scene.run().state() == RunState::Failed) return {failureWordings(scene.run()), true};
+    if (outside && outside->problem) {
+        const QString text = QString::fromStdString(outside->problem->text);
+        return {{text, text.section(QStringLiteral(": "), 0, 0)}, true};
+    }
     if (DiagramBanner finding = findingBanner(scene, diagram); !finding.wordings.isEmpty()) return finding;
     if (scene.bottleneck.text.empty()) return {undiagnosedWordings(scene, predicting)};
     const QStringList bottleneck = bottleneckWordings(scene, verdict.step);

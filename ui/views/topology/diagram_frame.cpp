@@ -6,6 +6,7 @@
 #include <cmath>
 #include <utility>
 
+#include "engine/settings/spec/origin_traits.h"
 #include "ui/kit/faults.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
@@ -57,8 +58,7 @@ double paintTimeSplitKey(QPainter& painter, const QRectF& row, const DiagramScen
     const std::array entries{
         std::pair(Activity::Computing, tr("Compute")),
         std::pair(Activity::Transferring, transferName(scene.run().transferIncludesWaiting())),
-        std::pair(Activity::Waiting,
-                  scene.spec().origin == RunOrigin::Trace ? tr("Waiting or idle") : tr("Waiting"))};
+        std::pair(Activity::Waiting, isRealJob(scene.spec().origin) ? tr("Waiting or idle") : tr("Waiting"))};
     const QFontMetricsF metrics(painter.font());
     const double side = std::round(0.8 * theme.fontPixels), lead = side + theme.space(1),
                  gap = theme.space(3);

@@ -3,6 +3,7 @@
 #include <numbers>
 
 #include "engine/base/rank_list.h"
+#include "engine/settings/spec/origin_traits.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/phases.h"
 #include "ui/run/store/outside_facts.h"
@@ -41,7 +42,7 @@ class OutsideDiagram final : public Diagram {
     QStringList legend() const override {
         for (const DiagramNode& node : layout().nodes)
             if (!awaitedBy(node.rank).empty()) return {tr("Dashed arrows show who waits for whom")};
-        if (!isScript()) return {tr("A trace does not record links")};
+        if (!isScript()) return {tr("Links are not recorded")};
         return layout().links.empty() || showsMistake() ? QStringList()
                                                         : QStringList{tr("Each arrow carried messages")};
     }
@@ -173,19 +174,25 @@ class OutsideDiagram final : public Diagram {
     QStringList captionOf(int rank) const {
         if (const RankAtFault* fault = faultOf(rank)) {
             const QString line = fault->line > 0 ? tr("line %1").arg(fault->line) : tr("failed");
-            if (fault->waitsFor.empty()) return {line};
+            if (fault->waitsFor.empty())
+                return isScript() ? QStringList{line}
+                                  : QStringList{QString::fromStdString(fault->doing), line};
             return {QString::fromStdString(fault->doing),
                     tr("waits for %1").arg(QString::fromStdString(rankListText(fault->waitsFor))), line};
         }
         if (showsMistake())
-            return mistakeOf(scene_.run())->kind == MistakeKind::Deadlock ? QStringList{tr("exited")}
-                                                                          : QStringList();
+            return isScript() && mistakeOf(scene_.run())->kind == MistakeKind::Deadlock
+                       ? QStringList{tr("exited")}
+                       : QStringList();
         if (!scene_.showsMoment()) {
             const QStringList shares = sharesOf(rank);
             return shares.isEmpty() ? shares : QStringList{shares.mid(0, 2).join(u'\n'), shares.first()};
         }
         const auto span = scene_.spanOf(rank);
-        if (!span) return {isScript() ? tr("exited") : tr("idle")};
+        if (!span)
+            return {isScript()                        ? tr("exited")
+                    : isThinned(scene_.spec().origin) ? tr("not timed")
+                                                      : tr("idle")};
         const QString phase = phaseSentence(span->phase).toLower();
         const LabelDefined* label = spanLabel(scene_.run(), *span);
         if (!label || computesIn(span->phase)) return {phase};

@@ -1,0 +1,183 @@
+"""rondo_watch.py, `follow` and `launch --real` with real Gloo ranks. PyTorch 2 adds FSDP2, pipelining and torch.compile."""
+import json
+import os
+import re
+import signal
+import socket
+import subprocess
+import textwrap
+import types
+import unittest
+from pathlib import Path
+from unittest import mock
+
+from command_line import CLI, PYTHON, ROOT, CommandLineTest, manual_example
+from watch_records import watch
+
+JOB = Path(__file__).with_name("watched_job.py")
+WATCH = [PYTHON, "-B", watch.__file__, "run", "job"]
+VERSION = subprocess.run([PYTHON, "-c", "import torch; print(torch.__version__)"], capture_output=True, text=True).stdout
+os.environ.update(OMP_NUM_THREADS="1", OPENBLAS_NUM_THREADS="1", GLOO_SOCKET_IFNAME="lo", USE_LIBUV="0")
+TRAINING = """import os, sys, time, torch, torch.distributed as dist
+dist.init_process_group("gloo"); rank, x = dist.get_rank(), torch.ones(4)
+model = torch.nn.parallel.DistributedDataParallel(torch.nn.Linear(4, 4)); optimiser = torch.optim.SGD(model.parameters(), lr=0.1)
+def train(steps):
+    for _ in range(steps): model(x).sum().backward(); optimiser.step()
+"""
+
+
+def torchrun(world, *options):
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        port = probe.getsockname()[1]
+    # The redirects name no rank. PyTorch 1.13 needs them under Python 3.11.
+    return [PYTHON, "-m", "torch.distributed.run", f"--nproc_per_node={world}", f"--master_port={port}", "--monitor_interval=0.1",
+            "--redirects=9:1", "--tee=9:1", *options]
+
+
+def processes_naming(text):
+    found = subprocess.run(["pgrep", "-f", re.escape(str(text))], capture_output=True, text=True)
+    return found.stdout.split()
+
+
+class WatchTest(CommandLineTest):
+    def run_job(self, command, code=0, **environment):
+        done = subprocess.run(list(map(str, command)), cwd=self.folder, env={**os.environ, **environment}, capture_output=True, text=True,
+                              timeout=200)
+        self.assertEqual(done.returncode, code, done.stderr)
+        return done
+
+    def training(self, body):
+        """The body begins at line 6."""
+        return self.write("train.py", TRAINING + textwrap.dedent(body).lstrip("\n"))
+
+    def real(self, body, code):
+        report = self.json("launch", self.training(body), "--real", "--workers", 2, code=code)
+        self.assertEqual(processes_naming(self.folder), [])
+        return report
+
+
+class Unchanged(WatchTest):
+    def compare(self, kind, world):
+        plain, watched = (sorted(re.findall(r"^result \d (\S+) (\d+) (\S+)", self.run_job(command).stdout, re.M))
+                          for command in ([*torchrun(world), JOB, kind], [*WATCH, *torchrun(world), JOB, kind]))
+        self.assertEqual((watched, len(plain)), (plain, world))
+        report, losses = self.json("follow", "job"), [float(loss) for *_, loss in plain if loss != "None"]
+        self.assertEqual((report["status"], report["steps"], report["world_size"]), ("finished", 12, world))
+        self.assertAlmostEqual(report["train_loss"], sum(losses) / len(losses), places=5)
+        return report, int(plain[0][1])
+
+    def test_ddp(self):
+        report, _ = self.compare("ddp", 3)
+        parameters = 64 * 256 + 256 + 256 * 256 + 256 + 256 * 64 + 64
+        self.assertEqual(sum(one["bytes"] * one["calls"] for one in report["collectives"]), 10 * 4 * parameters)
+
+    def test_a_pipeline(self):
+        report, _ = self.compare("pipeline", 2)
+        self.assertEqual([(one["name"], one["bytes"], one["calls"]) for one in report["collectives"]], [("send_recv", 4 * 8 * 256, 80)])
+
+    @unittest.skipIf(VERSION.startswith("1."), "needs PyTorch 2; choose one with RONDO_PYTHON")
+    def test_pytorch_2(self):
+        for kind in ("1f1b", "fsdp2", "compiled"):
+            with self.subTest(kind):
+                self.setUp()
+                self.assertEqual(self.compare(kind, 2)[1] > 0, kind == "compiled")
+
+    def test_exit_codes_and_signals_pass_also_without_a_folder(self):
+        self.run_job([*WATCH, "sh", "-c", "exit 7"], code=7)
+        self.assertIn("exited with code 7 before any rank", self.json("follow", "job", code=1)["error"])
+        self.run_job([*WATCH, "sh", "-c", "kill -TERM $$"], code=-signal.SIGTERM)
+        self.assertIn("runs unwatched", self.run_job([*WATCH[:-1], "/proc/none", "true"]).stderr)
+
+    def test_a_pytorch_that_cannot_be_hooked_runs_unwatched(self):
+        self.write("torch/__init__.py", "__version__ = '99'")
+        done = self.run_job([*WATCH, PYTHON, "-c", "import torch; print(torch.__version__)"])
+        self.assertEqual((done.stdout, "runs unwatched" in done.stderr), ("99\n", True))
+
+    def test_a_blocked_folder_does_not_hold_the_job_up(self):
+        self.write("alone.py", textwrap.dedent("""
+            import os, sys, torch
+            weight = torch.ones(1, requires_grad=True); optimiser = torch.optim.SGD([weight], lr=0); optimiser.step()
+            own = sys.modules["rondo_watch"].current.log.latest
+            own.prefix = "blocked-"; os.mkfifo("blocked-0.jsonl")
+            for _ in range(6000): weight.sum().backward(); optimiser.step()
+            print("done")"""))
+        self.assertEqual(self.run_job([*WATCH, PYTHON, "alone.py"]).stdout, "done\n")
+
+    def test_the_loss_of_a_gpu_is_read_only_after_its_copy(self):
+        torch, loss = mock.MagicMock(), mock.MagicMock(device=types.SimpleNamespace(type="cuda"))
+        torch.cuda.is_current_stream_capturing.return_value = False
+        torch.cuda.Event().query.side_effect, torch.empty().item.return_value = [False, True], 0.25
+        with mock.patch.dict("sys.modules", torch=torch):
+            scalar = watch.Scalar(loss)
+            self.assertEqual((scalar.has_arrived(), torch.empty().item.called), (False, False))
+            self.assertEqual((scalar.has_arrived(), scalar.value), (True, 0.25))
+        self.assertTrue(torch.empty().copy_.call_args.kwargs["non_blocking"])
+        self.assertFalse(loss.item.called or torch.cuda.synchronize.called or torch.cuda.Event().synchronize.called)
+
+
+class Explained(WatchTest):
+    def test_the_manual_names_its_slow_loader(self):
+        self.write("slow_loader.py", manual_example("watching-a-job.md", "class Samples"))
+        report = self.json("launch", "slow_loader.py", "--real", "--workers", 2, "--record", "real.rondo")
+        self.assertRegex(report["bottleneck"]["text"], "^Rank 1 is a straggler: its data loading")
+        simulated = self.json("launch", "slow_loader.py", "--like", "real.rondo")
+        self.assertAlmostEqual(simulated["train_loss"], report["train_loss"], places=5)
+        self.assertAlmostEqual(simulated["spec"]["cluster"]["link"]["gbit_per_s"] / 8 / report["collectives"][0]["bus_gb_per_s"], 1, delta=0.01)
+        self.assertEqual((simulated["world_size"], simulated["steps"]), (2, report["steps"]))
+
+    def test_a_mismatch_ends_the_run_and_its_processes(self):
+        problem = self.real("""
+            train(3)
+            if rank == 0: dist.barrier()
+            train(1)""", code=1)["problem"]
+        self.assertEqual(problem["text"], "Mismatch: rank 0 calls barrier() at train.py:7, but rank 1 calls all_reduce() at train.py:5.")
+
+    def test_a_cycle_of_sends_is_a_deadlock(self):
+        problem = self.real("dist.send(x, 1 - rank)", code=1)["problem"]
+        self.assertEqual((problem["kind"], [(one["line"], one["waits_for"]) for one in problem["ranks"]]), ("deadlock", [(6, [1]), (6, [0])]))
+
+    def test_a_rank_that_leaves_early_is_blamed_for_the_exception_of_another(self):
+        self.assertRegex(self.real("train(3 if rank else 5)", code=1)["error"],
+                         r"rank 0 waits in all_reduce\(\) at train.py:5, but rank 1 has already exited")
+
+    def test_a_pause_is_withdrawn_and_a_restart_is_followed(self):
+        script = self.training("""
+            train(4)
+            while rank == 1 and not os.path.exists("seen"): time.sleep(0.05)
+            train(2)
+            if os.environ["TORCHELASTIC_RESTART_COUNT"] == "0" and rank == 1: time.sleep(1); raise ValueError("once")
+            dist.barrier()""")
+        # A restart needs a new store.
+        script.write_text(script.read_text().replace(
+            '("gloo")', '("gloo", "file://" + os.path.abspath(os.environ["TORCHELASTIC_RESTART_COUNT"]), '
+                        'rank=int(os.environ["RANK"]), world_size=2)'))
+        job = self.enterContext(subprocess.Popen([*WATCH, *torchrun(2, "--max_restarts=1"), script], cwd=self.folder, stderr=subprocess.DEVNULL))
+        self.addCleanup(job.terminate)
+        with subprocess.Popen([CLI, "follow", "job", "--json"], cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as follow:
+            pause = next(line for line in follow.stderr if "at train.py:7" in line)
+            self.write("seen", "")
+            self.assertIn("The job has continued.", follow.stderr.read())
+            report = json.load(follow.stdout)
+        self.assertRegex(pause, r"No progress for \d+ s: rank 1 is running at train.py:7, and rank 0 waits in all_reduce\(\) at train.py:5")
+        self.assertEqual((job.wait(), report["status"], report["steps"], "problem" in report), (0, "finished", 12, False))
+
+    def test_stopping_or_killing_the_command_leaves_no_process(self):
+        script = self.training("""
+            import signal, subprocess; signal.signal(signal.SIGTERM, signal.SIG_IGN)
+            subprocess.Popen([sys.executable, "-c", "import time; time.sleep(300)", __file__], start_new_session=True)
+            print("started"); train(10 ** 9)""")
+        for ending, code in ((signal.SIGINT, 0), (signal.SIGKILL, -signal.SIGKILL)):
+            with subprocess.Popen([CLI, "launch", script, "--real", "--workers", "1", "--quiet"], stdout=subprocess.PIPE, text=True) as launch:
+                self.assertEqual(launch.stdout.readline(), "started\n")
+                launch.send_signal(ending)
+                self.assertEqual(("stopped" in launch.stdout.read(), launch.wait()), (code == 0, code))
+            subprocess.run(["timeout", "30", "sh", "-c", 'while pgrep -f "$SCRIPT" >/dev/null; do sleep 0.1; done'], check=True,
+                           env={**os.environ, "SCRIPT": str(script)})
+
+    def test_a_script_for_gpus_is_refused_before_it_starts(self):
+        refusal = self.cli("launch", ROOT / "resources/scripts/ddp.py", "--real", code=2).stderr
+        self.assertIn("ddp.py:12: this script needs a GPU for the NCCL backend", refusal)
+
+
+if __name__ == "__main__":
+    unittest.main()
