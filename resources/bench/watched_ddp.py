@@ -1,6 +1,6 @@
 """The CPU time of a DDP step of about 50 ms on two Gloo ranks, in seconds: watched_ddp.py STEPS [watched]
 
-Each step trains a small model, and then multiplies matrices for exactly 45 ms of CPU time. That keeps the caches as cold as a real step
+Each step trains a small model, and then multiplies matrices for exactly 40 ms of CPU time. That keeps the caches as cold as a real step
 does, but keeps the noise of a shared machine from hiding a difference of 1%. The watcher's threads are included.
 """
 import os
@@ -24,7 +24,7 @@ def train(steps: int, store: str, rank: int) -> None:
     for step, [batch] in enumerate(torch.utils.data.DataLoader(samples, batch_size=8)):
         if step == warm_up:
             began = time.process_time()
-        until = time.thread_time() + 0.045
+        until = time.thread_time() + 0.040
         while time.thread_time() < until:
             matrix.mm(matrix)
         optimiser.zero_grad()
