@@ -17,6 +17,7 @@ import heapq
 import importlib.machinery
 import json
 import math
+import operator
 import os
 import re
 import sys
@@ -49,6 +50,14 @@ has_optimiser = False
 def now() -> int:
     """Unix microseconds that never run backwards."""
     return (EPOCH + time.monotonic_ns()) // 1000
+
+
+CLOCK = map((1000).__rfloordiv__, map(EPOCH.__add__, iter(time.monotonic_ns, None)))  # now(), without a Python frame
+
+
+def as_callback(function: Function, arguments: Iterator[Any]) -> Function:
+    """Calls a built-in function with the next argument. On Gloo's threads, each Python frame would map and unmap a new stack."""
+    return functools.partial(next, map(function, arguments))
 
 
 def warn(text: str) -> None:
@@ -121,6 +130,7 @@ class StepLog:
         self.slowest: list[int] = []  # a heap of durations
         self.typical = 0.0
         self.detail_bytes = 0
+        self.thinned: list[bytes] = []  # The rotating files have them meanwhile, so they are written in batches.
 
     def is_among_slowest(self, duration: int) -> bool:
         typical, self.typical = self.typical, 0.9 * self.typical + 0.1 * min(duration, 2 * self.typical) if self.typical else duration
@@ -131,9 +141,9 @@ class StepLog:
         (heapq.heappush if len(self.slowest) < SLOWEST_STEPS else heapq.heapreplace)(self.slowest, duration)
         return True
 
-    def write(self, steps: list[Record]) -> None:
+    def write(self, steps: list[Record], is_last: bool = False) -> None:
         """Each step is [number, begin, end, loss, detail]."""
-        kept, latest = [], []
+        kept, latest, detail_bytes = self.thinned, [], self.detail_bytes
         for number, begin, end, loss, detail in steps:
             latest.append(encoded(["step", *self.identity, number, begin, end, loss, detail]))
             if number <= TIMED_STEPS // 2 or self.is_among_slowest(end - begin):
@@ -141,8 +151,11 @@ class StepLog:
                 self.detail_bytes += len(latest[-1])
             elif not is_thinned_out(number):
                 kept.append(encoded(["step", *self.identity, number, begin, end, loss, None]))
+        segment = self.latest.segment
         self.latest.write(latest)
-        self.kept.write(kept)
+        if is_last or len(kept) >= 64 or self.detail_bytes > detail_bytes or self.latest.segment > segment:
+            self.kept.write(kept)
+            kept.clear()
 
 
 # What a rank does
@@ -266,7 +279,7 @@ class Watcher:
         self.latest_work: Any = None  # keeps its Python object alive until the script has it
         self.polled: list[tuple[Callable[[], Any], Call]] = []
         self.has_polled = threading.Event()
-        self.callbacks: set[Call] = set()
+        self.callbacks: collections.deque[Call] = collections.deque(maxlen=MAX_RECENT_CALLS)
         self.waiting: Call | None = None
         self.phase, self.progress, self.dropped, self.sampling_period, self.foreign_steps = OTHER, 0, 0, TIMED_STEPS, 0
         self.scale: Scalar | None = None
@@ -362,18 +375,14 @@ class Watcher:
         if call.overlaps or call.blocks:
             if self.step.timed:
                 future = work.get_future()
-                self.callbacks.add(call)
-                future.add_done_callback(functools.partial(self.on_done, call))
+                future.add_done_callback(as_callback(functools.partial(setattr, call, "end"), CLOCK))
+                self.callbacks.append(call)
             return
         self.latest_work, self.works[work] = work, call
         caller = caller_outside_hooks()
         if self.step.timed and caller and caller.f_locals.get("async_op") and len(self.polled) < MAX_RECENT_CALLS:
             self.polled.append((weakref.ref(work), call))
             self.has_polled.set()
-
-    def on_done(self, call: Call, _: Any) -> None:
-        call.end = now()
-        self.callbacks.discard(call)
 
     def wait(self, original: Function, work: Any, /, *args: Any, **kwargs: Any) -> Any:
         call, self.latest_work = self.works.pop(work, None), None
@@ -482,7 +491,8 @@ class Watcher:
             return
         self.closed = True
         deadline = time.monotonic() + 5
-        while self.callbacks and time.monotonic() < deadline:  # A callback during Python's shutdown would abort the process.
+        # A callback during Python's shutdown would abort the process.
+        while any(call.end is None for call in self.callbacks.copy()) and time.monotonic() < deadline:
             time.sleep(0.01)
         if self.step.number == 1 and not error:
             self.end_step()
@@ -588,7 +598,7 @@ class Watcher:
             with contextlib.suppress(Exception):
                 before, used = used, time.clock_gettime(self.cpu_clock)
                 self.write_facts()
-                self.log.write(list(self.take_steps()))
+                self.log.write(list(self.take_steps()), bool(last_record))
                 self.beat(used - before < 0.002)
                 if last_record:
                     self.write_facts()
@@ -666,21 +676,21 @@ def hook_dispatcher() -> Any:
         boxed = result[-1] if isinstance(result, tuple) else result
         return None if boxed is None else c10d.Work.unbox(boxed)
 
-    def kernel(operator: Any, kind: str, places: list[int | None], keys: Any, *args: Any, **kwargs: Any) -> Any:
+    def kernel(overload: Any, kind: str, places: list[int | None], keys: Any, *args: Any, **kwargs: Any) -> Any:
         def describe(watcher: Watcher) -> Call:
             group, peer, tag = (-1 if place is None else args[place] for place in places)
             return watcher.post(kind, c10d.ProcessGroup.unbox(group), args[:places[0]], peer, tag)
-        start = functools.partial(operator.redispatch, keys & below, *args, **kwargs)
+        start = functools.partial(overload.redispatch, keys & below, *args, **kwargs)
         return start() if keys.has(keys_of.Meta) else posted(describe, start, work_in)
 
     library = torch.library.Library("c10d", "IMPL")
     for name in [full[len("c10d::"):] for full in torch._C._dispatch_get_all_op_names() if full.startswith("c10d::")]:
         if kind := kind_named(name):
-            operator = getattr(torch.ops.c10d, name).default
-            arguments = [argument.name for argument in operator._schema.arguments]
+            overload = getattr(torch.ops.c10d, name).default
+            arguments = [argument.name for argument in overload._schema.arguments]
             places = [next((arguments.index(one) for one in names if one in arguments), None)
                       for names in (["process_group"], ["dst", "src", "root_rank"], ["tag"])]
-            library.impl(name, functools.partial(kernel, operator, kind, places), "BackendSelect", with_keyset=True)
+            library.impl(name, functools.partial(kernel, overload, kind, places), "BackendSelect", with_keyset=True)
     return library
 
 
@@ -719,7 +729,8 @@ def hook_reducer(watcher: Watcher, model: Any) -> None:
     """Replaces DDP's all-reduce with one that hook_methods() sees, where that has the same arithmetic to the last bit."""
     def average(group: Any, bucket: Any) -> Any:
         work = group.allreduce([bucket.buffer().mul_(1 / group.size())])  # div_() would round differently
-        return work.get_future().then(lambda done: done.value()[0])
+        future = work.get_future()
+        return future.then(as_callback(operator.itemgetter(0), iter(future.value, None)))
 
     try:
         if model._get_ddp_logging_data().get("comm_hook"):  # the script's own hook
