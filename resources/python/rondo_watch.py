@@ -185,6 +185,10 @@ def tensors_in(value: Any) -> list[Any]:
     return [value] if hasattr(value, "element_size") else []
 
 
+def elements_in(tensors: list[Any]) -> int:
+    return sum(int(one.numel()) for one in tensors)
+
+
 def is_on_cpu(tensor: Any) -> bool:
     return bool(tensor.device.type == "cpu")
 
@@ -222,8 +226,7 @@ class Call:
     def __init__(self, kind: str, group: str, peer: int, tag: int, tensors: list[Any], site: tuple[str, int]) -> None:
         self.kind, self.group, self.peer, self.tag, self.site = kind, group, peer, tag, site
         self.channel, self.number, self.begin = group, 0, now()
-        elements, size = sum(one.numel() for one in tensors), sum(one.numel() * one.element_size() for one in tensors)
-        self.size = (elements, tensors[0].dtype if tensors else "", size)
+        self.size = (elements_in(tensors), tensors[0].dtype if tensors else "", sum(one.numel() * one.element_size() for one in tensors))
         self.end: int | None = None
         # Whether the rank waits for it at once, or at the end of the backward pass. PyTorch may do both in C++, where no hook sees it.
         self.blocks = self.overlaps = False
@@ -347,8 +350,7 @@ class Watcher:
             self.groups[name] = (f"{name}@{members[0]}", members)
             self.state_fact("group", *self.groups[name])
         name, members = self.groups[name]
-        sides = [[]] + ([] if kind == "barrier" else [tensors_in(side) for side in buffers])
-        tensors = max(sides, key=lambda side: sum(one.numel() for one in side))
+        tensors = [] if kind == "barrier" else max(map(tensors_in, [[], *buffers]), key=elements_in)
         self.on_gpu = self.on_gpu or (bool(tensors) and not is_on_cpu(tensors[0]))
         caller = caller_outside_hooks()
         site = site_of(caller)
@@ -707,8 +709,8 @@ def hook_methods() -> None:
         return posted(describe, functools.partial(original, group, *args, **kwargs), lambda work: work)
 
     def broadcast_buffers(watcher: Watcher, original: Function, /, *args: Any, **kwargs: Any) -> Any:
-        call = posted(lambda _: watcher.post("broadcast", args[0], args[1:2], -1, 0), lambda: watcher.recent[-1] if watcher.sees_all_calls else None,
-                      lambda _: None)
+        call = posted(lambda _: watcher.post("broadcast", args[0], args[1:2], -1, 0),
+                      lambda: watcher.recent[-1] if watcher.sees_all_calls else None, lambda _: None)
         return watcher.wait_for(call, False, functools.partial(original, *args, **kwargs))
 
     def forward(watcher: Watcher, original: Function, model: Any, /, *args: Any, **kwargs: Any) -> Any:

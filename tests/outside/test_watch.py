@@ -1,4 +1,5 @@
 """rondo_watch.py, `follow` and `launch --real` with real Gloo ranks. PyTorch 2 adds FSDP2, pipelining and torch.compile."""
+import ast
 import json
 import os
 import re
@@ -12,7 +13,8 @@ from pathlib import Path
 from unittest import mock
 
 from command_line import CLI, PYTHON, ROOT, CommandLineTest, manual_example
-from watch_records import watch
+from watch_records import watch  # It also puts the package rondo on the path.
+from rondo import real_launch
 
 JOB = Path(__file__).with_name("watched_job.py")
 WATCH = [PYTHON, "-B", watch.__file__, "run", "job"]
@@ -122,7 +124,8 @@ class Explained(WatchTest):
         self.assertRegex(report["bottleneck"]["text"], "^Rank 1 is a straggler: its data loading")
         simulated = self.json("launch", "slow_loader.py", "--like", "real.rondo")
         self.assertAlmostEqual(simulated["train_loss"], report["train_loss"], places=5)
-        self.assertAlmostEqual(simulated["spec"]["cluster"]["link"]["gbit_per_s"] / 8 / report["collectives"][0]["bus_gb_per_s"], 1, delta=0.01)
+        link = simulated["spec"]["cluster"]["link"]
+        self.assertAlmostEqual(link["gbit_per_s"] / 8 / report["collectives"][0]["bus_gb_per_s"], 1, delta=0.01)
         self.assertEqual((simulated["world_size"], simulated["steps"]), (2, report["steps"]))
 
     def test_a_mismatch_ends_the_run_and_its_processes(self):
@@ -134,7 +137,8 @@ class Explained(WatchTest):
 
     def test_a_cycle_of_sends_is_a_deadlock(self):
         problem = self.real("dist.send(x, 1 - rank)", code=1)["problem"]
-        self.assertEqual((problem["kind"], [(one["line"], one["waits_for"]) for one in problem["ranks"]]), ("deadlock", [(6, [1]), (6, [0])]))
+        self.assertEqual((problem["kind"], [(one["line"], one["waits_for"]) for one in problem["ranks"]]),
+                         ("deadlock", [(6, [1]), (6, [0])]))
 
     def test_a_rank_that_leaves_early_is_blamed_for_the_exception_of_another(self):
         self.assertRegex(self.real("train(3 if rank else 5)", code=1)["error"],
@@ -151,9 +155,11 @@ class Explained(WatchTest):
         script.write_text(script.read_text().replace(
             '("gloo")', '("gloo", "file://" + os.path.abspath(os.environ["TORCHELASTIC_RESTART_COUNT"]), '
                         'rank=int(os.environ["RANK"]), world_size=2)'))
-        job = self.enterContext(subprocess.Popen([*WATCH, *torchrun(2, "--max_restarts=1"), script], cwd=self.folder, stderr=subprocess.DEVNULL))
+        command = [*WATCH, *torchrun(2, "--max_restarts=1"), script]
+        job = self.enterContext(subprocess.Popen(command, cwd=self.folder, stderr=subprocess.DEVNULL))
         self.addCleanup(job.terminate)
-        with subprocess.Popen([CLI, "follow", "job", "--json"], cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as follow:
+        with subprocess.Popen([CLI, "follow", "job", "--json"], cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                              text=True) as follow:
             pause = next(line for line in follow.stderr if "at train.py:7" in line)
             self.write("seen", "")
             self.assertIn("The job has continued.", follow.stderr.read())
@@ -167,7 +173,7 @@ class Explained(WatchTest):
             subprocess.Popen([sys.executable, "-c", "import time; time.sleep(300)", __file__], start_new_session=True)
             print("started"); train(10 ** 9)""")
         for ending, code in ((signal.SIGINT, 0), (signal.SIGKILL, -signal.SIGKILL)):
-            with subprocess.Popen([CLI, "launch", script, "--real", "--workers", "1", "--quiet"], stdout=subprocess.PIPE, text=True) as launch:
+            with subprocess.Popen([CLI, "launch", script, "--real", "--workers", "1"], stdout=subprocess.PIPE, text=True) as launch:
                 self.assertEqual(launch.stdout.readline(), "started\n")
                 launch.send_signal(ending)
                 self.assertEqual(("stopped" in launch.stdout.read(), launch.wait()), (code == 0, code))
@@ -177,6 +183,15 @@ class Explained(WatchTest):
     def test_a_script_for_gpus_is_refused_before_it_starts(self):
         refusal = self.cli("launch", ROOT / "resources/scripts/ddp.py", "--real", code=2).stderr
         self.assertIn("ddp.py:12: this script needs a GPU for the NCCL backend", refusal)
+
+    def test_only_code_that_always_runs_needs_a_gpu(self):
+        cases = {'device = f"cuda:{rank}"\nmodel.to(device)': 2,
+                 'def main():\n  model.cuda()\nif __name__ == "__main__":\n  main()': 2,
+                 'device = torch.device("cuda")\nif not torch.cuda.is_available(): device = "cpu"\nmodel.to(device)': 0,
+                 'def setup():\n  if not torch.cuda.is_available(): return\n  torch.cuda.set_device(0)\nsetup()': 0,
+                 'def move():\n  model.cuda()\nif options.gpu: move()': 0}
+        with mock.patch.dict("sys.modules", torch=mock.Mock(**{"cuda.is_available.return_value": False})):
+            self.assertEqual({code: real_launch.why_refused(ast.parse(code))[1] for code in cases}, cases)
 
 
 if __name__ == "__main__":

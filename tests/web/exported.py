@@ -47,8 +47,8 @@ class Reader(Tab):
         self.loaded(file)
 
     def loaded(self, file):
-        wait_for(lambda: self.evaluate(f"location.href === {json.dumps(file.as_uri())} && !!document.querySelector('main > :not(#notice)')"),
-                 f"the page {file.name}")
+        is_shown = f"location.href === {json.dumps(file.as_uri())} && !!document.querySelector('main > :not(#notice)')"
+        wait_for(lambda: self.evaluate(is_shown), f"the page {file.name}")
 
     def count(self, selector):
         return self.evaluate(f"document.querySelectorAll({json.dumps(selector)}).length")

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import ast
+import collections
 import contextlib
 import ctypes
 import json
@@ -28,8 +29,19 @@ def asks_for_gpus(code: ast.AST) -> bool:
     return any(isinstance(node, ast.Attribute) and node.attr in ("is_available", "device_count") for node in ast.walk(code))
 
 
+def unguarded_body(definition: ast.FunctionDef | ast.ClassDef) -> list[ast.stmt]:
+    """A function or a constructor, up to where it may return for lack of a GPU."""
+    if isinstance(definition, ast.ClassDef):
+        constructors = [one for one in definition.body if isinstance(one, ast.FunctionDef) and one.name == "__init__"]
+        return unguarded_body(constructors[0]) if constructors else []
+    for index, one in enumerate(definition.body):
+        if isinstance(one, ast.If) and asks_for_gpus(one.test) and any(isinstance(inner, ast.Return) for inner in ast.walk(one)):
+            return definition.body[:index]
+    return definition.body
+
+
 def always_run(script: ast.Module) -> Iterator[ast.AST]:
-    """The code outside all conditions, including the functions that it names, unless they ask whether there is a GPU."""
+    """The code outside all conditions, including the functions that it names."""
     definitions = {node.name: node for node in script.body if isinstance(node, DEFINITIONS)}
     pending: list[ast.AST] = list(script.body)
     while pending:
@@ -40,45 +52,54 @@ def always_run(script: ast.Module) -> Iterator[ast.AST]:
             yield node
             pending += ast.iter_child_nodes(node)
         if isinstance(node, ast.Name) and (named := definitions.pop(node.id, None)):
-            functions = [one for one in named.body if getattr(one, "name", "") == "__init__"] if isinstance(named, ast.ClassDef) else [named]
-            for function in functions:
-                guards = [index for index, one in enumerate(getattr(function, "body")) if isinstance(one, ast.If) and asks_for_gpus(one.test)
-                          and any(isinstance(inner, ast.Return) for inner in ast.walk(one))]
-                pending += getattr(function, "body")[:min(guards, default=None)]
-
-
-def text_of(node: ast.AST) -> str:
-    """A string, or the beginning of an f-string."""
-    first = node.values[0] if isinstance(node, ast.JoinedStr) and node.values else node
-    return first.value if isinstance(first, ast.Constant) and isinstance(first.value, str) else ""
+            pending += unguarded_body(named)
 
 
 def called_name(node: ast.AST) -> str:
     return ast.unparse(node.func) if isinstance(node, ast.Call) else ""
 
 
-def gpu_use(node: ast.AST) -> str:
+def constants_of(script: ast.Module) -> dict[str, ast.AST]:
+    """The values of the variables that are assigned only once."""
+    stores = collections.Counter(node.id if isinstance(node, ast.Name) else node.arg for node in ast.walk(script)
+                                 if isinstance(node, ast.arg) or isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store))
+    return {target.id: node.value for node in ast.walk(script) if isinstance(node, ast.Assign)
+            for target in node.targets if isinstance(target, ast.Name) and stores[target.id] == 1}
+
+
+def text_of(node: ast.AST | None, constants: dict[str, ast.AST]) -> str:
+    """A string, the beginning of an f-string, or the name of a torch.device; empty for anything else."""
+    node = constants.get(node.id) if isinstance(node, ast.Name) else node
+    if isinstance(node, ast.Call) and called_name(node) == "torch.device" and node.args:
+        node = node.args[0]
+    if isinstance(node, ast.JoinedStr) and node.values:
+        node = node.values[0]
+    return node.value if isinstance(node, ast.Constant) and isinstance(node.value, str) else ""
+
+
+def gpu_use(node: ast.AST, constants: dict[str, ast.AST]) -> str:
     """What needs a GPU in this call; empty if nothing does."""
     if not isinstance(node, ast.Call):
         return ""
-    name, keywords = called_name(node), {keyword.arg: keyword.value for keyword in node.keywords}
+    name, keywords = called_name(node), {keyword.arg: text_of(keyword.value, constants) for keyword in node.keywords}
+    first = text_of(node.args[0], constants) if node.args else ""
     if name.endswith((".cuda", "cuda.set_device")):
         return f"{name.rpartition('.')[2]}()"
-    if name.endswith("init_process_group") and "nccl" in map(text_of, node.args[:1] + [keywords.get("backend", node)]):
+    if name.endswith("init_process_group") and keywords.get("backend", first) == "nccl":
         return "the NCCL backend"
-    devices = [keywords.get("device", node)] + (node.args[:1] if name.endswith((".to", "init_device_mesh")) else [])
-    devices = [one.args[0] if called_name(one) == "torch.device" and isinstance(one, ast.Call) and one.args else one for one in devices]
-    return "the device cuda" if any(text_of(one).startswith("cuda") for one in devices) else ""
+    device = keywords.get("device", first if name.endswith((".to", "init_device_mesh")) else "")
+    return "the device cuda" if device.startswith("cuda") else ""
 
 
 def why_refused(script: ast.Module) -> tuple[str, int]:
     """The reason and its line; an empty reason if the script can be tried."""
     import torch
+    constants = constants_of(script)
     for node in always_run(script):
         modules = [alias.name for alias in node.names] if isinstance(node, ast.Import) else [getattr(node, "module", None) or ""]
         if any(module.partition(".")[0] == "mpi4py" for module in modules):
             return "a script that uses mpi4py can only be simulated", getattr(node, "lineno")
-        if (use := gpu_use(node)) and not torch.cuda.is_available():
+        if (use := gpu_use(node, constants)) and not torch.cuda.is_available():
             return (f"this script needs a GPU for {use}, but PyTorch finds none here. Use the Gloo backend and the CPU when "
                     "torch.cuda.is_available() is false, or simulate the script, which needs no GPU"), getattr(node, "lineno")
     return "", 0
