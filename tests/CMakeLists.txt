@@ -82,7 +82,7 @@ if(RONDO_UI)
     rondo_tests(e2e LIBRARIES rondo_ui HEADERS_OF rondo_ui QUARTERED tst_examples_legible tst_example_controls)
     rondo_tests(hints LIBRARIES rondo_ui $<LINK_ONLY:rondo_training> HEADERS_OF rondo_ui QUARTERED tst_hints)
     # Each makes all runs of all lessons.
-    set_tests_properties(e2e/tst_lesson_played app/tst_lesson_claims PROPERTIES TIMEOUT 600 COST 100)
+    set_tests_properties(e2e/tst_lesson_played app/tst_lesson_claims app/tst_manual PROPERTIES TIMEOUT 600 COST 100)
     # Each makes dozens of runs in the window.
     set_tests_properties(e2e/tst_example_page e2e/tst_example_controls_2 e2e/tst_example_controls_4 PROPERTIES TIMEOUT 600 COST 100)
     add_dependencies(e2e_tests rondo rondo-cli)

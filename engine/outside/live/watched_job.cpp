@@ -62,9 +62,9 @@ bool WatchedJob::update() {
 }
 
 void WatchedJob::print(const std::string& line) {
-    constexpr std::size_t kMaxBytes = 1'000'000;
+    constexpr std::size_t kMaxBytes = 1'000'000, kBytesPerLine = 32;
     if (printedBytes_ > kMaxBytes) return;
-    printedBytes_ += line.size() + sizeof(line);
+    printedBytes_ += line.size() + kBytesPerLine;
     printed_.push_back(printedBytes_ > kMaxBytes ? "Rondo keeps only the first 1 MB of output." : line);
 }
 

@@ -64,6 +64,7 @@ BreakdownView::BreakdownView(const RunStore& store)
 
 void BreakdownView::themeChanged() {
     dress(*table_, theme());
+    table_->horizontalHeader()->setMinimumSectionSize(theme().space(17));
 }
 
 void BreakdownView::mirror(const BreakdownView& shown) {
