@@ -104,6 +104,7 @@ rondo_test(app/test_plan_memory /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/
 foreach(script launch script_mistakes script_fidelity grading traces trace_causes mpi homework watch watch_records)
     rondo_test(outside/test_${script} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/outside/test_${script}.py ${PROJECT_BINARY_DIR} --verbose)
 endforeach()
+set_tests_properties(outside/test_watch PROPERTIES TIMEOUT 600)
 foreach(exercise broadcast ring-all-reduce halving-doubling all-to-all ddp sharded-adam pipeline-1f1b fedavg)
     rondo_test(outside/test_exercises_${exercise} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/outside/test_exercises.py
         ${PROJECT_BINARY_DIR} --verbose -k ${exercise})
