@@ -4,6 +4,7 @@
 #include "app/cli/commands.h"
 #include "app/cli/outside_command.h"
 #include "app/command_line/program.h"
+#include "engine/base/atomic_file.h"
 #include "engine/base/json/json_fields.h"
 #include "engine/base/output_check.h"
 #include "engine/base/plain_number.h"

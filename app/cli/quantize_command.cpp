@@ -5,6 +5,7 @@
 #include "app/cli/commands.h"
 #include "app/command_line/program.h"
 #include "engine/algorithms/federated/device_inference.h"
+#include "engine/base/atomic_file.h"
 #include "engine/base/json/json_fields.h"
 #include "engine/base/text.h"
 #include "engine/inference/quantization/c_export.h"

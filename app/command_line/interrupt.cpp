@@ -43,9 +43,9 @@ struct WakePipe {
 // on a thread wouldn't work: OpenBLAS starts threads before main, and the signals would reach those.
 std::atomic<int> signalledDescriptor = -1;
 
-void handleSignal(int) {
+void handleSignal(int number) {
     const int saved = errno;
-    const char byte = 1;
+    const auto byte = static_cast<char>(number);
     if (const int descriptor = signalledDescriptor; descriptor >= 0) (void)!::write(descriptor, &byte, 1);
     errno = saved;
 }
@@ -55,18 +55,19 @@ void handleSignal(int) {
 struct Interrupt::Impl {
     std::function<void()> onFirst;
     WakePipe pipe;
-    struct sigaction before[2];
+    struct sigaction before[3];
     std::atomic<bool> closing = false;
     std::thread thread;
 
     void serve() {
         char byte = 0;
-        for (bool first = true;; first = false) {
+        for (bool first = true, asked = false;; first = false) {
             while (::read(pipe.reads, &byte, 1) < 0 && errno == EINTR) {
             }
             if (closing) return;
-            if (!first) _exit(130);
-            onFirst();
+            // A terminal that closes hangs up twice, and a logout adds SIGTERM.
+            if (byte != SIGHUP && std::exchange(asked, true)) _exit(130);
+            if (first) onFirst();
         }
     }
 };
@@ -81,12 +82,15 @@ Interrupt::Interrupt(std::function<void()> onFirst) : impl_(std::make_unique<Imp
     // run.
     sigaction(SIGINT, &action, &impl_->before[0]);
     sigaction(SIGTERM, &action, &impl_->before[1]);
+    sigaction(SIGHUP, nullptr, &impl_->before[2]);
+    if (impl_->before[2].sa_handler != SIG_IGN) sigaction(SIGHUP, &action, nullptr);  // nohup ignores it
     impl_->thread = std::thread([this] { impl_->serve(); });
 }
 
 Interrupt::~Interrupt() {
     sigaction(SIGINT, &impl_->before[0], nullptr);
     sigaction(SIGTERM, &impl_->before[1], nullptr);
+    sigaction(SIGHUP, &impl_->before[2], nullptr);
     signalledDescriptor = -1;
     impl_->closing = true;
     impl_->pipe.wake();

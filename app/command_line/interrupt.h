@@ -7,7 +7,7 @@
 namespace rondo::cli {
 
 /// While it lives, the first Ctrl-C (or SIGTERM) calls `onFirst` on a thread of its own; the second ends the
-/// program at once. One at a time.
+/// program at once. Closing the terminal counts as the first, except under nohup. One at a time.
 class Interrupt {
   public:
     explicit Interrupt(std::function<void()> onFirst);

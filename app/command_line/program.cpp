@@ -107,14 +107,6 @@ SavedModel modelIn(const std::string& file, const std::string& settings, const s
     return model;
 }
 
-std::string newFileName(const std::string& begin, const std::string& ending) {
-    std::string name = begin + ending;
-    std::error_code unknown;
-    for (int i = 2; std::filesystem::exists(name, unknown); ++i)
-        name.assign(begin).append("-").append(std::to_string(i)).append(ending);
-    return name;
-}
-
 bool writeFile(const std::string& file, const std::string& text) {
     AtomicFile out(file);
     out.write(std::as_bytes(std::span(text)));

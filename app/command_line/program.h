@@ -45,9 +45,6 @@ boost::json::value loadUnchecked(const SettingsOptions& options);
 /// The settings file that the user means: as it is written, or the preset with this name. Throws BadInput.
 std::string settingsFile(const std::string& written);
 
-/// The name of a file in the current folder that isn't there yet, "run.svg" or "run-2.svg": what a user has
-/// made of an earlier one stays.
-std::string newFileName(const std::string& begin, const std::string& ending);
 /// Replaces the file atomically. False, with a message on standard error, if it can't be written.
 bool writeFile(const std::string& file, const std::string& text);
 /// `text` with "?" for each control character except `kept`, so that a name stays on its line and keeps its

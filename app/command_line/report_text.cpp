@@ -49,6 +49,13 @@ std::string predictedNote(const std::string& value) {
     return value.empty() ? "" : "  (predicted " + value + ")";
 }
 
+std::string majorityRow(const DataSchema& data) {
+    if (!data.majority) return {};
+    return row("majority baseline", asPercent(data.majority->accuracy, " by always predicting \"") +
+                                        withoutCommands(plainCell(data.className(data.majority->label))) +
+                                        '"');
+}
+
 /// "12,345 messages"
 std::string countedInGroups(std::int64_t count, const char* thing) {
     const std::string plain = counted(count, thing);
@@ -116,7 +123,7 @@ std::string servingRows(const Report& report, const ServingFigures& predicted) {
                                          countedInGroups(report.steps, "batch"));
     if (const std::int64_t retried = serving.askedAgain.value_or(0); retried > 0)
         text += row("retried", countedInGroups(retried, "request") + " after a machine failed");
-    return text + row("accuracy", asPercent(report.testAccuracy)) +
+    return text + row("accuracy", asPercent(report.testAccuracy)) + majorityRow(report.data) +
            row("latency", requestTimesText(serving.latencyMs, predicted.latencyMs)) +
            row("queueing delay", requestTimesText(serving.waitMs, predicted.waitMs)) +
            loadRows(serving, predicted.answersPerSecond) +
@@ -217,6 +224,13 @@ std::string memoryRows(const std::optional<MemoryReport>& memory, const RunSpec&
     return text;
 }
 
+/// Follows a client's ε.
+std::string machineEpsilonText(const Report& report) {
+    const auto& machine = report.machinePrivacy;
+    if (!machine || machine->clients == 1 || !report.epsilon || !std::isfinite(*report.epsilon)) return {};
+    return formatText(" for one client, %.4g for a machine with its own data", machine->epsilon);
+}
+
 /// "clients 2, 5, 9"; a long list is cut off.
 std::string participantsText(const std::vector<std::int64_t>& numbers, const RunSpec& spec) {
     constexpr std::size_t kMaxListed = 12;
@@ -266,12 +280,12 @@ std::string reportText(const Report& report) {
         for (const std::string& change : branch->changes) text += row("changed", withoutCommands(change));
     }
     if (!report.spec.weights.modelled && !report.serving)  // a shape-only model learns nothing
-        text += row("test accuracy", asPercent(report.testAccuracy)) +
+        text += row("test accuracy", asPercent(report.testAccuracy)) + majorityRow(report.data) +
                 row("test loss", printed("%.4f", report.testLoss)) +
                 row("train loss",
                     printed(traitsOf(report.spec).trainsLocally() ? "%.4f, the clients' local loss" : "%.4f",
                             report.trainLoss)) +
-                row("verdict", noLearningText(report));
+                row("verdict", withoutCommands(noLearningText(report)));
     if (const auto large = largeRunOf(report.spec))
         text += largeModelRows(*large, report.largeModel.value_or(LargeModelReport{}));
     const bool simulated = report.spec.runOn == RunOn::Virtual;
@@ -299,13 +313,13 @@ std::string reportText(const Report& report) {
     if (!report.liars.empty()) text += row("Byzantine", participantsText(report.liars, report.spec));
     if (report.leftOut) text += row("mostly rejected", participantsText(*report.leftOut, report.spec));
     text += row("backdoor accuracy", asPercent(report.backdoorAccuracy, " of test images with the trigger")) +
-            row("epsilon spent", printed("%.4g", report.epsilon)) +
+            row("epsilon spent", printed("%.4g", report.epsilon) + machineEpsilonText(report)) +
             faultRows(report.faults, traitsOf(report.spec).hasClients());
     if (report.weightsL2 && report.updateL2 && !report.serving)
         text += row("weights", formatText("L2 norm %.6f, distance from the initial weights %.6f",
                                           *report.weightsL2, *report.updateL2));
-    if (const auto privacy =
-            summarisePrivacy(report.spec, report.rounds, report.secureRounds, report.epsilon))
+    if (const auto privacy = summarisePrivacy(report.spec, report.rounds, report.secureRounds, report.epsilon,
+                                              report.machinePrivacy))
         text += privacy->text();
     return text;
 }

@@ -101,9 +101,13 @@ void TerminalProgress::take(const Event& event) {
             },
             [&](const RunEnded&) { running_ = false; },
             [&](const Notice& e) {
-                line((e.kind == Notice::Kind::Information ? "note: " : "warning: ") + e.text);
+                std::string text = e.text;
+                if (const std::size_t at = text.find(shownReason_); at != std::string::npos)
+                    text.erase(at, shownReason_.size());
+                line((e.kind == Notice::Kind::Information ? "note: " : "warning: ") + text);
             },
             [&](const Evaluated& e) {
+                shownReason_.clear();
                 if (modelled_) return;  // such weights learn nothing
                 accuracy_ = e.testAccuracy;
                 // A secure private run withholds its training loss; a diverged run has no test loss either.
@@ -122,15 +126,9 @@ void TerminalProgress::take(const Event& event) {
                 if (std::isfinite(e.p95)) serving_ += formatText("  p95 latency %.3g ms", e.p95);
             },
             [&](const Throughput& e) { rate_ = e.samplesPerSecond; },
-            [&](const MemberChanged& e) {
-                // Measurements of a member change all the time: a line only if its state or detail has
-                // changed.
-                std::string news = e.name + (e.state == MemberChanged::State::Left ? " has " : " is ") +
-                                   std::string(nameOf(e.state));
-                if (!e.detail.empty()) news += ": " + e.detail;
-                if (std::exchange(members_[e.member], news) != news) line(news);
-            },
+            [&](const MemberChanged& e) { showMember(e); },
             [&](const WorldChanged& e) {
+                shownReason_ = " (" + e.why + ")";
                 if (e.generation > 0)
                     line("continuing from step " + std::to_string(e.firstStep + 1) + " with " +
                          counted(e.workers, "worker") + ": " + e.why);
@@ -141,6 +139,19 @@ void TerminalProgress::take(const Event& event) {
             [](const auto&) {},  // shown by the window and in recordings only
         },
         event);
+}
+
+/// Measurements of a member change all the time, so there is a line only if its state or detail has changed.
+/// The run itself announces the loss of one of its workers, together with what follows from it.
+void TerminalProgress::showMember(const MemberChanged& member) {
+    using State = MemberChanged::State;
+    std::string news =
+        member.name + (member.state == State::Left ? " has " : " is ") + std::string(nameOf(member.state));
+    if (!member.detail.empty()) news += ": " + member.detail;
+    const bool gone =
+        member.state == State::Lost || member.state == State::Left || member.state == State::Removed;
+    const auto before = std::exchange(members_[member.member], {member.state, news});
+    if (before.second != news && !(gone && before.first == State::Training)) line(news);
 }
 
 /// One line for all pairs that arrived in one batch: behind a firewall every pair of ranks is relayed.

@@ -24,6 +24,7 @@ class TerminalProgress final : public EventSink {
     void serve();
     void take(const Event& event);
     void prepare(const std::string& what);
+    void showMember(const MemberChanged& member);
     void showRelayed();
     void redraw();
     void line(const std::string& text);
@@ -32,7 +33,8 @@ class TerminalProgress final : public EventSink {
     const bool terminal_;
     bool barShown_ = false;
     std::string name_;
-    std::map<std::uint32_t, std::string> members_;                // the last line about each
+    std::map<std::uint32_t, std::pair<MemberChanged::State, std::string>> members_;  // with its last line
+    std::string shownReason_;  ///< for the latest change of workers, as a warning would repeat it
     std::vector<std::pair<std::int32_t, std::int32_t>> relayed_;  // pairs of ranks, not yet shown
     bool preparing_ = false, running_ = false, modelled_ = false;
     std::int64_t planned_ = 0, step_ = 0;

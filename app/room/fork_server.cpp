@@ -205,9 +205,9 @@ void LocalWorkers::startServer(const net::HostPlace& host) {
         sigset_t none;
         ::sigemptyset(&none);
         ::sigprocmask(SIG_SETMASK, &none, nullptr);
-        ::signal(
-            SIGINT,
-            SIG_IGN);  // the terminal sends Ctrl-C to all its processes; only the run's program handles it
+        // The terminal sends these to all its processes, but only the run's program handles them.
+        ::signal(SIGINT, SIG_IGN);
+        ::signal(SIGHUP, SIG_IGN);
         ::dup2(input[0], STDIN_FILENO);
         ::dup2(output[1], STDOUT_FILENO);
         ::execve(program.c_str(), argumentPointers.data(), variables.data());

@@ -19,8 +19,6 @@ namespace {
 constexpr std::size_t kMostEvents = (std::size_t{4} << 20) + 12;  ///< bytes in a message
 /// Events such as faults are kept in memory as long as the run lasts. No member of a run has more than this.
 constexpr std::size_t kMostTransitions = 50'000;
-/// A laptop needs some seconds to find its network again, and a worker's attempt to dial may take 28 s.
-constexpr std::chrono::seconds kReturnTimeout{60};
 
 std::string megabytes(std::size_t bytes) {
     return std::to_string(bytes / 1'000'000) + " MB";
@@ -58,13 +56,14 @@ struct HostWorkerPool::Server {
 };
 
 HostWorkerPool::HostWorkerPool(net::Host& host, WorkerInbox& inbox, EventSink& events,
-                               std::shared_ptr<const GlooStore> gloo)
+                               std::shared_ptr<const GlooStore> gloo, std::chrono::seconds returnWithin)
     : host_(host),
       inbox_(inbox),
       events_(events),
       ownAddress_(serverAddress(host).empty() ? "127.0.0.1" : serverAddress(host)),
       listener_(net::PeerListener::Options{.address = serverAddress(host), .secure = host.secure()}),
       store_(std::move(gloo)),
+      returnWithin_(returnWithin),
       samples_(host, [this](MemberId member, const std::string& detail) { setDetail(member, detail); }),
       mostBytes_(inbox.mostBytes()) {
     host_.limitMessages(mostBytes_);
@@ -207,9 +206,12 @@ void HostWorkerPool::received(net::MemberId member, const net::FrameHeader& head
 void HostWorkerPool::gone(const net::MemberInfo& member) {
     samples_.gone(member.member);
     const std::lock_guard lock(mutex_);
-    lastLossWasSilence_ = member.fellSilent;
+    using How = MemberLost::How;
+    const How how = member.state == net::MemberState::Removed ? How::Removed
+                    : member.state == net::MemberState::Left  ? How::Left
+                                                              : How::Lost;
     if (present_)
-        inbox_.post({member.member, MemberLost{member.detail.empty() ? "disconnected" : member.detail}});
+        inbox_.post({member.member, MemberLost{member.detail.empty() ? "disconnected" : member.detail, how}});
 }
 
 std::vector<std::string> HostWorkerPool::expect(const RunSpec& spec) {
@@ -249,7 +251,7 @@ std::optional<std::string> HostWorkerPool::explainRefusal(MemberId member, const
     const std::lock_guard lock(mutex_);
     const auto why = Announcement(info->software).whyRefused(expected_, failure.why);
     if (!why || !present_) return std::nullopt;
-    inbox_.post({member, MemberLost{*why}});
+    inbox_.post({member, MemberLost{*why, MemberLost::How::Removed}});
     // Removal is the only reason that the first release of 0.1 shows to its user.
     return info->name + " " + *why + "; update it to Rondo " RONDO_VERSION;
 }
@@ -391,19 +393,16 @@ void HostWorkerPool::order(MemberId member, RankCommand order) {
 
 std::chrono::seconds HostWorkerPool::replaceMember() {
     if (start_) start_();
-    // A machine whose connection broke dials again within seconds; one that was restarted needs longer.
-    return std::chrono::seconds(60);
+    return returnWithin_;
 }
 
 std::chrono::seconds HostWorkerPool::returnTimeout() {
-    const std::lock_guard lock(mutex_);
-    // Silent workers on this computer hang; no network is between them and the host.
-    const bool cutOff = lastLossWasSilence_ && !start_;
-    return cutOff || wasSuspended() ? kReturnTimeout : std::chrono::seconds(0);
+    // Local workers and Gloo ranks dial again only if the host was suspended.
+    return (!start_ && !store_) || wasSuspended() ? returnWithin_ : std::chrono::seconds(0);
 }
 
 bool HostWorkerPool::wasSuspended() {
-    return suspensions_.resumedWithin(kReturnTimeout);
+    return suspensions_.resumedWithin(kReturnWithin);
 }
 
 MemberAbilities HostWorkerPool::abilitiesOf(MemberId member) {

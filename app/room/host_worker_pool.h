@@ -22,10 +22,13 @@ namespace rondo::cli {
 /// removed; messages of a run or a world that is over are dropped.
 class HostWorkerPool final : public WorkerPool {
   public:
+    /// A laptop needs some seconds to find its network again, and a worker's attempt to dial may take 28 s.
+    static constexpr std::chrono::seconds kReturnWithin{60};
+
     /// `gloo`: the store by which ranks connect; null: they connect over WebSockets. The host must outlive
     /// the pool.
     HostWorkerPool(net::Host& host, WorkerInbox& inbox, EventSink& events,
-                   std::shared_ptr<const GlooStore> gloo);
+                   std::shared_ptr<const GlooStore> gloo, std::chrono::seconds returnWithin = kReturnWithin);
     ~HostWorkerPool() override;
 
     /// Ends the servers' threads.
@@ -102,6 +105,7 @@ class HostWorkerPool final : public WorkerPool {
     const std::string ownAddress_;  ///< by which this process reaches itself
     net::PeerListener listener_;
     const std::shared_ptr<const GlooStore> store_;
+    const std::chrono::seconds returnWithin_;
     std::function<void()> start_;
     std::map<MemberId, std::unique_ptr<Server>> servers_;
     SampleSender samples_;
@@ -111,7 +115,6 @@ class HostWorkerPool final : public WorkerPool {
     std::mutex mutex_;
     WorldNumbers numbers_;
     RunSpec expected_;
-    bool lastLossWasSilence_ = false;
     /// The present run and its present world.
     struct Present {
         explicit Present(std::uint32_t number) : run(number) {}

@@ -42,7 +42,7 @@ void publishRoutes(const net::WsNetwork& network, const BeginWorld& world, Nanos
 
 std::unique_ptr<RankNetwork> connectRank(RankPlace place, const BeginWorld& world,
                                          std::function<Nanoseconds()> now, std::stop_token stop) {
-    const auto spec = parseRunSpec(world.spec);
+    const auto spec = parseSpecOfHost(world.spec, world.shape);
     if (!spec) throw BadInput(spec.problems());
     // The dispatcher of a run that serves talks to the ranks as their coordinator only.
     const AlgorithmTraits traits = traitsOf(*spec);

@@ -70,7 +70,7 @@ Room::Room(Options options, EventSink& events) : options_(std::move(options)) {
     std::vector<EventSink*> sinks{&events};
     if (options_.viewers) sinks.push_back(&host_->viewers());
     events_.emplace(std::move(sinks));
-    pool_ = std::make_unique<HostWorkerPool>(*host_, inbox_, *events_, options_.gloo);
+    pool_ = std::make_unique<HostWorkerPool>(*host_, inbox_, *events_, options_.gloo, options_.returnWithin);
 }
 
 Room::~Room() {

@@ -25,6 +25,7 @@ class Room {
         /// Gets RespondentsChanged, VoteCast and PhonesChanged, which neither viewers nor recordings may
         /// have. May be null.
         EventSink* votes = nullptr;
+        std::chrono::seconds returnWithin = HostWorkerPool::kReturnWithin;  ///< for workers that a run needs
     };
     /// `events` gets the events of members and runs; it must outlive the room.
     Room(Options options, EventSink& events);

@@ -6,6 +6,7 @@
 #include "engine/base/sha256.h"
 #include "engine/comm/communicator.h"
 #include "engine/data/samples_codec.h"
+#include "engine/training/ranks/data_source.h"
 
 namespace rondo::cli {
 
@@ -58,7 +59,8 @@ void SampleSender::wanted(net::MemberId member, const net::Want& want) {
     Transfer& transfer = found->second;
     host_.send(member, net::BlobComes{want.sha256, transfer.id,
                                       static_cast<std::int64_t>(transfer.offer->packed.size())});
-    if (!sendMore(member, transfer)) transfers_.erase(found);
+    const bool tooLarge = std::cmp_greater(transfer.offer->packed.size(), SampleReceiver::kMost);
+    if (tooLarge || !sendMore(member, transfer)) transfers_.erase(found);
 }
 
 void SampleSender::drained(net::MemberId member) {
@@ -109,20 +111,22 @@ bool SampleReceiver::expect(const std::string& sha256) {
     return asked_ = true;
 }
 
-Samples SampleReceiver::await(const std::stop_token& stop) {
+std::optional<Samples> SampleReceiver::await(const std::stop_token& stop) {
     std::vector<std::byte> bytes;
     std::string wanted;
     {
         std::unique_lock lock(mutex_);
         const bool came = changed_.wait(lock, stop, [&] {
-            return refused_ || (coming_ && static_cast<std::int64_t>(bytes_.size()) == coming_->bytes);
+            return refused_ || (coming_ && (coming_->bytes > kMost || std::ssize(bytes_) == coming_->bytes));
         });
         if (!came)
             throw CommError(CommError::Kind::Cancelled, "the host cancelled the run before the data arrived");
         if (refused_) throw BadInput(Problem{"data", *refused_});
+        const bool tooLarge = coming_->bytes > kMost;
         bytes = std::exchange(bytes_, {});
         wanted = sha256_;
         forget();
+        if (tooLarge) return std::nullopt;
     }
     // Without the lock, since it takes a second a gigabyte.
     if (sha256(bytes) != wanted)
@@ -152,9 +156,6 @@ void SampleReceiver::received(const net::ControlMessage& message) {
         return refuse("the host did not send the dataset: " + none->why);
     const auto* comes = std::get_if<net::BlobComes>(&message);
     if (!comes || comes->sha256 != sha256_) return;
-    if (comes->bytes > kMost)
-        return refuse("the host's dataset has " + std::to_string(comes->bytes) + " bytes, expected at most " +
-                      std::to_string(kMost));
     coming_ = *comes;
     bytes_.clear();
     changed_.notify_all();
@@ -162,7 +163,7 @@ void SampleReceiver::received(const net::ControlMessage& message) {
 
 void SampleReceiver::received(const net::FrameHeader& header, std::span<const std::byte> piece) {
     const std::lock_guard lock(mutex_);
-    if (!coming_ || header.tag != coming_->id) return;
+    if (!coming_ || header.tag != coming_->id || coming_->bytes > kMost) return;
     const auto whole = static_cast<std::size_t>(coming_->bytes);
     const std::size_t size = bytes_.size() + piece.size();
     if (size > whole) return refuse("the host sent more data than it announced");
@@ -170,6 +171,22 @@ void SampleReceiver::received(const net::FrameHeader& header, std::span<const st
     if (size > bytes_.capacity()) bytes_.reserve(std::min(whole, std::max(size, 2 * bytes_.capacity())));
     bytes_.insert(bytes_.end(), piece.begin(), piece.end());
     if (size == whole) changed_.notify_all();
+}
+
+std::shared_ptr<const Dataset> readOwnCopy(const RunSpec& spec, const std::string& sha256,
+                                           const std::stop_token& stop) {
+    const std::string needsCopy = "the host's dataset exceeds the " +
+                                  std::to_string(SampleReceiver::kMost >> 30) +
+                                  " GiB that it can send, so this machine needs a copy at the same path";
+    std::shared_ptr<const Dataset> data;
+    try {
+        data = loadData(spec, stop);
+    } catch (const BadInput& missing) {
+        throw BadInput(Problem{"data", needsCopy + ": " + missing.what()});
+    }
+    if (PackedSamples(data->train).sha256() != sha256)
+        throw BadInput(Problem{"data", needsCopy + ", but its samples differ from the host's"});
+    return data;
 }
 
 }  // namespace rondo::cli

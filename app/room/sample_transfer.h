@@ -75,9 +75,10 @@ class SampleReceiver {
     /// Drops what has come of other samples. True: the caller must ask the host for these. False: an earlier
     /// world has asked, and they are on their way.
     bool expect(const std::string& sha256);
-    /// Blocks until all samples are here. Throws BadInput if the host doesn't have them or sends others, and
-    /// CommError once `stop` is requested; what has come by then is kept for the next call.
-    Samples await(const std::stop_token& stop);
+    /// Blocks until all samples are here; empty if they exceed kMost. Throws BadInput if the host doesn't
+    /// have them or sends others, and CommError once `stop` is requested; what has come by then is kept for
+    /// the next call.
+    std::optional<Samples> await(const std::stop_token& stop);
 
     void received(const net::ControlMessage& message);
     void received(const net::FrameHeader& header, std::span<const std::byte> piece);
@@ -96,5 +97,10 @@ class SampleReceiver {
     std::vector<std::byte> bytes_;
     std::optional<std::string> refused_;
 };
+
+/// For samples that are too large to send: reads the files of the settings on this machine. Throws BadInput
+/// unless their training samples have this SHA-256.
+std::shared_ptr<const Dataset> readOwnCopy(const RunSpec& spec, const std::string& sha256,
+                                           const std::stop_token& stop);
 
 }  // namespace rondo::cli

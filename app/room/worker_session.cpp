@@ -7,6 +7,7 @@
 
 #include "app/room/rank_transport.h"
 #include "app/room/sample_transfer.h"
+#include "engine/algorithms/federated/privacy_summary.h"
 #include "engine/base/functions.h"
 #include "engine/comm/gloo/sockets.h"
 #include "engine/events/event.h"
@@ -66,12 +67,13 @@ JoinStatus statusOf(JoinStatus::Kind kind) {
     return status;
 }
 
-JoinStatus trainingStatus(const BeginWorld& world) {
+JoinStatus trainingStatus(const BeginWorld& world, bool hasOwnData) {
     JoinStatus status = statusOf(JoinStatus::Kind::Training);
     status.rank = world.rank.value;
-    if (const auto spec = parseRunSpec(world.spec)) {
+    if (const auto spec = parseSpecOfHost(world.spec, world.shape)) {
         status.workers = static_cast<std::int32_t>(spec->workers);
         status.run = spec->name;
+        if (hasOwnData) status.privacy = privacyOfThisMachine(*spec, world.rank, world.plannedSteps);
     }
     status.workers = std::max(status.workers, status.rank + 1);
     return status;
@@ -293,7 +295,7 @@ class WorkerSession::Session {
                 whyShown_.clear();
             }
             training_ = true;
-            lastRank_ = trainingStatus(*world);
+            lastRank_ = trainingStatus(*world, options_.ownData != nullptr);
             options_.onStatus(*lastRank_);
         }
         if (const auto* end = std::get_if<EndWorld>(&*command)) worldEnded(end->why);
@@ -324,9 +326,9 @@ class WorkerSession::Session {
         }();
         if (sha256.empty()) return loadData(spec, stop);
         if (samples_.expect(sha256)) member_->send(net::Want{sha256});
-        auto data = std::make_shared<Dataset>();
-        data->train = samples_.await(stop);
-        return data;
+        std::optional<Samples> samples = samples_.await(stop);
+        if (!samples) return readOwnCopy(spec, sha256, stop);
+        return std::make_shared<const Dataset>(Dataset{*std::move(samples), {}});
     }
     /// For peers that can't be connected to directly. None before the host has given a token.
     std::optional<net::RelayAccess> relay() {

@@ -27,6 +27,12 @@ std::uint64_t RunEvents::dropped() const {
     return recorder_ ? recorder_->dropped() : window_.dropped();
 }
 
+std::string RunEvents::failure() const {
+    std::string why = recorder_ ? recorder_->failure() : std::string();
+    if (!why.empty()) failureIsKnown_ = true;
+    return why;
+}
+
 void RunEvents::publish(std::span<Event> batch) {
     // Workers of this computer that are started for one run aren't members of the room.
     const auto end = std::remove_if(batch.begin(), batch.end(), [](const Event& event) {
@@ -46,7 +52,7 @@ void RunEvents::record(std::span<const Event> batch) {
         if (!std::holds_alternative<RunEnded>(event)) continue;
         recorder_->finish();
         const std::string missing = recorder_->missing();
-        if (missing.empty()) continue;
+        if (missing.empty() || failureIsKnown_) continue;
         window_.publish(Notice{.stamp = stampOf(event), .kind = Notice::Kind::Warning, .text = missing});
     }
 }
@@ -75,6 +81,11 @@ void RoomEvents::release() {
 std::uint64_t RoomEvents::dropped() const {
     const std::shared_lock lock(mutex_);
     return run_ ? run_->dropped() : 0;
+}
+
+std::string RoomEvents::failure() const {
+    const std::shared_lock lock(mutex_);
+    return run_ ? run_->failure() : std::string();
 }
 
 void RoomEvents::publish(std::span<Event> batch) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <shared_mutex>
@@ -40,6 +41,7 @@ class RunEvents final : public EventSink {
           recorder_(std::move(recorder)) {}
     using EventSink::publish;
     std::uint64_t dropped() const override;
+    std::string failure() const override;
     void publish(std::span<Event> batch) override;
 
   private:
@@ -48,6 +50,7 @@ class RunEvents final : public EventSink {
     Viewers& viewers_;
     const std::uint64_t viewerGeneration_;
     const std::unique_ptr<Recorder> recorder_;
+    mutable std::atomic<bool> failureIsKnown_ = false;  ///< the run has asked for it, and so announces it
 };
 
 /// Sends the events of a room on: changes of its members to the window and the viewers, events of its ranks
@@ -62,6 +65,7 @@ class RoomEvents final : public EventSink {
     void release();
     using EventSink::publish;
     std::uint64_t dropped() const override;
+    std::string failure() const override;
     void publish(std::span<Event> batch) override;
 
   private:

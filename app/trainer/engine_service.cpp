@@ -111,6 +111,7 @@ Result<RunSpec> EngineService::specForPhones(const RunSpec& spec) {
     const auto changed = withPhones(spec, phones->ready());
     if (!changed) return changed.problems();
     if (Problems problems = validate(*changed); !problems.empty()) return problems;
+    for (const std::string& sentence : settingsIgnoredByPhones(spec)) warn(sentence);
     return *changed;
 }
 
@@ -279,7 +280,9 @@ void EngineService::begin(const StartRun& start) {
 }
 
 int engineCommand() {
-    signal(SIGINT, SIG_IGN);  // Ctrl-C in the window's terminal is for the window to handle
+    // Signals of the window's terminal are for the window to handle. This process ends with its input.
+    signal(SIGINT, SIG_IGN);
+    signal(SIGHUP, SIG_IGN);
     EngineService service(STDOUT_FILENO);
     useOneTorchThread();
     std::string waiting;

@@ -4,6 +4,7 @@
 #include "app/command_line/program.h"
 #include "app/trainer/commands.h"
 #include "app/trainer/model_file.h"
+#include "engine/base/atomic_file.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo::cli {

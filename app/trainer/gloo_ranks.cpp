@@ -17,9 +17,11 @@
 #include "app/command_line/program.h"
 #include "app/room/room.h"
 #include "app/room/worker_session.h"
+#include "engine/base/json/read_json.h"
 #include "engine/comm/gloo/sockets.h"
 #include "engine/comm/gloo/store_client.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/settings/spec/data_paths.h"
 
 namespace rondo::cli {
 
@@ -115,16 +117,17 @@ std::string textOfSettings(const RunSpec& spec) {
 
 /// Without the paths of files, which may differ between machines: only rank 0 reads them.
 std::string withoutDataPath(const std::string& settings) {
-    auto spec = parseRunSpec(settings);
-    if (!spec) return settings;
-    std::visit(
-        [](auto& data) {
-            if constexpr (requires { data.path; }) data.path = "data";
-        },
-        spec.value().data);
-    for (std::string* path : {&spec.value().weights.startFrom, &spec.value().distill.from})
-        if (!path->empty()) *path = "weights";
-    return textOfSettings(*spec);
+    const JsonText read = readJson(settings);
+    if (!read || !read.value.is_object()) return settings;
+    RunSpec spec;
+    Problems problems;
+    readInto(spec, read.value.get_object(), problems);
+    if (!problems.empty()) return settings;
+    const auto masked = [](const std::string& path) { return path.empty() ? path : "file"; };
+    changePaths(spec.data, masked);
+    for (std::string* path : {&spec.weights.startFrom, &spec.distill.from, &spec.requests.path})
+        *path = masked(*path);
+    return textOfSettings(spec);
 }
 
 /// For an error message.

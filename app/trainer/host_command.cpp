@@ -114,6 +114,9 @@ int hostCommand(const HostOptions& options) {
                          "note: %s is ignored, because it describes simulated hardware and this run uses "
                          "real machines\n",
                          setting.c_str());
+    if (options.phones && !options.output.quiet)
+        for (const std::string& sentence : settingsIgnoredByPhones(loaded))
+            std::fprintf(stderr, "note: %s\n", sentence.c_str());
 
     RunControl control(static_cast<int>(spec.workers), false);
     const Interrupt interrupt([&] {

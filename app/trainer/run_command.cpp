@@ -25,10 +25,10 @@ int runCommand(const RunOptions& options) {
     }
     if (!options.csv.empty()) throw BadInput(Problem{"--csv", "this option needs --sweep"});
     const RunSpec spec = load(options.settings);
-    const TrainingOptions training = trainingOptions(spec, options.checkpoints);
     const OutputOptions& output = options.output;
     const auto rank = glooRankOf(options.gloo, spec);
     if (rank && rank->rank > 0) return workAsRank(*rank, spec, output.quiet);
+    const TrainingOptions training = trainingOptions(spec, options.checkpoints);
     requireWeights(spec, output);
 
     RunControl control(static_cast<int>(spec.workers), ranksAreFibers(spec));

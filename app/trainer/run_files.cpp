@@ -1,5 +1,6 @@
 #include "app/trainer/run_files.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
 
@@ -23,10 +24,7 @@ std::string fileForLastModel(const std::string& wanted, const TrainingResult& re
     std::error_code unknown;
     if (!std::filesystem::is_regular_file(wanted, unknown) || std::filesystem::is_empty(wanted, unknown))
         return wanted;
-    const std::filesystem::path path(wanted);
-    return newFileName(
-        (path.parent_path() / path.stem()).string() + "-step-" + std::to_string(result.weightsStep),
-        path.extension().string());
+    return newFileNameAtStep(wanted, result.weightsStep);
 }
 
 }  // namespace
@@ -93,15 +91,18 @@ TrainingOptions RunOutputs::watching(TrainingOptions training) {
     return training;
 }
 
-bool RunOutputs::finishRecording() {
+bool RunOutputs::finishRecording(std::vector<std::string>& notices) {
     if (!recorder_) return true;
     recorder_->finish();
     if (const std::string missing = recorder_->missing(); !missing.empty())
         std::fprintf(stderr, "rondo-cli: recording: %s\n", missing.c_str());
-    return !recorder_->failed();
+    const std::string failure = recorder_->failure();
+    const auto tellsIt = [&](const std::string& notice) { return notice.starts_with(failure); };
+    if (!failure.empty() && std::ranges::none_of(notices, tellsIt)) notices.push_back(failure + ".");
+    return failure.empty();
 }
 
-bool RunOutputs::writeFinalWeights(const TrainingResult& result) const {
+bool RunOutputs::writeFinalWeights(const TrainingResult& result, std::vector<std::string>& notices) const {
     const bool failed = result.report.status == RunState::Failed;
     std::string file = options_.weights;
     if (failed && !result.weights.empty()) file = fileForLastModel(file, result);
@@ -112,7 +113,10 @@ bool RunOutputs::writeFinalWeights(const TrainingResult& result) const {
         return false;
     }
     const Problems problems = writeModel(file, result);
-    for (const Problem& problem : problems) std::fprintf(stderr, "rondo-cli: %s\n", problem.text().c_str());
+    for (const Problem& problem : problems) {
+        std::fprintf(stderr, "rondo-cli: %s\n", problem.text().c_str());
+        notices.push_back("The weights were not saved: " + problem.text() + ".");
+    }
     if (failed && problems.empty())
         std::fprintf(stderr,
                      "rondo-cli: The run failed. Its last complete model, from step %lld, is saved in %s.\n",
@@ -123,17 +127,23 @@ bool RunOutputs::writeFinalWeights(const TrainingResult& result) const {
 int RunOutputs::finish(const TrainingResult& result) {
     events_.reset();
     progress_.reset();
-    int code = finishRecording() && result.report.status != RunState::Failed ? kDone : kRunFailed;
+    std::vector<std::string> notices = result.report.notices;
+    int code = finishRecording(notices) && result.report.status != RunState::Failed ? kDone : kRunFailed;
     if (!checkpointProblem_.empty()) {
         std::fprintf(stderr, "rondo-cli: --checkpoint: %s\n", checkpointProblem_.c_str());
         code = kRunFailed;
     }
+    // Files before standard output, whose reader may be gone. The report is last, so that it can say what was
+    // not written.
+    if (!writeFinalWeights(result, notices)) code = kRunFailed;
+    std::string report;
     // Made only if it is wanted: with a thousand workers it is half a gigabyte of text.
-    const bool wanted = options_.json || !options_.report.empty();
-    const std::string report = wanted ? prettyPrint(toJson(result.report)) : std::string();
-    // Files before standard output, whose reader may be gone.
+    if (options_.json || !options_.report.empty()) {
+        boost::json::object json = toJson(result.report);
+        json["notices"] = boost::json::array(notices.begin(), notices.end());
+        report = prettyPrint(json);
+    }
     if (!options_.report.empty() && !writeFile(options_.report, report + "\n")) code = kRunFailed;
-    if (!writeFinalWeights(result)) code = kRunFailed;
     print(options_.json ? report + "\n" : reportText(result.report));
     // Without the progress lines, nothing else has shown these.
     if (options_.quiet && !options_.json) print(noticeRows(result.report));

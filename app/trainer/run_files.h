@@ -38,9 +38,9 @@ class RunOutputs {
     int finish(const TrainingResult& result);
 
   private:
-    // These return false, after a message on standard error, if the file could not be written.
-    bool finishRecording();
-    bool writeFinalWeights(const TrainingResult& result) const;
+    // If the file could not be written, these return false and say so on standard error and in `notices`.
+    bool finishRecording(std::vector<std::string>& notices);
+    bool writeFinalWeights(const TrainingResult& result, std::vector<std::string>& notices) const;
 
     const OutputOptions& options_;
     std::unique_ptr<TerminalProgress> progress_;

@@ -172,4 +172,18 @@ Problems AtomicFile::finish() {
     return {{file_, "can't be written: " + wrong_}};
 }
 
+std::string newFileName(const std::string& begin, const std::string& ending) {
+    std::string name = begin + ending;
+    std::error_code unknown;
+    for (int i = 2; fs::exists(name, unknown); ++i)
+        name.assign(begin).append("-").append(std::to_string(i)).append(ending);
+    return name;
+}
+
+std::string newFileNameAtStep(const std::string& file, std::int64_t step) {
+    const fs::path path(file);
+    return newFileName((path.parent_path() / path.stem()).string() + "-step-" + std::to_string(step),
+                       path.extension().string());
+}
+
 }  // namespace rondo

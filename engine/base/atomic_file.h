@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <string>
@@ -47,5 +48,10 @@ class AtomicFile {
     Name name_ = Name::None;  ///< under which the new bytes can be found by now
     std::string wrong_;
 };
+
+/// The name of a file that isn't there yet, "run.svg" or "run-2.svg", so that an earlier one stays.
+std::string newFileName(const std::string& begin, const std::string& ending);
+/// The same for a model from this step beside `file`: "state-step-100.safetensors".
+std::string newFileNameAtStep(const std::string& file, std::int64_t step);
 
 }  // namespace rondo

@@ -5,6 +5,7 @@
 #include <cmath>
 #include <cstdio>
 #include <cstring>
+#include <numeric>
 
 namespace rondo {
 
@@ -93,7 +94,22 @@ void warnOfTestOverlap(Dataset& data) {
         fraction(inTrain, data.train) + 0.2 + 1 / std::sqrt(static_cast<double>(data.test.size())))
         data.schema.warnings.push_back(
             std::to_string(inTest) + " of the " + std::to_string(data.test.size()) +
-            " test samples are also training samples, so the test accuracy is too optimistic");
+            " test samples are also training samples, so the test accuracy is too optimistic" +
+            (data.schema.fromTestRows ? ". ε does not cover them, because test samples are treated as public"
+                                      : ""));
+}
+
+/// From the test set, which is public even under differential privacy.
+std::optional<MajorityBaseline> majorityOf(const Samples& test) {
+    std::vector<std::int64_t> counts(static_cast<std::size_t>(test.shape.classes));
+    for (const std::uint8_t label : test.labels)
+        if (label < counts.size()) ++counts[label];
+    const auto all = static_cast<double>(std::accumulate(counts.begin(), counts.end(), std::int64_t{0}));
+    if (counts.size() < 2 || all == 0) return std::nullopt;
+    const auto most = std::ranges::max_element(counts);
+    const double accuracy = static_cast<double>(*most) / all, chance = 1 / static_cast<double>(counts.size());
+    if (accuracy <= chance + marginOver(chance)) return std::nullopt;
+    return MajorityBaseline{most - counts.begin(), accuracy};
 }
 
 void completeSchema(Dataset& data, bool fromFiles) {
@@ -109,6 +125,7 @@ void completeSchema(Dataset& data, bool fromFiles) {
     }
     if (!fromFiles) return;
     warnOfTestOverlap(data);
+    schema.majority = majorityOf(data.test);
     std::array<char, 33> digits{};
     std::snprintf(digits.data(), digits.size(), "%016llx%016llx",
                   static_cast<unsigned long long>(data.train.fingerprint()),

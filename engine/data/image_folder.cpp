@@ -57,6 +57,7 @@ class ImageSearch {
             found_.classes.push_back(name);
             if (take(path, label, found_.train) == 0) refuseFile(path, "contains no images");
         }
+        warnAboutNestedClasses(classes);
         if (!train) {
             warnAboutStrayImages(folder);
             return;
@@ -127,17 +128,75 @@ class ImageSearch {
         });
         return all;
     }
-    /// The same, further down if a folder has nothing but another one, as archive programs make them.
-    /// `folder` becomes the one they are in.
+    /// The same, further down if a folder has nothing but another one, as archive programs make them, or only
+    /// extras beside it. `folder` becomes the one they are in.
     Folders foldersBelow(std::string& folder) {
         Folders all = foldersIn(folder);
-        for (int depth = 0; depth < kMostFoldersAbove && all.size() == 1; ++depth) {
-            Folders next = foldersIn(all.begin()->second);
-            if (next.empty()) break;
-            folder = all.begin()->second;
+        for (int depth = 0; depth < kMostFoldersAbove; ++depth) {
+            const std::optional<std::string> main = mainFolderAmong(all);
+            Folders next = main ? foldersIn(*main) : Folders();
+            if (next.size() < (all.size() == 1 ? 1 : 2)) break;
+            folder = *main;
             all = std::move(next);
         }
         return all;
+    }
+    /// The one folder that can hold the data. The others have no images, or a few previews.
+    std::optional<std::string> mainFolderAmong(const Folders& folders) {
+        constexpr std::size_t kMaxExtras = 8, kTimesLarger = 4;
+        if (folders.size() == 1) return folders.begin()->second;
+        if (folders.size() > kMaxExtras || partOf(folders, {"train", "training"})) return std::nullopt;
+        std::vector<std::string> candidates;
+        std::size_t previews = 0;
+        for (const auto& [name, path] : folders) {
+            if (hasNameAmong(name, {"preview", "previews", "sample", "samples", "example", "examples",
+                                    "sample_images", "thumbnails", "thumbs", "screenshots", "figures", "docs",
+                                    "doc", "assets", "demo"}))
+                previews += imagesIn(path, kMostImages);
+            else if (imagesIn(path, 1) > 0)
+                candidates.push_back(path);
+        }
+        const std::size_t needed = kTimesLarger * previews;
+        if (candidates.size() != 1 || imagesIn(candidates.front(), needed) < needed) return std::nullopt;
+        return candidates.front();
+    }
+    /// Counts the images at any depth, until there are `enough`. Unreadable folders have none.
+    std::size_t imagesIn(const std::string& folder, std::size_t enough, int depth = 0) const {
+        const auto entries = found_.files->list(folder);
+        if (!entries) return 0;
+        std::size_t count = 0;
+        for (const FileTree::Entry& entry : *entries) {
+            if (count >= enough) break;
+            if (isHidden(entry)) continue;
+            if (entry.isFolder && depth < (entry.isLink ? 1 : kMaxImageNesting))
+                count += imagesIn(entry.path, enough - count, depth + 1);
+            count += entry.isRegularFile && hasPictureName(entry.name) ? 1 : 0;
+        }
+        return count;
+    }
+    /// A class folder whose images all lie in subfolders may really be a folder of classes.
+    void warnAboutNestedClasses(const Folders& classes) {
+        std::vector<std::set<std::string>> subfolders(classes.size());
+        std::vector<std::size_t> nested(classes.size()), all(classes.size());
+        for (const LabelledImage& image : found_.train) {
+            const std::string& top = classes.at(found_.classes[image.label]);
+            const std::size_t end = image.file.find('/', top.size() + 1);
+            ++all[image.label];
+            if (end == std::string::npos) continue;
+            ++nested[image.label];
+            subfolders[image.label].insert(image.file.substr(top.size() + 1, end - top.size() - 1));
+        }
+        std::optional<std::size_t> largest;
+        for (std::size_t label = 0; label < classes.size(); ++label)
+            if (subfolders[label].size() >= 2 && 2 * nested[label] > all[label] &&
+                (!largest || all[label] > all[*largest]))
+                largest = label;
+        if (!largest) return;
+        const std::string& name = found_.classes[*largest];
+        found_.warnings.push_back(
+            "The class " + name + " has its images in " + counted(subfolders[*largest].size(), "subfolder") +
+            " (" + listOfNames({subfolders[*largest].begin(), subfolders[*largest].end()}, 4) +
+            "). If those are the classes, set data.path to the folder " + classes.at(name));
     }
     bool isKnownClass(const std::string& name) const {
         return std::ranges::any_of(found_.classes, [&](const auto& known) { return sameName(known, name); });

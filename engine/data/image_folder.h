@@ -22,14 +22,15 @@ struct ImageFolder {
     std::vector<LabelledImage> train, test;
     /// The zip archive, or all folders that were looked into. The result holds until one of them changes.
     std::vector<std::string> folders;
-    std::vector<std::string> warnings;  ///< about skipped files
+    std::vector<std::string> warnings;  ///< about skipped files and doubtful classes
 };
 
 /// Looks for the classes in `folder`; in its folders `train` and `test` (or `valid`, `val`) if it has them;
-/// or further down if a folder has nothing but another one. Hidden entries, `__MACOSX` and files that aren't
-/// named like pictures are left out. Throws BadInput with the folder and what is wrong with it: it has too
-/// few or too many classes, a class without pictures, or more than a million pictures. Cost: a list of the
-/// entries, about 50 ms for 100,000. `folder` may also be a zip archive.
+/// or further down if a folder has nothing but another one and extras such as previews. Hidden entries,
+/// `__MACOSX` and files that aren't named like pictures are left out. Throws BadInput with the folder and
+/// what is wrong with it: it has too few or too many classes, a class without pictures, or more than a
+/// million pictures. Cost: a list of the entries, about 50 ms for 100,000. `folder` may also be a zip
+/// archive.
 ImageFolder findImages(const std::string& folder);
 
 }  // namespace rondo

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "engine/base/json/json_fields.h"
+#include "engine/base/quantity.h"
 #include "engine/data/row_reader.h"
 
 namespace rondo {
@@ -30,6 +31,11 @@ void imageFields(auto& io, auto& image) {
     io("black", image.black);
     io("white", image.white);
     io("background", image.background);
+}
+
+void majorityFields(auto& io, auto& majority) {
+    io("label", majority.label, 0);
+    io("accuracy", majority.accuracy, 0, 1);
 }
 
 void schemaFields(auto& io, auto& schema) {
@@ -96,6 +102,10 @@ boost::json::object toJson(const DataSchema& schema) {
         JsonFieldWriter inner(json["image"].emplace_object());
         imageFields(inner, *schema.image);
     }
+    if (schema.majority) {
+        JsonFieldWriter inner(json["majority"].emplace_object());
+        majorityFields(inner, *schema.majority);
+    }
     return json;
 }
 
@@ -123,6 +133,9 @@ Result<DataSchema> schemaFrom(const boost::json::value& json, const std::string&
     }
     if (const boost::json::value* image = object->if_contains("image"))
         readPart(*image, "image", [&](JsonFieldReader& io) { imageFields(io, schema.image.emplace()); });
+    if (const boost::json::value* majority = object->if_contains("majority"))
+        readPart(*majority, "majority",
+                 [&](JsonFieldReader& io) { majorityFields(io, schema.majority.emplace()); });
     if (problems.empty() && schema.image && !(schema.image->white > schema.image->black))
         problems.push_back({where, "the schema's white level is not above its black level"});
     if (!problems.empty()) return problems;
@@ -135,6 +148,16 @@ std::string classesText(const std::vector<std::string>& classes) {
     const std::size_t named = classes.size() > kMaxNamed ? kFewNamed : classes.size();
     for (std::size_t i = 0; i < named; ++i) text += (i > 0 ? ", " : "") + plainCell(classes[i]);
     return text + (named < classes.size() ? ", …)" : ")");
+}
+
+double marginOver(double baseline) {
+    return std::min({0.03, 0.3 * baseline, 0.15 * (1 - baseline)});
+}
+
+std::string majorityText(const DataSchema& schema) {
+    return "always predicting the most frequent class, \"" +
+           plainCell(schema.className(schema.majority->label)) + "\", gives " +
+           formatPercent(schema.majority->accuracy);
 }
 
 DataSpec asDescribed(DataSpec data, const DataSchema& schema) {

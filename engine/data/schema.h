@@ -63,6 +63,13 @@ struct ImageSchema {
     bool operator==(const ImageSchema&) const = default;
 };
 
+/// The most frequent class of a test set, and the accuracy of always predicting it.
+struct MajorityBaseline {
+    std::int64_t label = 0;
+    double accuracy = 0;
+    bool operator==(const MajorityBaseline&) const = default;
+};
+
 /// What a dataset's files were understood to mean, and how their values become a model's inputs. It is shown
 /// before training, appears in the report as `data`, and is saved with the model.
 struct DataSchema {
@@ -72,6 +79,7 @@ struct DataSchema {
     std::vector<std::string> classes;   ///< the name of each model output
     std::vector<ColumnSchema> columns;  ///< empty unless the data is a table or an array of rows
     std::optional<ImageSchema> image;   ///< set if the samples are images
+    std::optional<MajorityBaseline> majority;  ///< set for files whose test set is imbalanced
     bool standardised = false;
     /// True under differential privacy: everything above was derived from the test rows alone.
     bool fromTestRows = false;
@@ -98,6 +106,11 @@ Result<DataSchema> schemaFrom(const boost::json::value& json, const std::string&
 
 /// "3 classes (setosa, versicolor, virginica)"; only the first few if there are many.
 std::string classesText(const std::vector<std::string>& classes);
+
+/// By how much an accuracy must exceed this one, which takes no learning, to count as better.
+double marginOver(double baseline);
+/// 'always predicting the most frequent class, "healthy", gives 89%'. The schema must have a majority.
+std::string majorityText(const DataSchema& schema);
 
 /// `data` with the choices that its run made for it (see DataUse), as the schema records them. Reading
 /// the result with the run's seed gives the run's samples again.

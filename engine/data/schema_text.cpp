@@ -9,6 +9,7 @@ namespace rondo {
 std::string paragraphOf(const DataSchema& schema) {
     std::string text = schema.summary;
     for (const std::string& note : schema.notes) text += (text.empty() ? "" : " ") + note + ".";
+    if (schema.majority) text += " The test set is imbalanced: " + majorityText(schema) + " accuracy.";
     return text;
 }
 

@@ -376,7 +376,10 @@ struct ClientsDescribed {
     /// own and doesn't tell the labels.
     std::vector<std::int32_t> samples;
     static constexpr std::int32_t kNotShared = -1;
-    std::vector<std::uint8_t> devices;  ///< DeviceKind of each; empty: all are as the cluster is
+    /// The DeviceKind of each client, or its Seat in a run with the class's phones. Empty: all are as the
+    /// cluster is.
+    std::vector<std::uint8_t> devices;
+    enum class Seat : std::uint8_t { Empty = 128, Simulated, Phone };
     /// Mean distance of a client's shares of labels from those of all samples, 0 (the same) to 1; of those
     /// that are known, NaN where none is.
     double divergence = 0;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "engine/events/event.h"
@@ -19,6 +20,8 @@ class EventSink {
     virtual bool wantsSamples() const { return true; }
     /// The number of samples that this sink's reader has missed since the start. Any thread.
     virtual std::uint64_t dropped() const { return 0; }
+    /// Why this sink has stopped storing events, such as a full disk; empty while it works. Any thread.
+    virtual std::string failure() const { return {}; }
     virtual void publish(std::span<Event> batch) = 0;  ///< may move from the events
     void publish(Event event) { publish(std::span<Event>(&event, 1)); }
 };
@@ -38,6 +41,11 @@ class FanOut final : public EventSink {
         const auto first = std::find_if(sinks_.begin(), sinks_.end(),
                                         [](const EventSink* sink) { return sink->wantsSamples(); });
         return first == sinks_.end() ? 0 : (*first)->dropped();
+    }
+    std::string failure() const override {
+        for (const EventSink* sink : sinks_)
+            if (std::string why = sink->failure(); !why.empty()) return why;
+        return {};
     }
     void publish(std::span<Event> batch) override {
         for (EventSink* sink : sinks_) {

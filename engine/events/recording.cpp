@@ -120,8 +120,11 @@ void Recorder::finish() {
     impl_->finish();
 }
 bool Recorder::failed() const {
+    return !failure().empty();
+}
+std::string Recorder::failure() const {
     const std::lock_guard lock(impl_->mutex);
-    return !impl_->problem.empty();
+    return impl_->problem;
 }
 std::string Recorder::missing() const {
     const std::lock_guard lock(impl_->mutex);

@@ -32,6 +32,7 @@ class Recorder final : public EventSink {
     void finish();
     /// True if writing has failed; dropped samples are no failure. Thread: any.
     bool failed() const;
+    std::string failure() const override;
     /// What is missing in the file, and why; empty if it is complete. Thread: any.
     std::string missing() const;
 

@@ -127,12 +127,20 @@ std::string noLearningText(const Report& report) {
         return {};
     const std::int64_t classes = classesOf(report);
     if (classes < 2) return {};
-    const double chance = 1 / static_cast<double>(classes), margin = std::min(0.03, 0.3 * chance);
-    if (*report.testAccuracy > chance + margin) return {};
-    const std::string length = counted(report.steps, traitsOf(spec).hasClients() ? "round" : "step");
-    return "The model learnt nothing" + (isTooShortToLearn(report) ? " in " + length : "") + ": " +
-           formatPercent(*report.testAccuracy) + " test accuracy is chance level." +
-           (sumsGradients(spec) ? " The gradients are summed instead of averaged." : "");
+    const auto& majority = report.data.majority;
+    const double baseline = majority ? majority->accuracy : 1 / static_cast<double>(classes);
+    if (*report.testAccuracy > baseline + marginOver(baseline)) return {};
+    const std::string length =
+        isTooShortToLearn(report)
+            ? " in " + counted(report.steps, traitsOf(spec).hasClients() ? "round" : "step")
+            : "";
+    const std::string accuracy = formatPercent(*report.testAccuracy) + " test accuracy";
+    const std::string cause = sumsGradients(spec) ? " The gradients are summed instead of averaged." : "";
+    if (!majority) return "The model learnt nothing" + length + ": " + accuracy + " is chance level." + cause;
+    // It may still rank the classes well, so only its accuracy is judged.
+    return std::string("The model ") + (*report.testAccuracy > baseline ? "barely beats" : "does not beat") +
+           " the majority baseline" + length + ". It has " + accuracy + ", and " + majorityText(report.data) +
+           "." + cause;
 }
 
 bool isTooShortToLearn(const Report& report) {

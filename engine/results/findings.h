@@ -20,8 +20,8 @@ enum class Finding : std::uint8_t {
     Divergence
 };
 
-/// A sentence for a run that ended with a test accuracy at chance level. Empty for any other run, and for one
-/// of only a few steps.
+/// Says so if a run ended with a test accuracy at chance level, or at that of the most frequent class. Empty
+/// for any other run, and for one of only a few steps.
 std::string noLearningText(const Report& report);
 /// True if the run is so short that this may be why it learnt nothing, and no setting is a likelier reason.
 bool isTooShortToLearn(const Report& report);

@@ -155,6 +155,7 @@ void measureInto(Report& report, const FiguresOfRanks& ranks, int workers) {
         if (!rank) continue;
         if (rank->epsilon) report.epsilon = std::max(report.epsilon.value_or(0), *rank->epsilon);
         report.secureRounds += rank->secureRounds;
+        if (rank->machinePrivacy) report.machinePrivacy = rank->machinePrivacy;
         for (const FaultHappened& fault : rank->faults) recordFault(report.faults, fault);
     }
 }
@@ -208,6 +209,7 @@ void addFigures(RankFigures& sum, const RankFigures& more) {
         sum.faults = more.faults;
         sum.epsilon = more.epsilon;
         sum.secureRounds = more.secureRounds;
+        sum.machinePrivacy = more.machinePrivacy;
         return;
     }
     sum.judged.resize(std::max(sum.judged.size(), more.judged.size()));

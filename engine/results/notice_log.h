@@ -1,6 +1,7 @@
 #pragma once
 
 #include <algorithm>
+#include <atomic>
 #include <mutex>
 #include <string>
 #include <vector>
@@ -10,7 +11,8 @@
 
 namespace rondo {
 
-/// Passes a run's events on, and keeps each different warning for the report's `notices`. Thread: any.
+/// Passes a run's events on, and keeps each different warning for the report's `notices`. It adds a warning
+/// as soon as the recording fails. Thread: any.
 class NoticeLog final : public EventSink {
   public:
     static constexpr std::size_t kMaxNotices = 200;
@@ -21,6 +23,11 @@ class NoticeLog final : public EventSink {
     bool wantsSamples() const override { return next_.wantsSamples(); }
     std::uint64_t dropped() const override { return next_.dropped(); }
     void publish(std::span<Event> batch) override {
+        if (const std::string why = toldFailure_ || batch.empty() ? std::string() : next_.failure();
+            !why.empty() && !toldFailure_.exchange(true))
+            publish(Notice{.stamp = {.run = stampOf(batch.front()).run, .at = stampOf(batch.front()).at},
+                           .kind = Notice::Kind::Warning,
+                           .text = why + ". The run continues without being recorded."});
         for (const Event& event : batch)
             if (const auto* notice = std::get_if<Notice>(&event);
                 notice && notice->kind != Notice::Kind::Information)
@@ -48,6 +55,7 @@ class NoticeLog final : public EventSink {
 
   private:
     EventSink& next_;
+    std::atomic<bool> toldFailure_ = false;
     mutable std::mutex mutex_;
     std::vector<std::string> sentences_;
     std::int64_t omitted_ = 0;

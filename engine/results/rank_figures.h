@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "engine/algorithms/compression/tally.h"
+#include "engine/algorithms/updates/privacy_history.h"
 #include "engine/comm/links.h"
 #include "engine/events/event.h"
 
@@ -52,6 +53,8 @@ struct RankFigures {
     std::optional<double> epsilon;       ///< that was spent
     /// Rounds with secure noise. Only the host's own server counts them, so they are never sent.
     std::int64_t secureRounds = 0;
+    std::optional<MachinePrivacy> machinePrivacy;  ///< never sent either
+    std::vector<Rank> privateWorkers;              ///< those that train on their own data; never sent
     bool operator==(const RankFigures&) const = default;
 };
 

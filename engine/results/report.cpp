@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/algorithms/federated/privacy_guarantee.h"
 #include "engine/algorithms/federated/privacy_summary.h"
 #include "engine/base/json/json_fields.h"
 #include "engine/estimate/predict.h"
@@ -178,8 +179,18 @@ struct ReportFields {
         ifSet(io, "backdoor_accuracy", r.backdoorAccuracy);
         ifSet(io, "epsilon", r.epsilon);
         if constexpr (!Io::reads)
-            if (const auto privacy = summarisePrivacy(r.spec, r.rounds, r.secureRounds, r.epsilon))
+            if (const auto privacy =
+                    summarisePrivacy(r.spec, r.rounds, r.secureRounds, r.epsilon, r.machinePrivacy))
                 io("privacy", *privacy);
+        if constexpr (Io::reads)
+            io.object("privacy", [&](Io& inner) {
+                if (!inner.has("machine_clients", false)) return;
+                r.machinePrivacy = {0, kUnboundedEpsilon};
+                inner("machine_clients", r.machinePrivacy->clients);
+                std::optional<double> epsilon;
+                inner("machine_epsilon", epsilon);
+                if (epsilon) r.machinePrivacy->epsilon = *epsilon;
+            });
         io.optional("liars", r.liars);
         ifSet(io, "left_out", r.leftOut);
         io("bottleneck", r.bottleneck);

@@ -112,6 +112,7 @@ struct Report {
     std::vector<FaultHappened> faults;
     std::optional<double> secondEigenvalue, backdoorAccuracy, epsilon;
     std::int64_t secureRounds = 0;                     ///< for summarisePrivacy(); not stored in JSON
+    std::optional<MachinePrivacy> machinePrivacy;      ///< if a machine trained on its own data
     std::vector<std::int64_t> liars;                   ///< the Byzantine clients or workers
     std::optional<std::vector<std::int64_t>> leftOut;  ///< those whose updates were mostly rejected
     Bottleneck bottleneck;

@@ -1,4 +1,3 @@
-#include "engine/data/data_files.h"
 #include "engine/settings/rules.h"
 
 namespace rondo {
@@ -14,10 +13,6 @@ void checkDistillation(const ResolvedRun& run, RuleCheck& check) {
                   "distillation needs logits, which model.kind least_squares does not output");
     check.require(!spec.weights.modelled, where,
                   "a shape_only model cannot learn from a teacher; use model.weights real");
-    const bool remote = spec.runOn == RunOn::Lab || spec.runOn == RunOn::Gloo;
-    check.require(!remote || !traitsOf(spec).hasClients() || !isFromFiles(spec.data), where,
-                  "the teacher cannot label client files that stay on other machines; use run_on simulated, "
-                  "threads or processes");
 }
 
 }  // namespace rondo

@@ -123,6 +123,18 @@ Result<RunSpec> parseRunSpec(std::string_view text) {
     return runSpecFrom(*value);
 }
 
+Result<RunSpec> parseSpecOfHost(std::string_view text, const SampleShape& shape) {
+    const auto value = parsed(text);
+    if (!value) return value.problems();
+    if (!value->is_object()) return runSpecFrom(*value);
+    RunSpec spec;
+    Problems problems;
+    readInto(spec, value->get_object(), problems);
+    if (problems.empty()) problems = validate(ResolvedRun(spec, {shape, std::nullopt}));
+    if (!problems.empty()) return asWritten(std::move(problems), *value);
+    return spec;
+}
+
 Result<json::value> parseSettingsFile(const std::string& file, std::string bytes) {
     if (const std::string kind = kindOfFile(bytes); !kind.empty())
         return Problem{file, "this is " + kind + ", not a settings file"};

@@ -20,6 +20,9 @@ namespace rondo {
 Result<RunSpec> parseRunSpec(std::string_view text);
 Result<RunSpec> runSpecFrom(const boost::json::value& json);
 Result<ResolvedRun> resolvedRunFrom(const boost::json::value& json);
+/// Reads the settings that a host has sent, and validates them for the `shape` of the host's samples. It
+/// opens no file, because their paths mean something else on this machine, or nothing.
+Result<RunSpec> parseSpecOfHost(std::string_view text, const SampleShape& shape);
 
 /// Fills `spec` from `json`, the object with all settings. Adds a problem for every unknown key, wrong type
 /// and value outside of its limits; settings with a problem keep their default. Rules between settings are

@@ -14,7 +14,6 @@ namespace {
 using PhoneOutcome = ClientReturned::Outcome;
 using SeatUse = RemoteSeat::Use;
 
-constexpr std::int64_t kDigitsPerPhone = 3;
 constexpr double kLastRoundSeconds = 1;
 
 void sendToPhone(Connection& connection, const boost::json::object& message) {
@@ -29,6 +28,7 @@ void PhoneClass::invite(const PhoneSettings& settings) {
     if (!settings.invited) {
         for (auto& [key, phone] : phones_) withdraw(phone);
         task_.clear();
+        seats_.clear();
         model_.reset();
     }
     chooseAttackers();
@@ -160,14 +160,15 @@ void PhoneClass::sendInvitation(const Phone& phone) const {
                                 {"factor", phone.attacks ? kPhoneAttackFactor : 1.0F}};
     if (phone.deal) {
         boost::json::array& digits = message["digits"].emplace_array();
-        for (std::int64_t i = 0; i < kDigitsPerPhone; ++i)
-            digits.emplace_back((*phone.deal * kDigitsPerPhone + i) % 10);
+        for (std::int64_t i = 0; i < kClassesPerPhone; ++i)
+            digits.emplace_back((*phone.deal * kClassesPerPhone + i) % 10);
     }
     sendToPhone(*phone.connection, message);
 }
 
 void PhoneClass::sendRun(const Phone& phone) const {
     for (const Outgoing& message : task_) phone.connection->send(message);
+    if (!seats_.empty()) phone.connection->send(Outgoing(seats_));
     if (model_) phone.connection->send(*model_);
 }
 
@@ -192,17 +193,17 @@ void PhoneClass::announce() {
 
 void PhoneClass::begin(const RemoteTask& task, std::int64_t seats) {
     const std::lock_guard lock(mutex_);
-    const boost::json::object message{{"type", "task"},
-                                      {"pool", task.pool},
-                                      {"widths", boost::json::value_from(task.widths)},
-                                      {"epochs", task.epochs},
-                                      {"batch", task.batch}};
+    const boost::json::object message{
+        {"type", "task"},        {"pool", task.pool},   {"widths", boost::json::value_from(task.widths)},
+        {"epochs", task.epochs}, {"batch", task.batch}, {"generated_tests", task.generatedTests}};
     task_ = {Outgoing(boost::json::serialize(message)), Outgoing(encodeTestSamples(task))};
     model_.reset();
     holders_.assign(static_cast<std::size_t>(seats), 0);
     reportedReasons_.clear();
     notices_.clear();
     lastAttackers_ = 0;
+    seats_.clear();
+    everSimulated_ = false;
     for (const auto& [key, phone] : phones_)
         if (phone.state) sendRun(phone);
 }
@@ -217,6 +218,7 @@ RemoteRound PhoneClass::collect(const Request& request, const std::stop_token& s
     seat(phonesInTurn(request.chosen.size()), request.chosen);
     if (settings.simulated) fillSeats(request.chosen);
     noteAttackers(request.round);
+    sendSeats();
     sendModel(request);
 
     const auto after = [this](double seconds) {
@@ -284,6 +286,21 @@ void PhoneClass::noteAttackers(std::int64_t round) {
                        (attackers == 0 ? "no client attacks."
                                        : "sign-flipped updates scaled by 10 come from " +
                                              counted(attackers, "client") + '.'));
+}
+
+void PhoneClass::sendSeats() {
+    const auto count = [this](SeatUse use) {
+        return std::ranges::count(round_.seats, use, &RemoteSeat::use);
+    };
+    everSimulated_ = everSimulated_ || count(SeatUse::Simulated) > 0;
+    if (!everSimulated_) return;
+    std::string seats = boost::json::serialize(boost::json::object{
+        {"type", "seats"}, {"phones", count(SeatUse::Remote)}, {"simulated", count(SeatUse::Simulated)}});
+    if (seats == seats_) return;
+    seats_ = std::move(seats);
+    const Outgoing message(seats_);
+    for (const auto& [key, phone] : phones_)
+        if (phone.state) phone.connection->send(message);
 }
 
 void PhoneClass::sendModel(const Request& request) {

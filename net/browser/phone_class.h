@@ -61,6 +61,8 @@ class PhoneClass final : public RemoteClients {
     std::vector<Phone*> phonesInTurn(std::size_t seats);
     void seat(const std::vector<Phone*>& phones, std::span<const std::int64_t> chosen);
     void fillSeats(std::span<const std::int64_t> chosen);
+    /// Tells the phones how many clients are simulated, once any has been.
+    void sendSeats();
     void sendModel(const Request& request);
     bool hasEveryUpdate() const;
     void noteAttackers(std::int64_t round);
@@ -89,6 +91,8 @@ class PhoneClass final : public RemoteClients {
     std::set<std::string> reportedReasons_;
     std::vector<std::string> notices_;
     std::int64_t lastAttackers_ = 0;
+    bool everSimulated_ = false;
+    std::string seats_;  ///< the latest message about them
 
     // The open round.
     std::uint32_t ticket_ = 0;  ///< counts the rounds of all runs

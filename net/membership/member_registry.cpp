@@ -66,7 +66,6 @@ MemberRegistry::Entered MemberRegistry::enter(std::string_view name, const std::
     info->detail.clear();
     info->rank = Rank{kNone};
     info->clockKnown = false;
-    info->fellSilent = false;
     info->address = address;
     info->peerPort = 0;
     return entered;

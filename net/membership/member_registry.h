@@ -36,7 +36,6 @@ struct MemberInfo {
     std::string reachedAt;       ///< the address of this machine that it has dialled
     std::uint16_t peerPort = 0;  ///< where other ranks dial it; 0: nowhere
     std::string software;
-    bool fellSilent = false;  ///< it was lost because the heartbeat timed out, at either end
     bool present() const {
         return state == MemberState::Joining || state == MemberState::Ready || state == MemberState::Training;
     }

@@ -125,7 +125,6 @@ void WorkerSessions::ended(MemberId member, const Connection* which, const Conne
     if (over_ || session == sessions_.end() || session->second.connection.get() != which) return;
     const bool byItself =
         closed.byPeer && (closed.code == CloseCode::Normal || closed.code == CloseCode::GoingAway);
-    directory_.change(member, [&](MemberInfo& info) { info.fellSilent = closed.code == CloseCode::TooSlow; });
     forget(member, byItself ? MemberState::Left : MemberState::Lost, closed.why);
 }
 
@@ -142,7 +141,6 @@ void WorkerSessions::lose(MemberId member, MemberState state, CloseCode code, co
 void WorkerSessions::forget(MemberId member, MemberState state, const std::string& why) {
     const MemberInfo info = directory_.gone(member, state, why);
     sessions_.erase(member);
-    log_.say("gone", info.name + ": " + std::string(nameOf(state)) + ", " + why);
     if (handlers_.gone) handlers_.gone(info);
     tell(info);
 }

@@ -2,7 +2,7 @@
 // browser may slow its timers down.
 "use strict";
 
-/** @typedef {{pool: number, widths: number[], epochs: number, batch: number}} Task */
+/** @typedef {{pool: number, widths: number[], epochs: number, batch: number, generated_tests?: boolean}} Task */
 /** @typedef {{invited: boolean, drawings: number, wants_volunteers: boolean, factor: number, digits?: number[]}} Invitation */
 
 const BINARY = { model: 1, testSamples: 2, update: 3, headerBytes: 20 };
@@ -20,6 +20,11 @@ class Training {
         /** The round of the shared model; 0 once the training has ended. */
         this.round = 0;
         this.tookPart = false;
+        /**
+         * The clients of the latest round; null while no simulated client has taken part.
+         * @type {?{phones: number, simulated: number}}
+         */
+        this.seats = null;
         this.droppedBecause = "";
         /** @type {?{of: string, variants: Sample[][], accuracyAlone: number}} */
         this.prepared = null;
@@ -73,6 +78,7 @@ class FederatedClient {
     receive(message) {
         if (message instanceof ArrayBuffer) return this.receiveBinary(message);
         if (message.type === "task") this.training = new Training(message);
+        if (message.type === "seats") this.training.seats = message;
         if (message.type === "update_dropped") this.training.droppedBecause = message.why;
         if (message.type === "welcome") this.endInvitation();  // It is repeated at once if it still holds.
         if (message.type !== "phones") return;

@@ -231,6 +231,7 @@ function render() {
     setText(part("waiting-title"), host.joined ? "You’re in the class" : linkText);
     part("poll").hidden = asksForCode || !page.poll;
     if (page.poll) renderPoll(page.poll);
+    screenLock.update(client.invitation.invited);
     part("phone").hidden = !phoneCard.isWanted;
     if (phoneCard.isWanted) phoneCard.render();
     renderRun();
@@ -251,8 +252,8 @@ function onOtherTab(event) {
 
 /** A connection may have died unnoticed while the phone slept. */
 function wake() {
-    if (document.hidden) return client.sendState();
-    host.connect();
+    if (document.hidden) client.sendState();
+    else host.connect();
     render();
 }
 

@@ -1,6 +1,38 @@
 // The card on which a student draws digits, follows the training, and tries the shared model.
 "use strict";
 
+/** Keeps the screen on, because a locked phone stops training. Browsers offer that only to encrypted pages. */
+class ScreenLock {
+    constructor() {
+        /** @type {?{released: boolean, release: () => Promise<void>}} */
+        this.sentinel = null;
+        this.isRequested = false;
+    }
+
+    get isHeld() {
+        return this.sentinel !== null && !this.sentinel.released;
+    }
+
+    /**
+     * A browser releases the lock of a hidden page, so it is requested again when the page returns.
+     * @param {boolean} wanted
+     */
+    update(wanted) {
+        const { wakeLock } = /** @type {any} */ (navigator), needed = wanted && !document.hidden;
+        if (!needed && this.sentinel && this.isHeld) this.sentinel.release();
+        const isDue = needed && !this.isRequested;
+        this.isRequested = needed;
+        if (!isDue || !wakeLock) return;
+        wakeLock.request("screen").then((/** @type {any} */ sentinel) => {
+            this.sentinel = sentinel;
+            sentinel.onrelease = render;
+            render();
+        }, () => {});  // The page then keeps asking the student.
+    }
+}
+
+const screenLock = new ScreenLock();
+
 class PhoneCard {
     /** @param {FederatedClient} client */
     constructor(client) {
@@ -52,7 +84,7 @@ class PhoneCard {
         const { invitation, volunteers, isComplete, drawings } = this.client;
         const { shared, round, tookPart, droppedBecause } = this.client.training;
         if (!isComplete) return `Drawing ${drawings.length + 1} of ${invitation.drawings}. Vary them a little.`;
-        if (!shared) return "The training starts when the teacher is ready. Keep this page open.";
+        if (!shared) return "The training starts when the teacher is ready.";
         if (!round) return "The training has ended.";
         if (droppedBecause) return `Round ${round}: your update was dropped, because ${droppedBecause}.`;
         if (!tookPart) return `Round ${round}: your phone is waiting for its turn.`;
@@ -62,13 +94,16 @@ class PhoneCard {
 
     /** @param {Mlp} model */
     renderAccuracy(model) {
-        const { testSamples } = this.client.training, { accuracyAlone } = this.client.training.ownData(this.client.drawings);
+        const { testSamples, seats, task } = this.client.training, { accuracyAlone } = this.client.training.ownData(this.client.drawings);
         if (this.evaluated.model !== model) this.evaluated = { model, accuracy: model.accuracy(testSamples) };
         const tile = (/** @type {string} */ name, /** @type {number} */ accuracy, /** @type {string} */ style) =>
             element("div", "tile", element("span", "muted", name), element("b", "", percentText(accuracy)), bar(accuracy, style));
+        const tests = task.generated_tests ? "generated test digits, not on real handwriting" : "test digits";
+        const simulated = !seats ? "" : seats.simulated === 0 ? "Simulated clients took part in earlier rounds. "
+            : `${seats.simulated} of the ${seats.phones + seats.simulated} clients ${seats.simulated === 1 ? "is" : "are"} simulated. `;
         fill(part("accuracies"), [element("div", "tiles", tile("Your phone alone", accuracyAlone, "own"),
-            tile("The whole class", this.evaluated.accuracy, "result")),
-        element("p", "muted", `Accuracy on ${testSamples.length} test digits.`)]);
+            tile(seats ? "All clients together" : "The whole class", this.evaluated.accuracy, "result")),
+        element("p", "muted", `${simulated}Accuracy on ${testSamples.length} ${tests}.`)]);
     }
 
     /** @param {Mlp} model */
@@ -111,6 +146,7 @@ class PhoneCard {
         setText(part("phone-title"), draws ? `Draw ${withArticle(this.digitToDraw())}`
             : model ? "The class’s model" : isComplete ? "Your phone is ready" : "Train with the class");
         setText(part("phone-status"), this.statusText());
+        part("stay-awake").hidden = !isComplete || !invitation.invited || screenLock.isHeld;
         part("accuracies").hidden = !model || !testSamples.length;
         if (model && testSamples.length) this.renderAccuracy(model);
         part("volunteer").hidden = !isComplete || !invitation.wants_volunteers;

@@ -21,6 +21,7 @@
 #include "ui/pages/course/poll_chart.h"
 #include "ui/views/charts/why_view.h"
 #include "ui/views/timeline/timeline_view.h"
+#include "ui/views/topology/topology_view.h"
 
 namespace tst_class_answers {
 
@@ -129,6 +130,20 @@ class TestClassAnswers final : public QObject {
                 std::holds_alternative<NormClippingDefence>(window.store().spec().defence),
             60'000);
         QVERIFY(!window.controller().simulating());
+        auto& topology = window.panels().get<TopologyView>();
+        QTRY_VERIFY2_WITH_TIMEOUT(paintedIn(topology).contains("no real phone and 30 simulated"),
+                                  qPrintable(paintedIn(topology)), 60'000);
+        QVERIFY(paintedIn(topology).contains("generated"));
+        QVERIFY(labelsOf(window).contains("Client fraction") &&
+                !labelsOf(window).contains("Classes per phone"));
+        keepPicture(window, "phones-simulated");
+
+        window.controller().stop();
+        QTRY_VERIFY_WITH_TIMEOUT(!window.controller().busy(), 60'000);
+        bar.findChild<QCheckBox*>("phonesDefence")->click();
+        QTRY_VERIFY_WITH_TIMEOUT(!window.store().steps().empty() &&
+                                     std::holds_alternative<NoDefence>(window.store().spec().defence),
+                                 60'000);
         QVERIFY(clickOn(bar, "End"));
         QTRY_VERIFY_WITH_TIMEOUT(window.store().over(), 60'000);
         QVERIFY(!bar.isVisible() && window.room().store().open());

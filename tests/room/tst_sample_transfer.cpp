@@ -214,7 +214,7 @@ class TestSampleTransfer : public QObject {
         samples.received(blob(2), bytes);  // of another transfer
         samples.received(blob(3), std::span(bytes).first(5));
         samples.received(blob(3), std::span(bytes).subspan(5));
-        QCOMPARE(samples.await({}).size(), 2);
+        QCOMPARE(samples.await({}).value().size(), 2);
     }
     void otherBytes_areRefused() {
         auto bytes = twoPoints();
@@ -236,10 +236,20 @@ class TestSampleTransfer : public QObject {
         QVERIFY(problemOf(samples).contains("more data than it announced"));
         samples.expect(sha);
         samples.received(net::BlobComes{sha, 2, SampleReceiver::kMost + 1});
-        QVERIFY(problemOf(samples).contains("expected at most"));
+        samples.received(blob(2), bytes);
+        QVERIFY(!samples.await({}));
         samples.expect(sha);
         samples.received(net::NoBlob{sha, "the run is over"});
         QVERIFY(problemOf(samples).contains("the run is over"));
+    }
+    void ownCopyOfSamplesTooLargeToSend_mustEqualTheHosts() {
+        RunSpec spec = smallSpec(RunOn::Lab, 1, 8);
+        const std::string sha = sha256(packed(dataOnce(spec, {})->train));
+        QCOMPARE(cli::readOwnCopy(spec, sha, {})->train.size(), 300);
+        ++spec.seed;
+        QVERIFY_THROWS_EXCEPTION(BadInput, cli::readOwnCopy(spec, sha, {}));
+        spec.data = CsvData{.path = "/no/such/table.csv"};
+        QVERIFY_THROWS_EXCEPTION(BadInput, cli::readOwnCopy(spec, sha, {}));
     }
     void worldThatEndsWhileSamplesArrive_keepsThem() {
         const auto bytes = twoPoints();
@@ -254,7 +264,7 @@ class TestSampleTransfer : public QObject {
         // The next world needs the same, and they still come.
         QVERIFY(!samples.expect(sha));
         samples.received(blob(1), std::span(bytes).subspan(9));
-        QCOMPARE(samples.await({}).size(), 2);
+        QCOMPARE(samples.await({}).value().size(), 2);
         // Once they were taken, or the host gave up, they have to be requested again.
         QVERIFY(samples.expect(sha));
         samples.received(net::NoBlob{sha, "the run is over"});

@@ -211,7 +211,7 @@ class TestCoordinated : public QObject {
         afterFirstEvaluation(elsewhere, [&] { elsewhere.pool.kill(victim); });
         const Report report = elsewhere.train().report;
         QCOMPARE(report.status, RunState::Failed);
-        QVERIFY2(report.error.find("member 3: its connection broke") != std::string::npos,
+        QVERIFY2(report.error.find("member 3 was lost: its connection broke") != std::string::npos,
                  report.error.c_str());
     }
 

@@ -6,13 +6,15 @@
 #include <fstream>
 
 #include "engine/algorithms/federated/privacy_guarantee.h"
+#include "engine/algorithms/federated/privacy_summary.h"
+#include "engine/base/plain_number.h"
 #include "engine/base/random.h"
 #include "engine/events/recording.h"
 #include "engine/results/stored_epsilon.h"
 #include "engine/training/branch/branch_plan.h"
 #include "tests/places.h"
 #include "tests/support/message_facts.h"
-#include "tests/support/runs/small_runs.h"
+#include "tests/support/runs/coordinated.h"
 #include "tests/support/test_main.h"
 
 namespace tst_privacy_guarantee {
@@ -80,6 +82,19 @@ void writeSites(const QString& file, std::uint64_t seed, int clients, int change
             table << (own == RowChange::NoFeature ? "" : std::to_string(age)) << ',' << drug << ','
                   << (own == RowChange::UnknownLabel ? 'z' : "ab"[row % 2]) << '\n';
     }
+}
+
+/// A class of two machines. The first has private points, all with the same label. The report's notices
+/// get all that the host has shown.
+TrainingResult trainWithMachine(const QStringList& changes, std::uint8_t label,
+                                const TrainingOptions& options = {}) {
+    const RunSpec spec = specWith(QStringList{"run_on=processes", "workers=2"} + changes);
+    auto own = std::make_shared<Dataset>(*test::dataOnce(spec, {}));
+    std::ranges::fill(own->train.labels, label);
+    test::Coordinated run(spec, {own});
+    TrainingResult result = run.train(options);
+    for (const Notice& notice : run.sink.notices) result.report.notices.push_back(notice.text);
+    return result;
 }
 
 class TestPrivacyGuarantee : public QObject {
@@ -163,6 +178,69 @@ class TestPrivacyGuarantee : public QObject {
                          qPrintable(QString("%1 clipping norms with %2").arg(moved).arg(variant.join(' '))));
             }
         }
+    }
+
+    void oneMachinesData_movesTheSumByNoMoreThanItsReportedClients_data() {
+        QTest::addColumn<QString>("kind");
+        QTest::addColumn<int>("clients");
+        QTest::newRow("one client each") << "federated" << 2;
+        QTest::newRow("FedAvg") << "federated" << 9;
+        QTest::newRow("FedSGD") << "large_batch" << 6;
+    }
+    void oneMachinesData_movesTheSumByNoMoreThanItsReportedClients() {
+        QFETCH(QString, kind);
+        QFETCH(int, clients);
+        const QStringList changes{"algorithm.kind=" + kind,
+                                  QString("algorithm.clients=%1").arg(clients),
+                                  "stop.rounds=1",
+                                  "privacy.clipping_norm=0.001",
+                                  "privacy.noise_multiplier=20",
+                                  "privacy.secure_mode=false",
+                                  R"(optimizer={"kind": "sgd", "learning_rate": 1})"};
+        const TrainingResult first = trainWithMachine(changes, 0), second = trainWithMachine(changes, 1);
+        double squares = 0;
+        for (std::size_t i = 0; i < first.weights.size(); ++i)
+            squares += std::pow(first.weights[i] - second.weights.at(i), 2);
+        const double moved = std::sqrt(squares) * clients / 0.001;
+        const MachinePrivacy machine = first.report.machinePrivacy.value();
+        QCOMPARE(machine.clients, (clients + 1) / 2);
+        QVERIFY2(moved <= 2.02 * static_cast<double>(machine.clients) && (moved > 2.02) == (clients > 2),
+                 qPrintable(QString::number(moved)));
+
+        // That is one client's mechanism with as much less noise.
+        const QString noise = QString("privacy.noise_multiplier=%1")
+                                  .arg(20.0 / static_cast<double>(machine.clients), 0, 'g', 17);
+        test::compareClosely(machine.epsilon, *reportOf(changes + QStringList{noise}).epsilon, 1e-9, "ε");
+        const boost::json::value privacy = toJson(first.report).at("privacy");
+        QCOMPARE(privacy.at("machine_epsilon").as_double(), machine.epsilon);
+        const std::string facts = "…machine…clients…ε…algorithm.clients…";
+        QCOMPARE(noticesOf(first.report).find("machine splits") == std::string::npos, clients == 2);
+        if (clients == 2) return;
+        VERIFY_FACTS(noticesOf(first.report), facts);
+        VERIFY_FACTS(std::string(privacy.at("trust").as_string()), facts);
+    }
+
+    void aMachinesEpsilon_isToldToItsOwner_andOutlivesTheMachine() {
+        const QStringList sampled{"algorithm.clients=8", "algorithm.fraction=0.5"};
+        const Report first = trainWithMachine(sampled, 0, {.checkpoints = {file_}}).report;
+        const double epsilon = first.machinePrivacy.value().epsilon;
+        QVERIFY(epsilon > 4 * *first.epsilon);
+        VERIFY_FACTS(privacyOfThisMachine(first.spec, Rank{0}, 2),
+                     "…4 clients…" + roundedNumber(epsilon, 3) + " after 2 rounds…algorithm.clients…");
+        const Report resumed =
+            reportOf(sampled + QStringList{"stop.rounds=3"}, {.resume = checkpointIn(file_)});
+        QVERIFY(resumed.machinePrivacy.value().epsilon > epsilon);
+        QVERIFY(!reportOf(sampled).machinePrivacy);
+    }
+
+    void trainingFileAsTestFile_coversNoRow() {
+        const QString copy = folder_.filePath("copy.csv"),
+                      sites = QString::fromStdString(kReleased + "sites.csv");
+        QVERIFY(QFile::copy(sites, copy));
+        VERIFY_FACTS(noticesOf(reportOf({kSites, kByColumn, "data.test_path=" + sites})),
+                     "…ε covers no row…");
+        VERIFY_FACTS(noticesOf(reportOf({kSites, kByColumn, "data.test_path=" + copy})),
+                     "…also training samples…ε does not cover them…");
     }
 
     void heldOutRows_areCalledPublic() {

@@ -1,4 +1,5 @@
 // A recovery keeps the state of the workers that survive, and warns of whatever it loses.
+#include <QTemporaryDir>
 #include <QTest>
 #include <latch>
 
@@ -44,6 +45,8 @@ const std::map<QString, RunSpec>& runs() {
         {"PowerSGD", shortRun(AllReduceAlgorithm{.bucketMb = 0.0001}, PowerSgdCompression{})},
         {"QSGD", shortRun(AllReduceAlgorithm{}, QuantizeCompression{})},
         {"server", shortRun(ParameterServerAlgorithm{}, TopKCompression{})},
+        {"plain server", shortRun(ParameterServerAlgorithm{.servers = 2})},
+        {"FedAvg", shortRun(federated(ClientCorrection::None))},
         {"MapReduce", shortRun(MapReduceAlgorithm{})},
         {"SCAFFOLD", shortRun(federated(ClientCorrection::Scaffold))},
         {"clients with top-k", shortRun(federated(ClientCorrection::None), TopKCompression{})},
@@ -58,6 +61,12 @@ const std::map<QString, RunSpec>& runs() {
     return all;
 }
 
+QStringList runNames() {
+    QStringList names;
+    for (const auto& [name, spec] : runs()) names << name;
+    return names;
+}
+
 void addRuns(const QStringList& names) {
     QTest::addColumn<QString>("name");
     for (const QString& name : names) QTest::newRow(qPrintable(name)) << name;
@@ -70,6 +79,12 @@ void atMessage(Coordinated& run, int message, std::function<void()> strike) {
     run.pool.onSent = [left, strike = std::move(strike)](Parcel&) {
         if (*left > 0 && --*left == 0) strike();
     };
+}
+
+void killAllAfterFirstEvaluation(Coordinated& run) {
+    afterFirstEvaluation(run, [&run] {
+        for (const MemberId member : run.pool.workers()) run.pool.kill(member);
+    });
 }
 
 /// The last worker does not learn that the first evaluation is over, so the others are stuck in their step.
@@ -259,6 +274,48 @@ class TestRecovery : public QObject {
         QCOMPARE(run.train().report.status, RunState::Finished);
         QVERIFY(run.sink.hasNotice(warning.toStdString()));
         QVERIFY(run.sink.hasNotice("The global batch size changes from 24 to 16."));
+    }
+
+    void lostPrivateData_isAWarning() {
+        const RunSpec spec = shortRun(federated(ClientCorrection::None));
+        for (const std::size_t victim : {0, 1}) {
+            Coordinated run(spec, {dataOnce(spec, {})});
+            afterFirstEvaluation(run, [&] { run.pool.kill(run.pool.workers()[victim]); });
+            QCOMPARE(run.train().report.status, RunState::Finished);
+            QCOMPARE(run.sink.hasNotice("The private data of member 1 has left"), victim == 0);
+        }
+    }
+
+    void runThatLosesAllWorkers_writesACheckpointThatResumes_data() { addRuns(runNames()); }
+    void runThatLosesAllWorkers_writesACheckpointThatResumes() {
+        QFETCH(QString, name);
+        const QTemporaryDir folder;
+        const std::string file = folder.filePath("state.safetensors").toStdString();
+        Coordinated run(runs().at(name));
+        killAllAfterFirstEvaluation(run);
+        const TrainingResult failed = run.train({.checkpoints = {file}});
+        QCOMPARE(failed.report.status, RunState::Failed);
+        const auto saved = std::make_shared<const Checkpoint>(valueOrThrow(readCheckpoint(file)));
+        QVERIFY(saved->stepsDone >= kEvaluation && saved->stepsDone == failed.weightsStep);
+
+        const Report resumed = Coordinated(run.spec).train({.resume = saved}).report;
+        QCOMPARE(QString::fromStdString(resumed.error), QString());
+        QCOMPARE(resumed.steps, kSteps);
+        // Either it continues exactly, or the run has said what is missing.
+        QVERIFY(run.sink.hasNotice("but not the state that was on the workers") ||
+                resumed.weightsSha256 == undisturbed(run.spec));
+    }
+
+    void runThatGivesUp_hasWaited_andKeepsItsCompleteCheckpoint() {
+        const QTemporaryDir folder;
+        const std::string file = folder.filePath("state.safetensors").toStdString();
+        Coordinated run(runs().at("top-k"));
+        run.pool.awaitsKilledFor = std::chrono::seconds(1);
+        killAllAfterFirstEvaluation(run);
+        QVERIFY(run.train({.checkpoints = {file, 3}}).abandoned);
+        QCOMPARE(warningsOf(run).filter("waits up to 1 s for 3 workers").size(), 1);
+        QCOMPARE(readCheckpoint(file)->stepsDone, kEvaluation);
+        QCOMPARE(readCheckpoint(folder.filePath("state-step-3.safetensors").toStdString())->stepsDone, 3);
     }
 
     void olderWorkers_areAWarning() {

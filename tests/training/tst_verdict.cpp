@@ -1,11 +1,16 @@
 // The figures of a run's verdict mean what the manual says, and the preview has the same ones.
+#include <QTemporaryDir>
 #include <QTest>
+#include <fstream>
 
 #include "engine/base/quantity.h"
+#include "engine/base/random.h"
 #include "engine/data/data_files.h"
+#include "engine/results/findings.h"
 #include "engine/results/step_preview.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/places.h"
+#include "tests/support/message_facts.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -18,6 +23,27 @@ RunSpec shortExample(const std::string& name) {
     RunSpec spec = *loadRunSpec(RONDO_ROOT "/resources/runs/" + name + ".json");
     spec.stop = {.steps = std::min<std::int64_t>(4, *spec.stop.steps)};
     return spec;
+}
+
+/// Trains on a table whose rows take these labels in turn. Its feature is noise, unless it is `telling`.
+Report reportOnTable(const std::string& labels, bool telling) {
+    const QTemporaryDir folder;
+    const std::string train = folder.filePath("train.csv").toStdString(),
+                      test = folder.filePath("test.csv").toStdString();
+    Random random(3);
+    for (const std::string& file : {train, test}) {
+        std::ofstream table(file);
+        table << "x,label\n";
+        for (std::size_t row = 0; row < 400; ++row) {
+            const char label = labels[row % labels.size()];
+            table << random.normal() + (telling ? 9 * (label - 'a') : 0) << ',' << label << '\n';
+        }
+    }
+    RunSpec spec = smallSpec(RunOn::Virtual, 1, 50);
+    spec.data = CsvData{.path = train, .testPath = test};
+    spec.model = LogisticModel{};
+    spec.stop = {.steps = 120};
+    return test::train(spec).report;
 }
 
 class TestVerdict : public QObject {
@@ -47,6 +73,17 @@ class TestVerdict : public QObject {
         spec.cluster.times.messageMs = 0.5;
         compareClosely(*timeSharesOf(train(spec).report).bubble, 12.0 / 36, 1e-6,
                        "six messages on the critical path");
+    }
+
+    void accuracy_isComparedWithTheMostFrequentClass() {
+        const Report noise = reportOnTable("bbbbabbbbb", false);
+        QCOMPARE(noise.data.majority, (MajorityBaseline{1, 0.9}));
+        VERIFY_FACTS(noLearningText(noise), "…does not beat the majority baseline…\"b\", gives 90%…");
+        VERIFY_FACTS(noLearningText(reportOnTable("aaabc", false)), "…majority baseline…60%…");
+
+        const Report learnt = reportOnTable("bbbbabbbbb", true);
+        QVERIFY(learnt.data.majority && noLearningText(learnt).empty());
+        QVERIFY(!reportOnTable("ab", true).data.majority);
     }
 
     void costOfUnequalStages_isWhatBalancingGains() {

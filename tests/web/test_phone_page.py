@@ -77,13 +77,16 @@ class PhonePage(unittest.TestCase):
         self.tab.sees("Draw a 1")
         self.draw_asked([15])
         self.tab.sees("Your phone is ready")
+        self.tab.sees("Keep the screen on")
         self.look("ready")
 
         self.teacher.send("start", spec=json.dumps({**PRESET, "stop": {"rounds": 100_000}}), phones=True)
         self.tab.sees("your phone has trained")
         self.tab.reload()
         self.tab.sees("your phone has trained")
-        wait_for(lambda: self.percent("The whole class") > 60, "the class's model to learn")
+        wait_for(lambda: self.percent("All clients together") > 60, "the class's model to learn")
+        self.tab.sees("29 of the 30 clients are simulated")
+        self.tab.sees("generated test digits, not on real handwriting")
         self.assertLess(self.percent("Your phone alone"), 35)
         self.tab.sees("Try it on a 3, which you never drew")
         self.draw(3)
@@ -110,6 +113,24 @@ class PhonePage(unittest.TestCase):
         self.assertEqual(len({state["id"] for state in states}), 1)
         updates = [base64.b64decode(frame["payloadData"]) for frame in frames if frame["opcode"] == 2]
         self.assertEqual({(len(update), struct.unpack_from("<I4xI", update)) for update in updates}, {(20 + 26_536, (3, 15))})
+
+    def test_a_wake_lock_is_held_while_the_phone_is_invited(self):
+        self.tab.evaluate("""{
+            window.locks = [];
+            const request = async () => locks[locks.push({released: false, async release() { this.released = true; }}) - 1];
+            Object.defineProperty(navigator, "wakeLock", {value: {request}}); 0 }""")
+        self.invite()
+        self.draw_asked(range(1, 16))
+        self.tab.sees("Your phone is ready")
+        self.assertNotIn("Keep the screen on", self.tab.text())
+        self.tab.evaluate("locks[0].released = true; locks[0].onrelease()")  # as with a low battery
+        self.tab.sees("Keep the screen on")
+        self.invite(invited=False)
+        wait_for(lambda: "Keep the screen on" not in self.tab.text(), "the invitation to end")
+        self.invite()
+        wait_for(lambda: self.tab.evaluate("locks.length") == 2, "a second lock")
+        self.invite(invited=False)
+        wait_for(lambda: self.tab.evaluate("locks[1].released"), "its release")
 
     def test_the_gradient_equals_that_of_libtorch(self):
         torch.manual_seed(1)

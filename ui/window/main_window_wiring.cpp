@@ -266,8 +266,14 @@ void MainWindow::connectClass() {
     connect(trainingPlace_, &TrainingPlace::classWanted, this, showClass);
     connect(trainingPlace_, &TrainingPlace::runWanted, starter_, &RunStarter::run);
     connect(hosted_, &HostedClass::panelWanted, this, showClass);
-    connect(&room_, &RoomKeeper::phonesChanged, this,
-            [this] { starter_->setPhonesInvited(room_.phoneSettings().invited); });
+    // Students have drawn their classes before the run starts.
+    form_->questionPage().setIdleControls(
+        [this](const std::string& path) { return starter_->usesPhones() && path.starts_with("split."); });
+    connect(&room_, &RoomKeeper::phonesChanged, this, [this] {
+        const bool before = starter_->usesPhones();
+        starter_->setPhonesInvited(room_.phoneSettings().invited);
+        if (starter_->usesPhones() != before) form_->refresh();
+    });
     connect(hosted_, &HostedClass::phonesWanted, this, [this] {
         if (starter_->hasPhonesExample()) return;
         for (const Preset& preset : findPresets(places_.resources + QStringLiteral("/runs")))

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "engine/algorithms/robustness/data_poisoning.h"
 #include "engine/base/quantity.h"
 #include "engine/data/centred_digits.h"
 #include "engine/data/digits.h"
@@ -12,6 +13,8 @@ namespace rondo {
 namespace {
 
 constexpr std::int64_t kPhoneTestSamples = 250, kMaxPhoneEpochs = 20;
+
+const SplitSpec kSplitOfPhones = LabelsSplit{kClassesPerPhone};
 
 Problems phoneSettingProblems(const RunSpec& spec) {
     const auto* algorithm = serves(spec) ? nullptr : std::get_if<FederatedAlgorithm>(&spec.algorithm);
@@ -91,6 +94,8 @@ Result<RunSpec> withPhones(RunSpec spec, std::int64_t phones) {
     spec.runOn = RunOn::Threads;
     spec.workers = 1;
     spec.cluster = {};
+    spec.split = kSplitOfPhones;
+    spec.quantitySkew = 0;
     ClientsSpec& clients = *clientsOf(spec);
     clients.clients = std::max(clients.clients, phones);
     clients.deadline.reset();
@@ -98,6 +103,18 @@ Result<RunSpec> withPhones(RunSpec spec, std::int64_t phones) {
     if (auto* digits = std::get_if<DigitsData>(&spec.data))
         digits->train = std::max(digits->train, clients.clients * kSamplesPerPhone);
     return spec;
+}
+
+std::vector<std::string> settingsIgnoredByPhones(const RunSpec& spec) {
+    std::vector<std::string> ignored;
+    if (spec.split != kSplitOfPhones || spec.quantitySkew != 0)
+        ignored.push_back("The split is ignored: every phone draws " + std::to_string(kSamplesPerPhone) +
+                          " digits of " + std::to_string(kClassesPerPhone) +
+                          " classes, and simulated clients get the same.");
+    if (poisons(spec.attack))
+        ignored.emplace_back(
+            "attack.kind poisons only simulated clients, because it cannot change a phone's drawings.");
+    return ignored;
 }
 
 Problems phoneModelProblems(const ModelPlan& model) {
@@ -121,6 +138,7 @@ RemoteTask phoneTaskOf(const RunSpec& spec, const ModelPlan& model, const Sample
     RemoteTask task{.epochs = traitsOf(spec).localEpochs, .batch = spec.batch};
     describeMlp(model, task);
     addTestSamples(test, task);
+    task.generatedTests = !isFromFiles(spec.data);
     return task;
 }
 

@@ -11,9 +11,11 @@ namespace rondo {
 
 // What changes in a federated run whose clients are phones.
 
-/// The settings for a run with at least `phones` seats: in real time, on one worker. Problems name the
-/// settings that a phone cannot follow.
+/// The settings for a run with at least `phones` seats: in real time, on one worker, and with the
+/// phones' split for simulated clients too. Problems name the settings that a phone cannot follow.
 Result<RunSpec> withPhones(RunSpec spec, std::int64_t phones);
+/// A sentence for each of these settings that real phones do not follow.
+std::vector<std::string> settingsIgnoredByPhones(const RunSpec& spec);
 /// Why a phone cannot train this model on drawn digits.
 Problems phoneModelProblems(const ModelPlan& model);
 /// Throws BadInput with those problems.

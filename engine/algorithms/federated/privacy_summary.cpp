@@ -1,8 +1,10 @@
 #include "engine/algorithms/federated/privacy_summary.h"
 
+#include <algorithm>
 #include <cmath>
 
 #include "engine/algorithms/federated/privacy_guarantee.h"
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
@@ -45,10 +47,66 @@ std::string notCoveredByEpsilon(bool secure) {
            (secure ? always : "the training loss, label histograms, update norms and angles, " + always);
 }
 
+std::string epsilonWords(double epsilon) {
+    return std::isfinite(epsilon) ? roundedNumber(epsilon, 3) : "infinite";
+}
+
+constexpr std::string_view kOneClientEach =
+    " To make each machine one client, set algorithm.clients to the number of workers.";
+
+std::string splitMachineText(std::int64_t clients) {
+    return "ε protects one client, but a machine splits its own data among up to " +
+           counted(clients, "client") + ".";
+}
+
+std::string machineTrust(const MachinePrivacy& machine) {
+    if (machine.clients == 1)
+        return "Each machine with its own data is one client, so ε also holds for all of that data.";
+    return splitMachineText(machine.clients) + " For all data of that machine, ε is " +
+           epsilonWords(machine.epsilon) + "." + std::string(kOneClientEach);
+}
+
 }  // namespace
+
+std::string machinePrivacyWarning(const RunSpec& spec, std::int64_t clients, std::int64_t rounds,
+                                  const PrivacyHistory& earlier) {
+    const auto accountant = clients > 1 ? machineAccountantOf(spec, clients, earlier) : std::nullopt;
+    if (!accountant || !whyEpsilonIsVoid(spec).empty()) return {};
+    const std::string spent = rounds == 0 ? " The report gives the larger ε for all data of that machine."
+                                          : " For all data of that machine, ε will be " +
+                                                epsilonWords(accountant->after(rounds)) + " after " +
+                                                counted(rounds, "round") + ".";
+    return splitMachineText(clients) + spent + std::string(kOneClientEach);
+}
+
+std::string privacyOfThisMachine(const RunSpec& spec, Rank rank, std::int64_t rounds) {
+    const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
+    if (!noise || !traitsOf(spec).hasClients()) return {};
+    if (const std::string flaw = whyEpsilonIsVoid(spec); !flaw.empty())
+        return std::string(kNoGuarantee) + ", because " + flaw + ".";
+    if (noise->secure == false)
+        return "This run has no privacy guarantee for this machine's data, because privacy.secure_mode is "
+               "off: anyone who knows the seed can remove the noise.";
+    const std::int64_t clients = std::ssize(clientsAt(rank, spec)),
+                       length = std::max<std::int64_t>(rounds, 1);
+    if (clients == 0) return {};
+    const std::string spent = epsilonWords(machineAccountantOf(spec, clients)->after(length)) + " after " +
+                              counted(length, "round") +
+                              (rounds == 0 ? ", and grows with each further one" : "");
+    const std::string trust =
+        " It holds against anyone who sees only the global models, but not against the host.";
+    if (clients == 1) return "This machine's data is one client, whose ε is " + spent + "." + trust;
+    return "The run's ε protects one client, but this machine's data is split among " +
+           counted(clients, "client") + ". For all of it, ε is " + spent + "." + trust +
+           " The host can make each machine one client by setting algorithm.clients to the number of "
+           "workers.";
+}
 
 std::string publicRowsText(const RunSpec& spec) {
     const auto* table = std::get_if<CsvData>(&spec.data);
+    if (table && !table->testPath.empty() && table->testPath == table->path)
+        return "ε covers no row, because data.test_path is the training file, and test rows are treated as "
+               "public. Set data.test_path to another, public table.";
     if (table && table->testPath.empty())
         return "ε does not cover the rows that are held out for testing (" +
                (table->test < 1 ? roundedNumber(100 * table->test) + "%" : plainNumber(table->test)) +
@@ -68,7 +126,8 @@ std::string describeRandomness(bool secure) {
 }
 
 std::optional<PrivacySummary> summarisePrivacy(const RunSpec& spec, std::int64_t rounds,
-                                               std::int64_t secureRounds, std::optional<double> epsilon) {
+                                               std::int64_t secureRounds, std::optional<double> epsilon,
+                                               std::optional<MachinePrivacy> machine) {
     if (!traitsOf(spec).privacy || std::holds_alternative<NoPrivacy>(spec.privacy)) return std::nullopt;
     PrivacySummary summary;
     summary.secureAggregation = usesSecureAggregation(spec.privacy);
@@ -88,8 +147,11 @@ std::optional<PrivacySummary> summarisePrivacy(const RunSpec& spec, std::int64_t
     const std::string flaw = whyEpsilonIsVoid(spec);
     if (server && !changed && flaw.empty()) summary.serverEpsilon = server->after(rounds);
     summary.trust = changed ? trustAfterChange(*epsilon) : trustUnderNoise(*noise, summary.serverEpsilon);
-    if (const std::string rows = publicRowsText(spec); !rows.empty() && (!changed || std::isfinite(*epsilon)))
-        summary.trust += ' ' + rows;
+    const bool holds = flaw.empty() && (!changed || std::isfinite(*epsilon));
+    summary.machine = machine;
+    if (machine && !holds) summary.machine->epsilon = kUnboundedEpsilon;
+    if (machine && holds) summary.trust += ' ' + machineTrust(*machine);
+    if (const std::string rows = publicRowsText(spec); !rows.empty() && holds) summary.trust += ' ' + rows;
     if (!flaw.empty()) summary.trust = "There is no (ε, δ) guarantee, because " + flaw + ".";
     summary.randomness = describeRandomness(summary.secure);
     if (!summary.secure && secureRounds > 0)
@@ -113,9 +175,14 @@ boost::json::object toJson(const PrivacySummary& summary) {
     json["secure"] = summary.secure;
     json["randomness"] = summary.randomness;
     json["delta"] = *summary.delta;
-    if (const auto epsilon = summary.serverEpsilon)
-        json["server_epsilon"] =
-            std::isfinite(*epsilon) ? boost::json::value(*epsilon) : boost::json::value();
+    const auto finiteOrNull = [](double epsilon) {
+        return std::isfinite(epsilon) ? boost::json::value(epsilon) : boost::json::value();
+    };
+    if (summary.serverEpsilon) json["server_epsilon"] = finiteOrNull(*summary.serverEpsilon);
+    if (summary.machine) {
+        json["machine_clients"] = summary.machine->clients;
+        json["machine_epsilon"] = finiteOrNull(summary.machine->epsilon);
+    }
     return json;
 }
 

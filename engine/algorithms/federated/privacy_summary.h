@@ -5,6 +5,8 @@
 #include <optional>
 #include <string>
 
+#include "engine/algorithms/updates/privacy_history.h"
+#include "engine/base/ids.h"
 #include "engine/settings/spec/run_spec.h"
 
 namespace rondo {
@@ -16,6 +18,7 @@ struct PrivacySummary {
     bool secure = false;                  ///< the noise and client sampling of every round came from OpenSSL
     std::optional<double> delta;          ///< under differential privacy
     std::optional<double> serverEpsilon;  ///< see serverAccountantOf
+    std::optional<MachinePrivacy> machine;  ///< if a machine trained on its own data
     // Full sentences.
     std::string trust;       ///< who has to be trusted
     std::string randomness;  ///< whether the noise is reproducible; empty without differential privacy
@@ -30,9 +33,17 @@ struct PrivacySummary {
 /// checkpoint.
 std::optional<PrivacySummary> summarisePrivacy(const RunSpec& spec, std::int64_t rounds,
                                                std::int64_t secureRounds = 0,
-                                               std::optional<double> epsilon = {});
+                                               std::optional<double> epsilon = {},
+                                               std::optional<MachinePrivacy> machine = {});
 
-/// A warning if the run holds out some of the clients' rows, which are then public; otherwise empty.
+/// What the host says when a run of `rounds` rounds begins with a machine that splits its own data among
+/// `clients` clients. `rounds` is 0 if it is unknown. Empty if ε holds for the machine, or for nobody.
+std::string machinePrivacyWarning(const RunSpec& spec, std::int64_t clients, std::int64_t rounds,
+                                  const PrivacyHistory& earlier);
+/// What the machine with its own data and this rank tells its owner. Empty without differential privacy.
+std::string privacyOfThisMachine(const RunSpec& spec, Rank rank, std::int64_t rounds);
+
+/// A warning if some of the clients' rows are test rows, which are public; otherwise empty.
 std::string publicRowsText(const RunSpec& spec);
 
 /// The sentence that says where the noise comes from.

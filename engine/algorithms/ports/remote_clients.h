@@ -12,6 +12,7 @@ namespace rondo {
 
 /// The drawings of one phone, and the most samples for which its update counts.
 inline constexpr std::int64_t kSamplesPerPhone = 15;
+inline constexpr std::int64_t kClassesPerPhone = 3;
 inline constexpr std::int64_t kMaxPhoneParameters = 65'536;
 /// An attacker multiplies its update by this.
 inline constexpr float kPhoneAttackFactor = -10;
@@ -23,6 +24,7 @@ struct RemoteTask {
     std::int64_t epochs = 1, batch = 1;
     /// Some test samples, on which a phone evaluates a model of its own: pooled pixels, and then the labels.
     std::vector<std::uint8_t> testPixels, testLabels;
+    bool generatedTests = false;  ///< they are no real handwriting
 };
 
 /// A client number of the run, in one round.

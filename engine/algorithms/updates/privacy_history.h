@@ -21,4 +21,11 @@ struct PrivacyPeriod {
 /// All rounds of a federated run so far, in order. A resumed run may have changed its privacy settings.
 using PrivacyHistory = std::vector<PrivacyPeriod>;
 
+/// The guarantee for all private data of one machine, which is spread over several clients.
+struct MachinePrivacy {
+    std::int64_t clients = 0;  ///< the most that one machine has trained on its own data
+    double epsilon = 0;
+    bool operator==(const MachinePrivacy&) const = default;
+};
+
 }  // namespace rondo

@@ -76,10 +76,18 @@ PrivacyPeriod oneRoundOf(const RunSpec& spec) {
 }  // namespace
 
 std::optional<RdpAccountant> accountantOf(const RunSpec& spec, PrivacyHistory earlier) {
+    return machineAccountantOf(spec, 1, std::move(earlier));
+}
+
+std::optional<RdpAccountant> machineAccountantOf(const RunSpec& spec, std::int64_t clients,
+                                                 PrivacyHistory earlier) {
     const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
     if (!noise || !clientsOf(spec)) return std::nullopt;
     const auto of = [&](const PrivacyPeriod& period) {
-        return RdpAccountant(period.sampleRate, period.noiseMultiplier, noise->delta.value_or(kUsualDelta));
+        const auto group = static_cast<double>(clients);
+        const double anySampled =
+            clients == 1 ? period.sampleRate : 1 - std::pow(1 - period.sampleRate, group);
+        return RdpAccountant(anySampled, period.noiseMultiplier / group, noise->delta.value_or(kUsualDelta));
     };
     const PrivacyPeriod current = oneRoundOf(spec);
     // If the settings stay, the last period continues, so that ε equals that of an uninterrupted run to the

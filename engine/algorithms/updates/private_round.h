@@ -26,6 +26,11 @@ inline constexpr double kUsualDelta = 1e-5;  ///< unless the settings name one
 /// The accountant for anyone who sees the models; empty without differential privacy. A resumed run passes
 /// the rounds before its checkpoint as `earlier`.
 std::optional<RdpAccountant> accountantOf(const RunSpec& spec, PrivacyHistory earlier = {});
+/// The same for all data of a machine that has up to `clients` clients. They move a round's sum by at most
+/// `clients` clipping norms, and only if one of them is sampled. The divergence of this mixture is at most
+/// that of its worst component, which is one client with a larger sampling rate and less noise.
+std::optional<RdpAccountant> machineAccountantOf(const RunSpec& spec, std::int64_t clients,
+                                                 PrivacyHistory earlier = {});
 /// Appends a round with these settings.
 void addRound(PrivacyHistory& history, const RunSpec& spec);
 /// The accountant for an honest-but-curious server. Empty unless clients add the noise under secure

@@ -4,10 +4,25 @@
 #include <exception>
 #include <filesystem>
 
+#include "engine/base/atomic_file.h"
 #include "engine/base/text.h"
+#include "engine/training/checkpoint/resume.h"
 #include "engine/training/checkpoint/sharded_state.h"
 
 namespace rondo {
+
+namespace {
+
+/// Gives a checkpoint a second name, which keeps it when the file is replaced. Empty if that fails.
+std::string keepBeside(const std::string& file, std::int64_t stepsDone) {
+    const std::string target = AtomicFile::targetOf(file), kept = newFileNameAtStep(file, stepsDone);
+    std::error_code failed;
+    std::filesystem::create_hard_link(target, kept, failed);
+    if (failed) std::filesystem::rename(target, kept, failed);  // FAT has no links
+    return failed ? std::string() : kept;
+}
+
+}  // namespace
 
 CheckpointWriter::CheckpointWriter(std::function<void(const Outcome&)> report) : report_(std::move(report)) {}
 
@@ -79,6 +94,49 @@ void CheckpointFiles::complete(Checkpoint& checkpoint) const {
     if (input_) joinShards(checkpoint, *input_);
 }
 
+bool CheckpointFiles::resumesRuleFile() const {
+    std::error_code missing;
+    return std::filesystem::equivalent(rule_.file, rule_.resumedFile, missing);
+}
+
+void CheckpointFiles::keepUnfinishedRun() {
+    std::error_code missing;
+    if (rule_.take || !std::filesystem::is_regular_file(rule_.file, missing) || resumesRuleFile()) return;
+    const auto earlier = readCheckpoint(rule_.file);
+    if (!earlier || earlier->stepsDone == 0) return;
+    const std::string length =
+        counted(earlier->stepsDone, traitsOf(earlier->spec).hasClients() ? "round" : "step");
+    if (hasFinished(*earlier))
+        return tell_(Notice::Kind::Information, "This run will replace the checkpoint of a finished run of " +
+                                                    length + " in " + rule_.file + ".");
+    const std::string kept = keepBeside(rule_.file, earlier->stepsDone);
+    tell_(Notice::Kind::Warning,
+          rule_.file + " already holds an unfinished run of " + length +
+              ", which this run does not continue. " +
+              (kept.empty() ? "It cannot be kept beside the new checkpoint, so copy it now."
+                            : "It is kept as " + kept +
+                                  ". To continue it, stop this run and repeat the command with --resume " +
+                                  kept + "."));
+}
+
+void CheckpointFiles::writeAfterLoss(Checkpoint checkpoint, std::int64_t first, bool complete) {
+    writer_->settle();
+    const std::optional<std::int64_t> saved = stepsInRuleFile_    ? stepsInRuleFile_
+                                              : resumesRuleFile() ? std::optional(first)
+                                                                  : std::nullopt;
+    if (rule_.take || checkpoint.stepsDone <= saved.value_or(first)) return;
+    if (!complete) {
+        const std::string kept = saved ? keepBeside(rule_.file, *saved) : std::string();
+        if (saved && kept.empty()) return;
+        tell_(Notice::Kind::Warning,
+              "The last checkpoint has the model after " + counted(checkpoint.stepsDone, "step") +
+                  ", but not the state that was on the workers, such as the optimiser's. That restarts from "
+                  "zero on resuming." +
+                  (saved ? " The complete checkpoint before it is kept as " + kept + "." : ""));
+    }
+    write({.file = rule_.file, .asked = true}, std::move(checkpoint));
+}
+
 void CheckpointFiles::end(const std::vector<Save>& open, bool failed,
                           FunctionRef<std::optional<Checkpoint>()> atEnd) {
     std::vector<std::string> files;
@@ -123,6 +181,7 @@ void CheckpointFiles::report(const CheckpointWriter::Outcome& outcome) {
     if (problem.empty()) {
         const std::lock_guard lock(mutex_);
         latest_ = outcome.file;
+        if (outcome.file == rule_.file) stepsInRuleFile_ = outcome.stepsDone;
     }
     const std::string steps = counted(outcome.stepsDone, "step");
     if (!problem.empty() && (outcome.asked || problem != lastProblem_))

@@ -59,8 +59,8 @@ class CheckpointWriter {
     std::thread thread_;  ///< started by the first checkpoint
 };
 
-/// Checkpoints that a run makes by itself: regularly, and at its end unless it fails. Each one replaces the
-/// file.
+/// Checkpoints that a run makes by itself: regularly, at its end unless it fails, and if it loses all
+/// workers. Each one replaces the file.
 struct CheckpointRule {
     std::string file;        ///< empty: none
     std::int64_t every = 0;  ///< steps, counted from the beginning of the run; 0: only at the end
@@ -93,6 +93,12 @@ class CheckpointFiles {
         if (rule_.take) return rule_.take(std::move(checkpoint));
         writer_->write(save.file, save.asked, std::move(checkpoint));
     }
+    /// If the rule's file holds another run that has not finished, keeps that under a second name and says
+    /// how to resume it. Call it before the first write.
+    void keepUnfinishedRun();
+    /// Writes the rule's file for a run that has lost all workers, unless it would be no newer. `first` is
+    /// the step at which the run began. A checkpoint that is not `complete` keeps the one that it replaces.
+    void writeAfterLoss(Checkpoint checkpoint, std::int64_t first, bool complete);
     /// Waits for the queue, then returns the file written last; empty: none. Any thread.
     std::string latest() const;
     /// The run has ended: writes its last state for the requests in `open` and for the rule's file, unless
@@ -103,6 +109,7 @@ class CheckpointFiles {
   private:
     void complete(Checkpoint& checkpoint) const;
     void report(const CheckpointWriter::Outcome& outcome);
+    bool resumesRuleFile() const;
 
     const CheckpointRule rule_;
     const bool dataAsFirstEdition_;
@@ -113,7 +120,8 @@ class CheckpointFiles {
     const Tell tell_;
     mutable std::mutex mutex_;
     std::string latest_;
-    std::string lastProblem_;  ///< not reported twice in a row; the writer's thread
+    std::optional<std::int64_t> stepsInRuleFile_;  ///< once this run has written it
+    std::string lastProblem_;                      ///< not reported twice in a row; the writer's thread
     std::optional<CheckpointWriter> writer_;
 };
 

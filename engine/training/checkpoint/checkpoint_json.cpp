@@ -140,7 +140,7 @@ struct CheckpointFormat : PlainJson {
     static void fields(auto& io, MaybeConst<RankFigures> auto& figures) {
         auto& [firstStepBegan, lastStepEnded, phaseSeconds, transferSeconds, sentTo, faults, compression,
                errorSum, errorSteps, residentBytes, peakActivations, weightVersions, weightDelay, staleness,
-               clockSpread, clients, judged, epsilon, secureRounds] = figures;
+               clockSpread, clients, judged, epsilon, secureRounds, machinePrivacy, privateWorkers] = figures;
         io("first_step_began_ps", firstStepBegan);
         io("last_step_ended_ps", lastStepEnded);
         io("phase_seconds", phaseSeconds);

@@ -8,7 +8,10 @@
 #include "engine/algorithms/compression/gradient_codec.h"
 #include "engine/algorithms/outer_optimizer.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/algorithms/planned_steps.h"
 #include "engine/base/functions.h"
+#include "engine/base/plain_number.h"
+#include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/base/user_path.h"
 #include "engine/settings/run_spec_json.h"
@@ -294,6 +297,29 @@ StepTimes stepTimes(const RunProgress& progress) {
             all->ended = std::max(all->ended, rank->lastStepEnded);
         }
     return all.value_or(StepTimes{});
+}
+
+std::string metStopCondition(const Checkpoint& checkpoint, const RunSpec& spec) {
+    for (const HistoryEntry& entry : checkpoint.progress.history)
+        if (spec.stop.accuracy && entry.testAccuracy >= spec.stop.accuracy)
+            return "the run had already reached " + formatPercent(*spec.stop.accuracy) +
+                   " test accuracy after " +
+                   counted(entry.step, traitsOf(spec).hasClients() ? "round" : "step");
+    const StepTimes times = stepTimes(checkpoint.progress);
+    if (spec.stop.seconds && secondsOf(times.ended - times.began) >= *spec.stop.seconds)
+        return "the run has already trained for " + plainNumber(*spec.stop.seconds) + " s";
+    return {};
+}
+
+bool hasFinished(const Checkpoint& checkpoint) {
+    RunSpec spec = checkpoint.spec;
+    const bool knowsSamples = checkpoint.schema && checkpoint.schema->train > 0;
+    if (!knowsSamples) spec.stop.epochs.reset();
+    const auto planned =
+        plannedSteps(spec, knowsSamples ? checkpoint.schema->train : 0, [&](std::int64_t epochs) {
+            return std::optional(checkpoint.place.epoch >= epochs ? checkpoint.stepsDone : kMostSteps);
+        });
+    return (planned && *planned <= checkpoint.stepsDone) || !metStopCondition(checkpoint, spec).empty();
 }
 
 std::vector<FaultHappened> faultsOf(const RunProgress& progress) {

@@ -56,6 +56,12 @@ struct StepTimes {
 };
 StepTimes stepTimes(const RunProgress& progress);
 
+/// The condition of `spec` on the accuracy or the time that the run had met by the checkpoint, as a clause;
+/// empty if there is none.
+std::string metStopCondition(const Checkpoint& checkpoint, const RunSpec& spec);
+/// True if the checkpoint's run had met one of its own stop conditions.
+bool hasFinished(const Checkpoint& checkpoint);
+
 /// Faults that struck before the checkpoint.
 std::vector<FaultHappened> faultsOf(const RunProgress& progress);
 

@@ -19,6 +19,16 @@ namespace rondo {
 
 namespace {
 
+/// True if the workers have training state besides the model's weights.
+bool workersHoldState(const RunSpec& spec) {
+    const AlgorithmTraits traits = traitsOf(spec);
+    if (traits.hasClients()) return clientsRemember(spec);
+    const auto* sgd = std::get_if<SgdOptimizer>(&spec.optimizer);
+    const bool hasOptimizerState = traits.servers == 0 && (!sgd || sgd->momentum > 0);
+    return hasOptimizerState || !traits.replicasAgree || !traits.flushes ||
+           !std::holds_alternative<NoCompression>(spec.compression);
+}
+
 class CoordinatedRun final : public TrainingFrame {
   public:
     CoordinatedRun(const RunSpec& spec, RunControl& control, EventSink& sink, WorkerPool& pool,
@@ -43,6 +53,8 @@ class CoordinatedRun final : public TrainingFrame {
     void goBack(RunContext& worlds);
     std::shared_ptr<const Checkpoint> latestCheckpoint(const std::string& lost) const;
 
+    /// After a failure that has left no worker: writes the rule's checkpoint from what the host has.
+    void saveWithoutWorkers();
     /// After a failure: puts the newest weights of the whole model into the result.
     void keepLastModel(RunContext& worlds);
 
@@ -61,13 +73,16 @@ WorldStart CoordinatedRun::firstWorld() {
     // Drops messages about earlier runs.
     while (inbox_.take(std::chrono::milliseconds(0))) {
     }
+    const Nanoseconds due = steadyNow() + pool_.returnTimeout();
+    while (pool_.workers().empty() && steadyNow() < due && !control_.stopToken().stop_requested())
+        inbox_.take(std::chrono::milliseconds(200));
     WorldStart start;
     start.workers = pool_.workers();
     if (start.workers.empty()) throw std::runtime_error("all workers have disconnected");
     // Members that left a moment ago count as lost after the beginning: the others continue, if they can.
     for (MemberId gone = kGone; static_cast<int>(start.workers.size()) < ranks_; ++gone) {
         start.workers.push_back(gone);
-        inbox_.post({gone, MemberLost{"left before the run started"}});
+        inbox_.post({gone, MemberLost{"it left before the run started", MemberLost::How::Removed}});
     }
     start.workers.resize(static_cast<std::size_t>(ranks_));
     start.servers = serverMembers_;
@@ -106,9 +121,8 @@ std::vector<float> CoordinatedRun::resumedWeights() const {
 }
 
 std::string CoordinatedRun::offerData() {
-    // With a trained model's answers also data that the members could make themselves. The files of clients
-    // are never sent to other machines (checkDistillation).
-    const bool needed = !spec_.distill.from.empty() || (isFromFiles(spec_.data) && !traits_.hasClients());
+    // Members can generate built-in data themselves, but not the teacher's logits.
+    const bool needed = isFromFiles(spec_.data) || !spec_.distill.from.empty();
     return needed ? pool_.offer(data_) : std::string();
 }
 
@@ -168,8 +182,11 @@ void CoordinatedRun::runToEnd(std::int64_t) {
     } catch (...) {
         failure = std::current_exception();
     }
-    if (failure && world_) world_->abandon("the run has failed");
-    if (failure && world_) keepLastModel(shared);
+    if (failure && world_) {
+        world_->abandon("the run has failed");
+        saveWithoutWorkers();
+        keepLastModel(shared);
+    }
     endSaving(failure != nullptr, [&] { return world_->atEnd(); });
     if (!world_) std::rethrow_exception(failure);
     Report& report = result_.report;
@@ -182,6 +199,12 @@ void CoordinatedRun::runToEnd(std::int64_t) {
             monitor_->finish(world_->first(), report.steps, weights.distance, result_.weights);
     }
     conclude(world_->plannedSteps(), failure);
+}
+
+void CoordinatedRun::saveWithoutWorkers() {
+    if (!files_ || options_.checkpoints.file.empty()) return;
+    if (auto checkpoint = world_->checkpointWithoutWorkers())
+        files_->writeAfterLoss(*std::move(checkpoint), first_.value, !workersHoldState(spec_));
 }
 
 void CoordinatedRun::keepLastModel(RunContext& shared) {

@@ -12,7 +12,8 @@ namespace rondo {
 /// world of fewer ranks. A member that joins during a run becomes a rank of the next world, which begins at a
 /// step border that all ranks share. Averages use the new number of workers, and no sample is used twice in
 /// an epoch. A model in parts needs all its ranks: that run goes back to its latest checkpoint when another
-/// member takes over, and fails without a checkpoint or such a member.
+/// member takes over, and fails without a checkpoint or such a member. A run that loses all workers waits for
+/// WorkerPool::returnTimeout(), and writes its checkpoint if none comes.
 ///
 /// Checkpoints have the same format as those of runTraining: either function continues runs of the other.
 ///

@@ -371,14 +371,7 @@ std::string RunFrame::conditionMetByCheckpoint() const {
                counted(plannedSteps_, unit);
     if (options_.branch || options_.checkpoints.take || first_.value == 0)
         return {};  // a branch, or the replay that leads to it
-    for (const HistoryEntry& entry : resumed_->progress.history)
-        if (spec_.stop.accuracy && entry.testAccuracy >= spec_.stop.accuracy)
-            return "the run had already reached " + formatPercent(*spec_.stop.accuracy) +
-                   " test accuracy after " + counted(entry.step, unit);
-    const StepTimes times = stepTimes(resumed_->progress);
-    if (spec_.stop.seconds && secondsOf(times.ended - times.began) >= *spec_.stop.seconds)
-        return "the run has already trained for " + plainNumber(*spec_.stop.seconds) + " s";
-    return {};
+    return metStopCondition(*resumed_, spec_);
 }
 
 /// Checks the checkpoint and plans the steps that are left.
@@ -533,6 +526,8 @@ void RunFrame::publishStart() {
         std::iota(seats.begin(), seats.end(), 0);
         ClientsDescribed clients = describeClients(spec_, split_, data_->train, seats);
         clients.stamp = stamp();
+        if (options_.phones)
+            clients.devices.assign(seats.size(), static_cast<std::uint8_t>(ClientsDescribed::Seat::Empty));
         sink_.publish(clients);
     }
     if (!std::holds_alternative<NoAttack>(spec_.attack)) {
@@ -541,9 +536,12 @@ void RunFrame::publishStart() {
         described.liars = selectAttackers(spec_);
         sink_.publish(described);
     }
-    if (options_.phones)
-        notice(Notice::Kind::Information,
-               "The clients of this run are the class's phones. Predictions assume simulated clients.");
+    if (options_.phones && !isFromFiles(spec_.data)) {
+        const std::string tests =
+            "The test accuracy is measured on generated digits, not on real handwriting.";
+        notice(Notice::Kind::Information, tests);
+        sink_.keep(tests);
+    }
     for (const Problem& doubt : doubtsAbout(spec_, result_.model)) notice(Notice::Kind::Warning, doubt.what);
     if (!prediction_.memory->fits) notice(Notice::Kind::Warning, memoryWarning(*prediction_.memory));
     if (const auto large = largeRunOf(spec_); large && passesPerSpan(large->plan) > 1)
@@ -569,6 +567,7 @@ bool RunFrame::beginSaving(std::function<void(Rank, const Save&)> give) {
             options_.checkpoints, data_->asFirstEdition, fromFile() ? initialWeights_ : std::vector<float>(),
             [this](Notice::Kind kind, std::string text) { noticeFromOutside(kind, std::move(text)); });
         if (!data_->asFirstEdition) files_->describeData(result_.report.data, data_->train.shape);
+        files_->keepUnfinishedRun();
         const CheckpointRule& rule = options_.checkpoints;
         if (hasNothingToTrain() && !options_.branch && !rule.take) files_->keepUnchanged(asSaved_);
         control_.saveAtBorders(first_, rule.file.empty() ? 0 : rule.every, rule.file, std::move(give));

@@ -94,6 +94,7 @@ void TrainingFrame::withdrawVoidEpsilon() {
         notice(Notice::Kind::Warning, std::string(kNoGuarantee) + ", because " + injected + ".");
     }
     report.epsilon = kUnboundedEpsilon;
+    if (report.machinePrivacy) report.machinePrivacy->epsilon = kUnboundedEpsilon;
     for (HistoryEntry& entry : report.history)
         if (entry.epsilon) entry.epsilon = kUnboundedEpsilon;
 }

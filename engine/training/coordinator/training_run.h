@@ -24,7 +24,7 @@ struct TrainingResult {
     /// Enough samples for calibrateRanges: training samples, or test samples under differential privacy.
     Samples firstSamples = {};
     std::int64_t weightsStep = 0;  ///< of a failed run: the number of steps behind `weights`
-    bool abandoned = false;        ///< it failed because no worker returned after an outage of the host
+    bool abandoned = false;        ///< it failed because all workers were lost, and none returned
 };
 
 /// What a branch takes over from its parent, besides the checkpoint (branch_run.h).

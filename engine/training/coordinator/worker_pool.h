@@ -25,6 +25,7 @@ using MemberId = std::uint32_t;
 
 struct MemberLost {
     std::string why;
+    enum class How { Lost, Left, Removed } how = How::Lost;  ///< a member that was removed cannot return
 };
 struct MemberJoined {};
 struct MemberMessage {
@@ -112,8 +113,7 @@ class WorkerPool {
     virtual void order(MemberId member, RankCommand order) = 0;
     /// Starts another member, if the pool can, to replace a lost one. Returns how long to wait for it.
     virtual std::chrono::seconds replaceMember() { return std::chrono::seconds(0); }
-    /// How long to wait for lost workers to reconnect. It is 0 unless the host was suspended a moment ago, or
-    /// the last one fell silent, as they do if the network fails.
+    /// How long to wait for lost workers to reconnect, however their connections ended; 0 if none can.
     virtual std::chrono::seconds returnTimeout() { return std::chrono::seconds(0); }
     /// True if the host has just woken from a suspension.
     virtual bool wasSuspended() { return false; }

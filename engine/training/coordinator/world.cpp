@@ -119,10 +119,12 @@ void World::beginRanks(const WorldStart& start) {
     changed.firstStep = first_.value;
     changed.workers = static_cast<std::int32_t>(spec_.workers);
     changed.why = start.why;
-    run_.sink.publish(changed);
+    // In one batch, so that a reader can tell whether a warning already announces the change.
+    std::vector<Event> news{changed};
     for (const std::string& warning : start.warnings)
-        run_.sink.publish(
+        news.emplace_back(
             Notice{.stamp = run_.sequence.stampAfterLast(), .kind = Notice::Kind::Warning, .text = warning});
+    run_.sink.publish(news);
     for (std::size_t i = 0; i < all.size(); ++i) {
         // One by one: together the states may not fit into memory.
         if (start.resumed) orders[i].state = stateOfRank(*start.resumed, spec_, run_.model, orders[i].rank);

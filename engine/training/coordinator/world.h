@@ -55,7 +55,7 @@ struct LatestWeights {
     DataPlace place = {};
 };
 
-/// No worker has reconnected after an outage of the host.
+/// All workers were lost, and none has reconnected in time.
 struct WorkersDidNotReturn : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
@@ -129,15 +129,16 @@ class World {
     /// Trains until the run has ended or another world should follow. Throws CommError if ranks of a model in
     /// parts can't reach each other although no member is lost.
     Outcome carryOut();
-    /// Ends all ranks after Regroup. It waits for lost workers to reconnect if the host is the likely cause,
-    /// or if they hold a part of the model and the run has no checkpoint.
+    /// Ends all ranks after Regroup. It waits for lost workers to reconnect if none is left, if the host was
+    /// suspended, or if they hold a part of the model and the run has no checkpoint. Throws
+    /// WorkersDidNotReturn if it then has no worker at all.
     void interrupt(bool hasCheckpoint);
     /// After interrupt(): true if the remaining stages or shards do not make up the model of one step.
     bool lostPart() const { return lostPart_; }
     /// After interrupt(): true if connections were lost rather than machines.
     bool hadOutage() const { return outage_; }
     /// After interrupt(): the step, state and members of the next world. Throws CommError if no worker can
-    /// continue, and WorkersDidNotReturn if none has reconnected after an outage.
+    /// continue.
     WorldStart end();
     /// After interrupt(): goes back to a checkpoint with the same number of workers. Present members keep
     /// their ranks; members that have joined, or join in time, take the free ones. Throws CommError if there
@@ -149,6 +150,9 @@ class World {
     void abandon(const std::string& why);
     /// After abandon(): updates RunContext::latest if a remaining rank has a newer complete model.
     void keepLastModel();
+    /// After abandon(), if no worker is left: the newest state that the host has itself. That is the servers'
+    /// state, or else the weights of the last evaluation. Empty if this world has workers or nothing to save.
+    std::optional<Checkpoint> checkpointWithoutWorkers();
 
     std::int64_t plannedSteps() const { return planned_; }
     std::int64_t workers() const { return spec_.workers; }
@@ -175,10 +179,11 @@ class World {
     struct Member {
         MemberId id = 0;
         bool server = false;
-        bool ended = false;     ///< at the end of the run
-        bool killed = false;    ///< by a fault
-        bool lost = false;      ///< its messages are ignored
-        bool returned = false;  ///< after an outage, in which its last reports may have been lost
+        bool ended = false;      ///< at the end of the run
+        bool killed = false;     ///< by a fault
+        bool lost = false;       ///< its messages are ignored
+        bool mayReturn = false;  ///< it is lost because its connection ended
+        bool returned = false;   ///< after an outage, in which its last reports may have been lost
         bool readyForEvaluation = false;
         Step first{0};  ///< the step it begins with
         std::optional<StateAtEnd> endState;
@@ -201,6 +206,7 @@ class World {
     void takeNext();
     void take(const MemberMessage& news);
     void takeJoined(MemberId joined, Rank rank);
+    void takeLost(Member& member, const MemberLost& lost);
     void take(Member& member, Rank rank, RankReport report);
     // Reports of a worker. An impossible report makes it a lost member.
     void takeStep(Member& member, Rank rank, const StepEnded& step);
@@ -238,13 +244,15 @@ class World {
     bool hasAllParts() const;
     /// Waits for the workers to reconnect. Those that bring their state are no longer lost; the others wait
     /// for a place like new members.
-    void awaitReturn(std::chrono::seconds timeout, bool hostOutage);
+    void awaitReturn(std::chrono::seconds timeout);
     void collectReturnedStates();
     /// After an evaluation, which has brought the weights to the host.
     void keepLatestWeights(std::int64_t stepsDone);
     /// The state and progress of the next world: from the workers' states, or without them.
     WorldStart startFromWorkers();
     WorldStart startFromLatestWeights();
+    /// Makes the servers' model the latest one, and returns it as a state for the workers.
+    std::optional<RankState> takeModelOfServers();
     DataPlace placeAfter(std::int64_t stepsDone) const;
     /// Steps done by the most advanced rank: the next world begins there.
     std::int64_t stepsDone() const;
@@ -274,6 +282,7 @@ class World {
     void dealMemories(std::optional<GatheredMemories> gathered, WorldStart& next) const;
     /// Adds the warnings that follow from who continues, and from which step.
     void warnOfChanges(WorldStart& next) const;
+    void warnOfLostData(WorldStart& next) const;
     void warnOfLostState(WorldStart& next) const;
     void warnOfSkippedWork(WorldStart& next) const;
     StepTotals::Before progressAfter(std::int64_t done);

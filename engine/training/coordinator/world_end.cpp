@@ -77,10 +77,12 @@ void World::interrupt(bool hasCheckpoint) {
     halt(why_, kAnswerWithin);
     const std::chrono::seconds timeout = run_.pool.returnTimeout();
     const auto isLost = [](const Member& m) { return !m.server && m.lost; };
-    if (timeout.count() > 0 && std::ranges::any_of(members_, isLost)) {
-        const bool hostOutage = noWorkerAnswered() || run_.pool.wasSuspended();
-        if (hostOutage || (!hasAllParts() && !hasCheckpoint)) awaitReturn(timeout, hostOutage);
-        outage_ = hostOutage || std::ranges::none_of(members_, isLost);
+    const bool suspended = run_.pool.wasSuspended();
+    if (timeout.count() > 0 && std::ranges::any_of(members_, isLost) &&
+        (suspended || std::ranges::any_of(members_, &Member::mayReturn))) {
+        const bool allCutOff = suspended || noWorkerAnswered();
+        if (allCutOff || (!hasAllParts() && !hasCheckpoint)) awaitReturn(timeout);
+        outage_ = allCutOff || std::ranges::none_of(members_, isLost);
     }
     checkStepCounts();
     const bool fit = stages_ ? stagesFit() : !shards_ || joinRemainingShards();

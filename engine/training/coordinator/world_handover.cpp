@@ -154,9 +154,17 @@ void World::warnOfChanges(WorldStart& next) const {
                     " are left out.";
         next.warnings.push_back(std::move(text));
     }
+    warnOfLostData(next);
     if (next.rolledBack || next.first.value == 0) return;
     warnOfLostState(next);
     if (!traits_.hasClients()) warnOfSkippedWork(next);
+}
+
+void World::warnOfLostData(WorldStart& next) const {
+    for (const Rank rank : members_.back().figures.privateWorkers)
+        if (const MemberId owner = members_[rank.index()].id; !hasMember(next.workers, owner))
+            next.warnings.push_back("The private data of " + run_.pool.nameOf(owner) +
+                                    " has left with it, so the model no longer trains on that data.");
 }
 
 void World::warnOfLostState(WorldStart& next) const {

@@ -27,11 +27,20 @@ void World::take(const MemberMessage& news) {
                    },
                    [&](const MemberLost& lost) {
                        std::erase(run_.joined, news.member);
-                       if (rank.value != kNone) lose(members_[rank.index()], ": " + lost.why);
+                       if (rank.value != kNone) takeLost(members_[rank.index()], lost);
                    },
                    [&](const MemberJoined&) { takeJoined(news.member, rank); },
                },
                news.news);
+}
+
+void World::takeLost(Member& member, const MemberLost& lost) {
+    using How = MemberLost::How;
+    if (member.lost) return;
+    member.mayReturn = lost.how != How::Removed;
+    lose(member, lost.how == How::Left   ? " has left"
+                 : lost.how == How::Lost ? " was lost: " + lost.why
+                                         : " was removed: " + lost.why);
 }
 
 void World::takeJoined(MemberId joined, Rank rank) {

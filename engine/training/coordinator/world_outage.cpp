@@ -1,9 +1,10 @@
-// Surviving an outage of the host, such as a closed laptop lid: all workers give up their connections, dial
-// again and bring their states back.
+// Surviving the loss of all workers, as when a tunnel restarts or the host's lid is closed: they dial again
+// and bring their states back. If none does, the host saves what it has.
 #include <algorithm>
 
 #include "engine/base/text.h"
 #include "engine/results/step_meters.h"
+#include "engine/training/checkpoint/resume.h"
 #include "engine/training/coordinator/world.h"
 #include "engine/training/ranks/interrupted_state.h"
 
@@ -20,27 +21,45 @@ bool World::noWorkerAnswered() const {
     return std::ranges::all_of(members_, [](const Member& m) { return m.server || m.lost || !m.endState; });
 }
 
-void World::awaitReturn(std::chrono::seconds timeout, bool hostOutage) {
-    if (hostOutage) why_ = "the host was suspended or disconnected";
-    const auto lost = std::ranges::count_if(members_, [](const Member& m) { return !m.server && m.lost; });
-    const std::string cause = hostOutage ? "The host was suspended or disconnected."
-                                         : "A part of the model is out of reach (" + why_ + ").";
+void World::awaitReturn(std::chrono::seconds timeout) {
+    if (run_.pool.wasSuspended()) why_ = "the host was suspended";
+    const auto isLost = [](const Member& m) { return !m.server && m.lost; };
+    const auto lost = std::ranges::count_if(members_, isLost);
+    const std::string cause = noWorkerAnswered() ? "No worker is left"
+                              : hasAllParts()    ? "Some workers are cut off"
+                                                 : "A part of the model is out of reach";
     run_.sink.publish(Notice{.stamp = run_.sequence.stampAfterLast(),
                              .kind = Notice::Kind::Warning,
-                             .text = cause + " The run waits up to " + std::to_string(timeout.count()) +
-                                     " s for " + counted(lost, "worker") + " to reconnect."});
+                             .text = cause + " (" + why_ + "). The run waits up to " +
+                                     std::to_string(timeout.count()) + " s for " + counted(lost, "worker") +
+                                     " to reconnect."});
     run_.clock.pause();
 
     const auto hadRank = [this](MemberId member) { return rankOf(member).value != kNone; };
+    const auto hasCandidate = [&] {
+        return !noWorkerAnswered() || !run_.joined.empty() ||
+               !std::ranges::all_of(run_.pool.workers(), hadRank);
+    };
     Nanoseconds due = awake_ + timeout;
     while (awake_ < due && !run_.control.stopToken().stop_requested()) {
         if (std::ranges::count_if(run_.joined, hadRank) >= lost) break;
-        const bool mayContinue = !stages_ && !shards_ && !(run_.joined.empty() && noWorkerAnswered());
-        if (mayContinue) due = std::min<Nanoseconds>(due, awake_ + kOthersReturnWithin);
+        if (!stages_ && !shards_ && hasCandidate())
+            due = std::min<Nanoseconds>(due, awake_ + kOthersReturnWithin);
         takeNext();
     }
     collectReturnedStates();
     run_.clock.resume();
+    if (!hasCandidate()) throw WorkersDidNotReturn(why_ + ", and no worker has reconnected");
+
+    // The warning above has said how they were lost.
+    why_.clear();
+    if (const auto back = lost - std::ranges::count_if(members_, isLost); back > 0)
+        addWhy(counted(back, "worker") + " reconnected");
+    for (const Member& member : members_)
+        if (isLost(member))
+            addWhy(run_.pool.nameOf(member.id) + (std::ranges::count(run_.joined, member.id) > 0
+                                                      ? " returned without its state"
+                                                      : " did not reconnect"));
 }
 
 void World::collectReturnedStates() {
@@ -120,17 +139,57 @@ DataPlace World::placeAfter(std::int64_t stepsDone) const {
     return batches_->placeAfter(Step{static_cast<std::int32_t>(stepsDone - 1)});
 }
 
+std::optional<RankState> World::takeModelOfServers() {
+    const std::int64_t done = traits_.lockStep() ? stepsDone() : totals_->stepsCompleted();
+    std::optional<RankState> state = stateOfServers(done);
+    if (state && !spec_.weights.modelled) run_.latest.weights = state->floats.front().second;
+    run_.latest.totals = progressAfter(done);
+    run_.latest.place = placeAfter(done);
+    return state;
+}
+
+std::optional<Checkpoint> World::checkpointWithoutWorkers() {
+    const auto servers = std::span(members_).subspan(remote_.size());
+    const auto workers = std::span(members_).first(remote_.size());
+    if (std::ranges::any_of(workers, &Member::survived) || !std::ranges::all_of(servers, &Member::survived))
+        return std::nullopt;
+    if (!servers.empty()) takeModelOfServers();
+    const LatestWeights& latest = run_.latest;
+    const std::int64_t done = latest.totals.steps;
+    if (done == 0 || latest.weights.empty()) return std::nullopt;
+
+    RankStatesBuilder states(static_cast<int>(workers.size()), static_cast<int>(servers.size()));
+    for (Rank rank{0}; rank.index() < members_.size(); ++rank.value) {
+        const Member& member = members_[rank.index()];
+        RankState state =
+            member.server ? member.endState->state : validator_->ofNewWorker(rank, latest.weights, done);
+        state.stepsDone = done;
+        states.add(rank, std::move(state));
+    }
+    Checkpoint checkpoint;
+    checkpoint.spec = spec_;
+    checkpoint.stepsDone = done;
+    checkpoint.place = latest.place;
+    checkpoint.states = states.take();
+    RunProgress& progress = checkpoint.progress;
+    progress = run_.monitor.progressAt(Step{static_cast<std::int32_t>(done)}, run_.monitor.history(),
+                                       latest.totals.payloadBytes, run_.bubbles);
+    progress.samples = latest.totals.samples;
+    progress.worlds = run_.finishedWorlds;
+    progress.worlds.push_back({static_cast<int>(workers.size()), figures()});
+    const StepTimes times = stepTimes(progress);
+    progress.seconds = secondsOf(times.ended - times.began);
+    progress.wallSeconds = run_.wallSeconds();
+    return checkpoint;
+}
+
 WorldStart World::startFromLatestWeights() {
     // Servers run on the host, so they have lost nothing.
     const bool fromServers = members_.back().server;
     WorldStart next;
     next.generation = generation_ + 1;
     if (fromServers) {
-        const std::int64_t done = traits_.lockStep() ? stepsDone() : totals_->stepsCompleted();
-        next.state = stateOfServers(done);
-        if (next.state && !spec_.weights.modelled) run_.latest.weights = next.state->floats.front().second;
-        run_.latest.totals = progressAfter(done);
-        run_.latest.place = placeAfter(done);
+        next.state = takeModelOfServers();
         for (const Member& member : members_)
             if (member.server) next.keepStates.push_back(member.id);
     } else if (!run_.latest.weights.empty()) {
@@ -140,10 +199,6 @@ WorldStart World::startFromLatestWeights() {
     }
     const std::string step = "step " + std::to_string(run_.latest.totals.steps);
     enlistSpares();
-    if (run_.joined.empty() && noWorkerAnswered())
-        throw WorkersDidNotReturn(
-            why_ + ", and no worker has reconnected" +
-            (run_.latest.weights.empty() ? "" : "; the latest weights are from " + step));
     if (!fromServers) {
         next.rolledBack = true;
         next.warnings.push_back(

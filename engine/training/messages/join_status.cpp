@@ -22,7 +22,8 @@ std::string textOf(const JoinStatus& status) {
         case Kind::Training:
             return "training as rank " + std::to_string(status.rank) + " of " +
                    std::to_string(status.workers) +
-                   (status.run.empty() ? std::string() : " in " + status.run);
+                   (status.run.empty() ? std::string() : " in " + status.run) +
+                   (status.privacy.empty() ? std::string() : ". " + status.privacy);
         case Kind::Waiting:
             return "waiting for the next run" + (status.why.empty() ? std::string() : ": " + status.why);
         case Kind::Lost:

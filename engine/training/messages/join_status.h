@@ -14,7 +14,8 @@ namespace rondo {
 //
 //     {"news":"dialling"}                     connects to the host, for the first time or again
 //     {"news":"joined","name":"desk 7"}       the name that the host gives it
-//     {"news":"training","rank":2,"workers":4,"run":"Welcome"}    a worker: its rank in that run
+//     {"news":"training","rank":2,"workers":4,"run":"Welcome"}    a worker: its rank in that run,
+//                                             and "privacy":"…" if it has its own data in a private run
 //     {"news":"waiting","why":"…"}            a worker without a rank; why, if a run has left it out
 //     {"news":"lost","why":"…","again_in":4}  no connection; tries again after so many seconds
 //     {"news":"lost","why":"…","again_in":0}  a worker waits for a silent host; "joined" follows if it wakes
@@ -28,6 +29,7 @@ struct JoinStatus {
     std::string name;  ///< Joined
     std::int32_t rank = -1, workers = 0;
     std::string run;           ///< its name; may be empty
+    std::string privacy;       ///< Training: what differential privacy guarantees for this machine's own data
     std::string why;           ///< Lost, Over; Waiting: only when a run has left it out
     std::int32_t againIn = 0;  ///< seconds
     bool well = false;         ///< it left by itself, or the class is over
@@ -44,6 +46,7 @@ struct JoinStatus {
                 io("rank", s.rank, 0);
                 io("workers", s.workers, 1);
                 io("run", s.run);
+                io.optional("privacy", s.privacy);
                 break;
             case Kind::Waiting:
                 io.optional("why", s.why);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/algorithms/federated/client_devices.h"
+#include "engine/algorithms/federated/privacy_summary.h"
 #include "engine/algorithms/robustness/attacks.h"
 #include "engine/algorithms/robustness/robust_aggregation.h"
 #include "engine/algorithms/updates/client_choice.h"
@@ -44,6 +45,7 @@ ClientsDescribed describeClients(const RunSpec& spec, const ClientSplit& split, 
 namespace {
 
 const std::string kRemembered = "server.";
+constexpr const char* kMachineClients = "machine_clients";
 
 }  // namespace
 
@@ -71,9 +73,21 @@ Picoseconds ClientRegistry::now() const {
 
 void ClientRegistry::othersDataAt(std::span<const Rank> workers) {
     std::vector<std::int64_t> clients;
+    std::int64_t most = 0;
     for (const Rank worker : workers) {
         const auto own = clientsAt(worker, shared_.spec);
         clients.insert(clients.end(), own.begin(), own.end());
+        most = std::max<std::int64_t>(most, std::ssize(own));
+    }
+    if (most > machineClients_) {
+        const std::string warning =
+            machinePrivacyWarning(shared_.spec, most, shared_.plannedSteps, state_.privacy);
+        if (!warning.empty()) notice(Notice::Kind::Warning, warning);
+    }
+    {
+        const std::lock_guard lock(mutex_);
+        privateWorkers_.assign(workers.begin(), workers.end());
+        machineClients_ = std::max(machineClients_, most);
     }
     ClientsDescribed described = describeClients(shared_.spec, data_.split, shared_.data.train, clients);
     described.stamp = sequence_.stamp(nanosecondsOf(now()));
@@ -96,11 +110,24 @@ void ClientRegistry::describeSeats(const std::vector<RemoteSeat>& before,
             if (holds(all[client])) clients.push_back(static_cast<std::int64_t>(client));
         return clients;
     };
-    const auto isNotSimulated = [](const RemoteSeat& seat) { return seat.use != RemoteSeat::Use::Simulated; };
-    if (const auto unknown = where(seats, isNotSimulated);
-        before.empty() || unknown != where(before, isNotSimulated)) {
+    using Use = RemoteSeat::Use;
+    const auto simulated = std::ranges::count(seats, Use::Simulated, &RemoteSeat::use);
+    if (simulated > 0 && !std::exchange(toldOfSimulatedSeats_, true))
+        notice(Notice::Kind::Warning,
+               "Simulated clients fill the empty seats, so the accuracy is not that of the phones alone.");
+    if (simulated == 0 && std::ranges::count(before, Use::Simulated, &RemoteSeat::use) > 0)
+        notice(Notice::Kind::Warning,
+               "Only real phones train now, but the model has also learnt from simulated clients.");
+    if (!std::ranges::equal(before, seats, {}, &RemoteSeat::use, &RemoteSeat::use)) {
+        const auto unknown = where(seats, [](const RemoteSeat& seat) { return seat.use != Use::Simulated; });
         ClientsDescribed described = describeClients(shared_.spec, data_.split, shared_.data.train, unknown);
         described.stamp = sequence_.stamp(nanosecondsOf(now()));
+        using Seat = ClientsDescribed::Seat;
+        for (const RemoteSeat& seat : seats)
+            described.devices.push_back(static_cast<std::uint8_t>(seat.use == Use::Remote ? Seat::Phone
+                                                                  : seat.use == Use::Simulated
+                                                                      ? Seat::Simulated
+                                                                      : Seat::Empty));
         shared_.sink.publish(described);
     }
     const auto attacks = [](const RemoteSeat& seat) { return seat.attacks; };
@@ -216,11 +243,19 @@ void ClientRegistry::describe(RankFigures& figures) const {
     figures.secureRounds = state_.secureRounds;
     figures.epsilon =
         accountant_ ? std::optional(accountant_->after(state_.rounds.timeline.round)) : std::nullopt;
+    const std::lock_guard lock(mutex_);
+    figures.privateWorkers = privateWorkers_;
+    if (accountant_ && machineClients_ > 0)
+        figures.machinePrivacy = {machineClients_,
+                                  machineAccountantOf(shared_.spec, machineClients_, state_.privacy)
+                                      ->after(state_.rounds.timeline.round)};
 }
 
 void ClientRegistry::save(RankState& into) const {
     for (const auto& [name, floats] : remembered_) into.floats.emplace_back(kRemembered + name, floats);
     saveFederatedState(state_, into);
+    if (const std::lock_guard lock(mutex_); machineClients_ > 0)
+        into.counts.emplace_back(kMachineClients, machineClients_);
     if (!ranksAreProcesses(shared_.spec)) saveMemories(memoriesIn(data_, shared_.spec), kSavedMemories, into);
 }
 
@@ -238,6 +273,8 @@ void ClientRegistry::restore(const RankState& from) {
     }
     // The clients drop their control variates too.
     if (traitsOf(shared_.spec).correction != ClientCorrection::Scaffold) remembered_.erase("control");
+    machineClients_ =
+        std::min(StateReader(from, "").count(kMachineClients, 1).value_or(0), data_.split.clients());
     auto state = readFederatedState(from, data_.split.clients());
     if (!state) return;
     for (const auto& [task, answer] : state->rounds.inFlight) {

@@ -2,6 +2,7 @@
 
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <span>
 #include <string>
@@ -73,6 +74,10 @@ class ClientRegistry final : public ClientRoster {
     FederatedState state_;
     std::optional<RdpAccountant> accountant_;  ///< empty without differential privacy
     bool clientsResumed_ = false;
+    bool toldOfSimulatedSeats_ = false;
+    mutable std::mutex mutex_;  ///< guards the next two, which a checkpoint may read while workers register
+    std::vector<Rank> privateWorkers_;
+    std::int64_t machineClients_ = 0;  ///< the most clients with private data that one machine has had
     const ClientActivity activity_;
     std::vector<std::uint64_t> eventCounts_;  ///< by client
 };

@@ -26,12 +26,6 @@ namespace rondo {
 
 namespace {
 
-RunSpec specOf(const std::string& json) {
-    auto spec = parseRunSpec(json);
-    if (!spec) throw BadInput(spec.problems());
-    return *std::move(spec);
-}
-
 /// Equal for equal data.
 std::string dataKeyOf(const RunSpec& spec, const std::string& sha256) {
     return boost::json::serialize(toJson(spec).at("data")) + std::to_string(spec.seed) + sha256;
@@ -262,7 +256,7 @@ void RemoteRank::World::carryOut(const DataSource& data, std::shared_ptr<World> 
         gate_.tell(RankFailed{lost, std::move(why), figures()});
     };
     try {
-        spec_ = specOf(order_.spec);
+        spec_ = valueOrThrow(parseSpecOfHost(order_.spec, order_.shape));
         if (serves(spec_)) {
             before.reset();
             return answerRequests();

@@ -9,6 +9,7 @@
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/base/result.h"
 #include "engine/comm/collectives/collectives.h"
+#include "engine/training/checkpoint/sharded_state.h"
 #include "engine/training/ranks/client_memory.h"
 #include "engine/training/ranks/torch_server.h"
 #include "engine/training/tensors/weight_stash.h"
@@ -112,6 +113,28 @@ RankState StateValidator::restored(Rank rank, const RankState& state) const {
         outer->save(again);
     }
     return again;
+}
+
+RankState StateValidator::ofNewWorker(Rank rank, std::span<const float> weights,
+                                      std::int64_t stepsDone) const {
+    RankState state{stepsDone, {}, {}};
+    if (plan_) {
+        const std::int64_t perStep = plan_->updatesEachMicroBatch() ? plan_->microBatches() : 1;
+        state.counts.emplace_back("stage.updates", stepsDone * perStep);
+        StageWeights(partsOf(model_, *plan_, placeOf(plan_->mesh, rank)), weights, plan_->frozenLayers,
+                     updateRule(spec_))
+            .save(state);
+        return state;
+    }
+    state.floats.emplace_back("weights", std::vector<float>(weights.begin(), weights.end()));
+    if (shards_) return shardOfState(state, *shards_, rank);
+    if (const auto outer = makeOuterOptimizer(spec_, model_)) {
+        const auto trained = std::span(state.floats.front().second)
+                                 .subspan(static_cast<std::size_t>(model_.frozenParameters()));
+        outer->begin(trained, Step{static_cast<std::int32_t>(stepsDone)});
+        outer->save(state);
+    }
+    return state;
 }
 
 std::optional<std::string> StateValidator::wrongWith(Rank rank, const RankState& sent) const {

@@ -28,6 +28,8 @@ class StateValidator {
     /// The same for a state that a rank has just sent, which must also have no entries but those that such a
     /// rank saves. Returns the reason, or none.
     std::optional<std::string> wrongWith(Rank rank, const RankState& sent) const;
+    /// The state of a worker that has nothing but these weights of the whole model after `stepsDone` steps.
+    RankState ofNewWorker(Rank rank, std::span<const float> weights, std::int64_t stepsDone) const;
 
   private:
     /// Restores the state and returns what the rank would save then.

@@ -351,6 +351,20 @@ class TestImageFolder : public QObject {
         QCOMPARE(found.train.size(), std::size_t{5});
         QVERIFY(found.warnings.at(0).find("scan.tif") != std::string::npos);
     }
+    void classesBesidePreviews_areFound_andThePreviewsAreReported() {
+        for (const char* name : {"pictures/maple", "pictures/oak"}) putClass(name, 8, 10);
+        putClass("previews", 2, 10);
+        put("licence/terms.txt", "");
+        const ImageFolder found = findImages(root());
+        QCOMPARE(found.classes, (std::vector<std::string>{"maple", "oak"}));
+        VERIFY_FACTS(found.warnings.at(0), "…2 images outside…");
+    }
+    void classThatMayBeAFolderOfClasses_isAWarning() {
+        for (const char* name : {"leaves/maple", "leaves/oak", "bark"}) putClass(name, 4, 10);
+        const ImageFolder found = findImages(root());
+        QCOMPARE(found.classes, (std::vector<std::string>{"bark", "leaves"}));
+        VERIFY_FACTS(found.warnings.at(0), "…leaves…2 subfolders…maple…data.path…" + root() + "/leaves");
+    }
     void exifOrientation_isApplied() {
         const std::vector<Bytes> upright{{1, 2, 3, 4}, {2, 1, 4, 3}, {4, 3, 2, 1}, {3, 4, 1, 2},
                                          {1, 3, 2, 4}, {3, 1, 4, 2}, {4, 2, 3, 1}, {2, 4, 1, 3}};

@@ -342,6 +342,11 @@ std::vector<Section> sections() {
               "ε against an honest-but-curious server, which knows whom it sampled.",
               "only if clients add the noise under secure aggregation, with the same noise and sampling rate "
               "in all rounds; null if it is infinite"},
+             {"privacy.machine_clients", "integer", "",
+              "The most clients among which one machine has split its own data.",
+              "only with differential privacy, if a machine trained on its own data"},
+             {"privacy.machine_epsilon", "number", "", "ε for all data of that machine.",
+              "as for `privacy.machine_clients`; null if it is infinite"},
          }},
         {"Inference serving",
          "These keys are present only in a run with `task: serve`, and each is absent if it could not be "
@@ -493,6 +498,10 @@ std::vector<Section> sections() {
              {"data.image.white", "number", "", "The stored value that becomes 1."},
              {"data.image.background", "string", "",
               "`dark`, `light` or `mixed`: the brightness along the border of most images."},
+             {"data.majority", "object", "", "The baseline of always predicting the most frequent class.",
+              "only for files with an imbalanced test set"},
+             {"data.majority.label", "integer", "", "That class, as an index into `data.classes`."},
+             {"data.majority.accuracy", "number", "0 to 1", "Its share of the test samples."},
          }},
     };
 }

@@ -127,9 +127,10 @@ class ThreadWorkerPool final : public WorkerPool {
         for (const MemberId id : ids) members_.at(id)->rank.take(end);
         for (const MemberId id : ids) inbox_.post({id, MemberLost{"nothing received for 5 s"}});
     }
+    std::chrono::seconds awaitsKilledFor{0};
     std::chrono::seconds returnTimeout() override {
         const std::lock_guard lock(mutex_);
-        if (away_.empty()) return std::chrono::seconds(0);
+        if (away_.empty()) return awaitsKilledFor;
         for (const MemberId id : std::exchange(away_, {})) {
             members_.at(id)->silent = false;
             inbox_.post({id, MemberJoined{}});

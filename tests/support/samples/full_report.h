@@ -72,7 +72,8 @@ inline Report fullReport() {
            wallSeconds, samplesPerSecond, weightsSha256, weightsL2, updateL2, history, links, traffic,
            rankTraffic, phases, timeSplit, staleness, clockSpreadMax, stages, batchSizes, branch, memory,
            largeModel, outside, clients, compression, serving, faults, secondEigenvalue, backdoorAccuracy,
-           epsilon, secureRounds, liars, leftOut, bottleneck, predicted, eventsDropped, notices] = report;
+           epsilon, secureRounds, machinePrivacy, liars, leftOut, bottleneck, predicted, eventsDropped,
+           notices] = report;
     notices = {"The optimiser's momentum was discarded."};
     status = RunState::Stopped;
     batchSizes = {8, 24};
@@ -96,6 +97,7 @@ inline Report fullReport() {
                          .reason = "constant",
                          .categories = {"north"}}},
             .image = ImageSchema{},
+            .majority = MajorityBaseline{1, 0.75},
             .standardised = true,
             .fromTestRows = true,
             .train = 120,
@@ -125,6 +127,7 @@ inline Report fullReport() {
     secondEigenvalue = 0.8, backdoorAccuracy = 0.3;
     epsilon = accountantOf(spec)->after(rounds);
     secureRounds = 0;
+    machinePrivacy = MachinePrivacy{5, 40.5};
     liars = {0};
     leftOut = std::vector<std::int64_t>{0};
     bottleneck = {BottleneckKind::Link, 1, 0.4, "Worker 1 has a slow link."};

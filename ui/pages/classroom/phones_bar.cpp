@@ -103,8 +103,11 @@ void PhonesBar::send() {
 void PhonesBar::defend(bool defended) {
     RunSpec spec = document_.validSpec();
     spec.defence = defended ? DefenceSpec(NormClippingDefence()) : DefenceSpec(NoDefence());
+    // An automatic name would count the seats as clients.
+    spec.name = (defended ? tr("Phones with a defence") : tr("Phones without a defence")).toStdString();
     document_.changeTo(spec, "defence");
-    if (isTraining()) Q_EMIT startWanted();
+    if (isTraining() || (start_->isEnabled() && controller_.store().clients().hasSeats()))
+        Q_EMIT startWanted();
 }
 
 bool PhonesBar::isTraining() const {
@@ -122,6 +125,7 @@ QStringList PhonesBar::statusWordings() const {
     QStringList parts{tr("%1 of %2 ready")
                           .arg(phones.ready)
                           .arg(countedText(phones.connected, tr("1 phone"), tr("%1 phones")))};
+    if (settings.simulated) parts << tr("other seats simulated");
     if (settings.attackers > 0) parts << tr("%1 attacking").arg(phones.attacking);
     if (std::isfinite(phones.accuracyAlone))
         parts << tr("one phone alone: %1").arg(shortPercentText(phones.accuracyAlone));

@@ -65,6 +65,14 @@ void RunNotices::showWorlds() {
     for (; worldsShown_ < worlds.size(); ++worldsShown_) {
         const WorldChanged& world = worlds[worldsShown_];
         if (world.generation == 0 || controller_.source() == RunController::Source::Replay) continue;
+        const auto announcesIt = [&](const Notice& notice) {
+            return notice.text.find(world.why) != std::string::npos;
+        };
+        const auto& notices = store_.notices();
+        if (std::any_of(
+                notices.begin() + static_cast<std::ptrdiff_t>(std::min(noticesShown_, notices.size())),
+                notices.end(), announcesIt))
+            continue;
         const bool fewer = worldsShown_ > 0 && world.workers < worlds[worldsShown_ - 1].workers;
         const QString why = QString::fromStdString(world.why);
         messages_.show(fewer ? Severity::Warning : Severity::Information,

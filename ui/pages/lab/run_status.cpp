@@ -38,6 +38,8 @@ QString runningStatus(const RunController& controller, const RunStore& store) {
 QString resultStatus(const Report& report) {
     QString text;
     if (report.testAccuracy) text += tr(" · %1 test accuracy").arg(percentText(*report.testAccuracy));
+    if (report.testAccuracy && report.data.majority)
+        text += tr(" (majority class: %1)").arg(percentText(report.data.majority->accuracy));
     if (report.serving && report.serving->latencyMs.p95)
         text += tr(" · p95 latency %1").arg(millisecondsText(*report.serving->latencyMs.p95));
     if (report.serving && report.serving->answersPerSecond)

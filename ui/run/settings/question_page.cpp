@@ -107,6 +107,7 @@ void QuestionPage::present(const FormState& state) {
     for (const ExampleControl& control : example_.controls) {
         const ShownRow* row = state.find(control.path);
         if (!row) continue;  // another control has chosen a kind without this setting
+        if (isIdle_ && isIdle_(control.path)) continue;
         SettingEditor* one = editor(control.path);
         if (!one || !one->fits(row->row)) one = makeEditor(row->row, control);
         one->present(*row);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <boost/json/value.hpp>
+#include <functional>
 
 #include "ui/run/settings/form_page.h"
 #include "ui/run/settings/presets.h"
@@ -21,6 +22,8 @@ class QuestionPage final : public FormPage {
     void setExample(const Preset& example);
     /// Says below the controls what a change does. A problem with the settings takes its place.
     void setCaption(const QString& text);
+    /// Leaves out the controls for whose path it returns true, from the next present() on.
+    void setIdleControls(std::function<bool(const std::string&)> isIdle) { isIdle_ = std::move(isIdle); }
     /// Those of the run on the screen.
     void setWarnings(const QStringList& warnings);
     void present(const FormState& state) override;
@@ -43,6 +46,7 @@ class QuestionPage final : public FormPage {
     Preset example_;
     boost::json::value original_;  ///< the example's settings
     QString captionText_;
+    std::function<bool(const std::string&)> isIdle_;
     QVBoxLayout *upper_, *controls_;
     QLabel *question_, *hint_, *caption_, *warnings_;
     SummaryRow *lesson_, *all_;

@@ -63,6 +63,8 @@ class SetupForm final : public Themed<QScrollArea> {
     void markFailure(const std::string& path, const QString& words);
     /// Leaves out a top-level group, "attack", as if there were no such settings; empty: none.
     void hideSection(const std::string& key);
+    /// Presents the settings again. It follows the document by itself.
+    void refresh();
     /// The widgets of the current page that Tab stops at, in order.
     const std::vector<QWidget*>& tabOrder() const { return tabOrder_; }
 
@@ -80,7 +82,6 @@ class SetupForm final : public Themed<QScrollArea> {
 
   private:
     void connectAttachments();
-    void refresh();
     /// Builds the page if necessary, and brings it up to date.
     FormPage& page(std::optional<Section> section);
     SettingsPage* makePage(Section section);

@@ -108,7 +108,7 @@ void JoinProcess::onStatus(const JoinStatus& status) {
             tries_ = 0;
             return become(State::Joined);
         case JoinStatus::Kind::Training:
-            part_ = Part{status.rank, status.workers, textOf(status.run)};
+            part_ = Part{status.rank, status.workers, textOf(status.run), textOf(status.privacy)};
             why_.clear();
             return become(State::Joined);
         case JoinStatus::Kind::Waiting:

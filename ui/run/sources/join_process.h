@@ -38,7 +38,8 @@ class JoinProcess final : public QObject {
     };
     struct Part {
         int rank = 0, workers = 1;
-        QString run;  ///< its name; may be empty
+        QString run;           ///< its name; may be empty
+        QString privacy = {};  ///< what holds for this machine's own data; may be empty
     };
     static constexpr int kMostTries = 20;  ///< how often a viewer tries to connect again before it gives up
 

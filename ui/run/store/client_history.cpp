@@ -1,5 +1,6 @@
 #include "ui/run/store/client_history.h"
 
+#include <algorithm>
 #include <numeric>
 
 namespace rondo::ui {
@@ -73,6 +74,17 @@ std::optional<DeviceKind> ClientHistory::device(int number) const {
         described_.devices[place] > static_cast<int>(DeviceKind::Laptop))
         return std::nullopt;
     return static_cast<DeviceKind>(described_.devices[place]);
+}
+
+std::optional<ClientHistory::Seat> ClientHistory::seat(int number) const {
+    const auto place = static_cast<std::size_t>(number);
+    if (place >= described_.devices.size()) return std::nullopt;
+    const auto seat = static_cast<Seat>(described_.devices[place]);
+    return seat >= Seat::Empty && seat <= Seat::Phone ? std::optional(seat) : std::nullopt;
+}
+
+int ClientHistory::seatsOf(Seat holder) const {
+    return static_cast<int>(std::ranges::count(described_.devices, static_cast<std::uint8_t>(holder)));
 }
 
 bool ClientHistory::inRound(int number) const {

@@ -39,6 +39,13 @@ class ClientHistory {
     bool hasOwnData(int number) const;
     qint64 samples(int number) const;  ///< 0 for a client with data of its own that has not answered yet
     std::optional<DeviceKind> device(int number) const;
+    using Seat = ClientsDescribed::Seat;
+    /// Who has the client's seat in the latest round. Empty unless the run trains on the class's phones.
+    std::optional<Seat> seat(int number) const;
+    bool hasSeats() const { return seat(0).has_value(); }
+    int seatsOf(Seat holder) const;
+    /// The clients, without the empty seats of a run with phones.
+    int present() const { return count() - seatsOf(Seat::Empty); }
     double divergence() const { return described_.divergence; }
     const Round& round() const { return round_; }
     /// Its latest answer belongs to the latest round.

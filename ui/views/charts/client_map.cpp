@@ -57,6 +57,9 @@ QString clientTip(const RunStore& store, int number, bool secret) {
     QStringList lines;
     QString head = tr("Client %1").arg(number);
     if (const auto device = clients.device(number)) head += QStringLiteral(", ") + deviceName(device);
+    const auto seat = clients.seat(number);
+    if (seat == ClientHistory::Seat::Empty) return tr("Seat %1 is empty").arg(number);
+    if (seat) head += seat == ClientHistory::Seat::Phone ? tr(", a real phone") : tr(", simulated");
     lines << head;
     QStringList labels;
     const auto samples = clients.samplesOf(number);
@@ -182,13 +185,15 @@ void ClientMap::paintSamples(QPainter& painter, const QRectF& band) const {
         QRectF bar = columnIn(band, client);
         bar.setTop(bar.bottom() - scale * static_cast<double>(clients.samples(client)));
         if (clients.hasOwnData(client)) {
-            painter.fillRect(bar, theme().line);
+            painter.fillRect(
+                bar, clients.seat(client) == ClientHistory::Seat::Phone ? theme().accent : theme().line);
             continue;
         }
         const auto samples = clients.samplesOf(client);
         for (std::size_t label = 0; label < samples.size(); ++label) {
             if (samples[label] <= 0) continue;
-            painter.fillRect(bar, classColour(static_cast<int>(label)));
+            painter.fillRect(bar, mixed(classColour(static_cast<int>(label)), theme().panel,
+                                        clients.hasSeats() ? 0.7 : 0));
             bar.setTop(bar.top() + scale * samples[label]);
         }
     }

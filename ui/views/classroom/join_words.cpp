@@ -151,9 +151,11 @@ CardWords cardWords(const JoinProcess& process, quint64 lost) {
             if (!process.part()) return {title, tr("Waiting for the host to start a run.")};
             const auto& part = *process.part();
             const QString as = rankName(part.rank, part.workers);
-            return {title, part.run.isEmpty()
-                               ? tr("Training as %1 of %2.").arg(as).arg(part.workers)
-                               : tr("Training as %1 of %2 in “%3”.").arg(as).arg(part.workers).arg(part.run)};
+            const QString role =
+                part.run.isEmpty()
+                    ? tr("Training as %1 of %2.").arg(as).arg(part.workers)
+                    : tr("Training as %1 of %2 in “%3”.").arg(as).arg(part.workers).arg(part.run);
+            return {title, part.privacy.isEmpty() ? role : role + u' ' + part.privacy};
         }
         case State::Lost:
             return {worker ? tr("This computer has lost the connection to the class at %1").arg(host)

@@ -20,6 +20,9 @@ void RoomStore::apply(std::span<const Event> events) {
             take(*room);
         else if (const auto* member = std::get_if<MemberChanged>(&event))
             take(*member);
+        else if (const auto* phones = std::get_if<PhonesChanged>(&event);
+                 phones && phones->connected != phones_)
+            phones_ = phones->connected;
         else
             continue;
         any = true;
@@ -89,6 +92,7 @@ int RoomStore::ready() const {
 }
 
 void RoomStore::take(const RoomChanged& event) {
+    phones_ = 0;
     const bool again = state_ == State::Lost && event.open;
     codeIsNew_ = again && event.code != place_.code;
     if (again) {

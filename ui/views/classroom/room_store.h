@@ -58,6 +58,7 @@ class RoomStore final : public QObject {
     const std::vector<Member>& members() const { return members_; }  ///< in the order in which they joined
     int present() const;
     int ready() const;
+    int phones() const { return phones_; }  ///< that have accepted the invitation to train
 
   Q_SIGNALS:
     void roomChanged();
@@ -85,6 +86,7 @@ class RoomStore final : public QObject {
     bool codeIsNew_ = false;
     bool browsersAllowed_ = true;
     std::vector<Member> members_;
+    int phones_ = 0;
 };
 
 }  // namespace rondo::ui

@@ -89,8 +89,10 @@ QString rosterWords(const RoomStore& room) {
     if (awaited > 0) parts << tr("%1 reconnecting").arg(awaited);
     if (gone > 0) parts << tr("%1 disconnected").arg(gone);
     const QString here = machines(joining + ready + training);
-    return parts.isEmpty() ? tr("No worker has joined yet")
-                           : here + QStringLiteral(": ") + parts.join(tr(", "));
+    const QString workers = here + QStringLiteral(": ") + parts.join(tr(", "));
+    if (room.phones() == 0) return parts.isEmpty() ? tr("No worker has joined yet") : workers;
+    const QString phones = countedText(room.phones(), tr("1 phone has joined"), tr("%1 phones have joined"));
+    return parts.isEmpty() ? phones : tr("%1 · %2").arg(phones, workers);
 }
 
 QString whyNoLab(const RoomStore& room, int workers) {

@@ -43,8 +43,11 @@ class OutcomeFacts {
     static QString describeAccuracy(const KeptRun& run) {
         const QString accuracy = shortPercentText(run.testAccuracy.value_or(0));
         if (run.diverged) return tr("training diverged");
-        return run.learntNothing ? tr("accuracy stays at chance level (%1)").arg(accuracy)
-                                 : tr("accuracy reaches %1").arg(accuracy);
+        return run.learntNothing
+                   ? (isFromFiles(run.spec.data) ? tr("accuracy is no better than guessing one class (%1)")
+                                                 : tr("accuracy stays at chance level (%1)"))
+                         .arg(accuracy)
+                   : tr("accuracy reaches %1").arg(accuracy);
     }
 
     static std::optional<CurvePoint> targetOf(const KeptRun& run) {
@@ -161,7 +164,11 @@ ChangeOutcome ChangeOutcome::of(const KeptRun& changed, const KeptRun& previous,
     const bool complete = changed.finished && previous.finished;
     // That both runs fail matters more than any difference between them.
     if (changed.learntNothing && previous.learntNothing)
-        return {{tr("The model learns nothing, either with %1 or with %2.").arg(now, before)}, true};
+        return {{(isFromFiles(changed.spec.data)
+                      ? tr("The model is no better than guessing one class, either with %1 or with %2.")
+                      : tr("The model learns nothing, either with %1 or with %2."))
+                     .arg(now, before)},
+                true};
     if (clauses.empty()) {
         if (complete)
             outcome.wordings << tr("With %1 and with %2, %3.").arg(now, before, sameResultText(changed));

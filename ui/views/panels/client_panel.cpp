@@ -267,12 +267,13 @@ void ClientPanel::sayAll() {
                                            : roundWords(clients.round()));
     say(trust_, trustSentence(store_, focus_.liarsHidden()));
     int withOwnData = 0;
-    for (int i = 0; i < clients.count(); ++i) withOwnData += clients.hasOwnData(i) ? 1 : 0;
+    for (int i = 0; i < clients.count(); ++i)
+        withOwnData += clients.hasOwnData(i) && clients.seat(i) != ClientHistory::Seat::Empty ? 1 : 0;
     QStringList labels;
     if (withOwnData > 0)
         labels << countedText(withOwnData, tr("1 client keeps its labels private."),
                               tr("%1 clients keep their labels private."));
-    if (withOwnData < clients.count()) {
+    if (withOwnData < clients.present()) {
         labels << tr("Label skew: %1").arg(numberText(clients.divergence(), 0.01));
         if (!theme().sparse)
             labels << (std::holds_alternative<WritersSplit>(store_.spec().split)

@@ -70,11 +70,18 @@ void ResultsPanel::addRows(const Report& report) {
     // Theory describes a run that has the same settings throughout.
     const Prediction theory = isBranch(store_) ? Prediction{} : store_.prediction();
     add("test_accuracy", tr("Test accuracy"), percentText, report.testAccuracy);
+    if (const auto& majority = report.data.majority; majority && report.testAccuracy)
+        add("majority_accuracy", tr("Majority baseline"), percentText, majority->accuracy, {},
+            tr("The test accuracy of always predicting the most frequent class"));
     add("backdoor_accuracy", tr("Backdoor success rate"), percentText, report.backdoorAccuracy, {},
         tr("The fraction of test images of other classes that are classified as the target label once the "
            "trigger is added"));
     add("epsilon", tr("ε spent"), epsilonText, report.epsilon, theory.epsilon,
         tr("The privacy loss under differential privacy. A lower ε reveals less about any one client."));
+    if (const auto& machine = report.machinePrivacy; machine && machine->clients > 1)
+        add("machine_epsilon", tr("ε for a machine"), epsilonText, machine->epsilon, {},
+            tr("The privacy loss for all private data of one machine, which is split among %1 clients")
+                .arg(machine->clients));
     add("test_loss", tr("Test loss"), lossText, report.testLoss);
     add("train_loss", tr("Training loss"), lossText, report.trainLoss);
     const bool comparable = !countsFastestWorker(store_) && !isBranch(store_);

@@ -130,8 +130,11 @@ QStringList attackWordings(const DiagramScene& scene) {
     const RunSpec& spec = scene.spec();
     const auto tally = scene.run().trust().tally();
     const bool federated = traitsOf(spec).hasClients();
-    const QString all = federated ? tr("%1 clients").arg(countText(clientsOf(spec)->clients))
-                                  : tr("%1 workers").arg(countText(spec.workers));
+    const ClientHistory& clients = scene.run().clients();
+    const QString all =
+        federated ? tr("%1 clients")
+                        .arg(countText(clients.hasSeats() ? clients.present() : clientsOf(spec)->clients))
+                  : tr("%1 workers").arg(countText(spec.workers));
     QString who;
     if (tally.liars() > 0)
         who = (tally.liars() == 1 ? tr("%1 of %2 is Byzantine") : tr("%1 of %2 are Byzantine"))
@@ -170,7 +173,9 @@ DiagramBanner learningBanner(const DiagramScene& scene) {
     for (const QString& cause : attack) banner.wordings << (sentences + QStringList{cause}).join(u' ');
     if (!sentences.isEmpty())
         banner.wordings << sentences.join(u' ') << firstSentenceOf(sentences.first())
-                        << (diverged ? sentences.last() : tr("The model learnt nothing."));
+                        << (diverged                ? sentences.last()
+                            : report->data.majority ? tr("No better than the majority class.")
+                                                    : tr("The model learnt nothing."));
     if (scene.focus.liarsHidden()) banner.finding = Finding::None;
     return banner;
 }
@@ -193,8 +198,25 @@ QStringList privacyWordings(const DiagramScene& scene, const RunVerdict& verdict
     if (!scene.hasRun() || !verdict.epsilon) return {method, tr("Differential privacy adds noise.")};
     if (!std::isfinite(*verdict.epsilon)) return {tr("This run has no privacy guarantee: ε is unbounded.")};
     const QString spent = epsilonText(*verdict.epsilon);
+    if (const auto& report = scene.run().result();
+        report && report->machinePrivacy && report->machinePrivacy->clients > 1)
+        return {tr("Differential privacy has spent ε = %1 for one client, but %2 for a machine with its own "
+                   "data.")
+                    .arg(spent, epsilonText(report->machinePrivacy->epsilon)),
+                tr("ε = %1 for a client, %2 for a machine")
+                    .arg(spent, epsilonText(report->machinePrivacy->epsilon))};
     return {tr("%1 It has spent ε = %2.").arg(method, spent),
             tr("Differential privacy has spent ε = %1.").arg(spent)};
+}
+
+QStringList phonesWordings(const RunStore& run) {
+    if (run.clients().present() == 0) return {tr("The first round waits for a phone.")};
+    const QString who = seatsText(run.clients());
+    if (isFromFiles(run.spec().data)) return {tr("The clients are %1.").arg(who)};
+    return {tr("The clients are %1. The accuracy is measured on generated digits, not on real handwriting.")
+                .arg(who),
+            tr("The clients are %1. The test digits are generated.").arg(who),
+            tr("The clients are %1.").arg(who)};
 }
 
 /// What the run is about if that is not its speed; empty otherwise.
@@ -236,6 +258,7 @@ DiagramBanner DiagramBanner::of(const DiagramScene& scene, const Diagram& diagra
         return {{text, text.section(QStringLiteral(": "), 0, 0)}, true};
     }
     if (DiagramBanner finding = findingBanner(scene, diagram); !finding.wordings.isEmpty()) return finding;
+    if (scene.run().clients().hasSeats()) return {phonesWordings(scene.run())};
     if (scene.bottleneck.text.empty()) return {undiagnosedWordings(scene, predicting)};
     const QStringList bottleneck = bottleneckWordings(scene, verdict.step);
     const QString speed = firstSentenceOf(bottleneck.first());

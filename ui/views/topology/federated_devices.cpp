@@ -31,9 +31,24 @@ void paintLabelBands(QPainter& painter, const Theme& theme, const QRectF& screen
         if (height <= 0) continue;
         // Each band reaches the bottom, so that antialiasing leaves no seams.
         painter.fillRect(QRectF(QPointF(screen.left(), top), screen.bottomRight()),
-                         mixed(classColour(label), theme.panel, look.dimmed ? 0.55 : 0));
+                         mixed(classColour(label), theme.panel,
+                               look.seat     ? 0.7
+                               : look.dimmed ? 0.55
+                                             : 0));
         top += height;
     }
+}
+
+/// A real phone's screen shows a pen stroke, since its labels are private.
+void paintDrawing(QPainter& painter, const Theme& theme, const QRectF& screen) {
+    painter.fillRect(screen, theme.accent);
+    const auto at = [&](double x, double y) {
+        return screen.topLeft() + QPointF(x * screen.width(), y * screen.height());
+    };
+    QPainterPath stroke(at(0.18, 0.58));
+    stroke.cubicTo(at(0.45, 0.05), at(0.5, 0.95), at(0.82, 0.42));
+    painter.strokePath(stroke, QPen(Theme::inkOn(theme.accent), std::max(1.0, screen.width() / 9),
+                                    Qt::SolidLine, Qt::RoundCap, Qt::RoundJoin));
 }
 
 /// A cross for a rejected update, a clock for a late one, and a dash for a client that is offline.
@@ -140,13 +155,22 @@ void paintDevice(QPainter& painter, const Theme& theme, const QRectF& box, const
     const double bezel = std::max(2.0, 0.13 * box.width());
     const std::optional<UpdateFate> fate = look.offline ? UpdateFate::DroppedOut : look.fate;
     const bool lost = fate == UpdateFate::DroppedOut || fate == UpdateFate::Late;
-    const QColor outline = look.byzantine                        ? theme.fault
-                           : look.fate == UpdateFate::Aggregated ? theme.text
-                                                                 : theme.line;
-    const double width = look.fate || look.byzantine ? std::clamp(box.width() / 14, 1.6, 2.6) : 1;
+    using Seat = ClientHistory::Seat;
+    if (look.seat == Seat::Empty && !look.fate)
+        return paintRoundedBox(painter, box, 0.2 * box.width(), {}, theme.grid, 1, Qt::DashLine);
+    const bool simulated = look.seat == Seat::Simulated;
+    const QColor outline = look.byzantine                                      ? theme.fault
+                           : look.fate == UpdateFate::Aggregated && !simulated ? theme.text
+                                                                               : theme.line;
+    const double width =
+        (look.fate && !simulated) || look.byzantine ? std::clamp(box.width() / 14, 1.6, 2.6) : 1;
     paintRoundedBox(painter, box, 0.2 * box.width(), theme.panel, theme.panel, width);
     paintRoundedBox(painter, box, 0.2 * box.width(), {}, outline, width, lost ? Qt::DotLine : Qt::SolidLine);
-    paintLabelBands(painter, theme, box.adjusted(bezel, 1.3 * bezel, -bezel, -1.3 * bezel), look);
+    const QRectF screen = box.adjusted(bezel, 1.3 * bezel, -bezel, -1.3 * bezel);
+    if (look.seat == Seat::Phone)
+        paintDrawing(painter, theme, screen);
+    else
+        paintLabelBands(painter, theme, screen, look);
     const double radius = std::clamp(0.3 * box.width(), 4.0, 0.62 * theme.fontPixels);
     const QPointF inset(0.3 * radius, 0);
     if (look.byzantine) paintByzantineBadge(painter, theme, box.topRight() - inset, radius);
@@ -193,6 +217,15 @@ KeyEntry fateKey(const Theme& theme, UpdateFate fate) {
                         theme.text, 1.6);
     };
     return {names[static_cast<int>(fate)], swatch, 0.8};
+}
+
+KeyEntry seatKey(const Theme& theme, ClientHistory::Seat seat) {
+    const auto swatch = [&theme, seat](QPainter& painter, const QRectF& box) {
+        static constexpr std::array kSomeLabels{1, 1, 1};
+        paintDevice(painter, theme, boxAround(box.center(), 0.75 * box.height(), 1.15 * box.height()),
+                    {.samples = kSomeLabels, .seat = seat});
+    };
+    return {seat == ClientHistory::Seat::Phone ? tr("Real phone") : tr("Simulated"), swatch, 0.8};
 }
 
 KeyEntry byzantineKey(const Theme& theme) {

@@ -34,6 +34,7 @@ struct DeviceLook {
     bool byzantine = false;
     bool dimmed = false;
     bool offline = false;  ///< it could not be selected; it looks like one that dropped out
+    std::optional<ClientHistory::Seat> seat = {};  ///< in a run with the class's phones
 };
 /// A phone whose screen is divided among its labels. Every state has a mark as well as a colour.
 void paintDevice(QPainter& painter, const Theme& theme, const QRectF& box, const DeviceLook& look);
@@ -43,6 +44,7 @@ void paintPrivateDevice(QPainter& painter, const DiagramScene& scene, const QRec
 
 KeyEntry labelKey(const DiagramScene& scene, int labels);
 KeyEntry fateKey(const Theme& theme, UpdateFate fate);
+KeyEntry seatKey(const Theme& theme, ClientHistory::Seat seat);
 KeyEntry byzantineKey(const Theme& theme);
 
 }  // namespace rondo::ui

@@ -44,7 +44,8 @@ class FederatedDiagram final : public Diagram {
                 paintDevice(painter, scene_.theme, boxOf(client),
                             {.samples = samplesOf(client),
                              .dimmed = true,
-                             .offline = offlineShown_.contains(client)});
+                             .offline = offlineShown_.contains(client),
+                             .seat = history().seat(client)});
         }
         labels.reserve(grid_.bounds());
     }
@@ -71,6 +72,10 @@ class FederatedDiagram final : public Diagram {
     QStringList status() const override {
         const FederatedRound round = this->round();
         const QString all = countText(clients_);
+        if (history().hasSeats() && round.number != kNone) {
+            const QString title = tr("Round %1").arg(countText(stepNumber(round.number)));
+            return {tr("%1 · %2").arg(title, seatsText(history())), seatsText(history()), title};
+        }
         if (round.number == kNone)
             return {tr("%1 of %2 clients per round").arg(countText(chosenPerRound(settings_)), all)};
         const QString number = countText(stepNumber(round.number)),
@@ -83,10 +88,21 @@ class FederatedDiagram final : public Diagram {
 
     bool hidesAllLabels() const { return std::isnan(history().divergence()); }
 
+    QStringList seatsLegend() const {
+        QStringList parts;
+        if (!isFromFiles(scene_.spec().data)) parts << tr("Tested on generated digits");
+        if (history().seatsOf(ClientHistory::Seat::Simulated) > 0) parts << tr("pale: simulated");
+        if (scene_.theme.sparse && attackers() > 0) parts << tr("diamond: Byzantine");
+        if (parts.isEmpty()) return {tr("Each phone keeps its drawings to itself")};
+        parts.first()[0] = parts.first()[0].toUpper();
+        return {parts.join(QStringLiteral(" · ")), parts.first()};
+    }
+
     QStringList legend() const override {
         if (history().count() == 0)
             return {tr("Each client keeps its own data; its labels appear when the run starts"),
                     tr("Each client keeps its own data")};
+        if (history().hasSeats()) return seatsLegend();
         if (hidesAllLabels())
             return {tr("Each client keeps its data and its labels to itself"),
                     tr("Each client keeps its own data")};
@@ -246,7 +262,7 @@ class FederatedDiagram final : public Diagram {
             if (fate || attacker)
                 paintDevice(painter, scene_.theme, boxOf(client),
                             {samplesOf(client), fate, attacker, fate != UpdateFate::Aggregated,
-                             offlineShown_.contains(client)});
+                             offlineShown_.contains(client), history().seat(client)});
         }
         if (grid_.group.isEmpty()) return;
         QStringList wordings{countedText(clients_ - grid_.shown, tr("1 more client"), tr("%1 more clients"))};
@@ -351,6 +367,8 @@ class FederatedDiagram final : public Diagram {
 
     void paintClientKey(QPainter& painter, LabelPlacer& labels, const FederatedRound& round) const {
         std::vector<KeyEntry> entries;
+        for (const auto seat : {ClientHistory::Seat::Phone, ClientHistory::Seat::Simulated})
+            if (history().seatsOf(seat) > 0) entries.push_back(seatKey(scene_.theme, seat));
         if (history().count() > 0 && !hidesAllLabels())
             entries.push_back(labelKey(scene_, history().labels()));
         if (!offlineShown_.empty()) fatesSeen_.insert(UpdateFate::DroppedOut);
@@ -358,6 +376,7 @@ class FederatedDiagram final : public Diagram {
         for (const UpdateFate fate :
              {UpdateFate::Rejected, UpdateFate::DroppedOut, UpdateFate::Late, UpdateFate::Aggregated}) {
             if (round.count(fate) > 0) fatesSeen_.insert(fate);
+            if (fate == UpdateFate::Aggregated && history().hasSeats()) continue;
             if (fatesSeen_.contains(fate)) entries.push_back(fateKey(scene_.theme, fate));
         }
         paintKey(painter, labels, scene_, keyRow_, entries);

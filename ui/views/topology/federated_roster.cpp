@@ -18,6 +18,8 @@ std::vector<int> clientsToShow(const DiagramScene& scene, const FederatedRound& 
     if (scene.names().clients) add(scene.bottleneck.rank.value_or(kNone));
     for (const FaultHappened& fault : scene.run().faults())
         if (2 * std::ssize(shown) < room) add(fault.stamp.rank.value);
+    for (int client = 0; scene.run().clients().hasSeats() && client < clients; ++client)
+        if (scene.run().clients().seat(client) == ClientHistory::Seat::Phone) add(client);
     for (const ClientReturned& result : round.results)
         if (scene.isByzantine(result.client)) add(result.client);
     for (const ClientReturned& result : round.results) add(result.client);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "ui/kit/number_text.h"
 #include "ui/run/settings/option_labels.h"
 #include "ui/tr.h"
 
@@ -45,6 +46,14 @@ FederatedRound FederatedRound::at(const RunStore& store, std::optional<double> s
 int FederatedRound::count(UpdateFate fate) const {
     return static_cast<int>(std::count_if(results.begin(), results.end(),
                                           [fate](const auto& result) { return fateOf(result) == fate; }));
+}
+
+QString seatsText(const ClientHistory& clients) {
+    const int phones = clients.seatsOf(ClientHistory::Seat::Phone),
+              simulated = clients.seatsOf(ClientHistory::Seat::Simulated);
+    const QString real =
+        phones == 0 ? tr("no real phone") : countedText(phones, tr("1 real phone"), tr("%1 real phones"));
+    return simulated == 0 ? real : tr("%1 and %2 simulated").arg(real, countText(simulated));
 }
 
 QString federatedMethodName(const RunSpec& spec) {
