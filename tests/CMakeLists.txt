@@ -127,8 +127,9 @@ endif()
 
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS slow.txt)
 file(STRINGS slow.txt slow_tests REGEX "^[^#]")
-if(NOT RONDO_UI)
-    list(FILTER slow_tests EXCLUDE REGEX "^(ui|e2e|hints)/")
-endif()
-set_tests_properties(${slow_tests} PROPERTIES LABELS slow)
+foreach(name ${slow_tests})
+    if(RONDO_UI OR TEST ${name})  # without the window, some of them do not exist
+        set_tests_properties(${name} PROPERTIES LABELS slow)
+    endif()
+endforeach()
 add_subdirectory(fuzz)
