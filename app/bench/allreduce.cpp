@@ -4,9 +4,9 @@
 #include <cstdio>
 #include <cstring>
 #include <stdexcept>
-#include <thread>
 
 #include "app/bench/bench.h"
+#include "engine/base/platform/cores.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/comm/local/local_runtime.h"
 
@@ -118,7 +118,7 @@ static boost::json::object run() {
                                                       {"ratio_to_memcpy", bus / copy}});
             }
         }
-    return {{"cores", std::thread::hardware_concurrency()},
+    return {{"cores", platform::usableCores()},
             {"rounds", kRounds},
             {"group_size", kGroup},
             {"results", std::move(results)}};

@@ -7,11 +7,11 @@
 #include <memory>
 #include <mutex>
 #include <stdexcept>
-#include <thread>
 
 #include "app/bench/bench.h"
 #include "app/bench/loopback.h"
 #include "engine/base/clock.h"
+#include "engine/base/platform/cores.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/comm/gloo/gloo_network.h"
 
@@ -133,7 +133,7 @@ static boost::json::object run() {
         }
     }
     return {{"over", "ws"},
-            {"cores", std::thread::hardware_concurrency()},
+            {"cores", platform::usableCores()},
             {"rounds", kRounds},
             {"results", std::move(results)}};
 }

@@ -1,10 +1,10 @@
 #include <chrono>
 #include <cstdio>
-#include <thread>
 
 #include "app/bench/bench.h"
 #include "app/bench/hundred_clients.h"
 #include "engine/algorithms/robustness/robust_aggregation.h"
+#include "engine/base/platform/cores.h"
 #include "engine/base/random.h"
 #include "engine/settings/released_names.h"
 #include "engine/training/tensors/machine.h"
@@ -50,7 +50,7 @@ static boost::json::object run() {
     for (std::size_t d = 0; d < shares.size(); ++d)
         toRound[withReleasedNames(boost::json::string(nameOf(defences[d])), "defence.kind").as_string()] =
             median(shares[d]);
-    return {{"cores", std::thread::hardware_concurrency()},
+    return {{"cores", platform::usableCores()},
             {"clients", kUpdates},
             {"seconds_per_round", median(rounds)},
             {"to_round", std::move(toRound)}};

@@ -5,10 +5,10 @@
 #include <chrono>
 #include <cstdio>
 #include <numeric>
-#include <thread>
 
 #include "app/bench/bench.h"
 #include "app/bench/python_peer.h"
+#include "engine/base/platform/cores.h"
 #include "engine/base/random.h"
 #include "engine/events/event_sink.h"
 #include "engine/training/coordinator/training_run.h"
@@ -27,7 +27,7 @@ constexpr double kRate = 0.1;
 RunSpec roundsSpec(std::int64_t clients, double fraction, std::int64_t samples, std::int64_t rounds) {
     RunSpec spec;
     spec.name = "bench";
-    spec.workers = std::max(1u, std::thread::hardware_concurrency());
+    spec.workers = platform::usableCores();
     spec.batch = kBatch;
     spec.data = DigitsData{clients * samples, 32};
     spec.model = MlpModel{{200, 200}};
@@ -123,7 +123,7 @@ static boost::json::object run() {
         if (const double python = pythonFigure(script, std::to_string(kRounds)); python > 0)
             pythonRatios.push_back(python / own);
     }
-    boost::json::object result{{"cores", std::thread::hardware_concurrency()},
+    boost::json::object result{{"cores", platform::usableCores()},
                                {"clients", kClients},
                                {"local_steps", kSamples / kBatch * kEpochs},
                                {"seconds_per_round", median(rounds)},

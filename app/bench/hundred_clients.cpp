@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <memory>
-#include <thread>
 
 #include "app/bench/bench.h"
+#include "engine/base/platform/cores.h"
 #include "engine/events/event_sink.h"
 #include "engine/training/coordinator/training_run.h"
 
@@ -13,7 +13,7 @@ namespace rondo::cli {
 RunSpec hundredClients(std::int64_t localEpochs) {
     RunSpec spec;
     spec.name = "bench";
-    spec.workers = std::max(1u, std::thread::hardware_concurrency());
+    spec.workers = platform::usableCores();
     spec.batch = 10;
     spec.data = DigitsData{isBrief() ? 1000 : 10'000, 32};
     spec.model = MlpModel{{200, 200}};

@@ -1,8 +1,8 @@
 #include <cstdio>
-#include <thread>
 
 #include "app/bench/bench.h"
 #include "app/bench/hundred_clients.h"
+#include "engine/base/platform/cores.h"
 #include "engine/training/tensors/machine.h"
 
 namespace rondo::cli::masks_bench {
@@ -19,7 +19,7 @@ static boost::json::object run() {
         plain.push_back(secondsOfARound(hundredClients(5)));
         shares.push_back(secondsOfARound(masked) / plain.back() - 1);
     }
-    return {{"cores", std::thread::hardware_concurrency()},
+    return {{"cores", platform::usableCores()},
             {"clients", 100},
             {"seconds_per_round", median(plain)},
             {"masks_to_round", median(shares)}};

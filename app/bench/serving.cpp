@@ -11,6 +11,7 @@
 
 #include "app/bench/bench.h"
 #include "app/bench/python_peer.h"
+#include "engine/base/platform/cores.h"
 #include "engine/base/platform/memory.h"
 #include "engine/events/event_sink.h"
 #include "engine/inference/serving/run/serving_run.h"
@@ -139,7 +140,7 @@ static boost::json::object run() {
     useOneTorchThread();
     platform::keepFreedMemory();
     const auto data = std::make_shared<const Dataset>(loadDataset(DigitsData{32, kSamples}, 1, 2));
-    const int cores = static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
+    const int cores = platform::usableCores();
     boost::json::array results;
     for (const Subject& subject : {Subject{"mlp", MlpModel{{200, 200}}, &PlainModel::mlp, 2000},
                                    Subject{"cnn", CnnModel{}, &PlainModel::cnn, 50}})

@@ -3,11 +3,11 @@
 #include <cstdio>
 #include <memory>
 #include <stdexcept>
-#include <thread>
 #include <vector>
 
 #include "app/bench/bench.h"
 #include "app/bench/loopback.h"
+#include "engine/base/platform/cores.h"
 
 namespace rondo::cli::stream_bench {
 
@@ -60,8 +60,7 @@ static boost::json::object run() {
                                               {"unmasked_to_tcp", median(unmaskedRatio)},
                                               {"masked_to_tcp", median(maskedRatio)}});
     }
-    return {
-        {"cores", std::thread::hardware_concurrency()}, {"rounds", kRounds}, {"results", std::move(results)}};
+    return {{"cores", platform::usableCores()}, {"rounds", kRounds}, {"results", std::move(results)}};
 }
 
 static std::string describe(const boost::json::value& r) {

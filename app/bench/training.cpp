@@ -10,6 +10,7 @@
 #include "app/bench/bench.h"
 #include "app/bench/python_peer.h"
 #include "app/command_line/event_stream.h"
+#include "engine/base/platform/cores.h"
 #include "engine/events/event_sink.h"
 #include "engine/training/coordinator/training_run.h"
 #include "engine/training/tensors/machine.h"
@@ -122,7 +123,7 @@ boost::json::object runByRows(FunctionRef<void(const std::string&)> printRow) {
             results.push_back(measure(model, workers, data, *peer));
             printRow(rowOf(results.back()));
         }
-    return {{"cores", std::thread::hardware_concurrency()},
+    return {{"cores", platform::usableCores()},
             {"openblas", blasInfo().openblas},
             {"rounds", rounds()},
             {"peer", ddpWords(script)},

@@ -1,10 +1,10 @@
 #include <cstdio>
 #include <stdexcept>
-#include <thread>
 
 #include "app/bench/bench.h"
 #include "app/bench/python_peer.h"
 #include "app/room/room.h"
+#include "engine/base/platform/cores.h"
 #include "engine/events/event_sink.h"
 
 namespace rondo::cli::training_over_processes_bench {
@@ -79,7 +79,7 @@ static boost::json::object run() {
         results.push_back(measure(processes, model, ddp));
     }
     return {{"over", "processes"},
-            {"cores", std::thread::hardware_concurrency()},
+            {"cores", platform::usableCores()},
             {"rounds", kRounds},
             {"peer", ddpWords(script)},
             {"results", std::move(results)}};

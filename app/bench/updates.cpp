@@ -5,11 +5,11 @@
 #include <cstdio>
 #include <memory>
 #include <stdexcept>
-#include <thread>
 #include <vector>
 
 #include "app/bench/bench.h"
 #include "app/bench/loopback.h"
+#include "engine/base/platform/cores.h"
 #include "engine/comm/in_pieces.h"
 
 namespace rondo::cli::updates_bench {
@@ -146,8 +146,7 @@ static boost::json::object run() {
                                               {"tcp_gb_per_s", median(plain)},
                                               {"ratio_to_tcp", median(ratios)}});
     }
-    return {
-        {"cores", std::thread::hardware_concurrency()}, {"rounds", kRounds}, {"results", std::move(results)}};
+    return {{"cores", platform::usableCores()}, {"rounds", kRounds}, {"results", std::move(results)}};
 }
 
 static std::string describe(const boost::json::value& r) {

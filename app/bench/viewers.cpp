@@ -7,6 +7,7 @@
 
 #include "app/bench/bench.h"
 #include "app/room/room.h"
+#include "engine/base/platform/cores.h"
 #include "engine/events/event_sink.h"
 #include "net/membership/member.h"
 
@@ -104,7 +105,7 @@ static boost::json::object run() {
     }
     return {{"viewers", kViewers},
             {"workers", kWorkers},
-            {"cores", std::thread::hardware_concurrency()},
+            {"cores", platform::usableCores()},
             {"rounds", kRounds},
             {"microseconds_a_step", 1e6 * median(alone)},
             {"microseconds_a_step_watched", 1e6 * median(watched)},

@@ -9,6 +9,7 @@
 #include "app/room/sample_transfer.h"
 #include "engine/algorithms/federated/privacy_summary.h"
 #include "engine/base/functions.h"
+#include "engine/base/platform/cores.h"
 #include "engine/comm/gloo/sockets.h"
 #include "engine/events/event.h"
 #include "engine/settings/run_spec_json.h"
@@ -272,7 +273,7 @@ class WorkerSession::Session {
         if (end_) return;
         lock.unlock();
         net::Ready ready;
-        ready.cores = std::clamp(std::thread::hardware_concurrency(), 1u, 65535u);
+        ready.cores = static_cast<unsigned>(std::min(platform::usableCores(), 65535));
         ready.gflops = *identity_.gflops;
         ready.peerPort = options_.byRelayOnly ? 0 : listener_.port();
         ready.software =

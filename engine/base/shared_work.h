@@ -1,54 +1,49 @@
 #pragma once
 
-#include <algorithm>
-#include <atomic>
 #include <cstddef>
 #include <exception>
-#include <mutex>
-#include <system_error>
 #include <thread>
-#include <vector>
 
 #include "engine/base/functions.h"
 
 namespace rondo {
 
+/// Work that another core may do while its owner goes on. The process has one pool of threads for it, with
+/// one fewer than platform::usableCores(), which sleep while there is nothing to do. Work that no thread has
+/// begun is done by its owner, so tasks may start tasks.
+///
+/// Thread: the one that constructed it, which may run it while it waits for another of its tasks.
+class SharedTask {
+  public:
+    /// `work` must outlive the task.
+    explicit SharedTask(FunctionRef<void()> work);
+    /// The work is always done, but its exception is dropped here.
+    ~SharedTask();
+    SharedTask(const SharedTask&) = delete;
+    SharedTask& operator=(const SharedTask&) = delete;
+
+    /// Returns once the work is done, and rethrows its exception.
+    void finish();
+    /// Returns once all tasks that this thread has started are done, apart from those that it started before
+    /// the innermost shareWork() that it is in. Their exceptions are left for finish().
+    static void finishAll();
+
+  private:
+    class Pool;
+    const FunctionRef<void()> work_;
+    const std::thread::id owner_ = std::this_thread::get_id();
+    const int depth_;  ///< of the calls of shareWork() around it
+    enum class State { Queued, Running, Done } state_ = State::Queued;  ///< guarded by the pool's mutex
+    std::exception_ptr failure_;
+};
+
 /// Calls `task` for each number below `count`, beginning in their order, on at most `threads` threads, the
 /// calling one among them. Returns when all calls have ended. If one throws, no others begin, and the caller
 /// gets the exception of the lowest number: the same one however many threads there are.
-inline void shareWork(std::size_t count, int threads, FunctionRef<void(std::size_t)> task) {
-    std::atomic<std::size_t> next = 0;
-    std::mutex mutex;  // guards the next two
-    std::size_t failed = count;
-    std::exception_ptr failure;
-    const auto work = [&] {
-        for (std::size_t i = next++; i < count; i = next++) {
-            try {
-                task(i);
-            } catch (...) {
-                const std::lock_guard lock(mutex);
-                if (i < failed) failed = i, failure = std::current_exception();
-                next = count;  // lower numbers are already under way
-            }
-        }
-    };
-    std::vector<std::jthread> others;
-    try {
-        for (int i = 1; i < threads && static_cast<std::size_t>(i) < count; ++i) others.emplace_back(work);
-    } catch (const std::system_error&) {
-        // This computer can't start more threads: those that there are do it.
-    }
-    work();
-    others.clear();
-    if (failure) std::rethrow_exception(failure);
-}
+void shareWork(std::size_t count, int threads, FunctionRef<void(std::size_t)> task);
 
 /// The same on as many threads as this work is worth. `seconds`: about how long one core would take for all
-/// of it; less than a few milliseconds aren't worth a thread.
-inline void inParallel(std::size_t count, double seconds, FunctionRef<void(std::size_t)> task) {
-    constexpr double kWorthAThread = 0.002;
-    const double cores = std::max(1u, std::thread::hardware_concurrency());
-    shareWork(count, static_cast<int>(std::clamp(seconds / kWorthAThread, 1.0, cores)), task);
-}
+/// of it.
+void inParallel(std::size_t count, double seconds, FunctionRef<void(std::size_t)> task);
 
 }  // namespace rondo

@@ -54,6 +54,14 @@ class Runtime {
     /// Lets modelled time pass on the calling lane. Does nothing outside of virtual time, where work takes
     /// real time.
     virtual void charge(Picoseconds duration) = 0;
+    /// Does `work`, which takes about `flops` operations, and then calls `meanwhile`, which charges its time.
+    /// In virtual time another core may do the work during `meanwhile`, while other ranks run. So `work` must
+    /// touch only this rank's tensors, and `meanwhile` none of them. Both have ended when it returns or
+    /// throws.
+    virtual void compute(double /*flops*/, FunctionRef<void()> work, FunctionRef<void()> meanwhile) {
+        work();
+        meanwhile();
+    }
 
     /// Lets the calling lane idle for some time, modelled or real. Ends early once the run is to stop.
     virtual void idle(Picoseconds duration) = 0;

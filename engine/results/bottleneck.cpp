@@ -7,10 +7,10 @@
 #include <cstdlib>
 #include <map>
 #include <span>
-#include <thread>
 #include <utility>
 
 #include "engine/base/plain_number.h"
+#include "engine/base/platform/cores.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/comm/cluster_links.h"
@@ -467,7 +467,7 @@ std::optional<std::int64_t> sharedCores(const RunSpec& spec) {
         const char *world = std::getenv("WORLD_SIZE"), *local = std::getenv("LOCAL_WORLD_SIZE");
         if (world && (!local || std::string_view(local) != world)) return std::nullopt;
     }
-    return std::max(1u, std::thread::hardware_concurrency());
+    return platform::usableCores();
 }
 
 }  // namespace rondo

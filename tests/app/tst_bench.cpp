@@ -130,6 +130,19 @@ class TestBench : public QObject {
         QCOMPARE(models, (QStringList{"mlp", "cnn", "transformer", "resnet20"}));
     }
 
+    void coresBench_comparesRunsWithIdenticalWeights() {
+        const Outcome outcome = call({"bench", "cores", "--json"});
+        QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
+        const QJsonArray results = outcome.json()["results"].toArray();
+        QCOMPARE(results.size(), 5);
+        for (const auto& entry : results) {
+            const QJsonObject row = entry.toObject();
+            QVERIFY(row["identical_weights"].toBool());
+            QCOMPARE(row["speed_up"].toDouble(),
+                     row["one_core_seconds"].toDouble() / row["two_cores_seconds"].toDouble());
+        }
+    }
+
     void servingBench_comparesWithAPlainLoop() {
         const Outcome outcome = call({"bench", "serving", "--json"});
         QVERIFY2(outcome.code == 0, qPrintable(outcome.err));

@@ -121,6 +121,7 @@ void RoundServer::askRemoteClients(RoundPlan& plan) {
     std::vector<std::int64_t> chosen;
     for (const ClientTask& task : plan.begins)
         if (task.answers()) chosen.push_back(task.client);
+    roster_.announce(chosen);
     remote_ =
         roster_.askRemoteClients({round_, server_.weights().floats(), server_.learningRate(round_), chosen});
     if (remote_) applyRemoteRound(plan, *remote_, roster_.now() - picosecondsOf(remote_->seconds));

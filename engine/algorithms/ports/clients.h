@@ -102,6 +102,8 @@ class ClientRoster {
     virtual void completeRound(RoundsState state, bool secure) = 0;
     /// True if all clients continue with their memories from a checkpoint.
     virtual bool clientsResumed() const = 0;
+    /// Names the clients whose tasks follow in this round, in their order.
+    virtual void announce(std::span<const std::int64_t> /*clients*/) {}
     /// Null unless the run has remote clients. The result is valid until the next call.
     virtual const RemoteRound* askRemoteClients(const RemoteClients::Request&) { return nullptr; }
 };

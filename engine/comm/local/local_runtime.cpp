@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "engine/base/clock.h"
+#include "engine/base/platform/cores.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/comm/local/local_network.h"
 #include "engine/comm/rank_threads.h"
@@ -58,10 +59,11 @@ class LocalRuntime final : public Runtime {
           workers_(workers),
           control_(control),
           overlaps_(policy == SideLanePolicy::Thread ||
-                    (policy == SideLanePolicy::Auto && 2 * worldSize <= cores())),
+                    (policy == SideLanePolicy::Auto && 2 * worldSize <= platform::usableCores())),
           modelled_(modelled),
           clock_(goesOnAt ? PausableClock(nanosecondsOf(*goesOnAt)) : PausableClock()),
-          network_(worldSize, worldSize * (overlaps_ ? 2 : 1) <= cores(), [this] { return clock_.now(); }) {
+          network_(worldSize, worldSize * (overlaps_ ? 2 : 1) <= platform::usableCores(),
+                   [this] { return clock_.now(); }) {
         for (int rank = 0; rank < worldSize; ++rank) {
             if (!overlaps_) {
                 sideLanes_.push_back(std::make_unique<InlineLane>());
@@ -158,8 +160,6 @@ class LocalRuntime final : public Runtime {
     }
 
   private:
-    static int cores() { return std::max(1, static_cast<int>(std::thread::hardware_concurrency())); }
-
     void waitWhilePaused(std::uint64_t seen) {
         {
             const std::lock_guard lock(pauseMutex_);

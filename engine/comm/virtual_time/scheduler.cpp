@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/shared_work.h"
 #include "engine/comm/communicator.h"
 
 namespace rondo {
@@ -115,6 +116,7 @@ void Scheduler::obeyCommands() {
     const std::uint64_t commands = control_->commands();
     if (commands == commandsSeen_) return;
     commandsSeen_ = commands;
+    SharedTask::finishAll();  // a paused run computes nothing, and a visitor reads the weights of all ranks
     if (parked_) unpark();
     pace_.set(control_->speed(), now_);
     if (BorderVisitor* const visitor = control_->visitor(); visitor && (control_->frozen() || pace_.limits()))

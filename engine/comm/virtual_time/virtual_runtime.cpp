@@ -2,6 +2,8 @@
 
 #include <deque>
 
+#include "engine/base/platform/cores.h"
+#include "engine/base/shared_work.h"
 #include "engine/comm/virtual_time/flow_routes.h"
 #include "engine/comm/virtual_time/virtual_network.h"
 
@@ -139,6 +141,15 @@ class FiberRuntime final : public GuestRuntime {
     void charge(Picoseconds duration) override {
         if (duration.count() > 0)
             scheduler_.sleepUntil(scheduler_.now() + duration, Scheduler::tieOf(scheduler_.current()));
+    }
+
+    void compute(double flops, FunctionRef<void()> work, FunctionRef<void()> meanwhile) override {
+        constexpr double kMinSharedFlops = 2e4;  // a smaller pass or update takes as long as waking a thread
+        if (flops < kMinSharedFlops || worldSize_ == 1 || platform::usableCores() == 1)
+            return Runtime::compute(flops, work, meanwhile);
+        SharedTask task(work);
+        meanwhile();
+        task.finish();
     }
 
     void idle(Picoseconds duration) override { charge(duration); }

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 #include <memory>
-#include <thread>
 
+#include "engine/base/platform/cores.h"
 #include "engine/base/shape_words.h"
 #include "engine/inference/quantization/c_export.h"
 #include "engine/training/checkpoint/same_data.h"
@@ -21,8 +21,7 @@ Dataset dataOf(const SavedModel& model, const std::string& file) {
     try {
         const auto read = [&](const DataSpec& spec) {
             return std::make_shared<Dataset>(
-                loadDataset(spec, static_cast<std::uint64_t>(model.trained->seed),
-                            std::max(1, static_cast<int>(std::thread::hardware_concurrency()))));
+                loadDataset(spec, static_cast<std::uint64_t>(model.trained->seed), platform::usableCores()));
         };
         DataSpec spec = model.trained->data;
         if (schema)

@@ -1,5 +1,6 @@
 #include "engine/training/coordinator/local_checkpoints.h"
 
+#include "engine/base/shared_work.h"
 #include "engine/training/checkpoint/rank_states.h"
 #include "engine/training/checkpoint/resume.h"
 
@@ -69,6 +70,7 @@ std::optional<Checkpoint> LocalCheckpoints::atEnd(std::int64_t stepsDone) {
 }
 
 std::optional<Checkpoint> LocalCheckpoints::complete(Gathering gathering, Step border) const {
+    SharedTask::finishAll();  // a server may be in the middle of an update
     for (const auto& server : run_.ranks.servers) {
         const Rank rank{count(run_.ranks.workers.size()) + server->index()};
         auto [state, figures] = run_.timing ? server->snapshot() : server->atBorder(border);

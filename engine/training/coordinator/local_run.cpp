@@ -1,9 +1,9 @@
 #include <algorithm>
 #include <atomic>
 #include <exception>
-#include <thread>
 
 #include "engine/algorithms/representative.h"
+#include "engine/base/platform/cores.h"
 #include "engine/base/random.h"
 #include "engine/base/text.h"
 #include "engine/comm/cluster_links.h"
@@ -26,10 +26,6 @@
 namespace rondo {
 
 namespace {
-
-int cores() {
-    return std::max(1, static_cast<int>(std::thread::hardware_concurrency()));
-}
 
 /// An entry of the state as a time of the run; none if it is missing. Throws BadInput if it is too late.
 std::optional<Picoseconds> timeIn(const RankState& state, const char* name) {
@@ -248,7 +244,8 @@ void LocalRun::noticeMissingCores() {
         notice(Notice::Kind::Information,
                "Overlapping communication with the backward pass needs two cores per worker. This computer "
                "has " +
-                   counted(cores(), "core") + ", so gradients are sent after the backward pass.");
+                   counted(platform::usableCores(), "core") +
+                   ", so gradients are sent after the backward pass.");
 }
 
 std::exception_ptr LocalRun::runRanks(SharedRun& shared) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/algorithms/updates/update_pipeline.h"
+#include "engine/base/shared_work.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/checkpoint/server_restart.h"
@@ -80,6 +81,7 @@ std::vector<WorkerInFlight> ServerCheckpoints::workersInFlight() const {
 }
 
 Checkpoint ServerCheckpoints::finish(Gathering gathering) const {
+    SharedTask::finishAll();  // other workers may be in the middle of a pass
     for (const auto& worker : run_.ranks.workers)
         if (!gathering.figures[worker->rank().index()])
             addWorker(gathering, worker->rank(), worker->state(true), worker->figures());

@@ -52,6 +52,9 @@ class ClientRegistry final : public ClientRoster {
     RoundsState& rounds() override { return state_.rounds; }
     void completeRound(RoundsState state, bool secure) override;
     bool clientsResumed() const override { return clientsResumed_; }
+    void announce(std::span<const std::int64_t> clients) override {
+        data_.ahead.upcoming.assign(clients.begin(), clients.end());
+    }
     const RemoteRound* askRemoteClients(const RemoteClients::Request& request) override;
 
     /// Sets the clients' metrics, the faults and ε. They cover the whole run, even before a restored state.

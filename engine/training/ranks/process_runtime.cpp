@@ -1,8 +1,8 @@
 #include "engine/training/ranks/process_runtime.h"
 
 #include <stdexcept>
-#include <thread>
 
+#include "engine/base/platform/cores.h"
 #include "engine/comm/rank_threads.h"
 
 namespace rondo {
@@ -77,7 +77,7 @@ class ProcessRuntime final : public Runtime {
 
 std::unique_ptr<Runtime> makeProcessRuntime(RankNetwork& network, RankGate& gate, int ranksHere,
                                             SideLanePolicy policy) {
-    const int cores = std::max(1, static_cast<int>(std::thread::hardware_concurrency()));
+    const int cores = platform::usableCores();
     const bool overlaps = policy == SideLanePolicy::Thread ||
                           (policy == SideLanePolicy::Auto && 2 * std::max(1, ranksHere) <= cores);
     return std::make_unique<ProcessRuntime>(network, gate, overlaps);

@@ -76,8 +76,17 @@ ClientWork TorchClients::train(std::int64_t client, std::int64_t round) {
     taskRound_ = round;
     memory_ = scaffold_ || remembers_ ? &data_.memoryOf(client) : nullptr;
     if (memory_ && ranksAreProcesses(spec_)) beforeRound_.try_emplace(client, memory_->copy());
-    const std::uint64_t seed = taskSeed(static_cast<std::uint64_t>(spec_.seed), client, round);
-    const std::vector<std::int64_t> samples = samplesToTrain(pipeline_.isAttacker(client));
+    const std::optional<TrainedClient> trained = trainedAhead();
+    if (!trained) return work_ = trainHere();
+    const torch::NoGradGuard noGrad;
+    replica_.trainedGradients().copy_(trained->update);
+    if (scaffold_) controlChange_.copy_(trained->controlChange);
+    return work_ = trained->work;
+}
+
+ClientWork TorchClients::trainHere() {
+    const std::uint64_t seed = taskSeed(static_cast<std::uint64_t>(spec_.seed), client_, taskRound_);
+    const std::vector<std::int64_t> samples = samplesToTrain(pipeline_.isAttacker(client_));
     ClientWork work;
     work.own = static_cast<std::int64_t>(samples.size());
     chosen_.assign(samples.begin(), samples.end());
@@ -87,7 +96,6 @@ ClientWork TorchClients::train(std::int64_t client, std::int64_t round) {
         trainLocally(samples, seed, work);
     else
         takeGradient(samples, seed, work);
-    work_ = work;
     return work;
 }
 

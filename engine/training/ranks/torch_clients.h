@@ -27,6 +27,12 @@ struct ClientMemory {
     ClientMemories::Memory copy() const;
 };
 
+/// What a client's training has produced.
+struct TrainedClient {
+    ClientWork work;
+    torch::Tensor update, controlChange;
+};
+
 /// The clients of a run and their memories, shared by the ranks of one process. With several processes all
 /// tasks of a client go to the same one.
 struct ClientData {
@@ -37,6 +43,12 @@ struct ClientData {
     std::stop_token stop = {};        ///< ends a wait for them
     /// The server sets it before it gives out the round's tasks.
     RemoteRound remoteRound = {};
+    /// The round's clients that nobody has begun to train, and those trained ahead of their task.
+    struct Ahead {
+        std::mutex mutex;
+        std::vector<std::int64_t> upcoming;
+        std::map<std::int64_t, TrainedClient> trained;
+    } ahead = {};
 
     /// Thread: any; the memory itself belongs to the worker that trains the client now.
     ClientMemory& memoryOf(std::int64_t client) {
@@ -86,6 +98,11 @@ class TorchClients final : public ClientTrainer {
     void settleWithoutServer();
 
   private:
+    ClientWork trainHere();
+    /// A simulation with fewer workers than cores trains the round's clients on all cores, before their tasks
+    /// arrive. Returns the present client's result; empty if the worker has to train it.
+    std::optional<TrainedClient> trainedAhead();
+    void trainAhead(std::span<const std::int64_t> clients);
     /// The samples of the present client, as places in trainedWith_: a liar may have changed them.
     std::vector<std::int64_t> samplesToTrain(bool lies);
     void trainLocally(std::span<const std::int64_t> samples, std::uint64_t seed, ClientWork& work);
@@ -122,6 +139,8 @@ class TorchClients final : public ClientTrainer {
     bool awaitsVerdict_ = false;              ///< between answer() and settle()
     std::map<std::int64_t, ClientMemories::Memory> beforeRound_;
     CompressionTally tally_;
+    struct Helper;
+    std::vector<std::shared_ptr<Helper>> helpers_;  ///< one for each core that trains ahead
 };
 
 }  // namespace rondo

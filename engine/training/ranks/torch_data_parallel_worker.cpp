@@ -110,9 +110,15 @@ class TorchDataParallelWorker final : public TorchWorker,
     void update() override {
         compute_.span(Phase::Update, [&] {
             const Picoseconds begin = shared_.runtime.now();
-            if (replica_) updateWeights();
-            updatedAfter_ = std::int64_t{step_.value} + 1;
-            charge(begin, shared_.costs.update(rank_));
+            computeTensors(
+                shared_.runtime, replica_ ? flopsOfUpdate(shared_.model.trainedParameters()) : 0,
+                [&] {
+                    if (replica_) updateWeights();
+                },
+                [&] {
+                    updatedAfter_ = std::int64_t{step_.value} + 1;
+                    charge(begin, shared_.costs.update(rank_));
+                });
         });
     }
 
@@ -147,6 +153,10 @@ class TorchDataParallelWorker final : public TorchWorker,
     bool computes() const { return replica_ && !replays(); }
 
     Accumulation accumulation() const { return {std::ssize(slice_.samples), shared_.spec.accumulation}; }
+
+    double forwardFlops(int microBatch) const {
+        return computes() ? flopsPerSample_ * static_cast<double>(accumulation().size(microBatch)) : 0;
+    }
 
     void loadBatch() override {
         slice_ = takeSlice(rank_.value);
@@ -230,18 +240,21 @@ class TorchDataParallelWorker final : public TorchWorker,
         const Accumulation split = accumulation();
         if (split.count() > 1) compute_.onMicroBatch(microBatch, kNone);
         double lossSum = computes() ? 0 : std::numeric_limits<double>::quiet_NaN();
+        const auto work = [&] {
+            if (!computes() || slice_.samples.empty()) return;
+            const Batch part = rowsOf(batch_, split.begin(microBatch), split.size(microBatch));
+            const torch::Tensor sum = trainingLossSum(shared_.spec.distill, shared_.model.loss,
+                                                      outputs(part.inputs), part.targets, part.answers);
+            lossSum = sum.item<float>();
+            // Divided by the global batch: the sum of all gradients is then the mean over the batch.
+            loss_ = sum / static_cast<double>(slice_.globalBatch);
+        };
         compute_.span(Phase::Forward, [&] {
             const Picoseconds begin = shared_.runtime.now();
-            if (computes() && !slice_.samples.empty()) {
-                const NoSwitchSection section;
-                const Batch part = rowsOf(batch_, split.begin(microBatch), split.size(microBatch));
-                const torch::Tensor sum = trainingLossSum(shared_.spec.distill, shared_.model.loss,
-                                                          outputs(part.inputs), part.targets, part.answers);
-                lossSum = sum.item<float>();
-                // Divided by the global batch: the sum of all gradients is then the mean over the batch.
-                loss_ = sum / static_cast<double>(slice_.globalBatch);
-            }
-            charge(begin, split.partOf(shared_.costs.forward(rank_, std::ssize(slice_.samples)), microBatch));
+            computeTensors(shared_.runtime, forwardFlops(microBatch), work, [&] {
+                charge(begin,
+                       split.partOf(shared_.costs.forward(rank_, std::ssize(slice_.samples)), microBatch));
+            });
         });
         return lossSum;
     }
@@ -249,8 +262,7 @@ class TorchDataParallelWorker final : public TorchWorker,
     void backwardPass(int microBatch, FunctionRef<void(Bucket)> ready) {
         if (computes()) putStatisticsInGradients();
         if (shared_.runtime.virtualTime()) {
-            if (computes()) computeGradients(nullptr);
-            chargeBackward(microBatch, ready);
+            simulateBackward(microBatch, ready);
         } else {
             compute_.span(
                 Phase::BackwardInput,
@@ -277,19 +289,29 @@ class TorchDataParallelWorker final : public TorchWorker,
         watch_.ready = nullptr;
     }
 
-    void chargeBackward(int microBatch, FunctionRef<void(Bucket)> ready) {
+    /// All gradients are computed at once, by the time that the first bucket is ready.
+    void simulateBackward(int microBatch, FunctionRef<void(Bucket)> ready) {
         const auto pass = [&](Phase phase, Picoseconds whole) {
             compute_.span(phase,
                           [&] { charge(shared_.runtime.now(), accumulation().partOf(whole, microBatch)); });
         };
         const auto layers = shared_.costs.backward(rank_, std::ssize(slice_.samples));
-        for (auto layer = static_cast<std::int32_t>(layers.size()) - 1; layer >= 0; --layer) {
-            const LayerTimes& times = layers[static_cast<std::size_t>(layer)];
-            if (times.backwardInput.count() > 0) pass(Phase::BackwardInput, times.backwardInput);
-            if (layer >= shared_.model.frozenLayers) pass(Phase::BackwardWeight, times.backwardWeight);
+        auto layer = static_cast<std::int32_t>(layers.size()) - 1;
+        const auto chargeUntilBucket = [&] {
+            for (; layer >= 0; --layer) {
+                const LayerTimes& times = layers[static_cast<std::size_t>(layer)];
+                if (times.backwardInput.count() > 0) pass(Phase::BackwardInput, times.backwardInput);
+                if (layer >= shared_.model.frozenLayers) pass(Phase::BackwardWeight, times.backwardWeight);
+                if (std::ranges::count(shared_.buckets, layer, &BucketRange::completedBy) > 0) return;
+            }
+        };
+        const auto work = [&] {
+            if (computes()) computeGradients(nullptr);
+        };
+        computeTensors(shared_.runtime, 2 * forwardFlops(microBatch), work, chargeUntilBucket);
+        for (; layer >= 0; --layer, chargeUntilBucket())
             for (std::size_t b = 0; b < shared_.buckets.size(); ++b)
                 if (shared_.buckets[b].completedBy == layer) ready(Bucket{static_cast<std::int32_t>(b)});
-        }
     }
 
     /// A restart: computes the step, discards the result and idles for `seconds`.
@@ -303,6 +325,7 @@ class TorchDataParallelWorker final : public TorchWorker,
     const RunningStatistics statistics_;
     const bool ownsStatistics_;  ///< otherwise it gets rank 0's, as in DDP
     const bool poisons_;         ///< a Byzantine worker that poisons its data
+    const double flopsPerSample_ = shared_.model.forwardFlops();
     BucketWatch watch_;
     const std::unique_ptr<OuterOptimizer> outer_ = makeOuterOptimizer(shared_.spec, shared_.model);
 

@@ -180,14 +180,17 @@ void TorchServer::noteWaitStart() {
 void TorchServer::update(std::span<const float> gradient, std::int64_t step, double factor) {
     const auto guarded = guard();
     ++updates_;
+    const bool computes = weights_.defined() && !replays();
+    const auto work = [&] {
+        if (!computes) return;
+        // from_blob takes no constant memory; the optimiser only reads it.
+        const torch::Tensor view = torch::from_blob(const_cast<float*>(gradient.data()),
+                                                    {static_cast<std::int64_t>(gradient.size())});
+        optimizer_->update(weights_, view, factor * shared_.rates.factor(step));
+    };
     lane_.span(Phase::Update, [&] {
-        if (weights_.defined() && !replays()) {
-            // from_blob takes no constant memory; the optimiser only reads it.
-            const torch::Tensor view = torch::from_blob(const_cast<float*>(gradient.data()),
-                                                        {static_cast<std::int64_t>(gradient.size())});
-            optimizer_->update(weights_, view, factor * shared_.rates.factor(step));
-        }
-        shared_.runtime.charge(shared_.costs.update(rank_) / servers());
+        computeTensors(shared_.runtime, computes ? flopsOfUpdate(std::ssize(gradient)) : 0, work,
+                       [&] { shared_.runtime.charge(shared_.costs.update(rank_) / servers()); });
     });
 }
 

@@ -5,7 +5,6 @@
 #include "engine/algorithms/shard_label.h"
 #include "engine/algorithms/shard_times.h"
 #include "engine/algorithms/updates/gradient_clipping.h"
-#include "engine/comm/virtual_time/fiber.h"
 #include "engine/training/ranks/interrupted_state.h"
 #include "engine/training/ranks/torch_worker.h"
 #include "engine/training/tensors/batch.h"
@@ -80,9 +79,16 @@ class TorchShardedWorker final : public TorchWorker, public ShardedWorker {
     void update() override {
         compute_.span(Phase::Update, [&] {
             const Picoseconds begin = shared_.runtime.now();
-            if (shard_) updateShard();
-            updatedAfter_ = std::int64_t{step_.value} + 1;
-            charge(begin, times_->update());
+            computeTensors(
+                shared_.runtime,
+                shard_ ? flopsOfUpdate(shared_.model.trainedParameters() / shared_.spec.workers) : 0,
+                [&] {
+                    if (shard_) updateShard();
+                },
+                [&] {
+                    updatedAfter_ = std::int64_t{step_.value} + 1;
+                    charge(begin, times_->update());
+                });
         });
     }
 
@@ -134,16 +140,20 @@ class TorchShardedWorker final : public TorchWorker, public ShardedWorker {
         });
     }
 
+    /// Of a simulated pass, in which backwardWeight() computes both gradients.
+    double flopsOf(Phase phase, int layer, int microBatch) const {
+        if (!computes(microBatch) || phase == Phase::BackwardInput) return 0;
+        return (phase == Phase::Forward ? 1 : 2) * static_cast<double>(split_.size(microBatch)) *
+               shared_.model.layers[static_cast<std::size_t>(layer)].forwardFlops();
+    }
+
     /// Runs `work` as the span of one layer's pass. In real time a backward pass is fused.
     void pass(Phase phase, int layer, int microBatch, Picoseconds modelled, FunctionRef<void()> work) {
         compute_.at(step_.value, ShardLabel{ShardWork::Compute, layer}.bucket().value);
         if (split_.count() > 1) compute_.onMicroBatch(microBatch, kNone);
         const Picoseconds begin = shared_.runtime.now();
-        {
-            const NoSwitchSection section;
-            work();
-        }
-        charge(begin, modelled);
+        computeTensors(shared_.runtime, flopsOf(phase, layer, microBatch), work,
+                       [&] { charge(begin, modelled); });
         compute_.record(phase, begin, shared_.runtime.now(),
                         phase == Phase::BackwardInput && !shared_.runtime.virtualTime());
         compute_.onMicroBatch(kNone, kNone);
@@ -161,7 +171,6 @@ class TorchShardedWorker final : public TorchWorker, public ShardedWorker {
     }
 
     void updateShard() {
-        const NoSwitchSection section;
         if (const auto maxNorm = shared_.spec.clipNorm)
             for (int layer = 0; layer < layout_.layers(); ++layer)
                 clipGradientShard(shard_->layer(layer).ownGradients(), squaredNorm_, *maxNorm);

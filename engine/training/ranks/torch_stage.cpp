@@ -7,11 +7,18 @@
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/base/result.h"
 #include "engine/comm/collectives/collectives.h"
-#include "engine/comm/virtual_time/fiber.h"
 #include "engine/training/ranks/tensor_floats.h"
 #include "engine/training/ranks/torch_worker.h"
 
 namespace rondo {
+
+namespace {
+
+double forwardFlopsOf(const ModelPart& part, std::int64_t samples) {
+    return part.plan.forwardFlops() * static_cast<double>(samples);
+}
+
+}  // namespace
 
 /// Times a pass that sums over tensor ranks interrupt. With n sums its modelled time is charged in n + 1
 /// equal pieces. Each piece is a span of its own, with a span for the sum in between.
@@ -25,19 +32,34 @@ class TorchStage::Pieces {
           pieces_(static_cast<int>(sums) + 1) {
         begin_ = stage_.runtime_.now();
     }
-    /// Ends a piece, sums, begins the next one. Between two LibTorch calls.
-    void sum(FunctionRef<void()> exchange) {
-        endPiece();
-        stage_.lane_.exchange(stage_.runtime_.communicator(stage_.rank_, Lane::Compute), Phase::Synchronise,
-                              [&](Communicator&) { exchange(); });
-        begin_ = stage_.runtime_.now();
+    /// Computes a pass of about `flops` operations. Each call of `advance` computes one piece, and returns
+    /// the tensor to be summed after it, or null after the last one.
+    void compute(double flops, FunctionRef<torch::Tensor*()> advance, FunctionRef<void(Values)> sumOver) {
+        for (torch::Tensor* partial = nullptr;;) {
+            computeTensors(
+                stage_.runtime_, flops / pieces_, [&] { partial = advance(); }, [&] { endPiece(); });
+            if (!partial) return;
+            exchange([&] { sumOver(Values(floatsIn(*partial))); });
+        }
     }
+    /// Ends a piece without tensors, sums, and begins the next one.
+    void sum(FunctionRef<void()> sumOver) {
+        endPiece();
+        exchange(sumOver);
+    }
+    /// Charges what is left.
     void end() {
+        if (done_ >= pieces_) return;
         done_ = pieces_ - 1;
         endPiece();
     }
 
   private:
+    void exchange(FunctionRef<void()> sumOver) {
+        stage_.lane_.exchange(stage_.runtime_.communicator(stage_.rank_, Lane::Compute), Phase::Synchronise,
+                              [&](Communicator&) { sumOver(); });
+        begin_ = stage_.runtime_.now();
+    }
     void endPiece() {
         const auto upTo = [&](int pieces) { return Picoseconds{modelled_.count() / pieces_ * pieces}; };
         const Picoseconds due = ++done_ < pieces_ ? upTo(done_) : modelled_;
@@ -246,36 +268,42 @@ void TorchStage::forward(const StageOp& op, Micro& micro, Phase phase, FunctionR
                             : shared_.plan.splitsBackward ? SplitBackward::Cut::EveryOperation
                                                           : SplitBackward::Cut::OnlySums,
                             keep && wantsInputGradient(op));
-        const auto sumOver = [&](torch::Tensor& values) {
-            pieces.sum([&] { sum(Values(floatsIn(values))); });
+        const ModelPart& own = weights_->part(chunk);
+        micro.graph->beginForward(own.plan.layers, micro.weights->tensors[static_cast<std::size_t>(chunk)],
+                                  micro.input);
+        const auto advance = [&]() -> torch::Tensor* {
+            if (torch::Tensor* partial = micro.graph->advance()) return partial;
+            micro.output = micro.graph->takeResult();
+            if (part == lastPart()) computeLoss(op, micro, phase, keep);
+            if (!keep) micro.graph.reset();
+            return nullptr;
         };
-        const auto& layers = weights_->part(chunk).plan.layers;
-        const auto& tensors = micro.weights->tensors[static_cast<std::size_t>(chunk)];
-        micro.output = micro.graph->forward(layers, tensors, micro.input, sumOver);
-        if (part == lastPart()) {
-            const NoSwitchSection section;
-            micro.output.set_requires_grad(keep);
-            const auto own = [begin = begin, end = end](const torch::Tensor& all) {
-                return all.defined() ? all.narrow(0, begin, end - begin) : all;
-            };
-            const torch::Tensor loss = trainingLossSum(spec_.distill, model_.loss, micro.output,
-                                                       own(batch.batch.targets), own(batch.batch.answers));
-            if (phase == Phase::Forward && end > begin) batch.lossSum += loss.item<float>();
-            // Divided by the samples of an update: the sum of all gradients is then the mean.
-            double samples = static_cast<double>(batch.globalBatch);
-            if (shared_.plan.updatesEachMicroBatch())
-                samples *= static_cast<double>(end - begin) / static_cast<double>(batch.samples);
-            if (keep)
-                micro.loss = loss / samples;
-            else
-                micro.output.reset();
-        }
-        if (!keep) micro.graph.reset();
+        pieces.compute(forwardFlopsOf(own, micro.samples), advance, sum);
     } else {
         sumCounted(pieces, sums, micro.samples, sum);
         if (part == lastPart()) batches_.at(op.step.value).lossSum = std::numeric_limits<double>::quiet_NaN();
     }
     pieces.end();
+}
+
+void TorchStage::computeLoss(const StageOp& op, Micro& micro, Phase phase, bool keep) {
+    OpenBatch& batch = batches_.at(op.step.value);
+    const auto [begin, end] = chunkOf(batch.samples, shared_.plan.microBatches(), op.op.microBatch);
+    micro.output.set_requires_grad(keep);
+    const auto own = [begin = begin, end = end](const torch::Tensor& all) {
+        return all.defined() ? all.narrow(0, begin, end - begin) : all;
+    };
+    const torch::Tensor loss = trainingLossSum(spec_.distill, model_.loss, micro.output,
+                                               own(batch.batch.targets), own(batch.batch.answers));
+    if (phase == Phase::Forward && end > begin) batch.lossSum += loss.item<float>();
+    // Divided by the samples of an update: the sum of all gradients is then the mean.
+    double samples = static_cast<double>(batch.globalBatch);
+    if (shared_.plan.updatesEachMicroBatch())
+        samples *= static_cast<double>(end - begin) / static_cast<double>(batch.samples);
+    if (keep)
+        micro.loss = loss / samples;
+    else
+        micro.output.reset();
 }
 
 void TorchStage::backward(const StageOp& op, Micro& micro, FunctionRef<void(Values)> sum) {
@@ -289,18 +317,21 @@ void TorchStage::backward(const StageOp& op, Micro& micro, FunctionRef<void(Valu
     const auto& sums = learningAt(op.step).sums[static_cast<std::size_t>(op.op.chunk)].backward;
     Pieces pieces(*this, phase, op.op.pass == Pass::Backward, modelled, sums.size());
     if (computes(op.step)) {
-        if (partOf(op) == lastPart()) {
-            const NoSwitchSection section;
-            micro.outputGradient = torch::autograd::grad({micro.loss}, {micro.output})[0];
-            micro.loss.reset();
-            micro.output.reset();  // the last part sends no output
-        }
-        const auto sumOver = [&](torch::Tensor& values) {
-            pieces.sum([&] { sum(Values(floatsIn(values))); });
+        bool begun = false;
+        const auto advance = [&]() -> torch::Tensor* {
+            if (!begun && partOf(op) == lastPart()) {
+                micro.outputGradient = torch::autograd::grad({micro.loss}, {micro.output})[0];
+                micro.loss.reset();
+                micro.output.reset();  // the last part sends no output
+            }
+            if (!std::exchange(begun, true)) micro.graph->beginBackward(micro.outputGradient, both);
+            if (torch::Tensor* partial = micro.graph->advance()) return partial;
+            torch::Tensor gradient = micro.graph->takeResult();
+            if (wantsInputGradient(op)) micro.inputGradient = std::move(gradient);
+            return nullptr;
         };
-        torch::Tensor gradient = both ? micro.graph->backwardBoth(micro.outputGradient, sumOver)
-                                      : micro.graph->backwardInput(micro.outputGradient, sumOver);
-        if (wantsInputGradient(op)) micro.inputGradient = std::move(gradient);
+        pieces.compute((both ? 2 : 1) * forwardFlopsOf(weights_->part(op.op.chunk), micro.samples), advance,
+                       sum);
     } else {
         sumCounted(pieces, sums, micro.samples, sum);
     }
@@ -310,7 +341,12 @@ void TorchStage::backward(const StageOp& op, Micro& micro, FunctionRef<void(Valu
 void TorchStage::weightGradients(const StageOp& op, Micro& micro) {
     const auto costs = costsOf(op, micro);
     Pieces pieces(*this, Phase::BackwardWeight, false, costs.backwardWeight, 0);
-    if (computes(op.step)) micro.graph->backwardWeight();
+    const auto work = [&]() -> torch::Tensor* {
+        micro.graph->backwardWeight();
+        return nullptr;
+    };
+    if (computes(op.step))
+        pieces.compute(forwardFlopsOf(weights_->part(op.op.chunk), micro.samples), work, [](Values) {});
     pieces.end();
 }
 
@@ -338,11 +374,12 @@ void TorchStage::update(Step step) {
     if (parameters > 0)
         lane_.span(Phase::Update, [&] {
             const Picoseconds begin = runtime_.now();
-            if (computes(step)) {
-                const NoSwitchSection section;
-                stash_->update(shared_.rates.factor(step.value));
-            }
-            charge_(begin, shared_.costs.update(rank_, parameters));
+            computeTensors(
+                runtime_, computes(step) ? flopsOfUpdate(parameters) : 0,
+                [&] {
+                    if (computes(step)) stash_->update(shared_.rates.factor(step.value));
+                },
+                [&] { charge_(begin, shared_.costs.update(rank_, parameters)); });
         });
     ++updates_;
     countVersions();

@@ -105,6 +105,7 @@ class TorchStage final : public Stage {
     std::int64_t elementsBehind(int part) const;
     Values valuesOf(Step step, torch::Tensor& tensor, std::int64_t samples, int cut);
     void forward(const StageOp& op, Micro& micro, Phase phase, FunctionRef<void(Values)> sum, bool keep);
+    void computeLoss(const StageOp& op, Micro& micro, Phase phase, bool keep);
     void backward(const StageOp& op, Micro& micro, FunctionRef<void(Values)> sum);
     void weightGradients(const StageOp& op, Micro& micro);
     static void sumCounted(Pieces& pieces, std::span<const std::int64_t> sums, std::int64_t samples,

@@ -4,9 +4,11 @@
 
 #include "engine/algorithms/compression/gradient_codec.h"
 #include "engine/algorithms/planned_steps.h"
+#include "engine/comm/virtual_time/fiber.h"
 #include "engine/results/time_split.h"
 #include "engine/training/ranks/interrupted_state.h"
 #include "engine/training/ranks/tensor_floats.h"
+#include "engine/training/tensors/machine.h"
 
 namespace rondo {
 
@@ -15,6 +17,20 @@ OptimizerSpec updateRule(const RunSpec& spec) {
     if (methodOf(spec.compression).keepsMomentum)
         if (auto* sgd = std::get_if<SgdOptimizer>(&rule)) sgd->momentum = 0;
     return rule;
+}
+
+void computeTensors(Runtime& runtime, double flops, FunctionRef<void()> work, FunctionRef<void()> meanwhile) {
+    const auto onAnyThread = [work] {
+        useOneTorchThread();
+        const NoSwitchSection section;
+        work();
+    };
+    runtime.compute(flops, onAnyThread, meanwhile);
+}
+
+double flopsOfUpdate(std::int64_t parameters) {
+    constexpr double kFlopsPerParameter = 20;
+    return kFlopsPerParameter * static_cast<double>(parameters);
 }
 
 namespace {

@@ -22,6 +22,11 @@ namespace rondo {
 /// The configured optimiser, without momentum if the compressor already applies it (DGC).
 OptimizerSpec updateRule(const RunSpec& spec);
 
+/// Runtime::compute() for `work` that calls LibTorch.
+void computeTensors(Runtime& runtime, double flops, FunctionRef<void()> work, FunctionRef<void()> meanwhile);
+/// The arithmetic that takes about as long as an optimiser's update, which is limited by memory.
+double flopsOfUpdate(std::int64_t parameters);
+
 /// What the roles of a worker have in common, and all that the coordinator sees of them: steps, faults,
 /// state and metrics. The runtime measures or simulates time. A shape-only model has no tensors, so only time
 /// and bytes are counted.

@@ -4,7 +4,9 @@
 #include <cmath>
 #include <numeric>
 
+#include "engine/base/shared_work.h"
 #include "engine/training/tensors/batch.h"
+#include "engine/training/tensors/machine.h"
 
 namespace rondo {
 
@@ -30,18 +32,25 @@ float extentOf(const Samples& points) {
 }  // namespace
 
 Scores evaluate(const Replica& replica, const Samples& samples) {
-    const torch::NoGradGuard noGrad;
-    double right = 0, loss = 0;
-    for (std::int64_t begin = 0; begin < samples.size(); begin += kAtOnce) {
-        const std::int64_t count = std::min(kAtOnce, samples.size() - begin);
-        std::vector<std::int64_t> chosen(static_cast<std::size_t>(count));
+    constexpr double kFlopsPerSecond = 2e10;
+    const double n = static_cast<double>(samples.size());
+    std::vector<Scores> sums(static_cast<std::size_t>((samples.size() + kAtOnce - 1) / kAtOnce));
+    inParallel(sums.size(), n * replica.plan().forwardFlops() / kFlopsPerSecond, [&](std::size_t part) {
+        useOneTorchThread();
+        const torch::NoGradGuard noGrad;
+        const std::int64_t begin = static_cast<std::int64_t>(part) * kAtOnce;
+        std::vector<std::int64_t> chosen(static_cast<std::size_t>(std::min(kAtOnce, samples.size() - begin)));
         std::iota(chosen.begin(), chosen.end(), begin);
         const Batch batch = batchOf(samples, chosen);
         const torch::Tensor logits = replica.forward(batch.inputs);
-        right += rightAnswers(logits, batch.targets);
-        loss += replica.lossSum(logits, batch.targets).item<double>();
+        sums[part] = {rightAnswers(logits, batch.targets),
+                      replica.lossSum(logits, batch.targets).item<double>()};
+    });
+    double right = 0, loss = 0;
+    for (const Scores& sum : sums) {
+        right += sum.accuracy;
+        loss += sum.loss;
     }
-    const double n = static_cast<double>(samples.size());
     return {right / n, loss / n};
 }
 

@@ -25,6 +25,8 @@ BlasInfo blasInfo() {
 }
 
 void useOneTorchThread() {
+    thread_local bool done = false;
+    if (std::exchange(done, true)) return;
     at::set_num_threads(1);
     using SetThreads = void (*)(int);
     // OpenBLAS is loaded by LibTorch. Linking it directly would override the choice of BLAS that Debian's

@@ -1,6 +1,7 @@
 #include "engine/training/tensors/split_backward.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "engine/comm/virtual_time/fiber.h"
 
@@ -19,54 +20,82 @@ bool isNormalisation(const OpPlan& op) {
            std::holds_alternative<BatchNormPlan>(op.kind);
 }
 
-/// The sum works on the tensor's memory, so it must be contiguous.
-void sumOver(torch::Tensor& tensor, SumOverSlices sum) {
-    tensor = tensor.contiguous();
-    sum(tensor);
+}  // namespace
+
+void SplitBackward::beginForward(std::span<const LayerPlan> layers, std::span<const torch::Tensor> tensors,
+                                 const torch::Tensor& x) {
+    pieces_.clear();
+    pass_ = {.flow = {x}, .layers = layers, .tensors = tensors, .wanted = wantsInputGradient_};
 }
 
-}  // namespace
+void SplitBackward::beginBackward(const torch::Tensor& gradient, bool both) {
+    pass_ = {.flow = {gradient}, .backward = true, .both = both};
+}
+
+torch::Tensor* SplitBackward::advance() {
+    if (!(pass_.backward ? advanceBackward() : advanceForward())) return nullptr;
+    // The sum works on the tensor's memory.
+    pass_.flow.back() = pass_.flow.back().contiguous();
+    return &pass_.flow.back();
+}
+
+torch::Tensor SplitBackward::takeResult() {
+    const Flow flow = std::exchange(pass_.flow, {});
+    if (!pass_.backward) return flow.front().detach().contiguous();
+    if (pass_.both) pieces_.clear();
+    return wantsInputGradient_ ? flow.front().contiguous() : torch::Tensor();
+}
+
+torch::Tensor SplitBackward::finishPass(SumOverSlices sum) {
+    while (torch::Tensor* partial = advance()) sum(*partial);
+    return takeResult();
+}
 
 torch::Tensor SplitBackward::forward(std::span<const LayerPlan> layers,
                                      std::span<const torch::Tensor> tensors, const torch::Tensor& x,
                                      SumOverSlices sum) {
-    pieces_.clear();
-    Flow flow{x};
-    bool wanted = wantsInputGradient_;  // the gradient of `flow` is needed
-    bool open = false;                  // more operations may be added to the last piece
-    for (const LayerPlan& layer : layers)
-        for (const OpPlan& op : layer.ops) {
-            const auto own = tensors.first(op.tensors.size());
-            tensors = tensors.subspan(op.tensors.size());
-            const auto learns = [](const torch::Tensor& tensor) { return tensor.requires_grad(); };
-            const bool learning = cut_ != Cut::Nothing && std::ranges::any_of(own, learns);
-            {
-                const NoSwitchSection section;
-                if (!wanted && !learning) {  // no gradient is needed up to here
-                    const torch::NoGradGuard noGrad;
-                    flow = apply(op, own, flow);
-                } else {
-                    if (!open || op.sumsBackward) {
-                        Piece& piece = pieces_.emplace_back();
-                        for (torch::Tensor& tensor : flow) tensor = tensor.detach().requires_grad_(wanted);
-                        piece.in = flow;
-                        piece.wantsInput = wanted;
-                        piece.sumsBackward = op.sumsBackward;
-                        piece.weightsWithInput =
-                            cut_ == Cut::EveryOperation && wanted && learning && isNormalisation(op);
-                    }
-                    Piece& piece = pieces_.back();
-                    std::ranges::copy_if(own, std::back_inserter(piece.learning), learns);
-                    piece.out = flow = apply(op, own, flow);
-                    wanted = true;
-                    open = cut_ == Cut::OnlySums && !op.sumsForward;
-                }
-            }
+    beginForward(layers, tensors, x);
+    return finishPass(sum);
+}
+
+bool SplitBackward::advanceForward() {
+    for (; !pass_.layers.empty(); pass_.layers = pass_.layers.subspan(1), pass_.done = 0)
+        while (pass_.done < pass_.layers.front().ops.size()) {
+            const OpPlan& op = pass_.layers.front().ops[pass_.done++];
+            applyForward(op);
             if (!op.sumsForward) continue;
-            flow.back() = flow.back().detach();
-            sumOver(flow.back(), sum);
+            pass_.flow.back() = pass_.flow.back().detach();
+            return true;
         }
-    return flow.front().detach().contiguous();
+    return false;
+}
+
+void SplitBackward::applyForward(const OpPlan& op) {
+    const NoSwitchSection section;
+    Flow& flow = pass_.flow;
+    const auto own = pass_.tensors.first(op.tensors.size());
+    pass_.tensors = pass_.tensors.subspan(op.tensors.size());
+    const auto learns = [](const torch::Tensor& tensor) { return tensor.requires_grad(); };
+    const bool learning = cut_ != Cut::Nothing && std::ranges::any_of(own, learns);
+    if (!pass_.wanted && !learning) {  // no gradient is needed up to here
+        const torch::NoGradGuard noGrad;
+        flow = apply(op, own, flow);
+        return;
+    }
+    if (!pass_.extendsPiece || op.sumsBackward) {
+        Piece& piece = pieces_.emplace_back();
+        for (torch::Tensor& tensor : flow) tensor = tensor.detach().requires_grad_(pass_.wanted);
+        piece.in = flow;
+        piece.wantsInput = pass_.wanted;
+        piece.sumsBackward = op.sumsBackward;
+        piece.weightsWithInput =
+            cut_ == Cut::EveryOperation && pass_.wanted && learning && isNormalisation(op);
+    }
+    Piece& piece = pieces_.back();
+    std::ranges::copy_if(own, std::back_inserter(piece.learning), learns);
+    piece.out = flow = apply(op, own, flow);
+    pass_.wanted = true;
+    pass_.extendsPiece = cut_ == Cut::OnlySums && !op.sumsForward;
 }
 
 Flow SplitBackward::gradientsOfInput(Piece& piece, const Flow& gradients, bool both) {
@@ -103,19 +132,21 @@ Flow SplitBackward::gradientsOfInput(Piece& piece, const Flow& gradients, bool b
     return found;
 }
 
-torch::Tensor SplitBackward::backward(const torch::Tensor& gradient, SumOverSlices sum, bool both) {
-    Flow gradients{gradient};
-    for (std::size_t at = pieces_.size(); at-- > 0;) {
-        Piece& piece = pieces_[at];
-        Flow next = gradientsOfInput(piece, gradients, both);
-        if (!both && !piece.learning.empty() && !piece.weightsWithInput)
+bool SplitBackward::advanceBackward() {
+    while (pass_.done < pieces_.size()) {
+        Piece& piece = pieces_[pieces_.size() - ++pass_.done];
+        Flow gradients = std::exchange(pass_.flow, {});
+        pass_.flow = gradientsOfInput(piece, gradients, pass_.both);
+        if (!pass_.both && !piece.learning.empty() && !piece.weightsWithInput)
             piece.outGradients = std::move(gradients);
-        gradients = std::move(next);
-        if (piece.sumsBackward && piece.wantsInput) sumOver(gradients.back(), sum);
+        if (piece.sumsBackward && piece.wantsInput) return true;
     }
-    if (both) pieces_.clear();
-    if (!wantsInputGradient_) return {};
-    return gradients.front().contiguous();
+    return false;
+}
+
+torch::Tensor SplitBackward::backward(const torch::Tensor& gradient, SumOverSlices sum, bool both) {
+    beginBackward(gradient, both);
+    return finishPass(sum);
 }
 
 torch::Tensor SplitBackward::backwardInput(const torch::Tensor& gradient, SumOverSlices sum) {

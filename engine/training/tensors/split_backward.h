@@ -44,6 +44,15 @@ class SplitBackward {
     /// Both halves at once.
     torch::Tensor backwardBoth(const torch::Tensor& gradient, SumOverSlices sum);
 
+    // The same passes, for a caller that computes from one sum to the next.
+    void beginForward(std::span<const LayerPlan> layers, std::span<const torch::Tensor> tensors,
+                      const torch::Tensor& x);
+    void beginBackward(const torch::Tensor& gradient, bool both);
+    /// Computes up to the next sum, and returns the tensor to be summed in place. Null: the pass has ended.
+    torch::Tensor* advance();
+    /// The output or the input gradient, once the pass has ended.
+    torch::Tensor takeResult();
+
   private:
     /// Operations that share a graph.
     struct Piece {
@@ -56,11 +65,24 @@ class SplitBackward {
         bool weightsWithInput = false;  ///< B computes the weight gradients too
     };
     torch::Tensor backward(const torch::Tensor& gradient, SumOverSlices sum, bool both);
+    torch::Tensor finishPass(SumOverSlices sum);
+    bool advanceForward();
+    bool advanceBackward();
+    void applyForward(const OpPlan& op);
     static Flow gradientsOfInput(Piece& piece, const Flow& gradients, bool both);
 
     Cut cut_;
     bool wantsInputGradient_;
     std::vector<Piece> pieces_;
+    struct OpenPass {
+        Flow flow;  ///< activations or their gradients
+        bool backward = false, both = false;
+        std::size_t done = 0;                         ///< operations of the first layer, or pieces
+        std::span<const LayerPlan> layers = {};       ///< those that are left
+        std::span<const torch::Tensor> tensors = {};  ///< likewise
+        bool wanted = false;                          ///< the gradient of `flow` is needed
+        bool extendsPiece = false;                    ///< more operations may be added to the last piece
+    } pass_;
 };
 
 }  // namespace rondo

@@ -1,8 +1,11 @@
 // Work that several threads share: all of it is done, and what one of them throws reaches the caller.
 #include <QTest>
 #include <atomic>
+#include <deque>
+#include <latch>
 #include <stdexcept>
 
+#include "engine/base/platform/cores.h"
 #include "engine/base/shared_work.h"
 #include "tests/support/test_main.h"
 
@@ -12,7 +15,56 @@ using namespace rondo;
 
 class TestSharedWork final : public QObject {
     Q_OBJECT
+    const platform::AssumedCores cores_{4};
+
   private Q_SLOTS:
+    void tasks_runAtTheSameTime() {
+        std::latch together(4);
+        const auto meet = [&] { together.arrive_and_wait(); };
+        std::deque<SharedTask> tasks;
+        for (int i = 0; i < 4; ++i) tasks.emplace_back(meet);
+        SharedTask::finishAll();
+        QVERIFY(together.try_wait());
+    }
+    void oneCore_startsNoThread() {
+        const platform::AssumedCores one(1);
+        std::vector<std::thread::id> threads(50);
+        shareWork(threads.size(), 4, [&](std::size_t i) { threads[i] = std::this_thread::get_id(); });
+        QCOMPARE(std::ranges::count(threads, std::this_thread::get_id()), 50);
+    }
+    void task_isDoneWhenItsOwnerThrows_andItsOwnExceptionWaitsForFinish() {
+        for (int round = 0; round < 200; ++round) {
+            int done = 0;
+            const auto work = [&] { ++done; };
+            const auto fail = [] { throw std::runtime_error("work"); };
+            const auto owner = [&] {
+                const SharedTask task(work);
+                SharedTask failing(fail);
+                SharedTask::finishAll();
+                failing.finish();
+            };
+            QVERIFY_THROWS_EXCEPTION(std::runtime_error, owner());
+            QCOMPARE(done, 1);
+        }
+    }
+    void items_mayShareWorkThemselves() {
+        std::vector<int> sums(40);
+        shareWork(sums.size(), 4, [&](std::size_t outer) {
+            std::vector<int> parts(30);
+            shareWork(parts.size(), 4, [&](std::size_t inner) { parts[inner] = 1; });
+            const auto add = [&] { sums[outer] = static_cast<int>(std::ranges::count(parts, 1)); };
+            const SharedTask task(add);
+            SharedTask::finishAll();
+        });
+        QCOMPARE(std::ranges::count(sums, 30), 40);
+    }
+    void containersQuota_isRoundedUpToCores() {
+        QCOMPARE(platform::coresOfQuota("150000 100000"), 2);
+        QCOMPARE(platform::coresOfQuota("5000 100000"), 1);
+        for (const char* none : {"max 100000", "", "-1 100000", "1 0"})
+            QCOMPARE(platform::coresOfQuota(none), 0);
+    }
+
     void everyNumber_isTakenOnce_data() {
         QTest::addColumn<int>("threads");
         for (const int threads : {0, 1, 2, 7}) QTest::addRow("threads=%d", threads) << threads;

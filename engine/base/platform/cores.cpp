@@ -1,0 +1,64 @@
+#include "engine/base/platform/cores.h"
+
+#include <sched.h>
+
+#include <algorithm>
+#include <atomic>
+#include <cmath>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+#include <string>
+#include <thread>
+
+namespace rondo::platform {
+
+namespace {
+
+std::atomic<int> assumedCores = 0;
+
+int coresOfAffinity() {
+    cpu_set_t allowed;
+    if (::sched_getaffinity(0, sizeof allowed, &allowed) == 0) return CPU_COUNT(&allowed);
+    return static_cast<int>(std::thread::hardware_concurrency());
+}
+
+/// The quotas of a cgroup and of all its ancestors apply.
+int withinQuotas(int cores) {
+    std::ifstream groups("/proc/self/cgroup");
+    std::string line;
+    while (std::getline(groups, line) && !line.starts_with("0::/")) {
+    }
+    if (!line.starts_with("0::/")) return cores;
+    for (std::filesystem::path group = line.substr(3);; group = group.parent_path()) {
+        std::ifstream file("/sys/fs/cgroup" + (group / "cpu.max").string());
+        std::string cpuMax;
+        std::getline(file, cpuMax);
+        if (const int quota = coresOfQuota(cpuMax); quota > 0) cores = std::min(cores, quota);
+        if (!group.has_relative_path()) return cores;
+    }
+}
+
+}  // namespace
+
+int coresOfQuota(std::string_view cpuMax) {
+    constexpr double kMaxCores = 65536;
+    std::istringstream fields{std::string(cpuMax)};
+    double quota = 0, period = 0;
+    if (!(fields >> quota >> period) || quota <= 0 || period <= 0) return 0;
+    return static_cast<int>(std::min(std::ceil(quota / period), kMaxCores));
+}
+
+int usableCores() {
+    static const int cores = std::max(1, withinQuotas(coresOfAffinity()));
+    const int assumed = assumedCores;
+    return assumed > 0 ? assumed : cores;
+}
+
+AssumedCores::AssumedCores(int cores) : before_(assumedCores.exchange(cores)) {}
+
+AssumedCores::~AssumedCores() {
+    assumedCores = before_;
+}
+
+}  // namespace rondo::platform
