@@ -44,6 +44,8 @@ foreach(target rondo_engine rondo_engine_cold)
     target_precompile_headers(${target} PRIVATE <boost/json.hpp> <engine/events/event.h>)
 endforeach()
 target_compile_options(rondo_engine_cold PRIVATE ${RONDO_COLD_CODE})
+# These options let the compiler vectorise the pen's loops. They change no result.
+set_source_files_properties(data/digits.cpp PROPERTIES COMPILE_OPTIONS "-fno-math-errno;-fno-trapping-math" SKIP_PRECOMPILE_HEADERS ON)
 # stb_image relies on signed integers that wrap around.
 set_source_files_properties(data/image_bmp_gif.cpp PROPERTIES COMPILE_OPTIONS -fwrapv SKIP_PRECOMPILE_HEADERS ON)
 # These libraries' headers define macros with common names, which must not reach other sources.

@@ -41,17 +41,6 @@ Result<BranchPlan> planOfCommand(const StartRun& start, const RunSpec& changed) 
 
 }  // namespace
 
-std::shared_ptr<const Dataset> EngineService::DataCache::get(const RunSpec& spec, const LoadWatch& watch) {
-    if (isFromFiles(spec.data)) return loadData(spec, watch);
-    if (!data_ || !(spec_ == spec.data) || seed_ != spec.seed) {
-        data_ = nullptr;  // before loading, so that only one is in memory
-        data_ = loadData(spec, watch);
-        spec_ = spec.data;
-        seed_ = spec.seed;
-    }
-    return data_;
-}
-
 bool EngineService::carryOut(const ControlCommand& command) {
     const auto steer = [&](void (RunControl::*action)()) {
         if (control_) ((*control_).*action)();
@@ -260,9 +249,7 @@ void EngineService::begin(const StartRun& start) {
     control_ = std::make_shared<RunControl>(static_cast<int>(spec->workers), ranksAreFibers(*spec));
     control_->setSpeed(speed_);
     auto events = std::make_unique<RunEvents>(events_, viewers_, std::move(recorder));
-    options.source = [this](const RunSpec& wanted, const LoadWatch& watch) {
-        return data_.get(wanted, watch);
-    };
+    options.source = data_.source();
     std::promise<Outcome> ended;
     outcome_ = ended.get_future().share();
     thread_ =

@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "app/command_line/event_stream.h"
+#include "app/trainer/data_cache.h"
 #include "app/trainer/engine_events.h"
 #include "app/trainer/engine_room.h"
 #include "engine/comm/rank_threads.h"
@@ -33,18 +34,6 @@ class EngineService {
     void warn(const std::string& text);            ///< shown in the window
 
   private:
-    /// Keeps generated data, since the next run mostly uses the same. Files are read again, as they may have
-    /// changed.
-    class DataCache {
-      public:
-        std::shared_ptr<const Dataset> get(const RunSpec& spec, const LoadWatch& watch);
-
-      private:
-        std::shared_ptr<const Dataset> data_;
-        DataSpec spec_;
-        std::int64_t seed_ = 0;
-    };
-
     void begin(const StartRun& start);
     /// On the run's thread. `branch` is empty for a run that is no branch.
     TrainingResult train(const RunSpec& spec, const std::optional<BranchPlan>& branch, RunControl& control,

@@ -3,18 +3,24 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <map>
 #include <mutex>
+#include <set>
 #include <utility>
 
 #include "app/command_line/interrupt.h"
 #include "app/command_line/program.h"
 #include "app/room/room.h"
 #include "app/trainer/commands.h"
+#include "app/trainer/data_cache.h"
 #include "engine/base/format_text.h"
 #include "engine/base/plain_number.h"
+#include "engine/base/platform/cores.h"
+#include "engine/base/shared_work.h"
 #include "engine/base/streamed_file.h"
 #include "engine/base/terminal.h"
 #include "engine/events/event_sink.h"
+#include "engine/results/memory_need.h"
 #include "engine/results/sweep.h"
 #include "engine/results/sweep_table.h"
 #include "engine/settings/run_spec_json.h"
@@ -24,48 +30,65 @@ namespace rondo::cli {
 
 namespace {
 
-/// Ends a sweep: stops the present run and lets no other begin. Any thread.
+/// Ends a sweep: stops its runs and lets no other begin. Any thread.
 class SweepStop {
   public:
     void request() {
         const std::lock_guard lock(mutex_);
         requested_ = true;
-        if (running_) running_->stop();
+        for (RunControl* control : running_) control->stop();
     }
     bool requested() const {
         const std::lock_guard lock(mutex_);
         return requested_;
     }
-    /// The present run; null between runs.
-    void setRun(RunControl* running) {
+    void begin(RunControl& control) {
         const std::lock_guard lock(mutex_);
-        running_ = running;
-        if (running_ && requested_) running_->stop();
+        running_.insert(&control);
+        if (requested_) control.stop();
+    }
+    void end(RunControl& control) {
+        const std::lock_guard lock(mutex_);
+        running_.erase(&control);
     }
 
   private:
     mutable std::mutex mutex_;
-    RunControl* running_ = nullptr;
+    std::set<RunControl*> running_;
     bool requested_ = false;
 };
 
 /// Doesn't throw: a run that can't begin, for example since its data is missing, is a row of the table too.
-Report runOne(const RunSpec& spec, SweepStop& stop) {
+Report runOne(const RunSpec& spec, SweepStop& stop, DataCache& data) {
     RunControl control(static_cast<int>(spec.workers), ranksAreFibers(spec));
     Report report;
     report.spec = spec;
     report.status = RunState::Failed;
-    stop.setRun(&control);
+    stop.begin(control);
     try {
         NullSink nullSink;
-        report = trainAsSet(spec, control, nullSink).report;
+        report = trainAsSet(spec, control, nullSink, {.source = data.source()}).report;
     } catch (const DataCancelled&) {
         report.status = RunState::Stopped;
     } catch (const std::exception& error) {
         report.error = error.what();
     }
-    stop.setRun(nullptr);
+    stop.end(control);
     return report;
+}
+
+/// Runs in real time would slow each other down, and the memory for a user's files is not known in advance.
+int runsAtOnce(const std::vector<RunSpec>& specs) {
+    double largest = 1;
+    for (const RunSpec& spec : specs) {
+        if (spec.runOn != RunOn::Virtual || isFromFiles(spec.data)) return 1;
+        double bytes = 0;
+        for (const MemoryNeed& need : memoryFor(spec)) bytes += need.bytes;
+        largest = std::max(largest, bytes);
+    }
+    constexpr double kMargin = 4;  // memoryFor() is a lower bound
+    return static_cast<int>(
+        std::clamp<double>(freeMemory() / (kMargin * largest), 1, platform::usableCores()));
 }
 
 /// "finished, 91.20% test accuracy, 1.23 s"
@@ -147,20 +170,35 @@ int sweepCommand(const RunOptions& options) {
     const bool wanted = options.output.json || !options.output.report.empty();
     boost::json::array reports;
     bool failed = false;
-    for (std::size_t run = 0; run < specs->size() && !stop.requested(); ++run) {
-        const std::string place =
-            std::to_string(run + 1) + "/" + std::to_string(specs->size()) + "  " + sweep->nameOf(run);
-        // The outcome then overwrites this line, which only a terminal allows.
-        const bool status = !options.output.quiet && isatty(STDERR_FILENO) != 0;
-        if (status) showStatusLine(place + " …");
-        const Report report = runOne((*specs)[run], stop);
+    const auto placeOfRun = [&](std::size_t run) {
+        return std::to_string(run + 1) + "/" + std::to_string(specs->size()) + "  " + sweep->nameOf(run);
+    };
+    // The outcome then overwrites the status line, which only a terminal allows.
+    const bool status = !options.output.quiet && isatty(STDERR_FILENO) != 0;
+    const auto addRow = [&](std::size_t run, const Report& report) {
         if (status) showStatusLine("");
-        if (!options.output.quiet) std::fprintf(stderr, "%s  %s\n", place.c_str(), outcomeOf(report).c_str());
+        if (!options.output.quiet)
+            std::fprintf(stderr, "%s  %s\n", placeOfRun(run).c_str(), outcomeOf(report).c_str());
         failed = failed || report.status == RunState::Failed;
         table.add(rowOf(sweep->valuesOf(run), report));
         csv.add(table.csvLine(table.rows().back()));
         if (wanted) reports.push_back(toJson(report));
-    }
+        if (status && run + 1 < specs->size()) showStatusLine(placeOfRun(run + 1) + " …");
+    };
+
+    DataCache data;
+    std::mutex mutex;                       // guards the table and the next two
+    std::map<std::size_t, Report> waiting;  // for the rows before them
+    std::size_t rows = 0;
+    if (status) showStatusLine(placeOfRun(0) + " …");
+    shareWork(specs->size(), runsAtOnce(*specs), [&](std::size_t run) {
+        if (stop.requested()) return;
+        Report report = runOne((*specs)[run], stop, data);
+        const std::lock_guard lock(mutex);
+        waiting.emplace(run, std::move(report));
+        for (; waiting.contains(rows); ++rows) addRow(rows, waiting.extract(rows).mapped());
+    });
+    if (status) showStatusLine("");
 
     const std::string json =
         wanted ? prettyPrint(boost::json::object{

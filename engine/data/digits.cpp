@@ -76,16 +76,20 @@ class Paper {
                   right = pixelAt(std::max(from.x, to.x) + reach);
         const int top = pixelAt(std::min(from.y, to.y) - reach),
                   bottom = pixelAt(std::max(from.y, to.y) + reach);
+        // Whole blocks let the compiler use vectors. Pixels beyond `right` are too far away to change.
         for (int y = top; y <= bottom; ++y) {
             const float py = static_cast<float>(y) + 0.5f - from.y;
-            for (int x = left; x <= right; ++x) {
-                const float px = static_cast<float>(x) + 0.5f - from.x;
-                const float t = std::clamp((px * dx + py * dy) * perLength, 0.0f, 1.0f);
-                const float ox = px - t * dx, oy = py - t * dy;
-                const float edge = std::sqrt(ox * ox + oy * oy) - (fromRadius + t * (toRadius - fromRadius));
-                float& nearest =
-                    edge_[static_cast<std::size_t>(y) * kDigitSide + static_cast<std::size_t>(x)];
-                nearest = std::min(nearest, edge);
+            for (int block = left; block <= right; block += kBlock) {
+                float* const nearest =
+                    &edge_[static_cast<std::size_t>(y) * kRow + static_cast<std::size_t>(block)];
+                for (int i = 0; i < kBlock; ++i) {
+                    const float px = static_cast<float>(block + i) + 0.5f - from.x;
+                    const float t = limited((px * dx + py * dy) * perLength, 1);
+                    const float ox = px - t * dx, oy = py - t * dy;
+                    const float edge =
+                        std::sqrt(ox * ox + oy * oy) - (fromRadius + t * (toRadius - fromRadius));
+                    nearest[i] = edge < nearest[i] ? edge : nearest[i];
+                }
             }
         }
     }
@@ -93,22 +97,33 @@ class Paper {
     /// Writes the pixels: edges fade over `kFar` pixels on either side, with a little noise as from a
     /// scanner.
     void develop(float ink, float noise, Random& random, std::span<std::uint8_t> pixels) const {
-        std::uint64_t bits = 0;
+        std::array<std::uint8_t, kDigitPixels> grains;
+        for (std::size_t i = 0; i < kDigitPixels; i += 8) {
+            const std::uint64_t bits = random.bits();
+            for (std::size_t k = 0; k < 8; ++k) grains[i + k] = static_cast<std::uint8_t>(bits >> 8 * k);
+        }
+        std::array<float, kDigitPixels> edges;
+        for (std::size_t y = 0; y < kDigitSide; ++y)
+            std::copy_n(&edge_[y * kRow], kDigitSide, &edges[y * kDigitSide]);
+        std::uint8_t* const out = pixels.data();
         for (std::size_t i = 0; i < kDigitPixels; ++i) {
-            if (i % 8 == 0) bits = random.bits();
-            const float grain = static_cast<float>(static_cast<int>(bits & 0xff) - 128) * noise;
-            bits >>= 8;
-            const float cover = std::clamp((kFar - edge_[i]) / (2 * kFar), 0.0f, 1.0f);
+            const float grain = static_cast<float>(grains[i] - 128) * noise;
+            const float cover = limited((kFar - edges[i]) / (2 * kFar), 1);
             // Most noise is where the ink is; paper stays nearly white.
-            const float value = 255 * cover * ink + grain * (0.15f + cover);
-            pixels[i] = static_cast<std::uint8_t>(std::clamp(value, 0.0f, 255.0f));
+            out[i] = static_cast<std::uint8_t>(limited(255 * cover * ink + grain * (0.15f + cover), 255));
         }
     }
 
   private:
     static constexpr float kFar = 0.75f;
+    static constexpr int kBlock = 4;
+    static constexpr std::size_t kRow = kDigitSide + kBlock;
+    static float limited(float v, float most) {
+        v = v < 0 ? 0 : v;
+        return most < v ? most : v;
+    }
     static int pixelAt(float v) { return std::clamp(static_cast<int>(std::floor(v)), 0, kDigitSide - 1); }
-    std::array<float, kDigitPixels> edge_;
+    std::array<float, kDigitSide * kRow> edge_;
 };
 
 /// A point of the smooth curve through b and c (Catmull–Rom: Catmull and Rom 1974), t from 0 at b to 1 at c.
