@@ -85,6 +85,7 @@ MainWindow::MainWindow(Places places, QWidget* parent)
 }
 
 MainWindow::~MainWindow() {
+    hide();  // The parts react to that, and ~QWidget would do it when the members are gone.
     keys_.reset();
     pages_.reset();
     // The members are destroyed before the parts, which must not receive signals from their destructors.
