@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <thread>
 
@@ -98,6 +99,13 @@ bool waitForPhones(net::PhoneClass& phones, const HostOptions& options, const st
     return false;
 }
 
+bool tellsOfDeparture(const std::string& logLine) {
+    using enum net::MemberState;
+    return std::ranges::any_of(std::array{Lost, Left, Removed}, [&](net::MemberState state) {
+        return logLine.find(": " + std::string(nameOf(state)) + ", ") != std::string::npos;
+    });
+}
+
 }  // namespace
 
 int hostCommand(const HostOptions& options) {
@@ -135,7 +143,10 @@ int hostCommand(const HostOptions& options) {
         opening.host.code = own.code;
         opening.host.identity = own.identity;
         opening.viewers = true;
-        opening.log = [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); };
+        // Unless they are turned off, the progress lines announce a departure and what follows from it.
+        opening.log = [quiet = options.output.quiet](const std::string& line) {
+            if (quiet || !tellsOfDeparture(line)) std::fprintf(stderr, "%s\n", line.c_str());
+        };
         Room room(std::move(opening), outputs.events());
         room.expect(spec);
         const net::HostPlace& place = room.open();

@@ -141,6 +141,7 @@ void WorkerSessions::lose(MemberId member, MemberState state, CloseCode code, co
 void WorkerSessions::forget(MemberId member, MemberState state, const std::string& why) {
     const MemberInfo info = directory_.gone(member, state, why);
     sessions_.erase(member);
+    log_.say("gone", info.name + ": " + std::string(nameOf(state)) + ", " + why);
     if (handlers_.gone) handlers_.gone(info);
     tell(info);
 }
