@@ -1,11 +1,9 @@
 #include "engine/base/platform/cores.h"
 
-#include <sched.h>
-
 #include <stdexcept>
 
 #include "app/bench/bench.h"
-#include "engine/base/scope_exit.h"
+#include "engine/base/platform/affinity.h"
 #include "engine/events/event_sink.h"
 #include "engine/training/coordinator/training_run.h"
 
@@ -49,22 +47,14 @@ std::vector<Workload> workloads() {
             {"tensor", simulated(2, TensorAlgorithm{}, deep, 256, 20)}};
 }
 
-/// The run's threads inherit the affinity of this one.
 Report trainOnCores(int cores, const RunSpec& spec, const std::shared_ptr<const Dataset>& data) {
-    cpu_set_t allowed, chosen;
-    CPU_ZERO(&chosen);
-    if (::sched_getaffinity(0, sizeof allowed, &allowed) != 0)
-        throw std::runtime_error("this system does not say which cores may be used");
-    for (int cpu = 0; cpu < CPU_SETSIZE && CPU_COUNT(&chosen) < cores; ++cpu)
-        if (CPU_ISSET(cpu, &allowed)) CPU_SET(cpu, &chosen);
-    ::sched_setaffinity(0, sizeof chosen, &chosen);
-    const ScopeExit restore([&] { ::sched_setaffinity(0, sizeof allowed, &allowed); });
     const platform::AssumedCores assumed(cores);
-
     RunControl control(static_cast<int>(spec.workers), ranksAreFibers(spec));
     NullSink sink;
     const auto source = [&](const RunSpec&, const std::stop_token&) { return data; };
-    Report report = runTraining(spec, control, sink, {.source = source}).report;
+    Report report;
+    platform::confineToCores(cores,
+                             [&] { report = runTraining(spec, control, sink, {.source = source}).report; });
     if (report.status != RunState::Finished) throw std::runtime_error(report.error);
     return report;
 }
