@@ -100,8 +100,8 @@ bool waitForPhones(net::PhoneClass& phones, const HostOptions& options, const st
 }
 
 bool tellsOfDeparture(const std::string& logLine) {
-    using enum net::MemberState;
-    return std::ranges::any_of(std::array{Lost, Left, Removed}, [&](net::MemberState state) {
+    using State = net::MemberState;
+    return std::ranges::any_of(std::array{State::Lost, State::Left, State::Removed}, [&](State state) {
         return logLine.find(": " + std::string(nameOf(state)) + ", ") != std::string::npos;
     });
 }

@@ -1,5 +1,6 @@
 // A simulated run gives the same weights, report, events and checkpoints on any number of cores.
 #include <QTest>
+#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <mutex>
 
