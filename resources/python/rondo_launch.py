@@ -1,4 +1,4 @@
-"""Started by rondo-cli as: rondo_launch.py (WORLD_SIZE MEMORY_BYTES | --real FOLDER WORLD_SIZE) SCRIPT [ARGUMENTS]
+"""Started by rondo-cli as: rondo_launch.py (MEMORY_BYTES | --real FOLDER WORLD_SIZE) SCRIPT [ARGUMENTS]
 
 README.md has the protocol.
 """
@@ -31,7 +31,7 @@ def main() -> None:
         real_launch.launch(ENGINE_DESCRIPTOR, sys.argv[2], int(sys.argv[3]), sys.argv[4:])
     elif not reason:
         from rondo.simulator.launcher import launch
-        launch(ENGINE_DESCRIPTOR, int(sys.argv[1]), int(sys.argv[2]), sys.argv[3:])
+        launch(ENGINE_DESCRIPTOR, int(sys.argv[1]), sys.argv[2:])
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@
 RONDO_PYTHON chooses another PyTorch than that of the Python that runs the tests."""
 import json
 import os
+import shlex
 import subprocess
 import sys
 import tempfile
@@ -17,6 +18,11 @@ PYTHON = os.environ.setdefault("RONDO_PYTHON", sys.executable)
 CLUSTER = ["--set", "cluster.link.latency_us=100", "--set", "cluster.link.gbit_per_s=8", "--set", "cluster.device_gflops=100"]
 PREAMBLE = "import os, sys, time, rondo, torch, torch.distributed as dist\n"
 INIT = "dist.init_process_group('nccl'); rank, n = dist.get_rank(), dist.get_world_size(); x = torch.ones(4)\n"
+WARM = tempfile.TemporaryDirectory()
+WARM_PYTHON = Path(WARM.name, "python")
+WARM_PYTHON.write_text("#!/bin/sh\nexec " + shlex.join(
+    [PYTHON, "-S", str(ROOT / "tests/outside/warm_python.py"), WARM.name, str(os.getpid())]) + ' "$@"\n')
+WARM_PYTHON.chmod(0o700)
 
 
 def manual_example(page, containing):
@@ -31,7 +37,9 @@ class CommandLineTest(unittest.TestCase):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
 
     def cli(self, *arguments, code=0):
-        self.last = subprocess.run([CLI, *map(str, arguments)], cwd=self.folder, capture_output=True, text=True, timeout=200)
+        """Pass `--python PYTHON` to a command that must start Python as users do."""
+        self.last = subprocess.run([CLI, *map(str, arguments)], cwd=self.folder, capture_output=True, text=True, timeout=200,
+                                   env={**os.environ, "RONDO_PYTHON": str(WARM_PYTHON)})
         self.assertEqual(self.last.returncode, code, self.last.stderr + self.last.stdout[:1500])
         return self.last
 

@@ -1,7 +1,5 @@
-"""Every exercise with two right solutions, a wasteful one, a wrong one and its starter. `-k NAME` tests one exercise.
-Unless RONDO_EXHAUSTIVE is set, most exercises get only their first right solution."""
+"""Every exercise with two right solutions, a wasteful one, a wrong one and its starter. `-k NAME` tests one exercise."""
 import functools
-import os
 import unittest
 from pathlib import Path
 
@@ -22,7 +20,6 @@ EXERCISES = {
     "experts": (12, "2.56× the necessary bytes", ("top.softmax(1)", "top.sigmoid()")),
     "ring-attention": (693_216, "1.33× the necessary bytes", ("(rank - step) % size", "(rank + step) % size")),
 }
-SAMPLED = ("ring-all-reduce", "experts")
 
 
 class Exercises(CommandLineTest):
@@ -36,10 +33,7 @@ class Exercises(CommandLineTest):
             self.assertAlmostEqual(costs[-1]["target"] * 1e9, target, delta=10)
         self.assertTrue(any(cost["workers"] % 2 for cost in costs))
         self.assertTrue(all(cost["measured"] > 0.999 * cost["target"] for cost in costs), costs)
-        if name in SAMPLED or os.environ.get("RONDO_EXHAUSTIVE"):
-            self.check_other_solutions(name, feedback, edit)
 
-    def check_other_solutions(self, name, feedback, edit):
         self.assertTrue(self.json("exercise", "check", name, SOLUTIONS / name / "also_right.py")["passed"])
         wasteful = self.json("exercise", "check", name, SOLUTIONS / name / "wasteful.py", code=1)
         self.assertTrue(wasteful["correct"], wasteful)

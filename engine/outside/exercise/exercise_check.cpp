@@ -143,24 +143,25 @@ CheckedSolution checkSolution(const Exercise& exercise, ScriptLaunch launch) {
     launch.script = std::filesystem::absolute(exercise.folder + "/check.py").lexically_normal();
     ExerciseCheck check{exercise.name, true, true, "Correct, and it meets every target."};
     std::optional<ScriptOutcome> shown;
-    for (const RunSpec& spec : exercise.runs) {
-        const LinkTerms link = ClusterLinks(spec.cluster).nic(kNone);
-        launch.spec = spec;
-        launch.arguments = {launch.shownSource, plainNumber(link.latency), plainNumber(link.bytesPerSecond),
-                            plainNumber(spec.cluster.deviceGflops * 1e9)};
-        ScriptOutcome outcome = launchScript(launch);
+    const ClusterSpec& cluster = exercise.runs.front().cluster;  // the same for every world size
+    const LinkTerms link = ClusterLinks(cluster).nic(kNone);
+    launch.arguments = {launch.shownSource, plainNumber(link.latency), plainNumber(link.bytesPerSecond),
+                        plainNumber(cluster.deviceGflops * 1e9)};
+    auto spec = exercise.runs.begin();
+    launchScript(launch, exercise.runs, [&](ScriptOutcome outcome) {
+        const std::int64_t workers = spec++->workers;
         const std::string fault = faultOfCheck(outcome, launch.script), mistake = whyIncorrect(outcome);
         check.correct = fault.empty() && mistake.empty();
         const std::string feedback = check.correct ? checkCosts(outcome, check.costs)
                                      : !fault.empty()
                                          ? std::string(kNotGraded) + fault
-                                         : "It fails with " + counted(spec.workers, "rank") + ". " + mistake;
+                                         : "It fails with " + counted(workers, "rank") + ". " + mistake;
         if (check.passed || !feedback.empty()) shown = std::move(outcome);
-        if (feedback.empty()) continue;
+        if (feedback.empty()) return true;
         check.passed = false;
         check.feedback = feedback;
-        if (!check.correct) break;
-    }
+        return check.correct;
+    });
     OutsideReport details = *shown.value().report.outside;
     details.check = check;
     shown->report.outside = std::make_shared<const OutsideReport>(std::move(details));

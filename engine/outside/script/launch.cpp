@@ -16,18 +16,22 @@ namespace rondo {
 
 namespace {
 
-/// One launch: the Python process, and a world for the script or for each of its spawns.
+/// The Python process of a script. Each run has a world for the script, or one for each of its spawns.
 class ScriptSession {
   public:
     explicit ScriptSession(const ScriptLaunch& launch)
         : launch_(launch),
           mainFile_(normalPath(launch.shownSource.empty() ? launch.script : launch.shownSource)),
-          main_(valueOrThrow(readScript(mainFile_))),
-          world_(std::make_unique<ScriptWorld>(launch.spec, launch.records)) {}
+          main_(valueOrThrow(readScript(mainFile_))) {}
 
-    ScriptOutcome run() {
+    /// May be called again after a run that has finished.
+    ScriptOutcome run(const RunSpec& spec) {
+        spec_ = spec;
+        world_ = std::make_unique<ScriptWorld>(spec, launch_.records);
+        launcherTime_ = {};
+        spawns_ = 0;
         try {
-            start();
+            python_ ? endEarlierRun() : start();
             runWorlds();
         } catch (const MistakeFound& found) {
             return finish(RunState::Failed, found.what(), found.mistake);
@@ -45,8 +49,7 @@ class ScriptSession {
     using Action = RankRequest::Action;
 
     void start() {
-        std::vector<std::string> arguments{std::to_string(launch_.spec.workers),
-                                           std::to_string(launch_.maxBytes), normalPath(launch_.script)};
+        std::vector<std::string> arguments{std::to_string(launch_.maxBytes), normalPath(launch_.script)};
         arguments.insert(arguments.end(), launch_.arguments.begin(), launch_.arguments.end());
         const auto onOutput = [this](const std::string& line, bool isError) {
             world_->print(line);
@@ -54,6 +57,11 @@ class ScriptSession {
         };
         python_ = startPython(launch_, arguments, {onOutput, [this] { return shouldStop(); }},
                               PythonProcess::Gpus::Hidden);
+    }
+
+    void endEarlierRun() {
+        imported_ = steadyNow();
+        python_->exchange({});
     }
 
     bool shouldStop() {
@@ -74,7 +82,8 @@ class ScriptSession {
         imported_ = steadyNow();
         boost::json::object notebooks;
         if (main_.isNotebook) notebooks[mainFile_] = main_.code;
-        std::vector<RankRequest> requests = runAlone({{"rank", 0}, {"notebooks", notebooks}});
+        std::vector<RankRequest> requests =
+            runAlone({{"rank", 0}, {"world_size", spec_.workers}, {"notebooks", notebooks}});
         if (requests.back().action != Action::Spawn) return world_->run(*python_, std::move(requests));
         while (requests.back().action == Action::Spawn || requests.back().action == Action::Clock) {
             const bool spawns = requests.back().action == Action::Spawn;
@@ -96,7 +105,7 @@ class ScriptSession {
         std::vector<RankRequest> requests;
         do {
             for (RankRequest& request : python_->exchange(answer)) {
-                advanceLauncher(requestedTime(request, launch_.spec.cluster, Rank{0}));
+                advanceLauncher(requestedTime(request, spec_.cluster, Rank{0}));
                 requests.push_back(std::move(request));
             }
             answer = launcherAnswer();
@@ -111,7 +120,7 @@ class ScriptSession {
                            std::to_string(kMaxScriptRanks) + " ranks";
             throw MistakeFound(reportedMistake(Rank{0}, request));
         }
-        RunSpec spec = launch_.spec;
+        RunSpec spec = spec_;
         spec.workers = static_cast<std::int64_t>(ranks);
         std::erase_if(spec.cluster.overrides,
                       [&](const WorkerOverride& own) { return own.worker >= spec.workers; });
@@ -119,9 +128,9 @@ class ScriptSession {
         if (++spawns_ > 1)
             world_->record().warn("The script spawned its ranks " + std::to_string(spawns_) +
                                   " times. The report covers the last spawn.");
-        if (spec.workers != launch_.spec.workers)
+        if (spec.workers != spec_.workers)
             world_->record().warn("The script spawned " + counted(spec.workers, "rank") +
-                                  " itself, so the setting of " + counted(launch_.spec.workers, "worker") +
+                                  " itself, so the setting of " + counted(spec_.workers, "worker") +
                                   " did not apply.");
         world_->run(*python_, {});
         advanceLauncher(world_->now());
@@ -158,7 +167,7 @@ class ScriptSession {
     ScriptOutcome finish(RunState status, const std::string& error,
                          const std::optional<ScriptMistake>& mistake = {}) {
         if (python_) python_->flushOutput();
-        python_.reset();
+        if (status != RunState::Finished) python_.reset();
         attachSources(mistake);
         if (main_.skippedCommands > 0)
             world_->record().warn("Rondo skipped " + counted(main_.skippedCommands, "IPython command") +
@@ -179,6 +188,7 @@ class ScriptSession {
     const ScriptLaunch& launch_;
     const std::string mainFile_;
     const ScriptText main_;
+    RunSpec spec_;
     std::unique_ptr<ScriptWorld> world_;
     std::unique_ptr<PythonProcess> python_;
     std::optional<Nanoseconds> imported_;
@@ -190,7 +200,17 @@ class ScriptSession {
 }  // namespace
 
 ScriptOutcome launchScript(const ScriptLaunch& launch) {
-    return ScriptSession(launch).run();
+    return ScriptSession(launch).run(launch.spec);
+}
+
+void launchScript(const ScriptLaunch& launch, std::span<const RunSpec> specs,
+                  const std::function<bool(ScriptOutcome)>& onOutcome) {
+    ScriptSession session(launch);
+    for (const RunSpec& spec : specs) {
+        ScriptOutcome outcome = session.run(spec);
+        const bool finished = outcome.report.status == RunState::Finished;
+        if (!onOutcome(std::move(outcome)) || !finished) return;
+    }
 }
 
 }  // namespace rondo

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <optional>
+#include <span>
 #include <stop_token>
 #include <string>
 #include <vector>
@@ -42,5 +43,9 @@ struct ScriptOutcome {
 /// Runs a script to its end, its first mistake or a stop. No process outlives the
 /// call. Throws BadInput if the script cannot be read or there is no usable Python.
 ScriptOutcome launchScript(const ScriptLaunch& launch);
+/// Runs a script with each of `specs` instead of the launch's own, and imports PyTorch only once. It stops
+/// after a run that did not finish, or when `onOutcome` returns false.
+void launchScript(const ScriptLaunch& launch, std::span<const RunSpec> specs,
+                  const std::function<bool(ScriptOutcome)>& onOutcome);
 
 }  // namespace rondo

@@ -73,7 +73,7 @@ def _memory_query(value: Any) -> Function:
     return query
 
 
-def _install_queries(gpu_count: int) -> None:
+def _install_queries() -> None:
     replacements: dict[str, Function] = {
         **dict.fromkeys(("is_available", "is_bf16_supported", "can_device_access_peer"), returning(True)),
         **dict.fromkeys(("set_device", "set_device_index", "set_device_idx"), devices.select),
@@ -86,7 +86,7 @@ def _install_queries(gpu_count: int) -> None:
         "memory_stats": _memory_query(collections.defaultdict(int)),
         "memory_summary": _memory_query(""),
         "mem_get_info": _memory_query((_GPU.total_memory, _GPU.total_memory)),
-        "device_count": lambda: max(gpu_count, rank.current().world_size),
+        "device_count": lambda: max(devices.placement.gpu_count, rank.current().world_size),
         "current_accelerator": returning(torch.device("cuda")),
         "get_device_properties": returning(_GPU),
         "get_device_name": returning(_GPU.name),
@@ -180,8 +180,8 @@ def _install_pytorch_2() -> None:
         torch.cpu.Stream.record_event, torch.cpu.Stream.wait_event = returning(torch.cpu.Event()), ignore
 
 
-def install(gpu_count: int) -> None:
-    _install_queries(gpu_count)
+def install() -> None:
+    _install_queries()
     _install_tensor_types()
     _ignore_nsight_markers()
     _install_training()

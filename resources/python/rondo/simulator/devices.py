@@ -34,6 +34,7 @@ class Placement:
     From the script's first use of a GPU on, the host's storages are remembered. All others, such as gradients, count as on the GPU."""
 
     def __init__(self) -> None:
+        self.gpu_count = 1
         self.gpu_index = 0
         self.uses_gpu = False
         self.is_certain = True  # False if the script uses types such as torch.cuda.FloatTensor, which are the host's here

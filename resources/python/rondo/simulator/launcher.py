@@ -6,6 +6,7 @@ from __future__ import annotations
 import ast
 import contextlib
 import importlib
+import multiprocessing
 import os
 import re
 import resource
@@ -16,7 +17,7 @@ from typing import Callable
 
 import torch
 
-from . import clocks, cuda, generators, meter, mpi, process_group, sources
+from . import clocks, cuda, generators, meter, mpi, process_group, rank, sources
 from .devices import DeviceMapping, placement
 from .spawner import Spawner
 from .world import Engine, World, end_all_processes
@@ -54,7 +55,8 @@ def _script_body(arguments: list[str], source: bytes | str, spawner: Spawner) ->
     return body
 
 
-def launch(descriptor: int, world_size: int, memory_bytes: int, arguments: list[str]) -> None:
+def launch(descriptor: int, memory_bytes: int, arguments: list[str]) -> None:
+    """Runs the script once for every world that the engine asks for. This process never runs the script's code."""
     try:
         engine = Engine(descriptor)
         for file, code in engine.peek()["notebooks"].items():
@@ -68,14 +70,19 @@ def launch(descriptor: int, world_size: int, memory_bytes: int, arguments: list[
         process_group.install()
         mpi.install()
         meter.install()
-        cuda.install(world_size)
+        cuda.install()
         clocks.install()
         spawner = Spawner(engine)
         spawner.install()
         resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
         if memory_bytes:
             _limit_memory(memory_bytes)
-        World(engine, world_size, _script_body(arguments, source, spawner)).run()
+        while True:
+            placement.gpu_count = engine.peek()["world_size"]
+            World(engine, placement.gpu_count, _script_body(arguments, source, spawner)).run()
+            for lingering in multiprocessing.active_children():
+                lingering.kill()
+            engine.socket.sendall(rank.encode([{"do": "clock"}]))
     except Exception:
         traceback.print_exc()
     finally:
