@@ -23,7 +23,8 @@ namespace {
 constexpr std::size_t kMostUndone = 100;
 constexpr double kPenWidth = 0.085;  ///< in widths of the pad
 constexpr double kKeyStep = 1.0 / 28;
-constexpr double kFinest = 0.004;  ///< a shorter way of the pen isn't seen
+/// Shorter moves of the pen vanish in its width, and following every pixel makes a long stroke slow to paint.
+constexpr double kFinest = 0.02;
 
 bool isPadKey(const QKeyEvent& key) {
     return key.matches(QKeySequence::Undo) || key.matches(QKeySequence::Redo) ||

@@ -80,11 +80,6 @@ CompressionPanel::CompressionPanel(const RunStore& store, const KeptRuns& kept, 
     applyTheme(*this);
 }
 
-void CompressionPanel::themeChanged() {
-    RunPanel::themeChanged();
-    refreshInSight();
-}
-
 void CompressionPanel::refresh() {
     const auto figures = CompressionFigures::of(store_);
     showWords(figures.has_value());

@@ -18,8 +18,6 @@ class CompressionPanel final : public RunPanel {
     }
 
   protected:
-    void themeChanged() override;
-
     bool shows(const RunStore::Changes& changes) const override {
         return changes.state || changes.has<CompressionMeasured, Evaluated>();
     }

@@ -39,6 +39,7 @@ void RunPanel::setPicture(QWidget* picture) {
 
 void RunPanel::themeChanged() {
     column_->setFixedWidth(theme().fontPixels * widths_.words);
+    refreshInSight();  // a sparse theme shows fewer lines
 }
 
 QSize RunPanel::minimumSizeHint() const {

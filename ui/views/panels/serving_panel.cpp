@@ -87,11 +87,6 @@ QWidget* ServingPanel::makePicture(QAction& knee) {
     return picture;
 }
 
-void ServingPanel::themeChanged() {
-    RunPanel::themeChanged();
-    refreshInSight();
-}
-
 void ServingPanel::setPreview(const RunSpec& spec) {
     if (nextServes_ == serves(spec)) return;
     nextServes_ = serves(spec);

@@ -30,8 +30,6 @@ class ServingPanel final : public RunPanel {
     const KneeView& knee() const { return *knee_; }
 
   protected:
-    void themeChanged() override;
-
     bool shows(const RunStore::Changes& changes) const override {
         return changes.state || changes.has<ServingMeasured>();
     }

@@ -29,11 +29,6 @@ StalenessPanel::StalenessPanel(const RunStore& store, QWidget* parent)
     applyTheme(*this);
 }
 
-void StalenessPanel::themeChanged() {
-    RunPanel::themeChanged();
-    refreshInSight();
-}
-
 void StalenessPanel::refresh() {
     const auto theory = store_.hasRun() ? stalenessTheory(store_.spec()) : std::nullopt;
     const Staleness staleness = theory ? Staleness::of(store_) : Staleness{};

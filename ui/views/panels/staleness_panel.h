@@ -14,8 +14,6 @@ class StalenessPanel final : public RunPanel {
     static bool concerns(const RunSpec& spec) { return traitsOf(spec).synchrony != Synchrony::Synchronous; }
 
   protected:
-    void themeChanged() override;
-
     bool shows(const RunStore::Changes& changes) const override {
         return changes.state || changes.has<GradientApplied>();
     }
