@@ -16,10 +16,12 @@
 #include "engine/base/platform/process.h"
 #include "engine/base/resources.h"
 #include "engine/base/scope_exit.h"
+#include "engine/base/shared_work.h"
 #include "engine/base/text_file.h"
 #include "engine/lessons/lesson_settings.h"
 #include "engine/lessons/probe.h"
 #include "engine/lessons/stored_run.h"
+#include "engine/results/runs_at_once.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo::cli {
@@ -52,7 +54,6 @@ boost::json::value makeRun(const LessonRun& run, const RunSpec& spec, const std:
                            const std::string& scratch) {
     const std::string settings = scratch + "/settings.json", weights = scratch + "/weights.safetensors";
     writeLessonFile(settings, toText(spec));
-    fs::remove(weights);  // a run that fails must not be measured with the weights of an earlier one
     std::vector<std::string> arguments{"run", settings, "--quiet", "--json"};
     if (!folder.empty()) arguments.insert(arguments.end(), {"--record", recordingFileOf(folder, run.name)});
     if (probeNeedsWeights(run.probe)) arguments.insert(arguments.end(), {"--weights", weights});
@@ -90,21 +91,35 @@ RunReports makeLessonRuns(const Lesson& lesson, const std::string& presets, cons
     const ScopeExit cleanUp([&] { fs::remove_all(scratch, error); });
     if (!options.keep.empty() && (fs::create_directories(options.keep, error), error))
         throw BadInput(Problem{options.keep, "this folder cannot be created: " + error.message()});
-    RunReports reports;
+    std::vector<Experiment> experiments;
+    std::vector<std::optional<boost::json::value>> made;
+    std::vector<std::size_t> missing;
+    std::vector<RunSpec> trained;
     for (LessonRun run : lesson.runs) {
         if (options.seed) run.changes.push_back("seed=" + std::to_string(*options.seed));
-        const auto settings = experimentOf(run, presets);
-        if (!settings) throw BadInput(settings.problems());
-        if (const auto simulated = settings->simulated(); !simulated) throw BadInput(simulated.problems());
-        auto report = options.keep.empty() ? std::nullopt : storedReport(options.keep, run.name);
-        if (run.page != kNone && !(report && settings->made(*report, run.probe))) {
-            report = settings->cluster() ? settings->metrics()
-                                         : makeRun(run, settings->run().spec(), options.keep, scratch);
-            if (!options.keep.empty())
-                writeLessonFile(reportFileOf(options.keep, run.name), boost::json::serialize(*report));
-        }
-        reports.set(run.name, report ? settings->metrics(*report) : settings->metrics());
+        const Experiment& settings = experiments.emplace_back(valueOrThrow(experimentOf(run, presets)));
+        if (const auto simulated = settings.simulated(); !simulated) throw BadInput(simulated.problems());
+        const auto& report =
+            made.emplace_back(options.keep.empty() ? std::nullopt : storedReport(options.keep, run.name));
+        if (run.page == kNone || (report && settings.made(*report, run.probe))) continue;
+        missing.push_back(made.size() - 1);
+        if (!settings.cluster()) trained.push_back(settings.run().spec());
     }
+    shareWork(missing.size(), runsAtOnce(trained), [&](std::size_t task) {
+        const std::size_t index = missing[task];
+        const LessonRun& run = lesson.runs[index];
+        const Experiment& settings = experiments[index];
+        const std::string own = scratch + '/' + std::to_string(index);
+        fs::create_directory(own);
+        const boost::json::value& report = made[index].emplace(
+            settings.cluster() ? settings.metrics() : makeRun(run, settings.run().spec(), options.keep, own));
+        if (!options.keep.empty())
+            writeLessonFile(reportFileOf(options.keep, run.name), boost::json::serialize(report));
+    });
+    RunReports reports;
+    for (std::size_t index = 0; index < made.size(); ++index)
+        reports.set(lesson.runs[index].name,
+                    made[index] ? experiments[index].metrics(*made[index]) : experiments[index].metrics());
     return reports;
 }
 

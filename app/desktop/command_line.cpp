@@ -224,6 +224,7 @@ void addOptions(CLI::App& app, Arguments& arguments, Request& request) {
     add("--name", "NAME", given.name, "This worker's name in the class. Default: the computer's hostname");
     add("--fingerprint", "HEX|FILE", given.fingerprint, kFingerprintHelp);
     addExportOptions(app, arguments, request.runPage);
+    app.add_option("--draw-lesson", request.onlyLesson)->needs("--export-course")->group("");
     app.footer(std::string("To train without a window, use rondo-cli.\n") + kManualPointer);
     takeTypedNumbers(app);
 }

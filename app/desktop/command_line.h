@@ -23,6 +23,8 @@ struct Request {
     std::optional<ui::JoinPlace> join, watch;  ///< the class of another computer
     QString html, course;                      ///< the file or folder to export, instead of opening a window
     ui::RunPageOptions runPage;
+    /// In a process that an export has started, the index of its lesson. `course` is then a file.
+    std::optional<std::size_t> onlyLesson;
 
     bool exports() const { return !html.isEmpty() || !course.isEmpty(); }
 };

@@ -7,7 +7,9 @@
 #include <csignal>
 #include <iostream>
 
+#include "app/desktop/lesson_processes.h"
 #include "engine/base/output_check.h"
+#include "engine/base/platform/process.h"
 #include "engine/base/scope_exit.h"
 #include "engine/base/terminal.h"
 #include "engine/base/text.h"
@@ -44,6 +46,7 @@ void exportCoursePages(const Request& request, const QString& resources) {
     if (files.isEmpty())
         for (const ui::LessonEntry& lesson : ui::findLessons(resources + QStringLiteral("/lessons")))
             files << lesson.file;
+    const ui::CourseSite site(files, resources);
     const QTemporaryDir scratch(QDir::temp().filePath(QStringLiteral("rondo-course-XXXXXX")));
     if (!scratch.isValid())
         throw std::runtime_error(QDir::tempPath().toStdString() + ": " + scratch.errorString().toStdString());
@@ -51,13 +54,26 @@ void exportCoursePages(const Request& request, const QString& resources) {
     const auto checkCancelled = [] {
         if (exportInterrupted != 0) throw std::runtime_error("interrupted");
     };
+    if (request.onlyLesson) {
+        if (!platform::exitWithParent(::getppid())) return;
+        const QByteArray html =
+            site.draw(*request.onlyLesson,
+                      {ui::EngineProcess::besideThisProgram(), resources, scratch.path(), checkCancelled},
+                      [] { std::cout << std::endl; });
+        if (const QString problem = ui::saveFile(request.course, html); !problem.isEmpty())
+            throw std::runtime_error(problem.toStdString());
+        return;
+    }
+    site.prepareFolder(request.course);
     {
         const ScopeExit clearProgress([] {
             if (::isatty(STDERR_FILENO) != 0) showStatusLine({});
         });
-        ui::exportCourse(files, request.course,
-                         {ui::EngineProcess::besideThisProgram(), resources, scratch.path(), checkCancelled},
-                         showCourseProgress);
+        int pages = 0, begun = 0;
+        for (const ui::CourseSite::Entry& entry : site.lessons())
+            pages += static_cast<int>(entry.lesson.pages.size());
+        const auto onPage = [&](const QString& lesson) { showCourseProgress(++begun, pages, lesson); };
+        site.write(request.course, drawLessons(site, scratch.path(), checkCancelled, onPage));
     }
     std::cout << "Wrote " << counted(files.size(), "lesson") << ". Open "
               << QDir(request.course).filePath(QStringLiteral("index.html")).toStdString()

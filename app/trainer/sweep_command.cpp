@@ -15,12 +15,11 @@
 #include "app/trainer/data_cache.h"
 #include "engine/base/format_text.h"
 #include "engine/base/plain_number.h"
-#include "engine/base/platform/cores.h"
 #include "engine/base/shared_work.h"
 #include "engine/base/streamed_file.h"
 #include "engine/base/terminal.h"
 #include "engine/events/event_sink.h"
-#include "engine/results/memory_need.h"
+#include "engine/results/runs_at_once.h"
 #include "engine/results/sweep.h"
 #include "engine/results/sweep_table.h"
 #include "engine/settings/run_spec_json.h"
@@ -75,20 +74,6 @@ Report runOne(const RunSpec& spec, SweepStop& stop, DataCache& data) {
     }
     stop.end(control);
     return report;
-}
-
-/// Runs in real time would slow each other down, and the memory for a user's files is not known in advance.
-int runsAtOnce(const std::vector<RunSpec>& specs) {
-    double largest = 1;
-    for (const RunSpec& spec : specs) {
-        if (spec.runOn != RunOn::Virtual || isFromFiles(spec.data)) return 1;
-        double bytes = 0;
-        for (const MemoryNeed& need : memoryFor(spec)) bytes += need.bytes;
-        largest = std::max(largest, bytes);
-    }
-    constexpr double kMargin = 4;  // memoryFor() is a lower bound
-    return static_cast<int>(
-        std::clamp<double>(freeMemory() / (kMargin * largest), 1, platform::usableCores()));
 }
 
 /// "finished, 91.20% test accuracy, 1.23 s"

@@ -9,6 +9,8 @@
 #include "engine/base/atomic_file.h"
 #include "engine/base/text.h"
 #include "engine/lessons/answers/answers_file.h"
+#include "engine/lessons/lesson_settings.h"
+#include "engine/results/runs_at_once.h"
 #include "ui/html/lesson_page.h"
 #include "ui/html/packed_page.h"
 #include "ui/kit/save_file.h"
@@ -21,16 +23,20 @@ namespace {
 
 const QString kCourseIndex = QStringLiteral("index.html");
 
-struct SiteLesson {
-    QString source, page;  ///< its Markdown file, and the name of its HTML file
-    Lesson lesson;
+using SiteLesson = CourseSite::Entry;
 
-    QString title() const { return QString::fromStdString(lesson.title); }
-    QString link() const { return QString::fromLatin1(QUrl::toPercentEncoding(page)); }
-};
+int lessonsAtOnce(const Lesson& lesson, const std::string& presets) {
+    std::vector<RunSpec> specs;
+    for (const LessonRun& run : lesson.runs)
+        if (const auto settings = experimentOf(run, presets);
+            settings && !settings->cluster() && run.page != kNone)
+            specs.push_back(settings->run().spec());
+    return runsAtOnce(specs);
+}
 
 SiteLesson readSiteLesson(const QString& file, const QString& resources) {
-    Lesson lesson = valueOrThrow(readLesson(file.toStdString(), resources.toStdString() + "/runs"));
+    const std::string presets = resources.toStdString() + "/runs";
+    Lesson lesson = valueOrThrow(readLesson(file.toStdString(), presets));
     for (const LessonPage& page : lesson.pages)
         if (controlPositions(page) > kMaxControlPositions)
             throw BadInput(
@@ -40,7 +46,8 @@ SiteLesson readSiteLesson(const QString& file, const QString& resources) {
                             "; remove some values"});
     QString name = fileNameFor(QString::fromStdString(lesson.name));
     if (name.isEmpty() || name == u"index") name.prepend(QStringLiteral("lesson"));
-    return {file, name + QStringLiteral(".html"), std::move(lesson)};
+    const int atOnce = lessonsAtOnce(lesson, presets);
+    return {file, name + QStringLiteral(".html"), std::move(lesson), atOnce};
 }
 
 std::vector<SiteLesson> readSiteLessons(const QStringList& files, const QString& resources) {
@@ -105,35 +112,46 @@ QJsonObject placeInCourse(const std::vector<SiteLesson>& lessons, std::size_t in
 
 }  // namespace
 
-void exportCourse(const QStringList& files, const QString& folder, const LessonRecorder::Parts& parts,
-                  const CourseProgress& progress) {
-    const std::vector<SiteLesson> lessons = readSiteLessons(files, parts.resources);
-    const Glossary glossary = valueOrThrow(Glossary::read(parts.resources.toStdString() + "/glossary.md"));
-    checkSiteFolder(QDir(folder), lessons);
-    int pages = 0, drawn = 0;
-    for (const SiteLesson& one : lessons) pages += static_cast<int>(one.lesson.pages.size());
-    std::vector<std::pair<QString, QByteArray>> site;
-    for (const SiteLesson& one : lessons) {
-        int line = 1;
-        const auto beginPage = [&](int page) {
-            line = one.lesson.pages[static_cast<std::size_t>(page)].line;
-            progress(++drawn, pages, one.title());
-        };
-        try {
-            LessonRecorder recorder(parts, one.lesson);
-            const QByteArray data = packedLesson(
-                recorder, glossary, placeInCourse(lessons, site.size(), parts.resources), beginPage);
-            site.emplace_back(one.page,
-                              exportedPage(parts.resources, "lesson.html", one.title(), {{"DATA", data}}));
-        } catch (const std::runtime_error& error) {
-            throw std::runtime_error(one.source.toStdString() + ", line " + std::to_string(line) + ": " +
-                                     error.what());
-        }
+QString CourseSite::Entry::link() const {
+    return QString::fromLatin1(QUrl::toPercentEncoding(page));
+}
+
+CourseSite::CourseSite(const QStringList& files, QString resources)
+    : resources_(std::move(resources)), lessons_(readSiteLessons(files, resources_)) {}
+
+void CourseSite::prepareFolder(const QString& folder) const {
+    checkSiteFolder(QDir(folder), lessons_);
+}
+
+QByteArray CourseSite::draw(std::size_t lesson, const LessonRecorder::Parts& parts,
+                            const std::function<void()>& onPage) const {
+    const Glossary glossary = valueOrThrow(Glossary::read(resources_.toStdString() + "/glossary.md"));
+    const Entry& one = lessons_.at(lesson);
+    int line = 1;
+    const auto beginPage = [&](int page) {
+        line = one.lesson.pages[static_cast<std::size_t>(page)].line;
+        onPage();
+    };
+    try {
+        LessonRecorder recorder(parts, one.lesson);
+        const QByteArray data =
+            packedLesson(recorder, glossary, placeInCourse(lessons_, lesson, resources_), beginPage);
+        return exportedPage(resources_, "lesson.html", one.title(), {{"DATA", data}});
+    } catch (const std::runtime_error& error) {
+        throw std::runtime_error(one.source.toStdString() + ", line " + std::to_string(line) + ": " +
+                                 error.what());
     }
-    site.emplace_back(kCourseIndex, courseIndexPage(lessons, parts.resources));
-    for (const auto& [name, html] : site)
+}
+
+void CourseSite::write(const QString& folder, const std::vector<QByteArray>& files) const {
+    const auto save = [&](const QString& name, const QByteArray& html) {
         if (const QString problem = saveFile(QDir(folder).filePath(name), html); !problem.isEmpty())
             throw std::runtime_error(problem.toStdString());
+    };
+    const QByteArray index = courseIndexPage(lessons_, resources_);
+    for (std::size_t lesson = 0; lesson < lessons_.size(); ++lesson)
+        save(lessons_[lesson].page, files[lesson]);
+    save(kCourseIndex, index);
 }
 
 }  // namespace rondo::ui

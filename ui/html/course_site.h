@@ -2,18 +2,40 @@
 
 #include <QStringList>
 #include <functional>
+#include <vector>
 
 #include "ui/html/lesson_recorder.h"
 
 namespace rondo::ui {
 
-/// Tells which of the course's pages is being drawn, counted from 1.
-using CourseProgress = std::function<void(int page, int pages, const QString& lesson)>;
+/// Lessons as web pages: index.html and a file for each. Thread: GUI only.
+class CourseSite {
+  public:
+    struct Entry {
+        QString source, page;  ///< its Markdown file, and the name of its HTML file
+        Lesson lesson;
+        int atOnce = 1;  ///< how many lessons may make their runs while this one does, itself included
 
-/// Writes index.html and a file for each lesson in `files`. It writes nothing until all
-/// lessons are drawn, and replaces only pages that Rondo has exported. Throws BadInput before the first run,
-/// and other exceptions later. Thread: GUI only.
-void exportCourse(const QStringList& files, const QString& folder, const LessonRecorder::Parts& parts,
-                  const CourseProgress& progress);
+        QString title() const { return QString::fromStdString(lesson.title); }
+        QString link() const;
+    };
+
+    /// Throws BadInput.
+    CourseSite(const QStringList& files, QString resources);
+    const std::vector<Entry>& lessons() const { return lessons_; }
+
+    /// Creates the folder. Throws BadInput if write() would fail, or replace a file that Rondo has not
+    /// exported.
+    void prepareFolder(const QString& folder) const;
+    /// Makes a lesson's runs, and returns its HTML file. Throws with the line of the page that failed.
+    QByteArray draw(std::size_t lesson, const LessonRecorder::Parts& parts,
+                    const std::function<void()>& onPage) const;
+    /// `files` are the results of draw(), in the order of the lessons.
+    void write(const QString& folder, const std::vector<QByteArray>& files) const;
+
+  private:
+    QString resources_;
+    std::vector<Entry> lessons_;
+};
 
 }  // namespace rondo::ui

@@ -1,0 +1,20 @@
+#pragma once
+
+#include <QByteArray>
+#include <functional>
+#include <vector>
+
+#include "ui/html/course_site.h"
+
+namespace rondo::desktop {
+
+/// Draws the lessons of a site side by side. Each gets a process of this program, with `--draw-lesson`,
+/// because widgets paint on one thread only. Returns their HTML files, or throws the first lesson's error.
+///
+/// `checkCancelled` is called several times a second, and may throw. `onPage` gets the title of the first
+/// unfinished lesson whenever a process begins a page. No process outlives the call.
+std::vector<QByteArray> drawLessons(const ui::CourseSite& site, const QString& scratch,
+                                    const std::function<void()>& checkCancelled,
+                                    const std::function<void(const QString&)>& onPage);
+
+}  // namespace rondo::desktop
