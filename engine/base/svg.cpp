@@ -1,6 +1,7 @@
 #include "engine/base/svg.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cmath>
 #include <cstdio>
 
@@ -37,9 +38,8 @@ std::string escaped(std::string_view text) {
 }
 
 std::string number(double value) {
-    char text[32];
-    std::snprintf(text, sizeof text, "%.2f", value);
-    std::string out = text;
+    char text[320];  // for the largest double
+    std::string out(text, std::to_chars(text, std::end(text), value, std::chars_format::fixed, 2).ptr);
     while (out.back() == '0') out.pop_back();
     if (out.back() == '.') out.pop_back();
     return out;

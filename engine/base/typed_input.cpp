@@ -137,6 +137,10 @@ char32_t nextLetter(std::string_view& name) {
 }  // namespace
 
 bool sameName(std::string_view a, std::string_view b) {
+    const auto beginsPlainly = [](std::string_view name) {
+        return !name.empty() && name[0] >= 'a' && name[0] <= 'z';
+    };
+    if (beginsPlainly(a) && beginsPlainly(b) && a[0] != b[0]) return false;
     for (;;) {
         const char32_t one = nextLetter(a);
         if (one != nextLetter(b)) return false;

@@ -136,13 +136,12 @@ void completeSchema(Dataset& data, bool fromFiles) {
 }  // namespace
 
 bool hasLightBorder(const std::uint8_t* pixels, const SampleShape& shape) {
-    const std::int64_t height = shape.dims[1], width = shape.dims[2], size = shape.features();
+    const std::int64_t height = shape.dims[1], width = shape.dims[2], rows = shape.dims[0] * height;
     std::int64_t sum = 0, count = 0;
-    for (std::int64_t i = 0; i < size; ++i) {
-        const std::int64_t x = i % width, y = i / width % height;
-        if (x > 0 && y > 0 && x + 1 < width && y + 1 < height) continue;
-        sum += pixels[i];
-        ++count;
+    for (std::int64_t row = 0; row < rows; ++row) {
+        const bool isEdge = row % height == 0 || row % height == height - 1;
+        const std::int64_t stride = isEdge ? 1 : std::max<std::int64_t>(1, width - 1);
+        for (std::int64_t x = 0; x < width; x += stride, ++count) sum += pixels[row * width + x];
     }
     return sum > 127 * count;
 }

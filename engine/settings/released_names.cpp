@@ -1,6 +1,7 @@
 #include "engine/settings/released_names.h"
 
 #include <algorithm>
+#include <array>
 #include <boost/json/array.hpp>
 #include <charconv>
 #include <utility>
@@ -78,6 +79,14 @@ std::string_view takeKey(std::string_view& path) {
     return key;
 }
 
+/// Where the last key or the value begins in each row of kSettingAliases.
+constexpr auto kAliasSplits = [] {
+    std::array<std::size_t, std::size(kSettingAliases)> splits{};
+    for (std::size_t row = 0; row < splits.size(); ++row)
+        splits[row] = kSettingAliases[row].standard.find_last_of(".=") + 1;
+    return splits;
+}();
+
 struct Spellings {
     std::string_view standard, alias, released;
 };
@@ -86,10 +95,12 @@ Spellings spellingsOf(std::string_view stem, std::string_view name, std::string_
     if (stem.ends_with('.'))  // all items of a list have the same keys
         stem = stem.substr(0, stem.find_last_not_of(".0123456789") + 2);
     for (const SettingAlias& row : kSettingAliases) {
-        const std::size_t split = row.standard.find_last_of(".=") + 1;
-        if (!sameName(stem, row.standard.substr(0, split))) continue;
-        const std::string_view standard = row.standard.substr(split);
-        if (sameName(name, standard) || (sameName(name, row.alias) && (row.kind.empty() || row.kind == kind)))
+        // Every key of the settings comes through here, so the test that mostly fails at its first letter is
+        // first.
+        const std::string_view standard = row.standard.substr(kAliasSplits[&row - kSettingAliases]);
+        if ((sameName(name, standard) ||
+             (sameName(name, row.alias) && (row.kind.empty() || row.kind == kind))) &&
+            sameName(stem, row.standard.substr(0, row.standard.size() - standard.size())))
             return {standard, row.alias, row.released ? row.alias : standard};
     }
     return {name, name, name};
