@@ -79,11 +79,11 @@ target_compile_definitions(app_tests PRIVATE RONDO_SHIFTED_CLOCK="$<TARGET_FILE:
 add_dependencies(app_tests rondo-cli rondo-bench shifted_clock)
 if(RONDO_UI)
     rondo_tests(ui LIBRARIES rondo_ui HEADERS_OF rondo_ui)
-    rondo_tests(e2e LIBRARIES rondo_ui HEADERS_OF rondo_ui QUARTERED tst_examples_legible tst_example_controls)
+    rondo_tests(e2e LIBRARIES rondo_ui HEADERS_OF rondo_ui QUARTERED tst_examples_legible tst_example_controls tst_lesson_played)
     rondo_tests(hints LIBRARIES rondo_ui $<LINK_ONLY:rondo_training> HEADERS_OF rondo_ui QUARTERED tst_hints)
     set_tests_properties(app/tst_manual PROPERTIES TIMEOUT 600 COST 100)
     # In .ci/nightly, each makes all runs of all lessons, or dozens of whole runs in the window.
-    set_tests_properties(e2e/tst_lesson_played app/tst_lesson_claims e2e/tst_example_page PROPERTIES TIMEOUT 3600 COST 100)
+    set_tests_properties(app/tst_lesson_claims e2e/tst_example_page PROPERTIES TIMEOUT 3600 COST 100)
     add_dependencies(e2e_tests rondo rondo-cli)
     # Measures, judges nothing: built by name, run by hand.
     foreach(bench bench_timeline bench_window)

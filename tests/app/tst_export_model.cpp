@@ -68,19 +68,14 @@ class TestExportModel final : public QObject {
         QVERIFY2(same.code == 0, qPrintable(same.out + same.err.right(2000)));
     }
 
-    void schema_travelsWithTheModel_data() {
-        QTest::addColumn<QString>("name");
-        for (const char* name : {"ask_table", "raw_table", "images", "resume", "reordered_columns",
-                                 "private_ranges", "released", "avr"})
-            QTest::newRow(name) << QString(name);
-    }
     void schema_travelsWithTheModel() {
-        QFETCH(QString, name);
         if (python(
                 {"-c", "import importlib.util as u; assert all(map(u.find_spec, ['cv2', 'onnx', 'torch']))"})
                 .code != 0)
             QSKIP("needs python3-opencv, python3-onnx and python3-torch");
-        const Outcome checked = python({RONDO_ROOT "/tests/app/saved_schema.py", kCli, name});
+        const Outcome checked =
+            python({RONDO_ROOT "/tests/app/saved_schema.py", kCli, "ask_table", "raw_table", "images",
+                    "resume", "reordered_columns", "private_ranges", "released", "avr"});
         QVERIFY2(checked.code == 0, qPrintable(checked.err.right(2000)));
     }
 

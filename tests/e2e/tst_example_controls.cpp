@@ -1,5 +1,6 @@
-// Every example has a question, and each alternative of its controls runs and changes a result on the screen.
-// The exhaustive variant takes all examples, does not shorten their runs, and logs each outcome.
+// Every example has a question, and each of its controls runs and changes a result on the screen. Most
+// examples try one alternative of each control. The exhaustive variant tries all, does not shorten the runs,
+// and logs each outcome.
 #include <QTest>
 
 #include "tests/support/exhaustive.h"
@@ -44,6 +45,15 @@ class TestExampleControls final : public QObject {
                                             : StopSpec{.steps = traitsOf(spec).stepsPerRound > 1 ? 100 : 12};
         window_->document().changeTo(spec, "stop");
     }
+    static std::vector<boost::json::value> alternativesToTry(const ExampleControl& control,
+                                                             const QString& own, std::size_t example) {
+        std::vector<boost::json::value> others;
+        for (const boost::json::value& value : control.values)
+            if (fieldText(value) != own) others.push_back(value);
+        constexpr std::size_t kStrideOfAll = 7;
+        if (!test::exhaustive() && example % kStrideOfAll != 0 && others.size() > 1) others.resize(1);
+        return others;
+    }
 
     test::WindowFolder folder_{test::kEngine};
     std::unique_ptr<MainWindow> window_;
@@ -79,7 +89,6 @@ class TestExampleControls final : public QObject {
             QTest::newRow(qPrintable(QFileInfo(examples_[i].file).baseName())) << i;
     }
     void alternatives_runAndChangeAResult() {
-        SKIP_UNLESS_SAMPLED(4);
         QFETCH(std::size_t, index);
         const Preset& example = examples_[index];
         SettingsDocument& document = window_->document();
@@ -102,8 +111,7 @@ class TestExampleControls final : public QObject {
                 stated.is_null() && control.path == "defence.kind" ? "none" : fieldText(stated);
             QVERIFY2(control.values.empty() || std::ranges::count(control.values, own, fieldText) == 1,
                      control.path.c_str());
-            for (const boost::json::value& value : control.values) {
-                if (fieldText(value) == own) continue;
+            for (const boost::json::value& value : alternativesToTry(control, own, index)) {
                 const QString what = QString::fromStdString(control.path) + '=' + fieldText(value);
                 QVERIFY2(test::chooseAlternative(window_->setup(), control, fieldText(value)),
                          qPrintable(what));

@@ -4,7 +4,6 @@
 #include <QTest>
 #include <QToolButton>
 
-#include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/form_input.h"
 #include "tests/support/window/keep_picture.h"
@@ -143,7 +142,6 @@ class TestExamplePage final : public QObject {
                                    << "Use plain averaging";
     }
     void theButton_addressesWhatTheVerdictNames() {
-        SKIP_UNLESS_SAMPLED(3);
         QFETCH(QString, lead);
         QFETCH(QString, remedy);
         open(QTest::currentDataTag());
@@ -195,6 +193,7 @@ class TestExamplePage final : public QObject {
     void aNewPipeline_hasOneStepTime() {
         window_->showPlace(Place::Home);
         QVERIFY(clickOn(*window_, "New experiment") && clickInForm(window_->setup(), "Pipeline"));
+        window_->document().change("stop.steps", 10, false);
         const auto& picture = window_->panels().get<TopologyView>();
         QTRY_VERIFY(picture.formula());
         keepPicture(*window_, "new-pipeline");
@@ -221,6 +220,7 @@ class TestExamplePage final : public QObject {
     void aSweepOfALearningSetting_trains() {
         open("federated");
         window_->document().change("stop.rounds", 3, false);
+        window_->document().change("algorithm.local_epochs", 1, false);
         QVERIFY(run());
         QVERIFY(clickOn(*window_, "Sweep Client fraction"));
         auto* panel = window_->findChild<SweepPanel*>();
@@ -235,6 +235,7 @@ class TestExamplePage final : public QObject {
 
     void theLastStep_isReplayed_whileItIsVisibleAndNotPaused() {
         open("two-racks");
+        window_->document().change("stop.steps", 20, false);
         QVERIFY(run());
         QTRY_VERIFY(pictureShows("eplay"));
         QVERIFY(pictureShows("Step = compute + 2(g−1)"));
@@ -244,7 +245,7 @@ class TestExamplePage final : public QObject {
         window_->showPlace(Place::Lab);
         QVERIFY(pictureShows("eplay"));
         QVERIFY(clickOn(*window_, "Pause or resume the replay"));
-        QVERIFY(!pictureShows("eplay") && verdict().startsWith("Step 200"));
+        QVERIFY(!pictureShows("eplay") && verdict().contains(QRegularExpression("^Step 20\\b")));
         QVERIFY(clickOn(*window_, "Pause or resume the replay"));
         QVERIFY(pictureShows("eplay"));
     }

@@ -1,8 +1,8 @@
 // No text is elided, clipped or overlapping, and the banner, the metrics and the timeline agree: in every
-// example, before, during and after its run. Every third one is checked at 1366×768 in the light and
-// projector themes, which are the tightest, and in one of the four other looks; the exhaustive variant checks
-// all in six. To look at the examples, set RONDO_SCREENSHOTS to a folder: each then runs to its end, and the
-// window is saved there in all looks.
+// example, before, during and after its run. One window shows them one after the other. Each is checked at
+// 1366×768 in the projector theme, which is the tightest, and every third one in one of the five other looks;
+// the exhaustive variant checks all in six. To look at the examples, set RONDO_SCREENSHOTS to a folder: each
+// then runs to its end, and the window is saved there in all looks.
 #include <QDir>
 #include <QRegularExpression>
 #include <QTabWidget>
@@ -33,14 +33,6 @@ using test::Part;
 
 class TestExamplesLegible final : public QObject {
     Q_OBJECT
-    void open() {
-        window_.reset();
-        folder_ = std::make_unique<test::WindowFolder>(test::kEngine);
-        window_ = folder_->open(false);
-        window_->show();
-        QVERIFY(QTest::qWaitForWindowExposed(window_.get()));
-        problems_.clear();
-    }
     bool reaches(State state) const {
         return QTest::qWaitFor([&] { return window_->controller().state() == state; }, 250'000);
     }
@@ -94,12 +86,11 @@ class TestExamplesLegible final : public QObject {
     void inEveryLook(const std::function<void(const QString&)>& check) {
         const QSize large(1920, 1080), small(1366, 768);
         int optionalLook = 0;
-        for (const Theme* theme : {&Theme::projector(), &Theme::dark(), &Theme::light()}) {
-            bool themeIsSet = false;
+        for (const Theme* theme : {&Theme::dark(), &Theme::light(), &Theme::projector()}) {
             for (const QSize size : {large, small}) {
-                const bool tightest = size == small && !theme->isDark;
+                const bool tightest = size == small && theme == &Theme::projector();
                 if (!tightest && sampledLook_ && *sampledLook_ != optionalLook++) continue;
-                if (!std::exchange(themeIsSet, true)) window_->setTheme(*theme);
+                if (std::exchange(theme_, theme) != theme) window_->setTheme(*theme);
                 window_->resize(size);
                 QCoreApplication::processEvents();
                 if (window_->size() != size ||
@@ -131,20 +122,26 @@ class TestExamplesLegible final : public QObject {
 
     const Part part_;
     const QString screenshots_ = qEnvironmentVariable("RONDO_SCREENSHOTS");
-    std::unique_ptr<test::WindowFolder> folder_;
+    const test::WindowFolder folder_{test::kEngine};
     std::unique_ptr<MainWindow> window_;
+    const Theme* theme_ = nullptr;
     QStringList problems_;
-    std::optional<int> sampledLook_;  ///< which of the four other looks is checked; all if empty
+    std::optional<int> sampledLook_;  ///< which of the five other looks is checked, if any; all if empty
 
   public:
     explicit TestExamplesLegible(Part part) : part_(part) {}
 
   private Q_SLOTS:
+    void initTestCase() {
+        window_ = folder_.open(false);
+        window_->show();
+        QVERIFY(QTest::qWaitForWindowExposed(window_.get()));
+    }
+    void init() { problems_.clear(); }
     void cleanupTestCase() { window_.reset(); }
 
     void places() {
         if (part_.index != 0) QSKIP("The first part checks them.");
-        open();
         const std::pair<Place, QString> places[]{{Place::Home, "home"},
                                                  {Place::Course, "course"},
                                                  {Place::Lab, "lab"},
@@ -167,15 +164,13 @@ class TestExamplesLegible final : public QObject {
         QVERIFY(presets.size() > 40);
         for (int i = part_.index; i < std::ssize(presets); i += part_.count) {
             const QString& file = presets[static_cast<std::size_t>(i)].file;
-            QTest::newRow(qPrintable(QFileInfo(file).baseName())) << file << i % 4;
+            QTest::newRow(qPrintable(QFileInfo(file).baseName())) << file << (i % 3 == 0 ? i % 5 : kNone);
         }
     }
     void examples() {
         QFETCH(QString, file);
         QFETCH(int, otherLook);
-        if (screenshots_.isEmpty()) SKIP_UNLESS_SAMPLED(3);
         if (!test::exhaustive() && screenshots_.isEmpty()) sampledLook_ = otherLook;
-        open();
         window_->openFirst(file);
         window_->showPlace(Place::Lab);
         inEveryLook([&](const QString& look) { audit("before the run, " + look); });

@@ -1,5 +1,6 @@
 // Every lesson as a student who answers wrongly plays it: by mouse, with real runs, up to the last page. Its
-// claims must hold on those runs. RONDO_SCREENSHOTS=FOLDER saves every page.
+// claims must hold on those runs. All are played in the projector theme, which is the tightest, and every
+// third one again in the light theme. RONDO_SCREENSHOTS=FOLDER saves every page.
 #include <QDir>
 #include <QScrollArea>
 #include <QTest>
@@ -8,6 +9,7 @@
 #include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/lesson_student.h"
+#include "tests/support/window/test_part.h"
 #include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/views/panels/message_bar.h"
@@ -22,6 +24,7 @@ class TestLessonPlayed final : public QObject {
     std::unique_ptr<test::WindowFolder> folder_;
     std::unique_ptr<MainWindow> window_;
     QStringList problems_;
+    const test::Part part_;
 
     void report(const QString& problem) {
         problems_ << QString("page %1: %2").arg(test::LessonStudent(*window_).page() + 1).arg(problem);
@@ -86,6 +89,9 @@ class TestLessonPlayed final : public QObject {
         }
     }
 
+  public:
+    explicit TestLessonPlayed(test::Part part) : part_(part) {}
+
   private Q_SLOTS:
     void init() {
         problems_.clear();
@@ -98,28 +104,31 @@ class TestLessonPlayed final : public QObject {
 
     void lesson_isPlayedToItsEnd_data() {
         QTest::addColumn<QString>("file");
-        const QDir folder(QStringLiteral(RONDO_ROOT "/resources/lessons"));
-        for (const QString& file : folder.entryList({QStringLiteral("*.md")}))
-            if (file != QLatin1String("README.md")) QTest::newRow(qPrintable(file)) << folder.filePath(file);
-        QTest::newRow("released") << QStringLiteral(RONDO_ROOT "/tests/app/released/lesson.md");
+        QTest::addColumn<bool>("again");
+        QFileInfoList files =
+            QDir(QStringLiteral(RONDO_ROOT "/resources/lessons")).entryInfoList({"[0-9]*.md"});
+        files.prepend(QFileInfo(QStringLiteral(RONDO_ROOT "/tests/app/released/lesson.md")));
+        const bool allAgain = test::exhaustive() || !qEnvironmentVariableIsEmpty("RONDO_SCREENSHOTS");
+        for (int i = part_.index; i < files.size(); i += part_.count)
+            QTest::newRow(qPrintable(files[i].fileName())) << files[i].filePath() << (allAgain || i % 3 == 0);
     }
     void lesson_isPlayedToItsEnd() {
         QFETCH(QString, file);
-        if (!file.contains("released") && qEnvironmentVariableIsEmpty("RONDO_SCREENSHOTS"))
-            SKIP_UNLESS_SAMPLED(3);
+        QFETCH(bool, again);
         const RunSpec labSettings = window_->document().validSpec();
         window_->openLesson(file);
         QVERIFY2(window_->inLesson(), qPrintable(window_->messages().text()));
         const test::LessonStudent student(*window_);
-        playToTheLastPage(Theme::light());
+        playToTheLastPage(Theme::projector());
         if (QTest::currentTestFailed()) return;
         for (const Problem& problem : checkResults(student.player().lesson(), file.toStdString(),
                                                    student.player().results().reports()))
             problems_ << QString::fromStdString(problem.text());
-        // Once more without the answers. The runs are still there.
-        QVERIFY(student.goTo(0));
-        student.player().restore({});
-        playToTheLastPage(Theme::projector());
+        if (again) {  // without the answers, but with the runs
+            QVERIFY(student.goTo(0));
+            student.player().restore({});
+            playToTheLastPage(Theme::light());
+        }
         problems_.removeDuplicates();
         for (const QString& problem : std::as_const(problems_)) qWarning("%s", qPrintable(problem));
         QVERIFY(problems_.isEmpty());
@@ -133,7 +142,9 @@ class TestLessonPlayed final : public QObject {
     }
 };
 
-RONDO_TEST(TestLessonPlayed)
+RONDO_TEST_MAIN(int argc, char** argv) {
+    return test::runPart<TestLessonPlayed>(argc, argv);
+}
 
 }  // namespace tst_lesson_played
 

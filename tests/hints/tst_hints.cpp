@@ -16,7 +16,6 @@
 #include "engine/inference/serving/run/serving_run.h"
 #include "engine/training/checkpoint/weights_file.h"
 #include "engine/training/gradient_inversion/invert_update.h"
-#include "tests/support/exhaustive.h"
 #include "tests/support/runs/chosen_seed.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
@@ -137,7 +136,6 @@ class TestHints : public QObject {
     void init() {
         QString file = QString::fromLatin1(QTest::currentTestFunction());
         if (file == "everyHint_isFollowed") return;
-        if (!chosenSeed()) SKIP_UNLESS_SAMPLED(3);
         preset_->open(file.replace('_', '-'));
         QVERIFY(!preset_->hint().isEmpty());
         if (const auto seed = chosenSeed()) {
@@ -748,13 +746,9 @@ class TestHints : public QObject {
     void batch_norm() {
         const std::vector<RunSpec> runs = preset_->all();
         QCOMPARE(runs.size(), std::size_t{2});
-        const auto begun = [](RunSpec spec) {
-            spec.stop = {.rounds = 4};
-            return reportOf(spec);
-        };
-        const Report batch = begun(runs[0]);
-        QVERIFY2(*batch.testAccuracy < 0.2, qPrintable(QString::number(*batch.testAccuracy)));
-        QVERIFY2(*batch.trainLoss < 0.5, "in training all seems well");
+        const Report batch = reportOf(runs[0]);
+        percentWithin(batch.testAccuracy, 0, stated().at(0));
+        more(0.5, *batch.trainLoss);  // in training all seems well
         learnsMoreThan(0.4, runs[1]);
     }
 

@@ -4,8 +4,6 @@
 #include <filesystem>
 #include <map>
 
-#include "tests/support/exhaustive.h"
-
 namespace rondo::test {
 namespace {
 
@@ -43,7 +41,7 @@ int main(int argc, char** argv) {
         --argc;
     }
     qputenv(kVariable, name.c_str());
-    // Qt Test gives all rows of a slot five minutes together.
-    if (rondo::test::exhaustive()) qputenv("QTEST_FUNCTION_TIMEOUT", "3600000");
+    // Qt Test would give all rows of a slot five minutes together. ctest has a limit for each test.
+    qputenv("QTEST_FUNCTION_TIMEOUT", "3600000");
     return test->second(argc, argv);
 }

@@ -1,6 +1,9 @@
 #include <QTest>
+#include <atomic>
 #include <cmath>
+#include <thread>
 
+#include "engine/base/platform/cores.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/comm/lane_recorder.h"
 #include "engine/comm/virtual_time/fiber.h"
@@ -233,6 +236,44 @@ class TestVirtualTime : public QObject {
             runtime->charge(picosecondsOf(1.0));
         });
         QCOMPARE(secondsOf(runtime->now()), 1.0);
+    }
+
+    void interruption_leavesNoWorkOnOtherCores_data() {
+        QTest::addColumn<QString>("how");
+        for (const char* how : {"pause", "stop", "exception"}) QTest::newRow(how) << QString(how);
+    }
+    /// The last of four ranks interrupts the run, when all have handed a computation to the pool.
+    void interruption_leavesNoWorkOnOtherCores() {
+        QFETCH(QString, how);
+        struct Observer final : BorderVisitor {
+            RunControl control{4, true};
+            std::atomic<int> done = 0;
+            int doneWhilePaused = 0;
+            void atBorder(Rank /*rank*/, Step /*step*/) override {}
+            void atStandstill() override {
+                doneWhilePaused = done;
+                control.resume();
+            }
+        } observer;
+        observer.control.showBorders(&observer);
+        const platform::AssumedCores cores(3);
+        const auto runtime = makeVirtualRuntime(4, {}, 1, observer.control);
+        const auto work = [&] {
+            std::this_thread::sleep_for(std::chrono::milliseconds(20));
+            ++observer.done;
+        };
+        const auto body = [&](Rank rank) {
+            runtime->compute(1e9, work, [&] {
+                if (rank.value == 3 && how == "exception") throw std::domain_error("interrupted");
+                if (rank.value == 3) how == "pause" ? observer.control.pause() : observer.control.stop();
+                runtime->charge(picosecondsOf(1e-3));
+            });
+        };
+        if (how == "exception")
+            QVERIFY_THROWS_EXCEPTION(std::domain_error, runtime->run(body));
+        else
+            runtime->run(body);
+        QCOMPARE(how == "pause" ? observer.doneWhilePaused : observer.done.load(), 4);
     }
 
     void speed_pacesVirtualTime() {
