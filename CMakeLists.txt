@@ -85,6 +85,25 @@ function(rondo_moc source result)
     add_custom_command(OUTPUT ${result} DEPENDS ${source} VERBATIM COMMAND Qt6::moc --no-notes ${source} -o ${result})
 endfunction()
 
+# Loading the OpenCV and FFmpeg that Debian 12's LibTorch links takes a third of a program's start. The programs of the build find
+# empty stand-ins first, as those of the archives do. `folder` leads from the program to them.
+find_program(RONDO_PYTHON3 python3 PATHS /usr/bin NO_DEFAULT_PATH)
+if(RONDO_PYTHON3 AND TORCH_INSTALL_PREFIX STREQUAL /usr)
+    get_target_property(torch_cpu torch_cpu LOCATION)
+    set(stamp ${PROJECT_BINARY_DIR}/app/stand_ins/written)
+    add_custom_command(OUTPUT ${stamp} DEPENDS ${torch_cpu} app/setup/stand_ins.py app/setup/bundle.py VERBATIM
+        COMMAND ${RONDO_PYTHON3} -B ${PROJECT_SOURCE_DIR}/app/setup/stand_ins.py ${torch_cpu} ${PROJECT_BINARY_DIR}/app/stand_ins
+        COMMAND ${CMAKE_COMMAND} -E touch ${stamp})
+    add_custom_target(stand_ins DEPENDS ${stamp})
+endif()
+function(rondo_use_stand_ins program folder)
+    if(TARGET stand_ins)
+        add_dependencies(${program} stand_ins)
+        set_property(TARGET ${program} APPEND PROPERTY INSTALL_RPATH $ORIGIN/${folder})
+        target_link_options(${program} PRIVATE LINKER:--disable-new-dtags)  # DT_RUNPATH would not reach LibTorch's own libraries
+    endif()
+endfunction()
+
 add_subdirectory(engine)
 add_subdirectory(net)
 if(RONDO_UI)

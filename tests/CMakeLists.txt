@@ -73,6 +73,9 @@ rondo_tests(room LIBRARIES rondo_net $<LINK_ONLY:rondo_room> HEADERS_OF rondo_ne
 rondo_tests(app LIBRARIES rondo_engine $<LINK_ONLY:rondo_room> ZLIB::ZLIB HEADERS_OF engine_tests SOURCES
     support/programs/forked_trainer.cpp $<TARGET_OBJECTS:rondo_trainer>)
 target_link_libraries(app_tests PRIVATE $<LINK_ONLY:rondo_command_line> ${ONNX_LIBRARY} $<LINK_ONLY:protobuf::libprotobuf>)
+foreach(folder tensors training room app)
+    rondo_use_stand_ins(${folder}_tests ../app/stand_ins)
+endforeach()
 add_library(shifted_clock MODULE support/shifted_clock.cpp)
 target_link_libraries(shifted_clock PRIVATE ${CMAKE_DL_LIBS})
 target_compile_definitions(app_tests PRIVATE RONDO_SHIFTED_CLOCK="$<TARGET_FILE:shifted_clock>")
@@ -81,6 +84,7 @@ if(RONDO_UI)
     rondo_tests(ui LIBRARIES rondo_ui HEADERS_OF rondo_ui)
     rondo_tests(e2e LIBRARIES rondo_ui HEADERS_OF rondo_ui QUARTERED tst_examples_legible tst_example_controls tst_lesson_played)
     rondo_tests(hints LIBRARIES rondo_ui $<LINK_ONLY:rondo_training> HEADERS_OF rondo_ui QUARTERED tst_hints)
+    rondo_use_stand_ins(hints_tests ../app/stand_ins)
     set_tests_properties(app/tst_manual PROPERTIES TIMEOUT 600 COST 100)
     # In .ci/nightly, each makes all runs of all lessons, or dozens of whole runs in the window.
     set_tests_properties(app/tst_lesson_claims e2e/tst_example_page PROPERTIES TIMEOUT 3600 COST 100)

@@ -49,7 +49,7 @@ def system_libraries() -> Path:
 
 
 def needed(binary: Path) -> list[str]:
-    return run("patchelf", "--print-needed", binary).split()
+    return re.findall(r"\(NEEDED\).*\[(.*)\]", run("readelf", "--dynamic", binary))
 
 
 def resolved(binary: Path) -> dict[str, Path]:
@@ -67,7 +67,7 @@ def symbols(binary: Path, which: str) -> dict[str, str]:
 def write_stand_in(real: Path, imported: set[str], target: Path) -> None:
     """Writes a library with the symbols of `real` that others import. Calling one of them ends the program with a message."""
     source = ("#include <stdio.h>\n#include <stdlib.h>\n"
-              f'static void absent(void) {{ fputs("{target.name} is not part of this archive of Rondo\\n", stderr); abort(); }}\n')
+              f'static void absent(void) {{ fputs("{target.name} is not part of Rondo\\n", stderr); abort(); }}\n')
     versions: dict[str, list[str]] = {}
     for symbol, kind in symbols(real, "--defined-only").items():
         if symbol not in imported:

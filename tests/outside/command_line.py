@@ -14,6 +14,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 CLI = str(Path(sys.argv.pop(1)).resolve() / "app/rondo-cli")
 PYTHON = os.environ.setdefault("RONDO_PYTHON", sys.executable)
+# Debian's PyTorch is imported sooner without the OpenCV and FFmpeg that it links.
+os.environ.setdefault("LD_LIBRARY_PATH", str(Path(CLI).with_name("stand_ins")))
 # α = 100 µs, β = 1 GB/s, 100 GFLOP/s
 CLUSTER = ["--set", "cluster.link.latency_us=100", "--set", "cluster.link.gbit_per_s=8", "--set", "cluster.device_gflops=100"]
 PREAMBLE = "import os, sys, time, rondo, torch, torch.distributed as dist\n"
