@@ -73,9 +73,9 @@ class TestExportModel final : public QObject {
                 {"-c", "import importlib.util as u; assert all(map(u.find_spec, ['cv2', 'onnx', 'torch']))"})
                 .code != 0)
             QSKIP("needs python3-opencv, python3-onnx and python3-torch");
-        const Outcome checked =
-            python({RONDO_ROOT "/tests/app/saved_schema.py", kCli, "ask_table", "raw_table", "images",
-                    "resume", "reordered_columns", "private_ranges", "released", "avr"});
+        const QStringList cases{"ask_table",         "raw_table",      "images",   "resume",
+                                "reordered_columns", "private_ranges", "released", "avr"};
+        const Outcome checked = python(QStringList{RONDO_ROOT "/tests/app/saved_schema.py", kCli} + cases);
         QVERIFY2(checked.code == 0, qPrintable(checked.err.right(2000)));
     }
 

@@ -1,7 +1,7 @@
 """Stands in for the Python of rondo-cli, and saves the seconds that importing PyTorch takes: warm_python.py FOLDER OWNER SCRIPT [ARGUMENTS]
 
-The first call with a given environment starts a server, which imports PyTorch. Every call then has a fork of that server run the script with
-the caller's descriptors, folder and process group. The server ends with the process OWNER."""
+The first call with a given environment starts a server, which imports PyTorch. For every call, a fork of that server runs the script
+with the caller's descriptors, folder and process group. The server ends with the process OWNER."""
 import hashlib
 import json
 import os
