@@ -9,7 +9,6 @@
 
 #include "app/desktop/lesson_processes.h"
 #include "engine/base/output_check.h"
-#include "engine/base/platform/process.h"
 #include "engine/base/scope_exit.h"
 #include "engine/base/terminal.h"
 #include "engine/base/text.h"
@@ -55,7 +54,6 @@ void exportCoursePages(const Request& request, const QString& resources) {
         if (exportInterrupted != 0) throw std::runtime_error("interrupted");
     };
     if (request.onlyLesson) {
-        if (!platform::exitWithParent(::getppid())) return;
         const QByteArray html =
             site.draw(*request.onlyLesson,
                       {ui::EngineProcess::besideThisProgram(), resources, scratch.path(), checkCancelled},

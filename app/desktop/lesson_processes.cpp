@@ -1,5 +1,7 @@
 #include "app/desktop/lesson_processes.h"
 
+#include <unistd.h>
+
 #include <QCoreApplication>
 #include <QFile>
 #include <QProcess>
@@ -8,6 +10,8 @@
 #include <list>
 #include <stdexcept>
 
+#include "engine/base/platform/process.h"
+
 namespace rondo::desktop {
 
 namespace {
@@ -15,12 +19,17 @@ namespace {
 class LessonProcess {
   public:
     LessonProcess(const ui::CourseSite& site, std::size_t lesson, const QString& scratch)
-        : lesson_(lesson), file_(QStringLiteral("%1/%2.html").arg(scratch).arg(lesson)) {
+        : lesson_(lesson),
+          source_(site.lessons()[lesson].source),
+          file_(QStringLiteral("%1/%2.html").arg(scratch).arg(lesson)) {
         QStringList arguments{"--export-course", file_.fileName(), "--draw-lesson", QString::number(lesson)};
         for (const ui::CourseSite::Entry& entry : site.lessons()) arguments << "--lesson=" + entry.source;
         QProcessEnvironment environment = QProcessEnvironment::systemEnvironment();
         environment.insert(QStringLiteral("TMPDIR"), scratch);
         process_.setProcessEnvironment(environment);
+        process_.setChildProcessModifier([parent = ::getpid()] {
+            if (!platform::exitWithParent(parent)) ::_exit(1);
+        });
         process_.start(QCoreApplication::applicationFilePath(), arguments);
     }
     ~LessonProcess() {
@@ -37,14 +46,14 @@ class LessonProcess {
         const bool succeeded = process_.exitStatus() == QProcess::NormalExit && process_.exitCode() == 0;
         if (succeeded && file_.open(QIODevice::ReadOnly)) return file_.readAll();
         const QByteArray said = process_.readAllStandardError().trimmed();
-        throw std::runtime_error(said.isEmpty()
-                                     ? "lesson " + std::to_string(lesson_ + 1) +
-                                           " was not drawn: " + process_.errorString().toStdString()
-                                     : said.toStdString());
+        if (!said.isEmpty()) throw std::runtime_error(said.toStdString());
+        throw std::runtime_error(source_.toStdString() + ": the process that draws this lesson failed (" +
+                                 process_.errorString().toStdString() + ')');
     }
 
   private:
     const std::size_t lesson_;
+    const QString source_;
     QFile file_;
     QProcess process_;
 };
