@@ -9,6 +9,7 @@
 
 #include "app/desktop/lesson_processes.h"
 #include "engine/base/output_check.h"
+#include "engine/base/platform/process.h"
 #include "engine/base/scope_exit.h"
 #include "engine/base/terminal.h"
 #include "engine/base/text.h"
@@ -46,18 +47,24 @@ void exportCoursePages(const Request& request, const QString& resources) {
         for (const ui::LessonEntry& lesson : ui::findLessons(resources + QStringLiteral("/lessons")))
             files << lesson.file;
     const ui::CourseSite site(files, resources);
-    const QTemporaryDir scratch(QDir::temp().filePath(QStringLiteral("rondo-course-XXXXXX")));
-    if (!scratch.isValid())
-        throw std::runtime_error(QDir::tempPath().toStdString() + ": " + scratch.errorString().toStdString());
+    const auto scratch =
+        std::make_shared<QTemporaryDir>(QDir::temp().filePath(QStringLiteral("rondo-course-XXXXXX")));
+    if (!scratch->isValid())
+        throw std::runtime_error(QDir::tempPath().toStdString() + ": " +
+                                 scratch->errorString().toStdString());
     for (const int number : {SIGINT, SIGTERM}) std::signal(number, [](int) { exportInterrupted = 1; });
     const auto checkCancelled = [] {
         if (exportInterrupted != 0) throw std::runtime_error("interrupted");
     };
     if (request.onlyLesson) {
-        const QByteArray html =
-            site.draw(*request.onlyLesson,
-                      {ui::EngineProcess::besideThisProgram(), resources, scratch.path(), checkCancelled},
-                      [] { std::cout << std::endl; });
+        // If the export has been killed already, the first line has no reader.
+        platform::exitWithParent(::getppid());
+        const auto onPage = [] {
+            if (!(std::cout << std::endl)) throw std::runtime_error("the export has ended");
+        };
+        const QByteArray html = site.draw(
+            *request.onlyLesson,
+            {ui::EngineProcess::besideThisProgram(), resources, scratch->path(), checkCancelled}, onPage);
         if (const QString problem = ui::saveFile(request.course, html); !problem.isEmpty())
             throw std::runtime_error(problem.toStdString());
         return;
@@ -71,7 +78,7 @@ void exportCoursePages(const Request& request, const QString& resources) {
         for (const ui::CourseSite::Entry& entry : site.lessons())
             pages += static_cast<int>(entry.lesson.pages.size());
         const auto onPage = [&](const QString& lesson) { showCourseProgress(++begun, pages, lesson); };
-        site.write(request.course, drawLessons(site, scratch.path(), checkCancelled, onPage));
+        site.write(request.course, drawLessons(site, scratch, checkCancelled, onPage));
     }
     std::cout << "Wrote " << counted(files.size(), "lesson") << ". Open "
               << QDir(request.course).filePath(QStringLiteral("index.html")).toStdString()

@@ -1,16 +1,16 @@
 #include "app/desktop/lesson_processes.h"
 
-#include <unistd.h>
-
 #include <QCoreApplication>
 #include <QFile>
-#include <QProcess>
 #include <QTimer>
 #include <algorithm>
+#include <csignal>
 #include <list>
+#include <optional>
 #include <stdexcept>
+#include <utility>
 
-#include "engine/base/platform/process.h"
+#include "ui/kit/child_process.h"
 
 namespace rondo::desktop {
 
@@ -18,49 +18,49 @@ namespace {
 
 class LessonProcess {
   public:
-    LessonProcess(const ui::CourseSite& site, std::size_t lesson, const QString& scratch)
+    LessonProcess(const ui::CourseSite& site, std::size_t lesson,
+                  const std::shared_ptr<QTemporaryDir>& scratch)
         : lesson_(lesson),
           source_(site.lessons()[lesson].source),
-          file_(QStringLiteral("%1/%2.html").arg(scratch).arg(lesson)) {
+          file_(scratch->filePath(QStringLiteral("%1.html").arg(lesson))) {
         QStringList arguments{"--export-course", file_.fileName(), "--draw-lesson", QString::number(lesson)};
         for (const ui::CourseSite::Entry& entry : site.lessons()) arguments << "--lesson=" + entry.source;
-        QProcessEnvironment environment = QProcessEnvironment::systemEnvironment();
-        environment.insert(QStringLiteral("TMPDIR"), scratch);
-        process_.setProcessEnvironment(environment);
-        process_.setChildProcessModifier([parent = ::getpid()] {
-            if (!platform::exitWithParent(parent)) ::_exit(1);
-        });
-        process_.start(QCoreApplication::applicationFilePath(), arguments);
+        QObject::connect(&process_, &ui::ChildProcess::outputReceived,
+                         [this](const QByteArray& lines) { pages_ += lines.count('\n'); });
+        QObject::connect(&process_, &ui::ChildProcess::finished,
+                         [this](const ui::ChildProcess::Exit& exit) { exit_ = exit; });
+        process_.start(QCoreApplication::applicationFilePath(), arguments, scratch);
     }
+    /// The process gets time to stop its run, which writes into the scratch folder.
     ~LessonProcess() {
-        process_.terminate();
-        process_.waitForFinished();
+        if (process_.pid() > 0) ::kill(static_cast<pid_t>(process_.pid()), SIGTERM);
     }
 
     std::size_t lesson() const { return lesson_; }
-    bool hasEnded() const { return process_.state() == QProcess::NotRunning; }
+    bool hasEnded() const { return exit_.has_value(); }
     /// Since the previous call. The process prints a line for each.
-    qsizetype pagesBegun() { return process_.readAllStandardOutput().count('\n'); }
+    qsizetype pagesBegun() { return std::exchange(pages_, 0); }
 
     QByteArray result() {
-        const bool succeeded = process_.exitStatus() == QProcess::NormalExit && process_.exitCode() == 0;
-        if (succeeded && file_.open(QIODevice::ReadOnly)) return file_.readAll();
-        const QByteArray said = process_.readAllStandardError().trimmed();
-        if (!said.isEmpty()) throw std::runtime_error(said.toStdString());
+        if (exit_->succeeded() && file_.open(QIODevice::ReadOnly)) return file_.readAll();
+        if (exit_->kind == ui::ChildProcess::Exit::Kind::Exited && !process_.lastErrorLine().isEmpty())
+            throw std::runtime_error(process_.errorOutput().trimmed().toStdString());
         throw std::runtime_error(source_.toStdString() + ": the process that draws this lesson failed (" +
-                                 process_.errorString().toStdString() + ')');
+                                 exit_->description.toStdString() + ')');
     }
 
   private:
     const std::size_t lesson_;
     const QString source_;
     QFile file_;
-    QProcess process_;
+    qsizetype pages_ = 0;
+    std::optional<ui::ChildProcess::Exit> exit_;
+    ui::ChildProcess process_{nullptr, std::chrono::seconds(30)};
 };
 
 }  // namespace
 
-std::vector<QByteArray> drawLessons(const ui::CourseSite& site, const QString& scratch,
+std::vector<QByteArray> drawLessons(const ui::CourseSite& site, const std::shared_ptr<QTemporaryDir>& scratch,
                                     const std::function<void()>& checkCancelled,
                                     const std::function<void(const QString&)>& onPage) {
     const std::vector<ui::CourseSite::Entry>& lessons = site.lessons();

@@ -1,7 +1,9 @@
 #pragma once
 
 #include <QByteArray>
+#include <QTemporaryDir>
 #include <functional>
+#include <memory>
 #include <vector>
 
 #include "ui/html/course_site.h"
@@ -13,7 +15,7 @@ namespace rondo::desktop {
 ///
 /// `checkCancelled` is called several times a second, and may throw. `onPage` gets the title of the first
 /// unfinished lesson whenever a process begins a page. No process outlives the call.
-std::vector<QByteArray> drawLessons(const ui::CourseSite& site, const QString& scratch,
+std::vector<QByteArray> drawLessons(const ui::CourseSite& site, const std::shared_ptr<QTemporaryDir>& scratch,
                                     const std::function<void()>& checkCancelled,
                                     const std::function<void(const QString&)>& onPage);
 
