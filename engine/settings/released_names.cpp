@@ -95,8 +95,7 @@ Spellings spellingsOf(std::string_view stem, std::string_view name, std::string_
     if (stem.ends_with('.'))  // all items of a list have the same keys
         stem = stem.substr(0, stem.find_last_not_of(".0123456789") + 2);
     for (const SettingAlias& row : kSettingAliases) {
-        // Every key of the settings comes through here, so the test that mostly fails at its first letter is
-        // first.
+        // The name is compared before the stem, because it mostly differs in its first letter.
         const std::string_view standard = row.standard.substr(kAliasSplits[&row - kSettingAliases]);
         if ((sameName(name, standard) ||
              (sameName(name, row.alias) && (row.kind.empty() || row.kind == kind))) &&

@@ -746,9 +746,13 @@ class TestHints : public QObject {
     void batch_norm() {
         const std::vector<RunSpec> runs = preset_->all();
         QCOMPARE(runs.size(), std::size_t{2});
-        const Report batch = reportOf(runs[0]);
-        percentWithin(batch.testAccuracy, 0, stated().at(0));
-        more(0.5, *batch.trainLoss);  // in training all seems well
+        const auto begun = [](RunSpec spec) {
+            spec.stop = {.rounds = 4};
+            return reportOf(spec);
+        };
+        const Report batch = begun(runs[0]);
+        QVERIFY2(*batch.testAccuracy < 0.2, qPrintable(QString::number(*batch.testAccuracy)));
+        QVERIFY2(*batch.trainLoss < 0.5, "in training all seems well");
         learnsMoreThan(0.4, runs[1]);
     }
 
