@@ -1,7 +1,7 @@
 # Two targets, one direction: everything a viewer needs (settings, events, data, network model, cost formulas) stays
 # free of LibTorch, so that the window is painted before 290 shared libraries are loaded; training adds LibTorch.
 set(RONDO_FOLDERS_WITH_TORCH training/tensors training/ranks training/gradient_inversion training/coordinator comm/gloo
-    inference/live inference/serving/ranks inference/serving/run)
+    training/live training/serving_ranks training/serving_run)
 file(GLOB_RECURSE RONDO_ENGINE_SOURCES CONFIGURE_DEPENDS *.cpp)
 set(RONDO_TRAINING_SOURCES)
 foreach(folder ${RONDO_FOLDERS_WITH_TORCH})
@@ -9,8 +9,9 @@ foreach(folder ${RONDO_FOLDERS_WITH_TORCH})
     list(APPEND RONDO_TRAINING_SOURCES ${sources})
 endforeach()
 # These folders read settings and files, and write results. They are part of rondo_engine, but are optimised less.
-file(GLOB_RECURSE RONDO_COLD_SOURCES CONFIGURE_DEPENDS settings/*.cpp lessons/*.cpp results/*.cpp estimate/memory/*.cpp
-    training/branch/*.cpp training/checkpoint/*.cpp training/messages/*.cpp shared_cluster/report/*.cpp outside/exercise/*.cpp)
+file(GLOB_RECURSE RONDO_COLD_SOURCES CONFIGURE_DEPENDS spec/*.cpp settings/*.cpp lessons/*.cpp results/*.cpp exports/*.cpp
+    estimate/memory/*.cpp training/branch/*.cpp training/checkpoint/*.cpp training/messages/*.cpp shared_cluster/report/*.cpp
+    outside/exercise/*.cpp)
 list(REMOVE_ITEM RONDO_ENGINE_SOURCES ${RONDO_TRAINING_SOURCES} ${RONDO_COLD_SOURCES})
 
 # Gloo must be the one that this LibTorch was built with, so it is looked for beside LibTorch only.

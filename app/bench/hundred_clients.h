@@ -1,6 +1,6 @@
 #pragma once
 
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo::cli {
 

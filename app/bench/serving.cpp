@@ -14,7 +14,7 @@
 #include "engine/base/platform/cores.h"
 #include "engine/base/platform/memory.h"
 #include "engine/events/event_sink.h"
-#include "engine/inference/serving/run/serving_run.h"
+#include "engine/training/serving_run/serving_run.h"
 #include "engine/training/tensors/batch.h"
 #include "engine/training/tensors/machine.h"
 

@@ -8,8 +8,8 @@
 #include "engine/base/format_text.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text_columns.h"
-#include "engine/estimate/planner/calibration.h"
-#include "engine/estimate/planner/plan_text.h"
+#include "engine/planner/calibration.h"
+#include "engine/planner/plan_text.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo::cli {

@@ -7,12 +7,12 @@
 #include <utility>
 
 #include "engine/base/typed_input.h"
-#include "engine/estimate/planner/model_config.h"
-#include "engine/estimate/planner/model_parts.h"
-#include "engine/estimate/planner/plan_advice.h"
-#include "engine/estimate/planner/plan_assumptions.h"
-#include "engine/estimate/planner/plan_text.h"
 #include "engine/model/named_models.h"
+#include "engine/planner/model_config.h"
+#include "engine/planner/model_parts.h"
+#include "engine/planner/plan_advice.h"
+#include "engine/planner/plan_assumptions.h"
+#include "engine/planner/plan_text.h"
 
 namespace rondo::cli {
 

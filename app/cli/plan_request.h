@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "app/command_line/plan_options.h"
-#include "engine/estimate/planner/planner.h"
+#include "engine/planner/planner.h"
 
 namespace rondo::cli {
 

@@ -18,7 +18,7 @@
 #include "engine/results/speed_remedies.h"
 #include "engine/results/step_preview.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/spec/data_paths.h"
+#include "engine/spec/data_paths.h"
 #include "engine/training/checkpoint/model_data.h"
 #include "engine/training/checkpoint/start_weights.h"
 #include "engine/training/checkpoint/tensor_file.h"

@@ -8,9 +8,9 @@
 #include "engine/base/atomic_file.h"
 #include "engine/base/json/json_fields.h"
 #include "engine/base/text.h"
-#include "engine/inference/quantization/c_export.h"
-#include "engine/inference/quantization/quantization_report.h"
-#include "engine/inference/quantization/quantization_samples.h"
+#include "engine/quantization/c_export.h"
+#include "engine/quantization/quantization_report.h"
+#include "engine/quantization/quantization_samples.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/checkpoint/model_data.h"
 

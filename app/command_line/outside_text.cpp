@@ -8,7 +8,7 @@
 #include "engine/events/labels.h"
 #include "engine/outside/outside_tables.h"
 #include "engine/results/outside_report.h"
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 
 namespace rondo::cli {
 

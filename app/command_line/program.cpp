@@ -19,8 +19,8 @@
 #include "engine/results/memory_need.h"
 #include "engine/settings/quick_start.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/spec/data_paths.h"
 #include "engine/shared_cluster/jobs_json.h"
+#include "engine/spec/data_paths.h"
 #include "engine/training/checkpoint/weights_file.h"
 
 namespace rondo::cli {

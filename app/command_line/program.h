@@ -5,7 +5,7 @@
 #include <string>
 
 #include "app/command_line/options.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 struct SavedModel;

@@ -19,8 +19,8 @@
 #include "engine/data/row_reader.h"
 #include "engine/data/schema_text.h"
 #include "engine/estimate/memory/memory_ledger.h"
-#include "engine/estimate/planner/plan_text.h"
 #include "engine/model/named_models.h"
+#include "engine/planner/plan_text.h"
 #include "engine/results/findings.h"
 #include "engine/results/large_model_report.h"
 

@@ -2,10 +2,10 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "engine/inference/serving/run/remote_replicas.h"
-#include "engine/inference/serving/run/serving_run.h"
 #include "engine/results/memory_need.h"
 #include "engine/training/coordinator/coordinated_run.h"
+#include "engine/training/serving_run/remote_replicas.h"
+#include "engine/training/serving_run/serving_run.h"
 #include "net/browser/phone_class.h"
 
 namespace rondo::cli {

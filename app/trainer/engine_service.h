@@ -13,11 +13,11 @@
 #include "app/trainer/engine_room.h"
 #include "engine/comm/rank_threads.h"
 #include "engine/data/dataset.h"
-#include "engine/inference/live/live_inference.h"
-#include "engine/inference/live/live_model.h"
 #include "engine/training/branch/branch_plan.h"
 #include "engine/training/coordinator/training_run.h"
 #include "engine/training/gradient_inversion/inversion_service.h"
+#include "engine/training/live/live_inference.h"
+#include "engine/training/live/live_model.h"
 #include "engine/training/messages/control_commands.h"
 
 namespace rondo::cli {

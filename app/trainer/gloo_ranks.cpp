@@ -21,7 +21,7 @@
 #include "engine/comm/gloo/sockets.h"
 #include "engine/comm/gloo/store_client.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/spec/data_paths.h"
+#include "engine/spec/data_paths.h"
 
 namespace rondo::cli {
 

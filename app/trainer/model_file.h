@@ -8,7 +8,7 @@
 namespace rondo::cli {
 
 /// Writes a trained model for other programs; `kind` is "onnx" (onnx_file.h), "torch"
-/// (engine/training/tensors/torch_script.h) or "c" (engine/inference/quantization/c_export.h). Throws
+/// (engine/training/tensors/torch_script.h) or "c" (engine/quantization/c_export.h). Throws
 /// BadInput, also for an unknown kind.
 void exportModel(const SavedModel& model, std::string_view kind, const std::string& file,
                  bool rawInputs = false);

@@ -3,8 +3,8 @@
 #include <span>
 #include <string>
 
-#include "engine/inference/quantization/raw_inputs.h"
 #include "engine/model/model_plan.h"
+#include "engine/quantization/raw_inputs.h"
 
 namespace rondo::cli {
 

@@ -10,7 +10,7 @@
 #include "engine/base/atomic_file.h"
 #include "engine/base/text.h"
 #include "engine/data/data_files.h"
-#include "engine/inference/quantization/fused_layers.h"
+#include "engine/quantization/fused_layers.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/checkpoint/model_data.h"
 

@@ -3,7 +3,7 @@
 #include <any>
 #include <map>
 
-#include "engine/settings/spec/spec_visitor.h"
+#include "engine/spec/spec_visitor.h"
 
 namespace rondo {
 

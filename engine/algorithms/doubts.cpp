@@ -3,8 +3,8 @@
 #include "engine/algorithms/robustness_theory.h"
 #include "engine/algorithms/unused_settings.h"
 #include "engine/base/text.h"
-#include "engine/inference/serving/queue_theory.h"
 #include "engine/model/running_statistics.h"
+#include "engine/serving/queue_theory.h"
 
 namespace rondo {
 

@@ -9,7 +9,7 @@
 #include "engine/base/rank_state.h"
 #include "engine/comm/communicator.h"
 #include "engine/model/running_statistics.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -7,7 +7,7 @@
 
 #include "engine/base/functions.h"
 #include "engine/data/batch_plan.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -7,7 +7,7 @@
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/ports/stage.h"
 #include "engine/comm/control/fault_plan.h"
-#include "engine/estimate/scale/stage_costs.h"
+#include "engine/model/large/stage_costs.h"
 
 namespace rondo {
 

@@ -8,7 +8,7 @@
 #include "engine/base/ids.h"
 #include "engine/model/model_part.h"
 #include "engine/model/model_plan.h"
-#include "engine/settings/spec/algorithm_traits.h"
+#include "engine/spec/algorithm_traits.h"
 
 namespace rondo {
 

@@ -10,7 +10,7 @@
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/comm/network_terms.h"
-#include "engine/inference/serving/serving_topology.h"
+#include "engine/serving/serving_topology.h"
 
 namespace rondo {
 

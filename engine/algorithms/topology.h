@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "engine/comm/collectives/collective_cost.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

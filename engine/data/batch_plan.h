@@ -10,7 +10,7 @@
 #include "engine/base/ids.h"
 #include "engine/base/rank_state.h"
 #include "engine/data/client_split.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

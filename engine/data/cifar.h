@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/settings/spec/data_spec.h"
+#include "engine/spec/data_spec.h"
 
 namespace rondo {
 

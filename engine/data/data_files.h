@@ -7,7 +7,7 @@
 
 #include "engine/data/load_watch.h"
 #include "engine/model/resolved_run.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -9,7 +9,7 @@
 #include "engine/base/result.h"
 #include "engine/data/load_watch.h"
 #include "engine/data/schema.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 
@@ -48,7 +48,7 @@ struct Dataset {
     std::u32string alphabet = {};
 };
 
-/// What the `load` function of every kind of data gets (settings/spec/data_spec.h).
+/// What the `load` function of every kind of data gets (spec/data_spec.h).
 struct LoadOptions {
     std::uint64_t seed = 1;
     int threads = 1;

@@ -3,7 +3,7 @@
 #include <optional>
 #include <string_view>
 
-#include "engine/settings/spec/data_spec.h"
+#include "engine/spec/data_spec.h"
 
 namespace rondo {
 

@@ -9,7 +9,7 @@
 
 #include "engine/base/names.h"
 #include "engine/base/result.h"
-#include "engine/settings/spec/data_spec.h"
+#include "engine/spec/data_spec.h"
 
 namespace rondo {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/settings/spec/data_spec.h"
+#include "engine/spec/data_spec.h"
 
 namespace rondo {
 

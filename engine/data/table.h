@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "engine/data/load_watch.h"
-#include "engine/settings/spec/data_spec.h"
+#include "engine/spec/data_spec.h"
 
 namespace rondo {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "engine/data/row_reader.h"
-#include "engine/settings/spec/data_spec.h"
+#include "engine/spec/data_spec.h"
 
 namespace rondo {
 

@@ -27,10 +27,10 @@
 #include "engine/estimate/step_cost.h"
 #include "engine/estimate/warm_up.h"
 #include "engine/estimate/zero_cost.h"
-#include "engine/inference/serving/queue_theory.h"
 #include "engine/model/accumulation.h"
 #include "engine/model/cost_model.h"
 #include "engine/model/running_statistics.h"
+#include "engine/serving/queue_theory.h"
 
 namespace rondo {
 

@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "engine/estimate/delay.h"
-#include "engine/inference/serving/serving_figures.h"
 #include "engine/model/rank_memory.h"
 #include "engine/model/resolved_run.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/serving/serving_figures.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -4,7 +4,7 @@
 
 #include "engine/estimate/delay.h"
 #include "engine/model/model_plan.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

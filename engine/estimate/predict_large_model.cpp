@@ -9,8 +9,8 @@
 #include "engine/base/plain_number.h"
 #include "engine/comm/virtual_time/virtual_runtime.h"
 #include "engine/estimate/longest_delay.h"
-#include "engine/estimate/scale/plan_estimate.h"
 #include "engine/model/language_model_plan.h"
+#include "engine/model/large/plan_estimate.h"
 
 namespace rondo {
 

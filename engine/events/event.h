@@ -16,7 +16,7 @@
 #include "engine/base/ids.h"
 #include "engine/base/names.h"
 #include "engine/base/result.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -7,7 +7,7 @@
 #include "engine/base/typed_input.h"
 #include "engine/lessons/probe.h"
 #include "engine/lessons/trimmed.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -3,7 +3,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
-#include "engine/inference/quantization/model_footprint.h"
+#include "engine/quantization/model_footprint.h"
 
 namespace rondo {
 

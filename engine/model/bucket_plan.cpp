@@ -4,7 +4,7 @@
 #include <limits>
 #include <utility>
 
-#include "engine/settings/spec/algorithm_traits.h"
+#include "engine/spec/algorithm_traits.h"
 
 namespace rondo {
 

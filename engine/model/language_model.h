@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "engine/settings/spec/model_spec.h"
+#include "engine/spec/model_spec.h"
 
 namespace rondo {
 

@@ -12,7 +12,7 @@
 #include "engine/base/text.h"
 #include "engine/model/language_model_plan.h"
 #include "engine/model/layer_outline.h"
-#include "engine/settings/spec/layer_words.h"
+#include "engine/spec/layer_words.h"
 
 namespace rondo {
 

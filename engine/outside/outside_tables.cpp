@@ -4,7 +4,7 @@
 
 #include "engine/base/plain_number.h"
 #include "engine/base/rank_list.h"
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 
 namespace rondo {
 

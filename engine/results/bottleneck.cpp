@@ -15,12 +15,12 @@
 #include "engine/base/text.h"
 #include "engine/comm/cluster_links.h"
 #include "engine/estimate/longest_delay.h"
-#include "engine/estimate/planner/plan_text.h"
 #include "engine/estimate/predict.h"
-#include "engine/inference/serving/saturation.h"
-#include "engine/inference/serving/serving_parts.h"
+#include "engine/planner/plan_text.h"
 #include "engine/results/report.h"
 #include "engine/results/verdict.h"
+#include "engine/serving/saturation.h"
+#include "engine/serving/serving_parts.h"
 
 namespace rondo {
 

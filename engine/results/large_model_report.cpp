@@ -1,6 +1,6 @@
 #include "engine/results/large_model_report.h"
 
-#include "engine/estimate/scale/plan_estimate.h"
+#include "engine/model/large/plan_estimate.h"
 
 namespace rondo {
 

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "engine/estimate/scale/parallel_plan.h"
+#include "engine/model/large/parallel_plan.h"
 #include "engine/results/report.h"
 
 namespace rondo {

@@ -6,7 +6,7 @@
 
 #include "engine/base/result.h"
 #include "engine/model/model_plan.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

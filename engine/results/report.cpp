@@ -9,7 +9,7 @@
 #include "engine/estimate/predict.h"
 #include "engine/results/outside_report.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 
 namespace rondo {
 

@@ -14,11 +14,11 @@
 #include "engine/comm/links.h"
 #include "engine/data/schema.h"
 #include "engine/events/event.h"
-#include "engine/inference/serving/serving_figures.h"
 #include "engine/model/rank_memory.h"
 #include "engine/results/bottleneck.h"
 #include "engine/results/rank_figures.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/serving/serving_figures.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "engine/settings/released_names.h"
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 
 namespace rondo {
 

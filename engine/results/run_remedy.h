@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "engine/estimate/delay.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -8,7 +8,7 @@
 #include "engine/base/text.h"
 #include "engine/estimate/dry_run.h"
 #include "engine/estimate/predict.h"
-#include "engine/estimate/scale/gpu.h"
+#include "engine/model/large/gpu.h"
 
 namespace rondo {
 

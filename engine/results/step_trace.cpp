@@ -7,7 +7,7 @@
 #include "engine/algorithms/federated/federated.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/estimate/dry_run.h"
-#include "engine/inference/serving/virtual_replicas.h"
+#include "engine/serving/virtual_replicas.h"
 
 namespace rondo {
 

@@ -6,7 +6,7 @@
 
 #include "engine/data/schema.h"
 #include "engine/events/event.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -5,7 +5,7 @@
 #include <numeric>
 
 #include "engine/base/quantity.h"
-#include "engine/estimate/scale/plan_estimate.h"
+#include "engine/model/large/plan_estimate.h"
 
 namespace rondo {
 

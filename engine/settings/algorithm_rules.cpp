@@ -1,7 +1,7 @@
 #include "engine/algorithms/compression/gradient_codec.h"
 #include "engine/base/functions.h"
 #include "engine/base/text.h"
-#include "engine/estimate/scale/divisors.h"
+#include "engine/model/large/divisors.h"
 #include "engine/settings/rules.h"
 
 namespace rondo {

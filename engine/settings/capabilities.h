@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -7,11 +7,11 @@
 
 #include "engine/base/result.h"
 #include "engine/settings/form.h"
-#include "engine/settings/spec/spec_visitor.h"
+#include "engine/spec/spec_visitor.h"
 
 namespace rondo {
 
-// Reading, writing and the form for any struct that has `describe` (settings/spec/spec_visitor.h). The
+// Reading, writing and the form for any struct that has `describe` (spec/spec_visitor.h). The
 // released names of a run's settings (released_names.h) do not apply here.
 
 /// Calls `describe` of one struct.

@@ -5,11 +5,11 @@
 
 #include "engine/base/clock.h"
 #include "engine/base/text.h"
-#include "engine/estimate/scale/divisors.h"
-#include "engine/estimate/scale/plan_estimate.h"
-#include "engine/estimate/scale/plan_rules.h"
+#include "engine/model/large/divisors.h"
+#include "engine/model/large/plan_estimate.h"
+#include "engine/model/large/plan_rules.h"
 #include "engine/settings/released_names.h"
-#include "engine/settings/spec/spec_visitor.h"
+#include "engine/spec/spec_visitor.h"
 
 namespace rondo {
 

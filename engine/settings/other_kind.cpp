@@ -8,10 +8,10 @@
 #include "engine/base/typed_input.h"
 #include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/spec/layer_words.h"
-#include "engine/settings/spec/spec_visitor.h"
 #include "engine/settings/usual_names.h"
 #include "engine/settings/validate.h"
+#include "engine/spec/layer_words.h"
+#include "engine/spec/spec_visitor.h"
 
 namespace rondo {
 

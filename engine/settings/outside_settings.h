@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "engine/base/result.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 // parseRunSpec() and validate() refuse the settings of scripts and traces, so nothing can train, predict or
 // share them by accident. Code that handles such runs uses these functions.

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "engine/base/result.h"
-#include "engine/settings/spec/privacy_spec.h"
+#include "engine/spec/privacy_spec.h"
 
 namespace rondo {
 

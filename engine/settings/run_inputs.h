@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "engine/base/output_check.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

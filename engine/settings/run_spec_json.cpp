@@ -15,8 +15,8 @@
 #include "engine/settings/described.h"
 #include "engine/settings/large_model_rules.h"
 #include "engine/settings/released_names.h"
-#include "engine/settings/spec/data_paths.h"
 #include "engine/settings/validate.h"
+#include "engine/spec/data_paths.h"
 
 namespace rondo {
 

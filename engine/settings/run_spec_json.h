@@ -7,8 +7,8 @@
 
 #include "engine/base/result.h"
 #include "engine/model/resolved_run.h"
-#include "engine/settings/spec/run_spec.h"
 #include "engine/settings/validate.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 
@@ -60,7 +60,7 @@ Result<boost::json::value> withValue(boost::json::value settings, std::string_vi
                                      boost::json::value value);
 
 /// Gives the object at `path` ("optimizer", "algorithm.server") another kind. It keeps the settings that both
-/// kinds have, which are those that engine/settings/spec describes in the same words. A key with another
+/// kinds have, which are those that engine/spec describes in the same words. A key with another
 /// description has another meaning (Adam's learning rate; labels instead of shards of a client) and is
 /// removed, as are settings that the new kind can't run with. `settings` need not be valid.
 void setKind(boost::json::value& settings, std::string_view path, std::string_view kind);

@@ -2,7 +2,7 @@
 
 #include "engine/base/clock.h"
 #include "engine/base/text.h"
-#include "engine/inference/serving/arrivals.h"
+#include "engine/serving/arrivals.h"
 #include "engine/settings/rules.h"
 
 namespace rondo {

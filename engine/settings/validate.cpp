@@ -2,8 +2,8 @@
 
 #include "engine/data/data_files.h"
 #include "engine/estimate/stage_traffic.h"
-#include "engine/inference/serving/serving_costs.h"
 #include "engine/model/cost_model.h"
+#include "engine/serving/serving_costs.h"
 #include "engine/settings/large_model_rules.h"
 #include "engine/settings/rules.h"
 

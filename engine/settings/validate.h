@@ -8,7 +8,7 @@
 
 namespace rondo {
 
-/// Checks the rules between settings; the limits of single settings are in engine/settings/spec. A run
+/// Checks the rules between settings; the limits of single settings are in engine/spec. A run
 /// without problems can start, although missing files are only reported when the data is opened. Fast enough
 /// for every keystroke.
 Problems validate(const ResolvedRun& run);

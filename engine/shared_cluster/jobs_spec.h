@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/settings/spec/cluster_spec.h"
+#include "engine/spec/cluster_spec.h"
 
 namespace rondo {
 

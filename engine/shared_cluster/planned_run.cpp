@@ -12,8 +12,8 @@
 #include "engine/estimate/predict_quickly.h"
 #include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/spec/spec_visitor.h"
 #include "engine/settings/validate.h"
+#include "engine/spec/spec_visitor.h"
 
 namespace rondo {
 

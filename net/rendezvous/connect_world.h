@@ -9,7 +9,7 @@
 
 #include "engine/base/clock.h"
 #include "engine/events/event.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "engine/training/messages/rank_messages.h"
 #include "net/data/ws_network.h"
 #include "net/membership/host_place.h"

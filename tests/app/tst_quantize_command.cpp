@@ -1,7 +1,7 @@
 // Quantised models: their accuracy, and the C export, which predicts exactly what the integer model does.
 #include <QTest>
 
-#include "engine/inference/quantization/quantized_model.h"
+#include "engine/quantization/quantized_model.h"
 #include "engine/training/checkpoint/model_data.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/programs/programs.h"

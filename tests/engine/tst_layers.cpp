@@ -34,8 +34,7 @@ class TestLayers : public QObject {
                                                        << ""
                                                        << "^(ui|net|app)/|^Q[A-Z]|^Qt|^boost/(asio|beast)";
         const QString training =
-            "engine/(training/(tensors|ranks|gradient_inversion|coordinator)|"
-            "inference/(live|serving/ranks|serving/run)";
+            "engine/(training/(tensors|ranks|gradient_inversion|coordinator|live|serving_ranks|serving_run)";
         const QString torch = "^(torch|ATen|c10|gloo)/|^" + training + ")/";
         QTest::newRow("only the training folders of engine include LibTorch")
             << "engine" << training + "|comm/gloo)/" << torch;

@@ -21,14 +21,22 @@ std::vector<std::string> linesOf(const fs::path& file) {
     return lines;
 }
 
-/// Folders as their table names them ("| `comm/gloo/` …"), from top to bottom.
-std::map<std::string, int> rowsOf(const std::string& top) {
-    static const std::regex row("^\\| `([a-z_/]+)/`.*");
-    std::map<std::string, int> rows;
+/// A folder may include only folders whose place is not greater: its layer's row, and then its own.
+using Place = std::pair<std::size_t, std::size_t>;
+
+/// Folders as their tables name them ("| `comm/gloo/` …"). Only the engine has a table of layers.
+std::map<std::string, Place> rowsOf(const std::string& top) {
+    static const std::regex row("^\\| `(([a-z_]+)[a-z_/]*)/`.*");
+    std::map<std::string, Place> rows;
+    std::map<std::string, std::size_t> layers;
+    std::size_t number = 0;
     std::smatch found;
-    for (const std::string& line : linesOf(kRoot / top / "README.md"))
-        if (std::regex_match(line, found, row))
-            rows.emplace(top + "/" + found[1].str(), static_cast<int>(rows.size()));
+    for (const std::string& line : linesOf(kRoot / top / "README.md")) {
+        if (!std::regex_match(line, found, row)) continue;
+        const std::size_t layer =
+            layers.emplace(top == "engine" ? found[2].str() : top, number).first->second;
+        rows[top + "/" + found[1].str()] = {layer, number++};
+    }
     return rows;
 }
 
@@ -72,6 +80,36 @@ class TestRooms : public QObject {
         }
         problems.removeDuplicates();
         QVERIFY2(problems.isEmpty(), qPrintable("\n" + problems.join('\n')));
+    }
+
+    /// The linker keeps one of two inline functions with the same name, so such types corrupt each other.
+    void types_haveOneDefinitionInTheirNamespace() {
+        const std::regex opens(R"(namespace ([\w:]*) ?\{)");
+        const std::regex defines(R"((?:struct|class|union|enum class|enum) (\w+)(?: final)? [:{].*)");
+        std::map<std::string, fs::path> definitions;
+        for (const char* top : {"engine", "net", "ui", "app"})
+            for (const auto& entry : fs::recursive_directory_iterator(kRoot / top)) {
+                if (entry.path().extension() != ".h" && entry.path().extension() != ".cpp") continue;
+                std::vector<std::string> scopes{""};
+                std::smatch found;
+                for (const std::string& line : linesOf(entry.path())) {
+                    if (line.empty() || line.front() == ' ') continue;
+                    if (std::regex_match(line, found, opens)) {
+                        // An unnamed namespace belongs to its file.
+                        const std::string name = found.length(1) > 0 ? found[1].str() : entry.path().string();
+                        scopes.push_back(scopes.back() + "::" + name);
+                    } else if (line.starts_with("}  // namespace") && scopes.size() > 1) {
+                        scopes.pop_back();
+                    } else if (std::regex_match(line, found, defines)) {
+                        const auto& [type, file] =
+                            *definitions.emplace(scopes.back() + "::" + found[1].str(), entry.path()).first;
+                        QVERIFY2(
+                            file == entry.path(),
+                            (type + " is in " + file.string() + " and " + entry.path().string()).c_str());
+                    }
+                }
+            }
+        QVERIFY(definitions.contains("::rondo::Report") && definitions.contains("::rondo::ui::ChartAxis"));
     }
 };
 

@@ -1,7 +1,7 @@
 #include <stdexcept>
 
 #include "engine/base/json/read_json.h"
-#include "engine/results/exports/jobs_export.h"
+#include "engine/exports/jobs_export.h"
 #include "engine/shared_cluster/jobs_json.h"
 #include "engine/shared_cluster/report/jobs_recording.h"
 #include "engine/shared_cluster/report/jobs_report.h"

@@ -1,7 +1,7 @@
 #include <cmath>
 
-#include "engine/estimate/planner/model_config.h"
-#include "engine/estimate/planner/planner.h"
+#include "engine/planner/model_config.h"
+#include "engine/planner/planner.h"
 #include "tests/fuzz/targets.h"
 
 namespace fuzz_model_config {

@@ -4,9 +4,9 @@
 
 #include "app/room/room.h"
 #include "app/room/worker_session.h"
-#include "engine/inference/serving/run/serving_run.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
+#include "engine/training/serving_run/serving_run.h"
 #include "tests/places.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "engine/settings/described.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -7,8 +7,8 @@
 #include <numeric>
 #include <thread>
 
-#include "engine/inference/live/live_inference.h"
 #include "engine/training/checkpoint/weights_file.h"
+#include "engine/training/live/live_inference.h"
 #include "engine/training/tensors/inference.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/runs/small_runs.h"

@@ -3,10 +3,10 @@
 #include <atomic>
 #include <future>
 
-#include "engine/inference/serving/ranks/served_model.h"
-#include "engine/inference/serving/ranks/thread_replicas.h"
-#include "engine/inference/serving/run/remote_replicas.h"
-#include "engine/inference/serving/run/serving_run.h"
+#include "engine/training/serving_ranks/served_model.h"
+#include "engine/training/serving_ranks/thread_replicas.h"
+#include "engine/training/serving_run/remote_replicas.h"
+#include "engine/training/serving_run/serving_run.h"
 #include "engine/training/tensors/batch.h"
 #include "engine/training/tensors/replica.h"
 #include "tests/support/runs/coordinated.h"

@@ -1,7 +1,7 @@
 // Layers that only answer: the model's own outputs, to the bit, from weights that are shared.
 #include <QTest>
 
-#include "engine/inference/serving/ranks/served_model.h"
+#include "engine/training/serving_ranks/served_model.h"
 #include "engine/training/tensors/replica.h"
 #include "tests/support/runs/small_models.h"
 #include "tests/support/test_main.h"

@@ -5,8 +5,8 @@
 #include <mutex>
 
 #include "engine/base/platform/cores.h"
-#include "engine/inference/live/live_model.h"
 #include "engine/training/checkpoint/resume.h"
+#include "engine/training/live/live_model.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 

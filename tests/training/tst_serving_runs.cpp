@@ -5,8 +5,8 @@
 #include <functional>
 #include <thread>
 
-#include "engine/inference/serving/run/serving_run.h"
 #include "engine/training/checkpoint/weights_file.h"
+#include "engine/training/serving_run/serving_run.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 

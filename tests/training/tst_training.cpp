@@ -9,7 +9,7 @@
 #include "engine/base/random.h"
 #include "engine/events/event_queue.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/spec/layer_words.h"
+#include "engine/spec/layer_words.h"
 #include "engine/training/coordinator/training_run.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"

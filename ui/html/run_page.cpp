@@ -6,7 +6,7 @@
 #include <numeric>
 
 #include "engine/outside/outside_tables.h"
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 #include "ui/html/packed_page.h"
 #include "ui/html/text_nodes.h"
 #include "ui/kit/number_text.h"

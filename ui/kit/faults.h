@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "engine/events/event.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "ui/kit/rank_words.h"
 #include "ui/kit/theme.h"
 #include "ui/run/store/fault_times.h"

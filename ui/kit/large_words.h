@@ -3,7 +3,7 @@
 #include <QString>
 
 #include "engine/algorithms/large_transfer.h"
-#include "engine/estimate/scale/parallel_plan.h"
+#include "engine/model/large/parallel_plan.h"
 
 namespace rondo::ui {
 

@@ -13,7 +13,7 @@ namespace rondo::ui {
 
 namespace {
 
-double positionOn(const ChartAxis& axis, double value) {
+double positionOn(const AxisSpec& axis, double value) {
     return axis.logarithmic ? std::log10(value) : value;
 }
 

@@ -12,7 +12,7 @@
 
 namespace rondo::ui {
 
-struct ChartAxis {
+struct AxisSpec {
     QString title;
     std::function<QString(double)> format;
     bool logarithmic = false;        ///< otherwise a y axis starts at 0
@@ -28,7 +28,7 @@ struct ChartSeries {
 
 /// Everything that a LineChart shows.
 struct ChartSpec {
-    ChartAxis x, y;
+    AxisSpec x, y;
     std::vector<double> xs;  ///< ascending; a few get markers and are also the ticks
     std::vector<ChartSeries> series;
     QString placeholder = {};  ///< shown while there is no value

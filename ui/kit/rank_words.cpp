@@ -3,7 +3,7 @@
 
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/base/ids.h"
-#include "engine/inference/serving/serving_parts.h"
+#include "engine/serving/serving_parts.h"
 #include "ui/run/store/machine_names.h"
 #include "ui/run/store/run_store.h"
 #include "ui/tr.h"

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <span>
 
-#include "engine/settings/spec/data_spec.h"
+#include "engine/spec/data_spec.h"
 #include "ui/kit/theme.h"
 
 namespace rondo::ui {

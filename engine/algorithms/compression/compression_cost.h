@@ -6,7 +6,7 @@
 #include "engine/base/ids.h"
 #include "engine/comm/network_terms.h"
 #include "engine/model/bucket_plan.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -10,7 +10,7 @@
 
 #include "engine/base/random.h"
 #include "engine/model/bucket_plan.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

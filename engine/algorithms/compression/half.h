@@ -6,11 +6,6 @@
 
 namespace rondo {
 
-/// IEEE 754 binary16: rounded to nearest, ties to even. Values that are too large become infinite, NaN stays
-/// NaN.
-std::uint16_t halfOf(float value);
-float floatOfHalf(std::uint16_t half);
-
 /// Each value as binary16: half the bytes. Gradients below 6·10⁻⁸ become 0.
 class HalfCodec final : public GradientCodec {
   public:

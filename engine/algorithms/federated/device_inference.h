@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "engine/inference/quantization/model_footprint.h"
-#include "engine/settings/spec/data_spec.h"
+#include "engine/quantization/model_footprint.h"
+#include "engine/spec/data_spec.h"
 
 namespace rondo {
 

@@ -9,7 +9,7 @@
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/data/schema.h"
 #include "engine/events/event.h"
-#include "engine/settings/spec/settings_in_use.h"
+#include "engine/spec/settings_in_use.h"
 
 namespace rondo {
 

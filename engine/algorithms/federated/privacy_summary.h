@@ -7,7 +7,7 @@
 
 #include "engine/algorithms/updates/privacy_history.h"
 #include "engine/base/ids.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

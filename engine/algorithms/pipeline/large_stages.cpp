@@ -1,6 +1,6 @@
 #include "engine/algorithms/pipeline/large_stages.h"
 
-#include "engine/estimate/scale/stage_costs.h"
+#include "engine/model/large/stage_costs.h"
 
 namespace rondo {
 

@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
-#include "engine/estimate/scale/parallel_plan.h"
+#include "engine/model/large/parallel_plan.h"
 
 namespace rondo {
 

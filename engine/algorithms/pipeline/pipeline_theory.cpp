@@ -5,7 +5,7 @@
 
 #include "engine/algorithms/pipeline/schedule_stream.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
-#include "engine/estimate/scale/interleaved_order.h"
+#include "engine/model/large/interleaved_order.h"
 
 namespace rondo {
 

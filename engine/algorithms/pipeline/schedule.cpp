@@ -5,7 +5,7 @@
 
 #include "engine/algorithms/pipeline/v_schedules.h"
 #include "engine/base/typed_input.h"
-#include "engine/estimate/scale/interleaved_order.h"
+#include "engine/model/large/interleaved_order.h"
 
 namespace rondo {
 

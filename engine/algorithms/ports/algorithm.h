@@ -2,12 +2,12 @@
 
 #include "engine/algorithms/ports/server.h"
 #include "engine/algorithms/ports/worker.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 
 /// A way to train replicas of the whole model. Stateless: one object serves all ranks at once, on threads, in
-/// simulated time or over a network. Its properties are in settings/spec/algorithm_traits.h, its costs in
+/// simulated time or over a network. Its properties are in spec/algorithm_traits.h, its costs in
 /// estimate/step_cost.h and its links in topology.h.
 class DataParallelAlgorithm {
   public:

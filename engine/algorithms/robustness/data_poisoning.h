@@ -4,7 +4,7 @@
 #include <span>
 
 #include "engine/data/dataset.h"
-#include "engine/settings/spec/robustness_spec.h"
+#include "engine/spec/robustness_spec.h"
 
 namespace rondo {
 

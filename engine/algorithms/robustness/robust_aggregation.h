@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "engine/base/functions.h"
-#include "engine/settings/spec/robustness_spec.h"
+#include "engine/spec/robustness_spec.h"
 
 namespace rondo {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

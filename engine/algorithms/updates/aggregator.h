@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "engine/algorithms/updates/update_pipeline.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "engine/base/ids.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

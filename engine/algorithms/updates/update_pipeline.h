@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "engine/comm/communicator.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

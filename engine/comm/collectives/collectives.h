@@ -7,7 +7,7 @@
 
 #include "engine/comm/communicator.h"
 #include "engine/comm/in_pieces.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -6,7 +6,7 @@
 
 #include "engine/comm/links.h"
 #include "engine/events/event.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -7,7 +7,7 @@
 #include "engine/base/random.h"
 #include "engine/comm/communicator.h"
 #include "engine/comm/links.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

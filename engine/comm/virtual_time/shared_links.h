@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "engine/comm/virtual_time/scheduler.h"
-#include "engine/settings/spec/cluster_spec.h"
+#include "engine/spec/cluster_spec.h"
 
 namespace rondo {
 

@@ -8,7 +8,7 @@
 #include "engine/comm/links.h"
 #include "engine/comm/runtime.h"
 #include "engine/comm/virtual_time/network_model.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

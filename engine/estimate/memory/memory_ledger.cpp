@@ -10,7 +10,7 @@
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/estimate/memory/strategy_memory.h"
-#include "engine/estimate/scale/gpu.h"
+#include "engine/model/large/gpu.h"
 
 namespace rondo {
 

@@ -1,6 +1,6 @@
 #include "engine/estimate/memory/strategy_memory.h"
-#include "engine/inference/serving/serving_parts.h"
 #include "engine/model/saved_activations.h"
+#include "engine/serving/serving_parts.h"
 
 namespace rondo {
 

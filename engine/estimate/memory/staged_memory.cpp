@@ -5,7 +5,7 @@
 #include "engine/algorithms/pipeline/schedule_stream.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/estimate/memory/strategy_memory.h"
-#include "engine/estimate/scale/stage_memory.h"
+#include "engine/model/large/stage_memory.h"
 #include "engine/model/saved_activations.h"
 
 namespace rondo {

@@ -16,10 +16,10 @@
 #include <sstream>
 
 #include "engine/algorithms/visible_updates.h"
-#include "engine/inference/quantization/fused_layers.h"
 #include "engine/lessons/figure.h"
 #include "engine/lessons/trimmed.h"
 #include "engine/lessons/view_kinds.h"
+#include "engine/quantization/fused_layers.h"
 
 namespace rondo {
 

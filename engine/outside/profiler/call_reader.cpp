@@ -1,6 +1,6 @@
 #include "engine/outside/profiler/call_reader.h"
 
-#include "engine/settings/spec/spec_visitor.h"
+#include "engine/spec/spec_visitor.h"
 
 namespace rondo::profiler {
 

@@ -8,7 +8,7 @@
 #include "engine/outside/profiler/match_calls.h"
 #include "engine/outside/profiler/rank_timeline.h"
 #include "engine/outside/profiler/trace_verdict.h"
-#include "engine/settings/spec/spec_visitor.h"
+#include "engine/spec/spec_visitor.h"
 
 namespace rondo::profiler {
 

@@ -1,6 +1,6 @@
 #include "engine/shared_cluster/trace/trace_options.h"
 
-#include "engine/settings/spec/spec_visitor.h"
+#include "engine/spec/spec_visitor.h"
 
 namespace rondo {
 

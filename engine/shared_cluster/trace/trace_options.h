@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <string>
 
-#include "engine/settings/spec/data_spec.h"
 #include "engine/shared_cluster/jobs_spec.h"
+#include "engine/spec/data_spec.h"
 
 namespace rondo {
 

@@ -7,7 +7,7 @@
 
 #include "engine/base/result.h"
 #include "engine/events/event.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

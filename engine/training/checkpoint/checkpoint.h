@@ -11,7 +11,7 @@
 #include "engine/data/schema.h"
 #include "engine/results/measured.h"
 #include "engine/results/report.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "engine/training/checkpoint/rank_states.h"
 #include "engine/training/checkpoint/replay_point.h"
 

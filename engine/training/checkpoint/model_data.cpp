@@ -6,7 +6,7 @@
 
 #include "engine/base/platform/cores.h"
 #include "engine/base/shape_words.h"
-#include "engine/inference/quantization/c_export.h"
+#include "engine/quantization/c_export.h"
 #include "engine/training/checkpoint/same_data.h"
 
 namespace rondo {

@@ -3,13 +3,13 @@
 #include <string>
 
 #include "engine/data/dataset.h"
-#include "engine/inference/quantization/model_footprint.h"
-#include "engine/inference/quantization/raw_inputs.h"
+#include "engine/quantization/model_footprint.h"
+#include "engine/quantization/raw_inputs.h"
 #include "engine/training/checkpoint/weights_file.h"
 
 namespace rondo {
 
-// What integers need beside the weights of a saved model (engine/inference/quantization). `file`: where it
+// What integers need beside the weights of a saved model (engine/quantization). `file`: where it
 // was read from, for errors.
 
 /// The data that it was trained with, made or read again. Throws BadInput if the file doesn't name it, if it
@@ -35,7 +35,7 @@ ExportedData exportedDataOf(const SavedModel& model, const std::string& file, bo
 /// same columns or classes are in another order. Returns a warning for any other difference, else nothing.
 std::string checkStartingData(const std::string& file, const DataSchema& now, const std::string& setting);
 
-/// The model as a C file (engine/inference/quantization/c_export.h), named after its run. Throws BadInput.
+/// The model as a C file (engine/quantization/c_export.h), named after its run. Throws BadInput.
 std::string cFileOf(const SavedModel& model, const std::string& file, Precision precision = Precision::Int8,
                     bool raw = false);
 

@@ -7,7 +7,7 @@
 
 #include "engine/base/clock.h"
 #include "engine/base/rank_state.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -11,7 +11,7 @@
 #include <fstream>
 #include <optional>
 
-#include "engine/algorithms/compression/half.h"
+#include "engine/base/half_float.h"
 #include "engine/base/json/read_json.h"
 #include "engine/base/text.h"
 #include "engine/base/user_path.h"

@@ -7,9 +7,9 @@
 #include <cmath>
 #include <filesystem>
 
-#include "engine/algorithms/compression/half.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/base/atomic_file.h"
+#include "engine/base/half_float.h"
 #include "engine/base/json/read_json.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
@@ -18,7 +18,7 @@
 #include "engine/model/language_model.h"
 #include "engine/results/step_meters.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/spec/data_paths.h"
+#include "engine/spec/data_paths.h"
 #include "engine/training/checkpoint/match_tensors.h"
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/checkpoint/same_data.h"

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "engine/base/result.h"
-#include "engine/inference/quantization/float_model.h"
-#include "engine/inference/quantization/model_footprint.h"
 #include "engine/model/model_plan.h"
+#include "engine/quantization/float_model.h"
+#include "engine/quantization/model_footprint.h"
 #include "engine/training/checkpoint/checkpoint.h"
 #include "engine/training/checkpoint/tensor_file.h"
 

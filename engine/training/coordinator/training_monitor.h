@@ -18,13 +18,13 @@
 #include "engine/comm/runtime.h"
 #include "engine/data/dataset.h"
 #include "engine/events/event_sink.h"
-#include "engine/inference/live/live_model.h"
 #include "engine/results/report.h"
 #include "engine/results/step_meters.h"
 #include "engine/results/step_totals.h"
 #include "engine/results/weight_projector.h"
 #include "engine/training/checkpoint/checkpoint.h"
 #include "engine/training/coordinator/divergence.h"
+#include "engine/training/live/live_model.h"
 #include "engine/training/ranks/step_reporter.h"
 
 namespace rondo {

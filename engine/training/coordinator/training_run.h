@@ -7,7 +7,7 @@
 #include "engine/events/event_sink.h"
 #include "engine/model/model_plan.h"
 #include "engine/results/report.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "engine/training/checkpoint/checkpoint_files.h"
 #include "engine/training/ranks/data_source.h"
 

@@ -7,8 +7,8 @@
 #include <thread>
 
 #include "engine/events/event_sink.h"
-#include "engine/inference/live/live_model.h"
 #include "engine/training/gradient_inversion/observed_update.h"
+#include "engine/training/live/live_model.h"
 #include "engine/training/messages/control_commands.h"
 
 namespace rondo {

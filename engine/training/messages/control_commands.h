@@ -9,7 +9,7 @@
 
 #include "engine/base/result.h"
 #include "engine/lessons/poll.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "engine/training/messages/phone_settings.h"
 
 namespace rondo {

@@ -5,7 +5,7 @@
 
 #include "engine/base/platform/cores.h"
 #include "engine/data/dataset.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -10,7 +10,6 @@
 #include "engine/base/platform/resident_memory.h"
 #include "engine/base/shape_words.h"
 #include "engine/comm/control/fault_plan.h"
-#include "engine/inference/serving/ranks/serving_rank.h"
 #include "engine/results/memory_need.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/checkpoint/federated_state.h"
@@ -20,6 +19,7 @@
 #include "engine/training/ranks/process_runtime.h"
 #include "engine/training/ranks/remote_step_reporter.h"
 #include "engine/training/ranks/shared_run.h"
+#include "engine/training/serving_ranks/serving_rank.h"
 #include "engine/training/tensors/machine.h"
 
 namespace rondo {

@@ -10,7 +10,7 @@
 #include "engine/base/rank_state.h"
 #include "engine/model/bucket_plan.h"
 #include "engine/model/model_plan.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo {
 

@@ -6,7 +6,7 @@
 #include "engine/base/clock.h"
 #include "engine/base/functions.h"
 #include "engine/base/ids.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "engine/training/tensors/replica.h"
 
 namespace rondo {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "engine/base/rank_state.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "engine/training/tensors/torch.h"
 
 namespace rondo {

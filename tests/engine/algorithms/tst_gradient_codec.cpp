@@ -8,6 +8,7 @@
 #include "engine/algorithms/compression/half.h"
 #include "engine/algorithms/compression/quantize.h"
 #include "engine/algorithms/compression/top_k.h"
+#include "engine/base/half_float.h"
 #include "engine/comm/communicator.h"
 #include "tests/support/samples/made_gradients.h"
 #include "tests/support/test_main.h"

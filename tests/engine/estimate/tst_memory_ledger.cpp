@@ -6,7 +6,7 @@
 #include "engine/estimate/memory/memory_curve.h"
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/estimate/predict.h"
-#include "engine/estimate/scale/stage_memory.h"
+#include "engine/model/large/stage_memory.h"
 #include "engine/model/saved_activations.h"
 #include "engine/results/memory_remedies.h"
 #include "engine/results/step_preview.h"

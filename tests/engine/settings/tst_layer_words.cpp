@@ -9,8 +9,8 @@
 #include "engine/model/model_plan.h"
 #include "engine/settings/form.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/spec/layer_words.h"
 #include "engine/settings/validate.h"
+#include "engine/spec/layer_words.h"
 #include "tests/support/message_facts.h"
 #include "tests/support/test_main.h"
 

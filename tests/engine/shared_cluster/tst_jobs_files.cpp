@@ -8,7 +8,7 @@
 
 #include "engine/base/json/read_json.h"
 #include "engine/events/recording.h"
-#include "engine/results/exports/jobs_export.h"
+#include "engine/exports/jobs_export.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/jobs_examples.h"
 #include "engine/shared_cluster/jobs_json.h"

@@ -3,8 +3,8 @@
 #include <mutex>
 #include <vector>
 
-#include "engine/inference/serving/run/serving_run.h"
 #include "engine/results/bottleneck.h"
+#include "engine/training/serving_run/serving_run.h"
 #include "tests/support/runs/small_runs.h"
 
 namespace rondo::test {

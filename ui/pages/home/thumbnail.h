@@ -4,7 +4,7 @@
 #include <optional>
 #include <span>
 
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "ui/kit/theme.h"
 
 class QPainter;

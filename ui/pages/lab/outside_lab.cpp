@@ -8,7 +8,7 @@
 #include "engine/outside/profiler/trace_files.h"
 #include "engine/outside/script/script_file.h"
 #include "engine/settings/outside_settings.h"
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 #include "ui/pages/lab/lab_page.h"
 #include "ui/pages/lab/outside_job.h"
 #include "ui/pages/lab/run_pair.h"

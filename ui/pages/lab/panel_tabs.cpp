@@ -5,7 +5,7 @@
 #include <array>
 #include <utility>
 
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 #include "ui/kit/themed.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/tr.h"

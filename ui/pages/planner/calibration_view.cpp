@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "engine/estimate/planner/calibration.h"
+#include "engine/planner/calibration.h"
 #include "ui/kit/chart_text.h"
 #include "ui/kit/number_text.h"
 

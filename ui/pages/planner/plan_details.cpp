@@ -4,8 +4,8 @@
 #include <QBoxLayout>
 #include <cmath>
 
-#include "engine/estimate/planner/plan_text.h"
-#include "engine/estimate/planner/recommendations.h"
+#include "engine/planner/plan_text.h"
+#include "engine/planner/recommendations.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/segmented_control.h"
 #include "ui/pages/planner/plan_pictures.h"

@@ -3,7 +3,7 @@
 #include <QWidget>
 #include <array>
 
-#include "engine/estimate/planner/planner.h"
+#include "engine/planner/planner.h"
 #include "ui/kit/themed.h"
 
 class QBoxLayout;

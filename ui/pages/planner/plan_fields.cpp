@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "engine/base/typed_input.h"
-#include "engine/estimate/planner/model_parts.h"
-#include "engine/estimate/planner/plan_text.h"
 #include "engine/model/named_models.h"
-#include "engine/settings/spec/spec_visitor.h"
+#include "engine/planner/model_parts.h"
+#include "engine/planner/plan_text.h"
+#include "engine/spec/spec_visitor.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/sheet.h"
 #include "ui/tr.h"

@@ -5,7 +5,7 @@
 #include <optional>
 #include <span>
 
-#include "engine/estimate/planner/planner.h"
+#include "engine/planner/planner.h"
 
 namespace rondo::ui {
 

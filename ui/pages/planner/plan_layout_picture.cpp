@@ -3,7 +3,7 @@
 #include <cmath>
 #include <vector>
 
-#include "engine/estimate/scale/gpu_group.h"
+#include "engine/model/large/gpu_group.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/swatch_row.h"
 #include "ui/pages/planner/plan_pictures.h"

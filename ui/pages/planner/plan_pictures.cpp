@@ -6,8 +6,8 @@
 #include <functional>
 #include <set>
 
-#include "engine/estimate/planner/plan_text.h"
-#include "engine/estimate/scale/stage_memory.h"
+#include "engine/model/large/stage_memory.h"
+#include "engine/planner/plan_text.h"
 #include "ui/kit/memory_bar.h"
 #include "ui/kit/number_text.h"
 #include "ui/pages/planner/plan_words.h"

@@ -3,7 +3,7 @@
 #include <QWidget>
 #include <optional>
 
-#include "engine/estimate/scale/plan_estimate.h"
+#include "engine/model/large/plan_estimate.h"
 #include "ui/kit/chart_text.h"
 #include "ui/kit/themed.h"
 

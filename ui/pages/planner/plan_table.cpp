@@ -5,8 +5,8 @@
 #include <QStyledItemDelegate>
 #include <algorithm>
 
-#include "engine/estimate/planner/plan_assumptions.h"
-#include "engine/estimate/planner/plan_text.h"
+#include "engine/planner/plan_assumptions.h"
+#include "engine/planner/plan_text.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/memory_bar.h"
 #include "ui/kit/number_text.h"

@@ -3,10 +3,10 @@
 #include <functional>
 #include <utility>
 
-#include "engine/estimate/planner/model_config.h"
-#include "engine/estimate/planner/model_parts.h"
-#include "engine/estimate/planner/plan_advice.h"
 #include "engine/model/named_models.h"
+#include "engine/planner/model_config.h"
+#include "engine/planner/model_parts.h"
+#include "engine/planner/plan_advice.h"
 #include "ui/kit/sheet.h"
 
 namespace rondo::ui {

@@ -4,7 +4,7 @@
 #include <map>
 #include <memory>
 
-#include "engine/estimate/planner/recommendations.h"
+#include "engine/planner/recommendations.h"
 #include "ui/kit/side_job.h"
 #include "ui/kit/undo_history.h"
 #include "ui/pages/planner/plan_fields.h"

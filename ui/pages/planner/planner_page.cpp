@@ -6,8 +6,8 @@
 #include <QPushButton>
 #include <QSplitter>
 
-#include "engine/estimate/planner/plan_advice.h"
-#include "engine/estimate/planner/plan_assumptions.h"
+#include "engine/planner/plan_advice.h"
+#include "engine/planner/plan_assumptions.h"
 #include "ui/kit/cards.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/widgets.h"

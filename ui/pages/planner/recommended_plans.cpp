@@ -4,8 +4,8 @@
 #include <QBoxLayout>
 #include <QPainter>
 
-#include "engine/estimate/planner/plan_assumptions.h"
-#include "engine/estimate/planner/plan_text.h"
+#include "engine/planner/plan_assumptions.h"
+#include "engine/planner/plan_text.h"
 #include "ui/kit/widgets.h"
 #include "ui/views/panels/fitting_label.h"
 

@@ -4,7 +4,7 @@
 #include <QString>
 #include <vector>
 
-#include "engine/estimate/scale/plan_estimate.h"
+#include "engine/model/large/plan_estimate.h"
 #include "ui/kit/theme.h"
 
 namespace rondo::ui {

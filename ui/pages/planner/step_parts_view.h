@@ -3,7 +3,7 @@
 #include <QWidget>
 #include <optional>
 
-#include "engine/estimate/scale/plan_estimate.h"
+#include "engine/model/large/plan_estimate.h"
 #include "ui/kit/sheet.h"
 #include "ui/kit/themed.h"
 #include "ui/run/store/focus.h"

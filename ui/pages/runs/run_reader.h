@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "engine/events/event.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "ui/kit/side_job.h"
 
 namespace rondo::ui {

@@ -7,7 +7,7 @@
 #include <QMenu>
 #include <algorithm>
 
-#include "engine/results/exports/jobs_export.h"
+#include "engine/exports/jobs_export.h"
 #include "engine/shared_cluster/report/jobs_recording.h"
 #include "ui/pages/lab/picture_dialog.h"
 #include "ui/pages/lab/picture_menu.h"

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo::ui {
 

@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "engine/data/overview.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "ui/kit/themed.h"
 
 namespace rondo::ui {

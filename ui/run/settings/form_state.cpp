@@ -5,7 +5,7 @@
 
 #include "engine/algorithms/doubts.h"
 #include "engine/algorithms/unused_settings.h"
-#include "engine/estimate/scale/gpu.h"
+#include "engine/model/large/gpu.h"
 #include "ui/run/settings/form_sections.h"
 #include "ui/run/settings/large_models.h"
 #include "ui/run/settings/setting_labels.h"

@@ -13,7 +13,7 @@
 
 #include "engine/base/plain_number.h"
 #include "engine/base/typed_input.h"
-#include "engine/settings/spec/spec_visitor.h"
+#include "engine/spec/spec_visitor.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/segmented_control.h"
 #include "ui/kit/value_slider.h"

@@ -4,7 +4,7 @@
 
 #include "engine/model/language_model.h"
 #include "engine/settings/form.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 // A large model shares few settings with a model that is really trained, so the form replaces most of them
 // when the user switches between the two.

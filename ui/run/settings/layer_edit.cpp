@@ -5,7 +5,7 @@
 #include <QKeyEvent>
 #include <QStandardItemModel>
 
-#include "engine/settings/spec/layer_words.h"
+#include "engine/spec/layer_words.h"
 
 namespace rondo::ui {
 

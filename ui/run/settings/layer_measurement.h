@@ -4,7 +4,7 @@
 #include <QTemporaryDir>
 #include <memory>
 
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "ui/kit/child_process.h"
 #include "ui/run/settings/settings_document.h"
 #include "ui/run/settings/stage_table.h"

@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "engine/base/result.h"
-#include "engine/inference/serving/queue_theory.h"
+#include "engine/serving/queue_theory.h"
 
 namespace rondo::ui {
 

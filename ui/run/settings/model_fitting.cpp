@@ -5,7 +5,7 @@
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/base/result.h"
 #include "engine/model/model_part.h"
-#include "engine/settings/spec/layer_words.h"
+#include "engine/spec/layer_words.h"
 
 namespace rondo::ui {
 

@@ -3,7 +3,7 @@
 #include <QStringList>
 #include <QWidget>
 
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "ui/kit/themed.h"
 
 class QLabel;

@@ -5,9 +5,9 @@
 #include <QStringList>
 #include <algorithm>
 
-#include "engine/estimate/scale/gpu.h"
+#include "engine/model/large/gpu.h"
 #include "engine/model/named_models.h"
-#include "engine/settings/spec/data_paths.h"
+#include "engine/spec/data_paths.h"
 #include "ui/kit/number_text.h"
 #include "ui/run/settings/field_text.h"
 #include "ui/run/settings/option_labels.h"

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "engine/base/result.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 // The engine's messages name settings and options as a settings file does. These functions restate them with
 // the labels of the form.

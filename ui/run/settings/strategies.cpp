@@ -5,8 +5,8 @@
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/data/data_files.h"
-#include "engine/settings/spec/spec_visitor.h"
 #include "engine/settings/validate.h"
+#include "engine/spec/spec_visitor.h"
 #include "ui/run/settings/large_models.h"
 #include "ui/run/settings/load_settings.h"
 #include "ui/run/settings/model_fitting.h"

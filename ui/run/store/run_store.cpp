@@ -11,7 +11,7 @@
 #include "engine/results/step_preview.h"
 #include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 #include "ui/run/store/machine_names.h"
 #include "ui/run/store/span_lane.h"
 #include "ui/run/store/step_history.h"

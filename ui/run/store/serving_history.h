@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "engine/events/event.h"
-#include "engine/inference/serving/serving_figures.h"
+#include "engine/serving/serving_figures.h"
 
 namespace rondo::ui {
 

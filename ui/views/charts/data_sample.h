@@ -5,7 +5,7 @@
 
 #include "engine/data/load_watch.h"
 #include "engine/events/event.h"
-#include "engine/settings/spec/data_spec.h"
+#include "engine/spec/data_spec.h"
 
 namespace rondo::ui {
 

@@ -3,7 +3,7 @@
 #include <QString>
 #include <optional>
 
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "ui/views/classroom/room_store.h"
 
 namespace rondo::ui {

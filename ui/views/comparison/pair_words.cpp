@@ -4,7 +4,7 @@
 #include <cmath>
 #include <limits>
 
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
 #include "ui/views/panels/comparison_model.h"

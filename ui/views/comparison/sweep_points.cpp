@@ -114,9 +114,9 @@ std::vector<ChartSpec> sweepCharts(const SweepAxis& axis, std::vector<SweepPoint
         return values;
     };
     const std::vector<double> xs = column(&SweepPoint::value);
-    const ChartAxis x{axis.label, axis.format, needsLogScale(xs, 16)};
+    const AxisSpec x{axis.label, axis.format, needsLogScale(xs, 16)};
     std::vector<ChartSpec> charts;
-    const auto add = [&](bool leads, ChartAxis y, std::vector<ChartSeries> series) {
+    const auto add = [&](bool leads, AxisSpec y, std::vector<ChartSeries> series) {
         const auto isEmpty = [](const ChartSeries& one) {
             return std::ranges::none_of(one.values, [](double value) { return std::isfinite(value); });
         };

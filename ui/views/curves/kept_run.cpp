@@ -5,7 +5,7 @@
 #include "engine/algorithms/topology.h"
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/results/findings.h"
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/run/store/run_verdict.h"
 #include "ui/run/store/step_history.h"

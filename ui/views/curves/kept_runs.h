@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "engine/training/branch/branch.h"
 #include "ui/run/store/run_store.h"
 #include "ui/views/curves/curve_points.h"

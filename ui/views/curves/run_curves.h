@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "ui/views/curves/curve_points.h"
 #include "ui/views/curves/run_rates.h"
 

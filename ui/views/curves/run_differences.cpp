@@ -5,7 +5,7 @@
 
 #include "engine/settings/form.h"
 #include "engine/settings/setting_differences.h"
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 #include "ui/kit/number_text.h"
 #include "ui/run/settings/field_text.h"
 #include "ui/run/settings/option_labels.h"

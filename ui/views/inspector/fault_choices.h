@@ -3,7 +3,7 @@
 #include <QString>
 #include <vector>
 
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "ui/run/store/links.h"
 
 namespace rondo::ui {

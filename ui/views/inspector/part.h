@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 #include "ui/run/store/links.h"
 
 namespace rondo::ui {

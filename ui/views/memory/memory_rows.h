@@ -6,7 +6,7 @@
 
 #include "engine/base/ids.h"
 #include "engine/model/rank_memory.h"
-#include "engine/settings/spec/run_spec.h"
+#include "engine/spec/run_spec.h"
 
 namespace rondo::ui {
 

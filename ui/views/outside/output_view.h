@@ -2,7 +2,7 @@
 
 #include <QPlainTextEdit>
 
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 #include "ui/kit/themed.h"
 #include "ui/run/store/run_store.h"
 

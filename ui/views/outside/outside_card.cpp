@@ -8,7 +8,7 @@
 #include "engine/base/rank_list.h"
 #include "engine/base/text_columns.h"
 #include "engine/outside/outside_tables.h"
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 #include "ui/kit/cards.h"
 #include "ui/kit/segmented_control.h"
 #include "ui/kit/widgets.h"

@@ -5,8 +5,8 @@
 #include <span>
 
 #include "engine/algorithms/federated/federated.h"
-#include "engine/estimate/scale/plan_estimate.h"
 #include "engine/estimate/step_cost.h"
+#include "engine/model/large/plan_estimate.h"
 #include "engine/results/step_preview.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"

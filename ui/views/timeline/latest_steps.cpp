@@ -4,7 +4,7 @@
 #include <cmath>
 #include <utility>
 
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 
 namespace rondo::ui {
 

@@ -6,7 +6,7 @@
 #include <cmath>
 #include <utility>
 
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 #include "ui/kit/cards.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/jumping_slider.h"

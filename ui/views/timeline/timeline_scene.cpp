@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/phases.h"
 #include "ui/kit/swatch_row.h"

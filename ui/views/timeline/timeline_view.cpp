@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "engine/results/step_preview.h"
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 #include "ui/kit/chart_text.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/kit/strokes.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 #include "ui/kit/text_size.h"
 #include "ui/tr.h"
 #include "ui/views/timeline/lane_columns.h"

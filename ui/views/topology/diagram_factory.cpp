@@ -1,4 +1,4 @@
-#include "engine/estimate/scale/parallel_plan.h"
+#include "engine/model/large/parallel_plan.h"
 #include "ui/views/topology/data_parallel_diagram.h"
 #include "ui/views/topology/diagram.h"
 #include "ui/views/topology/federated_diagram.h"

@@ -6,7 +6,7 @@
 #include <cmath>
 #include <utility>
 
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 #include "ui/kit/faults.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"

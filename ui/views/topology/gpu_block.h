@@ -3,7 +3,7 @@
 #include <QPainter>
 #include <QRectF>
 
-#include "engine/estimate/scale/parallel_plan.h"
+#include "engine/model/large/parallel_plan.h"
 #include "ui/kit/theme.h"
 
 namespace rondo::ui {

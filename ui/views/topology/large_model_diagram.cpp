@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "engine/estimate/memory/memory_ledger.h"
-#include "engine/estimate/scale/gpu_group.h"
-#include "engine/estimate/scale/plan_estimate.h"
+#include "engine/model/large/gpu_group.h"
+#include "engine/model/large/plan_estimate.h"
 #include "engine/model/named_models.h"
 #include "ui/kit/large_words.h"
 #include "ui/kit/memory_bar.h"

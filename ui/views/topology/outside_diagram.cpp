@@ -3,7 +3,7 @@
 #include <numbers>
 
 #include "engine/base/rank_list.h"
-#include "engine/settings/spec/origin_traits.h"
+#include "engine/spec/origin_traits.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/phases.h"
 #include "ui/run/store/outside_facts.h"

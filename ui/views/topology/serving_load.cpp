@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cmath>
 
-#include "engine/inference/serving/arrivals.h"
-#include "engine/inference/serving/saturation.h"
 #include "engine/results/step_preview.h"
+#include "engine/serving/arrivals.h"
+#include "engine/serving/saturation.h"
 #include "engine/settings/validate.h"
 
 namespace rondo::ui {

@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "engine/inference/serving/serving_figures.h"
+#include "engine/serving/serving_figures.h"
 #include "ui/views/topology/diagram_scene.h"
 
 namespace rondo::ui {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "engine/estimate/memory/memory_level.h"
-#include "engine/settings/spec/optimizer_spec.h"
+#include "engine/spec/optimizer_spec.h"
 #include "ui/kit/theme.h"
 #include "ui/views/topology/diagram_key.h"
 #include "ui/views/topology/shard_activity.h"

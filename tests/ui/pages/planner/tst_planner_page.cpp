@@ -8,8 +8,8 @@
 #include <QSlider>
 #include <QTabBar>
 
-#include "engine/estimate/planner/plan_advice.h"
 #include "engine/model/named_models.h"
+#include "engine/planner/plan_advice.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/cluster_window.h"
 #include "tests/support/window/keep_picture.h"

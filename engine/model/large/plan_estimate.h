@@ -1,0 +1,51 @@
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "engine/model/large/parallel_plan.h"
+#include "engine/model/rank_memory.h"
+
+namespace rondo {
+
+/// Where the time of a step goes on the busiest stage, in seconds.
+struct StepBreakdown {
+    double compute = 0;  ///< forward and backward passes
+    double recompute = 0;
+    double tensorTransfer = 0, pipelineTransfer = 0;
+    double dataTransfer =
+        0;  ///< gradients and, with ZeRO, parameters, as far as computation does not hide them
+    double bubble = 0;
+    double update = 0;
+    double expertTransfer = 0, contextTransfer = 0;
+
+    /// One of the kinds of communication, as a subject of a sentence.
+    struct Transfer {
+        double StepBreakdown::*seconds;
+        std::string_view name;
+    };
+    const Transfer& longestTransfer() const;
+    double transfers() const {
+        return tensorTransfer + pipelineTransfer + dataTransfer + expertTransfer + contextTransfer;
+    }
+    double seconds() const { return compute + recompute + transfers() + bubble + update; }
+};
+
+struct PlanEstimate {
+    StepBreakdown time;
+    double mfu = 0, tokensPerSecond = 0;
+    RankMemory memory;  ///< of the stage that needs the most, with the GPU's capacity
+    std::int64_t fullestStage = 0;
+
+    double stepSeconds() const { return time.seconds(); }
+    bool fits() const { return memory.fits(); }
+};
+
+/// The step time is within 5% of the simulated step. The plan must be valid.
+PlanEstimate estimatePlan(const LargeRun& run);
+
+/// Model FLOPs utilisation: the arithmetic of a step without recomputation, as a fraction of what all GPUs
+/// could do at their peak in that time.
+double mfuOf(const LargeRun& run, double stepSeconds);
+
+}  // namespace rondo

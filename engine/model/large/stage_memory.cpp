@@ -1,0 +1,150 @@
+#include "engine/model/large/stage_memory.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <vector>
+
+#include "engine/model/large/layer_activations.h"
+#include "engine/model/large/passes_in_flight.h"
+
+namespace rondo {
+
+namespace {
+
+/// Saturates, so that the sum of a ledger cannot overflow for any model within the limits.
+std::int64_t wholeBytes(double bytes) {
+    return std::llround(std::min(bytes, 1e18));
+}
+
+/// What the layers of each kind keep for one micro-batch.
+class KeptActivations {
+  public:
+    explicit KeptActivations(const LargeRun& run) : run_(run) {}
+
+    double ofPart(std::int64_t part) {
+        return run_.kindsOfPart(part).sum([this](LayerKind kind) {
+            double& kept = kept_[kind.index()];
+            if (kept == 0) kept = LayerActivations(run_.model, run_.plan, kind).kept;
+            return kept;
+        });
+    }
+
+  private:
+    const LargeRun& run_;
+    std::array<double, LayerKind::kCount> kept_{};
+};
+
+/// The most activations, summed over micro-batches, that a stage holds at one time.
+double activationsInFlight(const LargeRun& run, std::int64_t stage) {
+    const ParallelPlan& plan = run.plan;
+    const std::int64_t inFlight = passesInFlight(plan, stage), p = plan.pipeline, v = plan.chunks;
+    KeptActivations kept(run);
+    if (v == 1) return static_cast<double>(inFlight) * kept.ofPart(stage);
+    std::vector<double> chunks(static_cast<std::size_t>(v));
+    for (std::int64_t chunk = 0; double& bytes : chunks) bytes = kept.ofPart(chunk++ * p + stage);
+    if (std::ranges::count(chunks, chunks.front()) == v)
+        return static_cast<double>(inFlight) * chunks.front();
+
+    // The chunks differ. Groups of forward passes go through them in order, and backward passes in reverse.
+    const InterleavedOrder order(p, plan.microBatches, v);
+    const auto ofChunk = [&](std::int64_t chunk) { return chunks[static_cast<std::size_t>(chunk)]; };
+    double held = 0;
+    for (std::int64_t begun = 0; begun < inFlight;) {
+        const auto forward = order.at(begun);
+        held += static_cast<double>(std::min(forward.leftInChunk, inFlight - begun)) * ofChunk(forward.chunk);
+        begun += forward.leftInChunk;
+    }
+    double most = held;
+    // Each backward pass is followed by a forward pass. With equal rounds, this pattern repeats in each
+    // round.
+    std::int64_t pairs = order.passes() - inFlight;
+    if (order.hasEqualRounds()) pairs = std::min(pairs, order.largestRound() * v);
+    for (std::int64_t done = 0; done < pairs;) {
+        const auto forward = order.at(done + inFlight), backward = order.at(done);
+        const std::int64_t alike = std::min({forward.leftInChunk, backward.leftInChunk, pairs - done});
+        held += static_cast<double>(alike) * (ofChunk(forward.chunk) - ofChunk(v - 1 - backward.chunk));
+        most = std::max(most, held);
+        done += alike;
+    }
+    return most;
+}
+
+/// The part of `parameters` that ZeRO divides among several GPUs.
+std::int64_t shardable(const ParallelPlan& plan, const LocalParameters& parameters) {
+    return (plan.shards() > 1 ? parameters.common : 0) + (plan.expertShards() > 1 ? parameters.routed : 0);
+}
+
+/// The parameters and gradients that ZeRO holds unsharded for a while.
+std::int64_t unshardedBytes(const LargeRun& run, const LocalParameters& held,
+                            const LocalParameters& trained) {
+    const ParallelPlan& plan = run.plan;
+    if (plan.zero < 2) return 0;
+    std::int64_t gradients = shardable(plan, trained), parameters = shardable(plan, held);
+    if (plan.shardsPerLayer()) {
+        std::int64_t layer = 0;
+        run.model.layerCounts().forEach([&](LayerKind kind, std::int64_t) {
+            layer = std::max(layer, shardable(plan, run.parametersOfLayer(kind)));
+        });
+        const std::int64_t largest = std::max(layer, run.model.embeddingParameters() / plan.tensor);
+        gradients = plan.usesLora() ? run.trainedOfLayer({}).total() : largest;
+        if (plan.layers.reshardAfterForward) parameters = largest + layer;  // one computes, one is prefetched
+    }
+    return gradients * plan.gradientBytes() + (plan.zero == 3 ? parameters * kHalfBytes : 0);
+}
+
+/// The activations that are needed only for a moment.
+double temporaryBytes(const LargeRun& run, std::int64_t stage) {
+    const ParallelPlan& plan = run.plan;
+    double loss = 0, recomputed = 0;
+    run.model.layerCounts().forEach([&](LayerKind kind, std::int64_t) {
+        const LayerActivations activations(run.model, plan, kind);
+        if (stage == plan.pipeline - 1) loss = activations.loss;
+        recomputed = std::max(recomputed, activations.layer - activations.kept);
+    });
+    // The loss is freed before the first layer is recomputed. Both still count in PyTorch, as an allowance
+    // for that layer's gradients and for the blocks that the allocator caches.
+    return plan.fusesKernels() ? std::max(loss, recomputed) : loss + recomputed;
+}
+
+}  // namespace
+
+std::int64_t partActivationBytes(const LargeRun& run, std::int64_t part) {
+    return wholeBytes(KeptActivations(run).ofPart(part));
+}
+
+RankMemory memoryOfStage(const LargeRun& run, std::int64_t stage) {
+    const ParallelPlan& plan = run.plan;
+    const LocalParameters held = run.parametersOfStage(stage),
+                          trained = plan.usesLora() ? run.trainedOfStage(stage) : held;
+    const auto owned = [&](const LocalParameters& parameters, std::int64_t shardedFromStage) {
+        if (plan.zero < shardedFromStage) return parameters.total();
+        return (parameters.common + plan.shards() - 1) / plan.shards() +
+               (parameters.routed + plan.expertShards() - 1) / plan.expertShards();
+    };
+    RankMemory memory{.parameters = owned(held, 3) * kHalfBytes,
+                      .gradients = owned(trained, 2) * plan.gradientBytes(),
+                      .optimizer = owned(trained, 1) * kAdamStateBytes,
+                      .activations = wholeBytes(activationsInFlight(run, stage)),
+                      .buffers = wholeBytes(temporaryBytes(run, stage)) + unshardedBytes(run, held, trained),
+                      .capacity = run.gpu.memoryBytes};
+    memory.peak = memory.owned() + memory.activations + memory.buffers;
+    return memory;
+}
+
+std::int64_t peakMemory(const LargeRun& run) {
+    std::int64_t peak = 0;
+    for (std::int64_t stage = 0; stage < run.plan.pipeline; ++stage)
+        peak = std::max(peak, memoryOfStage(run, stage).peak);
+    return peak;
+}
+
+bool fitsInMemory(const LargeRun& run) {
+    const std::int64_t stages = run.plan.pipeline;
+    // The last stage and the first are most likely to overflow, so the loop starts with them.
+    for (std::int64_t i = 0; i < stages; ++i)
+        if (!memoryOfStage(run, (i + stages - 1) % stages).fits()) return false;
+    return true;
+}
+
+}  // namespace rondo

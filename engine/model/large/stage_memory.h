@@ -1,0 +1,22 @@
+#pragma once
+
+#include <cstdint>
+
+#include "engine/model/large/parallel_plan.h"
+#include "engine/model/rank_memory.h"
+
+namespace rondo {
+
+/// The bytes that the layers of a part keep on one GPU for the backward pass of one micro-batch. For a GPT
+/// they follow Korthikanti et al. 2022, table 2.
+std::int64_t partActivationBytes(const LargeRun& run, std::int64_t part);
+
+/// The ledger of each GPU of a stage: 16-bit parameters and gradients, and 12 bytes of optimiser state per
+/// parameter (a 32-bit copy and Adam's two moments). `activations` counts the transformer layers. `buffers`
+/// has the loss, the layer that is being recomputed, and what ZeRO holds unsharded. The plan must be valid.
+RankMemory memoryOfStage(const LargeRun& run, std::int64_t stage);
+
+std::int64_t peakMemory(const LargeRun& run);  ///< of the fullest stage
+bool fitsInMemory(const LargeRun& run);
+
+}  // namespace rondo

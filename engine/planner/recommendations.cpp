@@ -1,0 +1,147 @@
+#include "engine/planner/recommendations.h"
+
+#include <algorithm>
+#include <span>
+
+#include "engine/base/plain_number.h"
+#include "engine/base/quantity.h"
+#include "engine/base/text.h"
+
+namespace rondo {
+
+namespace {
+
+/// Step times within the first factor count as equal. No recommended plan is slower than the second.
+constexpr double kNearlyEqualTime = 1.02, kMaxRecommendedSlowdown = 1.25;
+/// A plan that fills more of the memory than this may well run out of it.
+constexpr double kComfortableMemory = 0.9;
+
+std::int64_t freeBytesOf(const RankedPlan& one) {
+    return *one.estimate.memory.capacity - one.estimate.memory.peak;
+}
+
+/// 0 for every plan with enough headroom.
+double memoryRiskOf(const RankedPlan& one) {
+    const RankMemory& memory = one.estimate.memory;
+    return std::max(
+        0.0, static_cast<double>(memory.peak) / static_cast<double>(*memory.capacity) - kComfortableMemory);
+}
+
+/// Splitting a model changes its code, while sharding and recomputation only wrap it.
+auto effortOf(const RankedPlan& one) {
+    const ParallelPlan& plan = one.plan;
+    return std::tuple(plan.pipeline > 1, plan.tensor > 1, plan.context > 1, plan.chunks > 1,
+                      memoryRiskOf(one), plan.zero > 0, plan.layers.recompute != Recomputation::None,
+                      plan.expert > 1);
+}
+
+std::string replicationText(const ParallelPlan& plan) {
+    const std::string replicas =
+        plan.zero == 0 || plan.context == 1
+            ? groupedDigits(plan.data) + (plan.data == plan.gpus() ? " GPUs" : " replicas")
+            : groupedDigits(plan.weightReplicas()) + " copies of the weights";
+    if (plan.zero == 0) return "data parallelism over " + replicas;
+    return (plan.zero == 3 ? "FSDP" : "ZeRO-" + std::to_string(plan.zero)) + " over " + replicas +
+           (plan.isHybrid() ? " in shard groups of " + std::to_string(plan.shards()) : "");
+}
+
+std::string methodText(const ParallelPlan& plan) {
+    std::vector<std::string> methods;
+    if (plan.tensor > 1)
+        methods.push_back(std::to_string(plan.tensor) + (plan.layers.sequenceParallel
+                                                             ? "-way tensor and sequence parallelism"
+                                                             : "-way tensor parallelism"));
+    if (plan.context > 1) methods.push_back(std::to_string(plan.context) + "-way context parallelism");
+    if (plan.expert > 1) methods.push_back(std::to_string(plan.expert) + "-way expert parallelism");
+    if (plan.pipeline > 1)
+        methods.push_back(std::to_string(plan.pipeline) + " pipeline stages" +
+                          (plan.chunks > 1 ? " of " + counted(plan.chunks, "chunk") : ""));
+    if (plan.data > 1 || (plan.zero > 0 && plan.context > 1)) methods.push_back(replicationText(plan));
+    std::string text = methods.empty() ? "Use one GPU" : "Use ";
+    for (std::size_t i = 0; i < methods.size(); ++i)
+        text.append(i == 0 ? "" : i + 1 < methods.size() ? ", " : " and ").append(methods[i]);
+    text += plan.fusesKernels() ? " in Megatron-LM" : " in PyTorch";
+    text += ", with micro-batches of " + std::to_string(plan.microBatch);
+    if (plan.layers.recompute != Recomputation::None)
+        text.append(" and ").append(nameOf(plan.layers.recompute)).append(" recomputation");
+    return text + '.';
+}
+
+std::string extraTimeText(const RankedPlan& plan, const RankedPlan& fastest) {
+    const double extra = plan.estimate.stepSeconds() / fastest.estimate.stepSeconds() - 1;
+    return extra < 0.001 ? "takes no longer" : "takes " + formatPercent(extra) + " longer";
+}
+
+std::string whyFastest(const RankedPlan& plan, const RankedPlan& first) {
+    if (&plan != &first)
+        return "It " + extraTimeText(plan, first) + " than the top plan of the table, which leaves only " +
+               memoryText(freeBytesOf(first)) + " free.";
+    const StepBreakdown& time = plan.estimate.time;
+    return "It spends " + formatPercent(time.compute / time.seconds()) +
+           " of each step on forward and backward passes" +
+           (memoryRiskOf(plan) > 0 ? ", but leaves only " + memoryText(freeBytesOf(plan)) + " free." : ".");
+}
+
+std::string whySimplest(const ParallelPlan& plan) {
+    if (plan.pipeline == 1)
+        return plan.tensor * plan.context * plan.expert == 1 ? "It needs no model parallelism"
+                                                             : "It needs no pipeline";
+    if (plan.tensor == 1) return "It needs no tensor parallelism";
+    return plan.chunks == 1 ? "It needs no interleaving" : "It has no simpler alternative of similar speed";
+}
+
+}  // namespace
+
+std::vector<Recommendation> recommendPlans(const PlanList& list) {
+    if (list.fitting == 0) return {};
+    const std::span<const RankedPlan> fitting(list.plans.data(), list.fitting);
+    // Of equally good plans, the first is the fastest.
+    const auto best = [&](double slowdown, const auto& key) -> const RankedPlan& {
+        const auto end = std::ranges::find_if(fitting, [&](const RankedPlan& one) {
+            return one.estimate.stepSeconds() > slowdown * fitting.front().estimate.stepSeconds();
+        });
+        return *std::ranges::min_element(fitting.begin(), end, {}, key);
+    };
+    std::vector<Recommendation> all;
+    const auto add = [&](const char* goal, const char* title, const RankedPlan& plan, std::string reason) {
+        const auto index = static_cast<std::size_t>(&plan - fitting.data());
+        const auto same = std::ranges::find(all, index, &Recommendation::plan);
+        all.push_back({goal, title, index,
+                       same == all.end() ? methodText(plan.plan) : "Use the " + same->goal + " plan.",
+                       std::move(reason)});
+    };
+    const RankedPlan& fastest = best(kNearlyEqualTime, memoryRiskOf);
+    const RankedPlan& simplest = best(kMaxRecommendedSlowdown, effortOf);
+    const RankedPlan& roomiest =
+        best(kMaxRecommendedSlowdown, [](const RankedPlan& one) { return one.estimate.memory.peak; });
+    const auto price = [&](const RankedPlan& plan) {
+        return &plan == &fastest ? "." : ", and " + extraTimeText(plan, fastest) + '.';
+    };
+    add("fastest", "Fastest", fastest, whyFastest(fastest, fitting.front()));
+    add("simplest", "Simplest", simplest, whySimplest(simplest.plan) + price(simplest));
+    add("headroom", "Most headroom", roomiest,
+        "It leaves " + memoryText(freeBytesOf(roomiest)) + " free on each GPU" + price(roomiest));
+    return all;
+}
+
+std::optional<TrainingBudget> budgetOf(const PlanRequest& request, const PlanEstimate& estimate) {
+    if (!request.tokens) return std::nullopt;
+    const double hours = *request.tokens / estimate.tokensPerSecond / 3600;
+    TrainingBudget budget{hours / 24, hours * static_cast<double>(request.devices), {}};
+    if (request.price) budget.cost = budget.gpuHours * *request.price;
+    return budget;
+}
+
+std::string speedText(const PlanEstimate& estimate) {
+    return quantityText(estimate.stepSeconds(), Quantity::Time) + " per step · " +
+           formatPercent(estimate.mfu) + " MFU · " + memoryText(estimate.memory.peak);
+}
+
+std::string budgetText(const TrainingBudget& budget) {
+    return (budget.days < 1 ? roundedNumber(24 * budget.days, 3) + " hours"
+                            : roundedNumber(budget.days, 3) + " days") +
+           " · " + roundedNumber(budget.gpuHours, 3) + " GPU-hours" +
+           (budget.cost ? " · cost " + roundedNumber(*budget.cost, 3) : "");
+}
+
+}  // namespace rondo

@@ -1,0 +1,228 @@
+#include "engine/spec/data_spec.h"
+
+#include "engine/spec/spec_visitor.h"
+
+namespace rondo {
+
+namespace {
+
+// What several kinds describe in the same words is the same setting to them, and stays when one is chosen
+// instead of another (setKind in settings/run_spec_json.h). So it stands in a function of its own.
+
+void generated(SpecVisitor& v, std::int64_t& train, std::int64_t& test) {
+    v.integer({"train", "Training samples", "Number of generated training samples"}, train,
+              {1, RunLimits::samples});
+    v.integer({"test", "Test samples", "Number of generated test samples"}, test, {1, RunLimits::samples});
+}
+/// Of people's own files, which often have no samples for the test.
+void ownSamples(SpecVisitor& v, double& test, std::int64_t& train) {
+    v.real({"test", "Test samples",
+            "Samples held out if the files have no test set: a fraction if below 1, otherwise a count"},
+           test, {.low = 0, .high = RunLimits::samples, .aboveLow = true});
+    v.integer(
+        {"train", "Training samples", "Train on a random subset of at most this size; 0 uses all samples"},
+        train, {0, RunLimits::samples});
+}
+void imageOrTable(SpecVisitor& v, ReadAs& readAs) {
+    choose(v,
+           {.key = "read_as",
+            .label = "Read rows as",
+            .help = "Whether each row is a list of features or a flattened square image",
+            .unset = readAs == ReadAs::Auto},
+           readAs);
+}
+void whiteLevel(SpecVisitor& v, std::optional<double>& pixelMax) {
+    v.optionalReal({"pixel_max", "White level", "The pixel value that means white; guessed if empty"},
+                   pixelMax, RealLimits::positive());
+}
+void columnList(SpecVisitor& v, Field field, std::vector<std::string>& columns) {
+    constexpr std::size_t kMaxColumns = 10'000;
+    field.unset = columns.empty();
+    v.texts(field, columns, kMaxColumns);
+}
+void strayingPoints(SpecVisitor& v, double& noise) {
+    v.real({"noise", "Noise", "Amount of random scatter around each curve"}, noise, {.low = 0, .high = 1});
+}
+
+}  // namespace
+
+void DigitsData::describe(SpecVisitor& v) {
+    generated(v, train, test);
+}
+
+void SpiralsData::describe(SpecVisitor& v) {
+    generated(v, train, test);
+    v.integer({"arms", "Arms", "Number of interleaved spirals, one per class"}, arms, {2, 10});
+    strayingPoints(v, noise);
+}
+
+void MoonsData::describe(SpecVisitor& v) {
+    generated(v, train, test);
+    strayingPoints(v, noise);
+}
+
+void IdxData::describe(SpecVisitor& v) {
+    v.folder(
+        {"path", "Folder", "Folder with the four IDX files of MNIST or a similar dataset, plain or gzipped"},
+        path);
+    v.integer({"train", "Training samples", "Use only the first samples of the training file; 0 uses all"},
+              train, {0, RunLimits::samples});
+    v.integer({"test", "Test samples", "Use only the first samples of the test file; 0 uses all"}, test,
+              {0, RunLimits::samples});
+}
+
+void SequencesData::describe(SpecVisitor& v) {
+    choose(v, {"task", "Task", "copy repeats the input tokens; sort outputs them in ascending order"}, task);
+    v.integer(
+        {"length", "Input length", "Number of tokens to copy or sort; a sample is twice as long", "tokens"},
+        length, {1, 512});
+    v.integer(
+        {"vocab_size", "Vocabulary size", "Number of distinct tokens, not counting the separator", "tokens"},
+        symbols, {2, 200});
+    generated(v, train, test);
+}
+
+void TextData::describe(SpecVisitor& v) {
+    v.file({"path", "File", "Text file for next-character prediction"}, path);
+    v.integer({"length", "Context length",
+               "Number of characters in a sample, which is how far the model can look back", "characters"},
+              length, {2, 1024});
+    v.integer({"train", "Training samples", "Number of excerpts from the first 90% of the file"}, train,
+              {1, 1'000'000});
+    v.integer({"test", "Test samples", "Number of excerpts from the last 10% of the file"}, test,
+              {1, 1'000'000});
+}
+
+void CsvData::describe(SpecVisitor& v) {
+    v.file({"path", "File", "Table with one sample per row and the label in one column"}, path);
+    v.text({"label", "Label column",
+            "Name or number of the column to predict; detected if empty, usually the last one. To bin a "
+            "numeric column into classes, write: price in 4 ranges"},
+           label);
+    v.real({.key = "test",
+            .label = "Test rows",
+            .help = "Rows held out for testing: a fraction if below 1, otherwise a count",
+            .applies = testPath.empty()},
+           test, {.low = 0, .high = RunLimits::samples, .aboveLow = true});
+    v.file({"test_path", "Test file",
+            "Separate table with the test rows; if empty, rows of the main table are held out"},
+           testPath);
+    v.integer({"train", "Training rows",
+               "Train on a random subset of at most this many rows; 0 uses all rows that are not held out"},
+              train, {0, RunLimits::samples});
+    v.boolean({"standardise", "Standardise", "Scale each numeric column to mean 0 and variance 1"},
+              standardise);
+    choose(v,
+           {"missing", "Missing values",
+            "refuse reports an error; fill imputes the column mean, or adds a category for missing values; "
+            "drop removes the row"},
+           missing);
+    choose(v, {"header", "Header", "Whether the first row holds the column names; auto detects it"}, header);
+    columnList(v, {"ignore", "Ignored columns", "Columns that the model must not see, by name or number"},
+               ignore);
+    columnList(
+        v,
+        {"numeric", "Numeric columns", "Columns to read as numbers or dates, overriding the detected type"},
+        numeric);
+    columnList(v,
+               {"categorical", "Categorical columns",
+                "Columns to one-hot encode, such as postal codes; their values are taken exactly as written"},
+               categorical);
+    choose(v,
+           {.key = "date_order",
+            .label = "Date order",
+            .help = "How to read a date such as 01/02/2024 if no other date in its column settles it",
+            .unset = dateOrder == DateOrder::Auto},
+           dateOrder);
+    imageOrTable(v, readAs);
+    whiteLevel(v, pixelMax);
+}
+
+void ImagesData::describe(SpecVisitor& v) {
+    v.folder({"path", "Folder",
+              "Folder or zip file with one subfolder of images per class: PNG, JPEG, WebP, BMP or GIF"},
+             path);
+    v.integer({"side", "Image size", "Images are resized to this height and width", "pixels"}, side,
+              {4, 128});
+    v.boolean({"colour", "Colour", "Keep three colour channels instead of converting to greyscale"}, colour);
+    ownSamples(v, test, train);
+    whiteLevel(v, pixelMax);
+}
+
+void NpyData::describe(SpecVisitor& v) {
+    v.file({"path", "File", "NumPy arrays named x_train, y_train, x_test and y_test, or x and y"}, path);
+    ownSamples(v, test, train);
+    v.boolean({.key = "standardise",
+               .label = "Standardise",
+               .help = "Scale each feature to mean 0 and variance 1; images are not affected",
+               .unset = !standardise},
+              standardise);
+    imageOrTable(v, readAs);
+    whiteLevel(v, pixelMax);
+}
+
+void CifarData::describe(SpecVisitor& v) {
+    v.folder({"path", "Folder", "Folder with the binary version of CIFAR-10 or CIFAR-100"}, path);
+    v.integer({"train", "Training samples", "Use only the first samples of the training batches; 0 uses all"},
+              train, {0, RunLimits::samples});
+    v.integer({"test", "Test samples", "Use only the first samples of the test batch; 0 uses all"}, test,
+              {0, RunLimits::samples});
+    v.boolean(
+        {"coarse", "Superclasses", "Use the 20 coarse labels of CIFAR-100 instead of its 100 fine ones"},
+        coarse);
+}
+
+void ColumnSplit::describe(SpecVisitor& v) {
+    v.text({"column", "Client column",
+            "The column that says which client each row belongs to, such as a hospital or a user"},
+           column);
+}
+
+void setUse(DataSpec& data, const DataUse& use) {
+    std::visit(
+        [&](auto& kind) {
+            if constexpr (requires { kind.use; }) kind.use = use;
+        },
+        data);
+}
+
+void ShardsSplit::describe(SpecVisitor& v) {
+    v.integer(
+        {"per_worker", "Shards per client",
+         "The samples are sorted by label and cut into equal shards; each client or worker gets this many"},
+        perWorker, {1, 10'000});
+}
+
+void DirichletSplit::describe(SpecVisitor& v) {
+    v.real({"alpha", "Concentration (α)",
+            "Dirichlet concentration: small values give strong label skew, large values approach IID"},
+           alpha, {.low = 0, .high = 1e6, .aboveLow = true});
+}
+
+void LabelsSplit::describe(SpecVisitor& v) {
+    v.integer(
+        {"per_worker", "Labels per client", "Number of distinct labels that each client or worker holds"},
+        perWorker, {1, 255});
+}
+
+bool isFromFiles(const DataSpec& data) {
+    return std::visit(
+        [](const auto& kind) {
+            return requires {
+                kind.path;
+            };
+        },
+        data);
+}
+
+bool filesDecideShape(const DataSpec& data) {
+    return std::visit(
+        [](const auto& kind) {
+            return requires {
+                kind.filesDecideShape;
+            };
+        },
+        data);
+}
+
+}  // namespace rondo
