@@ -52,7 +52,6 @@ boost::json::object checkJson(const ExerciseCheck& check, const std::string& fil
     boost::json::object json{{"file", file}};
     JsonFieldWriter writer(json);
     ExerciseCheck::fields(writer, check);
-    json["graded"] = isGraded(check);
     for (std::size_t index = 0; index < check.costs.size(); ++index) {
         const CostCheck& cost = check.costs[index];
         boost::json::object& entry = json["costs"].at(index).as_object();
@@ -78,7 +77,7 @@ int checkOneSolution(const Exercise& exercise, const ExerciseOptions& options, O
 std::string gradeRow(const std::string& student, const ExerciseCheck& check) {
     std::string row = csvCell(student) + ',';
     for (const bool holds : {check.passed, check.correct})
-        row += !isGraded(check) ? "," : holds ? "1," : "0,";
+        row += check.graded == false ? "," : holds ? "1," : "0,";
     for (const std::string_view name : namesOf(ExerciseCost{})) {
         std::optional<double> worst;
         for (const CostCheck& cost : check.costs)
@@ -101,7 +100,7 @@ int gradeSubmissions(const Exercise& exercise, const ExerciseOptions& options, O
                              std::to_string(submissions.size()));
         const ExerciseCheck check = gradeSubmission(exercise, limitedLaunch(file, options, command));
         if (command.stopToken().stop_requested()) break;
-        ungraded += isGraded(check) ? 0 : 1;
+        ungraded += check.graded == false ? 1 : 0;
         csv += gradeRow(student, check);
         grades.emplace_back(checkJson(check, file)).as_object()["student"] = student;
     }

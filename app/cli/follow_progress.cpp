@@ -28,11 +28,11 @@ void FollowProgress::announceProblem(const Report& report) {
 /// A verdict near its threshold comes and goes, so it must hold for a while.
 void FollowProgress::announceVerdict(const Report& report) {
     constexpr int kSteadyReports = 4;
-    if (report.bottleneck.text.empty() || report.steps < 3) return;
+    if (report.bottleneck.cause.empty() || report.steps < 3) return;
     const Finding finding(report.bottleneck.kind, report.bottleneck.rank);
     repeats_ = std::exchange(latest_, finding) == finding ? std::min(repeats_ + 1, int{kSteadyReports}) : 0;
     if (repeats_ == kSteadyReports && std::exchange(announced_, finding) != finding)
-        announce_("At step " + groupedDigits(report.steps) + ": " + report.bottleneck.text);
+        announce_("At step " + groupedDigits(report.steps) + ": " + report.bottleneck.text());
 }
 
 }  // namespace rondo::cli

@@ -80,8 +80,9 @@ int OutsideCommand::finish(const OutsideRun& run, const Report& report) {
 void OutsideCommand::printReport(const Report& report) {
     printResult(toJson(report), outsideText(report));
     std::fflush(stdout);
+    const bool hasShownVerdict = !options_.json && ::isatty(STDOUT_FILENO) && ::isatty(STDERR_FILENO);
     if (report.status == RunState::Failed || report.outside->problem)
-        std::fputs(failureText(report).c_str(), stderr);
+        std::fputs(failureText(report, !hasShownVerdict).c_str(), stderr);
 }
 
 bool OutsideCommand::record(const OutsideRun& run, const Report& report) {

@@ -98,10 +98,7 @@ ImportedModel modelOfOptions(const PlanOptions& options) {
     const bool gpt = model.isGpt();
     if (gpt && options.kvHeads)
         throw BadInput(Problem{"--kv-heads", "a GPT has no grouped-query attention; use --family llama"});
-    if (options.sequence)
-        std::erase_if(imported.notes, [](const std::string& note) {
-            return note.find("training sequences") != std::string::npos;
-        });
+    if (options.sequence) std::erase(imported.notes, imported.sequenceNote);
     model.layers = options.layers.value_or(model.layers);
     model.width = options.width.value_or(model.width);
     const bool grouped = model.kvHeads < model.heads;

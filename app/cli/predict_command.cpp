@@ -13,10 +13,10 @@
 #include "engine/data/data_files.h"
 #include "engine/estimate/predict.h"
 #include "engine/estimate/predict_delay.h"
-#include "engine/results/findings.h"
 #include "engine/results/memory_remedies.h"
 #include "engine/results/speed_remedies.h"
 #include "engine/results/step_preview.h"
+#include "engine/results/verdict_remedies.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/spec/data_paths.h"
 #include "engine/training/checkpoint/model_data.h"
@@ -104,14 +104,6 @@ PredictedOutcome predictWithData(const ResolvedRun& run) {
             data.schema};
 }
 
-/// Introduces remedies that are not for the bottleneck.
-std::string headingOf(Finding finding, const RunSpec& spec) {
-    if (finding == Finding::Memory) return "The model does not fit in memory.";
-    return std::holds_alternative<NoAttack>(spec.attack)
-               ? "The gradients are summed instead of averaged."
-               : "Plain averaging has no defence against the attack.";
-}
-
 }  // namespace
 
 int predictCommand(const PredictOptions& options) {
@@ -119,18 +111,23 @@ int predictCommand(const PredictOptions& options) {
     const RunSpec& spec = run.spec();
     auto [p, bottleneck, schema] = predictWithData(run);
     addRemedies(*p.memory, run);
-    const Finding finding = predictedFinding(spec, p);
-    const std::vector<RunRemedy> remedies = remediesFor(run, finding, namedCause(bottleneck, p));
+    Verdict verdict = verdictOn(spec, evidenceIn(p, bottleneck));
+    // Where the verdict names no harm, such as that on privacy, the remedies are those for the bottleneck.
+    const bool forSpeed = !isAboutHarm(verdict.kind);
+    const std::vector<RunRemedy> remedies =
+        remediesFor(run, forSpeed ? VerdictKind::Speed : verdict.kind, namedCause(bottleneck, p));
     if (options.json) {
         boost::json::object json = toJson(p);
         boost::json::array& listed = json["remedies"].emplace_array();
         for (const RunRemedy& remedy : remedies)
             listed.push_back(
                 {{"text", remedy.text()},
-                 {"speedup", finding == Finding::Speed ? remedy.speedup
-                                                       : predictedSpeedup(run, remedy.spec).value_or(1)},
+                 {"speedup", forSpeed ? remedy.speedup : predictedSpeedup(run, remedy.spec).value_or(1)},
                  {"set", boost::json::value_from(remedy.set)}});
-        if (!bottleneck.text.empty()) JsonFieldWriter{json}("bottleneck", bottleneck);
+        if (!bottleneck.cause.empty()) JsonFieldWriter{json}("bottleneck", bottleneck);
+        for (const RunRemedy& remedy : remedies)
+            if (!forSpeed || isAboutSpeed(verdict.kind)) verdict.remedies.push_back(remedy.text());
+        json["verdict"] = toJson(verdict);
         if (isFromFiles(spec.data) && !schema.classes.empty()) json["data"] = toJson(schema);
         for (const Problem& doubt : doubtsAbout(run))
             std::fprintf(stderr, "warning: %s\n", doubt.what.c_str());
@@ -139,8 +136,11 @@ int predictCommand(const PredictOptions& options) {
         return kDone;
     }
     std::string text = predictionText(p, run);
-    if (!bottleneck.text.empty()) text += bottleneck.text + '\n';
-    if (finding != Finding::Speed && !remedies.empty()) text += headingOf(finding, spec) + '\n';
+    std::vector<std::string> lines{verdict.kind == VerdictKind::None ? "" : verdict.text};
+    // The remedies follow the line that they address.
+    if (bottleneck.text() != verdict.text)
+        lines.insert(forSpeed ? lines.end() : lines.begin(), bottleneck.text());
+    for (const std::string& line : lines) text += line.empty() ? "" : line + '\n';
     for (const RunRemedy& remedy : remedies) {
         text += "  " + remedy.text() + ", with";
         for (const std::string& assignment : remedy.set)

@@ -9,6 +9,7 @@
 #include "engine/base/text.h"
 #include "engine/events/recording.h"
 #include "engine/results/stored_epsilon.h"
+#include "engine/results/verdict.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/report/jobs_recording.h"
 #include "engine/shared_cluster/report/jobs_report.h"
@@ -24,11 +25,14 @@ struct Summary {
     double lastLoss = 0, lastTime = 0;
     std::optional<std::string> report;  // empty text: it was too big to be recorded
     StoredEpsilonCheck epsilon;
+    RunSigns signs;
 
     void take(const Event& event) {
         ++events;
         lastTime = std::max(lastTime, secondsOf(stampOf(event).at));
-        if (std::holds_alternative<RunStarted>(event)) report.reset();
+        if (std::holds_alternative<RunStarted>(event))
+            std::tie(report, signs) = std::pair(std::nullopt, RunSigns{});
+        signs.take(event);
         if (const auto* ended = std::get_if<RunEnded>(&event)) report = ended->report;
         if (const auto* gap = std::get_if<EventsDropped>(&event)) dropped += gap->count;
         if (const auto* serving = std::get_if<ServingMeasured>(&event)) answers = serving->answered;
@@ -37,6 +41,17 @@ struct Summary {
             lastLoss = step->loss;
         }
     }
+    /// Recordings of earlier versions have none, so it is always made from the evidence.
+    Verdict verdict() const {
+        std::optional<Report> read = readReport(report.value_or(""));
+        if (!read) {
+            const std::string cause = "The recording has no report, so only the window can judge its steps.";
+            return {.headline = "No report", .cause = cause, .text = cause};
+        }
+        read->signs.diverged |= signs.diverged;
+        if (!read->signs.phones) read->signs.phones = signs.phones;
+        return verdictOn(*read);
+    }
     boost::json::object json(const std::string& file) const {
         if (!report || report->empty())
             return {{"status", report ? "unknown" : "cut"},
@@ -44,7 +59,8 @@ struct Summary {
                     {"steps", steps},
                     {"seconds", lastTime},
                     {"train_loss", lastLoss},
-                    {"events_dropped", dropped}};
+                    {"events_dropped", dropped},
+                    {"verdict", toJson(verdict())}};
         JsonText read = readJson(*report);
         if (!read)
             throw BadInput(Problem{file, "the recorded report is not valid JSON: " + read.error.message()});
@@ -53,6 +69,7 @@ struct Summary {
         boost::json::object ended = std::move(read.value.as_object());
         // The report counts what was dropped elsewhere while the run was made.
         ended["events_dropped"] = dropped;
+        ended["verdict"] = toJson(verdict());
         if (!epsilon.warning().empty()) {
             boost::json::value& notices = ended["notices"];
             (notices.is_array() ? notices.get_array() : notices.emplace_array())
@@ -71,7 +88,7 @@ struct Summary {
         for (const char* name : {"status", "error"})
             if (const auto* word = ended.if_contains(name); word && word->is_string())
                 line += (name == std::string_view("error") ? ": " : "") + std::string(word->as_string());
-        return line + "\n";
+        return line + '\n' + withoutCommands(verdict().text) + '\n';
     }
 };
 

@@ -33,14 +33,14 @@ std::string firstRowsOf(TextTable table, std::size_t maxRows) {
 
 std::string outsideText(const Report& report) {
     std::string text = reportRow("status", std::string(nameOf(report.status)));
-    if (report.status == RunState::Failed && !isRealJob(report.spec.origin)) return text + noticeRows(report);
+    const bool hasFailedScript = report.status == RunState::Failed && !isRealJob(report.spec.origin);
+    text += verdictRows(verdictOn(report), hasFailedScript ? Bottleneck{} : report.bottleneck);
+    if (hasFailedScript) return text + noticeRows(report);
     for (auto [label, value] : summaryOf(report)) {
         label.front() = static_cast<char>(std::tolower(label.front()));
         text += reportRow(label.c_str(), withoutCommands(value));
     }
     const OutsideReport& details = *report.outside;
-    if (!report.bottleneck.text.empty())
-        text += reportRow("bottleneck", withoutCommands(report.bottleneck.text));
     for (const WhatIfEstimate& estimate : details.whatIf ? std::vector{*details.whatIf} : details.remedies)
         text += reportRow("what if", estimateText(estimate, details.stepSeconds));
     for (const std::string& sentence : details.unknown)
@@ -50,9 +50,10 @@ std::string outsideText(const Report& report) {
            firstRowsOf(kernelTable(details), kMaxOutsideRows / 2);
 }
 
-std::string failureText(const Report& report) {
+std::string failureText(const Report& report, bool withMessage) {
     const auto& mistake = report.outside->problem;
-    std::string text = (report.error.empty() && mistake ? mistake->text : report.error) + '\n';
+    std::string text =
+        withMessage ? (report.error.empty() && mistake ? mistake->text : report.error) + '\n' : "";
     if (!mistake) return text;
     const bool listsRanks = mistake->kind == MistakeKind::Deadlock ||
                             (isRealJob(report.spec.origin) && mistake->ranks.size() > 1);

@@ -21,8 +21,8 @@
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/model/named_models.h"
 #include "engine/planner/plan_text.h"
-#include "engine/results/findings.h"
 #include "engine/results/large_model_report.h"
+#include "engine/results/verdict.h"
 
 namespace rondo::cli {
 
@@ -195,6 +195,13 @@ std::string faultRows(const std::vector<FaultHappened>& faults, bool ofClients) 
     return text;
 }
 
+std::string remedyRows(const std::vector<std::string>& remedies) {
+    std::string text;
+    for (const std::string& remedy : remedies)
+        text += row(text.empty() ? "what would help" : "", withoutCommands(remedy));
+    return text;
+}
+
 /// The ledger's entry for the fullest rank, and what would help if it does not fit.
 std::string memoryRows(const std::optional<MemoryReport>& memory, const RunSpec& spec) {
     if (!memory || memory->perRank.empty()) return {};
@@ -219,9 +226,7 @@ std::string memoryRows(const std::optional<MemoryReport>& memory, const RunSpec&
         row("resident memory",
             resident ? memoryText(*resident) + " in the largest process, with LibTorch and the data" : "") +
         row("DOES NOT FIT", withoutCommands(memory->shortfall));
-    for (const std::string& remedy : memory->remedies)
-        text += row(&remedy == memory->remedies.data() ? "what would help" : "", withoutCommands(remedy));
-    return text;
+    return text + remedyRows(memory->remedies);
 }
 
 /// Follows a client's ε.
@@ -270,9 +275,11 @@ std::string schemaText(const DataSchema& schema, bool withNotes) {
 std::string reportText(const Report& report) {
     Prediction predicted;
     readPrediction(report.predicted, predicted);
-    std::string text = row("status", std::string(nameOf(report.status)) +
-                                         (report.error.empty() ? "" : ": " + report.error)) +
-                       schemaText(report.data);
+    const Verdict verdict = verdictOn(report);
+    const bool showsError = !report.error.empty() && verdict.text.find(report.error) == std::string::npos;
+    std::string text =
+        row("status", std::string(nameOf(report.status)) + (showsError ? ": " + report.error : "")) +
+        verdictRows(verdict, report.steps > 0 ? report.bottleneck : Bottleneck{}) + schemaText(report.data);
     text += report.serving ? servingRows(report, predicted.serving.value_or(ServingFigures{}))
                            : row("steps", withUnit(static_cast<double>(report.steps)));
     if (const auto& branch = report.branch) {
@@ -284,8 +291,7 @@ std::string reportText(const Report& report) {
                 row("test loss", printed("%.4f", report.testLoss)) +
                 row("train loss",
                     printed(traitsOf(report.spec).trainsLocally() ? "%.4f, the clients' local loss" : "%.4f",
-                            report.trainLoss)) +
-                row("verdict", withoutCommands(noLearningText(report)));
+                            report.trainLoss));
     if (const auto large = largeRunOf(report.spec))
         text += largeModelRows(*large, report.largeModel.value_or(LargeModelReport{}));
     const bool simulated = report.spec.runOn == RunOn::Virtual;
@@ -296,7 +302,7 @@ std::string reportText(const Report& report) {
     text +=
         row("payload sent", printed("%.3f MB in ", static_cast<double>(report.traffic.payloadBytes) / 1e6) +
                                 countedInGroups(report.traffic.messages, "message"));
-    if (report.steps > 0) text += timeSplitRow(report) + row("bottleneck", report.bottleneck.text);
+    if (report.steps > 0) text += timeSplitRow(report);
     if (const auto& stages = report.stages) {
         text += pipelineRows(*stages, resolveRun(report.spec),
                              predicted.parts ? predicted.parts->bubbleFraction : std::nullopt);
@@ -326,6 +332,15 @@ std::string reportText(const Report& report) {
 
 std::string reportRow(const char* label, const std::string& text) {
     return row(label, text);
+}
+
+std::string verdictRows(const Verdict& verdict, const Bottleneck& bottleneck) {
+    const bool repeats = verdict.text == bottleneck.text();
+    std::string text = row("verdict", withoutCommands(repeats ? verdict.headline + '.' : verdict.text));
+    // The memory rows, and the details of a script or trace, list their own remedies.
+    if (isAboutHarm(verdict.kind) && verdict.kind != VerdictKind::Memory)
+        text += remedyRows(verdict.remedies);
+    return text + row("bottleneck", withoutCommands(bottleneck.text()));
 }
 
 std::string noticeRows(const Report& report) {

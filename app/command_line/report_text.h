@@ -4,7 +4,7 @@
 
 #include "engine/estimate/predict.h"
 #include "engine/model/resolved_run.h"
-#include "engine/results/report.h"
+#include "engine/results/verdict.h"
 
 namespace rondo::cli {
 
@@ -13,6 +13,8 @@ std::string reportText(const Report& report);
 
 /// One row of that table; nothing if `text` is empty.
 std::string reportRow(const char* label, const std::string& text);
+/// The verdict and the bottleneck. A verdict that is the bottleneck's text has only its headline.
+std::string verdictRows(const Verdict& verdict, const Bottleneck& bottleneck);
 /// A row of that table for each of the report's notices.
 std::string noticeRows(const Report& report);
 

@@ -63,16 +63,7 @@ bool Graph::full() const {
 }
 
 bool Graph::connected() const {
-    std::vector<bool> seen(neighbours.size());
-    std::vector<int> reached{0};
-    if (!seen.empty()) seen[0] = true;
-    for (std::size_t i = 0; i < reached.size() && !seen.empty(); ++i)
-        for (const int next : neighbours[static_cast<std::size_t>(reached[i])])
-            if (!seen[static_cast<std::size_t>(next)]) {
-                seen[static_cast<std::size_t>(next)] = true;
-                reached.push_back(next);
-            }
-    return std::find(seen.begin(), seen.end(), false) == seen.end();
+    return neighbours.empty() || std::ranges::count(hopsFrom(*this, 0), -1) == 0;
 }
 
 Graph makeGraph(const GossipAlgorithm& spec, int nodes) {
@@ -144,6 +135,42 @@ class Colouring {
 };
 
 }  // namespace
+
+std::vector<int> hopsFrom(const Graph& graph, int start, int avoided) {
+    std::vector<int> hops(graph.neighbours.size(), -1), queue{start};
+    hops[static_cast<std::size_t>(start)] = 0;
+    for (std::size_t next = 0; next < queue.size(); ++next) {
+        const int node = queue[next];
+        for (const int other : graph.neighbours[static_cast<std::size_t>(node)]) {
+            int& known = hops[static_cast<std::size_t>(other)];
+            if (known >= 0 || (node == start && other == avoided)) continue;
+            known = hops[static_cast<std::size_t>(node)] + 1;
+            queue.push_back(other);
+        }
+    }
+    return hops;
+}
+
+std::optional<std::pair<int, int>> centralBridge(const GossipAlgorithm& spec, int nodes) {
+    constexpr int kMaxNodes = 64, kMaxEdges = 400;
+    if (spec.graph != GraphKind::Edges || nodes < 4 || nodes > kMaxNodes) return {};
+    const Graph graph = makeGraph(spec, nodes);
+    std::vector<std::pair<int, int>> edges;
+    for (int a = 0; a < nodes; ++a)
+        for (const int b : graph.neighbours[static_cast<std::size_t>(a)])
+            if (a < b) edges.emplace_back(a, b);
+    if (std::ssize(edges) < nodes || std::ssize(edges) > kMaxEdges || !graph.connected()) return {};
+    std::optional<std::pair<int, int>> bridge;
+    std::ptrdiff_t largest = 1;
+    for (const auto& edge : edges) {
+        const std::ptrdiff_t beyond = std::ranges::count(hopsFrom(graph, edge.first, edge.second), -1);
+        const std::ptrdiff_t smallerSide = std::min(beyond, nodes - beyond);
+        if (smallerSide <= largest) continue;
+        largest = smallerSide;
+        bridge = edge;
+    }
+    return bridge;
+}
 
 std::vector<std::vector<int>> sendOrder(const Graph& graph) {
     constexpr std::int64_t kMostCells = 100'000;

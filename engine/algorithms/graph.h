@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "engine/spec/run_spec.h"
@@ -21,6 +22,13 @@ struct Graph {
 /// The graph the settings name, over `nodes` nodes. A torus is as square as the number allows; of a prime
 /// number it is a ring. The centre of a star is node 0.
 Graph makeGraph(const GossipAlgorithm& spec, int nodes);
+
+/// The number of edges on the shortest path to each node that avoids the edge from `start` to `avoided`; −1
+/// if there is none.
+std::vector<int> hopsFrom(const Graph& graph, int start, int avoided = -1);
+/// The edge of a custom graph whose removal splits it most evenly, into parts of at least two nodes. Empty
+/// for trees, in which every edge is a bridge, and for graphs of more than 64 nodes or 400 edges.
+std::optional<std::pair<int, int>> centralBridge(const GossipAlgorithm& spec, int nodes);
 
 /// The order in which each node sends to its neighbours, so that no node receives two messages at the same
 /// time if all send at the same pace: an edge colouring of senders against receivers with as many colours as

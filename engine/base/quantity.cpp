@@ -89,6 +89,14 @@ std::string formatPercent(double fraction) {
                      : groupedDigits(std::llround(100 * fraction)) + "%";
 }
 
+std::string formatRatio(double ratio) {
+    return (ratio >= 9.95 ? quantityText(ratio, Quantity::Count) : formatText("%.1f", ratio)) + "×";
+}
+
+std::string formatEpsilon(double epsilon) {
+    return std::isfinite(epsilon) ? formatText(epsilon < 1e6 ? "%.2f" : "%.3g", epsilon) : "∞";
+}
+
 std::string formatBandwidth(double gbitPerS) {
     return inBestUnit(gbitPerS, kBandwidthUnits, " ");
 }

@@ -39,6 +39,10 @@ DecimalUnit byteUnitFor(double bytes);
 
 /// A whole percentage, with one decimal where that would hide a small part: "62%", "0.4%", "99.6%", "<0.1%".
 std::string formatPercent(double fraction);
+/// A compression ratio: "2.0×", "500×".
+std::string formatRatio(double ratio);
+/// The privacy loss: "2.60"; "∞" if it is unbounded.
+std::string formatEpsilon(double epsilon);
 /// Up to three significant digits and a unit: "10 Mbit/s", "2.5 Gbit/s".
 std::string formatBandwidth(double gbitPerS);
 /// "50 µs", "1.25 ms".

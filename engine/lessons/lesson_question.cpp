@@ -40,7 +40,8 @@ double toleranceOf(const LessonQuestion& question) {
     return question.hasOptions() ? 0 : question.within.value_or((question.high - question.low) / parts);
 }
 
-Verdict verdictOn(const LessonQuestion& question, const AnswerValues& answer, const AnswerValues& result) {
+AnswerVerdict verdictOn(const LessonQuestion& question, const AnswerValues& answer,
+                        const AnswerValues& result) {
     if (answer.empty() || answer.size() != result.size()) return {};
     double bias = 0, distance = 0;
     for (std::size_t i = 0; i < answer.size(); ++i) {
@@ -53,7 +54,7 @@ Verdict verdictOn(const LessonQuestion& question, const AnswerValues& answer, co
     return verdictOn(question, side, answer.front());
 }
 
-Verdict verdictOn(const LessonQuestion& question, AnswerSide side, double firstValue) {
+AnswerVerdict verdictOn(const LessonQuestion& question, AnswerSide side, double firstValue) {
     using To = LessonQuestion::Reply::To;
     const bool correct = side == AnswerSide::Within;
     const auto applies = [&](const LessonQuestion::Reply& reply) {
@@ -76,7 +77,7 @@ Verdict verdictOn(const LessonQuestion& question, AnswerSide side, double firstV
     const LessonQuestion::Reply* best = nullptr;
     for (const LessonQuestion::Reply& reply : question.replies)
         if (applies(reply) && (!best || reply.to < best->to)) best = &reply;
-    Verdict verdict{correct, best ? best->text : std::string()};
+    AnswerVerdict verdict{correct, best ? best->text : std::string()};
     if (correct || question.hasOptions()) return verdict;
     const bool isTypical = best && best->to == To::Near && question.kind == Question::Kind::Number;
     verdict.mistake = isTypical                   ? "about " + answerText(question, {best->value})

@@ -42,21 +42,22 @@ struct LessonQuestion : Question {
     AnswerValues solutionForClass() const;
 };
 
-struct Verdict {
+struct AnswerVerdict {
     bool correct = false;
     std::string reply;    ///< the most specific one that the lesson has; may be empty
     std::string mistake;  ///< of a wrong number or curve: "too low", "too high" or "about 4×"
-    bool operator==(const Verdict&) const = default;
+    bool operator==(const AnswerVerdict&) const = default;
 };
 /// Compares an answer to forClass() with its solution or measured result. Both must have the same length.
-Verdict verdictOn(const LessonQuestion& question, const AnswerValues& answer, const AnswerValues& result);
+AnswerVerdict verdictOn(const LessonQuestion& question, const AnswerValues& answer,
+                        const AnswerValues& result);
 
 /// How far the values of a correct answer may be from the result, on average.
 double toleranceOf(const LessonQuestion& question);
 /// Where an answer lies: within the tolerance of the result, or else below or above it on average.
 enum class AnswerSide { Within, Below, Above };
 /// The verdict depends on nothing but the answer's side and its first value.
-Verdict verdictOn(const LessonQuestion& question, AnswerSide side, double firstValue);
+AnswerVerdict verdictOn(const LessonQuestion& question, AnswerSide side, double firstValue);
 
 /// The result of a curve question, in its unit and at the positions of a sketch. `points` are the run's steps
 /// with their values of the question's figure. Empty if there are none.

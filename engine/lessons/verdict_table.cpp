@@ -8,7 +8,7 @@ namespace rondo {
 
 namespace {
 
-using VerdictOfValue = std::function<Verdict(double)>;
+using VerdictOfValue = std::function<AnswerVerdict(double)>;
 
 /// Ascending values that include one from every stretch with a verdict of its own.
 std::vector<double> valuesToProbe(const LessonQuestion& question, std::vector<double> centres) {
@@ -27,7 +27,7 @@ std::vector<double> valuesToProbe(const LessonQuestion& question, std::vector<do
 
 /// Bisects until `low` is the last number with its verdict, and `high` is the first with another.
 void narrowToChange(double& low, double& high, const VerdictOfValue& verdictOf) {
-    const Verdict before = verdictOf(low);
+    const AnswerVerdict before = verdictOf(low);
     for (double middle = std::midpoint(low, high); middle > low && middle < high;
          middle = std::midpoint(low, high))
         (verdictOf(middle) == before ? low : high) = middle;

@@ -9,7 +9,7 @@ namespace rondo {
 /// The verdict on all answers whose first value is at most `upTo` and above that of the previous range.
 struct VerdictRange {
     double upTo = 0;
-    Verdict verdict;
+    AnswerVerdict verdict;
 };
 
 // These tabulate verdictOn() for a web page, which then only looks an answer up. The bounds are exact.

@@ -8,7 +8,7 @@
 #include "engine/estimate/longest_delay.h"
 #include "engine/results/measured.h"
 #include "engine/results/notice_log.h"
-#include "engine/results/verdict.h"
+#include "engine/results/time_shares.h"
 #include "engine/settings/run_spec_json.h"
 
 namespace rondo {
@@ -238,32 +238,32 @@ TimeSplit meanTimeSplit(const Report& report) {
     return mean;
 }
 
-Bottleneck verdictAmong(const std::vector<Delay>& delays, const Report& report) {
+Bottleneck bottleneckAmong(const std::vector<Delay>& delays, const Report& report) {
     const TimeSplit mean = meanTimeSplit(report);
     LongestDelay longest(mean.compute + mean.transfer + mean.waiting);
     for (const Delay& delay : delays) longest.consider(delay);
-    return verdictOn(longest.delay(), mean);
+    return bottleneckFor(longest.delay(), mean);
 }
 
-Bottleneck verdictOn(const Delay& delay, const TimeSplit& mean, bool namesSeveralRanks) {
+Bottleneck bottleneckFor(const Delay& delay, const TimeSplit& mean, bool namesSeveralRanks) {
     const double total = mean.compute + mean.transfer + mean.waiting;
-    if (!(total > 0)) return {.text = "The ranks spent no time on computation or communication."};
+    if (!(total > 0)) return {.cause = "The ranks spent no time on computation or communication."};
     const std::string computation = formatPercent(mean.compute / total);
     if (delay.cause.empty())
-        return {.text = "Computation takes " + computation +
-                        " of the time, and no single overhead limits this run."};
+        return {.cause = "Computation takes " + computation +
+                         " of the time, and no single overhead limits this run."};
     const double fraction = std::min(1.0, delay.stepSeconds / total);
     if (delay.kind == BottleneckKind::Worker && delay.rank)
-        return {delay.kind, delay.rank, fraction,
-                delay.cause + (namesSeveralRanks ? ". Waiting for them costs " : ". Waiting for it costs ") +
+        return {delay.kind, delay.rank, fraction, delay.cause + '.',
+                (namesSeveralRanks ? "Waiting for them costs " : "Waiting for it costs ") +
                     formatPercent(fraction) + " of the time."};
-    std::string text = delay.cause + ". This takes " + formatPercent(fraction) + " of the time";
+    std::string text = "This takes " + formatPercent(fraction) + " of the time";
     if (mean.compute > 0 && delay.kind != BottleneckKind::Data && fraction + mean.compute / total < 1.01) {
         const std::string remainder = remainderClause(fraction, mean.compute / total);
         text += (remainder.empty() ? ", and computation takes " : ", computation takes ") + computation +
                 remainder;
     }
-    return {delay.kind, delay.rank, fraction, text + '.'};
+    return {delay.kind, delay.rank, fraction, delay.cause + '.', text + '.'};
 }
 
 }  // namespace rondo

@@ -94,10 +94,10 @@ class OutsideRun {
 /// The mean over the ranks that the report of a script or trace has.
 TimeSplit meanTimeSplit(const Report& report);
 
-/// The verdict for the longest of `delays` that reaches its threshold. Their times are a rank's mean over the
-/// whole run, like those of meanTimeSplit().
-Bottleneck verdictAmong(const std::vector<Delay>& delays, const Report& report);
-/// The verdict for one delay, or for none if it has no cause. `namesSeveralRanks` is about that cause.
-Bottleneck verdictOn(const Delay& delay, const TimeSplit& mean, bool namesSeveralRanks = false);
+/// The bottleneck for the longest of `delays` that reaches its threshold. Their times are a rank's mean over
+/// the whole run, like those of meanTimeSplit().
+Bottleneck bottleneckAmong(const std::vector<Delay>& delays, const Report& report);
+/// The bottleneck for one delay, or for none if it has no cause. `namesSeveralRanks` is about that cause.
+Bottleneck bottleneckFor(const Delay& delay, const TimeSplit& mean, bool namesSeveralRanks = false);
 
 }  // namespace rondo

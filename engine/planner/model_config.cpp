@@ -93,7 +93,7 @@ class ModelConfigReader {
         noteOmittedKeys();
         noteOtherArchitecture(type);
         noteIgnoredKeys(model);
-        return {model, std::move(notes_)};
+        return {model, std::move(notes_), sequenceNote_};
     }
 
   private:
@@ -143,9 +143,10 @@ class ModelConfigReader {
         const std::string assumed =
             "training sequences of " + groupedDigits(model.sequence) + " tokens are assumed.";
         if (!context)
-            notes_.push_back("The file gives no context length, so " + assumed);
+            sequenceNote_ = "The file gives no context length, so " + assumed;
         else if (*context > model.sequence)
-            notes_.push_back("The model accepts " + groupedDigits(*context) + " tokens, but " + assumed);
+            sequenceNote_ = "The model accepts " + groupedDigits(*context) + " tokens, but " + assumed;
+        if (!sequenceNote_.empty()) notes_.push_back(sequenceNote_);
     }
 
     void noteOmittedKeys() {
@@ -201,6 +202,7 @@ class ModelConfigReader {
     }
 
     std::vector<std::string> omitted_, notes_;
+    std::string sequenceNote_;
     const ConfigKeys file_, config_;
 };
 

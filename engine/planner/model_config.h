@@ -12,6 +12,7 @@ namespace rondo {
 struct ImportedModel {
     LanguageModel model;
     std::vector<std::string> notes;  ///< a sentence for each value that was guessed or changed
+    std::string sequenceNote = {};   ///< the one among them that is about the sequence length, if any
 };
 
 /// Reads the config.json of a Hugging Face decoder (model_types.h); `path` may also be its folder.

@@ -18,7 +18,7 @@
 #include "engine/estimate/predict.h"
 #include "engine/planner/plan_text.h"
 #include "engine/results/report.h"
-#include "engine/results/verdict.h"
+#include "engine/results/time_shares.h"
 #include "engine/serving/saturation.h"
 #include "engine/serving/serving_parts.h"
 
@@ -118,14 +118,16 @@ class TrainingDiagnosis {
             considerWaiting(step_ - busiest_ - explained);
         }
         if (!longest_.found() && shares_.bubble) considerBubble(*shares_.bubble * step_);
-        if (!longest_.found()) return {.text = describeWithoutBottleneck()};
+        if (!longest_.found()) return withoutBottleneck();
         const Delay& delay = longest_.delay();
         const double fraction = fractionOf(delay.kind, delay.stepSeconds);
-        std::string text = delay.cause + ". " + effectOf(delay, fraction);
+        Bottleneck found{delay.kind, delay.rank, fraction, delay.cause + '.',
+                         effectOf(delay, fraction) + '.'};
         if (const Delay& fault = longestFault_.delay(); longestFault_.found() && fault.cause != delay.cause)
-            text += ". The fault of " + std::string(traits_.hasClients() ? "client " : "worker ") +
-                    std::to_string(*fault.rank) + " costs " + formatPercent(fault.stepSeconds / step_);
-        return {delay.kind, delay.rank, fraction, text + "."};
+            found.remark = "The fault of " + std::string(traits_.hasClients() ? "client " : "worker ") +
+                           std::to_string(*fault.rank) + " costs " +
+                           formatPercent(fault.stepSeconds / step_) + '.';
+        return found;
     }
 
   private:
@@ -155,17 +157,18 @@ class TrainingDiagnosis {
         return formatPercent(fraction) + (regular ? " of every step" : " of the time");
     }
 
-    std::string describeWithoutBottleneck() const {
-        if (!shares_.compute) return "No single worker or link limits this run.";
+    Bottleneck withoutBottleneck() const {
+        if (!shares_.compute) return {.cause = "No single worker or link limits this run."};
         const std::string takes = " takes " + percentOfTime(*shares_.compute) + ".";
         if (const auto large = largeRunOf(spec_))
-            return "By this estimate, computation" + takes + " " +
-                   describeOverheads(estimatePlan(*large).time);
+            return {.cause = "By this estimate, computation" + takes,
+                    .cost = describeOverheads(estimatePlan(*large).time)};
         const std::optional<MinorDelay>& minor = longest_.delay().minor;
-        if (!minor) return "Computation" + takes;
+        if (!minor) return {.cause = "Computation" + takes};
         const double fraction = fractionOf(minor->kind, minor->stepSeconds);
-        return "Computation" + takes + " The largest overhead is " + overheadName(*minor) + ", at " +
-               formatPercent(fraction) + remainderClause(*shares_.compute, fraction) + ".";
+        return {.cause = "Computation" + takes,
+                .cost = "The largest overhead is " + overheadName(*minor) + ", at " +
+                        formatPercent(fraction) + remainderClause(*shares_.compute, fraction) + "."};
     }
 
     std::string describeOverheads(StepBreakdown time) const {
@@ -348,7 +351,7 @@ class ServingDiagnosis {
                         ", and the CPU is saturated."};
         if (isSaturated(spec_, busiest_, figures_.meanBatch)) return saturatedWorkers();
         if (const auto link = saturatedLink(traffic)) return *link;
-        return {.text = queuesInBursts() ? describeBursts() : describeHeadroom()};
+        return queuesInBursts() ? describeBursts() : describeHeadroom();
     }
 
   private:
@@ -368,11 +371,11 @@ class ServingDiagnosis {
     Bottleneck saturatedWorkers() const {
         const auto isAsBusy = [this](double other) { return other > kSaturatedUtilisation * busiest_; };
         if (std::ranges::count_if(busy_, isAsBusy) > 1)
-            return {BottleneckKind::Worker, std::nullopt, busiest_,
-                    "The " + noun() + "s are saturated. They are " + busyText(busiest_) + "."};
+            return {BottleneckKind::Worker, std::nullopt, busiest_, "The " + noun() + "s are saturated.",
+                    "They are " + busyText(busiest_) + "."};
         const auto rank = static_cast<std::int32_t>(std::ranges::max_element(busy_) - busy_.begin());
-        return {BottleneckKind::Worker, rank, busiest_,
-                workerName(rank) + " is saturated. It is " + busyText(busiest_) + "."};
+        return {BottleneckKind::Worker, rank, busiest_, workerName(rank) + " is saturated.",
+                "It is " + busyText(busiest_) + "."};
     }
 
     std::optional<Bottleneck> saturatedLink(std::span<const LinkReport> traffic) const {
@@ -393,8 +396,8 @@ class ServingDiagnosis {
         const bool server = rank >= spec_.workers;
         const double fraction = std::min(1.0, most->second);
         return Bottleneck{server ? BottleneckKind::Server : BottleneckKind::Link, rank, fraction,
-                          (server ? "The dispatcher" : workerName(rank)) + "'s link is saturated. It is " +
-                              busyText(fraction) + "."};
+                          (server ? "The dispatcher" : workerName(rank)) + "'s link is saturated.",
+                          "It is " + busyText(fraction) + "."};
     }
 
     /// True if the slowest requests of a run with bursts wait far longer than it takes to serve them.
@@ -405,25 +408,26 @@ class ServingDiagnosis {
                *latency.p95 > kLongWait * (*latency.mean - *wait.mean) + spec_.batching.maxWaitMs;
     }
 
-    std::string describeBursts() const {
+    Bottleneck describeBursts() const {
         const auto* replicas = std::get_if<ReplicaServing>(&spec_.serving);
         const bool scales =
             replicas && replicas->elastic.least > 0 && replicas->elastic.least < spec_.workers;
-        return "Bursts overload the " + noun() + (spec_.workers > 1 ? "s" : "") +
-               (scales ? " until the autoscaler catches up" : "") +
-               ". Requests queue up, although the average load is below capacity.";
+        return {.cause = "Bursts overload the " + noun() + (spec_.workers > 1 ? "s" : "") +
+                         (scales ? " until the autoscaler catches up." : "."),
+                .remark = "Requests queue up, although the average load is below capacity."};
     }
 
-    std::string describeHeadroom() const {
-        const std::string busiest = spec_.workers > 1 ? "The busiest " + noun() : "The " + noun();
+    Bottleneck describeHeadroom() const {
+        const bool several = spec_.workers > 1;
+        const std::string busiest = (several ? "The busiest " : "The ") + noun();
         if (busiest_ < kSaturatedUtilisation)
-            return (spec_.workers > 1 ? "No " + noun() + " is saturated. The busiest one is "
-                                      : busiest + " is not saturated. It is ") +
-                   busyText(busiest_) + ".";
-        if (!figures_.meanBatch) return busiest + " is " + busyText(busiest_) + ".";
-        return "Batching keeps up with the load. " + busiest + " is " + busyText(busiest_) +
-               ", but its batches are only " +
-               formatPercent(*figures_.meanBatch / static_cast<double>(spec_.batching.maxBatch)) + " full.";
+            return {.cause = several ? "No " + noun() + " is saturated." : busiest + " is not saturated.",
+                    .cost = (several ? "The busiest one is " : "It is ") + busyText(busiest_) + "."};
+        if (!figures_.meanBatch) return {.cause = busiest + " is " + busyText(busiest_) + "."};
+        return {.cause = "Batching keeps up with the load.",
+                .cost = busiest + " is " + busyText(busiest_) + ", but its batches are only " +
+                        formatPercent(*figures_.meanBatch / static_cast<double>(spec_.batching.maxBatch)) +
+                        " full."};
     }
 
     const RunSpec& spec_;
@@ -448,7 +452,7 @@ Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const Mea
                     std::span<const TimeSplit> split, const TimeShares& shares) {
     if (serves(spec) && measured.seconds > 0)
         return ServingDiagnosis(spec, measured, {}).result(prediction, {});
-    if (measured.steps <= 0 || !(measured.seconds > 0)) return {.text = "No steps have been timed."};
+    if (measured.steps <= 0 || !(measured.seconds > 0)) return {.cause = "No steps have been timed."};
     return TrainingDiagnosis(spec, prediction, measured, split, shares).result();
 }
 
@@ -457,6 +461,12 @@ Bottleneck diagnose(const Report& report, const Prediction& prediction) {
     if (serves(report.spec) && report.seconds > 0)
         return ServingDiagnosis(report.spec, measured, report.serving.value_or(ServingFigures{}))
             .result(prediction, report.links);
+    // Measured totals would make a straggler of each worker that outlived another.
+    const bool losesWorker = std::ranges::count(report.faults, FaultKind::Kill, &FaultHappened::kind) > 0;
+    if (losesWorker && report.spec.runOn != RunOn::Virtual && !traitsOf(report.spec).hasClients())
+        return {.cause =
+                    "A worker was killed, so the workers' times cover different steps and do not show a "
+                    "bottleneck."};
     return diagnose(report.spec, prediction, measured, report.timeSplit, timeSharesOf(report));
 }
 

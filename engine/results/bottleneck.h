@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <vector>
 
 #include "engine/estimate/delay.h"
@@ -15,15 +16,26 @@ struct Report;
 /// What limits the speed of a run: the report's `bottleneck`.
 struct Bottleneck {
     BottleneckKind kind = BottleneckKind::None;
-    std::optional<std::int32_t> rank;  ///< the slow worker or client, or the owner of the slow link
-    double fraction = 0;               ///< of the run's time that it costs
-    std::string text;
+    std::optional<std::int32_t> rank;    ///< the slow worker or client, or the owner of the slow link
+    double fraction = 0;                 ///< of the run's time that it costs
+    std::string cause;                   ///< a sentence; empty if there is no diagnosis
+    std::string cost = {}, remark = {};  ///< further sentences: its share of the time, and what else matters
 
+    std::string text() const {
+        return cause + (cost.empty() ? "" : " ") + cost + (remark.empty() ? "" : " ") + remark;
+    }
     static void fields(auto& io, auto& bottleneck) {
         io("kind", bottleneck.kind);
         io("rank", bottleneck.rank);
         io("fraction", bottleneck.fraction);
-        io("text", bottleneck.text);
+        std::string text = bottleneck.text();
+        io("text", text);
+        io("cause", bottleneck.cause);
+        io.optional("cost", bottleneck.cost);
+        io.optional("remark", bottleneck.remark);
+        // Earlier versions wrote only the whole text.
+        if constexpr (std::remove_reference_t<decltype(io)>::reads)
+            if (bottleneck.cause.empty()) bottleneck.cause = text;
     }
     bool operator==(const Bottleneck&) const = default;
 };

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -46,6 +47,9 @@ struct ExerciseCheck {
     bool passed = false;   ///< it also met every target
     std::string feedback;
     std::vector<CostCheck> costs = {};
+    /// False if the exercise's own check has failed, so that nothing is known about the solution. Recordings
+    /// of earlier versions do not say.
+    std::optional<bool> graded = {};
 
     static void fields(auto& io, auto& c) {
         io("exercise", c.exercise);
@@ -53,6 +57,7 @@ struct ExerciseCheck {
         io("correct", c.correct);
         io("feedback", c.feedback);
         io("costs", c.costs);
+        io("graded", c.graded);
     }
     bool operator==(const ExerciseCheck&) const = default;
 };

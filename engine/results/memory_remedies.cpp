@@ -250,7 +250,7 @@ void addRemedies(MemoryReport& report, const ResolvedRun& run) {
 
 std::string memoryWarning(const MemoryReport& report) {
     if (report.fits) return {};
-    return std::string(kMemoryWarningLead) + report.shortfall +
+    return "This run would run out of memory on real devices. " + report.shortfall +
            (report.remedies.empty() ? "" : " " + report.remedies.front());
 }
 

@@ -32,7 +32,6 @@ std::vector<MemoryRemedy> memoryRemedies(const ResolvedRun& run);
 /// Fills in `report.remedies` if the run does not fit.
 void addRemedies(MemoryReport& report, const ResolvedRun& run);
 
-inline constexpr std::string_view kMemoryWarningLead = "This run would run out of memory on real devices. ";
 /// A warning with the shortfall and the best remedy; empty if the run fits.
 std::string memoryWarning(const MemoryReport& report);
 

@@ -8,6 +8,7 @@
 
 #include "engine/base/text.h"
 #include "engine/events/event_sink.h"
+#include "engine/results/run_signs.h"
 
 namespace rondo {
 
@@ -28,10 +29,13 @@ class NoticeLog final : public EventSink {
             publish(Notice{.stamp = {.run = stampOf(batch.front()).run, .at = stampOf(batch.front()).at},
                            .kind = Notice::Kind::Warning,
                            .text = why + ". The run continues without being recorded."});
-        for (const Event& event : batch)
-            if (const auto* notice = std::get_if<Notice>(&event);
-                notice && notice->kind != Notice::Kind::Information)
-                keep(notice->text);
+        for (const Event& event : batch) {
+            const auto* notice = std::get_if<Notice>(&event);
+            if (!notice && !std::holds_alternative<ClientsDescribed>(event)) continue;
+            if (notice && notice->kind != Notice::Kind::Information) keep(notice->text);
+            const std::lock_guard lock(mutex_);
+            signs_.take(event);
+        }
         next_.publish(batch);
     }
 
@@ -53,11 +57,17 @@ class NoticeLog final : public EventSink {
         return all;
     }
 
+    RunSigns signs() const {
+        const std::lock_guard lock(mutex_);
+        return signs_;
+    }
+
   private:
     EventSink& next_;
     std::atomic<bool> toldFailure_ = false;
     mutable std::mutex mutex_;
     std::vector<std::string> sentences_;
+    RunSigns signs_;
     std::int64_t omitted_ = 0;
 };
 

@@ -8,6 +8,7 @@
 #include "engine/base/json/json_fields.h"
 #include "engine/estimate/predict.h"
 #include "engine/results/outside_report.h"
+#include "engine/results/verdict.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/spec/origin_traits.h"
 
@@ -194,6 +195,9 @@ struct ReportFields {
         io.optional("liars", r.liars);
         ifSet(io, "left_out", r.leftOut);
         io("bottleneck", r.bottleneck);
+        io.optional("diverged", r.signs.diverged);
+        io.optional("deadlocked", r.deadlocked);
+        io.optional("phones", r.signs.phones);
         derived(io, "predicted", r.predicted);  // kept as JSON
         io("events_dropped", r.eventsDropped);
         io("notices", r.notices);
@@ -262,6 +266,7 @@ json::object toJson(const Report& report, const ReportLimits& limits) {
             if (peak.is_double() && peak.get_double() == std::floor(peak.get_double()))
                 peak = std::llround(peak.get_double());
     if (report.outside) writeOutside(report, out);
+    out["verdict"] = toJson(verdictOn(report));
     return out;
 }
 

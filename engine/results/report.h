@@ -17,6 +17,7 @@
 #include "engine/model/rank_memory.h"
 #include "engine/results/bottleneck.h"
 #include "engine/results/rank_figures.h"
+#include "engine/results/run_signs.h"
 #include "engine/serving/serving_figures.h"
 #include "engine/spec/run_spec.h"
 
@@ -80,7 +81,8 @@ struct LargeModelReport {
 };
 
 /// The result of a run. Scripts read it as JSON, so its keys and their meaning never change.
-/// resources/manual/reference-report.md describes each of them.
+/// resources/manual/reference-report.md describes each of them. Its `verdict` is derived from them
+/// (verdict.h).
 struct Report {
     RunState status = RunState::Finished;
     std::string error;
@@ -116,6 +118,8 @@ struct Report {
     std::vector<std::int64_t> liars;                   ///< the Byzantine clients or workers
     std::optional<std::vector<std::int64_t>> leftOut;  ///< those whose updates were mostly rejected
     Bottleneck bottleneck;
+    RunSigns signs;
+    bool deadlocked = false;        ///< it failed because all ranks waited for each other
     boost::json::object predicted;  ///< see readPrediction()
     std::uint64_t eventsDropped = 0;
     std::vector<std::string> notices;  ///< see NoticeLog

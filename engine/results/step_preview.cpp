@@ -152,13 +152,13 @@ void previewServing(RunPreview& preview, const ResolvedRun& run) {
     const std::string arrivals =
         "requests arrive at " + roundedNumber(std::round(100 * load)) + "% of capacity";
     if (load < kSaturatedLoad)
-        preview.verdict.bottleneck.text = run.spec().requests.arrivals == Arrivals::Burst
-                                              ? "On average " + arrivals + ", but a burst may build a queue."
-                                              : "There is no bottleneck, because " + arrivals + ".";
+        preview.verdict.bottleneck.cause = run.spec().requests.arrivals == Arrivals::Burst
+                                               ? "On average " + arrivals + ", but a burst may build a queue."
+                                               : "There is no bottleneck, because " + arrivals + ".";
     else
         preview.verdict.bottleneck = {BottleneckKind::Worker, std::nullopt, std::min(1.0, load),
-                                      "The replicas are saturated, because " + arrivals +
-                                          (theory.overload.empty() ? "." : ". The queue keeps growing.")};
+                                      "The replicas are saturated, because " + arrivals + '.',
+                                      theory.overload.empty() ? "" : "The queue keeps growing."};
 }
 
 RunPreview makePreview(const ResolvedRun& run) {

@@ -5,7 +5,7 @@
 #include "engine/estimate/predict.h"
 #include "engine/events/event.h"
 #include "engine/model/resolved_run.h"
-#include "engine/results/verdict.h"
+#include "engine/results/time_shares.h"
 
 namespace rondo {
 

@@ -1,43 +1,88 @@
 #pragma once
 
+#include <boost/json/object.hpp>
 #include <optional>
-#include <span>
 #include <string>
+#include <vector>
 
 #include "engine/results/report.h"
 
 namespace rondo {
 
-/// How the workers spent an interval, as fractions of it. resources/manual/predictions-and-verdicts.md
-/// defines both figures, and every view takes them from here.
-struct TimeShares {
-    std::optional<double> compute;  ///< empty for federated and serving runs, and if nothing was measured
-    std::optional<double> bubble;   ///< only for pipelines
+/// What a verdict leads with. If several apply, the first of them does.
+enum class VerdictKind {
+    None,  ///< nothing is known yet
+    Grade,
+    Deadlock,
+    Mistake,  ///< any other mistake of a script or a real job
+    Failure,
+    Attack,
+    Divergence,
+    Learning,  ///< the model learns nothing, or the defence rejects honest updates
+    Memory,
+    Consensus,
+    Phones,
+    Privacy,
+    Compression,
+    NonIid,
+    Speed
 };
-/// `split` is by rank. Without it, the bubble of a pipeline with tensor or data parallelism is unknown.
-TimeShares timeSharesOf(const RunSpec& spec, const MeasuredInterval& measured,
-                        std::span<const TimeSplit> split);
-TimeShares timeSharesOf(const Report& report);
-/// The bubble of one pipeline stage, as a fraction of its time.
-double idleFractionOf(const RunSpec& spec, const TimeSplit& stage);
+constexpr auto namesOf(VerdictKind) {
+    return nameList("none", "grade", "deadlock", "mistake", "failure", "attack", "divergence", "learning",
+                    "memory", "consensus", "phones", "privacy", "compression", "non_iid", "speed");
+}
+/// True if the model suffers or does not fit, which settings can remedy.
+constexpr bool isAboutHarm(VerdictKind kind) {
+    return kind >= VerdictKind::Attack && kind <= VerdictKind::Memory;
+}
+/// Compression is there for speed, so its verdict also names the bottleneck.
+constexpr bool isAboutSpeed(VerdictKind kind) {
+    return kind == VerdictKind::Speed || kind == VerdictKind::Compression;
+}
 
-/// Ends a sentence that has stated two shares of the time, so that its percentages add up to 100: ", and
-/// other overheads add up to 53%". Empty if the two leave less than one percent.
-std::string remainderClause(double first, double second);
-
-/// The whole run as one interval.
-MeasuredInterval intervalOf(const Report& report);
-
-/// diagnose() of bottleneck.h for an interval whose time split is known, by rank. The text states the
-/// `shares` that are set and, if one worker holds up the others, how long they wait.
-Bottleneck diagnose(const RunSpec& spec, const Prediction& prediction, const MeasuredInterval& measured,
-                    std::span<const TimeSplit> split, const TimeShares& shares);
-
-/// A diagnosis with the figures that it rests on.
-struct SpeedVerdict {
-    Bottleneck bottleneck;
-    TimeShares shares;
-    std::vector<TimeSplit> timeSplit;  ///< by rank; empty if it is unknown
+/// What matters most about a run. The window, the terminal, the report and exported pages all show it.
+struct Verdict {
+    VerdictKind kind = VerdictKind::None;
+    bool alert = false;    ///< something is wrong
+    std::string headline;  ///< a few words without a full stop: "Limited by worker 2"
+    std::string cause;
+    std::vector<std::string> details = {};
+    std::string text = {};                  ///< the cause and the details, in the order to read them
+    std::vector<std::string> shorter = {};  ///< for less space, longest first; the headline is not among them
+    std::vector<std::string> remedies = {};  ///< best first; see verdictOn(const Report&)
 };
+
+/// Clients or workers that are Byzantine, and those whose updates the defence mostly rejects.
+struct AttackTally {
+    std::int64_t byzantine = 0;
+    std::optional<std::int64_t> caught = {};  ///< empty until updates have been judged
+    std::int64_t accused = 0;                 ///< honest, but rejected
+};
+
+/// What is known about a run before, during or after it. Whatever is empty is left out of the verdict.
+struct VerdictEvidence {
+    std::optional<RunState> state = {};  ///< empty for a prediction
+    const Report* report = nullptr;
+    std::string error = {};
+    Bottleneck bottleneck = {};
+    RunSigns signs = {};
+    std::optional<AttackTally> attack = {};  ///< empty to keep an attack secret
+    bool hasFaults = false;
+    std::string memoryShortfall = {};
+    std::optional<double> compressionRatio = {}, epsilon = {};
+};
+/// It refers to the report.
+VerdictEvidence evidenceIn(const Report& report);
+VerdictEvidence evidenceIn(const Prediction& prediction, Bottleneck bottleneck = {});
+
+/// Cheap enough for every frame of a view, and so without remedies.
+Verdict verdictOn(const RunSpec& spec, const VerdictEvidence& evidence);
+/// With the remedies that need no search. Those for a simulated bottleneck come from remediesFor().
+Verdict verdictOn(const Report& report);
+
+boost::json::object toJson(const Verdict& verdict);
+
+/// The workers whose loss a run of fixed size cannot survive, in ascending order.
+std::vector<std::int64_t> fatallyKilledWorkers(const RunSpec& spec, const std::vector<FaultHappened>& faults);
 
 }  // namespace rondo

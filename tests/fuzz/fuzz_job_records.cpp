@@ -39,7 +39,7 @@ static void check(Input input) {
         do {
             const auto [run, report] = job.outcome(profiler::WhatIf{.noStraggler = true, .bandwidth = 2});
             require(report.seconds >= 0 && report.steps >= 0 && std::isfinite(report.outside->stepSeconds));
-            require(arePlainWords(report.error) && arePlainWords(report.bottleneck.text));
+            require(arePlainWords(report.error) && arePlainWords(report.bottleneck.text()));
             run.publish(report, sink);
         } while (lines.hasMore());
     } catch (const BadInput&) {

@@ -245,8 +245,8 @@ class TestLargeModel : public QObject {
                  BottleneckKind::Bubble);
         const Report slowNetwork = simulate(gpt2(
             {"workers=1", "algorithm.chunks=1", "algorithm.data=64", "cluster.gpu.machine_gbit_per_s=1"}));
-        QVERIFY2(slowNetwork.bottleneck.text.starts_with("The ZeRO transfers"),
-                 slowNetwork.bottleneck.text.c_str());
+        QVERIFY2(slowNetwork.bottleneck.text().starts_with("The ZeRO transfers"),
+                 slowNetwork.bottleneck.text().c_str());
     }
 
     void resumedRun_endsLikeAnUninterruptedOne() {

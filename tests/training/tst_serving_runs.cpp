@@ -69,7 +69,7 @@ class TestServingRuns : public QObject {
         const auto textAt = [&spec](double perSecond) {
             spec.requests.perSecond = perSecond;
             Log log;
-            return QString::fromStdString(serve(spec, log).bottleneck.text).section('.', 0, 0);
+            return QString::fromStdString(serve(spec, log).bottleneck.text()).section('.', 0, 0);
         };
         QCOMPARE(textAt(50), QString("The replica is not saturated"));
         QCOMPARE(textAt(800), QString("Batching keeps up with the load"));

@@ -4,10 +4,10 @@
 #include <cmath>
 
 #include "engine/data/data_files.h"
-#include "engine/results/findings.h"
 #include "engine/results/speed_remedies.h"
 #include "engine/results/step_formula.h"
 #include "engine/results/step_preview.h"
+#include "engine/results/verdict_remedies.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/places.h"
 #include "tests/support/runs/small_runs.h"
@@ -122,8 +122,10 @@ class TestSpeedRemedies : public QObject {
         QFETCH(QString, notOffered);
         const ResolvedRun run = resolveRun(shortRun(settings));
         const Prediction prediction = previewPrediction(run);
-        const auto remedies = remediesFor(run, predictedFinding(run.spec(), prediction),
-                                          namedCause(previewVerdict(run).bottleneck, prediction));
+        const Bottleneck bottleneck = previewVerdict(run).bottleneck;
+        const VerdictKind kind = verdictOn(run.spec(), evidenceIn(prediction, bottleneck)).kind;
+        const auto remedies = remediesFor(run, isAboutHarm(kind) ? kind : VerdictKind::Speed,
+                                          namedCause(bottleneck, prediction));
         QCOMPARE(std::ranges::count(remedies, offered.toStdString(), &RunRemedy::title),
                  offered.isEmpty() ? 0 : 1);
         QCOMPARE(std::ranges::count(remedies, notOffered.toStdString(), &RunRemedy::title), 0);

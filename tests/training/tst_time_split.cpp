@@ -131,7 +131,7 @@ class TestTimeSplit : public QObject {
             COMPARE_SECONDS(report.timeSplit[rank].transfer, 10 * 2 * (latency + bytes / 1.25e8), 1e-9);
             QVERIFY(report.timeSplit[rank].waiting > 0.95 * report.seconds);
         }
-        QVERIFY(report.bottleneck.text.starts_with(
+        QVERIFY(report.bottleneck.text().starts_with(
             "Worker 0's 10 Mbit/s link is the bottleneck. The other five "
             "workers wait for 99% of every step, and computation and transfers take the other "));
     }
@@ -140,7 +140,7 @@ class TestTimeSplit : public QObject {
         RunSpec spec = timedRing(16);
         spec.algorithm = ParameterServerAlgorithm{};
         spec.stop = {.steps = 40};
-        QVERIFY(train(spec).report.bottleneck.text.starts_with(
+        QVERIFY(train(spec).report.bottleneck.text().starts_with(
             "The server's 1 Gbit/s link is saturated by 16 workers."));
         spec.cluster.overrides = {{.worker = 3, .speed = 0.015}};
         const Bottleneck found = train(spec).report.bottleneck;
@@ -226,7 +226,7 @@ class TestTimeSplit : public QObject {
         const RunSpec spec = serverWithSlowLink();
         const Bottleneck predicted = previewVerdict(resolveRun(spec)).bottleneck,
                          measured = train(spec).report.bottleneck;
-        QCOMPARE(predicted.text, measured.text);
+        QCOMPARE(predicted.text(), measured.text());
         QCOMPARE(predicted.rank, measured.rank);
     }
 

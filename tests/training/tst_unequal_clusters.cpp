@@ -53,7 +53,7 @@ RunSpec computeBound(int seed) {
 
 void expect(const RunSpec& spec, BottleneckKind kind, std::optional<std::int64_t> rank) {
     const Bottleneck found = train(spec).report.bottleneck;
-    QVERIFY2(found.kind == kind, found.text.c_str());
+    QVERIFY2(found.kind == kind, found.text().c_str());
     QCOMPARE(found.rank.value_or(kNone), rank.value_or(kNone));
     QVERIFY(kind == BottleneckKind::None ? found.fraction == 0 : found.fraction > 0.2 && found.fraction <= 1);
 }
@@ -175,12 +175,21 @@ class TestUnequalClusters final : public QObject {
         QCOMPARE(diagnose(spec, prediction, measured).kind, BottleneckKind::None);
     }
 
+    void survivorOfAKilledWorker_isNoStraggler() {
+        Report report{.spec = smallSpec(RunOn::Threads, 2, 8), .steps = 10, .seconds = 1};
+        report.phases = {{{Phase::Forward, 0.9}}, {{Phase::Forward, 0.2}}};
+        QCOMPARE(diagnose(report, Prediction{}).rank, std::optional(0));
+        report.faults.emplace_back().kind = FaultKind::Kill;
+        QCOMPARE(diagnose(report, Prediction{}).kind, BottleneckKind::None);
+    }
+
     void threads_haveNoLinksToBlame() {
         const Report report = train(smallSpec(RunOn::Threads, 4, 8)).report;
         QVERIFY(report.bottleneck.kind != BottleneckKind::Link);
         if (report.predicted.at("cores").as_int64() < 4)
             QCOMPARE(report.bottleneck.kind, BottleneckKind::Cpu);
-        QCOMPARE(toJson(report).at("bottleneck").as_object().size(), 4u);
+        for (const char* key : {"kind", "rank", "fraction", "text"})
+            QVERIFY(toJson(report).at("bottleneck").as_object().contains(key));
     }
 };
 

@@ -6,8 +6,9 @@
 #include "engine/base/quantity.h"
 #include "engine/base/random.h"
 #include "engine/data/data_files.h"
-#include "engine/results/findings.h"
+#include "engine/results/learning_checks.h"
 #include "engine/results/step_preview.h"
+#include "engine/results/verdict.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/places.h"
 #include "tests/support/message_facts.h"
@@ -60,8 +61,8 @@ class TestVerdict : public QObject {
         QFETCH(QString, overhead);
         const RunSpec spec = shortExample(QTest::currentDataTag());
         const Report report = train(spec).report;
-        const auto text = QString::fromStdString(report.bottleneck.text);
-        QCOMPARE(QString::fromStdString(previewVerdict(resolveRun(spec)).bottleneck.text), text);
+        const auto text = QString::fromStdString(report.bottleneck.text());
+        QCOMPARE(QString::fromStdString(previewVerdict(resolveRun(spec)).bottleneck.text()), text);
         QVERIFY2(text.contains(overhead), qPrintable(text));
         QVERIFY(text.contains(
             QString::fromStdString("omputation takes " + formatPercent(*timeSharesOf(report).compute))));
@@ -78,11 +79,11 @@ class TestVerdict : public QObject {
     void accuracy_isComparedWithTheMostFrequentClass() {
         const Report noise = reportOnTable("bbbbabbbbb", false);
         QCOMPARE(noise.data.majority, (MajorityBaseline{1, 0.9}));
-        VERIFY_FACTS(noLearningText(noise), "…does not beat the majority baseline…\"b\", gives 90%…");
-        VERIFY_FACTS(noLearningText(reportOnTable("aaabc", false)), "…majority baseline…60%…");
+        VERIFY_FACTS(verdictOn(noise).text, "…does not beat the majority baseline…\"b\", gives 90%…");
+        VERIFY_FACTS(verdictOn(reportOnTable("aaabc", false)).text, "…majority baseline…60%…");
 
         const Report learnt = reportOnTable("bbbbabbbbb", true);
-        QVERIFY(learnt.data.majority && noLearningText(learnt).empty());
+        QVERIFY(learnt.data.majority && noLearningSentences(learnt).empty());
         QVERIFY(!reportOnTable("ab", true).data.majority);
     }
 

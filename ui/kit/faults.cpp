@@ -138,12 +138,14 @@ QString faultTip(const FaultHappened& fault, const RankNames& names) {
     return faultName(fault, names) + QLatin1Char('\n') + when;
 }
 
-QString whatFollows(const RunSpec& spec, FaultKind kind, bool lasts) {
+QString effectOfFault(const RunSpec& spec, FaultKind kind, bool lasts) {
     const AlgorithmTraits traits = traitsOf(spec);
     const bool permanent = kind == FaultKind::Kill || (kind == FaultKind::CutLink && !lasts);
-    return tr("%1: %2").arg(
-        QString::fromStdString(std::string(traits.title)),
-        traits.trains ? effectOf(spec, traits, kind, permanent) : effectOnServing(spec.serving, kind));
+    return traits.trains ? effectOf(spec, traits, kind, permanent) : effectOnServing(spec.serving, kind);
+}
+
+QString whatFollows(const RunSpec& spec, FaultKind kind, bool lasts) {
+    return tr("%1: %2").arg(QString::fromUtf8(traitsOf(spec).title), effectOfFault(spec, kind, lasts));
 }
 
 QString whatFollows(const RunSpec& spec, const FaultHappened& fault) {

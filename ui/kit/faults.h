@@ -26,7 +26,9 @@ QString faultName(const FaultSpec& fault, const RankNames& names);
 /// Starts at 1.2 s and lasts 300 ms (step 14 of worker 2)".
 QString faultTip(const FaultHappened& fault, const RankNames& names);
 
-/// The effect of such a fault on the algorithm: "synchronous: all wait for it". `lasts`: it ends by itself.
+/// The effect of such a fault on the algorithm: "all wait for it". `lasts`: it ends by itself.
+QString effectOfFault(const RunSpec& spec, FaultKind kind, bool lasts);
+/// The same after the algorithm's name: "synchronous: all wait for it".
 QString whatFollows(const RunSpec& spec, FaultKind kind, bool lasts);
 QString whatFollows(const RunSpec& spec, const FaultHappened& fault);
 

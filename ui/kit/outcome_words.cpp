@@ -16,11 +16,11 @@ QString stepTitle(const RunSpec& spec, int step) {
 }
 
 QString compressionRatioText(double ratio) {
-    return numberText(ratio, ratio >= 9.95 ? 1 : 0.1) + QChar(0x00d7);
+    return QString::fromStdString(formatRatio(ratio));
 }
 
 QString epsilonText(double epsilon) {
-    return std::isfinite(epsilon) ? numberText(epsilon, 0.01) : QStringLiteral("∞");
+    return QString::fromStdString(formatEpsilon(epsilon));
 }
 
 QString lossText(double loss) {

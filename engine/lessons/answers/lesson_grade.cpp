@@ -93,7 +93,7 @@ PredictionGrade gradePrediction(const AnswersFile::Prediction& prediction, const
         note("has no result that a new run can repeat.");
         return {Undecided, words};
     }
-    const Verdict verdict = verdictOn(question, answer, result);
+    const AnswerVerdict verdict = verdictOn(question, answer, result);
     if (!offered.hasOptions() && prediction.result.size() == result.size() &&
         verdictOn(question, answer, prediction.result).correct != verdict.correct)
         note("is graded against this computer's result, " + answerText(offered, result) +

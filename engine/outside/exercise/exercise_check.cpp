@@ -11,8 +11,6 @@ namespace rondo {
 
 namespace {
 
-constexpr std::string_view kNotGraded = "Not graded, because ";
-
 double measuredCost(ExerciseCost cost, const Report& report, const RankRequest& target) {
     switch (cost) {
         case ExerciseCost::BytesPerRank:
@@ -151,10 +149,11 @@ CheckedSolution checkSolution(const Exercise& exercise, ScriptLaunch launch) {
     launchScript(launch, exercise.runs, [&](ScriptOutcome outcome) {
         const std::int64_t workers = spec++->workers;
         const std::string fault = faultOfCheck(outcome, launch.script), mistake = whyIncorrect(outcome);
+        check.graded = fault.empty();
         check.correct = fault.empty() && mistake.empty();
         const std::string feedback = check.correct ? checkCosts(outcome, check.costs)
                                      : !fault.empty()
-                                         ? std::string(kNotGraded) + fault
+                                         ? "Not graded, because " + fault
                                          : "It fails with " + counted(workers, "rank") + ". " + mistake;
         if (check.passed || !feedback.empty()) shown = std::move(outcome);
         if (feedback.empty()) return true;
@@ -166,10 +165,6 @@ CheckedSolution checkSolution(const Exercise& exercise, ScriptLaunch launch) {
     details.check = check;
     shown->report.outside = std::make_shared<const OutsideReport>(std::move(details));
     return {std::move(check), *std::move(shown)};
-}
-
-bool isGraded(const ExerciseCheck& check) {
-    return !check.feedback.starts_with(kNotGraded);
 }
 
 }  // namespace rondo

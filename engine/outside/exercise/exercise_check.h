@@ -13,7 +13,4 @@ struct CheckedSolution {
 /// Runs the script of `launch` at each of the exercise's world sizes, up to the first mistake.
 CheckedSolution checkSolution(const Exercise& exercise, ScriptLaunch launch);
 
-/// False if the exercise's own check has failed, so that nothing is known about the solution.
-bool isGraded(const ExerciseCheck& check);
-
 }  // namespace rondo

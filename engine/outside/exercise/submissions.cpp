@@ -150,7 +150,7 @@ ExerciseCheck gradeSubmission(const Exercise& exercise, ScriptLaunch launch) {
     try {
         launch.script = scriptToGrade(exercise, launch.script, fs::path(scratch) / "unpacked");
     } catch (const BadInput& bad) {
-        return {.exercise = exercise.name, .feedback = bad.what()};
+        return {.exercise = exercise.name, .feedback = bad.what(), .graded = true};
     }
     launch.folder = scratch;
     launch.onOutput = {};

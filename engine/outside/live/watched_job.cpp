@@ -85,8 +85,7 @@ void WatchedJob::readProfile(const JobHistory& history) {
         OutsideReport details = *report.outside;
         const std::int64_t number = attempt.numberOf(reference.profiledStep);
         details.analysedSteps = {number, number + report.steps - 1};
-        std::erase_if(details.unknown,
-                      [](const std::string& text) { return text.starts_with("A trace has no"); });
+        std::erase(details.unknown, profiler::kNotInAnyTrace);
         report.outside = std::make_shared<const OutsideReport>(std::move(details));
         report.notices.emplace_back(
             "The timeline, the verdict and the step time are those of the profiled steps, which the profiler "

@@ -81,14 +81,17 @@ Report unanalysedReport(const JobHistory& history, const RunSpec& spec) {
         details.unknown.emplace_back("The calls are those of one step, without times.");
     Report report = run.measure(0, std::move(details));
     if (attempt.onGpu())
-        report.bottleneck.text =
-            "The records do not decide what limits this job, because the host sees only when GPU work is "
-            "posted. For a timeline and a verdict, watch it with --profile STEP, and open its folder.";
+        report.bottleneck = {
+            .cause =
+                "The records do not decide what limits this job, because the host sees only when GPU work is "
+                "posted.",
+            .remark = "For a timeline and a verdict, watch it with --profile STEP, and open its folder."};
     else if (const RankProcess* blind = attempt.blindRank())
-        report.bottleneck.text = "The records do not decide what limits this job, because they lack calls. " +
-                                 blind->missesCallsBecause + '.';
+        report.bottleneck = {
+            .cause = "The records do not decide what limits this job, because they lack calls.",
+            .remark = blind->missesCallsBecause + '.'};
     else if (attempt.steps > 0)
-        report.bottleneck.text =
+        report.bottleneck.cause =
             "The records do not decide what limits this job, because no step was timed on all ranks.";
     return report;
 }
@@ -114,8 +117,8 @@ std::string slowestStepNotice(const Attempt& attempt, Micros zero) {
     };
     if (attempt.blindRank() || !std::ranges::all_of(attempt.stepping, hasTimedIt)) return notice;
     const profiler::TracedJob job = tracedJobOf(attempt, {number, number}, zero);
-    const Bottleneck cause = profiler::diagnoseTrace(profiler::JobModel(job)).bottleneck;
-    return cause.rank ? notice + ' ' + cause.text.substr(0, cause.text.find(". ") + 1) : notice;
+    const Bottleneck found = profiler::diagnoseTrace(profiler::JobModel(job)).bottleneck;
+    return found.rank ? notice + ' ' + found.cause : notice;
 }
 
 std::vector<std::string> noticesAbout(const JobRecords& records, const JobHistory& history) {

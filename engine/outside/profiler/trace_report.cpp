@@ -153,7 +153,7 @@ std::vector<std::string> unknownsOf(const TracedJob& job, bool transferIncludesW
     add(first.onGpu && !first.hasOperators && first.scopes.empty() &&
             first.stepsAre != RankTrace::Steps::Marked,
         "There are no phases. They need ProfilerActivity.CPU.");
-    add(true, "A trace has no loss, single messages or link speeds.");
+    add(true, kNotInAnyTrace);
     return unknown;
 }
 

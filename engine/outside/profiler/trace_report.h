@@ -6,6 +6,9 @@
 
 namespace rondo::profiler {
 
+/// The entry of OutsideReport::unknown that every trace has.
+inline constexpr const char* kNotInAnyTrace = "A trace has no loss, single messages or link speeds.";
+
 struct TraceOutcome {
     OutsideRun run;
     Report report;

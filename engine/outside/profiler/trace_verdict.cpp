@@ -41,9 +41,11 @@ class TraceDiagnosis {
 
     TraceVerdict result() const {
         if (job_.ranks.front().hasUnreadDevice || (!onGpu_ && job_.ranks.front().lacksKernels))
-            return {{.text = "The trace does not decide what limits this job, because Rondo finds no kernels "
-                             "of its accelerator in Kineto's format. The times are those of the CPU alone."}};
-        if (!(seconds_ > 0)) return {verdictOn({}, {})};
+            return {{.cause =
+                         "The trace does not decide what limits this job, because Rondo finds no kernels "
+                         "of its accelerator in Kineto's format.",
+                     .remark = "The times are those of the CPU alone."}};
+        if (!(seconds_ > 0)) return {bottleneckFor({}, {})};
         const Cause late = straggler(), link = transfers();
         std::vector<Cause> causes{late, link, unmatchedCalls(), loading(), copies(), host(), unrecorded()};
         // A straggler also causes the waiting of the others, and widens a pipeline's bubble.
@@ -58,12 +60,13 @@ class TraceDiagnosis {
         };
         const Cause& largest = *std::ranges::max_element(causes, {}, weightOf);
         if (!largest.matters()) return {withoutCause(link, late)};
-        Bottleneck verdict = verdictOn(largest.delay, split(), largest.isPlural);
-        verdict.text += largest.remark;
+        Bottleneck verdict = bottleneckFor(largest.delay, split(), largest.isPlural);
+        std::string remarks = largest.remark;
         if (verdict.kind != BottleneckKind::Worker && largest.use != Use::Unmatched &&
             largest.cost() > shareOf(largest.use) + 0.05 && !job_.matches.empty())
-            verdict.text += " Its cost includes the waiting that it causes on other ranks.";
-        if (!verdict.rank) verdict.text += concentrationOf(largest.use) + latestArrival(largest);
+            verdict.cost += " Its cost includes the waiting that it causes on other ranks.";
+        if (!verdict.rank) remarks += concentrationOf(largest.use) + latestArrival(largest);
+        if (!remarks.empty()) verdict.remark = remarks.substr(1);
         return {verdict, largest.use == Use::Host};
     }
 
@@ -71,7 +74,7 @@ class TraceDiagnosis {
     struct Cause {
         Delay delay;
         Use use = Use::OtherCompute;
-        std::string remark = {};  ///< further sentences
+        std::string remark = {};  ///< further sentences, each after a space
         bool isPlural = false;
 
         double cost() const { return delay.stepSeconds; }
@@ -114,19 +117,19 @@ class TraceDiagnosis {
     }
 
     Bottleneck withoutCause(const Cause& link, const Cause& late) const {
-        Bottleneck verdict = verdictOn({}, split());
+        Bottleneck verdict = bottleneckFor({}, split());
         if (shareOf(Use::Transfer) >= thresholdOf(link.delay))
-            verdict.text += " Exposed transfers take " + formatPercent(shareOf(Use::Transfer)) +
-                            ", but removing them would gain only " + formatPercent(link.cost()) +
-                            ", because other work would then set the pace.";
+            verdict.cost = "Exposed transfers take " + formatPercent(shareOf(Use::Transfer)) +
+                           ", but removing them would gain only " + formatPercent(link.cost()) +
+                           ", because other work would then set the pace.";
         else if (2 * late.cost() >= thresholdOf(late.delay))
-            verdict.text += " Waiting for slower ranks, above all rank " + std::to_string(*late.delay.rank) +
-                            ", costs " + formatPercent(late.cost()) + '.';
+            verdict.remark = "Waiting for slower ranks, above all rank " + std::to_string(*late.delay.rank) +
+                             ", costs " + formatPercent(late.cost()) + '.';
         else if (const std::vector<std::int32_t> early = ranksThatWaitMuch(); !early.empty() && !isPipeline_)
-            verdict.text = "The trace does not decide why " + rankListText(early) +
-                           (early.size() > 1 ? " wait" : " waits") +
-                           " for over a tenth of the time: either most other ranks are slow, or they have "
-                           "more work. Compare their kernels.";
+            verdict.cause = "The trace does not decide why " + rankListText(early) +
+                            (early.size() > 1 ? " wait" : " waits") +
+                            " for over a tenth of the time: either most other ranks are slow, or they have "
+                            "more work. Compare their kernels.";
         return verdict;
     }
 

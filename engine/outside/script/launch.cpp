@@ -176,7 +176,7 @@ class ScriptSession {
         report.status = status;
         report.error = error;
         report.wallSeconds = wallSeconds();
-        if (status == RunState::Failed) report.bottleneck = {.text = error};
+        if (status == RunState::Failed) report.bottleneck = {.cause = error};
         if (status == RunState::Finished && report.traffic.messages == 0)
             report.notices.emplace_back(
                 "The ranks sent nothing to each other. Check that there are several workers, and that the "

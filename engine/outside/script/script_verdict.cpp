@@ -62,7 +62,7 @@ Bottleneck diagnoseScript(const Report& report, double latencyFraction, bool poi
                                            {},
                                            waiting,
                                            "Different ranks arrive late at different collectives"};
-    return verdictAmong(
+    return bottleneckAmong(
         {straggler, waitsForResults ? dependencies : Delay{},
          networkDelayOf(report, mean.transfer + (waitsForResults ? 0 : waiting), latencyFraction)},
         report);

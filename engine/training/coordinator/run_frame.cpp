@@ -176,8 +176,8 @@ TrainingResult RunFrame::execute(const DataSource& source) {
         failed(error.what());
         if (resumed_) badInput = std::current_exception();
     } catch (const CommError& error) {
-        const bool waits =
-            error.kind() == CommError::Kind::PeerGone || error.kind() == CommError::Kind::Deadlock;
+        result_.report.deadlocked = error.kind() == CommError::Kind::Deadlock;
+        const bool waits = error.kind() == CommError::Kind::PeerGone || result_.report.deadlocked;
         failed(waits ? withKilledWorkers(error.what()) : error.what());
     } catch (const std::exception& error) {
         failed(error.what());
@@ -482,6 +482,7 @@ TrainingResult RunFrame::end() {
                           "No weights can be saved, because the run failed before a complete model was "
                           "gathered from the workers. Set evaluate_every or save checkpoints to keep one.");
     result_.report.notices = sink_.sentences();
+    result_.report.signs = sink_.signs();
     result_.report.eventsDropped = sink_.dropped() - droppedBefore_;
     // The prediction describes only the steps that were made with the present settings.
     const bool forked = result_.report.branch || (resumed_ && forkOfResumed(*resumed_, spec_));
@@ -490,7 +491,7 @@ TrainingResult RunFrame::end() {
     if (options_.phones) {
         result_.report.timeSplit.clear();
         result_.report.bottleneck = {
-            .text = "The rounds were paced for the class, so their time shows no bottleneck."};
+            .cause = "The rounds were paced for the class, so their time shows no bottleneck."};
     }
     RunEnded ended;
     ended.stamp = stamp();

@@ -59,7 +59,7 @@ class TestReport : public QObject {
         QCOMPARE(report->steps, 0);
         QCOMPARE(report->seconds, 2.0);
         QCOMPARE(report->spec.batch, 7);
-        QCOMPARE(report->bottleneck.text, std::string("Slow."));
+        QCOMPARE(report->bottleneck.text(), std::string("Slow."));
         QVERIFY(report->history.at(0).testLoss == 0.5);
         QCOMPARE(report->traffic.payloadBytes, 9);
         QVERIFY(report->serving && report->serving->latencyMs.p95 == 1.5);

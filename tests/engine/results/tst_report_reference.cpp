@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/results/verdict.h"
 #include "tests/places.h"
 #include "tests/support/samples/full_report.h"
 #include "tests/support/test_main.h"
@@ -231,7 +232,33 @@ std::vector<Section> sections() {
               "The fraction of the run's time that the cause costs. In a serving run, the utilisation of the "
               "saturated resource. A replica that could still enlarge its batches cheaply is not saturated."},
              {"bottleneck.text", "string", "",
-              "The diagnosis in words. The wording may change between versions."},
+              "The diagnosis in words, made of the next three keys. The wording may change between "
+              "versions."},
+             {"bottleneck.cause", "string", "", "What causes the bottleneck."},
+             {"bottleneck.cost", "string", "", "Its share of the time.", "absent if the cause says it all"},
+             {"bottleneck.remark", "string", "", "What else matters, such as a fault.",
+              "absent if nothing does"},
+             {"verdict", "object", "",
+              "What matters most about the run. The window and the terminal show the same."},
+             {"verdict.kind", "string", "",
+              "What it leads with, such as `attack`, `memory` or `speed`. See "
+              "[Verdicts](predictions-and-verdicts.md#verdicts)."},
+             {"verdict.headline", "string", "", "The verdict in a few words."},
+             {"verdict.text", "string", "",
+              "The cause and the details together. The wording may change between versions."},
+             {"verdict.cause", "string", "", "The cause alone."},
+             {"verdict.details", "list of strings", "", "The other sentences of the text."},
+             {"verdict.remedies", "list of strings", "",
+              "What would help, best first. Remedies for a simulated bottleneck take a search, so only "
+              "`predict` lists them."},
+             {"diverged", "boolean", "", "The loss became NaN or infinite, or grew more than 1000×.",
+              "absent if false"},
+             {"deadlocked", "boolean", "", "The run failed because all ranks waited for each other.",
+              "absent if false"},
+             {"phones", "object", "", "The clients of the latest round that had any.",
+              "only in a run with the class's phones"},
+             {"phones.real", "integer", "", "The real phones."},
+             {"phones.simulated", "integer", "", "The simulated clients in the other seats."},
              {"faults", "list of objects", "", "The injected faults that occurred.",
               "absent if there were none"},
              {"faults[].kind", "string", "",
@@ -556,6 +583,7 @@ class TestReportReference : public QObject {
         Prediction serving;
         serving.serving = test::fullServingFigures();
         collectKeys(toJson(serving), "", written);
+        collectKeys(toJson(Verdict{.details = {"A detail."}, .remedies = {"A remedy"}}), "verdict", written);
 
         std::string mistakes;
         for (const Section& section : sections())

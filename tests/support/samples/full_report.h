@@ -72,8 +72,8 @@ inline Report fullReport() {
            wallSeconds, samplesPerSecond, weightsSha256, weightsL2, updateL2, history, links, traffic,
            rankTraffic, phases, timeSplit, staleness, clockSpreadMax, stages, batchSizes, branch, memory,
            largeModel, outside, clients, compression, serving, faults, secondEigenvalue, backdoorAccuracy,
-           epsilon, secureRounds, machinePrivacy, liars, leftOut, bottleneck, predicted, eventsDropped,
-           notices] = report;
+           epsilon, secureRounds, machinePrivacy, liars, leftOut, bottleneck, signs, deadlocked, predicted,
+           eventsDropped, notices] = report;
     notices = {"The optimiser's momentum was discarded."};
     status = RunState::Stopped;
     batchSizes = {8, 24};
@@ -130,7 +130,14 @@ inline Report fullReport() {
     machinePrivacy = MachinePrivacy{5, 40.5};
     liars = {0};
     leftOut = std::vector<std::int64_t>{0};
-    bottleneck = {BottleneckKind::Link, 1, 0.4, "Worker 1 has a slow link."};
+    bottleneck = {BottleneckKind::Link,
+                  1,
+                  0.4,
+                  "Worker 1 has a slow link.",
+                  "This costs 40% of the time.",
+                  "The fault of worker 0 costs 5%."};
+    signs = {true, PhoneSeats{3, 2}};
+    deadlocked = true;
     predicted = toJson(fullPrediction());
     eventsDropped = 3;
     return report;

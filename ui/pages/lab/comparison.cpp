@@ -140,9 +140,9 @@ void Comparison::showInForm(RunSpec spec) {
     variants_->inForm = document_.validSpec();
 }
 
-void Comparison::runRemedy(const RunRemedy& remedy, Finding finding) {
+void Comparison::runRemedy(const RunRemedy& remedy, VerdictKind kind) {
     if (!starter_.mayBegin() || series_.underWay()) return;
-    if (finding != Finding::Speed) {
+    if (!isAboutSpeed(kind)) {
         RunSpec changed = remedy.spec;
         changed.name = document_.validSpec().name;
         document_.changeTo(changed, "algorithm");

@@ -3,7 +3,7 @@
 #include <QObject>
 #include <QStringList>
 
-#include "engine/results/findings.h"
+#include "engine/results/verdict_remedies.h"
 #include "ui/pages/lab/run_series.h"
 #include "ui/run/settings/settings_document.h"
 
@@ -27,7 +27,7 @@ class Comparison final : public QObject {
     void setSweep(const QStringList& sweep);
     /// Keeps the run that is shown, and runs it again with the remedy. One for speed is then shown side by
     /// side.
-    void runRemedy(const RunRemedy& remedy, Finding finding);
+    void runRemedy(const RunRemedy& remedy, VerdictKind kind);
     /// Runs and keeps these variants of the form's settings. Invalid ones are left out, with a warning.
     void runSchedules(std::vector<RunSpec> runs);
     /// Call it when RunStarter::mayBegin() may have changed.

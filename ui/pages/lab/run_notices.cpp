@@ -42,13 +42,14 @@ void RunNotices::showWhyStopped() {
 void RunNotices::showNotices() {
     constexpr int kMaxWarningsInCard = 2;
     const bool replay = controller_.source() == RunController::Source::Replay;
+    const auto& memory = store_.prediction().memory;
     const auto& notices = store_.notices();
     noticesShown_ = std::min(noticesShown_, notices.size());
     for (; noticesShown_ < notices.size(); ++noticesShown_) {
         const Notice& notice = notices[noticesShown_];
         const bool information = notice.kind == Notice::Kind::Information;
         const bool inVerdict =
-            notice.kind == Notice::Kind::Divergence || notice.text.starts_with(kMemoryWarningLead);
+            notice.kind == Notice::Kind::Divergence || (memory && notice.text == memoryWarning(*memory));
         if ((replay && information) || (besideVerdict_ && inVerdict)) continue;
         const QString text = runWarningText(notice.text, store_.spec());
         if (text.isEmpty()) continue;

@@ -1,5 +1,6 @@
 #include "ui/pages/lab/verdict_strip.h"
 
+#include "engine/results/learning_checks.h"
 #include "ui/kit/number_text.h"
 #include "ui/pages/lab/comparison.h"
 #include "ui/pages/lab/lab_page.h"
@@ -16,10 +17,10 @@ namespace {
 /// An example that features its curves or its data asks what the model learns, which a bottleneck does not
 /// answer. A worker that the user has slowed down becomes the subject again.
 DiagramBanner aboutSubject(DiagramBanner banner, const Preset& example, const RunStore* run) {
-    if (example.feature.isEmpty() || banner.finding != Finding::Speed) return banner;
+    if (example.feature.isEmpty() || !isAboutSpeed(banner.kind)) return banner;
     if (run && (!run->faults().empty() || !run->spec().cluster.overrides.empty())) return banner;
     if (!run || !run->result() || !run->result()->testAccuracy) return {{example.subtitle}};
-    if (!noLearningText(*run->result()).empty()) return banner;
+    if (!noLearningSentences(*run->result()).empty()) return banner;
     return {{tr("The model reaches %1 test accuracy.").arg(percentText(*run->result()->testAccuracy))}};
 }
 
@@ -64,7 +65,7 @@ void VerdictStrip::refresh() {
                      showsRun ? &parts_.store : nullptr);
     sideBySide_.setEnabled(compares);
     // At the time cursor the banner judges a single step, whereas a remedy is for the whole run.
-    if (!showsRun || !parts_.focus.cursor()) button_->setFinding(showsRun ? banner.finding : Finding::None);
+    if (!showsRun || !parts_.focus.cursor()) button_->setVerdict(showsRun ? banner.kind : VerdictKind::None);
     if (compares)
         parts_.line.setVerdict(outcome_.wordings, outcome_.alert ? Tone::Alert : Tone::Outcome);
     else if (parts_.lab.isCompact() || (isOutside(parts_.store.spec()) && parts_.picture.isHidden()))

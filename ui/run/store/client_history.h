@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/events/event.h"
+#include "engine/results/run_signs.h"
 
 namespace rondo::ui {
 
@@ -44,6 +45,7 @@ class ClientHistory {
     std::optional<Seat> seat(int number) const;
     bool hasSeats() const { return seat(0).has_value(); }
     int seatsOf(Seat holder) const;
+    PhoneSeats seats() const { return {seatsOf(Seat::Phone), seatsOf(Seat::Simulated)}; }
     /// The clients, without the empty seats of a run with phones.
     int present() const { return count() - seatsOf(Seat::Empty); }
     double divergence() const { return described_.divergence; }

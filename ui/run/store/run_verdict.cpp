@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <set>
 
 #include "ui/run/store/fault_times.h"
 #include "ui/run/store/lane_sums.h"
@@ -72,7 +71,6 @@ void measureFromSpans(RunVerdict& verdict, const RunStore& store) {
 }
 
 void takeFromReport(RunVerdict& verdict, const RunStore& store, const Report& report) {
-    if (!report.bottleneck.text.empty()) verdict.bottleneck = report.bottleneck;
     // A report numbers the ranks of the last generation, which are only the places if there was no other.
     if (!report.timeSplit.empty() && store.worlds().size() <= 1) verdict.timeSplit = report.timeSplit;
     if (report.steps <= 0 || !(report.seconds > 0)) return;
@@ -175,9 +173,31 @@ RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor) {
                             steps.back().step - steps.front().step + 1};
     measureFromSpans(verdict, store);
     if (reported) takeFromReport(verdict, store, *report);
-    if (report && verdict.bottleneck.text.empty()) verdict.bottleneck = report->bottleneck;
+    const bool isDiagnosed = report && !report->bottleneck.cause.empty();
+    if (isDiagnosed &&
+        (verdict.bottleneck.cause.empty() || (verdict.ofWholeRun && store.state() != RunState::Failed)))
+        verdict.bottleneck = report->bottleneck;
     if (verdict.ofWholeRun) verdict.interval.begin = forkSeconds(store);
     return verdict;
+}
+
+VerdictEvidence evidenceIn(const RunStore& store, const RunVerdict& measured) {
+    VerdictEvidence evidence = store.result() ? evidenceIn(*store.result()) : evidenceIn(store.prediction());
+    evidence.bottleneck = measured.bottleneck;
+    evidence.compressionRatio = measured.compressionRatio;
+    evidence.epsilon = measured.epsilon;
+    evidence.signs.diverged |= hasDiverged(store);
+    if (!evidence.signs.phones && store.clients().hasSeats()) evidence.signs.phones = store.clients().seats();
+    if (store.state() == RunState::Failed) evidence.state = RunState::Failed;
+    if (evidence.error.empty()) evidence.error = store.stateDetail().toStdString();
+    if (store.result()) return evidence;
+
+    const TrustHistory::Tally tally = store.trust().tally();
+    evidence.state = store.over() && store.state() != RunState::Failed ? RunState::Stopped : store.state();
+    evidence.attack = {tally.liars(), std::nullopt, tally.accused};
+    if (!store.trust().rounds().empty()) evidence.attack->caught = tally.found;
+    evidence.hasFaults = !store.faults().empty();
+    return evidence;
 }
 
 bool hasDiverged(const RunStore& store) {
@@ -186,14 +206,8 @@ bool hasDiverged(const RunStore& store) {
 }
 
 std::vector<std::int64_t> fatallyKilledWorkers(const RunStore& store) {
-    const AlgorithmTraits traits = traitsOf(store.spec());
-    const bool survivesKills =
-        !traits.trains || traits.hasClients() || !traits.lockStep() || store.worlds().size() > 1;
-    if (store.state() != RunState::Failed || survivesKills) return {};
-    std::set<std::int64_t> killed;
-    for (const FaultHappened& fault : store.faults())
-        if (fault.kind == FaultKind::Kill) killed.insert(fault.stamp.rank.value);
-    return {killed.begin(), killed.end()};
+    if (store.state() != RunState::Failed || store.worlds().size() > 1) return {};
+    return fatallyKilledWorkers(store.spec(), store.faults());
 }
 
 }  // namespace rondo::ui

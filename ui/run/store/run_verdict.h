@@ -3,6 +3,7 @@
 #include <optional>
 #include <vector>
 
+#include "engine/results/time_shares.h"
 #include "engine/results/verdict.h"
 #include "ui/run/store/run_store.h"
 
@@ -35,6 +36,9 @@ struct RunVerdict : SpeedVerdict {
 };
 /// Of intervalToMeasure(), or of the whole run if it is over and there is no cursor.
 RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor);
+
+/// The evidence in the run's report, or else in its events so far. It refers to the store.
+VerdictEvidence evidenceIn(const RunStore& store, const RunVerdict& measured);
 
 bool hasDiverged(const RunStore& store);
 

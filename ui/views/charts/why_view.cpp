@@ -70,7 +70,7 @@ void WhyView::trace() {
     } else if (step->step != step_) {
         traceStep(*step);
     }
-    words_ = QString::fromStdString(verdicts_->verdict().bottleneck.text);
+    words_ = QString::fromStdString(verdicts_->verdict().bottleneck.text());
     setAccessibleDescription(words_);
 }
 

@@ -24,33 +24,33 @@ RemedyButton::RemedyButton(const RunStore& store, QAction& sideBySide, QAction& 
     present();
 }
 
-void RemedyButton::setFinding(Finding finding) {
-    if (std::exchange(finding_, finding) != finding && !isOutside(store_.spec())) search();
+void RemedyButton::setVerdict(VerdictKind kind) {
+    if (std::exchange(kind_, kind) != kind && !isOutside(store_.spec())) search();
 }
 
 void RemedyButton::search() {
     job_.cancel();
     offer({});
     // A remedy starts from the settings, which describe neither injected faults nor the past of a branch.
-    const bool predictable = (store_.faults().empty() || finding_ != Finding::Speed) &&
+    const bool predictable = (store_.faults().empty() || !isAboutSpeed(kind_)) &&
                              store_.all<RunBranched>().empty() && !isOutside(store_.spec());
     const auto& report = store_.result();
-    if (!report || store_.state() == RunState::Failed || !predictable || finding_ == Finding::None) return;
-    job_.start([run = store_.resolved(), finding = finding_,
-                cause = namedCause(report->bottleneck, store_.prediction())](
-                   const std::stop_token& stop) { return remediesFor(run, finding, cause, stop); },
-               [this](const std::vector<RunRemedy>& remedies) { offer(remedies); });
+    if (!report || store_.state() == RunState::Failed || !predictable || kind_ == VerdictKind::None) return;
+    job_.start(
+        [run = store_.resolved(), kind = kind_, cause = namedCause(report->bottleneck, store_.prediction())](
+            const std::stop_token& stop) { return remediesFor(run, kind, cause, stop); },
+        [this](const std::vector<RunRemedy>& remedies) { offer(remedies); });
 }
 
 void RemedyButton::offer(const std::vector<RunRemedy>& remedies) {
     const QString tip =
-        finding_ == Finding::Speed
+        isAboutSpeed(kind_)
             ? tr("Runs this change, and shows it beside the present run. The gain is a prediction.")
             : tr("Runs this change, and compares it with the present run.");
     remedies_.clear();
     for (const RunRemedy& remedy : remedies)
         remedies_.push_back({QString::fromStdString(remedy.text()), tip,
-                             [this, remedy, finding = finding_] { Q_EMIT chosen(remedy, finding); },
+                             [this, remedy, kind = kind_] { Q_EMIT chosen(remedy, kind); },
                              remedy.price == RunRemedy::Price::None});
     present();
 }

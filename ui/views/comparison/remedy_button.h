@@ -4,8 +4,8 @@
 #include <functional>
 #include <vector>
 
-#include "engine/results/findings.h"
 #include "engine/results/outside_report.h"
+#include "engine/results/verdict_remedies.h"
 #include "ui/kit/side_job.h"
 #include "ui/run/store/run_store.h"
 
@@ -20,13 +20,13 @@ class RemedyButton final : public QToolButton {
     /// Each action is on offer while it is visible and enabled. They must outlive the button.
     RemedyButton(const RunStore& store, QAction& sideBySide, QAction& runAll);
     /// What the verdict on the run leads with. The remedies address that alone.
-    void setFinding(Finding finding);
+    void setVerdict(VerdictKind kind);
     /// For a trace whose files are at hand.
     void offerWhatIfs(const OutsideReport& trace);
 
   Q_SIGNALS:
     void whatIfChosen(const rondo::WhatIfEstimate& estimate);
-    void chosen(const rondo::RunRemedy& remedy, rondo::Finding finding);
+    void chosen(const rondo::RunRemedy& remedy, rondo::VerdictKind kind);
 
   private:
     struct Offer {
@@ -41,7 +41,7 @@ class RemedyButton final : public QToolButton {
     const RunStore& store_;
     QAction &sideBySide_, &runAll_;
     QMenu* all_;
-    Finding finding_ = Finding::None;
+    VerdictKind kind_ = VerdictKind::None;
     std::vector<Offer> remedies_;
     std::function<void()> offered_;
     SideJob job_;

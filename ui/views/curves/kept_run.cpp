@@ -4,7 +4,7 @@
 
 #include "engine/algorithms/topology.h"
 #include "engine/estimate/memory/memory_ledger.h"
-#include "engine/results/findings.h"
+#include "engine/results/learning_checks.h"
 #include "engine/spec/origin_traits.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/run/store/run_verdict.h"
@@ -67,7 +67,7 @@ void takeReport(KeptRun& run, const Report& report) {
     }
     if (report.samplesPerSecond > 0) run.samplesPerSecond = report.samplesPerSecond;
     if (!report.history.empty()) run.consensusDistance = report.history.back().consensusDistance;
-    run.learntNothing = !noLearningText(report).empty() && !isTooShortToLearn(report);
+    run.learntNothing = !noLearningSentences(report).empty() && !isTooShortToLearn(report);
     if (report.seconds > 0) run.seconds = report.seconds;
     if (report.testAccuracy) run.testAccuracy = report.testAccuracy;
     if (report.trainLoss) run.finalLoss = report.trainLoss;

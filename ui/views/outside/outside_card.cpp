@@ -8,6 +8,7 @@
 #include "engine/base/rank_list.h"
 #include "engine/base/text_columns.h"
 #include "engine/outside/outside_tables.h"
+#include "engine/results/verdict.h"
 #include "engine/spec/origin_traits.h"
 #include "ui/kit/cards.h"
 #include "ui/kit/segmented_control.h"
@@ -17,7 +18,7 @@
 #include "ui/views/outside/script_form.h"
 #include "ui/views/outside/source_view.h"
 #include "ui/views/panels/fitting_label.h"
-#include "ui/views/topology/grade_words.h"
+#include "ui/views/topology/targets_table.h"
 
 namespace rondo::ui {
 
@@ -50,7 +51,10 @@ QString traceSummaryHtml(const Report& report) {
         for (const std::string& sentence : sentences)
             html += QStringLiteral("<p style='margin:6px 0'>%1</p>").arg(escapedHtml(sentence));
     };
-    if (!report.bottleneck.text.empty()) section(tr("Verdict"), {report.bottleneck.text});
+    const Verdict verdict = verdictOn(report);
+    if (verdict.kind != VerdictKind::None) section(tr("Verdict"), {verdict.text});
+    if (verdict.kind != VerdictKind::Speed && !report.bottleneck.cause.empty())
+        section(tr("Bottleneck"), {report.bottleneck.text()});
     section(tr("Notices"), report.notices);
     section(isThinned(report.spec.origin) ? tr("What the records cannot tell")
                                           : tr("What this trace cannot tell"),

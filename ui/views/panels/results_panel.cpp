@@ -238,8 +238,8 @@ void ResultsPanel::makePage() {
                 makeTable(std::span(shown_).subspan(from, std::min(each, shown_.size() - from))), 1);
         column->addLayout(tables);
         if (const auto& report = store_.result();
-            report && !report->bottleneck.text.empty() && !theme().sparse)
-            addSentence(QString::fromStdString(report->bottleneck.text), TextStyle::Body);
+            report && !report->bottleneck.cause.empty() && !theme().sparse)
+            addSentence(QString::fromStdString(report->bottleneck.text()), TextStyle::Body);
         if (!theory_.isEmpty() && !theme().sparse) addSentence(theory_, TextStyle::Caption);
         if (const QString formula = communicationFormulaText(store_.spec());
             !formula.isEmpty() && !theme().sparse)

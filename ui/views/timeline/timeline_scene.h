@@ -5,7 +5,7 @@
 #include <bitset>
 #include <memory>
 
-#include "engine/results/verdict.h"
+#include "engine/results/time_shares.h"
 #include "ui/kit/rank_words.h"
 #include "ui/kit/theme.h"
 #include "ui/run/store/focus.h"

@@ -21,7 +21,7 @@ QString rulerTip(const TimelineScene& scene, double seconds) {
 }
 
 QString bottleneckTip(const TimelineScene& scene, int rank) {
-    return scene.verdict.bottleneck.rank == rank ? QString::fromStdString(scene.verdict.bottleneck.text)
+    return scene.verdict.bottleneck.rank == rank ? QString::fromStdString(scene.verdict.bottleneck.text())
                                                  : QString();
 }
 

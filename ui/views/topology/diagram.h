@@ -55,8 +55,6 @@ class Diagram {
     virtual QStringList status() const { return {}; }
     /// Below the picture: "Each bar is a chunk; it fills as gradients are summed".
     virtual QStringList legend() const { return {}; }
-    /// In the banner, before the bottleneck: a sentence about something that slows down learning.
-    virtual QStringList finding() const { return {}; }
     /// True if the nodes are drawn by paintWorker. The view then adds the key to their rings' colours.
     virtual bool showsTimeSplit() const { return false; }
 

@@ -2,22 +2,19 @@
 
 #include <QStringList>
 
-#include "engine/results/findings.h"
 #include "ui/run/store/run_verdict.h"
-#include "ui/views/topology/diagram.h"
+#include "ui/views/topology/diagram_scene.h"
 
 namespace rondo::ui {
 
-/// The verdict on a run: why it failed, or else what harms the model (no learning, divergence, an attack, a
-/// lack of memory), or else its subject or its bottleneck.
+/// The engine's verdict on what a scene shows, or else why there is none yet.
 struct DiagramBanner {
     QStringList wordings;  ///< longest first
     bool alert = false;
-    Finding finding = Finding::None;  ///< what a remedy beside these sentences must address
+    VerdictKind kind = VerdictKind::None;  ///< what a remedy beside these sentences must address
 
     /// `predicting`: a prediction is on its way.
-    static DiagramBanner of(const DiagramScene& scene, const Diagram& diagram, const RunVerdict& verdict,
-                            bool predicting);
+    static DiagramBanner of(const DiagramScene& scene, const RunVerdict& measured, bool predicting);
 };
 
 }  // namespace rondo::ui

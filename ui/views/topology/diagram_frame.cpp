@@ -33,7 +33,7 @@ QStringList faultNoteWordings(const DiagramScene& scene) {
     QString name = faultName(*latest, scene.names());
     name[0] = name[0].toUpper();
     if (active > 1) name = tr("%1 (and %2 more)").arg(name).arg(active - 1);
-    const QString effect = whatFollows(scene.spec(), *latest).section(QStringLiteral(": "), 1);
+    const QString effect = effectOfFault(scene.spec(), latest->kind, std::isfinite(latest->seconds));
     return {effect.isEmpty() ? name : tr("%1: %2").arg(name, effect), name};
 }
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "engine/results/bottleneck.h"
+#include "engine/results/verdict.h"
 #include "ui/kit/rank_words.h"
 #include "ui/kit/theme.h"
 #include "ui/run/store/focus.h"
@@ -25,10 +25,11 @@ struct DiagramScene {
     ResolvedRun preview = {};                 ///< the settings of the next run
     const RunStore* predictedStep = nullptr;  ///< one predicted step of the preview, if there is one
     Bottleneck bottleneck = {};               ///< measured, or predicted for a preview
-    LinkLoad load = {};                       ///< measured, or predicted for a preview
-    std::vector<TimeSplit> timeSplit = {};    ///< by rank, over the same interval as `load`
-    bool editable = false;                    ///< handles and hints for editing are shown
-    bool showsPredictions = true;             ///< false: a preview shows only what the settings say
+    VerdictEvidence predicted = {.attack = AttackTally{}};  ///< for the verdict on a preview
+    LinkLoad load = {};                                     ///< measured, or predicted for a preview
+    std::vector<TimeSplit> timeSplit = {};                  ///< by rank, over the same interval as `load`
+    bool editable = false;                                  ///< handles and hints for editing are shown
+    bool showsPredictions = true;  ///< false: a preview shows only what the settings say
     /// In a lesson: nodes are larger, labels are fewer, and links show `traffic` instead of `load`.
     bool onStage = false;
     StepTraffic traffic = {};    ///< only on the stage

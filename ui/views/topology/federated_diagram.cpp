@@ -74,7 +74,10 @@ class FederatedDiagram final : public Diagram {
         const QString all = countText(clients_);
         if (history().hasSeats() && round.number != kNone) {
             const QString title = tr("Round %1").arg(countText(stepNumber(round.number)));
-            return {tr("%1 · %2").arg(title, seatsText(history())), seatsText(history()), title};
+            {
+                const QString seats = QString::fromStdString(history().seats().text());
+                return {tr("%1 · %2").arg(title, seats), seats, title};
+            }
         }
         if (round.number == kNone)
             return {tr("%1 of %2 clients per round").arg(countText(chosenPerRound(settings_)), all)};

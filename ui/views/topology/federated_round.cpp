@@ -48,14 +48,6 @@ int FederatedRound::count(UpdateFate fate) const {
                                           [fate](const auto& result) { return fateOf(result) == fate; }));
 }
 
-QString seatsText(const ClientHistory& clients) {
-    const int phones = clients.seatsOf(ClientHistory::Seat::Phone),
-              simulated = clients.seatsOf(ClientHistory::Seat::Simulated);
-    const QString real =
-        phones == 0 ? tr("no real phone") : countedText(phones, tr("1 real phone"), tr("%1 real phones"));
-    return simulated == 0 ? real : tr("%1 and %2 simulated").arg(real, countText(simulated));
-}
-
 QString federatedMethodName(const RunSpec& spec) {
     const auto* federated = std::get_if<FederatedAlgorithm>(&spec.algorithm);
     if (!federated) return tr("FedSGD");

@@ -22,9 +22,6 @@ struct FederatedRound {
     int count(UpdateFate fate) const;
 };
 
-/// Who trains in a run with the class's phones: "1 real phone and 29 simulated".
-QString seatsText(const ClientHistory& clients);
-
 // The methods of a federated run, by the names that the literature uses.
 QString federatedMethodName(const RunSpec& spec);  ///< "FedAvg", "FedProx", "FedSGD"
 QString aggregationName(const RunSpec& spec);      ///< "Averaging", "Krum"

@@ -79,12 +79,6 @@ class GossipDiagram final : public Diagram {
                 tr("The colours converge as the workers reach consensus")};
     }
 
-    QStringList finding() const override {
-        if (!graph_.bridge()) return {};
-        return {tr("A single bridge limits how fast the workers reach consensus."),
-                tr("A single bridge limits mixing.")};
-    }
-
     bool showsTimeSplit() const override { return !projection() && !isCrowded(); }
 
   protected:

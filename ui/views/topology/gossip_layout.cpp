@@ -39,37 +39,6 @@ std::vector<QPointF> pointsInRows(int count, int columns, bool folded) {
     return points;
 }
 
-/// The number of edges on the shortest path to each node that avoids the edge `without`; −1 if there is none.
-std::vector<int> hopsFrom(const Graph& graph, int start, std::optional<GossipEdge> without = {}) {
-    std::vector<int> hops(graph.neighbours.size(), -1), queue{start};
-    hops[static_cast<std::size_t>(start)] = 0;
-    for (std::size_t next = 0; next < queue.size(); ++next) {
-        const int node = queue[next];
-        for (const int other : graph.neighbours[static_cast<std::size_t>(node)]) {
-            int& known = hops[static_cast<std::size_t>(other)];
-            if (known >= 0 || without == GossipEdge{std::min(node, other), std::max(node, other)}) continue;
-            known = hops[static_cast<std::size_t>(node)] + 1;
-            queue.push_back(other);
-        }
-    }
-    return hops;
-}
-
-std::optional<GossipEdge> centralBridge(const Graph& graph, const std::vector<GossipEdge>& edges) {
-    if (std::ssize(edges) < graph.nodes()) return {};  // every edge of a tree is a bridge
-    std::optional<GossipEdge> bridge;
-    std::ptrdiff_t largest = 1;
-    for (const GossipEdge& edge : edges) {
-        const std::vector<int> hops = hopsFrom(graph, edge.a, edge);
-        const std::ptrdiff_t beyond = std::count(hops.begin(), hops.end(), -1);
-        const std::ptrdiff_t smallerSide = std::min(beyond, graph.nodes() - beyond);
-        if (smallerSide <= largest) continue;
-        largest = smallerSide;
-        bridge = edge;
-    }
-    return bridge;
-}
-
 /// Rotates an elongated drawing so that it lies horizontally, with node 0 in the left half.
 void layHorizontally(std::vector<QPointF>& points) {
     QPointF mean;
@@ -161,10 +130,8 @@ GossipLayout::GossipLayout(const GossipAlgorithm& algorithm, int workers)
         for (const int b : graph.neighbours[static_cast<std::size_t>(a)])
             if (a < b)
                 edges_.push_back({a, b, kind_ == GraphKind::Torus && b - a != 1 && b - a != torusColumns_});
-    if (kind_ == GraphKind::Edges && workers_ <= kMaxRelaxedNodes) {
-        relaxed_ = relaxedPoints(graph);
-        if (connected_ && std::ssize(edges_) <= kMaxEdges) bridge_ = centralBridge(graph, edges_);
-    }
+    if (kind_ == GraphKind::Edges && workers_ <= kMaxRelaxedNodes) relaxed_ = relaxedPoints(graph);
+    if (const auto bridge = centralBridge(algorithm, workers_)) bridge_ = {bridge->first, bridge->second};
     if (std::ssize(edges_) <= kMaxEdges) return;
     showsAllEdges_ = false;
     // With so many nodes, those of the other shapes touch their neighbours.

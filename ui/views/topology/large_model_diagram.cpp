@@ -62,19 +62,6 @@ class LargeModelDiagram final : public Diagram {
                 tr("Estimates from one simulated GPU per stage"), tr("Estimates")};
     }
 
-    QStringList finding() const override {
-        const auto excessOf = [](const RankMemory& memory) {
-            return memory.peak - memory.capacity.value_or(memory.peak);
-        };
-        const auto worst = std::ranges::max_element(memory_, {}, excessOf);
-        if (worst == memory_.end() || worst->fits()) return {};
-        const QString excess = bytesText(static_cast<double>(excessOf(*worst)));
-        return {tr("This plan does not fit: each GPU of stage %1 needs %2 more memory than it has.")
-                    .arg(worst - memory_.begin())
-                    .arg(excess),
-                tr("This plan needs %1 more per GPU.").arg(excess), tr("Out of memory")};
-    }
-
     QString tipAt(QPointF point) const override {
         const DiagramNode* node = layout().nodeAt(point);
         return node ? cards_[static_cast<std::size_t>(node - layout().nodes.data())].tip() : QString();

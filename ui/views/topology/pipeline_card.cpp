@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "engine/results/verdict.h"
+#include "engine/results/time_shares.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/phases.h"
 #include "ui/tr.h"

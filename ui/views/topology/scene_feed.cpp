@@ -47,6 +47,7 @@ void SceneFeed::mirror(const SceneFeed& shown) {
     predictedStep_ = shown.predictedStep_;
     scene_.predictedStep = predictedStep_.get();
     scene_.bottleneck = shown.scene_.bottleneck;
+    scene_.predicted = shown.scene_.predicted;
     scene_.load = shown.scene_.load;
     scene_.timeSplit = shown.scene_.timeSplit;
     Q_EMIT subjectChanged();
@@ -74,6 +75,7 @@ void SceneFeed::chooseSubject() {
 
 void SceneFeed::forgetMeasurements() {
     scene_.bottleneck = {};
+    scene_.predicted = evidenceIn(Prediction{});
     scene_.load = {};
     scene_.timeSplit.clear();
     scene_.predictedStep = nullptr;
@@ -89,13 +91,17 @@ void SceneFeed::predict() {
     struct Outcome {
         std::vector<Event> step;
         SpeedVerdict verdict;
+        Prediction prediction;
     };
     const auto outcome = std::make_shared<Outcome>();
     const auto work = [outcome, run = scene_.preview] {
         try {
-            *outcome = {previewStep(run), previewVerdict(run)};
+            *outcome = {previewStep(run), previewVerdict(run), {}};
+            // The preview of a simulated run that cannot be predicted is empty, and no error.
+            if (!outcome->step.empty() || run.spec().runOn != RunOn::Virtual)
+                outcome->prediction = previewPrediction(run);
         } catch (const std::exception& error) {  // the settings may be invalid, which the form reports
-            outcome->verdict.bottleneck.text = std::string("There is no prediction: ") + error.what();
+            outcome->verdict.bottleneck.cause = std::string("There is no prediction: ") + error.what();
         }
         return Problems{};
     };
@@ -104,6 +110,7 @@ void SceneFeed::predict() {
         step->apply(outcome->step);
         const auto previous = std::exchange(predictedStep_, step);  // the obsolete diagram still refers to it
         showPredictedStep(scene_, *step, outcome->verdict);
+        scene_.predicted = evidenceIn(outcome->prediction);
         Q_EMIT subjectChanged();
     });
 }

@@ -107,8 +107,8 @@ bool TopologyView::drawable() const {
 }
 
 DiagramBanner TopologyView::banner() const {
-    DiagramBanner shown = DiagramBanner::of(scene(), *diagram_, feed_.verdict(), feed_.isPredicting());
-    if (!invites_ || !scene().showsPredictions) shown.finding = Finding::None;
+    DiagramBanner shown = DiagramBanner::of(scene(), feed_.verdict(), feed_.isPredicting());
+    if (!invites_ || !scene().showsPredictions) shown.kind = VerdictKind::None;
     return shown;
 }
 

@@ -81,16 +81,6 @@ class ZeroDiagram final : public Diagram {
                 tr("Each stripe is a layer")};
     }
 
-    QStringList finding() const override {
-        if (!state_) return {};
-        const RankMemory& fullest = state_->memory[fullestRank(state_->memory).index()];
-        if (fullest.fits()) return {};
-        const QString peak = bytesText(static_cast<double>(fullest.peak));
-        const QString capacity = bytesText(static_cast<double>(*fullest.capacity));
-        return {tr("The model does not fit: a worker needs %1, but its device has %2.").arg(peak, capacity),
-                tr("Does not fit: %1 of %2.").arg(peak, capacity)};
-    }
-
     QString tipAt(QPointF point) const override {
         const DiagramNode* node = layout().nodeAt(point);
         const RankMemory* memory = node ? memoryOf(node->rank) : nullptr;

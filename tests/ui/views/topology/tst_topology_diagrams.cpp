@@ -216,7 +216,7 @@ class tst_topology_diagrams : public QObject {
             FaultHappened{.stamp = {.rank = Rank{2}}, .kind = FaultKind::Slow, .seconds = 1e-4, .factor = 4},
             RunEnded{.state = RunState::Failed, .report = R"({"error": "deadlock: all wait"})"}});
         QVERIFY2(textOf(view).contains("4× slower"), qPrintable(textOf(view)));
-        QCOMPARE(view.bannerText(), QString("The run failed. Deadlock: all wait."));
+        QCOMPARE(view.bannerText(), QString("The run failed: deadlock: all wait."));
     }
 
     void byzantineWorker_isMarked_unlessAttackersAreHidden() {

@@ -72,7 +72,7 @@ LessonOutcome outcomeOf(const Lesson& lesson, const LessonQuestion& question,
         question.kind == Question::Kind::Number && outcome.poll && !outcome.poll->ballots.empty();
     const AnswerValues given = voted ? AnswerValues{medianVote(outcome.poll->ballots)} : outcome.given;
     if (given.empty() || given.size() != outcome.result.size()) return outcome;
-    const Verdict verdict = verdictOn(question, given, outcome.result);
+    const AnswerVerdict verdict = verdictOn(question, given, outcome.result);
     if (!voted) outcome.correct = verdict.correct;
     outcome.reply =
         QString::fromStdString(quotedText(verdict.reply, reportsAt(lesson, question.run, results.reports())));

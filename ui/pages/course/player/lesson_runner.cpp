@@ -9,9 +9,7 @@ namespace rondo::ui {
 
 bool failedOnPurpose(const RunStore& run) {
     if (run.state() != RunState::Failed || !run.result()) return false;
-    return !run.faults().empty() ||
-           std::ranges::count(run.notices(), Notice::Kind::Divergence, &Notice::kind) > 0 ||
-           run.result()->error.starts_with("deadlock");
+    return !run.faults().empty() || run.result()->signs.diverged || run.result()->deadlocked;
 }
 
 LessonRunner::LessonRunner(RunController& controller, const RunStore& live, QString engine, QObject* parent)

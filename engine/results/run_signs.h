@@ -1,0 +1,49 @@
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "engine/base/text.h"
+#include "engine/events/event.h"
+
+namespace rondo {
+
+/// Who trains in a run with the class's phones.
+struct PhoneSeats {
+    std::int64_t real = 0, simulated = 0;
+
+    /// "3 real phones and 2 simulated"
+    std::string text() const {
+        return (real == 0 ? "no real phone" : counted(real, "real phone")) +
+               (simulated == 0 ? "" : " and " + std::to_string(simulated) + " simulated");
+    }
+    static void fields(auto& io, auto& seats) {
+        io("real", seats.real, 0, 1'000'000);
+        io("simulated", seats.simulated, 0, 1'000'000);
+    }
+    bool operator==(const PhoneSeats&) const = default;
+};
+
+/// What a verdict needs from a run's events. Reports of earlier versions lack it, but their recordings do
+/// not.
+struct RunSigns {
+    bool diverged = false;
+    std::optional<PhoneSeats> phones;  ///< of the latest round that had any client
+
+    void take(const Event& event) {
+        if (const auto* notice = std::get_if<Notice>(&event))
+            diverged = diverged || notice->kind == Notice::Kind::Divergence;
+        using Seat = ClientsDescribed::Seat;
+        const auto* clients = std::get_if<ClientsDescribed>(&event);
+        if (!clients || clients->devices.empty() || static_cast<Seat>(clients->devices.front()) < Seat::Empty)
+            return;
+        const PhoneSeats now{
+            std::ranges::count(clients->devices, static_cast<std::uint8_t>(Seat::Phone)),
+            std::ranges::count(clients->devices, static_cast<std::uint8_t>(Seat::Simulated))};
+        if (!phones || now != PhoneSeats{}) phones = now;
+    }
+};
+
+}  // namespace rondo
