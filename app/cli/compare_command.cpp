@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <boost/json/serialize.hpp>
 
 #include "app/cli/commands.h"
 #include "app/command_line/program.h"
@@ -69,27 +68,6 @@ void addSettings(std::vector<Line>& lines, const std::vector<SettingDifference>&
         lines.push_back({"  " + std::to_string(settings.size() - kMost) + " more (see --json)", "", "", ""});
 }
 
-struct FigureFormat {
-    const char *name, *label;
-    const char* pattern;  ///< for printf, or "4 ms": a number with so many digits, and its unit
-    double factor = 1;
-    bool percent = false;            ///< the difference is one of percentage points
-    std::size_t most = kMostInCell;  ///< characters of a text
-};
-constexpr FigureFormat kFormats[]{{"seconds", "time", "6 s"},
-                                  {"train_loss", "train loss", "6"},
-                                  {"test_loss", "test loss", "6"},
-                                  {"test_accuracy", "test accuracy", "%.2f%%", 100, true},
-                                  {"payload_bytes", "payload sent", "%.3f MB", 1e-6},
-                                  {"bubble_fraction", "bubble fraction", "%.2f%%", 100, true},
-                                  {"weights_sha256", "final weights", "", 1, false, 13},
-                                  {"latency_ms", "mean latency", "4 ms"},
-                                  {"wait_ms", "mean queue delay", "4 ms"},
-                                  {"answers_per_second", "requests/s", "4"},
-                                  {"utilisation", "utilisation", "%.1f%%", 100, true},
-                                  {"mean_batch", "mean batch size", "4"},
-                                  {"machine_seconds", "machine time", "6 s"}};
-
 std::string differenceOf(const FigurePair& pair, bool percent) {
     if (pair.a.is_null() || pair.b.is_null()) return "";
     if (pair.a == pair.b) return "equal";
@@ -99,19 +77,19 @@ std::string differenceOf(const FigurePair& pair, bool percent) {
     return a == 0 ? "" : (b / a < 1 ? "" : "+") + roundedNumber(100 * (b / a - 1), 3) + "%";
 }
 
-void addFigure(std::vector<Line>& lines, const FigurePair& pair, const FigureFormat& format) {
+/// `factor` converts its numbers to `unit`. Times on different clocks have no difference.
+void addFigure(std::vector<Line>& lines, const FigurePair& pair, const std::string& label, bool sameClock,
+               MetricUnit unit, double factor = 1) {
+    constexpr std::size_t kMaxText = 13;
     if (pair.a.is_null() && pair.b.is_null()) return;
     const auto cell = [&](const json::value& value) -> std::string {
         if (value.is_null()) return "-";
-        if (value.is_string()) return shortened(std::string(value.get_string()), format.most);
-        if (!value.is_number()) return shortened(json::serialize(value), kMostInCell);
-        if (!*format.pattern) return json::serialize(value);
-        const double number = format.factor * value.to_number<double>();
-        return *format.pattern == '%' ? formatText(format.pattern, number)
-                                      : roundedNumber(number, *format.pattern - '0') + (format.pattern + 1);
+        if (value.is_string()) return shortened(std::string(value.get_string()), kMaxText);
+        return preciseText(factor * value.to_number<double>(), unit);
     };
-    lines.push_back(
-        {std::string("  ") + format.label, cell(pair.a), cell(pair.b), differenceOf(pair, format.percent)});
+    const bool compares = sameClock || (unit != MetricUnit::Seconds && unit != MetricUnit::Milliseconds);
+    lines.push_back({"  " + label, cell(pair.a), cell(pair.b),
+                     compares ? differenceOf(pair, unit == MetricUnit::Fraction) : ""});
 }
 
 /// Names the differing settings that may explain a different loss.
@@ -176,19 +154,16 @@ std::string textOf(const RunComparison& comparison) {
     lines.push_back({"Metrics", "", "", ""});
     const bool sameClock = comparison.times.sameClock;
     for (const FigurePair& pair : comparison.figures) {
-        if (pair.name == "error") continue;  // above the table
-        const auto* known = std::find_if(std::begin(kFormats), std::end(kFormats),
-                                         [&](const FigureFormat& one) { return one.name == pair.name; });
-        addFigure(lines, pair,
-                  known == std::end(kFormats) ? FigureFormat{nullptr, pair.name.c_str(), ""} : *known);
-        if (pair.name == "seconds" && !sameClock) lines.back().back().clear();
+        if (pair.metric)
+            addFigure(lines, pair, infoOf(*pair.metric).lowerLabel(), sameClock, infoOf(*pair.metric).unit);
+        else if (pair.name != "error")  // it is above the table
+            addFigure(lines, pair, pair.name == "status" ? "status" : "final weights", true,
+                      MetricUnit::Number);
     }
     if (!comparison.times.compared || comparison.times.firstDifferent) {
         lines.push_back({"Mean time per worker and step", "", "", ""});
-        for (const FigurePair& pair : comparison.phases) {
-            addFigure(lines, pair, {nullptr, phaseWords(pair.name).c_str(), "4 ms", 1000});
-            if (!sameClock) lines.back().back().clear();
-        }
+        for (const FigurePair& pair : comparison.phases)
+            addFigure(lines, pair, phaseWords(pair.name), sameClock, MetricUnit::Milliseconds, 1000);
     }
     return inColumns(lines, lines.front().size()) + '\n' +
            wrapped(weightsText(comparison.weights, comparison.settings)) +

@@ -22,13 +22,14 @@
 #include "engine/model/named_models.h"
 #include "engine/planner/plan_text.h"
 #include "engine/results/large_model_report.h"
+#include "engine/results/metrics.h"
 #include "engine/results/verdict.h"
 
 namespace rondo::cli {
 
 namespace {
 
-using Metric = std::optional<double>;
+using Figure = std::optional<double>;
 
 /// A line of the table; nothing if `text` is empty.
 std::string row(const char* label, const std::string& text) {
@@ -36,13 +37,13 @@ std::string row(const char* label, const std::string& text) {
 }
 
 // These are empty if the value is, so that a missing metric has no row.
-std::string withUnit(Metric value, const char* unit = "", int digits = 6) {
+std::string withUnit(Figure value, const char* unit = "", int digits = 6) {
     return value ? roundedNumber(*value, digits) + unit : "";
 }
-std::string printed(const char* pattern, Metric value) {
+std::string printed(const char* pattern, Figure value) {
     return value ? formatText(pattern, *value) : "";
 }
-std::string asPercent(Metric fraction, const char* rest = "") {
+std::string asPercent(Figure fraction, const char* rest = "") {
     return fraction ? formatText("%.2f%%%s", 100 * *fraction, rest) : "";
 }
 std::string predictedNote(const std::string& value) {
@@ -75,11 +76,11 @@ std::string byStage(const std::vector<Number>& values, const char* unit) {
 }
 
 /// The rows of a pipeline, for a StagesReport or a Prediction::Parts.
-std::string pipelineRows(const auto& stages, const ResolvedRun& run, Metric predictedBubble = {}) {
+std::string pipelineRows(const auto& stages, const ResolvedRun& run, Figure predictedBubble = {}) {
     std::string text;
     if (stages.bubbleFraction)
-        text = row("bubble fraction", asPercent(stages.bubbleFraction, " on the longest stage") +
-                                          predictedNote(asPercent(predictedBubble)));
+        text = row(infoOf(Metric::LongestStageIdle).lowerLabel().c_str(),
+                   asPercent(stages.bubbleFraction) + predictedNote(asPercent(predictedBubble)));
     try {
         if (const auto form = bubbleTheory(run))
             text += row("bubble formula", form->formula + " = " + asPercent(form->value) +
@@ -110,7 +111,7 @@ std::string requestTimesText(const RequestTimes& times, const RequestTimes& pred
            predictedNote(mean.empty() ? "" : "mean " + mean);
 }
 
-std::string loadRows(const ServingFigures& serving, Metric predictedThroughput = {}) {
+std::string loadRows(const ServingFigures& serving, Figure predictedThroughput = {}) {
     return row("throughput", withUnit(serving.answersPerSecond, " requests/s", 4) +
                                  predictedNote(withUnit(predictedThroughput, "", 4))) +
            row("utilisation", asPercent(serving.utilisation)) +
@@ -132,7 +133,7 @@ std::string servingRows(const Report& report, const ServingFigures& predicted) {
 
 std::string timeText(const Report& report, const Prediction& prediction) {
     std::string text = withUnit(report.seconds, " s");
-    if (const Metric seconds = predictedSeconds(prediction, report); seconds > 0)
+    if (const Figure seconds = predictedSeconds(prediction, report); seconds > 0)
         text += predictedNote(withUnit(seconds, report.faults.empty() ? " s" : " s without faults") +
                               formatText(", %+.2f%%", 100 * (report.seconds / *seconds - 1)));
     return text;
@@ -167,7 +168,7 @@ std::string largeModelRows(const LargeRun& run, const LargeModelReport& throughp
     return text + row("note", "All times are estimates. Traffic and memory are those of one GPU per stage.");
 }
 
-std::string compressionRows(const CompressionReport& compression, Metric predictedRatio) {
+std::string compressionRows(const CompressionReport& compression, Figure predictedRatio) {
     if (!compression.ratio()) return row("compression", "no gradients were sent");
     return row("compression ratio",
                withUnit(compression.ratio(), "×") + predictedNote(withUnit(predictedRatio, "×"))) +
@@ -303,6 +304,9 @@ std::string reportText(const Report& report) {
         row("payload sent", printed("%.3f MB in ", static_cast<double>(report.traffic.payloadBytes) / 1e6) +
                                 countedInGroups(report.traffic.messages, "message"));
     if (report.steps > 0) text += timeSplitRow(report);
+    for (const Metric metric : metricsIn(kInTerminal))
+        if (const MetricInfo& info = infoOf(metric); const Figure value = info.measured(report))
+            text += row(info.lowerLabel().c_str(), preciseText(*value, info.unit));
     if (const auto& stages = report.stages) {
         text += pipelineRows(*stages, resolveRun(report.spec),
                              predicted.parts ? predicted.parts->bubbleFraction : std::nullopt);
@@ -311,7 +315,7 @@ std::string reportText(const Report& report) {
     }
     text += memoryRows(report.memory, report.spec);
     if (report.compression) text += compressionRows(*report.compression, predicted.compressionRatio);
-    if (const Metric mean = report.staleness ? meanStaleness(*report.staleness) : std::nullopt)
+    if (const Figure mean = report.staleness ? meanStaleness(*report.staleness) : std::nullopt)
         text += row("staleness", "mean " + withUnit(mean, "", 3) + ", max " +
                                      counted(report.staleness->size() - 1, "update")) +
                 row("clock spread", "max " + counted(report.clockSpreadMax, "step") + " between workers");

@@ -124,11 +124,6 @@ class CsvFile {
     bool written_ = true;
 };
 
-bool trustIsMeasured(const RunSpec& spec) {
-    return std::holds_alternative<BackdoorAttack>(spec.attack) ||
-           std::holds_alternative<DifferentialPrivacySpec>(spec.privacy);
-}
-
 }  // namespace
 
 int sweepCommand(const RunOptions& options) {
@@ -144,13 +139,7 @@ int sweepCommand(const RunOptions& options) {
                    stderr);
         stop.request();
     });
-    const auto any = [&](const auto& is) { return std::any_of(specs->begin(), specs->end(), is); };
-    using Besides = SweepTable::Besides;
-    SweepTable table(sweep->keys(), any(serves)            ? Besides::Requests
-                                    : any(trustIsMeasured) ? Besides::Trust
-                                    : any([](const RunSpec& s) { return traitsOf(s).hasClients(); })
-                                        ? Besides::Clients
-                                        : Besides::Nothing);
+    SweepTable table(sweep->keys(), *specs);
     CsvFile csv(options.csv, table.csvHeader());
     const bool wanted = options.output.json || !options.output.report.empty();
     boost::json::array reports;
@@ -165,7 +154,7 @@ int sweepCommand(const RunOptions& options) {
         if (!options.output.quiet)
             std::fprintf(stderr, "%s  %s\n", placeOfRun(run).c_str(), outcomeOf(report).c_str());
         failed = failed || report.status == RunState::Failed;
-        table.add(rowOf(sweep->valuesOf(run), report));
+        table.add({sweep->valuesOf(run), report.status, report.error, MetricValues::measuredIn(report)});
         csv.add(table.csvLine(table.rows().back()));
         if (wanted) reports.push_back(toJson(report));
         if (status && run + 1 < specs->size()) showStatusLine(placeOfRun(run + 1) + " …");

@@ -2,11 +2,13 @@
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
 #include <stdexcept>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/base/json/json_fields.h"
 #include "engine/estimate/memory/memory_ledger.h"
+#include "engine/results/metrics.h"
 #include "engine/results/predicted_report.h"
 #include "engine/results/step_preview.h"
 #include "engine/settings/run_spec_json.h"
@@ -69,6 +71,17 @@ void addMemoryMetrics(boost::json::object& metrics, const ResolvedRun& run) {
         bytes.emplace_back(ranks[rankOf(mesh, {.stage = stage}).index()].activations);
 }
 
+/// The metrics of the table that are no keys of the report. A preview has too little for them.
+void addTableMetrics(boost::json::object& metrics, const boost::json::value& report) {
+    const auto values =
+        MetricValues::measuredIn(readReport(boost::json::serialize(report)).value_or(Report{}));
+    for (std::size_t i = 0; i < kMetrics; ++i) {
+        const auto metric = static_cast<Metric>(i);
+        const std::string_view key = infoOf(metric).key;
+        if (values[metric] && key.find('.') == std::string_view::npos) metrics.emplace(key, *values[metric]);
+    }
+}
+
 RunPreview previewFromTheory(const ResolvedRun& run) {
     RunPreview preview{previewStep(run), metricsOf(run)};
     if (preview.events.empty()) return preview;
@@ -119,6 +132,7 @@ boost::json::value metricsOf(const ResolvedRun& run, const boost::json::value& r
     for (const auto& [key, value] : report.get_object()) metrics[key] = value;
     addStepMetrics(metrics, report);
     addMemoryMetrics(metrics, run);
+    if (metrics.contains("status")) addTableMetrics(metrics, report);
     return metrics;
 }
 

@@ -9,8 +9,8 @@
 
 namespace rondo {
 
-// The numbers that a lesson can quote from a run: the keys of its report, and these. R is a rank; servers
-// follow the workers. Times are in seconds, and a step of a federated run is a round.
+// The numbers that a lesson can quote from a run: the keys of its report and of results/metrics.h, and these.
+// R is a rank; servers follow the workers. Times are in seconds, and a step of a federated run is a round.
 //
 //     model_bytes            the size of the parameters
 //     step_seconds           seconds / steps

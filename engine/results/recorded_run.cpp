@@ -101,7 +101,7 @@ class RunReader {
         virtual_ = event.virtualTime;
         run_.report.parameters = event.parameters;
         const JsonText settings = readJson(event.spec);
-        run_.spec = recordedSpec(settings ? &settings.value : nullptr, run_.notes);
+        run_.report.spec = run_.spec = recordedSpec(settings ? &settings.value : nullptr, run_.notes);
     }
     RunReader(std::string file, int runs) : runs_(runs) { run_.file = std::move(file); }
 

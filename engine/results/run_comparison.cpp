@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "engine/settings/released_names.h"
-#include "engine/spec/origin_traits.h"
 
 namespace rondo {
 
@@ -16,23 +15,13 @@ namespace json = boost::json;
 
 namespace {
 
-/// The metrics that are compared, by their keys in the report; null where the run does not have them.
-json::object comparedMetrics(const RecordedRun& run) {
-    const Report& report = run.report;
-    const auto when = [](bool known, const auto& value) { return known ? json::value(value) : nullptr; };
-    const bool stepped = run.hasReport || report.steps > 0, hasTraffic = rondo::hasTraffic(run.spec.origin);
-    return {{"status", run.cut ? "cut" : nameOf(report.status)},
-            {"error", when(!report.error.empty(), report.error)},
-            {"steps", when(stepped, report.steps)},
-            {"seconds", when(run.hasReport, report.seconds)},
-            {"train_loss", jsonNumber(report.trainLoss)},
-            {"test_loss", jsonNumber(report.testLoss)},
-            {"test_accuracy", jsonNumber(report.testAccuracy)},
-            {"payload_bytes", when(stepped && hasTraffic, report.traffic.payloadBytes)},
-            {"messages", when(run.hasReport && hasTraffic, report.traffic.messages)},
-            {"bubble_fraction", jsonNumber(report.stages ? report.stages->bubbleFraction : std::nullopt)},
-            {"parameters", when(!isOutside(run.spec), report.parameters)},
-            {"weights_sha256", when(!report.weightsSha256.empty(), report.weightsSha256)}};
+MetricValues comparedMetrics(const RecordedRun& run) {
+    MetricValues values = MetricValues::measuredIn(run.report);
+    if (run.hasReport) return values;
+    for (const Metric metric : {Metric::Seconds, Metric::StepSeconds, Metric::Messages})
+        values[metric].reset();
+    if (run.report.steps == 0) values[Metric::Steps] = values[Metric::Traffic] = std::nullopt;
+    return values;
 }
 
 /// Adds a metric unless neither run has it.
@@ -41,19 +30,25 @@ void addIfKnown(std::vector<FigurePair>& pairs, std::string_view name, std::opti
     if (a || b) pairs.push_back({std::string(name), jsonNumber(a), jsonNumber(b)});
 }
 
-std::vector<FigurePair> figuresOf(const RecordedRun& runA, const RecordedRun& runB) {
-    std::vector<FigurePair> figures;
-    const json::object metricsB = comparedMetrics(runB);
-    for (const auto& [key, value] : comparedMetrics(runA))
-        figures.push_back({std::string(key), value, metricsB.at(key)});
-    const ServingFigures a = runA.report.serving.value_or(ServingFigures{}),
-                         b = runB.report.serving.value_or(ServingFigures{});
-    addIfKnown(figures, "latency_ms", a.latencyMs.mean, b.latencyMs.mean);
-    addIfKnown(figures, "wait_ms", a.waitMs.mean, b.waitMs.mean);
-    addIfKnown(figures, "answers_per_second", a.answersPerSecond, b.answersPerSecond);
-    addIfKnown(figures, "utilisation", a.utilisation, b.utilisation);
-    addIfKnown(figures, "mean_batch", a.meanBatch, b.meanBatch);
-    addIfKnown(figures, "machine_seconds", a.machineSeconds, b.machineSeconds);
+std::vector<FigurePair> figuresOf(const RecordedRun& a, const RecordedRun& b) {
+    // Scripts rely on these keys even if they are null.
+    constexpr std::array kAlways{Metric::Steps,    Metric::Seconds,          Metric::TrainLoss,
+                                 Metric::TestLoss, Metric::TestAccuracy,     Metric::Traffic,
+                                 Metric::Messages, Metric::LongestStageIdle, Metric::Parameters};
+    const auto statusOf = [](const RecordedRun& run) {
+        return json::value(run.cut ? "cut" : nameOf(run.report.status));
+    };
+    const auto textOf = [](const std::string& text) {
+        return text.empty() ? json::value() : json::value(text);
+    };
+    std::vector<FigurePair> figures{{"status", statusOf(a), statusOf(b)},
+                                    {"error", textOf(a.report.error), textOf(b.report.error)}};
+    const MetricValues ofA = comparedMetrics(a), ofB = comparedMetrics(b);
+    for (const Metric metric : metricsIn(kInCompare))
+        if (ofA[metric] || ofB[metric] || std::ranges::count(kAlways, metric) > 0)
+            figures.push_back({infoOf(metric).column, metricJson(metric, ofA[metric]),
+                               metricJson(metric, ofB[metric]), metric});
+    figures.push_back({"weights_sha256", textOf(a.report.weightsSha256), textOf(b.report.weightsSha256)});
     return figures;
 }
 

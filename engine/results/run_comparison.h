@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/results/metrics.h"
 #include "engine/results/recorded_run.h"
 #include "engine/settings/setting_differences.h"
 
@@ -16,6 +17,7 @@ namespace rondo {
 struct FigurePair {
     std::string name;  ///< as in reports
     boost::json::value a, b;
+    std::optional<Metric> metric = {};  ///< empty for a text or a phase
 };
 
 /// What the losses and the checksum of the final weights tell. Equal losses don't prove equal weights: a

@@ -18,14 +18,16 @@ namespace {
 
 constexpr std::string_view kSeed = "seed";
 using Line = std::vector<std::string>;
+/// The first columns, which every sweep has.
+constexpr std::size_t kCommonColumns = 5;
+constexpr std::array kSummarised{std::pair(Metric::Seconds, "%.6g"), std::pair(Metric::TestAccuracy, "%.4f"),
+                                 std::pair(Metric::TrainLoss, "%.4f")};
 
 std::string shortest(double value) {
     char text[32];
-    return {text, std::to_chars(text, text + sizeof text, value).ptr};
-}
-
-std::string shortest(const std::optional<double>& value) {
-    return value ? shortest(*value) : std::string();
+    const bool isWhole = value == std::floor(value) && std::abs(value) < 9e18;
+    return isWhole ? std::to_string(std::llround(value))
+                   : std::string(text, std::to_chars(text, text + sizeof text, value).ptr);
 }
 
 std::string rounded(const char* pattern, const std::optional<double>& value) {
@@ -49,11 +51,10 @@ Line operator+(Line a, const Line& b) {
     return a;
 }
 
-template <class Value>
-std::optional<SweepSummary> summaryOf(const std::vector<const SweepRow*>& rows, const Value& valueOf) {
+std::optional<SweepSummary> summaryOf(const std::vector<const SweepRow*>& rows, Metric metric) {
     std::optional<SweepSummary> all;
     for (const SweepRow* row : rows) {
-        const std::optional<double> value = valueOf(*row);
+        const std::optional<double> value = row->metrics[metric];
         if (!value) return std::nullopt;
         if (!all) all = SweepSummary{0, *value, *value};
         all->mean += *value / static_cast<double>(rows.size());
@@ -71,6 +72,11 @@ json::value summaryJson(const std::optional<SweepSummary>& summary) {
             {"max", jsonNumber(summary->most)}};
 }
 
+bool trustIsMeasured(const RunSpec& spec) {
+    return std::holds_alternative<BackdoorAttack>(spec.attack) ||
+           std::holds_alternative<DifferentialPrivacySpec>(spec.privacy);
+}
+
 /// Each run has one line in the table.
 std::string onOneLine(std::string text) {
     std::replace(text.begin(), text.end(), '\n', ' ');
@@ -85,57 +91,46 @@ std::string summaryText(const char* pattern, const std::optional<SweepSummary>& 
 
 }  // namespace
 
-SweepRow rowOf(std::vector<std::string> values, const Report& report) {
-    SweepRow row{std::move(values),           report.status,  report.error,        report.steps,
-                 report.traffic.payloadBytes, report.seconds, report.testAccuracy, report.trainLoss};
-    for (const HistoryEntry& entry : report.history)
-        if (entry.testAccuracy)
-            row.bestAccuracy = std::max(row.bestAccuracy.value_or(0), *entry.testAccuracy);
-    row.serving = report.serving;
-    row.backdoorAccuracy = report.backdoorAccuracy;
-    row.epsilon = report.epsilon;
-    const auto clients = static_cast<double>(report.clients.size());
-    for (const ClientFigures& client : report.clients) {
-        row.device.megabytesDown += static_cast<double>(client.bytesDown) / 1e6 / clients;
-        row.device.megabytesUp += static_cast<double>(client.bytesUp) / 1e6 / clients;
-        row.device.joules += client.joules / clients;
+/// Scripts rely on the names and the order of these columns.
+SweepTable::SweepTable(std::vector<std::string> keys, std::span<const RunSpec> specs)
+    : keys_(std::move(keys)),
+      columns_{{Metric::Steps, "%.0f"},
+               {Metric::Seconds, "%.6g"},
+               {Metric::Traffic, "%.0f"},
+               {Metric::TestAccuracy, "%.4f"},
+               {Metric::TrainLoss, "%.4f"}} {
+    using enum Metric;
+    const bool measuresTrust = std::ranges::any_of(specs, trustIsMeasured);
+    const auto add = [this](std::initializer_list<Column> more) { columns_.insert(columns_.end(), more); };
+    if (std::ranges::any_of(specs, serves)) {
+        add({{RequestsPerSecond},
+             {MeanLatency},
+             {LatencyP95},
+             {QueueDelay},
+             {Utilisation},
+             {BatchSize},
+             {MachineSeconds}});
+    } else if (measuresTrust ||
+               std::ranges::any_of(specs, [](const RunSpec& spec) { return traitsOf(spec).hasClients(); })) {
+        add({{BestAccuracy},
+             {ClientDownload, "%.4g", "device_mb_down", 1e6},
+             {ClientUpload, "%.4g", "device_mb_up", 1e6},
+             {ClientEnergy, "%.4g", "device_joules"}});
+        if (measuresTrust) add({{BackdoorAccuracy}, {Epsilon}});
     }
-    return row;
+    for (const Metric metric : metricsIn(kInSweepTable)) add({{metric}});
 }
 
-std::vector<std::pair<std::string, std::optional<double>>> SweepTable::further(const SweepRow& row) const {
-    if (besides_ == Besides::Nothing) return {};
-    if (besides_ == Besides::Clients || besides_ == Besides::Trust) {
-        std::vector<std::pair<std::string, std::optional<double>>> columns{
-            {"best_accuracy", row.bestAccuracy},
-            {"device_mb_down", row.device.megabytesDown},
-            {"device_mb_up", row.device.megabytesUp},
-            {"device_joules", row.device.joules}};
-        if (besides_ == Besides::Clients) return columns;
-        columns.emplace_back("backdoor_accuracy", row.backdoorAccuracy);
-        columns.emplace_back("epsilon", row.epsilon);
-        return columns;
-    }
-    const ServingFigures serving = row.serving.value_or(ServingFigures{});
-    return {{"answers_per_second", serving.answersPerSecond},
-            {"latency_ms", serving.latencyMs.mean},
-            {"latency_p95_ms", serving.latencyMs.p95},
-            {"wait_ms", serving.waitMs.mean},
-            {"utilisation", serving.utilisation},
-            {"mean_batch", serving.meanBatch},
-            {"machine_seconds", serving.machineSeconds}};
+std::optional<double> SweepTable::Column::valueIn(const SweepRow& row) const {
+    if (const auto value = row.metrics[metric]) return *value / unit;
+    const bool isDeviceCost = metric >= Metric::ClientDownload && metric <= Metric::ClientEnergy;
+    return isDeviceCost ? std::optional(0.0) : std::nullopt;
 }
 
-Line SweepTable::furtherKeys() const {
-    Line keys;
-    for (const auto& [key, value] : further(SweepRow{})) keys.push_back(key);
-    return keys;
-}
-
-Line SweepTable::further(const SweepRow& row, const char* pattern) const {
-    Line cells;
-    for (const auto& [key, value] : further(row)) cells.push_back(rounded(pattern, value));
-    return cells;
+Line SweepTable::heading() const {
+    Line cells = keys_;
+    for (const Column& column : columns_) cells.emplace_back(column.key);
+    return cells + Line{"status"};
 }
 
 Line SweepTable::keysButSeed() const {
@@ -164,32 +159,31 @@ std::vector<SweepGroup> SweepTable::groups() const {
     }
     for (std::size_t i = 0; i < groups.size(); ++i) {
         groups[i].runs = members[i].size();
-        groups[i].seconds = summaryOf(members[i], [](const SweepRow& r) { return std::optional(r.seconds); });
-        groups[i].testAccuracy = summaryOf(members[i], [](const SweepRow& r) { return r.testAccuracy; });
-        groups[i].trainLoss = summaryOf(members[i], [](const SweepRow& r) { return r.trainLoss; });
+        for (const auto& [metric, pattern] : kSummarised)
+            groups[i].summaries[metric] = summaryOf(members[i], metric);
     }
     return groups;
 }
 
 std::string SweepTable::text() const {
-    std::vector<Line> lines{keys_ + Line{"steps", "seconds", "payload_bytes", "test_accuracy", "train_loss"} +
-                            furtherKeys() + Line{"status"}};
-    for (const SweepRow& row : rows_)
-        lines.push_back(
-            row.values +
-            Line{std::to_string(row.steps), rounded("%.6g", row.seconds), std::to_string(row.payloadBytes),
-                 rounded("%.4f", row.testAccuracy), rounded("%.4f", row.trainLoss)} +
-            further(row, "%.4g") +
-            Line{std::string(nameOf(row.status)) + (row.error.empty() ? "" : ": " + onOneLine(row.error))});
+    std::vector<Line> lines{heading()};
+    for (const SweepRow& row : rows_) {
+        Line& line = lines.emplace_back(row.values);
+        for (const Column& column : columns_) line.push_back(rounded(column.pattern, column.valueIn(row)));
+        line.push_back(std::string(nameOf(row.status)) +
+                       (row.error.empty() ? "" : ": " + onOneLine(row.error)));
+    }
     std::string text = inColumns(lines, keys_.size());
     const auto all = groups();
     if (all.empty()) return text;
     const Line keys = keysButSeed();
-    lines = {keys + Line{"runs", "seconds", "test_accuracy", "train_loss"}};
-    for (const SweepGroup& group : all)
-        lines.push_back(group.values + Line{std::to_string(group.runs), summaryText("%.6g", group.seconds),
-                                            summaryText("%.4f", group.testAccuracy),
-                                            summaryText("%.4f", group.trainLoss)});
+    lines = {keys + Line{"runs"}};
+    for (const SweepGroup& group : all) lines.push_back(group.values + Line{std::to_string(group.runs)});
+    for (const auto& [metric, pattern] : kSummarised) {
+        lines.front().emplace_back(infoOf(metric).column);
+        for (std::size_t i = 0; i < all.size(); ++i)
+            lines[i + 1].push_back(summaryText(pattern, all[i].summaries.at(metric)));
+    }
     return text + "\nMean (min to max) over the seeds of the finished runs\n" +
            inColumns(lines, lines.front().size());
 }
@@ -199,12 +193,9 @@ json::array SweepTable::json() const {
     for (const SweepRow& row : rows_) {
         json::object line;
         for (std::size_t i = 0; i < keys_.size(); ++i) line[keys_[i]] = valueOf(row.values[i]);
-        line["steps"] = row.steps;
-        line["seconds"] = row.seconds;
-        line["payload_bytes"] = row.payloadBytes;
-        line["test_accuracy"] = jsonNumber(row.testAccuracy);
-        line["train_loss"] = jsonNumber(row.trainLoss);
-        for (const auto& [key, value] : further(row)) line[key] = jsonNumber(value);
+        for (const Column& column : columns_)
+            line[column.key] = column.unit == 1 ? metricJson(column.metric, column.valueIn(row))
+                                                : jsonNumber(column.valueIn(row));
         line["status"] = std::string(nameOf(row.status));
         if (!row.error.empty()) line["error"] = row.error;
         table.push_back(std::move(line));
@@ -219,24 +210,24 @@ json::array SweepTable::groupsJson() const {
         json::object line;
         for (std::size_t i = 0; i < keys.size(); ++i) line[keys[i]] = valueOf(group.values[i]);
         line["runs"] = group.runs;
-        line["seconds"] = summaryJson(group.seconds);
-        line["test_accuracy"] = summaryJson(group.testAccuracy);
-        line["train_loss"] = summaryJson(group.trainLoss);
+        for (const auto& [metric, pattern] : kSummarised)
+            line[infoOf(metric).column] = summaryJson(group.summaries.at(metric));
         all.push_back(std::move(line));
     }
     return all;
 }
 
 std::string SweepTable::csvHeader() const {
-    return csv(keys_ + Line{"steps", "seconds", "payload_bytes", "test_accuracy", "train_loss"} +
-               furtherKeys() + Line{"status", "error"});
+    return csv(heading() + Line{"error"});
 }
 
 std::string SweepTable::csvLine(const SweepRow& row) const {
-    return csv(row.values +
-               Line{std::to_string(row.steps), shortest(row.seconds), std::to_string(row.payloadBytes),
-                    shortest(row.testAccuracy), shortest(row.trainLoss)} +
-               further(row, "%.17g") + Line{std::string(nameOf(row.status)), row.error});
+    Line line = row.values;
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
+        const auto value = columns_[i].valueIn(row);
+        line.push_back(value ? shortest(*value) : i < kCommonColumns ? "" : "-");
+    }
+    return csv(line + Line{std::string(nameOf(row.status)), row.error});
 }
 
 }  // namespace rondo

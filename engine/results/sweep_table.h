@@ -1,12 +1,13 @@
 #pragma once
 
 #include <boost/json/array.hpp>
+#include <map>
 #include <optional>
+#include <span>
 #include <string>
-#include <utility>
 #include <vector>
 
-#include "engine/results/report.h"
+#include "engine/results/metrics.h"
 
 namespace rondo {
 
@@ -15,19 +16,8 @@ struct SweepRow {
     std::vector<std::string> values;  ///< of the sweep's keys, as they were written
     RunState status = RunState::Failed;
     std::string error;
-    std::int64_t steps = 0, payloadBytes = 0;
-    double seconds = 0;
-    std::optional<double> testAccuracy, trainLoss;
-    /// In a federated run, the mean over all clients.
-    struct Device {
-        double megabytesDown = 0, megabytesUp = 0, joules = 0;
-    };
-    Device device = {};
-    std::optional<double> bestAccuracy = {};     ///< of all evaluations
-    std::optional<ServingFigures> serving = {};  ///< of a run that answers requests
-    std::optional<double> backdoorAccuracy = {}, epsilon = {};
+    MetricValues metrics = {};
 };
-SweepRow rowOf(std::vector<std::string> values, const Report& report);
 
 /// Over runs that differ only in their seed. If one of them is NaN, all three are.
 struct SweepSummary {
@@ -36,17 +26,15 @@ struct SweepSummary {
 struct SweepGroup {
     std::vector<std::string> values;  ///< of all keys except seed
     std::size_t runs = 0;             ///< number of finished runs, which are the only ones counted
-    std::optional<SweepSummary> seconds, testAccuracy, trainLoss;
+    std::map<Metric, std::optional<SweepSummary>> summaries =
+        {};  ///< of time, test accuracy and training loss
 };
 
 /// The results of a sweep: one row for each run, in order.
 class SweepTable {
   public:
-    /// Columns that runs of some kinds have besides. Clients: cost for a device, and best accuracy. Requests:
-    /// latency and the like. Trust: those of clients, how well a back door works, and the privacy spent.
-    enum class Besides { Nothing, Clients, Requests, Trust };
-    explicit SweepTable(std::vector<std::string> keys, Besides besides = Besides::Nothing)
-        : keys_(std::move(keys)), besides_(besides) {}
+    /// The columns depend on the kinds of run among `specs`.
+    explicit SweepTable(std::vector<std::string> keys, std::span<const RunSpec> specs = {});
     void add(SweepRow row) { rows_.push_back(std::move(row)); }
 
     const std::vector<SweepRow>& rows() const { return rows_; }
@@ -64,13 +52,19 @@ class SweepTable {
     std::string csvLine(const SweepRow& row) const;
 
   private:
+    struct Column {
+        Metric metric;
+        const char* pattern = "%.4g";  ///< for a terminal
+        const char* key = infoOf(metric).column;
+        double unit = 1;  ///< of the column, in the metric's unit
+
+        std::optional<double> valueIn(const SweepRow& row) const;
+    };
     std::vector<std::string> keysButSeed() const;
-    /// The additional columns, and their values for a row.
-    std::vector<std::pair<std::string, std::optional<double>>> further(const SweepRow& row) const;
-    std::vector<std::string> furtherKeys() const;
-    std::vector<std::string> further(const SweepRow& row, const char* pattern) const;
+    std::vector<std::string> heading() const;
+
     std::vector<std::string> keys_;
-    Besides besides_;
+    std::vector<Column> columns_;
     std::vector<SweepRow> rows_;
 };
 

@@ -194,7 +194,7 @@ class TestBranchFromHere final : public QObject {
         choose("branchSlow", 2);
         checkPicture("branch-pipeline");
         runBranch(2);
-        QCOMPARE(window().kept().entries().front().run->steps, 80);
+        QCOMPARE(window().kept().entries().front().run->metrics[Metric::Steps], std::optional(80.0));
         QCOMPARE(window().store().result()->bottleneck.rank, 1);
         checkPicture("branch-slow");
     }

@@ -47,8 +47,8 @@ class TestCompareAll final : public QObject {
         QStringList names;
         for (const KeptRuns::Entry& entry : kept()) {
             names << entry.name;
-            QCOMPARE(*entry.run->steps, 5);
-            QVERIFY(entry.run->perClient && entry.run->perClient->sent > 0);
+            QCOMPARE(*entry.run->metrics[Metric::Steps], 5.0);
+            QVERIFY(entry.run->metrics[Metric::ClientUpload] > 0);
         }
         QCOMPARE(names, QStringList({"FedAvg · Seed: 1", "FedAvg · Seed: 2", "FedSGD · Seed: 1",
                                      "FedSGD · Seed: 2"}));

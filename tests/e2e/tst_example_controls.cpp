@@ -25,7 +25,8 @@ class TestExampleControls final : public QObject {
         if (!run) return {window_->controller().failure()};
         KeptRuns none;
         const ComparisonModel table(none);
-        QStringList results{run->status, QString::number(run->consensusDistance.value_or(0), 'g', 3)};
+        QStringList results{run->status,
+                            QString::number(run->metrics[Metric::ConsensusDistance].value_or(0), 'g', 3)};
         for (int column = ComparisonModel::Workers; column < table.columnCount(); ++column)
             if (table.figure(*run, column)) results << table.textOf(*run, column);
         return results;

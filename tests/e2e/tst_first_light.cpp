@@ -175,8 +175,8 @@ class TestFirstLight final : public QObject {
         const KeptRun &ring = *kept[0].run, &alone = *kept[1].run;
         QCOMPARE(ring.spec.workers, std::int64_t(4));
         QCOMPARE(alone.spec.workers, std::int64_t(1));
-        QCOMPARE(*alone.payloadBytes, qint64(0));
-        QVERIFY(*ring.payloadBytes > 0);
+        QCOMPARE(*alone.metrics[Metric::Traffic], 0.0);
+        QVERIFY(*ring.metrics[Metric::Traffic] > 0);
         // The same samples in every step: the same losses, up to rounding.
         QCOMPARE(alone.loss.size(), ring.loss.size());
         for (std::size_t i = 0; i < 20; ++i)

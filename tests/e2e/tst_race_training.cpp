@@ -58,11 +58,13 @@ class tst_race_training : public QObject {
         for (std::size_t i = 0; i < 4; ++i) {
             const KeptRun& run = *kept()[i].run;
             QCOMPARE(kept()[i].name, computed[i].name);
-            QCOMPARE(std::abs(*run.finalLoss - *kept()[0].run->finalLoss) < 1e-5,
-                     isSynchronous(computed[i].choice));
+            QCOMPARE(
+                std::abs(*run.metrics[Metric::TrainLoss] - *kept()[0].run->metrics[Metric::TrainLoss]) < 1e-5,
+                isSynchronous(computed[i].choice));
             if (!isSynchronous(computed[i].choice)) continue;
-            QVERIFY(std::abs(*run.bubble - computed[i].played.bubbleRate) < 1e-6);
-            QCOMPARE(*run.activations, std::ranges::max(computed[i].schedule.peakActivations()));
+            QVERIFY(std::abs(*run.metrics[Metric::LongestStageIdle] - computed[i].played.bubbleRate) < 1e-6);
+            QCOMPARE(*run.metrics[Metric::Activations],
+                     std::ranges::max(computed[i].schedule.peakActivations()));
         }
         window_->findChild<RunPair*>()->showKept(kept()[0].id, kept()[3].id);
         QVERIFY(test::comesToShow(*window_, "Distance from the initial weights"));

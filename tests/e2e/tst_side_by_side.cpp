@@ -112,11 +112,14 @@ class TestSideBySide final : public QObject {
         QVERIFY(clickOn(*window_, "Run all 4 and compare"));
         QTRY_COMPARE_WITH_TIMEOUT(window_->kept().entries().size(), std::size_t{4}, 60'000);
         const auto* table = window_->findChild<ComparisonPanel*>()->findChild<QTableView*>();
-        QVERIFY(!table->isColumnHidden(ComparisonModel::Memory));
-        QVERIFY(table->isColumnHidden(ComparisonModel::Steps) &&
+        QVERIFY(!table->isColumnHidden(ComparisonModel::columnOf(Metric::PeakMemory)));
+        QVERIFY(table->isColumnHidden(ComparisonModel::columnOf(Metric::Steps)) &&
                 table->isColumnHidden(ComparisonModel::StepsToTarget));
         const auto memory = [&](int row) {
-            return table->model()->index(row, ComparisonModel::Memory).data().toString();
+            return table->model()
+                ->index(row, ComparisonModel::columnOf(Metric::PeakMemory))
+                .data()
+                .toString();
         };
         QVERIFY(memory(0).contains("does not fit") && !memory(3).contains("does not fit"));
 
@@ -127,8 +130,10 @@ class TestSideBySide final : public QObject {
         window_ = folder_->open(false);
         QTRY_COMPARE(window_->kept().entries().size(), std::size_t{4});
         const KeptRun& after = *window_->kept().entries().back().run;
-        QVERIFY(after.stepSeconds && after.stepSeconds == before->stepSeconds);
-        QVERIFY(after.peakMemory == before->peakMemory && after.memoryCapacity == before->memoryCapacity);
+        QVERIFY(after.metrics[Metric::StepSeconds] &&
+                after.metrics[Metric::StepSeconds] == before->metrics[Metric::StepSeconds]);
+        QVERIFY(after.metrics[Metric::PeakMemory] == before->metrics[Metric::PeakMemory] &&
+                after.memoryCapacity == before->memoryCapacity);
     }
 
     void sweepOfWorkers_givesAScalingCurve() {

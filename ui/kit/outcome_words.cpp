@@ -11,6 +11,41 @@
 
 namespace rondo::ui {
 
+QString metricText(Metric metric, double value) {
+    switch (infoOf(metric).unit) {
+        case MetricUnit::Count:  // all digits of a large model's parameters would not fit
+            if (value >= 1e9) return largeCountText(std::llround(value));
+            return value < 100 ? significantText(value) : wholeText(value);
+        case MetricUnit::Number:
+            return value >= 100                 ? wholeText(value)
+                   : value >= 0.1 || value == 0 ? threeDigitText(value)
+                                                : significantText(value);
+        case MetricUnit::Fraction:
+            return percentText(value);
+        case MetricUnit::Seconds:
+            return durationText(value);
+        case MetricUnit::Milliseconds:
+            return millisecondsText(value);
+        case MetricUnit::Bytes:
+            return bytesText(value);
+        case MetricUnit::Joules:
+            return numberText(value, 0.1) + QStringLiteral(" J");
+        case MetricUnit::Loss:
+            return lossText(value);
+        case MetricUnit::Epsilon:
+            break;
+    }
+    return epsilonText(value);
+}
+
+QString metricLabel(Metric metric) {
+    return QString::fromUtf8(infoOf(metric).label);
+}
+
+QString metricHelp(Metric metric) {
+    return QString::fromStdString(infoOf(metric).help());
+}
+
 QString stepTitle(const RunSpec& spec, int step) {
     return (traitsOf(spec).hasClients() ? tr("Round %1") : tr("Step %1")).arg(countText(stepNumber(step)));
 }
@@ -58,9 +93,7 @@ std::optional<double> textbookBubble(const ResolvedRun& run) {
 QString bubbleMeaning(const ResolvedRun& run) {
     if (traitsOf(run.spec()).represented)
         return tr("The estimated fraction of a step in which a stage waits for other stages.");
-    return (tr("The fraction of a step in which a stage is idle, averaged over the stages.") + u'\n' +
-            bubbleTheoryText(run))
-        .trimmed();
+    return (QString::fromUtf8(infoOf(Metric::Bubble).meaning) + u'\n' + bubbleTheoryText(run)).trimmed();
 }
 
 QString bubbleTheoryText(const ResolvedRun& run) {

@@ -5,9 +5,14 @@
 
 #include "engine/estimate/predict.h"
 #include "engine/model/resolved_run.h"
-#include "engine/results/report.h"
+#include "engine/results/metrics.h"
 
 namespace rondo::ui {
+
+/// A metric's value in its unit, and its label and help from the engine's table.
+QString metricText(Metric metric, double value);
+QString metricLabel(Metric metric);
+QString metricHelp(Metric metric);
 
 QString lossText(double loss);                     ///< "0.172"; in words when it is not finite
 QString stepTitle(const RunSpec& spec, int step);  ///< "Step 12" or "Round 12"

@@ -28,13 +28,13 @@ boost::json::value settings() {
 
 SweepRow row(const Texts& values, std::optional<double> accuracy, double seconds = 1,
              RunState status = RunState::Finished) {
-    return {.values = values,
-            .status = status,
-            .steps = 10,
-            .payloadBytes = 400,
-            .seconds = seconds,
-            .testAccuracy = accuracy,
-            .trainLoss = 0.25};
+    SweepRow made{values, status, {}};
+    made.metrics[Metric::Steps] = 10;
+    made.metrics[Metric::Traffic] = 400;
+    made.metrics[Metric::Seconds] = seconds;
+    made.metrics[Metric::TestAccuracy] = accuracy;
+    made.metrics[Metric::TrainLoss] = 0.25;
+    return made;
 }
 
 }  // namespace
@@ -165,12 +165,12 @@ class TestSweep : public QObject {
         QCOMPARE(groups.size(), 2u);
         QCOMPARE(groups[0].values, Texts{"2"});
         QCOMPARE(groups[0].runs, 3u);
-        QCOMPARE(groups[0].testAccuracy->mean, 0.5);
-        QCOMPARE(groups[0].testAccuracy->least, 0.25);
-        QCOMPARE(groups[0].testAccuracy->most, 0.75);
-        QCOMPARE(groups[0].seconds->mean, 2.0);
+        QCOMPARE(groups[0].summaries.at(Metric::TestAccuracy)->mean, 0.5);
+        QCOMPARE(groups[0].summaries.at(Metric::TestAccuracy)->least, 0.25);
+        QCOMPARE(groups[0].summaries.at(Metric::TestAccuracy)->most, 0.75);
+        QCOMPARE(groups[0].summaries.at(Metric::Seconds)->mean, 2.0);
         QCOMPARE(groups[1].runs, 1u);  // the others didn't finish
-        QCOMPARE(groups[1].seconds->most, 5.0);
+        QCOMPARE(groups[1].summaries.at(Metric::Seconds)->most, 5.0);
     }
 
     void groups_areOfSeedsOnly_andShowMissingValues() {
@@ -181,15 +181,15 @@ class TestSweep : public QObject {
         SweepTable table({"seed"});
         table.add(row({"1"}, 0.5, 1, RunState::Failed));
         QCOMPARE(table.groups()[0].runs, 0u);
-        QVERIFY(!table.groups()[0].seconds);
+        QVERIFY(!table.groups()[0].summaries.at(Metric::Seconds));
         table.add(row({"2"}, {}));
-        QVERIFY(!table.groups()[0].testAccuracy);
-        QVERIFY(table.groups()[0].trainLoss);
+        QVERIFY(!table.groups()[0].summaries.at(Metric::TestAccuracy));
+        QVERIFY(table.groups()[0].summaries.at(Metric::TrainLoss));
 
         SweepTable diverged({"seed"});
         diverged.add(row({"1"}, 0.5));
         diverged.add(row({"2"}, std::numeric_limits<double>::quiet_NaN()));
-        QVERIFY(std::isnan(diverged.groups()[0].testAccuracy->least));
+        QVERIFY(std::isnan(diverged.groups()[0].summaries.at(Metric::TestAccuracy)->least));
         QCOMPARE(boost::json::serialize(diverged.groupsJson()[0].at("test_accuracy")),
                  std::string(R"({"mean":null,"min":null,"max":null})"));
     }
@@ -204,7 +204,7 @@ class TestSweep : public QObject {
                              "\r\n"));
         SweepRow failed = row({"", "2"}, {}, 0, RunState::Failed);
         failed.error = "line\nand another";
-        failed.trainLoss.reset();
+        failed.metrics[Metric::TrainLoss].reset();
         QCOMPARE(table.csvLine(failed), std::string(",2,10,0,400,,,failed,\"line\nand another\"\r\n"));
     }
 

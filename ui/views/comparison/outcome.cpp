@@ -13,10 +13,6 @@ namespace rondo::ui {
 
 namespace {
 
-bool exceedsMemory(const KeptRun& run) {
-    return run.peakMemory && run.memoryCapacity && *run.peakMemory > *run.memoryCapacity;
-}
-
 /// Collects the results in which two runs differ, most important first, as a clause for each run.
 class OutcomeFacts {
   public:
@@ -24,7 +20,7 @@ class OutcomeFacts {
     using Describe = std::function<QString(const KeptRun&)>;
 
     OutcomeFacts(const KeptRun& a, const KeptRun& b) : a_(a), b_(b), complete_(a.finished && b.finished) {
-        if (exceedsMemory(a) != exceedsMemory(b)) add(describeFit);
+        if (a.exceedsMemory() != b.exceedsMemory()) add(describeFit);
         if (serves(a.spec) && serves(b.spec)) addServing();
         if (complete_) addLearning();
         if (!complete_ && a.spec.defence != b.spec.defence && clientsOf(a.spec)) addAccuracySoFar();
@@ -35,13 +31,13 @@ class OutcomeFacts {
 
   private:
     static QString describeFit(const KeptRun& run) {
-        const QString peak = bytesText(run.peakMemory.value_or(0));
-        return exceedsMemory(run) ? tr("the model needs %1 and does not fit").arg(peak)
-                                  : tr("the model fits in %1").arg(peak);
+        const QString peak = bytesText(run.metrics[Metric::PeakMemory].value_or(0));
+        return run.exceedsMemory() ? tr("the model needs %1 and does not fit").arg(peak)
+                                   : tr("the model fits in %1").arg(peak);
     }
 
     static QString describeAccuracy(const KeptRun& run) {
-        const QString accuracy = shortPercentText(run.testAccuracy.value_or(0));
+        const QString accuracy = shortPercentText(run.metrics[Metric::TestAccuracy].value_or(0));
         if (run.diverged) return tr("training diverged");
         return run.learntNothing
                    ? (isFromFiles(run.spec.data) ? tr("accuracy is no better than guessing one class (%1)")
@@ -67,46 +63,46 @@ class OutcomeFacts {
         if (describe(a_) != describe(b_)) clauses_.emplace_back(describe(a_), describe(b_));
     }
 
-    /// Adds a figure that both runs have, if one is more than `ratio` times the other.
-    void addIfApart(const std::function<Figure(const KeptRun&)>& figureOf, const QString& clause,
-                    QString (*format)(double), double ratio = KeptRun::kNotableSpeedup) {
-        const Figure x = figureOf(a_), y = figureOf(b_);
-        if (x && y && std::max(*x, *y) > ratio * std::min(*x, *y))
-            add([&](const KeptRun& run) { return clause.arg(format(figureOf(run).value_or(0))); });
+    /// Adds a metric that both runs have, if one is more than `ratio` times the other.
+    void addIfApart(Metric metric, const QString& clause, double ratio = KeptRun::kNotableSpeedup) {
+        const Figure x = a_.metrics[metric], y = b_.metrics[metric];
+        if (!x || !y || std::max(*x, *y) <= ratio * std::min(*x, *y)) return;
+        add([&](const KeptRun& run) {
+            const double value = run.metrics[metric].value_or(0);
+            return clause.arg(infoOf(metric).unit == MetricUnit::Fraction ? shortPercentText(value)
+                                                                          : metricText(metric, value));
+        });
     }
 
     void addServing() {
-        if (!a_.serving || !b_.serving || !complete_) return;
-        const auto figures = [](const KeptRun& run) { return run.serving.value_or(ServingFigures{}); };
-        addIfApart([&](const KeptRun& run) { return figures(run).latencyMs.p95; }, tr("p95 latency is %1"),
-                   millisecondsText);
+        if (!complete_) return;
+        addIfApart(Metric::LatencyP95, tr("p95 latency is %1"));
         if (a_.spec.requests == b_.spec.requests)
-            addIfApart([&](const KeptRun& run) { return figures(run).machineSeconds; },
-                       tr("machine time is %1"), durationText);
-        addIfApart([&](const KeptRun& run) { return figures(run).answersPerSecond; },
-                   tr("throughput is %1 requests/s"), wholeText);
+            addIfApart(Metric::MachineSeconds, tr("machine time is %1"));
+        addIfApart(Metric::RequestsPerSecond, tr("throughput is %1 requests/s"));
     }
 
     void addLearning() {
         constexpr double kMinPoints = 0.02;
         const auto apart = [](Figure x, Figure y) { return x && y && std::abs(*x - *y) >= kMinPoints; };
-        if (apart(a_.backdoorAccuracy, b_.backdoorAccuracy))
+        if (apart(a_.metrics[Metric::BackdoorAccuracy], b_.metrics[Metric::BackdoorAccuracy]))
             add([](const KeptRun& run) {
                 return tr("the backdoor works on %1 of the images")
-                    .arg(shortPercentText(run.backdoorAccuracy.value_or(0)));
+                    .arg(shortPercentText(run.metrics[Metric::BackdoorAccuracy].value_or(0)));
             });
         if (targetOf(a_) && targetOf(b_))
             add(describeTarget);
-        else if (a_.diverged != b_.diverged || apart(a_.testAccuracy, b_.testAccuracy))
+        else if (a_.diverged != b_.diverged ||
+                 apart(a_.metrics[Metric::TestAccuracy], b_.metrics[Metric::TestAccuracy]))
             add(describeAccuracy);
-        if (a_.epsilon || b_.epsilon)
+        if (a_.metrics[Metric::Epsilon] || b_.metrics[Metric::Epsilon])
             add([](const KeptRun& run) {
-                return run.epsilon && std::isfinite(*run.epsilon)
-                           ? tr("ε is %1").arg(epsilonText(*run.epsilon))
+                return run.metrics[Metric::Epsilon] && std::isfinite(*run.metrics[Metric::Epsilon])
+                           ? tr("ε is %1").arg(epsilonText(*run.metrics[Metric::Epsilon]))
                            : tr("there is no privacy guarantee");
             });
         if (traitsOf(a_.spec).layout == RankLayout::Neighbours)
-            addIfApart(&KeptRun::consensusDistance, tr("the consensus distance is %1"), significantText);
+            addIfApart(Metric::ConsensusDistance, tr("the consensus distance is %1"));
     }
 
     /// A run under attack is often stopped as soon as it has collapsed.
@@ -121,23 +117,20 @@ class OutcomeFacts {
 
     void addSpeed() {
         if (a_.differsInBatchFrom(b_))
-            addIfApart(&KeptRun::samplesPerSecond, tr("throughput is %1 samples/s"), wholeText);
+            addIfApart(Metric::SamplesPerSecond, tr("throughput is %1 samples/s"));
         else if (a_.spec.runOn == RunOn::Virtual || complete_)
-            addIfApart(&KeptRun::stepSeconds,
-                       clientsOf(a_.spec) ? tr("a round takes %1") : tr("a step takes %1"), durationText);
-        addIfApart(&KeptRun::meanBubble, tr("the bubble is %1"), shortPercentText);
+            addIfApart(Metric::StepSeconds,
+                       clientsOf(a_.spec) ? tr("a round takes %1") : tr("a step takes %1"));
+        addIfApart(Metric::Bubble, tr("the bubble is %1"));
     }
 
     void addResources() {
-        addIfApart(&KeptRun::activations, tr("a stage stores up to %1 activations"), significantText);
-        if (exceedsMemory(a_) == exceedsMemory(b_))
-            addIfApart(
-                &KeptRun::peakMemory,
-                exceedsMemory(a_) ? tr("the model needs %1 and does not fit") : tr("peak memory is %1"),
-                bytesText);
+        addIfApart(Metric::Activations, tr("a stage stores up to %1 activations"));
+        if (a_.exceedsMemory() == b_.exceedsMemory())
+            addIfApart(Metric::PeakMemory, a_.exceedsMemory() ? tr("the model needs %1 and does not fit")
+                                                              : tr("peak memory is %1"));
         if (!complete_ || serves(a_.spec)) return;
-        addIfApart([](const KeptRun& run) { return run.payloadBytes ? Figure(*run.payloadBytes) : Figure(); },
-                   tr("traffic is %1"), bytesText, 1.01);
+        addIfApart(Metric::Traffic, tr("traffic is %1"), 1.01);
     }
 
     const KeptRun &a_, &b_;
@@ -147,8 +140,8 @@ class OutcomeFacts {
 
 QString sameResultText(const KeptRun& run) {
     if (run.diverged) return tr("training diverged");
-    if (run.testAccuracy && !serves(run.spec))
-        return tr("accuracy is about %1").arg(shortPercentText(*run.testAccuracy));
+    if (run.metrics[Metric::TestAccuracy] && !serves(run.spec))
+        return tr("accuracy is about %1").arg(shortPercentText(*run.metrics[Metric::TestAccuracy]));
     return tr("the results are about the same");
 }
 
@@ -158,7 +151,7 @@ ChangeOutcome ChangeOutcome::of(const KeptRun& changed, const KeptRun& previous,
     const QString now = differencePhrase(changed.spec, previous.spec, hideAttack);
     const QString before = differencePhrase(previous.spec, changed.spec, hideAttack);
     if (now.isEmpty() || before.isEmpty()) return {};
-    ChangeOutcome outcome{{}, changed.diverged || changed.learntNothing || exceedsMemory(changed)};
+    ChangeOutcome outcome{{}, changed.diverged || changed.learntNothing || changed.exceedsMemory()};
     const OutcomeFacts facts(changed, previous);
     const auto& clauses = facts.clauses();
     const bool complete = changed.finished && previous.finished;

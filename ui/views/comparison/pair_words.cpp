@@ -6,8 +6,8 @@
 
 #include "engine/spec/origin_traits.h"
 #include "ui/kit/number_text.h"
+#include "ui/kit/outcome_words.h"
 #include "ui/tr.h"
-#include "ui/views/panels/comparison_model.h"
 #include "ui/views/panels/fitting_label.h"
 
 namespace rondo::ui {
@@ -95,19 +95,16 @@ QString pairWeightsText(const RunStore& a, const RunStore& b) {
 }
 
 QStringList pairResultWordings(const KeptRun& a, const KeptRun& b, const QString& weights) {
-    using enum ComparisonModel::Column;
-    KeptRuns none;
-    const ComparisonModel table(none);
+    using enum Metric;
     QStringList different, same;
-    for (const int column : {Accuracy, LatencyOfMost, AnswersPerSecond, Seconds, Memory, Bubble, Activations,
-                             Epsilon, Payload, Steps}) {
-        if (!table.figure(a, column) || !table.figure(b, column)) continue;
-        if ((column == Seconds && (isRealJob(a.spec.origin) || isRealJob(b.spec.origin))) ||
-            (column == Steps && isThinned(a.spec.origin) && isThinned(b.spec.origin)))
+    for (const Metric metric : {TestAccuracy, LatencyP95, RequestsPerSecond, Seconds, PeakMemory, Bubble,
+                                Activations, Epsilon, Traffic, Steps}) {
+        if (!a.metrics[metric] || !b.metrics[metric]) continue;
+        if ((metric == Seconds && (isRealJob(a.spec.origin) || isRealJob(b.spec.origin))) ||
+            (metric == Steps && isThinned(a.spec.origin) && isThinned(b.spec.origin)))
             continue;  // it covers more than the steps
 
-        const QString title = table.titleOf(column), ofA = table.textOf(a, column),
-                      ofB = table.textOf(b, column);
+        const QString title = metricLabel(metric), ofA = a.textOf(metric), ofB = b.textOf(metric);
         if (ofA == ofB)
             same << title.toLower();
         else

@@ -72,9 +72,8 @@ void RunColumn::take(const Recording& recording) {
                                         run_ ? QString::fromStdString(run_->spec.name) : QString());
     if (!run_) return Q_EMIT failed(tr("%1 has no completed step to compare.").arg(name));
     QStringList parts{recording.cut ? tr("%1 (incomplete)").arg(letter_) : letter_, name};
-    if (run_->stepSeconds)
-        parts << (clientsOf(run_->spec) ? tr("%1 per round") : tr("%1 per step"))
-                     .arg(durationText(*run_->stepSeconds));
+    if (const auto seconds = run_->metrics[Metric::StepSeconds])
+        parts << (clientsOf(run_->spec) ? tr("%1 per round") : tr("%1 per step")).arg(durationText(*seconds));
     name_->setWordings(leadingParts(parts.join(QStringLiteral(" · "))));
     Q_EMIT loaded();
 }

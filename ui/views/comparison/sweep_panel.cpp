@@ -52,10 +52,7 @@ void SweepPanel::paintEvent(QPaintEvent*) {
 void SweepPanel::setEngine(const QString& engine) {
     trainer_ = new SweepTrainer(engine, this);
     connect(trainer_, &SweepTrainer::finished, this, [this](const Report& report) {
-        SweepPoint& point = points_.at(trained_++);
-        point.accuracy = report.testAccuracy.value_or(SweepPoint::kUnknown);
-        point.testLoss = report.testLoss.value_or(SweepPoint::kUnknown);
-        point.epsilon = report.epsilon.value_or(SweepPoint::kUnknown);
+        points_.at(trained_++).measured = MetricValues::measuredIn(report);
         trainNext();
     });
     connect(trainer_, &SweepTrainer::failed, this, [this](const QString& why) {

@@ -21,22 +21,25 @@ namespace {
 void predictInto(SweepPoint& point, const ResolvedRun& run) {
     constexpr double kUnknown = SweepPoint::kUnknown;
     const Prediction p = previewPrediction(run);
-    point.throughput = p.samplesPerSecond.value_or(kUnknown);
-    point.stepSeconds = p.stepSeconds.value_or(kUnknown);
+    point.predicted = MetricValues::predictedBy(p);
+    point.predicted[Metric::StepSeconds] = p.stepSeconds;
+    point.predicted[Metric::Bubble] = previewVerdict(run).shares.bubble;
+    if (p.serving) point.predicted[Metric::StepTraffic].reset();
     point.computeSeconds = p.computeSeconds.value_or(kUnknown);
-    point.bubble = previewVerdict(run).shares.bubble.value_or(kUnknown);
     point.textbookBubble = textbookBubble(run).value_or(kUnknown);
-    if (p.serving) {
-        point.latencySeconds = p.serving->latencyMs.mean.value_or(kUnknown) / 1000;
-        point.throughput = p.serving->answersPerSecond.value_or(kUnknown);
-    } else {
-        point.stepBytes = static_cast<double>(p.payloadPerStep());
-    }
     const MemoryLedger ledger(run);
     const RankMemory& fullest = ledger.ranks()[fullestRank(ledger.ranks()).index()];
-    point.peakMemory = static_cast<double>(fullest.peak);
+    point.predicted[Metric::PeakMemory] = static_cast<double>(fullest.peak);
     point.modelState = static_cast<double>(fullest.owned());
     if (fullest.capacity) point.capacity = static_cast<double>(*fullest.capacity);
+}
+
+AxisSpec sweepAxisOf(Metric metric) {
+    AxisSpec axis{metricLabel(metric), [metric](double value) { return metricText(metric, value); }};
+    if (infoOf(metric).unit == MetricUnit::Fraction) axis.format = shortPercentText;
+    if (infoOf(metric).unit == MetricUnit::Loss) axis.format = significantText;
+    if (metric == Metric::TestAccuracy) axis.end = 1;
+    return axis;
 }
 
 bool addsDevices(const std::string& path) {
@@ -113,6 +116,14 @@ std::vector<ChartSpec> sweepCharts(const SweepAxis& axis, std::vector<SweepPoint
         for (const SweepPoint& point : points) values.push_back(point.*metric / unit);
         return values;
     };
+    const auto valuesOf = [&](MetricValues SweepPoint::*source, Metric metric, double unit = 1) {
+        std::vector<double> values;
+        values.reserve(points.size());
+        for (const SweepPoint& point : points)
+            values.push_back((point.*source)[metric].value_or(SweepPoint::kUnknown) / unit);
+        return values;
+    };
+    const auto predictionOf = [&](Metric metric) { return valuesOf(&SweepPoint::predicted, metric); };
     const std::vector<double> xs = column(&SweepPoint::value);
     const AxisSpec x{axis.label, axis.format, needsLogScale(xs, 16)};
     std::vector<ChartSpec> charts;
@@ -128,30 +139,31 @@ std::vector<ChartSpec> sweepCharts(const SweepAxis& axis, std::vector<SweepPoint
     };
     const QString predicted = tr("Predicted");
     const bool scales = addsDevices(axis.path);
-    add(false, {tr("Step time"), durationText},
-        {{predicted, column(&SweepPoint::stepSeconds)},
+    add(false, sweepAxisOf(Metric::StepSeconds),
+        {{predicted, predictionOf(Metric::StepSeconds)},
          {tr("Theory: compute alone"), column(&SweepPoint::computeSeconds), true}});
+    const Metric rate =
+        points[0].predicted[Metric::RequestsPerSecond] ? Metric::RequestsPerSecond : Metric::SamplesPerSecond;
     add(scales,
         {tr("Speed-up"), [](double value) { return quantityLabel(value, Quantity::Times); },
          scales && x.logarithmic},
         {{tr("Predicted throughput, relative to the first point"),
-          column(&SweepPoint::throughput, points[0].throughput)},
+          valuesOf(&SweepPoint::predicted, rate, predictionOf(rate).front())},
          {tr("Theory: linear scaling"), scales ? column(&SweepPoint::value, xs[0]) : std::vector<double>(),
           true}});
-    add(axis.path == "algorithm.micro_batches", {tr("Bubble"), shortPercentText},
-        {{predicted, column(&SweepPoint::bubble)},
+    add(axis.path == "algorithm.micro_batches", sweepAxisOf(Metric::Bubble),
+        {{predicted, predictionOf(Metric::Bubble)},
          {tr("Theory: equal stages, free messages"), column(&SweepPoint::textbookBubble), true}});
-    add(true, {tr("Mean latency"), durationText},
-        {{tr("Queueing theory, for loads below capacity"), column(&SweepPoint::latencySeconds)}});
+    add(true, sweepAxisOf(Metric::MeanLatency),
+        {{tr("Queueing theory, for loads below capacity"), predictionOf(Metric::MeanLatency)}});
     add(axis.path == "algorithm.stage" || axis.path == "cluster.memory_gb", {tr("Memory"), bytesText},
-        {{tr("Predicted peak"), column(&SweepPoint::peakMemory)},
+        {{tr("Predicted peak"), predictionOf(Metric::PeakMemory)},
          {tr("Theory: model state"), column(&SweepPoint::modelState), true},
          {tr("Capacity"), column(&SweepPoint::capacity), true}});
-    add(false, {tr("Traffic per step"), bytesText}, {{predicted, column(&SweepPoint::stepBytes)}});
-    add(true, {tr("Privacy loss ε"), epsilonText}, {{tr("Spent by the run"), column(&SweepPoint::epsilon)}});
-    add(true, {tr("Test loss"), significantText}, {{tr("After training"), column(&SweepPoint::testLoss)}});
-    add(true, {tr("Test accuracy"), shortPercentText, false, 1},
-        {{tr("After training"), column(&SweepPoint::accuracy)}});
+    add(false, sweepAxisOf(Metric::StepTraffic), {{predicted, predictionOf(Metric::StepTraffic)}});
+    const std::vector<Metric> trained = metricsIn(kInSweepCharts);
+    for (auto metric = trained.rbegin(); metric != trained.rend(); ++metric)
+        add(true, sweepAxisOf(*metric), {{tr("After training"), valuesOf(&SweepPoint::measured, *metric)}});
     return charts;
 }
 

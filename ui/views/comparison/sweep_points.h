@@ -4,20 +4,19 @@
 #include <optional>
 
 #include "engine/model/resolved_run.h"
+#include "engine/results/metrics.h"
 #include "ui/kit/line_chart.h"
 #include "ui/run/settings/sweep_axis.h"
 
 namespace rondo::ui {
 
-/// The prediction for one value of a swept setting. Whatever does not apply is NaN.
+/// The results for one value of a swept setting. Theory that does not apply is NaN.
 struct SweepPoint {
     static constexpr double kUnknown = std::numeric_limits<double>::quiet_NaN();
     double value = 0;
     bool valid = false;
-    double throughput = kUnknown, stepSeconds = kUnknown, computeSeconds = kUnknown, stepBytes = kUnknown;
-    double bubble = kUnknown, textbookBubble = kUnknown, latencySeconds = kUnknown;
-    double peakMemory = kUnknown, modelState = kUnknown, capacity = kUnknown;
-    double accuracy = kUnknown, testLoss = kUnknown, epsilon = kUnknown;  ///< measured by training
+    MetricValues predicted = {}, measured = {};  ///< only a sweep that trains measures
+    double computeSeconds = kUnknown, textbookBubble = kUnknown, modelState = kUnknown, capacity = kUnknown;
 };
 
 /// True if the setting changes what a run learns, which only training can tell.

@@ -64,44 +64,69 @@ struct RunFields {
         whole(io, run.stepsAPoint);
         points(io, run.loss);
         points(io, run.accuracy);
-        for (auto* figure : {&run.testAccuracy, &run.finalLoss, &run.seconds})
-            optional(io, *figure, [&](double& v) { io.value(v); });
-        for (auto* figure : {&run.steps, &run.payloadBytes})
-            optional(io, *figure, [&](qint64& v) { whole(io, v); });
-        optional(io, run.perClient, [&](KeptRun::PerClient& each) {
-            io.value(each.received);
-            io.value(each.sent);
-            io.value(each.joules);
-        });
-        if constexpr (std::remove_cvref_t<decltype(io)>::reads)
-            if (io.rest().empty()) return;  // written before runs could serve
+        numbers(io, {Metric::TestAccuracy, Metric::TrainLoss, Metric::Seconds});
+        for (const Metric metric : {Metric::Steps, Metric::Traffic})
+            optional(io, run.metrics[metric], [&](double& number) {
+                std::int64_t rounded = std::llround(number);
+                io.value(rounded);
+                number = static_cast<double>(rounded);
+            });
+        bool hasClients = run.metrics[Metric::ClientDownload].has_value();
+        io.value(hasClients);
+        for (const Metric metric : {Metric::ClientDownload, Metric::ClientUpload, Metric::ClientEnergy})
+            if (hasClients) io.value(run.metrics[metric].emplace(run.metrics[metric].value_or(0)));
+        // Each group of fields from here on is missing in the files of some earlier version.
+        if (hasEnded(io)) return;
         for (auto* some : {&run.serving, &run.predictedServing}) figures(io, *some);
-        if constexpr (std::remove_cvref_t<decltype(io)>::reads)
-            if (io.rest().empty()) return;  // written before there were attacks
-        for (auto* figure : {&run.backdoorAccuracy, &run.epsilon})
-            optional(io, *figure, [&](double& v) { io.value(v); });
-        if constexpr (std::remove_cvref_t<decltype(io)>::reads)
-            if (io.rest().empty()) return;  // written before pipelines had columns
-        for (auto* figure : {&run.bubble, &run.activations})
-            optional(io, *figure, [&](double& v) { io.value(v); });
-        if constexpr (std::remove_cvref_t<decltype(io)>::reads)
-            if (io.rest().empty()) return;  // written before there were experiments
+        run.takeServing();
+        if (hasEnded(io)) return;
+        numbers(io, {Metric::BackdoorAccuracy, Metric::Epsilon});
+        if (hasEnded(io)) return;
+        numbers(io, {Metric::LongestStageIdle, Metric::Activations});
+        if (hasEnded(io)) return;
         for (auto* curve : {&run.backdoor, &run.privacy, &run.progress}) points(io, *curve);
         whole(io, entry.archive);
         text(io, entry.experiment);
-        if constexpr (std::remove_cvref_t<decltype(io)>::reads)
-            if (io.rest().empty()) return;  // written before there were branches
+        if (hasEnded(io)) return;
         forks(io, run.forks);
-        if constexpr (std::remove_cvref_t<decltype(io)>::reads)
-            if (io.rest().empty()) return;  // written without the mean bubble
-        optional(io, run.meanBubble, [&](double& v) { io.value(v); });
-        if constexpr (std::remove_cvref_t<decltype(io)>::reads)
-            if (io.rest().empty()) return;  // written without the step time and the memory
-        for (auto* figure : {&run.stepSeconds, &run.peakMemory, &run.memoryCapacity})
-            optional(io, *figure, [&](double& v) { io.value(v); });
+        if (hasEnded(io)) return;
+        numbers(io, {Metric::Bubble});
+        if (hasEnded(io)) return;
+        numbers(io, {Metric::StepSeconds, Metric::PeakMemory});
+        optional(io, run.memoryCapacity, [&](double& v) { io.value(v); });
+        if (!hasEnded(io)) namedMetrics(io);
     }
 
   private:
+    template <class Io>
+    static bool hasEnded(Io& io) {
+        if constexpr (Io::reads)
+            return io.rest().empty();
+        else
+            return false;
+    }
+    void numbers(auto& io, std::initializer_list<Metric> metrics) {
+        for (const Metric metric : metrics)
+            optional(io, run.metrics[metric], [&](double& v) { io.value(v); });
+    }
+    /// All metrics by their keys, so that a new one needs no field.
+    template <class Io>
+    void namedMetrics(Io& io) {
+        constexpr std::size_t kMinBytes = 1 + sizeof(double);
+        std::vector<std::pair<std::string, double>> named;
+        for (const Metric metric : metricsIn(kEverywhere))
+            if (const auto value = run.metrics[metric]) named.emplace_back(infoOf(metric).key, *value);
+        if constexpr (Io::reads)
+            named.resize(io.length(kMinBytes));
+        else
+            io.varint(named.size());
+        for (auto& [key, value] : named) {
+            io.value(key);
+            io.value(value);
+            for (const Metric metric : metricsIn(kEverywhere))
+                if (key == infoOf(metric).key) run.metrics[metric] = value;
+        }
+    }
     template <class Io>
     static void text(Io& io, QString& text) {
         std::string bytes = text.toStdString();

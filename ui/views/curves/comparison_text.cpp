@@ -1,92 +1,57 @@
 #include "ui/views/curves/comparison_text.h"
 
+#include <algorithm>
 #include <cmath>
 
 namespace rondo::ui {
 
 namespace {
 
-std::optional<qint64> whole(std::optional<double> value) {
-    return value ? std::optional<qint64>(std::llround(*value)) : std::nullopt;
+using NamedCells = std::vector<std::pair<const char*, QString>>;
+
+QString wholeCell(double value) {
+    return cellOf(std::llround(value));
 }
 
-QStringList cellsOf(const KeptRuns::Entry& entry, double target) {
-    const KeptRun& run = *entry.run;
-    std::optional<double> seconds, bytes, received, sent, joules;
-    std::optional<int> step;
-    if (const auto reached = run.reached(target)) {
-        seconds = reached->seconds;
-        step = reached->step;
-        bytes = reached->bytes;
-    }
-    if (run.perClient) {
-        received = run.perClient->received;
-        sent = run.perClient->sent;
-        joules = run.perClient->joules;
-    }
-    return {entry.name,
-            run.algorithm,
-            cellOf(run.spec.workers),
-            cellOf(run.spec.seed),
-            run.status,
-            cellOf(run.steps),
-            cellOf(run.seconds),
-            cellOf(run.payloadBytes),
-            cellOf(run.testAccuracy),
-            cellOf(run.finalLoss),
-            cellOf(target),
-            cellOf(seconds),
-            cellOf(step),
-            cellOf(whole(bytes)),
-            cellOf(whole(received)),
-            cellOf(whole(sent)),
-            cellOf(joules),
-            cellOf(run.serving ? run.serving->answersPerSecond : std::nullopt),
-            cellOf(run.serving ? run.serving->latencyMs.p50 : std::nullopt),
-            cellOf(run.serving ? run.serving->latencyMs.p95 : std::nullopt),
-            cellOf(run.serving ? run.serving->latencyMs.p99 : std::nullopt),
-            cellOf(run.serving ? run.serving->machineSeconds : std::nullopt),
-            cellOf(run.backdoorAccuracy),
-            cellOf(run.epsilon),
-            cellOf(run.bubble),
-            cellOf(run.activations),
-            cellOf(run.stepSeconds),
-            cellOf(whole(run.peakMemory))};
+/// Spreadsheets rely on the names and the order of the columns, so those of new metrics come last.
+NamedCells cellsOf(const QString& name, const KeptRun& run, double target) {
+    using enum Metric;
+    NamedCells cells{{"name", name},
+                     {"algorithm", run.algorithm},
+                     {"workers", cellOf(run.spec.workers)},
+                     {"seed", cellOf(run.spec.seed)},
+                     {"status", run.status}};
+    std::vector<Metric> remaining = metricsIn(kInKeptRuns);
+    const auto add = [&](const std::vector<Metric>& metrics) {
+        for (const Metric metric : metrics) {
+            const auto value = run.metrics[metric];
+            const bool isWhole = value && (metric == Steps || infoOf(metric).unit == MetricUnit::Bytes);
+            cells.emplace_back(metric == TrainLoss ? "final_loss" : infoOf(metric).column,
+                               isWhole ? wholeCell(*value) : cellOf(value));
+            std::erase(remaining, metric);
+        }
+    };
+    add({Steps, Seconds, Traffic, TestAccuracy, TrainLoss});
+    const auto reached = run.reached(target);
+    cells.insert(cells.end(), {{"target_accuracy", cellOf(target)},
+                               {"seconds_to_target", reached ? cellOf(reached->seconds) : QString()},
+                               {"steps_to_target", reached ? cellOf(reached->step) : QString()},
+                               {"payload_bytes_to_target", reached ? wholeCell(reached->bytes) : QString()}});
+    add({ClientDownload, ClientUpload, ClientEnergy, RequestsPerSecond, LatencyP50, LatencyP95, LatencyP99,
+         MachineSeconds, BackdoorAccuracy, Epsilon, LongestStageIdle, Activations, StepSeconds, PeakMemory});
+    add(std::vector(remaining));
+    return cells;
 }
 
 }  // namespace
 
 Sheet sheetOf(const KeptRuns& kept, double target) {
-    Sheet sheet{{QStringLiteral("name"),
-                 QStringLiteral("algorithm"),
-                 QStringLiteral("workers"),
-                 QStringLiteral("seed"),
-                 QStringLiteral("status"),
-                 QStringLiteral("steps"),
-                 QStringLiteral("seconds"),
-                 QStringLiteral("payload_bytes"),
-                 QStringLiteral("test_accuracy"),
-                 QStringLiteral("final_loss"),
-                 QStringLiteral("target_accuracy"),
-                 QStringLiteral("seconds_to_target"),
-                 QStringLiteral("steps_to_target"),
-                 QStringLiteral("payload_bytes_to_target"),
-                 QStringLiteral("bytes_received_per_client"),
-                 QStringLiteral("bytes_sent_per_client"),
-                 QStringLiteral("joules_per_client"),
-                 QStringLiteral("answers_per_second"),
-                 QStringLiteral("latency_p50_ms"),
-                 QStringLiteral("latency_p95_ms"),
-                 QStringLiteral("latency_p99_ms"),
-                 QStringLiteral("machine_seconds"),
-                 QStringLiteral("backdoor_accuracy"),
-                 QStringLiteral("epsilon"),
-                 QStringLiteral("bubble_fraction"),
-                 QStringLiteral("peak_activations"),
-                 QStringLiteral("step_seconds"),
-                 QStringLiteral("peak_memory_bytes")},
-                {}};
-    for (const KeptRuns::Entry& entry : kept.listed()) sheet.rows.push_back(cellsOf(entry, target));
+    Sheet sheet;
+    for (const auto& [key, cell] : cellsOf({}, KeptRun{}, target)) sheet.header << QLatin1String(key);
+    for (const KeptRuns::Entry& entry : kept.listed()) {
+        QStringList& row = sheet.rows.emplace_back();
+        for (const auto& [key, cell] : cellsOf(entry.name, *entry.run, target)) row << cell;
+    }
     return sheet;
 }
 

@@ -167,8 +167,9 @@ Along CurvePlot::automaticAxis() const {
     retimed.faults = store_.spec().faults;
     if (retimed != previous->spec) return Along::Seconds;
     const auto stepSeconds = store_.prediction().stepSeconds;
-    if (!stepSeconds || !previous->seconds || !(previous->steps > 0)) return Along::Steps;
-    const double ratio = *stepSeconds * static_cast<double>(*previous->steps) / *previous->seconds;
+    const auto seconds = previous->metrics[Metric::Seconds], steps = previous->metrics[Metric::Steps];
+    if (!stepSeconds || !seconds || !(steps > 0)) return Along::Steps;
+    const double ratio = *stepSeconds * *steps / *seconds;
     return ratio > 1.25 || ratio < 0.8 ? Along::Seconds : Along::Steps;
 }
 

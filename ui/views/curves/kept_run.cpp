@@ -6,6 +6,7 @@
 #include "engine/estimate/memory/memory_ledger.h"
 #include "engine/results/learning_checks.h"
 #include "engine/spec/origin_traits.h"
+#include "ui/kit/outcome_words.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/run/store/run_verdict.h"
 #include "ui/run/store/step_history.h"
@@ -48,41 +49,15 @@ std::vector<CurvePoint> lossOf(const std::vector<StepPoint>& steps, std::size_t 
     return points;
 }
 
-KeptRun::PerClient meanOver(const std::vector<ClientFigures>& clients) {
-    KeptRun::PerClient sum;
-    for (const ClientFigures& client : clients) {
-        sum.received += static_cast<double>(client.bytesDown);
-        sum.sent += static_cast<double>(client.bytesUp);
-        sum.joules += client.joules;
-    }
-    const auto count = static_cast<double>(clients.size());
-    return {sum.received / count, sum.sent / count, sum.joules / count};
-}
-
 /// The report's metrics replace those from events, which may be incomplete.
 void takeReport(KeptRun& run, const Report& report) {
-    if (report.steps > 0) {
-        run.steps = report.steps;
-        run.payloadBytes = report.traffic.payloadBytes;
-    }
-    if (report.samplesPerSecond > 0) run.samplesPerSecond = report.samplesPerSecond;
-    if (!report.history.empty()) run.consensusDistance = report.history.back().consensusDistance;
+    MetricValues reported = MetricValues::measuredIn(report);
+    if (report.steps <= 0) reported[Metric::Steps] = reported[Metric::Traffic] = std::nullopt;
+    if (report.seconds <= 0) reported[Metric::Seconds].reset();
+    run.metrics.update(reported);
     run.learntNothing = !noLearningSentences(report).empty() && !isTooShortToLearn(report);
-    if (report.seconds > 0) run.seconds = report.seconds;
-    if (report.testAccuracy) run.testAccuracy = report.testAccuracy;
-    if (report.trainLoss) run.finalLoss = report.trainLoss;
-    if (report.backdoorAccuracy) run.backdoorAccuracy = report.backdoorAccuracy;
-    if (report.epsilon) run.epsilon = report.epsilon;
-    if (report.memory && !report.memory->perRank.empty()) {
-        const RankMemory& fullest = report.memory->perRank[fullestRank(report.memory->perRank).index()];
-        run.peakMemory = fullest.peak;
-        run.memoryCapacity = fullest.capacity;
-    }
-    if (!report.clients.empty()) run.perClient = meanOver(report.clients);
-    if (const auto& stages = report.stages) {
-        run.bubble = stages->bubbleFraction;
-        if (!stages->peakActivations.empty()) run.activations = std::ranges::max(stages->peakActivations);
-    }
+    if (report.memory && !report.memory->perRank.empty())
+        run.memoryCapacity = report.memory->perRank[fullestRank(report.memory->perRank).index()].capacity;
     // The report's times exclude start-up and evaluation, and its bytes include every rank's part of the
     // step.
     for (CurvePoint& point : run.accuracy) {
@@ -140,46 +115,62 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
         run.stepsAPoint = std::max<std::size_t>(1, (logged.size() + kMostPoints - 1) / kMostPoints);
         run.loss = lossOf(logged, run.stepsAPoint);
         run.accuracy = accuracyOf(store);
-        if (!logged.empty()) run.finalLoss = logged.back().loss;
-        if (!store.evaluations().empty()) run.testAccuracy = store.evaluations().back().testAccuracy;
+        if (!logged.empty()) run.metrics[Metric::TrainLoss] = logged.back().loss;
+        if (!store.evaluations().empty())
+            run.metrics[Metric::TestAccuracy] = store.evaluations().back().testAccuracy;
     }
     if (!steps.empty()) {
-        run.steps = steps.back().step + 1;
-        run.seconds = steps.back().seconds;
-        run.payloadBytes = steps.back().payloadBytes;
+        run.metrics[Metric::Steps] = steps.back().step + 1;
+        run.metrics[Metric::Seconds] = steps.back().seconds;
+        run.metrics[Metric::Traffic] = static_cast<double>(steps.back().payloadBytes);
     }
     if (!store.all<TrustMeasured>().empty()) {
         const TrustMeasured& latest = store.all<TrustMeasured>().back();
-        if (!std::isnan(latest.backdoorAccuracy)) run.backdoorAccuracy = latest.backdoorAccuracy;
-        if (!std::isnan(latest.epsilon)) run.epsilon = latest.epsilon;
+        if (!std::isnan(latest.backdoorAccuracy))
+            run.metrics[Metric::BackdoorAccuracy] = latest.backdoorAccuracy;
+        if (!std::isnan(latest.epsilon)) run.metrics[Metric::Epsilon] = latest.epsilon;
     }
     takeOtherCurves(run, store);
     if (store.result()) takeReport(run, *store.result());
-    if (!hasTraffic(run.spec.origin)) run.payloadBytes.reset();
+    if (!hasTraffic(run.spec.origin)) run.metrics[Metric::Traffic].reset();
     const RunVerdict verdict = verdictAt(store, std::nullopt);
-    if (run.bubble) run.meanBubble = verdict.shares.bubble;
-    if (!serves(run.spec)) run.stepSeconds = verdict.stepSeconds;
+    if (run.metrics[Metric::LongestStageIdle]) run.metrics[Metric::Bubble] = verdict.shares.bubble;
+    if (!serves(run.spec)) run.metrics[Metric::StepSeconds] = verdict.stepSeconds;
     if (serves(run.spec)) {
         run.serving = servingFigures(store);
         run.predictedServing = store.prediction().serving;
-        run.steps.reset();
+        run.takeServing();
+        run.metrics[Metric::Steps].reset();
     }
     return run;
 }
 
+QString KeptRun::textOf(Metric metric) const {
+    const QString text = metricText(metric, metrics[metric].value_or(0));
+    return metric == Metric::PeakMemory && exceedsMemory() ? tr("%1 (does not fit)").arg(text) : text;
+}
+
+void KeptRun::takeServing() {
+    Prediction figures;
+    figures.serving = serving;
+    metrics.update(MetricValues::predictedBy(figures));
+}
+
 bool KeptRun::differsInBatchFrom(const KeptRun& other) const {
-    if (!samplesPerSecond || !other.samplesPerSecond || !stepSeconds || !other.stepSeconds || isOutside(spec))
-        return false;
     constexpr double kTolerance = 0.02;
-    return std::abs(*samplesPerSecond * *stepSeconds / (*other.samplesPerSecond * *other.stepSeconds) - 1) >
-           kTolerance;
+    const auto batchOf = [](const MetricValues& of) {
+        return of[Metric::SamplesPerSecond].value_or(0) * of[Metric::StepSeconds].value_or(0);
+    };
+    const double own = batchOf(metrics), others = batchOf(other.metrics);
+    return own > 0 && others > 0 && !isOutside(spec) && std::abs(own / others - 1) > kTolerance;
 }
 
 std::optional<double> KeptRun::speedupOver(const KeptRun& other) const {
-    if (samplesPerSecond && other.samplesPerSecond && differsInBatchFrom(other))
-        return *samplesPerSecond / *other.samplesPerSecond;
-    if (!(stepSeconds > 0 && other.stepSeconds > 0)) return std::nullopt;
-    return *other.stepSeconds / *stepSeconds;
+    const bool bySamples = differsInBatchFrom(other);
+    const Metric metric = bySamples ? Metric::SamplesPerSecond : Metric::StepSeconds;
+    const double own = metrics[metric].value_or(0), others = other.metrics[metric].value_or(0);
+    if (!(own > 0 && others > 0)) return std::nullopt;
+    return bySamples ? own / others : others / own;
 }
 
 std::optional<CurvePoint> KeptRun::reached(double target) const {

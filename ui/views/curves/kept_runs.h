@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/results/metrics.h"
 #include "engine/spec/run_spec.h"
 #include "engine/training/branch/branch.h"
 #include "ui/run/store/run_store.h"
@@ -32,24 +33,11 @@ struct KeptRun {
     std::vector<CurvePoint> loss, accuracy;     ///< accuracy 0–1, at the steps and seconds of the report
     std::vector<CurvePoint> backdoor, privacy;  ///< the backdoor's success rate and ε, at each evaluation
     std::vector<CurvePoint> progress;           ///< completed steps, of a shape-only run
-    std::optional<double> testAccuracy, finalLoss, seconds;
-    std::optional<qint64> steps, payloadBytes;
-    /// Means over the clients of a federated run.
-    struct PerClient {
-        double received = 0, sent = 0;  ///< bytes
-        double joules = 0;
-    };
-    std::optional<PerClient> perClient;
+    MetricValues metrics;
     std::optional<ServingFigures> serving, predictedServing;  ///< of a run that answers requests
-    std::optional<double> backdoorAccuracy, epsilon;          ///< as in the report
-    std::optional<double> bubble, activations;  ///< of a pipeline; of the stage that keeps the most of them
-    std::vector<Fork> forks;                    ///< of a branch
-    std::optional<double>
-        meanBubble;  ///< TimeShares::bubble, whereas `bubble` is the report's bubble_fraction
-    std::optional<double> stepSeconds;                 ///< the mean, without evaluations
-    std::optional<double> peakMemory, memoryCapacity;  ///< bytes of the fullest rank
+    std::optional<double> memoryCapacity;                     ///< bytes of the fullest rank
+    std::vector<Fork> forks;                                  ///< of a branch
     // Comparison files do not store these.
-    std::optional<double> samplesPerSecond, consensusDistance;
     bool finished = false, diverged = false, learntNothing = false;
 
     /// Empty when there is no run, or it has no step and no answer yet.
@@ -62,6 +50,11 @@ struct KeptRun {
     bool isIn(const RunStore& store) const {
         return store.hasRun() && begun == store.started()->unixMilliseconds && spec == store.spec();
     }
+    /// Sets the serving metrics from `serving`.
+    void takeServing();
+    /// The value of a metric that the run has, and whether its memory fits.
+    QString textOf(Metric metric) const;
+    bool exceedsMemory() const { return memoryCapacity && metrics[Metric::PeakMemory] > memoryCapacity; }
     Lineage lineage() const { return {forks, spec, begun}; }
     /// True if a step of the other run has another number of samples, so that step times don't compare.
     bool differsInBatchFrom(const KeptRun& other) const;

@@ -25,7 +25,7 @@ std::optional<RunRates> RunRates::of(const RunStore& store) {
 std::optional<RunRates> RunRates::of(const KeptRun& run) {
     const auto epochs = static_cast<double>(run.spec.stop.epochs.value_or(0));
     const std::int64_t end = std::llround(std::ceil(epochs * run.stepsPerEpoch - 1e-6));
-    return of(Source{run.lineage(), end, run.steps.value_or(0) > end});
+    return of(Source{run.lineage(), end, run.metrics[Metric::Steps].value_or(0) > static_cast<double>(end)});
 }
 
 std::optional<RunRates> RunRates::of(const Source& source) {

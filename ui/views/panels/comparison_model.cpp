@@ -14,40 +14,18 @@ namespace {
 
 const QString kNoFigure = QStringLiteral("–");
 
+std::optional<Metric> metricInColumn(int column) {
+    if (column < ComparisonModel::FirstMetric || column >= ComparisonModel::SecondsToTarget) return {};
+    const auto metric = static_cast<Metric>(column - ComparisonModel::FirstMetric);
+    return (infoOf(metric).lists & kInKeptRuns) != 0 ? std::optional(metric) : std::nullopt;
+}
+
 /// A figure as its column writes it.
 QString figureText(int column, double value) {
-    switch (column) {
-        case ComparisonModel::StepSeconds:
-        case ComparisonModel::Seconds:
-        case ComparisonModel::SecondsToTarget:
-            return durationText(value);
-        case ComparisonModel::Memory:
-        case ComparisonModel::Payload:
-        case ComparisonModel::BytesToTarget:
-        case ComparisonModel::ReceivedEach:
-        case ComparisonModel::SentEach:
-            return bytesText(value);
-        case ComparisonModel::EnergyEach:
-            return numberText(value, 0.1) + QStringLiteral(" J");
-        case ComparisonModel::LatencyOfMost:
-            return millisecondsText(value);
-        case ComparisonModel::AnswersPerSecond:
-            return numberText(value, value < 100 ? 0.1 : 1);
-        case ComparisonModel::MachineSeconds:
-            return durationText(value);
-        case ComparisonModel::Accuracy:
-        case ComparisonModel::BackdoorAccuracy:
-        case ComparisonModel::Bubble:
-            return percentText(value);
-        case ComparisonModel::Activations:
-            return wholeText(value);
-        case ComparisonModel::Epsilon:
-            return epsilonText(value);
-        case ComparisonModel::Loss:
-            return lossText(value);
-        default:
-            return wholeText(value);
-    }
+    const Metric similar = column == ComparisonModel::SecondsToTarget ? Metric::Seconds
+                           : column == ComparisonModel::BytesToTarget ? Metric::Traffic
+                                                                      : Metric::Steps;
+    return metricText(metricInColumn(column).value_or(similar), value);
 }
 
 /// "92.6 (92.1–93.0) %": the unit once where all three have the same.
@@ -122,56 +100,13 @@ int ComparisonModel::columnCount(const QModelIndex& parent) const {
 }
 
 std::optional<double> ComparisonModel::figure(const KeptRun& run, int column) const {
-    const auto real = [](std::optional<qint64> whole) {
-        return whole ? std::optional(static_cast<double>(*whole)) : std::nullopt;
-    };
+    if (const auto metric = metricInColumn(column)) return run.metrics[*metric];
+    if (column == Workers) return static_cast<double>(run.spec.workers);
     const auto reached = isToTarget(column) ? run.reached(target_) : std::nullopt;
-    switch (column) {
-        case Workers:
-            return static_cast<double>(run.spec.workers);
-        case StepSeconds:
-            return run.stepSeconds;
-        case Memory:
-            return run.peakMemory;
-        case Steps:
-            return real(run.steps);
-        case Seconds:
-            return run.seconds;
-        case Payload:
-            return real(run.payloadBytes);
-        case Accuracy:
-            return run.testAccuracy;
-        case Loss:
-            return run.finalLoss;
-        case BackdoorAccuracy:
-            return run.backdoorAccuracy;
-        case Epsilon:
-            return run.epsilon;
-        case Bubble:
-            return run.meanBubble ? run.meanBubble : run.bubble;
-        case Activations:
-            return run.activations;
-        case SecondsToTarget:
-            return reached ? std::optional(reached->seconds) : std::nullopt;
-        case StepsToTarget:
-            return reached ? std::optional<double>(reached->step) : std::nullopt;
-        case BytesToTarget:
-            return reached ? std::optional(reached->bytes) : std::nullopt;
-        case ReceivedEach:
-            return run.perClient ? std::optional(run.perClient->received) : std::nullopt;
-        case SentEach:
-            return run.perClient ? std::optional(run.perClient->sent) : std::nullopt;
-        case EnergyEach:
-            return run.perClient ? std::optional(run.perClient->joules) : std::nullopt;
-        case LatencyOfMost:
-            return run.serving ? run.serving->latencyMs.p95 : std::nullopt;
-        case AnswersPerSecond:
-            return run.serving ? run.serving->answersPerSecond : std::nullopt;
-        case MachineSeconds:
-            return run.serving ? run.serving->machineSeconds : std::nullopt;
-        default:
-            return {};
-    }
+    if (!reached) return {};
+    return column == SecondsToTarget ? reached->seconds
+           : column == StepsToTarget ? reached->step
+                                     : reached->bytes;
 }
 
 QString ComparisonModel::textOf(const KeptRun& run, int column) const {
@@ -179,17 +114,20 @@ QString ComparisonModel::textOf(const KeptRun& run, int column) const {
     if (column == Algorithm) return run.algorithm;
     const auto value = figure(run, column);
     if (!value) return isToTarget(column) && !run.accuracy.empty() ? tr("never") : kNoFigure;
-    const bool overflows = column == Memory && run.memoryCapacity && value > run.memoryCapacity;
-    return overflows ? tr("%1 (does not fit)").arg(figureText(column, *value)) : figureText(column, *value);
+    const auto metric = metricInColumn(column);
+    return metric ? run.textOf(*metric) : figureText(column, *value);
 }
 
 bool ComparisonModel::applies(int column) const {
+    const auto metric = metricInColumn(column);
     return std::ranges::any_of(kept_.listed(), [&](const KeptRuns::Entry& entry) {
         const KeptRun& run = *entry.run;
         if (column == Status) return run.status != tr("finished");
         if (column == Algorithm) return run.algorithm != kept_.listed().front().run->algorithm;
-        if (column == Payload && serves(run.spec)) return false;
-        return column == EnergyEach ? figure(run, column) > 0 : figure(run, column).has_value();
+        if (metric == Metric::Traffic && serves(run.spec)) return false;
+        // It stands in for the bubble, which older comparison files lack.
+        if (metric == Metric::LongestStageIdle && run.metrics[Metric::Bubble]) return false;
+        return metric == Metric::ClientEnergy ? figure(run, column) > 0 : figure(run, column).has_value();
     });
 }
 
@@ -280,60 +218,22 @@ QVariant ComparisonModel::headerData(int section, Qt::Orientation orientation, i
     if (role == Qt::TextAlignmentRole)
         return QVariant(Qt::AlignVCenter |
                         (section >= Workers && section < Status ? Qt::AlignRight : Qt::AlignLeft));
-    if (role == Qt::ToolTipRole && section >= ReceivedEach && section <= EnergyEach)
-        return tr("The mean per client");
-    if (role == Qt::ToolTipRole && section == BackdoorAccuracy)
-        return tr(
-            "Fraction of triggered test images of other classes that are classified as the target label");
-    if (role == Qt::ToolTipRole && section == MachineSeconds)
-        return tr("The total running time of all replicas, which determines the cost");
+    const auto metric = metricInColumn(section);
+    if (metric && role == Qt::ToolTipRole) return metricHelp(*metric);
     if (role != Qt::DisplayRole) return {};
+    if (metric) return metricLabel(*metric);
     const QString target = QString::number(target_ * 100, 'g', 4) + QStringLiteral("%");
     switch (section) {
         case Name:
             return tr("Run");
         case Workers:
             return tr("Workers");
-        case StepSeconds:
-            return tr("Step time");
-        case Memory:
-            return tr("Peak memory");
-        case Steps:
-            return tr("Steps");
-        case Seconds:
-            return tr("Time");
-        case Payload:
-            return tr("Traffic");
-        case Accuracy:
-            return tr("Test accuracy");
-        case Loss:
-            return tr("Final loss");
-        case BackdoorAccuracy:
-            return tr("Backdoor success");
-        case Epsilon:
-            return tr("ε spent");
-        case Bubble:
-            return tr("Bubble");
-        case Activations:
-            return tr("Activations");
         case SecondsToTarget:
             return tr("Time to %1").arg(target);
         case StepsToTarget:
             return tr("Steps to %1").arg(target);
         case BytesToTarget:
             return tr("Bytes to %1").arg(target);
-        case ReceivedEach:
-            return tr("Download");
-        case SentEach:
-            return tr("Upload");
-        case EnergyEach:
-            return tr("Energy");
-        case LatencyOfMost:
-            return tr("p95 latency");
-        case AnswersPerSecond:
-            return tr("Requests/s");
-        case MachineSeconds:
-            return tr("Machine time");
         case Status:
             return tr("Status");
         case Algorithm:

@@ -12,33 +12,20 @@ namespace rondo::ui {
 class ComparisonModel final : public Themed<QAbstractTableModel> {
     Q_OBJECT
   public:
+    /// Every metric has a column, which is empty unless the table of metrics lists it for kept runs.
     enum Column {
         Name,
         Workers,
-        StepSeconds,
-        Memory,
-        Steps,
-        Seconds,
-        Payload,
-        Accuracy,
-        Loss,
-        BackdoorAccuracy,  ///< these two only where there is one
-        Epsilon,
-        Bubble,  ///< these two only where there is a pipeline
-        Activations,
-        SecondsToTarget,
+        FirstMetric,
+        SecondsToTarget = FirstMetric + static_cast<int>(kMetrics),
         StepsToTarget,
         BytesToTarget,
-        ReceivedEach,  ///< these three only where clients train
-        SentEach,
-        EnergyEach,
-        LatencyOfMost,  ///< of 95 % of the answers
-        AnswersPerSecond,
-        MachineSeconds,
         Status,
         Algorithm,
         kColumns
     };
+    static constexpr int columnOf(Metric metric) { return FirstMetric + static_cast<int>(metric); }
+
     explicit ComparisonModel(KeptRuns& kept, QObject* parent = nullptr);
     void setTarget(double accuracy);  ///< 0–1
     double target() const { return target_; }

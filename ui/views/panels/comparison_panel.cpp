@@ -27,6 +27,8 @@ namespace rondo::ui {
 
 namespace {
 
+constexpr auto columnFor = ComparisonModel::columnOf;
+
 QToolButton* button(QWidget* parent, QAction& action) {
     auto* made = new QToolButton(parent);
     made->setDefaultAction(&action);
@@ -148,8 +150,10 @@ void ComparisonPanel::mirror(const ComparisonPanel& shown) {
     if (theme().name == Theme::projector().name) resize(width() * 3 / 4, height());
     layout()->activate();
     tableWidth_ = leaveOut(
-        *table_, {Algorithm, Status, StepsToTarget, Steps, EnergyEach, SentEach, ReceivedEach, BytesToTarget,
-                  Workers, StepSeconds, Memory, Payload, SecondsToTarget, MachineSeconds});
+        *table_, {Algorithm, Status, StepsToTarget, columnFor(Metric::Steps), columnFor(Metric::ClientEnergy),
+                  columnFor(Metric::ClientUpload), columnFor(Metric::ClientDownload), BytesToTarget, Workers,
+                  columnFor(Metric::StepSeconds), columnFor(Metric::PeakMemory), columnFor(Metric::Traffic),
+                  SecondsToTarget, columnFor(Metric::MachineSeconds)});
     // tableWidth_ includes this margin, without which a header can be clipped.
     for (int column = 0; column < model_->columnCount(); ++column)
         if (!table_->isColumnHidden(column))
@@ -221,13 +225,16 @@ void ComparisonPanel::chooseColumns() {
         table_->setColumnHidden(
             column, !model_->applies(column) || (column != Status && model_->isSameInAll(column)));
     QStringList same;
-    for (const int column : {Accuracy, BackdoorAccuracy, Epsilon, LatencyOfMost, StepSeconds, Memory, Bubble,
-                             SecondsToTarget, StepsToTarget, Loss, Payload, Steps, Workers})
+    for (const int column : std::initializer_list<int>{
+             columnFor(Metric::TestAccuracy), columnFor(Metric::BackdoorAccuracy), columnFor(Metric::Epsilon),
+             columnFor(Metric::LatencyP95), columnFor(Metric::StepSeconds), columnFor(Metric::PeakMemory),
+             columnFor(Metric::Bubble), SecondsToTarget, StepsToTarget, columnFor(Metric::TrainLoss),
+             columnFor(Metric::Traffic), columnFor(Metric::Steps), Workers})
         if (model_->applies(column) && model_->isSameInAll(column))
             same << model_->titleOf(column).toLower() + u' ' +
                         model_->textOf(*kept_.listed().front().run, column);
     QStringList parts;
-    if (model_->applies(Accuracy) && !model_->applies(StepsToTarget))
+    if (model_->applies(columnFor(Metric::TestAccuracy)) && !model_->applies(StepsToTarget))
         parts << tr("No run reached the target");
     if (!same.isEmpty()) parts << tr("Same in all runs: %1").arg(same.join(QStringLiteral(" · ")));
     same_->setWordings(leadingParts(parts.join(QStringLiteral(" · "))));
@@ -246,10 +253,14 @@ void ComparisonPanel::fitColumns() {
     using enum ComparisonModel::Column;
     // The least important columns give way before the table has to scroll. Copy and Export have all of them.
     if (isVisible() && theme().sparse)
-        leaveOut(*table_, {Algorithm, Workers, Steps, Loss, Payload, StepSeconds, Memory, StepsToTarget,
-                           EnergyEach, SentEach, ReceivedEach});
+        leaveOut(*table_, {Algorithm, Workers, columnFor(Metric::Steps), columnFor(Metric::TrainLoss),
+                           columnFor(Metric::Traffic), columnFor(Metric::StepSeconds),
+                           columnFor(Metric::PeakMemory), StepsToTarget, columnFor(Metric::ClientEnergy),
+                           columnFor(Metric::ClientUpload), columnFor(Metric::ClientDownload)});
     else if (isVisible())
-        leaveOut(*table_, {Algorithm, Workers, Steps, Loss, Payload, StepSeconds, Memory});
+        leaveOut(*table_,
+                 {Algorithm, Workers, columnFor(Metric::Steps), columnFor(Metric::TrainLoss),
+                  columnFor(Metric::Traffic), columnFor(Metric::StepSeconds), columnFor(Metric::PeakMemory)});
     table_->resizeColumnsToContents();
     int last = kColumns - 1;
     while (last > 0 && table_->isColumnHidden(last)) --last;

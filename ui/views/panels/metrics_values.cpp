@@ -31,7 +31,7 @@ struct MetricNumbers {
 /// The mean over all steps so far, because a step may be counted before all of its bytes are.
 std::optional<double> bytesPerStep(const RunStore& store) {
     if (const Report* report = reportOfOwnSteps(store); report && report->steps > 0)
-        return static_cast<double>(report->traffic.payloadBytes) / static_cast<double>(report->steps);
+        return infoOf(Metric::StepTraffic).measured(*report);
     const std::span<const StepPoint> all = ownSteps(store);
     if (all.empty()) return std::nullopt;
     const StepPoint& last = latestPeriods(all, traitsOf(store.spec()).stepsPerRound, 1).back();
@@ -57,10 +57,8 @@ MetricNumbers measuredNumbers(const RunStore& store, const RunVerdict& verdict) 
 
 MetricNumbers predictedNumbers(const Prediction& prediction) {
     MetricNumbers numbers;
-    numbers.stepSeconds = prediction.stepSeconds;
-    if (!numbers.stepSeconds && prediction.seconds && prediction.steps > 0)
-        numbers.stepSeconds = *prediction.seconds / static_cast<double>(*prediction.steps);
-    if (!prediction.sentPerStep.empty()) numbers.stepBytes = static_cast<double>(prediction.payloadPerStep());
+    numbers.stepSeconds = infoOf(Metric::StepSeconds).predicted(prediction);
+    numbers.stepBytes = infoOf(Metric::StepTraffic).predicted(prediction);
     numbers.compression = prediction.compressionRatio;
     numbers.epsilon = prediction.epsilon;
     numbers.serving = prediction.serving.value_or(ServingFigures{});
@@ -101,8 +99,7 @@ HeadlineMetrics servingMetrics(const ServingFigures& measured, const ServingFigu
                          theory.latencyMs.*latency,
                          millisecondsText,
                          {},
-                         tail ? tr("95% of the requests get their response within this time.")
-                              : tr("The mean time from a request to its response.")}
+                         metricHelp(tail ? Metric::LatencyP95 : Metric::MeanLatency)}
                 .made(),
             MetricChoice{{tr("Throughput")},
                          measured.answersPerSecond,
@@ -116,7 +113,7 @@ HeadlineMetrics servingMetrics(const ServingFigures& measured, const ServingFigu
                          theory.utilisation,
                          shortPercentText,
                          {},
-                         tr("The fraction of time in which the replicas compute.")}
+                         metricHelp(Metric::Utilisation)}
                 .made()};
 }
 
@@ -125,12 +122,8 @@ MetricChoice characteristicMetric(const ResolvedRun& run, const MetricNumbers& m
                                   const MetricNumbers& theory) {
     const RunSpec& spec = run.spec();
     if (measured.epsilon || theory.epsilon)
-        return {{tr("Privacy loss ε"), tr("ε")},
-                measured.epsilon,
-                theory.epsilon,
-                epsilonText,
-                tr("spent"),
-                tr("The differential privacy budget that the run spends. A lower ε reveals less.")};
+        return {{tr("Privacy loss ε"), tr("ε")}, measured.epsilon, theory.epsilon, epsilonText, tr("spent"),
+                metricHelp(Metric::Epsilon)};
     if (!std::holds_alternative<NoCompression>(spec.compression))
         return {{tr("Compression"), tr("Ratio")},
                 measured.compression,

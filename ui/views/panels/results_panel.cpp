@@ -15,19 +15,6 @@
 
 namespace rondo::ui {
 
-namespace {
-
-QString rateOfSamples(double value) {
-    return value >= 1000 ? wholeText(value) : numberText(value, 0.1);
-}
-
-/// All digits of a large model's count would not fit beside its label.
-QString parameterCountText(double count) {
-    return count >= 1e9 ? largeCountText(std::llround(count)) : wholeText(count);
-}
-
-}  // namespace
-
 ResultsPanel::ResultsPanel(const RunStore& store, QWidget* parent) : Themed(parent), store_(store) {
     setWidgetResizable(true);
     setFrameShape(QFrame::NoFrame);
@@ -38,87 +25,48 @@ ResultsPanel::ResultsPanel(const RunStore& store, QWidget* parent) : Themed(pare
     refresh();
 }
 
-void ResultsPanel::add(const char* key, const QString& name, QString (*text)(double),
-                       std::optional<double> measured, std::optional<double> predicted, const QString& tip) {
-    if (!measured) return;
-    Row& row = shown_.emplace_back(Row{name, text(*measured), {}, {}, tip, key, {*measured}});
+void ResultsPanel::add(Metric metric, double measured, std::optional<double> predicted) {
+    const MetricInfo& info = infoOf(metric);
+    const bool isServing = metric >= Metric::RequestsPerSecond && metric <= Metric::RequestsRetried;
+    Row& row = shown_.emplace_back(Row{metricLabel(metric),
+                                       metricText(metric, measured),
+                                       {},
+                                       {},
+                                       metricHelp(metric),
+                                       isServing ? info.key : info.column,
+                                       {measured}});
+    if (metric == Metric::Seconds && store_.virtualTime()) row.name = tr("Simulated time");
+    if (metric == Metric::Traffic && store_.result()->largeModel) row.name = tr("Sent by one GPU per stage");
+    if (metric == Metric::Bubble) row.tip = bubbleMeaning(store_.resolved());
     if (!predicted) return;
-    row.predicted = text(*predicted);
-    row.difference = measured == predicted ? tr("exact") : differenceText(*measured, *predicted);
+    row.predicted = metricText(metric, *predicted);
+    row.difference = measured == predicted ? tr("exact") : differenceText(measured, *predicted);
     row.theory = {*predicted};
 }
 
-void ResultsPanel::addServingRows(const ServingFigures& measured) {
-    const ServingFigures theory = store_.prediction().serving.value_or(ServingFigures{});
-    const auto number = [](double value) { return numberText(value, value >= 100 ? 1 : 0.01); };
-    add("answers_per_second", tr("Requests/s"), number, measured.answersPerSecond, theory.answersPerSecond);
-    add("latency_ms.mean", tr("Mean latency"), millisecondsText, measured.latencyMs.mean,
-        theory.latencyMs.mean);
-    add("latency_ms.p50", tr("p50 latency"), millisecondsText, measured.latencyMs.p50, theory.latencyMs.p50);
-    add("latency_ms.p95", tr("p95 latency"), millisecondsText, measured.latencyMs.p95, theory.latencyMs.p95);
-    add("latency_ms.p99", tr("p99 latency"), millisecondsText, measured.latencyMs.p99, theory.latencyMs.p99);
-    add("wait_ms.mean", tr("Mean queue delay"), millisecondsText, measured.waitMs.mean, theory.waitMs.mean);
-    add("utilisation", tr("Utilisation"), percentText, measured.utilisation, theory.utilisation);
-    add("mean_queue", tr("Mean queue length"), number, measured.meanQueue, theory.meanQueue);
-    add("mean_batch", tr("Mean batch size"), number, measured.meanBatch, theory.meanBatch);
-    add("machine_seconds", tr("Machine time"), durationText, measured.machineSeconds, theory.machineSeconds);
-    add("answered", tr("Requests served"), wholeText, measured.answered, theory.answered);
-    if (measured.askedAgain > 0) add("asked_again", tr("Requests retried"), wholeText, measured.askedAgain);
-}
-
 void ResultsPanel::addRows(const Report& report) {
+    MetricValues measured = MetricValues::measuredIn(report),
+                 theory = MetricValues::predictedBy(store_.prediction());
+    // A run may have ended before its planned steps.
+    theory[Metric::Seconds] = predictedSeconds(store_.prediction(), report);
+    theory[Metric::Traffic] = predictedPayload(store_.prediction(), report.steps);
     // Theory describes a run that has the same settings throughout.
-    const Prediction theory = isBranch(store_) ? Prediction{} : store_.prediction();
-    add("test_accuracy", tr("Test accuracy"), percentText, report.testAccuracy);
-    if (const auto& majority = report.data.majority; majority && report.testAccuracy)
-        add("majority_accuracy", tr("Majority baseline"), percentText, majority->accuracy, {},
-            tr("The test accuracy of always predicting the most frequent class"));
-    add("backdoor_accuracy", tr("Backdoor success rate"), percentText, report.backdoorAccuracy, {},
-        tr("The fraction of test images of other classes that are classified as the target label once the "
-           "trigger is added"));
-    add("epsilon", tr("ε spent"), epsilonText, report.epsilon, theory.epsilon,
-        tr("The privacy loss under differential privacy. A lower ε reveals less about any one client."));
-    if (const auto& machine = report.machinePrivacy; machine && machine->clients > 1)
-        add("machine_epsilon", tr("ε for a machine"), epsilonText, machine->epsilon, {},
-            tr("The privacy loss for all private data of one machine, which is split among %1 clients")
-                .arg(machine->clients));
-    add("test_loss", tr("Test loss"), lossText, report.testLoss);
-    add("train_loss", tr("Training loss"), lossText, report.trainLoss);
-    const bool comparable = !countsFastestWorker(store_) && !isBranch(store_);
-    add("seconds", store_.virtualTime() ? tr("Simulated time") : tr("Time"), durationText, report.seconds,
-        comparable ? predictedSeconds(theory, report) : std::nullopt);
-    if (report.serving) {
-        addServingRows(*report.serving);
-        return add("parameters", tr("Parameters"), wholeText, report.parameters);
+    if (isBranch(store_)) theory[Metric::Epsilon].reset();
+    if (isBranch(store_) || countsFastestWorker(store_))
+        theory[Metric::Seconds] = theory[Metric::SamplesPerSecond] = theory[Metric::Traffic] = std::nullopt;
+    if (report.serving) measured[Metric::Steps] = measured[Metric::Traffic] = std::nullopt;
+    if (report.stages) {
+        measured[Metric::Bubble] = verdictAt(store_, std::nullopt).shares.bubble;
+        theory[Metric::Bubble] = textbookBubble(store_.resolved());
     }
-    if (const auto& large = report.largeModel) {
-        add("mfu", tr("Estimated MFU"), percentText, large->mfu);
-        add("tokens_per_second", tr("Estimated tokens/s"), wholeText, large->tokensPerSecond);
+    for (const Metric metric : metricsIn(kInResults)) {
+        if (measured[metric]) add(metric, *measured[metric], theory[metric]);
+        if (metric == Metric::LongestStageIdle && report.stages) addStageRows(*report.stages);
     }
-    // The pipeline metrics come first, so that they can be read without scrolling.
-    if (report.stages) addStageRows(*report.stages);
-    if (report.samplesPerSecond > 0)
-        add("samples_per_second", tr("Samples/s"), rateOfSamples, report.samplesPerSecond,
-            comparable ? theory.samplesPerSecond : std::nullopt);
-    add("steps", tr("Steps"), wholeText, report.steps);
-    if (report.branch)
-        add("branch_step", tr("Branched at step"), wholeText, report.branch->step, {},
-            tr("The totals include the steps that this branch shares with its parent, so they are not "
-               "compared "
-               "with theory."));
-    add("parameters", tr("Parameters"), parameterCountText, report.parameters);
-    add("payload_bytes", report.largeModel ? tr("Sent by one GPU per stage") : tr("Payload sent"), bytesText,
-        report.traffic.payloadBytes, comparable ? predictedPayload(theory, report.steps) : std::nullopt);
 }
 
 void ResultsPanel::addStageRows(const StagesReport& stages) {
     const Prediction::Parts theory = store_.prediction().parts.value_or(Prediction::Parts{});
-    add("mean_bubble", tr("Bubble"), percentText, verdictAt(store_, std::nullopt).shares.bubble,
-        textbookBubble(store_.resolved()), bubbleMeaning(store_.resolved()));
-    add("bubble_fraction", tr("Longest stage idle"), percentText, stages.bubbleFraction,
-        theory.bubbleFraction,
-        tr("The fraction of time in which the longest stage does not compute between its first and last pass "
-           "of a step. The report calls it bubble_fraction."));
     const auto addByStage = [&](const char* key, const QString& name, const QString& what,
                                 const std::vector<double>& measured, const std::vector<double>& predicted) {
         if (measured.empty()) return;

@@ -3,6 +3,7 @@
 #include <QScrollArea>
 #include <span>
 
+#include "engine/results/metrics.h"
 #include "ui/kit/sheet.h"
 #include "ui/kit/themed.h"
 #include "ui/run/store/run_store.h"
@@ -34,12 +35,9 @@ class ResultsPanel final : public Themed<QScrollArea> {
         const char* key = "";                           ///< of the report
         std::vector<double> figures = {}, theory = {};  ///< by stage, or one
     };
-    /// Adds a row unless `measured` is empty.
-    void add(const char* key, const QString& name, QString (*text)(double), std::optional<double> measured,
-             std::optional<double> predicted = {}, const QString& tip = {});
+    void add(Metric metric, double measured, std::optional<double> predicted);
     void addRows(const Report& report);
     void addStageRows(const StagesReport& stages);
-    void addServingRows(const ServingFigures& measured);
     void refresh();
     int tablesThatFit() const;  ///< side by side
     QLayout* makeTable(std::span<const Row> rows) const;

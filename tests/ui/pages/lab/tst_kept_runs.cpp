@@ -26,11 +26,11 @@ class tst_kept_runs : public QObject {
         QCOMPARE(run.loss[9].seconds, 1.0);
         QCOMPARE(run.loss[9].bytes, 10'000.0);
         QCOMPARE(run.accuracy.size(), std::size_t(10));
-        QCOMPARE(*run.steps, qint64(100));
-        QCOMPARE(*run.payloadBytes, qint64(100'000));
-        QCOMPARE(*run.seconds, 10.0);
-        QCOMPARE(*run.finalLoss, 0.02);
-        QCOMPARE(*run.testAccuracy, 1.0);
+        QCOMPARE(*run.metrics[Metric::Steps], 100.0);
+        QCOMPARE(*run.metrics[Metric::Traffic], 100'000.0);
+        QCOMPARE(*run.metrics[Metric::Seconds], 10.0);
+        QCOMPARE(*run.metrics[Metric::TrainLoss], 0.02);
+        QCOMPARE(*run.metrics[Metric::TestAccuracy], 1.0);
         QCOMPARE(run.stepsPerEpoch, 10.0);
         QCOMPARE(run.status, QString("finished"));
     }
@@ -43,11 +43,11 @@ class tst_kept_runs : public QObject {
             {"step": 50, "seconds": 4.25, "payload_bytes": 50500, "test_accuracy": 0.5}]})"}
             .keepIn(kept);
         const KeptRun& run = *kept.entries()[0].run;
-        QCOMPARE(*run.seconds, 8.5);
-        QCOMPARE(*run.testAccuracy, 0.75);
-        QCOMPARE(*run.steps, qint64(99));
-        QCOMPARE(*run.payloadBytes, qint64(123456));
-        QCOMPARE(*run.finalLoss, 0.02);  // the report has none
+        QCOMPARE(*run.metrics[Metric::Seconds], 8.5);
+        QCOMPARE(*run.metrics[Metric::TestAccuracy], 0.75);
+        QCOMPARE(*run.metrics[Metric::Steps], 99.0);
+        QCOMPARE(*run.metrics[Metric::Traffic], 123456.0);
+        QCOMPARE(*run.metrics[Metric::TrainLoss], 0.02);  // the report has none
         // Moments without start-up and evaluation, as far as the report has them.
         QCOMPARE(run.reached(0.5)->seconds, 4.25);
         QCOMPARE(run.reached(0.5)->bytes, 50'500.0);
@@ -77,7 +77,7 @@ class tst_kept_runs : public QObject {
         const KeptRun& run = *kept.entries()[0].run;
         QVERIFY(std::isfinite(run.loss[59].value));
         QVERIFY(std::isnan(run.loss[60].value));
-        QVERIFY(std::isnan(*run.finalLoss));
+        QVERIFY(std::isnan(*run.metrics[Metric::TrainLoss]));
     }
 
     void longRun_isKeptInBoundedMemory() {
@@ -217,8 +217,8 @@ class tst_kept_runs : public QObject {
         KeptRuns kept;
         QVERIFY(kept.keep(store) == KeptRuns::Answer::Kept);
         QVERIFY(kept.entries()[0].run->loss.empty() && kept.entries()[0].run->accuracy.empty());
-        QVERIFY(!kept.entries()[0].run->finalLoss);
-        QCOMPARE(*kept.entries()[0].run->seconds, 10.0);
+        QVERIFY(!kept.entries()[0].run->metrics[Metric::TrainLoss]);
+        QCOMPARE(*kept.entries()[0].run->metrics[Metric::Seconds], 10.0);
     }
 };
 

@@ -50,8 +50,9 @@ class TestComparisonFile final : public QObject {
             QCOMPARE(one.shown, other.shown);
             QVERIFY(one.run->spec == other.run->spec);
             QCOMPARE(one.run->status, other.run->status);
-            QCOMPARE(one.run->backdoorAccuracy, other.run->backdoorAccuracy);
-            QCOMPARE(one.run->epsilon, other.run->epsilon);
+            QCOMPARE(one.run->metrics[Metric::BackdoorAccuracy],
+                     other.run->metrics[Metric::BackdoorAccuracy]);
+            QCOMPARE(one.run->metrics[Metric::Epsilon], other.run->metrics[Metric::Epsilon]);
             QCOMPARE(one.run->accuracy.size(), other.run->accuracy.size());
         }
         QCOMPARE(kept.groups().size(), std::size_t(1));
@@ -73,7 +74,7 @@ class TestComparisonFile final : public QObject {
         KeptRuns again;
         QCOMPARE(again.add(*runs), std::optional(std::size_t(4)));
         compare(again, kept);
-        QCOMPARE(again.entries()[3].run->epsilon, std::optional(2.5));
+        QCOMPARE(again.entries()[3].run->metrics[Metric::Epsilon], std::optional(2.5));
         QCOMPARE(comparisonBytes(again.entries()), comparisonBytes(kept.entries()));
         QCOMPARE(again.add(*runs), std::optional(std::size_t(0)));  // they are there already
     }
@@ -86,7 +87,7 @@ class TestComparisonFile final : public QObject {
         QCOMPARE(second.name, QString("Ring · workers 8"));
         QCOMPARE(second.run->spec.workers, 8);
         QCOMPARE(second.run->loss.size(), std::size_t(20));
-        QCOMPARE(second.run->testAccuracy, std::optional(1.0));
+        QCOMPARE(second.run->metrics[Metric::TestAccuracy], std::optional(1.0));
     }
 
     void storedRunsOfARelease_becomeAnEarlierExperiment() {
@@ -181,15 +182,19 @@ class TestComparisonFile final : public QObject {
         // Older files end before the forks (one byte if there are none), before the fields of experiments
         // (five bytes if they are empty), or before those of pipelines, privacy or serving (two bytes each).
         const std::size_t whole = good.size() - 24;
-        constexpr std::size_t kStepAndMemory = 9 + 1 + 1;  // the last fields, of which this run has the first
+        constexpr std::size_t kStepAndMemory = 9 + 1 + 1;  // of which this run has the first
+        // The list of metrics comes last, and begins with its length and that of its first key.
+        const std::size_t named = good.rfind("test_accuracy") - 2 - 24;
         for (std::size_t size = 0; size < whole; ++size) {
             const std::string fields = good.substr(24, size);
             const auto sum = crc32(0, reinterpret_cast<const Bytef*>(fields.data()), static_cast<uInt>(size));
             folder_->write("runs.rondocmp", good.substr(0, 16) + little(static_cast<std::uint32_t>(size)) +
                                                 little(static_cast<std::uint32_t>(sum)) + fields);
-            QVERIFY2(readComparison(path()).ok() ==
-                         QList<std::size_t>({0, 1, 2, 7, 9, 11, 13}).contains(whole - kStepAndMemory - size),
-                     qPrintable(QString::number(size)));
+            QVERIFY2(
+                readComparison(path()).ok() ==
+                    (size == named ||
+                     QList<std::size_t>({0, 1, 2, 7, 9, 11, 13}).contains(named - kStepAndMemory - size)),
+                qPrintable(QString::number(size)));
         }
     }
 

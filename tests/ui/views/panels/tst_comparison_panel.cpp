@@ -51,11 +51,11 @@ class tst_comparison_panel : public QObject {
         using M = ComparisonModel;
         QCOMPARE(cell(0, M::Name), QString("Ring"));
         QCOMPARE(cell(0, M::Workers), QString("4"));
-        QCOMPARE(cell(0, M::Steps), QString("100"));
-        QCOMPARE(cell(0, M::Seconds), QString("10\u00a0s"));
-        QCOMPARE(cell(0, M::Payload).simplified(), QString("100 kB"));
-        QCOMPARE(cell(0, M::Accuracy), QString("100.0%"));
-        QCOMPARE(cell(0, M::Loss), QString("0.0200"));
+        QCOMPARE(cell(0, M::columnOf(Metric::Steps)), QString("100"));
+        QCOMPARE(cell(0, M::columnOf(Metric::Seconds)), QString("10\u00a0s"));
+        QCOMPARE(cell(0, M::columnOf(Metric::Traffic)).simplified(), QString("100 kB"));
+        QCOMPARE(cell(0, M::columnOf(Metric::TestAccuracy)), QString("100.0%"));
+        QCOMPARE(cell(0, M::columnOf(Metric::TrainLoss)), QString("0.0200"));
         QCOMPARE(cell(0, M::StepsToTarget), QString("90"));
         QCOMPARE(cell(0, M::SecondsToTarget), QString("9\u00a0s"));
         QCOMPARE(cell(0, M::Status), QString("finished"));
@@ -65,17 +65,18 @@ class tst_comparison_panel : public QObject {
     void clientsFigures_showWhereARunHasClients() {
         using M = ComparisonModel;
         ComparedRun{}.keepIn(*kept_);
-        QVERIFY(panel_->table().isColumnHidden(M::SentEach));
+        QVERIFY(panel_->table().isColumnHidden(M::columnOf(Metric::ClientUpload)));
         ComparedRun{.begun = 1, .report = R"({"status": "finished", "clients": [
                         {"received": 3000000, "sent": 1000, "joules": 5},
                         {"received": 1000000, "sent": 0, "joules": 0}]})"}
             .keepIn(*kept_);
-        for (const int column : {M::ReceivedEach, M::SentEach, M::EnergyEach})
+        for (const int column : {M::columnOf(Metric::ClientDownload), M::columnOf(Metric::ClientUpload),
+                                 M::columnOf(Metric::ClientEnergy)})
             QVERIFY(!panel_->table().isColumnHidden(column));
-        QCOMPARE(cell(1, M::ReceivedEach).simplified(), QString("2 MB"));
-        QCOMPARE(cell(1, M::SentEach).simplified(), QString("500 B"));
-        QCOMPARE(cell(1, M::EnergyEach).simplified(), QString("2.5 J"));
-        QVERIFY(cell(0, M::SentEach) != cell(1, M::SentEach));
+        QCOMPARE(cell(1, M::columnOf(Metric::ClientDownload)).simplified(), QString("2 MB"));
+        QCOMPARE(cell(1, M::columnOf(Metric::ClientUpload)).simplified(), QString("500 B"));
+        QCOMPARE(cell(1, M::columnOf(Metric::ClientEnergy)).simplified(), QString("2.5 J"));
+        QVERIFY(cell(0, M::columnOf(Metric::ClientUpload)) != cell(1, M::columnOf(Metric::ClientUpload)));
         const QStringList row = sheetOf(*kept_, 0.9).csv().split("\r\n")[2].split(',');
         QCOMPARE(row.mid(row.indexOf("2000000"), 3), QStringList({"2000000", "500", "2.5"}));
     }
@@ -105,7 +106,7 @@ class tst_comparison_panel : public QObject {
 
     void divergedLoss_isShownAsNotANumber() {
         ComparedRun{.lostFrom = 50}.keepIn(*kept_);
-        QCOMPARE(cell(0, ComparisonModel::Loss), QString("not a number"));
+        QCOMPARE(cell(0, ComparisonModel::columnOf(Metric::TrainLoss)), QString("not a number"));
     }
 
     void seeds_haveARowOfMeanAndRange() {
@@ -114,11 +115,11 @@ class tst_comparison_panel : public QObject {
         ComparedRun{.seed = 3, .height = 6, .lostFrom = 99}.keepIn(*kept_);
         QCOMPARE(panel_->model().rowCount(), 4);
         QCOMPARE(cell(3, ComparisonModel::Name), QString("Ring: mean of 3 seeds"));
-        QCOMPARE(cell(3, ComparisonModel::Loss),
+        QCOMPARE(cell(3, ComparisonModel::columnOf(Metric::TrainLoss)),
                  QString("2 of 3"));  // no mean: one of the runs diverged
-        QCOMPARE(cell(3, ComparisonModel::Steps), QString("100"));
+        QCOMPARE(cell(3, ComparisonModel::columnOf(Metric::Steps)), QString("100"));
         kept_->remove(std::vector<int>{kept_->entries()[2].id});
-        QCOMPARE(cell(2, ComparisonModel::Loss), QString("0.0300 (0.0200–0.0400)"));
+        QCOMPARE(cell(2, ComparisonModel::columnOf(Metric::TrainLoss)), QString("0.0300 (0.0200–0.0400)"));
         QVERIFY(!panel_->model().idOf(2));
         panel_->table().selectRow(2);  // a group is no run: there is nothing to remove
         QVERIFY(!button("Remove")->isEnabled());
@@ -131,13 +132,13 @@ class tst_comparison_panel : public QObject {
     void range_hasItsUnitOnce() {
         ComparedRun{.seed = 1, .report = R"({"status": "finished", "seconds": 0.25})"}.keepIn(*kept_);
         ComparedRun{.seed = 2, .report = R"({"status": "finished", "seconds": 0.75})"}.keepIn(*kept_);
-        QCOMPARE(cell(2, ComparisonModel::Seconds).simplified().replace(QChar(0xa0), ' '),
+        QCOMPARE(cell(2, ComparisonModel::columnOf(Metric::Seconds)).simplified().replace(QChar(0xa0), ' '),
                  QString("500 (250–750) ms"));
         kept_->remove(std::vector<int>{kept_->entries()[1].id});
         ComparedRun{.seed = 2, .begun = 9, .report = R"({"status": "finished", "seconds": 1.75})"}.keepIn(
             *kept_);
-        QVERIFY(cell(2, ComparisonModel::Seconds).contains("250"));
-        QCOMPARE(cell(2, ComparisonModel::Seconds).count("ms"), 1);
+        QVERIFY(cell(2, ComparisonModel::columnOf(Metric::Seconds)).contains("250"));
+        QCOMPARE(cell(2, ComparisonModel::columnOf(Metric::Seconds)).count("ms"), 1);
     }
 
     void latestRun_isShownBelowMany() {

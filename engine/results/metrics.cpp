@@ -1,0 +1,301 @@
+#include "engine/results/metrics.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "engine/base/format_text.h"
+#include "engine/base/plain_number.h"
+#include "engine/base/quantity.h"
+#include "engine/estimate/memory/memory_ledger.h"
+#include "engine/estimate/predict.h"
+#include "engine/results/outside_report.h"
+#include "engine/results/time_shares.h"
+#include "engine/spec/origin_traits.h"
+
+namespace rondo {
+
+namespace {
+
+// How the table reads a Report or a Prediction.
+namespace metric_table {
+
+using Value = MetricInfo::Value;
+using Better = MetricInfo::Better;
+using Unit = MetricUnit;
+
+template <auto Member, class Run>
+Value field(const Run& run) {
+    return Value(run.*Member);
+}
+
+template <auto Part, auto Member, class Run>
+Value part(const Run& run) {
+    return run.*Part ? Value(*(run.*Part).*Member) : Value();
+}
+
+template <auto Member, class Run>
+Value serving(const Run& run) {
+    return part<&Run::serving, Member>(run);
+}
+
+template <auto Times, auto Member, class Run>
+Value requestTime(const Run& run) {
+    return run.serving ? *run.serving.*Times.*Member : Value();
+}
+
+template <class Run>
+Value peakMemory(const Run& run) {
+    if (!run.memory || run.memory->perRank.empty()) return {};
+    return Value(run.memory->perRank[fullestRank(run.memory->perRank).index()].peak);
+}
+
+template <auto Member>
+Value traffic(const Report& report) {
+    return hasTraffic(report.spec.origin) ? Value(report.traffic.*Member) : Value();
+}
+
+template <auto Member>
+Value perClient(const Report& report) {
+    if (report.clients.empty()) return {};
+    double sum = 0;
+    for (const ClientFigures& client : report.clients) sum += static_cast<double>(client.*Member);
+    return sum / static_cast<double>(report.clients.size());
+}
+
+Value perStep(const Report& report, Value total) {
+    return total && report.steps > 0 && !report.serving ? *total / static_cast<double>(report.steps)
+                                                        : Value();
+}
+
+Value stepSeconds(const Report& report) {
+    return report.outside ? report.outside->stepSeconds : perStep(report, report.seconds);
+}
+
+Value stepSeconds(const Prediction& prediction) {
+    if (prediction.stepSeconds || !prediction.seconds || !(prediction.steps > 0))
+        return prediction.stepSeconds;
+    return *prediction.seconds / static_cast<double>(*prediction.steps);
+}
+
+Value bestAccuracy(const Report& report) {
+    Value best;
+    for (const HistoryEntry& entry : report.history) best = std::max(best, entry.testAccuracy);
+    return best;
+}
+
+Value maxActivations(const Report& report) {
+    if (!report.stages || report.stages->peakActivations.empty()) return {};
+    return std::ranges::max(report.stages->peakActivations);
+}
+
+constexpr std::array<MetricInfo, kMetrics> kRows{{
+    {Metric::TestAccuracy, "test_accuracy", "Test accuracy", Unit::Fraction, Better::Higher,
+     field<&Report::testAccuracy>, nullptr, kInResults | kInKeptRuns | kInCompare | kInSweepCharts},
+    {Metric::MajorityAccuracy, "majority_accuracy", "Majority baseline", Unit::Fraction, Better::Neither,
+     [](const Report& r) -> Value {
+         return r.data.majority && r.testAccuracy ? Value(r.data.majority->accuracy) : Value();
+     },
+     nullptr, kInResults, "The test accuracy of always predicting the most frequent class."},
+    {Metric::BestAccuracy, "best_accuracy", "Best accuracy", Unit::Fraction, Better::Higher, bestAccuracy,
+     nullptr, 0},
+    {Metric::BackdoorAccuracy, "backdoor_accuracy", "Backdoor success", Unit::Fraction, Better::Lower,
+     field<&Report::backdoorAccuracy>, nullptr, kInResults | kInKeptRuns | kInCompare,
+     "The fraction of test images of other classes that get the target label once the trigger is added."},
+    {Metric::Epsilon, "epsilon", "ε spent", Unit::Epsilon, Better::Lower, field<&Report::epsilon>,
+     field<&Prediction::epsilon>, kInResults | kInKeptRuns | kInCompare | kInSweepCharts,
+     "The privacy loss under differential privacy. It limits what the model reveals about any one client."},
+    {Metric::MachineEpsilon, "machine_epsilon", "ε for a machine", Unit::Epsilon, Better::Lower,
+     [](const Report& r) -> Value {
+         return r.machinePrivacy && r.machinePrivacy->clients > 1 ? Value(r.machinePrivacy->epsilon)
+                                                                  : Value();
+     },
+     nullptr, kInResults,
+     "The privacy loss for all private data of one machine, which is split among several clients."},
+    {Metric::TestLoss, "test_loss", "Test loss", Unit::Loss, Better::Lower, field<&Report::testLoss>, nullptr,
+     kInResults | kInCompare | kInSweepCharts},
+    {Metric::TrainLoss, "train_loss", "Training loss", Unit::Loss, Better::Lower, field<&Report::trainLoss>,
+     nullptr, kInResults | kInKeptRuns | kInCompare},
+    {Metric::ConsensusDistance, "history.last.consensus_distance", "Consensus distance", Unit::Number,
+     Better::Lower,
+     [](const Report& r) -> Value {
+         return r.history.empty() ? Value() : r.history.back().consensusDistance;
+     },
+     nullptr, kInCompare, "How far the workers' weights are from their mean.", "consensus_distance"},
+    {Metric::Seconds, "seconds", "Time", Unit::Seconds, Better::Lower, field<&Report::seconds>,
+     field<&Prediction::seconds>, kInResults | kInKeptRuns | kInCompare},
+    {Metric::StepSeconds, "step_seconds", "Step time", Unit::Seconds, Better::Lower, stepSeconds, stepSeconds,
+     kInKeptRuns | kInCompare, "The mean duration of a step or round, without evaluations."},
+    {Metric::RequestsPerSecond, "answers_per_second", "Requests/s", Unit::Number, Better::Higher,
+     serving<&ServingFigures::answersPerSecond>, serving<&ServingFigures::answersPerSecond>,
+     kInResults | kInKeptRuns | kInCompare},
+    {Metric::MeanLatency, "latency_ms.mean", "Mean latency", Unit::Milliseconds, Better::Lower,
+     requestTime<&ServingFigures::latencyMs, &RequestTimes::mean>,
+     requestTime<&ServingFigures::latencyMs, &RequestTimes::mean>, kInResults | kInCompare,
+     "The mean time from a request to its response.", "latency_ms"},
+    {Metric::LatencyP50, "latency_ms.p50", "p50 latency", Unit::Milliseconds, Better::Lower,
+     requestTime<&ServingFigures::latencyMs, &RequestTimes::p50>,
+     requestTime<&ServingFigures::latencyMs, &RequestTimes::p50>, kInResults,
+     "Half of the requests get their response within this time.", "latency_p50_ms"},
+    {Metric::LatencyP95, "latency_ms.p95", "p95 latency", Unit::Milliseconds, Better::Lower,
+     requestTime<&ServingFigures::latencyMs, &RequestTimes::p95>,
+     requestTime<&ServingFigures::latencyMs, &RequestTimes::p95>, kInResults | kInKeptRuns | kInCompare,
+     "95% of the requests get their response within this time.", "latency_p95_ms"},
+    {Metric::LatencyP99, "latency_ms.p99", "p99 latency", Unit::Milliseconds, Better::Lower,
+     requestTime<&ServingFigures::latencyMs, &RequestTimes::p99>,
+     requestTime<&ServingFigures::latencyMs, &RequestTimes::p99>, kInResults,
+     "99% of the requests get their response within this time.", "latency_p99_ms"},
+    {Metric::QueueDelay, "wait_ms.mean", "Mean queue delay", Unit::Milliseconds, Better::Lower,
+     requestTime<&ServingFigures::waitMs, &RequestTimes::mean>,
+     requestTime<&ServingFigures::waitMs, &RequestTimes::mean>, kInResults | kInCompare, "", "wait_ms"},
+    {Metric::Utilisation, "utilisation", "Utilisation", Unit::Fraction, Better::Neither,
+     serving<&ServingFigures::utilisation>, serving<&ServingFigures::utilisation>, kInResults | kInCompare,
+     "The fraction of time in which the replicas compute."},
+    {Metric::QueueLength, "mean_queue", "Mean queue length", Unit::Number, Better::Lower,
+     serving<&ServingFigures::meanQueue>, serving<&ServingFigures::meanQueue>, kInResults},
+    {Metric::BatchSize, "mean_batch", "Mean batch size", Unit::Number, Better::Neither,
+     serving<&ServingFigures::meanBatch>, serving<&ServingFigures::meanBatch>, kInResults | kInCompare},
+    {Metric::MachineSeconds, "machine_seconds", "Machine time", Unit::Seconds, Better::Lower,
+     serving<&ServingFigures::machineSeconds>, serving<&ServingFigures::machineSeconds>,
+     kInResults | kInKeptRuns | kInCompare,
+     "The total running time of all replicas, which determines the cost."},
+    {Metric::RequestsServed, "answered", "Requests served", Unit::Count, Better::Neither,
+     serving<&ServingFigures::answered>, serving<&ServingFigures::answered>, kInResults},
+    {Metric::RequestsRetried, "asked_again", "Requests retried", Unit::Count, Better::Lower,
+     [](const Report& r) -> Value {
+         return r.serving && r.serving->askedAgain > 0 ? Value(r.serving->askedAgain) : Value();
+     },
+     nullptr, kInResults},
+    {Metric::Mfu, "large_model.mfu", "Estimated MFU", Unit::Fraction, Better::Higher,
+     part<&Report::largeModel, &LargeModelReport::mfu>, nullptr, kInResults | kInCompare, "", "mfu"},
+    {Metric::TokensPerSecond, "large_model.tokens_per_second", "Estimated tokens/s", Unit::Count,
+     Better::Higher, part<&Report::largeModel, &LargeModelReport::tokensPerSecond>, nullptr, kInResults, "",
+     "tokens_per_second"},
+    {Metric::Bubble, "mean_bubble", "Bubble", Unit::Fraction, Better::Lower,
+     [](const Report& r) -> Value { return r.stages ? timeSharesOf(r).bubble : Value(); }, nullptr,
+     kInResults | kInKeptRuns | kInCompare | kInTerminal,
+     "The fraction of a step in which a stage is idle, averaged over the stages."},
+    {Metric::LongestStageIdle, "bubble_fraction", "Longest stage idle", Unit::Fraction, Better::Lower,
+     part<&Report::stages, &StagesReport::bubbleFraction>,
+     part<&Prediction::parts, &Prediction::Parts::bubbleFraction>, kInResults | kInKeptRuns | kInCompare,
+     "The fraction of time in which the longest stage does not compute between its first and last pass of a "
+     "step. The report calls it bubble_fraction."},
+    {Metric::Activations, "max_activations", "Activations", Unit::Count, Better::Lower, maxActivations,
+     nullptr, kInKeptRuns, "The most micro-batches whose activations any stage stores at once.",
+     "peak_activations"},
+    {Metric::PeakMemory, "memory.peak", "Peak memory", Unit::Bytes, Better::Lower, peakMemory, peakMemory,
+     kInKeptRuns | kInCompare, "The memory of the fullest rank at its peak.", "peak_memory_bytes"},
+    {Metric::SamplesPerSecond, "samples_per_second", "Samples/s", Unit::Number, Better::Higher,
+     [](const Report& r) -> Value {
+         return r.samplesPerSecond > 0 && !r.serving ? Value(r.samplesPerSecond) : Value();
+     },
+     field<&Prediction::samplesPerSecond>, kInResults},
+    {Metric::Steps, "steps", "Steps", Unit::Count, Better::Neither, field<&Report::steps>, nullptr,
+     kInResults | kInKeptRuns | kInCompare},
+    {Metric::BranchStep, "branch.step", "Branched at step", Unit::Count, Better::Neither,
+     part<&Report::branch, &BranchReport::step>, nullptr, kInResults,
+     "The totals include the steps that this branch shares with its parent, so they are not compared with "
+     "theory.",
+     "branch_step"},
+    {Metric::Parameters, "parameters", "Parameters", Unit::Count, Better::Neither,
+     [](const Report& r) -> Value { return isOutside(r.spec) ? Value() : Value(r.parameters); }, nullptr,
+     kInResults | kInCompare},
+    {Metric::Traffic, "traffic.payload_bytes", "Traffic", Unit::Bytes, Better::Lower,
+     traffic<&LinkTraffic::payloadBytes>, nullptr, kInResults | kInKeptRuns | kInCompare,
+     "The payload that all ranks send. Of a large model, that of one GPU per stage.", "payload_bytes"},
+    {Metric::StepTraffic, "step_bytes", "Traffic per step", Unit::Bytes, Better::Lower,
+     [](const Report& r) -> Value { return perStep(r, traffic<&LinkTraffic::payloadBytes>(r)); },
+     [](const Prediction& p) -> Value { return p.sentPerStep.empty() ? Value() : Value(p.payloadPerStep()); },
+     0},
+    {Metric::Messages, "traffic.messages", "Messages", Unit::Count, Better::Lower,
+     traffic<&LinkTraffic::messages>, nullptr, kInCompare, "", "messages"},
+    {Metric::ClientDownload, "bytes_received_per_client", "Download", Unit::Bytes, Better::Lower,
+     perClient<&ClientFigures::bytesDown>, nullptr, kInKeptRuns, "The mean per client."},
+    {Metric::ClientUpload, "bytes_sent_per_client", "Upload", Unit::Bytes, Better::Lower,
+     perClient<&ClientFigures::bytesUp>, nullptr, kInKeptRuns, "The mean per client."},
+    {Metric::ClientEnergy, "joules_per_client", "Energy", Unit::Joules, Better::Lower,
+     perClient<&ClientFigures::joules>, nullptr, kInKeptRuns, "The mean per client."},
+}};
+static_assert(std::ranges::all_of(kRows,
+                                  [](const MetricInfo& row) {
+                                      return &row == &kRows[static_cast<std::size_t>(row.metric)];
+                                  }),
+              "the rows must be in the order of Metric");
+
+}  // namespace metric_table
+
+}  // namespace
+
+std::string MetricInfo::help() const {
+    if (better == Better::Neither) return meaning;
+    return meaning + std::string(*meaning ? " " : "") + (better == Better::Lower ? "Lower" : "Higher") +
+           " is better.";
+}
+
+std::string MetricInfo::lowerLabel() const {
+    std::string text = label;
+    if (text.front() >= 'A' && text.front() <= 'Z')
+        text.front() = static_cast<char>(std::tolower(text.front()));
+    return text;
+}
+
+const MetricInfo& infoOf(Metric metric) {
+    return metric_table::kRows.at(static_cast<std::size_t>(metric));
+}
+
+std::vector<Metric> metricsIn(unsigned lists) {
+    std::vector<Metric> metrics;
+    for (const MetricInfo& row : metric_table::kRows)
+        if ((row.lists & lists) != 0) metrics.push_back(row.metric);
+    return metrics;
+}
+
+MetricValues MetricValues::measuredIn(const Report& report) {
+    MetricValues values;
+    for (const MetricInfo& row : metric_table::kRows) values[row.metric] = row.measured(report);
+    return values;
+}
+
+MetricValues MetricValues::predictedBy(const Prediction& prediction) {
+    MetricValues values;
+    for (const MetricInfo& row : metric_table::kRows)
+        if (row.predicted) values[row.metric] = row.predicted(prediction);
+    return values;
+}
+
+void MetricValues::update(const MetricValues& other) {
+    for (std::size_t i = 0; i < kMetrics; ++i)
+        if (other.values_[i]) values_[i] = other.values_[i];
+}
+
+std::string preciseText(double value, MetricUnit unit) {
+    switch (unit) {
+        case MetricUnit::Count:
+            return quantityText(
+                value, value == std::floor(value) || value >= 100 ? Quantity::Count : Quantity::Number);
+        case MetricUnit::Fraction:
+            return formatText("%.2f%%", 100 * value);
+        case MetricUnit::Seconds:
+            return roundedNumber(value, 6) + " s";
+        case MetricUnit::Milliseconds:
+            return roundedNumber(value, 4) + " ms";
+        case MetricUnit::Bytes:
+            return roundedNumber(value / byteUnitFor(value).size, 6) + ' ' + byteUnitFor(value).name;
+        case MetricUnit::Joules:
+            return roundedNumber(value, 4) + " J";
+        case MetricUnit::Loss:
+            return roundedNumber(value, 6);
+        case MetricUnit::Number:
+        case MetricUnit::Epsilon:
+            break;
+    }
+    return roundedNumber(value, 4);
+}
+
+boost::json::value metricJson(Metric metric, std::optional<double> value) {
+    const MetricUnit unit = infoOf(metric).unit;
+    const bool isWhole = value && std::abs(*value) < 9e18 && *value == std::floor(*value);
+    if (isWhole && (unit == MetricUnit::Count || unit == MetricUnit::Bytes)) return std::llround(*value);
+    return jsonNumber(value);
+}
+
+}  // namespace rondo

@@ -1,0 +1,119 @@
+#pragma once
+
+#include <array>
+#include <boost/json/value.hpp>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/results/report.h"
+
+namespace rondo {
+
+/// The numbers by which runs are judged and compared, in the order of every list of them.
+enum class Metric {
+    TestAccuracy,
+    MajorityAccuracy,
+    BestAccuracy,
+    BackdoorAccuracy,
+    Epsilon,
+    MachineEpsilon,
+    TestLoss,
+    TrainLoss,
+    ConsensusDistance,
+    Seconds,
+    StepSeconds,
+    RequestsPerSecond,
+    MeanLatency,
+    LatencyP50,
+    LatencyP95,
+    LatencyP99,
+    QueueDelay,
+    Utilisation,
+    QueueLength,
+    BatchSize,
+    MachineSeconds,
+    RequestsServed,
+    RequestsRetried,
+    Mfu,
+    TokensPerSecond,
+    Bubble,
+    LongestStageIdle,
+    Activations,
+    PeakMemory,
+    SamplesPerSecond,
+    Steps,
+    BranchStep,
+    Parameters,
+    Traffic,
+    StepTraffic,
+    Messages,
+    ClientDownload,
+    ClientUpload,
+    ClientEnergy,
+    kCount
+};
+inline constexpr auto kMetrics = static_cast<std::size_t>(Metric::kCount);
+
+/// The unit of a metric, which also decides how it is written.
+enum class MetricUnit { Count, Number, Fraction, Seconds, Milliseconds, Bytes, Joules, Loss, Epsilon };
+
+/// The lists that show a metric whenever a run has it.
+enum MetricLists : unsigned {
+    kInResults = 1,      ///< the Results tab
+    kInKeptRuns = 2,     ///< the Compare tab, and its export
+    kInCompare = 4,      ///< rondo-cli compare
+    kInSweepCharts = 8,  ///< the charts of a sweep that trains
+    kInTerminal = 16,    ///< rondo-cli run, besides the rows that it words itself
+    kInSweepTable = 32,  ///< rondo-cli run --sweep, after its fixed columns
+    kEverywhere = 63
+};
+
+struct MetricInfo {
+    enum class Better { Neither, Lower, Higher };
+    using Value = std::optional<double>;
+
+    Metric metric;
+    const char* key;  ///< as lessons quote it
+    const char* label;
+    MetricUnit unit;
+    Better better;
+    Value (*measured)(const Report&);
+    Value (*predicted)(const Prediction&) = nullptr;  ///< for all planned steps
+    unsigned lists = kEverywhere;
+    const char* meaning = "";
+    const char* column = key;  ///< its key in tables, which is never a path
+
+    /// The meaning, and which direction is better.
+    std::string help() const;
+    /// The label within a sentence or a terminal's table: "test accuracy", "estimated MFU".
+    std::string lowerLabel() const;
+};
+const MetricInfo& infoOf(Metric metric);
+/// The metrics of any of these lists, in order.
+std::vector<Metric> metricsIn(unsigned lists);
+
+/// A value for each metric; empty where it is unknown or does not apply.
+class MetricValues {
+  public:
+    static MetricValues measuredIn(const Report& report);
+    static MetricValues predictedBy(const Prediction& prediction);
+
+    std::optional<double>& operator[](Metric metric) { return values_[static_cast<std::size_t>(metric)]; }
+    const std::optional<double>& operator[](Metric metric) const {
+        return values_[static_cast<std::size_t>(metric)];
+    }
+    /// Takes the values that `other` has.
+    void update(const MetricValues& other);
+
+  private:
+    std::array<std::optional<double>, kMetrics> values_;
+};
+
+/// With enough digits to compare two runs in a terminal: "1.25031 s", "92.40%".
+std::string preciseText(double value, MetricUnit unit);
+/// Null unless the value is finite. Whole counts and bytes are integers.
+boost::json::value metricJson(Metric metric, std::optional<double> value);
+
+}  // namespace rondo
