@@ -61,7 +61,6 @@ class Page : public QObject {
   Q_SIGNALS:
     /// title() or isModified() may have changed.
     void titleChanged();
-    void statusMessage(const QString& text);
 };
 
 }  // namespace rondo::ui

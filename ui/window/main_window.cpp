@@ -21,20 +21,16 @@
 #include "ui/pages/lab/brancher.h"
 #include "ui/pages/lab/comparison.h"
 #include "ui/pages/lab/comparison_files.h"
-#include "ui/pages/lab/example_runner.h"
-#include "ui/pages/lab/lab_page.h"
 #include "ui/pages/lab/last_recording.h"
 #include "ui/pages/lab/leftover_run.h"
-#include "ui/pages/lab/outside_lab.h"
 #include "ui/pages/lab/picture_menu.h"
 #include "ui/pages/lab/run_notices.h"
-#include "ui/pages/lab/run_pair.h"
 #include "ui/pages/lab/training_place.h"
-#include "ui/pages/lab/verdict_strip.h"
 #include "ui/pages/notice_overlay.h"
 #include "ui/pages/runs/recorded_runs.h"
 #include "ui/pages/shared_cluster/cluster_place.h"
 #include "ui/run/settings/setup_form.h"
+#include "ui/run/sources/playback.h"
 #include "ui/views/classroom/class_panel.h"
 #include "ui/views/classroom/room_words.h"
 #include "ui/views/inspector/inspector.h"
@@ -43,11 +39,10 @@
 #include "ui/views/panels/preset_hint.h"
 #include "ui/views/timeline/scrubber.h"
 #include "ui/views/timeline/timeline_view.h"
-#include "ui/views/topology/topology_view.h"
 #include "ui/window/frame.h"
+#include "ui/window/lab_modes.h"
 #include "ui/window/menus.h"
 #include "ui/window/page_switcher.h"
-#include "ui/window/preset_guide.h"
 #include "ui/window/status_figures.h"
 #include "ui/window/transport_keys.h"
 #include "ui/window/window_geometry.h"
@@ -77,9 +72,6 @@ MainWindow::MainWindow(Places places, QWidget* parent)
     connectClass();
     connectWindow();
     connectPanels();
-    connectComparisons();
-    connectOutside();
-    connectExamples();
     setTheme(Theme::byName(session_.theme()));
     topBar().runButton()->setFocus();
 }
@@ -138,14 +130,6 @@ void MainWindow::makeFrame() {
                         .panels = panels_,
                         .scrubber = scrubber_},
                        session_);
-    pair_ = new RunPair(*lab_, kept_, controller_.recordings(), focus_, *messages_);
-    strip_ = new VerdictStrip({*lab_, *presets_->hint(), panels_->get<TopologyView>(), *comparison_, *pair_,
-                               kept_, store_, focus_});
-    new ExampleRunner({form_->questionPage(), *presets_->hint(), document_, controller_, *starter_, *series_,
-                       *leftover_, kept_},
-                      this);
-    outside_ = new OutsideLab(
-        {*lab_, *pair_, *transport_, controller_, store_, focus_, *messages_, places_.engine.file});
     auto* phones = new PhonesBar(room_, controller_, document_, this);
     connect(phones, &PhonesBar::startWanted, starter_, &RunStarter::runWithPhones);
     connect(phones, &PhonesBar::codeWanted, &panels_->get<ClassPanel>(), &ClassPanel::showToClass);
@@ -161,6 +145,16 @@ void MainWindow::makeFrame() {
     // The status bar only holds and times the message that the toast shows.
     statusBar()->hide();
     connect(statusBar(), &QStatusBar::messageChanged, &frame_->notices(), &NoticeOverlay::showToast);
+    playback_ = new Playback(store_, focus_, this);
+    const auto liveRunName = [this] {
+        return lessons_->isRunning() ? lessons_->player()->running().first
+                                     : QString::fromStdString(starter_->latest().name);
+    };
+    modes_ = new LabModes({*frame_,    *lab_,     *panels_,    *form_,       *transport_,
+                           *files_,    document_, controller_, store_,       focus_,
+                           *playback_, *starter_, *series_,    *comparison_, kept_,
+                           *leftover_, *presets_, *hosted_,    *messages_,   places_.engine.file,
+                           liveRunName});
     brancher_ =
         new Brancher({*this, *lab_, *panels_, *starter_, controller_, focus_, kept_, document_, *messages_});
     keys_ = std::make_unique<TransportKeys>(*this, *topBar().runButton(), *transport_->actions().run);
@@ -191,62 +185,6 @@ void MainWindow::onStarting(bool forComparison) {
     showStatus(ready > 0 && spec.runOn != RunOn::Lab ? elsewhereWords(spec, ready) : QString());
 }
 
-void MainWindow::showTask() {
-    const bool next = serves(document_.validSpec());
-    panels_->showServing(store_.hasRun() ? serves(store_.spec()) : next);
-    if (std::exchange(nextServes_, next) != next && next) panels_->show({QStringLiteral("serving")});
-}
-
-void MainWindow::showNote() {
-    PresetHint& hint = *presets_->hint();
-    if (store_.spec().origin == RunOrigin::Script)
-        return hint.setNote(
-            tr("The values are real, and the time is simulated. Edit the script or its cluster, and run it "
-               "again."));
-    if (store_.spec().origin == RunOrigin::Trace)
-        return hint.setNote(tr("Point at the timeline to see each kernel, and who waits for whom."));
-    if (store_.spec().origin == RunOrigin::Live)
-        return hint.setNote(
-            tr("This job is real, and its times are measured. Point at the timeline to see who waits for "
-               "whom."));
-    // The class matters more than an example's hint only if the run needs its machines.
-    const bool classFirst = document_.validSpec().runOn == RunOn::Lab || hint.text().isEmpty();
-    hint.setNote((starter_->note() + ' ' + (classFirst ? hosted_->note() : QString())).trimmed());
-}
-
-void MainWindow::leaveLiveRun() {
-    if (controller_.busy() && controller_.source() == RunController::Source::Live)
-        leftover_->leave(lessons_->isRunning() ? lessons_->player()->running().first
-                                               : QString::fromStdString(starter_->latest().name));
-}
-
-void MainWindow::onReplaced() {
-    showPlace(Place::Lab);
-    controller_.clear();  // the results on screen belong to the old settings
-    if (starter_->mayBegin() || controller_.simulating()) messages_->dismissAll();
-    leaveLiveRun();
-    transport_->setNextSpeed(0);
-    trainingPlace_->forgetSettings();
-    series_->cancel();
-    kept_.startExperiment(document_.name());
-    resetPanels();
-}
-
-void MainWindow::resetPanels() {
-    panels_->reset();
-    if (document_.resolved().data().shape.isInPlane()) panels_->feature(QStringLiteral("data"));
-}
-
-void MainWindow::onExampleOpened(const Preset& preset) {
-    transport_->setNextSpeed(preset.speed);
-    panels_->feature(preset.feature);
-    panels_->setSubject(preset.show);
-    panels_->show(preset.show);
-    lab_->setFavoursCurves(traitsOf(document_.validSpec()).hasClients());
-    showNote();
-    if (!preset.field.isEmpty() && lab_->showsForm()) form_->pointOut(preset.field);
-}
-
 void MainWindow::restoreSession(bool recording) {
     files_->restore();
     if (session_.has("geometry")) restoreGeometry(session_.bytes("geometry"));
@@ -267,12 +205,12 @@ bool MainWindow::inLesson() const {
 void MainWindow::startRun() {
     if (place() == Place::Course && inLesson()) return lessons_->screen()->startRun();
     if (Page* page = pages_->current(); page && page->play()) return;
-    if (outside_->isActive()) return outside_->run();
+    if (modes_->outside().isActive()) return modes_->outside().run();
     starter_->run();
 }
 
 void MainWindow::startUnattended() {
-    if (place() == Place::Lab && !outside_->isActive())
+    if (place() == Place::Lab && !modes_->outside().isActive())
         starter_->runAsSet();
     else
         startRun();
@@ -290,12 +228,16 @@ void MainWindow::closeEvent(QCloseEvent* event) {
     // Nothing is asked: unsaved settings are kept in the session and come back next time.
     session_.keep("geometry", saveGeometry());
     files_->keep();
-    outside_->keepEdits();
+    modes_->outside().keepEdits();
     pages_->saveSession();
     QMainWindow::closeEvent(event);
 }
 
 bool MainWindow::event(QEvent* event) {
+    if (const auto* toast = dynamic_cast<QStatusTipEvent*>(event); toast && !toast->tip().isEmpty()) {
+        showStatus(toast->tip());
+        return true;
+    }
     if (event->type() != QEvent::UpdateRequest) return QMainWindow::event(event);
     figures_->frames().begin();
     const bool handled = QMainWindow::event(event);
@@ -305,7 +247,8 @@ bool MainWindow::event(QEvent* event) {
 
 void MainWindow::keyPressEvent(QKeyEvent* event) {
     if (event->key() == Qt::Key_Escape && messages_->count() > 0) return messages_->dismiss();
-    if (event->key() == Qt::Key_Escape && place() == Place::Lab && pair_->close()) return;
+    if (event->key() == Qt::Key_Escape && place() == Place::Lab && modes_->pair().isActive())
+        return modes_->pair().leave();
     if (event->key() == Qt::Key_Escape && lab_->enlarged()) return lab_->enlarge({});
     QMainWindow::keyPressEvent(event);
 }

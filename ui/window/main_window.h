@@ -31,6 +31,7 @@ class Frame;
 class HomePlaces;
 class HostedClass;
 class Inspector;
+class LabModes;
 class LabPage;
 class LastRecording;
 class LearnMenu;
@@ -38,7 +39,6 @@ class LeftoverRun;
 class LessonGuide;
 class MessageBar;
 class MetricsCard;
-class OutsideLab;
 class Playback;
 class Scrubber;
 class PageSwitcher;
@@ -48,16 +48,13 @@ class PresetGuide;
 class PresetsMenu;
 class RecordedRuns;
 class RunNotices;
-class RunPair;
 class RunSeries;
 class SetupForm;
 class StatusFigures;
 class TopologyMenu;
 class TrainingPlace;
 class TransportKeys;
-class VerdictStrip;
 class ViewMenu;
-struct Preset;
 
 /// The window. It creates its parts, each of which has its own file in this folder. main_window_menus.cpp
 /// fills the menu bar, main_window_wiring.cpp connects the parts, and main_window_places.cpp adds the
@@ -140,18 +137,8 @@ class MainWindow final : public QMainWindow {
     void openPlan(const RunSpec& settings);
     void connectWindow();
     void connectPanels();
-    void connectComparisons();
-    void connectOutside();
-    void connectExamples();
-    void onExampleOpened(const Preset& preset);
-    void showNote();
-    void resetPanels();
-    void leaveLiveRun();
     void showStatus(const QString& text);
     void onStarting(bool forComparison);
-    void onReplaced();
-    /// Brings what the run that is shown, or else the next one, has to show to the front.
-    void showTask();
 
     const Places places_;
     Session session_;
@@ -164,7 +151,6 @@ class MainWindow final : public QMainWindow {
     JoinProcess worker_;  ///< of the class of another computer
     RoomKeeper room_{controller_.engine()};
     SettingsDocument document_;
-    bool nextServes_ = false;  ///< the task in the form, as it was shown last
 
     // Its parts, in the order in which they are made.
     MessageBar* messages_ = nullptr;
@@ -193,11 +179,9 @@ class MainWindow final : public QMainWindow {
     MetricsCard* metrics_ = nullptr;
     Scrubber* scrubber_ = nullptr;
     LabPage* lab_ = nullptr;
-    RunPair* pair_ = nullptr;
-    VerdictStrip* strip_ = nullptr;
-    OutsideLab* outside_ = nullptr;
     Playback* playback_ = nullptr;
     Frame* frame_ = nullptr;
+    LabModes* modes_ = nullptr;
     Brancher* brancher_ = nullptr;
     HomePlaces* home_ = nullptr;
     StatusFigures* figures_ = nullptr;

@@ -30,7 +30,6 @@ void MainWindow::makePlaces() {
         *this, *frame_, topBar(), *keys_, *files_, *transport_->actions().run, *presets_->hint()});
     pages_->add(Place::Planner, [this] { return makePlanner(); });
     pages_->add(Place::Cluster, [this] { return makeCluster(); });
-    connect(pages_.get(), &PageSwitcher::statusMessage, this, &MainWindow::showStatus);
 }
 
 Page::Context MainWindow::pageContext() {

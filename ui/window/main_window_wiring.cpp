@@ -13,16 +13,12 @@
 #include "ui/pages/lab/brancher.h"
 #include "ui/pages/lab/comparison.h"
 #include "ui/pages/lab/comparison_files.h"
-#include "ui/pages/lab/lab_page.h"
 #include "ui/pages/lab/last_recording.h"
 #include "ui/pages/lab/leftover_run.h"
 #include "ui/pages/lab/model_questions.h"
-#include "ui/pages/lab/outside_lab.h"
 #include "ui/pages/lab/picture_menu.h"
 #include "ui/pages/lab/run_notices.h"
-#include "ui/pages/lab/run_pair.h"
 #include "ui/pages/lab/training_place.h"
-#include "ui/pages/lab/verdict_strip.h"
 #include "ui/pages/runs/recorded_runs.h"
 #include "ui/pages/shared_cluster/cluster_place.h"
 #include "ui/run/settings/layer_measurement.h"
@@ -30,9 +26,7 @@
 #include "ui/run/settings/setup_form.h"
 #include "ui/run/sources/playback.h"
 #include "ui/run/store/machine_names.h"
-#include "ui/run/store/outside_facts.h"
 #include "ui/views/classroom/join_card.h"
-#include "ui/views/comparison/remedy_button.h"
 #include "ui/views/comparison/sweep_panel.h"
 #include "ui/views/inference/ask_panel.h"
 #include "ui/views/inference/mistakes_panel.h"
@@ -41,15 +35,14 @@
 #include "ui/views/panels/comparison_panel.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/metrics_card.h"
-#include "ui/views/panels/preset_hint.h"
 #include "ui/views/panels/race_panel.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
 #include "ui/window/frame.h"
 #include "ui/window/home_places.h"
+#include "ui/window/lab_modes.h"
 #include "ui/window/main_window.h"
 #include "ui/window/menus.h"
-#include "ui/window/preset_guide.h"
 #include "ui/window/status_figures.h"
 
 namespace rondo::ui {
@@ -61,23 +54,18 @@ void MainWindow::connectRuns() {
         if (endsRun) statusBar()->clearMessage();
         if (!endsRun || !brancher_->explainKill()) messages_->show(severity, text);
     });
-    playback_ = new Playback(store_, focus_, this);
+    connect(transport_, &Transport::playWanted, playback_, &Playback::playThrough);
+    connect(lab_, &LabPage::watchedChanged, playback_, &Playback::setWatched);
     connect(&controller_, &RunController::frozenChanged, playback_, &Playback::setFrozen);
     connect(&controller_, &RunController::stateChanged, this,
             [this] { playback_->setPace(controller_.pace()); });
     connect(&controller_, &RunController::stateChanged, comparison_, &Comparison::refresh);
-    connect(&controller_, &RunController::stateChanged, this, &MainWindow::showNote);
-    connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
-        if (!changes.reset) return;
-        focus_.clear();  // the next run may not have that worker or moment
-        showTask();
-        showNote();
-    });
-    connect(&document_, &SettingsDocument::changed, this, [this] {
-        metrics_->setPreview(document_.resolved());
-        showTask();
-        showNote();
-    });
+    connect(&document_, &SettingsDocument::changed, this,
+            [this] { metrics_->setPreview(document_.resolved()); });
+    connect(series_, &RunSeries::ended, statusBar(), &QStatusBar::clearMessage);
+    connect(&modes_->outside(), &OutsideLab::shown, statusBar(), &QStatusBar::clearMessage);
+    connect(lab_, &LabPage::compactChanged, this, [this] { notices_->setBesideVerdict(lab_->isCompact()); });
+    connect(notices_, &RunNotices::warningsChanged, &form_->questionPage(), &QuestionPage::setWarnings);
     connect(&document_, &SettingsDocument::settingsAdjusted, this,
             [this, last = QString()](const QString& text) mutable {
                 if (!text.isEmpty() || statusBar()->currentMessage() == last) showStatus(text);
@@ -105,95 +93,21 @@ void MainWindow::connectRuns() {
     });
 }
 
-void MainWindow::connectComparisons() {
-    connect(&panels_->get<ComparisonPanel>(), &ComparisonPanel::sideBySideWanted, pair_, &RunPair::showKept);
-    connect(recordedRuns_, &RecordedRuns::pairChosen, this, [this](const QString& a, const QString& b) {
-        pair_->showFiles(a, b);
-        showPlace(Place::Lab);
-    });
-    connect(series_, &RunSeries::ended, statusBar(), &QStatusBar::clearMessage);
-    // Whatever concerns the single run brings it back.
-    connect(&document_, &SettingsDocument::changed, pair_, &RunPair::close);
-    connect(panels_, &PanelTabs::placeWanted, pair_, &RunPair::close);
-    connect(form_, &SetupForm::settingWanted, pair_, &RunPair::close);
-    pair_->yieldTo(store_);
-    panels_->get<SweepPanel>().setEngine(places_.engine.file);
-    connect(form_, &SetupForm::sweepWanted, this, [this](const SweepAxis& axis) {
-        panels_->get<SweepPanel>().sweep(axis);
-        panels_->feature(QStringLiteral("sweep"));
-    });
-}
-
-void MainWindow::connectExamples() {
-    panels_->get<TopologyView>().setShowsFormula(true);
-    connect(&form_->questionPage(), &QuestionPage::lessonWanted, this, &MainWindow::openLesson);
-    connect(lab_, &LabPage::compactChanged, this, [this] { notices_->setBesideVerdict(lab_->isCompact()); });
-    connect(notices_, &RunNotices::warningsChanged, &form_->questionPage(), &QuestionPage::setWarnings);
-    connect(lab_, &LabPage::watchedChanged, playback_, &Playback::setWatched);
-    // Undo and a recording can also bring in the settings of another experiment.
-    connect(&document_, &SettingsDocument::changed, this, [this, name = document_.loadedName()]() mutable {
-        if (std::exchange(name, document_.loadedName()) == document_.loadedName()) return;
-        kept_.forgetPrevious();
-        if (controller_.source() == RunController::Source::Live) controller_.clear();
-    });
-}
-
-void MainWindow::connectOutside() {
-    const auto afterSimulation = [this]<class What>(void (OutsideLab::*open)(const What&)) {
-        return [this, open](const What& what) {
-            leftover_->afterSimulation(std::bind_front(open, outside_, what));
-        };
-    };
-    connect(files_, &SettingsFiles::outsideChosen, this, afterSimulation(&OutsideLab::open));
-    connect(files_, &SettingsFiles::tracesChosen, this, afterSimulation(&OutsideLab::openTraces));
-    connect(home_, &HomePlaces::exerciseChosen, this, afterSimulation(&OutsideLab::openExercise));
-    connect(&strip_->button(), &RemedyButton::whatIfChosen, outside_, &OutsideLab::showWhatIf);
-    connect(transport_, &Transport::playWanted, playback_, &Playback::playThrough);
-    connect(outside_, &OutsideLab::opening, this, [this](const QString& name) {
-        showPlace(Place::Lab);
-        presets_->hint()->clear();
-        series_->cancel();
-        kept_.startExperiment(name);
-        panels_->reset();
-    });
-    connect(outside_, &OutsideLab::shown, this, [this](bool hasFile) {
-        const OutsideReport* details = outsideReportOf(store_);
-        if (!hasFile || !details) return;
-        statusBar()->clearMessage();
-        // A what-if reads the job again, and a script's records are gone.
-        const bool canReplay = !outside_->hasScript() && !details->problem &&
-                               (store_.spec().origin == RunOrigin::Trace || details->device == "CPU");
-        strip_->button().offerWhatIfs(canReplay ? *details : OutsideReport());
-        if (store_.spec().origin == RunOrigin::Script && !details->problem) playback_->playThrough();
-        const bool hasTraceback = details->problem && details->problem->kind == MistakeKind::Exception;
-        if (place() != Place::Lab) return;
-        panels_->show({hasTraceback ? "output" : "timeline"});
-        topBar().runButton()->setFocus();
-    });
-    connect(outside_, &OutsideLab::solved, this, [this](const QString& exercise) {
+void MainWindow::connectFiles() {
+    const auto open = [this](const QString& file) { files_->open(file); };
+    connect(files_, &SettingsFiles::outsideChosen, this, modes_->opener(&OutsideLab::open));
+    connect(files_, &SettingsFiles::tracesChosen, this, modes_->opener(&OutsideLab::openTraces));
+    connect(home_, &HomePlaces::exerciseChosen, this, modes_->opener(&OutsideLab::openExercise));
+    connect(&modes_->outside(), &OutsideLab::solved, this, [this](const QString& exercise) {
         if (const QStringList solved = session_.texts(kSolvedExercisesKey); !solved.contains(exercise))
             session_.keep(kSolvedExercisesKey, solved + QStringList{exercise});
     });
-    // Whatever concerns the form's settings brings it back.
-    connect(&document_, &SettingsDocument::changed, outside_, &OutsideLab::leave);
-    connect(form_, &SetupForm::settingWanted, outside_, &OutsideLab::leave);
-    connect(starter_, &RunStarter::starting, outside_, &OutsideLab::leave);
-}
-
-void MainWindow::connectFiles() {
-    const auto open = [this](const QString& file) { files_->open(file); };
-    connect(files_, &SettingsFiles::statusMessage, this, &MainWindow::showStatus);
-    connect(files_, &SettingsFiles::replaced, this, &MainWindow::onReplaced);
     connect(files_, &SettingsFiles::dataOpened, this, [this] {
         if (starter_->mayBegin()) startRun();
     });
-    connect(files_, &SettingsFiles::takenFromRun, trainingPlace_, &TrainingPlace::forgetSettings);
     for (const auto replaced : {&SettingsFiles::takenFromRun, &SettingsFiles::replaced})
-        connect(files_, replaced, form_, &SetupForm::showTop);
-    connect(files_, &SettingsFiles::takenFromRun, this, &MainWindow::resetPanels);
-    connect(files_, &SettingsFiles::recordingChosen, this, [this] { transport_->setNextSpeed(0); });
+        connect(files_, replaced, trainingPlace_, &TrainingPlace::forgetSettings);
     connect(files_, &SettingsFiles::opening, recording_, &LastRecording::forget);
-    connect(files_, &SettingsFiles::recordingChosen, this, [this] { showPlace(Place::Lab); });
     connect(files_, &SettingsFiles::comparisonChosen, comparisonFiles_, &ComparisonFiles::open);
     connect(files_, &SettingsFiles::clusterChosen, this,
             [this](const QString& file) { cluster().files().open(file); });
@@ -201,17 +115,17 @@ void MainWindow::connectFiles() {
             [this](const Session::Settings& settings) { cluster().files().openAside(settings); });
     connect(comparisonFiles_, &ComparisonFiles::opened, this,
             [this] { panels_->show({QStringLiteral("compare")}); });
-    connect(comparisonFiles_, &ComparisonFiles::statusMessage, this, &MainWindow::showStatus);
-    connect(recordedRuns_, &RecordedRuns::statusMessage, this, &MainWindow::showStatus);
     connect(recordedRuns_, &RecordedRuns::chosen, this, open);
     connect(recordedRuns_, &RecordedRuns::listWanted, this, [this] { showPlace(Place::Runs); });
+    connect(recordedRuns_, &RecordedRuns::pairChosen, this, [this](const QString& a, const QString& b) {
+        modes_->pair().showFiles(a, b);
+        showPlace(Place::Lab);
+    });
     connect(presetsMenu_, &PresetsMenu::chosen, presets_, &PresetGuide::open);
-    connect(presets_, &PresetGuide::opened, this, &MainWindow::onExampleOpened);
     connect(home_, &HomePlaces::fileChosen, this, open);
     connect(home_, &HomePlaces::newExperimentWanted, files_, &SettingsFiles::startNew);
     connect(home_, &HomePlaces::presetChosen, this, [this](const Preset& preset) {
-        if (preset.topic == kOwnCodeTopic)
-            return leftover_->afterSimulation([this, preset] { outside_->openExample(preset.file); });
+        if (preset.topic == kOwnCodeTopic) return modes_->opener(&OutsideLab::openExample)(preset.file);
         if (preset.topic == kClusterTopic) return cluster().files().openExample(preset);
         presets_->open(preset);
     });
@@ -228,6 +142,7 @@ void MainWindow::connectLessons() {
         if (!frame_->hasSidePane()) lab_->showUsualCards();
     };
     connect(home_, &HomePlaces::lessonChosen, this, &MainWindow::openLesson);
+    connect(&form_->questionPage(), &QuestionPage::lessonWanted, this, &MainWindow::openLesson);
     connect(home_, &HomePlaces::termChosen, learn_, &LearnMenu::showTerm);
     LessonGuide* lessons = lessons_.get();
     connect(lessons, &LessonGuide::opened, this, [this] {
@@ -261,7 +176,7 @@ void MainWindow::connectClass() {
     connect(&controller_, &RunController::roomEvents, &room_, &RoomKeeper::take);
     connect(&room_.store(), &RoomStore::changed, this, [this] {
         joined_->setHosting(room_.store().open());
-        showNote();
+        modes_->refresh();
     });
     connect(trainingPlace_, &TrainingPlace::classWanted, this, showClass);
     connect(trainingPlace_, &TrainingPlace::runWanted, starter_, &RunStarter::run);
@@ -279,7 +194,6 @@ void MainWindow::connectClass() {
         for (const Preset& preset : findPresets(places_.resources + QStringLiteral("/runs")))
             if (preset.file.endsWith(u"/phones.json")) presets_->open(preset);
     });
-    connect(hosted_, &HostedClass::statusMessage, this, &MainWindow::showStatus);
     connect(joined_, &JoinedClass::cardsWanted, this, showClass);
     connect(questions_, &ClassQuestions::presented, joined_, &JoinedClass::showPoll);
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
@@ -316,7 +230,6 @@ void MainWindow::connectPanels() {
     const auto showError = [this](const QString& why) { messages_->show(Severity::Error, why); };
     inspector_ = new Inspector({store_, focus_, controller_, document_}, panels_->get<TopologyView>(),
                                panels_->get<TimelineView>());
-    connect(inspector_, &Inspector::statusMessage, this, &MainWindow::showStatus);
     connect(inspector_, &Inspector::settingWanted, form_, &SetupForm::reveal);
     for (const Panel& panel : panels_->table())
         if (const auto* compare = qobject_cast<ComparisonPanel*>(panel.widget))
@@ -325,6 +238,12 @@ void MainWindow::connectPanels() {
     connect(&panels_->get<MemoryView>(), &MemoryView::remedyChosen, this, [this](const RunSpec& next) {
         const auto differences = settingDifferences(document_.validSpec(), next);
         document_.changeTo(next, differences.empty() ? "cluster.overrides" : differences.front().row.path);
+    });
+    panels_->get<TopologyView>().setShowsFormula(true);
+    panels_->get<SweepPanel>().setEngine(places_.engine.file);
+    connect(form_, &SetupForm::sweepWanted, this, [this](const SweepAxis& axis) {
+        panels_->get<SweepPanel>().sweep(axis);
+        panels_->feature(QStringLiteral("sweep"));
     });
     auto* race = &panels_->get<RacePanel>();
     connect(race, &RacePanel::saveWanted, pictures_, [this](const QString& name, const QByteArray& bytes) {

@@ -55,7 +55,6 @@ PageSwitcher::Entry& PageSwitcher::loadedEntry(Place place) {
     if (page.hint)
         connect(&parts_.frame.notices(), &NoticeOverlay::rowCovered, page.hint, &PresetHint::setCovered);
     connect(entry.page.get(), &Page::titleChanged, this, &PageSwitcher::showTitle);
-    connect(entry.page.get(), &Page::statusMessage, this, &PageSwitcher::statusMessage);
     return entry;
 }
 

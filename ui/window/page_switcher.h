@@ -46,9 +46,6 @@ class PageSwitcher final : public QObject {
     /// Calls Page::saveSession() on the pages that exist.
     void saveSession();
 
-  Q_SIGNALS:
-    void statusMessage(const QString& text);
-
   protected:
     bool eventFilter(QObject* watched, QEvent* event) override;
 

@@ -10,32 +10,42 @@ namespace rondo::ui {
 PresetGuide::PresetGuide(SettingsFiles& files, const SettingsDocument& document,
                          const RunController& controller, const RunStarter& starter, Comparison& comparison,
                          SetupForm& form, QObject* parent)
-    : QObject(parent),
+    : LabMode(parent),
       files_(files),
       document_(document),
       controller_(controller),
       starter_(starter),
       comparison_(comparison),
       hint_(new PresetHint) {
-    connect(&files_, &SettingsFiles::replaced, this, [this] {
-        hasStartedRun_ = false;
-        hint_->clear();
-    });
     connect(&starter_, &RunStarter::starting, this, [this] { hasStartedRun_ = true; });
     connect(hint_, &PresetHint::changed, this, [this, &form] {
         form.setExample(hint_->example());
         comparison_.setSweep(hint_->sweep());
         refresh();
+        Q_EMIT changed();
     });
     connect(&document_, &SettingsDocument::changed, this, [this] {
         hint_->showFor(document_.loadedName());
         refresh();
     });
-    connect(&controller_.store(), &RunStore::changed, this, [this](const RunStore::Changes& changes) {
-        if (changes.reset && isOutside(controller_.store().spec())) hint_->clear();
-    });
     connect(&controller_, &RunController::stateChanged, this, &PresetGuide::refresh);
     refresh();
+}
+
+bool PresetGuide::isActive() const {
+    return !hint_->example().file.isEmpty();
+}
+
+void PresetGuide::describe(LabLook& look) const {
+    const Preset example = hint_->example();
+    look.tabs.feature = example.feature;
+    look.tabs.subject = example.show;
+    look.cards.favoursCurves = traitsOf(document_.validSpec()).hasClients();
+}
+
+void PresetGuide::leave() {
+    hasStartedRun_ = false;
+    hint_->clear();
 }
 
 bool PresetGuide::open(const Preset& preset) {

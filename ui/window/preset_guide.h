@@ -1,7 +1,6 @@
 #pragma once
 
-#include <QObject>
-
+#include "ui/pages/lab/lab_mode.h"
 #include "ui/run/settings/presets.h"
 #include "ui/run/settings/settings_document.h"
 #include "ui/run/sources/run_controller.h"
@@ -16,7 +15,7 @@ class SetupForm;
 
 /// Opens presets and shows their questions and hints. A hint is hidden while the form has other settings, and
 /// says so when it is about the next run instead of the one on the screen. Thread: GUI only.
-class PresetGuide final : public QObject {
+class PresetGuide final : public LabMode {
     Q_OBJECT
   public:
     PresetGuide(SettingsFiles& files, const SettingsDocument& document, const RunController& controller,
@@ -26,6 +25,10 @@ class PresetGuide final : public QObject {
     /// The same for a preset from the command line: as SettingsFiles::openFirst(), without a question.
     void openFirst(const Preset& preset, bool play);
     PresetHint* hint() const { return hint_; }
+
+    bool isActive() const override;
+    void describe(LabLook& look) const override;
+    void leave() override;
 
   Q_SIGNALS:
     /// The form has the settings of the preset now. The window shows the panels and the field that its hint

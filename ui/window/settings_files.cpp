@@ -15,6 +15,7 @@
 #include "engine/settings/run_spec_json.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/save_file.h"
+#include "ui/kit/toast.h"
 #include "ui/pages/document_files.h"
 #include "ui/pages/lab/outside_lab.h"
 #include "ui/pages/shared_cluster/cluster_files.h"
@@ -92,9 +93,14 @@ void SettingsFiles::setShowsTitle(bool on) {
     showTitle();
 }
 
+void SettingsFiles::setOtherTitle(const QString& title) {
+    if (std::exchange(otherTitle_, title) != title) showTitle();
+}
+
 void SettingsFiles::showTitle() {
-    if (showsTitle_)
-        showDocumentTitle(window_, documentName(document_.file(), document_.name()), document_.dirty());
+    if (!showsTitle_) return;
+    if (!otherTitle_.isEmpty()) return showDocumentTitle(window_, otherTitle_, false);
+    showDocumentTitle(window_, documentName(document_.file(), document_.name()), document_.dirty());
 }
 
 Session::Settings SettingsFiles::present() const {
@@ -152,7 +158,7 @@ void SettingsFiles::open(const QString& file, bool play) {
 void SettingsFiles::onRecordingOpened(const QString& file, const QString& settings) {
     QString text = tr("Opened %1.").arg(QFileInfo(file).fileName());
     if (std::exchange(wanted_, {}) == file) text += takeSettings(settings);
-    Q_EMIT statusMessage(text);
+    showToast(*this, text);
 }
 
 /// Returns what the user should know.
@@ -197,7 +203,7 @@ void SettingsFiles::setAside(const Session::Settings& before, bool play) {
     session_.flush();
     const QString words = setAsideText(nameOfSettings(before));
     // Undo brings back a changed preset as well, and a message would hide the hint of the next one.
-    if (before.file.isEmpty()) return Q_EMIT statusMessage(words);
+    if (before.file.isEmpty()) return showToast(*this, words);
     aside_ = words;
     if (!play) showAside();
 }
@@ -315,7 +321,7 @@ bool SettingsFiles::saveTo(const QString& file) {
         return false;
     }
     seen_[document_.file()] = fingerprintOf(document_.file());
-    Q_EMIT statusMessage(tr("Saved %1.").arg(QFileInfo(file).fileName()));
+    showToast(*this, tr("Saved %1.").arg(QFileInfo(file).fileName()));
     keepSoon_.start();
     return true;
 }

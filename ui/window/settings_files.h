@@ -53,6 +53,8 @@ class SettingsFiles final : public QObject {
     void addOpenEntries(QMenu& menu);
     /// Off while another document has the window's title.
     void setShowsTitle(bool on);
+    /// Names what the Lab shows instead of the settings; empty if it shows them.
+    void setOtherTitle(const QString& title);
 
   Q_SIGNALS:
     /// A file that the user chose is opened: settings, or a recording.
@@ -73,7 +75,6 @@ class SettingsFiles final : public QObject {
     void replaced();
     /// A dataset was opened or dropped, and the form now holds settings that train on it.
     void dataOpened();
-    void statusMessage(const QString& text);
 
   protected:
     bool eventFilter(QObject* watched, QEvent* event) override;
@@ -103,6 +104,7 @@ class SettingsFiles final : public QObject {
     QString aside_;                    ///< the message of setAside(), until it is shown
     QString wanted_;                   ///< the recording that is being opened for the user
     QTimer keepSoon_;
+    QString otherTitle_;
     bool showsTitle_ = true;
 };
 

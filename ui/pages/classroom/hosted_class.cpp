@@ -3,6 +3,7 @@
 #include <QMenu>
 
 #include "ui/kit/controls.h"
+#include "ui/kit/toast.h"
 #include "ui/kit/widgets.h"
 #include "ui/views/classroom/class_panel.h"
 #include "ui/views/classroom/room_words.h"
@@ -47,7 +48,7 @@ HostedClass::HostedClass(QWidget& window, RoomKeeper& keeper, ClassPanel& panel,
     connect(showCode_, &QAction::triggered, &panel, &ClassPanel::showToClass);
     connect(copyLine_, &QAction::triggered, this, [this, &panel] {
         panel.copyLine();
-        Q_EMIT statusMessage(tr("Copied the join command."));
+        showToast(*this, tr("Copied the join command."));
     });
     connect(close_, &QAction::triggered, &panel, &ClassPanel::closeRoom);
     refresh();

@@ -34,7 +34,6 @@ class HostedClass final : public QObject {
     void panelWanted();
     /// The phones are about to be invited, so the Lab should have their experiment.
     void phonesWanted();
-    void statusMessage(const QString& text);
 
   private:
     void refresh();

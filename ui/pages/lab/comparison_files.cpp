@@ -7,6 +7,7 @@
 
 #include "ui/kit/number_text.h"
 #include "ui/kit/save_file.h"
+#include "ui/kit/toast.h"
 #include "ui/views/curves/comparison_file.h"
 #include "ui/views/panels/message_bar.h"
 
@@ -58,7 +59,7 @@ void ComparisonFiles::open(const QString& file) {
     const QString words =
         *added > 0 ? countedText(static_cast<qint64>(*added), tr("1 run was added"), tr("%1 runs were added"))
                    : tr("all its runs are already in the comparison");
-    Q_EMIT statusMessage(tr("%1: %2").arg(name, words));
+    showToast(*this, tr("%1: %2").arg(name, words));
 }
 
 void ComparisonFiles::saveAs() {
@@ -72,7 +73,7 @@ void ComparisonFiles::saveAs() {
     const Problems problems = writeComparison(file, saved.entries());
     if (!problems.empty()) return messages_.show(Severity::Error, QString::fromStdString(textOf(problems)));
     session_.keepFolderOf(file);
-    Q_EMIT statusMessage(tr("Saved: %1").arg(QFileInfo(file).fileName()));
+    showToast(*this, tr("Saved: %1").arg(QFileInfo(file).fileName()));
 }
 
 }  // namespace rondo::ui

@@ -26,7 +26,6 @@ class ComparisonFiles final : public QObject {
 
   Q_SIGNALS:
     void opened();
-    void statusMessage(const QString& text);
 
   private:
     void saveAs();

@@ -99,8 +99,8 @@ void LabPage::watchDoubleClicks() {
 
 std::vector<QWidget*> LabPage::tabStops() const {
     std::vector<QWidget*> stops = parts_.form->tabOrder();
-    if (substitute_.widget) addTabStops(substitute_.widget, stops);
-    if (cover_) addTabStops(cover_, stops);
+    if (arranged_.substitute) addTabStops(arranged_.substitute, stops);
+    if (arranged_.cover) addTabStops(arranged_.cover, stops);
     for (QWidget* part : {strip_, centreCard_, rightColumn_}) addTabStops(part, stops);
     const QTabWidget* tabs = parts_.panels->tabs();
     stops.push_back(tabs->tabBar());
@@ -154,26 +154,31 @@ void LabPage::onDragged() {
 
 int LabPage::leftCardWidth() const {
     constexpr double kSourceFraction = 0.39;
-    if (substitute_.isSource && (showsForm() || theme().sparse))
+    if (arranged_.isSource && (showsForm() || theme().sparse))
         return static_cast<int>(kSourceFraction * width());
     return showsForm() ? formCardWidth(*this, theme()) : 0;
 }
 
-void LabPage::replaceForm(const FormSubstitute& substitute) {
-    if (substitute == substitute_) return;
-    if (QWidget* before = std::exchange(substitute_, substitute).widget) before->hide();
-    parts_.form->setVisible(!substitute.widget);
-    if (QWidget* widget = substitute.widget) {
-        if (widget->parentWidget() != formCard_) formCard_->layout()->addWidget(widget);
-        applyTheme(*widget);
-        widget->show();
+void LabPage::arrange(const Arrangement& next) {
+    if (next == arranged_) return;
+    const Arrangement before = std::exchange(arranged_, next);
+    if (before.cover && before.cover != next.cover) before.cover->hide();
+    if (before.substitute && before.substitute != next.substitute) before.substitute->hide();
+    parts_.form->setVisible(!next.substitute);
+    if (next.substitute && next.substitute != before.substitute) {
+        if (next.substitute->parentWidget() != formCard_) formCard_->layout()->addWidget(next.substitute);
+        applyTheme(*next.substitute);
+        next.substitute->show();
     }
     showCards();
+    if (next.cover && stage_->indexOf(next.cover) < 0) stage_->addWidget(next.cover, 1);
+    if (next.cover) next.cover->show();
+    if (next.cover != before.cover) Q_EMIT watchedChanged(isVisible() && !next.cover);
     Q_EMIT rebuilt();
 }
 
 bool LabPage::hasRoomForRightColumn() const {
-    return substitute_.hasCurves &&
+    return arranged_.hasCurves &&
            width() - leftCardWidth() >= 2 * rightColumn_->minimumWidth() + theme().space(24);
 }
 
@@ -188,7 +193,7 @@ void LabPage::resizeEvent(QResizeEvent*) {
 }
 
 void LabPage::showEvent(QShowEvent* /*event*/) {
-    Q_EMIT watchedChanged(!cover_);
+    Q_EMIT watchedChanged(!arranged_.cover);
 }
 
 void LabPage::hideEvent(QHideEvent* /*event*/) {
@@ -199,16 +204,11 @@ void LabPage::setShowsOtherRun(bool on) {
     if (std::exchange(showsOtherRun_, on) != on) showCards();
 }
 
-void LabPage::setFavoursCurves(bool on) {
-    favoursCurves_ = on;
-    showCards();
-}
-
 void LabPage::updateCompactness() {
     const bool compact =
-        parts_.form->showsQuestion() && showsForm() && !substitute_.widget && !showsOtherRun_;
+        parts_.form->showsQuestion() && showsForm() && !arranged_.substitute && !showsOtherRun_;
     strip_->setFixedHeight(
-        compact || (substitute_.widget && parts_.panels->featured().place == PanelPlace::Lower)
+        compact || (arranged_.substitute && parts_.panels->featured().place == PanelPlace::Lower)
             ? 2 * QFontMetrics(titleFont(theme())).lineSpacing() + theme().space(2)
             : hintRowHeight(theme()));
     if (std::exchange(compact_, compact) == compact) return;
@@ -221,15 +221,6 @@ void LabPage::updateCompactness() {
 void LabPage::enlarge(std::optional<PanelPlace> place) {
     enlarged_ = place;
     showCards();
-}
-
-void LabPage::cover(QWidget* view) {
-    if (QWidget* before = std::exchange(cover_, view)) before->hide();
-    showCards();
-    if (view && stage_->indexOf(view) < 0) stage_->addWidget(view, 1);
-    if (view) view->show();
-    Q_EMIT watchedChanged(isVisible() && !cover_);
-    Q_EMIT rebuilt();
 }
 
 void LabPage::makeRoomFor(const QWidget& panel, bool on) {
@@ -256,14 +247,14 @@ void LabPage::showCards() {
     const auto allows = [this](PanelPlace place) { return enlarged_.value_or(place) == place; };
     updateCompactness();
     fillCards(curvesInCentre);
-    strip_->setVisible(!cover_);
-    rows_->setVisible(!cover_);
-    formCard_->setVisible((cover_ ? substitute_.staysBesideCover : !enlarged_) && leftCardWidth() > 0);
+    strip_->setVisible(!arranged_.cover);
+    rows_->setVisible(!arranged_.cover);
+    formCard_->setVisible((arranged_.cover ? arranged_.staysBesideCover : !enlarged_) && leftCardWidth() > 0);
     centreCard_->setVisible(allows(curvesInCentre ? Curves : Picture));
     rightColumn_->setVisible(allows(curvesInCentre ? Picture : Curves) &&
                              (enlarged_ || hasRoomForRightColumn()));
-    metricsCard_->setVisible(!enlarged_ && metricsShown_.isChecked() && !substitute_.widget &&
-                             !(compact_ && favoursCurves_));
+    metricsCard_->setVisible(!enlarged_ && metricsShown_.isChecked() && !arranged_.substitute &&
+                             !(compact_ && arranged_.favoursCurves));
     columns_->setVisible(enlarged_ != PanelPlace::Lower);
     bottomCard_->setVisible(allows(PanelPlace::Lower));
     sizeCards();

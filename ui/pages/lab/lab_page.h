@@ -49,8 +49,6 @@ class LabPage final : public Themed<QWidget> {
     bool isCompact() const { return compact_; }
     /// The Lab is never compact around a run that does not belong to the question.
     void setShowsOtherRun(bool on);
-    /// Whether the metrics give way to the curves while the Lab is compact.
-    void setFavoursCurves(bool on);
     /// Shows the predictions, and the form and the metrics unless the theme leaves them out.
     void showUsualCards();
     /// Makes room for a question of the class. Predictions are hidden, as they would give the answers away.
@@ -59,17 +57,18 @@ class LabPage final : public Themed<QWidget> {
     /// topology or the curves does the same.
     void enlarge(std::optional<PanelPlace> place);
     bool enlarged() const { return enlarged_.has_value(); }
-    /// Shows `view`, which it adopts, instead of all cards; null brings them back.
-    void cover(QWidget* view);
-    /// What stands in the form's place for a script or trace, which has no metrics card.
-    struct FormSubstitute {
-        QWidget* widget = nullptr;  ///< which it adopts; null brings back the form
-        bool isSource = false;      ///< source code needs more room, and stays on a projector
+    /// What the Lab's mode changes about the cards. The page adopts both widgets.
+    struct Arrangement {
+        QWidget* cover = nullptr;  ///< stands in for all cards
+        QWidget* substitute =
+            nullptr;            ///< stands in for the form of a script or trace, which has no metrics card
+        bool isSource = false;  ///< source code needs more room, and stays on a projector
+        bool staysBesideCover = false;  ///< the substitute does
         bool hasCurves = true;
-        bool staysBesideCover = false;
-        bool operator==(const FormSubstitute&) const = default;
+        bool favoursCurves = false;  ///< the metrics give way to the curves while the Lab is compact
+        bool operator==(const Arrangement&) const = default;
     };
-    void replaceForm(const FormSubstitute& substitute);
+    void arrange(const Arrangement& next);
     /// Gives the card that holds this panel more room, or takes that room back.
     void makeRoomFor(const QWidget& panel, bool on);
     /// The widgets that Tab stops at, in reading order.
@@ -116,9 +115,8 @@ class LabPage final : public Themed<QWidget> {
     QSplitter *columns_ = nullptr, *rows_ = nullptr;
     Proportions usual_{0.335, 0.34}, projected_{0.34, 0.33}, question_{0.335, 0.31};
     std::optional<PanelPlace> enlarged_;
-    QWidget* cover_ = nullptr;
-    FormSubstitute substitute_;
-    bool tallBottom_ = false, compact_ = false, favoursCurves_ = false, showsOtherRun_ = false;
+    Arrangement arranged_;
+    bool tallBottom_ = false, compact_ = false, showsOtherRun_ = false;
     QAction formShown_, metricsShown_;
 };
 

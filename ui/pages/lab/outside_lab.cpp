@@ -9,10 +9,7 @@
 #include "engine/outside/script/script_file.h"
 #include "engine/settings/outside_settings.h"
 #include "engine/spec/origin_traits.h"
-#include "ui/pages/lab/lab_page.h"
 #include "ui/pages/lab/outside_job.h"
-#include "ui/pages/lab/run_pair.h"
-#include "ui/pages/lab/transport.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/outside/outside_card.h"
 #include "ui/views/outside/script_form.h"
@@ -30,6 +27,18 @@ bool isPythonFile(const QString& path) {
 QString exerciseOfScript(const QString& path) {
     const auto script = readScript(path.toStdString());
     return script ? QString::fromStdString(exerciseNamedIn(script->code)) : QString();
+}
+
+QString noteOn(RunOrigin origin) {
+    if (origin == RunOrigin::Script)
+        return OutsideLab::tr(
+            "The values are real, and the time is simulated. Edit the script or its cluster, and run it "
+            "again.");
+    return origin == RunOrigin::Trace
+               ? OutsideLab::tr("Point at the timeline to see each kernel, and who waits for whom.")
+               : OutsideLab::tr(
+                     "This job is real, and its times are measured. Point at the timeline to see who waits "
+                     "for whom.");
 }
 
 }  // namespace
@@ -51,7 +60,7 @@ QStringList tracesAmong(const QList<QUrl>& urls) {
     return anyIsTrace ? paths : QStringList();
 }
 
-OutsideLab::OutsideLab(const Parts& parts) : QObject(&parts.lab), parts_(parts) {
+OutsideLab::OutsideLab(const Parts& parts) : LabMode(&parts.lab), parts_(parts) {
     constexpr int kSettleMs = 200;  // editors save in several steps
     settle_.setSingleShot(true);
     settle_.setInterval(kSettleMs);
@@ -73,7 +82,7 @@ void OutsideLab::makeWidgets() {
     connect(card_, &OutsideCard::simulationWanted, this, &OutsideLab::simulateLikeShownRun);
     connect(job_, &OutsideJob::recorded, this, &OutsideLab::onRecorded);
     connect(job_, &OutsideJob::failed, this, &OutsideLab::onFailed);
-    connect(parts_.transport.actions().stop, &QAction::triggered, job_, &OutsideJob::stop);
+    connect(&parts_.stop, &QAction::triggered, job_, &OutsideJob::stop);
     connect(card_, &OutsideCard::editorWanted, this, [this] {
         if (!saveEdits()) return;
         const bool opened = QDesktopServices::openUrl(QUrl::fromLocalFile(path_));
@@ -98,6 +107,7 @@ void OutsideLab::begin(const QString& path, const QStringList& traces) {
     makeWidgets();
     forgetFile();
     parts_.controller.clear();
+    parts_.messages.dismissAll();
     path_ = QDir::cleanPath(QFileInfo(path).absoluteFilePath());
     card_->form().load({.origin = RunOrigin::Script});
     card_->form().clearArguments();
@@ -125,12 +135,9 @@ bool OutsideLab::showStatementIfUntouched() {
     if (const auto starter = starterOf(*exercise); !starter || *starter != script->code) return false;
     fingerprint_ = fingerprintOf(path_);
     onDisk_ = ScriptOnDisk(path_);
-    showsStatement_ = true;
-    parts_.pair.close();
     card_->presentCode(QString::fromStdString(script->code));
     statement_->present(*exercise);
-    parts_.lab.cover(statement_);
-    refresh();
+    cover(statement_);
     return true;
 }
 
@@ -219,9 +226,7 @@ void OutsideLab::startJob(const QString& title, const QString& name, const QStri
     if (file.isEmpty())
         return onFailed(
             tr("The recordings folder %1 cannot be created.").arg(parts_.controller.recordings().path()));
-    showsStatement_ = false;
-    parts_.pair.close();
-    parts_.lab.cover(job_);
+    cover(job_);
     const bool streams = arguments.front() == u"follow" ||
                          (arguments.front() == u"launch" && !calibrating_ && card_->form().isReal());
     job_->start({title, file, arguments, traces_.isEmpty() || streams, streams});
@@ -230,15 +235,15 @@ void OutsideLab::startJob(const QString& title, const QString& name, const QStri
 
 void OutsideLab::onRecorded(const QString& file) {
     if (estimating_) {
-        parts_.pair.showFiles(parts_.controller.recordingFile(), file);
-        return refresh();
+        Q_EMIT pairWanted(parts_.controller.recordingFile(), file);
+        return cover(nullptr);
     }
     recording_ = file;
     if (!parts_.controller.openRecording(file)) onFailed({});
 }
 
 void OutsideLab::onFailed(const QString& why) {
-    parts_.lab.cover(nullptr);
+    cover(nullptr);
     parts_.store.interrupt();
     calibrating_ = false;
     if (!isOutside(parts_.controller.store().spec())) forgetFile();
@@ -260,14 +265,13 @@ void OutsideLab::onStore(const RunStore::Changes& changes) {
     // Queued, so that all views have taken in the run.
     QTimer::singleShot(0, this, [this, &store] {
         if (!isOutside(store.spec()) || job_->running()) return;
-        parts_.lab.cover(nullptr);
+        cover(nullptr);
         card_->present(hasScript());
-        Q_EMIT shown(!path_.isEmpty());
         const OutsideReport* details = outsideReportOf(store);
+        if (!path_.isEmpty() && details) Q_EMIT shown();
         if (!path_.isEmpty() && details && details->check && details->check->passed) Q_EMIT solved(exercise_);
         const QString previous = std::exchange(previous_, {});
-        if (!previous.isEmpty() && store.state() != RunState::Failed)
-            parts_.pair.showFiles(previous, recording_);
+        if (!previous.isEmpty() && store.state() != RunState::Failed) Q_EMIT pairWanted(previous, recording_);
         if (std::exchange(calibrating_, false) && store.state() == RunState::Finished) offerLargerWorld();
         offerRerun();
     });
@@ -276,8 +280,8 @@ void OutsideLab::onStore(const RunStore::Changes& changes) {
 void OutsideLab::onFollowed() {
     if (!outsideReportOf(parts_.store)) return;
     refresh();
-    if (job_->isHidden()) return card_->follow();
-    parts_.lab.cover(nullptr);
+    if (cover_ != job_) return card_->follow();
+    cover(nullptr);
     card_->present(hasScript());
 }
 
@@ -320,9 +324,9 @@ void OutsideLab::forgetFile() {
     keepEdits();
     parts_.messages.withdraw(tr("%1 has changed.").arg(QFileInfo(path_).fileName()));
     job_->cancel();
-    if (std::exchange(showsStatement_, false) || !job_->isHidden()) parts_.lab.cover(nullptr);
     delete std::exchange(watcher_, nullptr);
     path_ = recording_ = previous_ = QString();
+    cover(nullptr);
 }
 
 void OutsideLab::leave() {
@@ -335,20 +339,51 @@ void OutsideLab::leave() {
     refresh();
 }
 
+void OutsideLab::cover(QWidget* view) {
+    cover_ = view;
+    refresh();
+    if (view) Q_EMIT covering();
+}
+
 void OutsideLab::refresh() {
-    const RunStore& store = parts_.controller.store();
-    const bool outside = isOutside(store.spec());
     if (card_) card_->setEditable(hasScript() && !job_->streaming() && onDisk_.isEditable());
-    parts_.lab.replaceForm(
-        {outside || showsStatement_ ? card_ : nullptr,
-         showsStatement_ || (hasSource(store.spec().origin) &&
-                             (!isRealJob(store.spec().origin) || hasScript() || mistakeOf(store))),
-         !outside || hasLoss(store), showsStatement_});
-    const QString name =
-        path_.isEmpty() ? QString::fromStdString(store.spec().name) : QFileInfo(path_).fileName();
-    parts_.transport.setOutside(
-        isActive() ? std::optional(Transport::Outside{name, !path_.isEmpty(), job_->running()})
-                   : std::nullopt);
+    Q_EMIT changed();
+}
+
+bool OutsideLab::canReplay() const {
+    const OutsideReport* details = outsideReportOf(parts_.store);
+    // A script's records are gone.
+    return details && !hasScript() && !details->problem &&
+           (parts_.store.spec().origin == RunOrigin::Trace || details->device == "CPU");
+}
+
+QStringList OutsideLab::panelsOnOffer() const {
+    const RunStore& store = parts_.store;
+    QStringList names;
+    for (const Panel& panel : parts_.panels)
+        if (panel.showsOutside && (!panel.concerns || panel.concerns(store.spec())) &&
+            (panel.place != PanelPlace::Curves || hasLoss(store)))
+            names << QLatin1String(panel.name);
+    if (isRealJob(store.spec().origin) && store.all<OutputWritten>().empty()) names.removeAll(u"output");
+    return names;
+}
+
+void OutsideLab::describe(LabLook& look) const {
+    const RunStore& store = parts_.store;
+    const RunOrigin origin = store.spec().origin;
+    look.title = path_.isEmpty() ? QString::fromStdString(store.spec().name) : QFileInfo(path_).fileName();
+    look.transport = {look.title, !path_.isEmpty(), job_ && job_->running()};
+    look.cards = {.cover = cover_};
+    if (isOutside(store.spec())) {
+        look.note = noteOn(origin);
+        look.stripStandsInForPicture = true;
+        // A real job has no messages for the picture, so its timeline is the large view.
+        look.tabs = {isRealJob(origin) ? "timeline" : "", "timeline", {}, panelsOnOffer()};
+        look.cards.substitute = card_;
+        look.cards.isSource = hasSource(origin) && (!isRealJob(origin) || hasScript() || mistakeOf(store));
+        look.cards.hasCurves = hasLoss(store);
+    }
+    if (cover_ && cover_ == statement_) look.cards = {statement_, card_, true, true};
 }
 
 }  // namespace rondo::ui

@@ -1,10 +1,10 @@
 #pragma once
 
 #include <QFileSystemWatcher>
-#include <QObject>
 #include <QTimer>
 #include <QUrl>
 
+#include "ui/pages/lab/lab_mode.h"
 #include "ui/pages/lab/script_on_disk.h"
 #include "ui/run/sources/run_controller.h"
 
@@ -15,13 +15,10 @@ struct WhatIfEstimate;
 namespace rondo::ui {
 
 class Focus;
-class LabPage;
 class MessageBar;
 class OutsideCard;
 class OutsideJob;
-class RunPair;
 class StatementView;
-class Transport;
 
 /// True for a Python script, a profiler trace, or a folder of traces or of a watched job's records.
 bool isScriptOrTrace(const QString& path);
@@ -30,13 +27,13 @@ QStringList tracesAmong(const QList<QUrl>& urls);
 
 /// Shows scripts, profiler traces and watched jobs in the Lab. Only open() names a file to run; a recording
 /// is merely shown. Thread: GUI only.
-class OutsideLab final : public QObject {
+class OutsideLab final : public LabMode {
     Q_OBJECT
   public:
     struct Parts {
-        LabPage& lab;
-        RunPair& pair;
-        Transport& transport;
+        QWidget& lab;
+        const std::vector<Panel>& panels;
+        const QAction& stop;
         RunController& controller;
         RunStore& store;
         const Focus& focus;
@@ -53,25 +50,32 @@ class OutsideLab final : public QObject {
     void openExercise(const QString& name);
 
     /// True while a script or trace is shown or on its way.
-    bool isActive() const;
-    bool hasScript() const { return !path_.isEmpty() && traces_.isEmpty(); }
+    bool isActive() const override;
+    void describe(LabLook& look) const override;
+    void leave() override;
+    /// True if showWhatIf() can read the job that is shown again.
+    bool canReplay() const;
     /// Runs the open script again, or reads the trace again.
     void run() { start(false); }
     void showWhatIf(const WhatIfEstimate& estimate);
-    /// Brings back the form.
-    void leave();
     /// Saves changes that would otherwise be lost as a new file.
     void keepEdits();
 
   Q_SIGNALS:
     void opening(const QString& name);
-    /// Its whole recording is in the store. `hasFile` is false if only a recording was opened.
-    void shown(bool hasFile);
+    /// Its progress or an exercise's statement takes the Lab.
+    void covering();
+    /// The whole recording of the open file is in the store.
+    void shown();
+    void pairWanted(const QString& a, const QString& b);
     /// `exercise` is as the solution's first line names it.
     void solved(const QString& exercise);
 
   private:
+    bool hasScript() const { return !path_.isEmpty() && traces_.isEmpty(); }
     void makeWidgets();
+    void cover(QWidget* view);
+    QStringList panelsOnOffer() const;
     void begin(const QString& path, const QStringList& traces);
     void start(bool besidePrevious);
     bool saveEdits();
@@ -92,7 +96,7 @@ class OutsideLab final : public QObject {
     OutsideCard* card_ = nullptr;  ///< created when it is first needed, like the job
     OutsideJob* job_ = nullptr;
     StatementView* statement_ = nullptr;
-    bool showsStatement_ = false;
+    QWidget* cover_ = nullptr;  ///< the job, the statement or null
     ScriptOnDisk onDisk_;
     QString exercise_;  ///< that the script solves
     QString path_, recording_;

@@ -5,9 +5,7 @@
 #include <array>
 #include <utility>
 
-#include "engine/spec/origin_traits.h"
 #include "ui/kit/themed.h"
-#include "ui/run/store/outside_facts.h"
 #include "ui/tr.h"
 #include "ui/views/panels/results_view.h"
 
@@ -63,21 +61,9 @@ PanelTabs::PanelTabs(std::vector<Panel> table, const SettingsDocument& document,
     connect(&document_, &SettingsDocument::changed, this, &PanelTabs::forwardSettings);
     // Queued, because the controller may see a new run before the panels do.
     connect(&controller_, &RunController::stateChanged, this, &PanelTabs::forwardState, Qt::QueuedConnection);
-    connect(&store_, &RunStore::changed, this,
-            [this, shown = RunOrigin::BuiltIn](const RunStore::Changes& changes) mutable {
-                if (changes.reset || changes.state) chooseTabs();
-                const RunOrigin before = std::exchange(shown, store_.spec().origin);
-                if (shown == before) return;
-                // A real job has no messages for the picture, so its timeline is the large view.
-                const QString timeline = QStringLiteral("timeline");
-                if (isRealJob(shown)) feature(timeline);
-                if (isRealJob(before) && !isRealJob(shown) && featured_ == find(timeline)) {
-                    alternative_ = nullptr;
-                    feature({});
-                    lower_->bringToFront(find(timeline)->widget);
-                }
-                Q_EMIT featureChanged();
-            });
+    connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
+        if (changes.reset || changes.state) chooseTabs();
+    });
     forwardSettings();
     onThemeChange(*lower_, this, [this] { forwardCompactness(); });
 }
@@ -88,10 +74,13 @@ void PanelTabs::setCompact(bool on) {
     chooseTabs();
 }
 
-void PanelTabs::setSubject(const QStringList& names) {
-    subject_.clear();
-    for (const QString& name : names) subject_ << panelNameFor(name);
+void PanelTabs::choose(const Choice& next) {
+    if (next == choice_) return;
+    const Choice before = std::exchange(choice_, next);
+    if (next.feature != before.feature && featured_ == find(before.feature)) reset();
+    if (next.feature != before.feature && !next.feature.isEmpty()) feature(next.feature);
     chooseTabs();
+    if (next.alternative != before.alternative) Q_EMIT featureChanged();
 }
 
 /// Featured curves have room for their controls.
@@ -119,7 +108,7 @@ const Panel& PanelTabs::featured() const {
 }
 
 const Panel& PanelTabs::alternative() const {
-    if (!alternative_ && isOutside(store_.spec())) return *find(QStringLiteral("timeline"));
+    if (!alternative_ && !choice_.alternative.isEmpty()) return *find(choice_.alternative);
     return current(alternative_ ? *alternative_
                                 : *std::ranges::find(table_, PanelPlace::Curves, &Panel::place));
 }
@@ -172,11 +161,7 @@ void PanelTabs::forwardState() {
 }
 
 bool PanelTabs::concernsRun(const Panel& panel) const {
-    if (isOutside(store_.spec()))
-        return panel.showsOutside && (!panel.concerns || panel.concerns(store_.spec())) &&
-               (panel.place != PanelPlace::Curves || hasLoss(store_)) &&
-               (&panel != find(QStringLiteral("output")) || !isRealJob(store_.spec().origin) ||
-                !store_.all<OutputWritten>().empty());
+    if (choice_.only) return choice_.only->contains(QLatin1String(panel.name));
     return !panel.concerns || panel.concerns(document_.validSpec()) ||
            (store_.hasRun() && panel.concerns(store_.spec()));
 }
@@ -203,7 +188,8 @@ void PanelTabs::chooseTabs() {
         return page == lower_->widget(0) || wanted_.contains(page->property("view").toString());
     });
     if (compact_) {
-        const QStringList first = QStringList{"timeline", "compare"} + subject_;
+        QStringList first{"timeline", "compare"};
+        for (const QString& name : choice_.subject) first << panelNameFor(name);
         std::ranges::stable_sort(pages, {}, [&first](const QWidget* page) {
             const qsizetype place = first.indexOf(page->property("view").toString());
             return place < 0 ? first.size() : place;
@@ -251,7 +237,6 @@ void PanelTabs::feature(const QString& name) {
 
 void PanelTabs::reset() {
     alternative_ = nullptr;
-    subject_.clear();
     wanted_.clear();
     feature({});
     lower_->bringToFront(lower_->widget(0));
@@ -262,7 +247,7 @@ void PanelTabs::reset() {
 
 void PanelTabs::toFront(const QString& name) {
     const Panel& panel = *find(name);
-    if (isOutside(store_.spec()) && !concernsRun(panel)) return;
+    if (choice_.only && !concernsRun(panel)) return;
     if (panel.showSection) panel.showSection(name);
     if (panel.place == PanelPlace::Picture) feature({});
     if (panel.place == PanelPlace::Curves) Q_EMIT curvesWanted();

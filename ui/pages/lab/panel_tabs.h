@@ -37,8 +37,15 @@ class PanelTabs final : public QObject {
     void setShowsPredictions(bool on);
     /// Leaves three tabs and fewer controls, for an example's question.
     void setCompact(bool on);
-    /// The panels that the open example is about. When compact, the first of them gets the third tab.
-    void setSubject(const QStringList& names);
+    /// What the Lab's mode decides about the panels, by their names.
+    struct Choice {
+        QString feature;                  ///< is shown large, unless the user features another
+        QString alternative;              ///< the other main view, if not the curves
+        QStringList subject;              ///< when compact, the first of them gets the third tab
+        std::optional<QStringList> only;  ///< the panels on offer, instead of those that concern the settings
+        bool operator==(const Choice&) const = default;
+    };
+    void choose(const Choice& next);
     /// Brings panels to the front. Within a card, the first name wins.
     void show(const QStringList& names);
 
@@ -92,7 +99,7 @@ class PanelTabs final : public QObject {
     const Panel* featured_;
     const Panel* alternative_ = nullptr;
     bool compact_ = false;
-    QStringList subject_;
+    Choice choice_;
     QStringList wanted_;                    ///< the names of the last show(), whose tabs go first
     std::vector<const Panel*> concerning_;  ///< the panels that concerned the run at the last change
     const Panel* attended_ = nullptr;       ///< the panel that asks for attention

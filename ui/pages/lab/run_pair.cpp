@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "engine/events/recording_ends.h"
-#include "ui/pages/lab/lab_page.h"
 #include "ui/views/comparison/side_by_side.h"
 #include "ui/views/panels/message_bar.h"
 
@@ -25,35 +24,35 @@ ComparedRecording recordingOf(const KeptRuns::Entry& entry, const QStringList& f
 
 }  // namespace
 
-RunPair::RunPair(LabPage& lab, const KeptRuns& kept, const RecordingsFolder& folder, const Focus& focus,
+RunPair::RunPair(QWidget& lab, const KeptRuns& kept, const RecordingsFolder& folder, const Focus& focus,
                  MessageBar& messages)
-    : QObject(&lab), lab_(lab), kept_(kept), folder_(folder), focus_(focus), messages_(messages) {}
-
-void RunPair::yieldTo(const RunStore& store) {
-    connect(&store, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
-        if (changes.reset) close();
-    });
-}
+    : LabMode(&lab), kept_(kept), folder_(folder), focus_(focus), messages_(messages) {}
 
 SideBySide& RunPair::open() {
     if (!view_) {
         view_ = new SideBySide(focus_);
-        connect(view_, &SideBySide::closeWanted, this, &RunPair::close);
+        connect(view_, &SideBySide::closeWanted, this, &RunPair::leave);
         connect(view_, &SideBySide::failed, this, [this](const QString& why) {
-            close();
+            leave();
             messages_.show(Severity::Error, why);
         });
     }
-    lab_.cover(view_);
+    isShown_ = true;
+    Q_EMIT changed();
     return *view_;
 }
 
-bool RunPair::close() {
+void RunPair::describe(LabLook& look) const {
+    look.title = tr("Two runs side by side");
+    look.cards.cover = view_;
+    look.cards.staysBesideCover = false;
+}
+
+void RunPair::leave() {
     search_.cancel();
-    if (!view_ || view_->isHidden()) return false;
-    lab_.cover(nullptr);
+    if (!std::exchange(isShown_, false)) return;
+    Q_EMIT changed();
     view_->clear();
-    return true;
 }
 
 void RunPair::showFiles(const QString& a, const QString& b) {

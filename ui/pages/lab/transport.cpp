@@ -57,8 +57,7 @@ void Transport::setLeftoverRun(const QString& name) {
 }
 
 void Transport::setOutside(const std::optional<Outside>& outside) {
-    outside_ = outside;
-    refresh();
+    if (std::exchange(outside_, outside) != outside) refresh();
 }
 
 void Transport::restrictToOutside() {

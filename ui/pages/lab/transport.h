@@ -32,6 +32,7 @@ class Transport final : public QObject {
     struct Outside {
         QString name;
         bool hasFile = false, busy = false;
+        bool operator==(const Outside&) const = default;
     };
     void setOutside(const std::optional<Outside>& outside);
 

@@ -50,6 +50,10 @@ VerdictStrip::VerdictStrip(const Parts& parts)
     parts_.kept.setHidesAttack(parts_.focus.liarsHidden());
 }
 
+void VerdictStrip::setStandsInForPicture(bool on) {
+    if (std::exchange(standsIn_, on) != on) refresh();
+}
+
 void VerdictStrip::compareRuns() {
     const auto runs = parts_.store.state() == RunState::Failed ? std::nullopt : parts_.kept.latestPair();
     outcome_ = runs ? ChangeOutcome::of(*runs->second.run, *runs->first.run, parts_.focus.liarsHidden())
@@ -68,7 +72,7 @@ void VerdictStrip::refresh() {
     if (!showsRun || !parts_.focus.cursor()) button_->setVerdict(showsRun ? banner.kind : VerdictKind::None);
     if (compares)
         parts_.line.setVerdict(outcome_.wordings, outcome_.alert ? Tone::Alert : Tone::Outcome);
-    else if (parts_.lab.isCompact() || (isOutside(parts_.store.spec()) && parts_.picture.isHidden()))
+    else if (parts_.lab.isCompact() || (standsIn_ && parts_.picture.isHidden()))
         parts_.line.setVerdict(banner.wordings, banner.alert ? Tone::Alert : Tone::Plain);
     else
         parts_.line.setVerdict({}, Tone::Plain);

@@ -33,6 +33,8 @@ class VerdictStrip final : public QObject {
     };
     explicit VerdictStrip(const Parts& parts);
     RemedyButton& button() const { return *button_; }
+    /// Whether it also has the verdict while the topology is hidden.
+    void setStandsInForPicture(bool on);
 
   private:
     void compareRuns();
@@ -42,6 +44,7 @@ class VerdictStrip final : public QObject {
     QAction sideBySide_;
     RemedyButton* button_;
     ChangeOutcome outcome_;
+    bool standsIn_ = false;
 };
 
 }  // namespace rondo::ui

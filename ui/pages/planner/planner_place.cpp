@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "ui/kit/themed.h"
+#include "ui/kit/toast.h"
 #include "ui/kit/widgets.h"
 #include "ui/pages/document_files.h"
 #include "ui/pages/planner/plan_words.h"
@@ -115,7 +116,7 @@ void PlannerPlace::copyCommand() {
     if (!copy_->isEnabled()) return;
     const QString command = planCommand(document_.request());
     QGuiApplication::clipboard()->setText(command);
-    Q_EMIT statusMessage(tr("Copied: %1").arg(command));
+    showToast(context_.window, tr("Copied: %1").arg(command));
 }
 
 void PlannerPlace::refresh() {

@@ -8,6 +8,7 @@
 #include "ui/kit/controls.h"
 #include "ui/kit/save_file.h"
 #include "ui/kit/themed.h"
+#include "ui/kit/toast.h"
 #include "ui/pages/runs/run_limit.h"
 #include "ui/pages/runs/run_list.h"
 #include "ui/views/panels/message_bar.h"
@@ -39,10 +40,10 @@ RecordedRuns::RecordedRuns(QWidget& window, RunController& controller, const Kep
     connect(&copy_, &RunCopy::done, this, [this](const QString& to, const QString& problem) {
         if (!problem.isEmpty()) return messages_.show(Severity::Error, problem);
         const QString name = QFileInfo(to).fileName();
-        Q_EMIT statusMessage(
-            copiesOfLive_.contains(to)
-                ? tr("Saved the run so far as %1. The rest is added when the run ends.").arg(name)
-                : tr("Saved %1.").arg(name));
+        showToast(*this,
+                  copiesOfLive_.contains(to)
+                      ? tr("Saved the run so far as %1. The rest is added when the run ends.").arg(name)
+                      : tr("Saved %1.").arg(name));
     });
     refresh();
 }

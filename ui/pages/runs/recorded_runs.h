@@ -37,7 +37,6 @@ class RecordedRuns final : public QObject {
     void listWanted();
     void chosen(const QString& file);
     void pairChosen(const QString& older, const QString& newer);
-    void statusMessage(const QString& text);
 
   private:
     void refresh();

@@ -9,6 +9,7 @@
 
 #include "engine/exports/jobs_export.h"
 #include "engine/shared_cluster/report/jobs_recording.h"
+#include "ui/kit/toast.h"
 #include "ui/pages/lab/picture_dialog.h"
 #include "ui/pages/lab/picture_menu.h"
 #include "ui/views/panels/message_bar.h"
@@ -133,7 +134,7 @@ void ClusterExports::report(const QString& file, const QString& problem) {
     if (!problem.isEmpty()) return messages_.show(Severity::Error, problem);
     session_.keepFolderOf(file);
     if (file.endsWith(u".rondo")) session_.addRecent(file);
-    Q_EMIT statusMessage(tr("Saved %1.").arg(QFileInfo(file).fileName()));
+    showToast(*this, tr("Saved %1.").arg(QFileInfo(file).fileName()));
 }
 
 /// The picture with the keyboard, or else that of the current tab.
@@ -166,7 +167,7 @@ void ClusterExports::copyImage(const Panel& panel) {
     const ViewPicture picture(panel, Focus(), PictureDialog::lastUse(session_),
                               titleOf(panel, clusterName()));
     QGuiApplication::clipboard()->setImage(picture.image());
-    Q_EMIT statusMessage(tr("Copied an image of %1.").arg(titleOf(panel)));
+    showToast(*this, tr("Copied an image of %1.").arg(titleOf(panel)));
 }
 
 }  // namespace rondo::ui

@@ -24,9 +24,6 @@ class ClusterExports final : public QObject {
                    Session& session, MessageBar& messages);
     void fillMenu(QMenu& menu);
 
-  Q_SIGNALS:
-    void statusMessage(const QString& text);
-
   protected:
     bool eventFilter(QObject* watched, QEvent* event) override;
 

@@ -14,6 +14,7 @@
 #include "engine/shared_cluster/report/jobs_recording.h"
 #include "engine/shared_cluster/trace/job_trace.h"
 #include "ui/kit/save_file.h"
+#include "ui/kit/toast.h"
 #include "ui/pages/document_files.h"
 #include "ui/pages/shared_cluster/cluster_words.h"
 #include "ui/pages/shared_cluster/trace_dialog.h"
@@ -214,7 +215,7 @@ bool ClusterFiles::mayReplace() {
         return askToSaveFirst(window_, name, [this] { return save(); });
     session_.setAside({QString::fromUtf8(compactJobsText(document_.settings())), document_.file(), true, {}});
     session_.flush();
-    Q_EMIT statusMessage(setAsideText(name));
+    showToast(window_, setAsideText(name));
     return true;
 }
 
@@ -260,7 +261,7 @@ bool ClusterFiles::saveTo(const QString& file) {
         return false;
     }
     document_.markSaved(info.absoluteFilePath());
-    Q_EMIT statusMessage(tr("Saved %1.").arg(info.fileName()));
+    showToast(window_, tr("Saved %1.").arg(info.fileName()));
     return true;
 }
 

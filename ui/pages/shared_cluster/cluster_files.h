@@ -48,7 +48,6 @@ class ClusterFiles final : public QObject {
 
   Q_SIGNALS:
     void opened();
-    void statusMessage(const QString& text);
 
   private:
     struct Loaded {

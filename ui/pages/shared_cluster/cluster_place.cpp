@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ui/kit/controls.h"
+#include "ui/kit/toast.h"
 #include "ui/pages/document_files.h"
 #include "ui/pages/lab/lab_page.h"
 #include "ui/pages/shared_cluster/cluster_bar.h"
@@ -63,7 +64,6 @@ QMenu* ClusterPlace::makeFileMenu() {
     menu->addSeparator();
     menu->addAction(&context_.recordedRuns);
     auto* exports = new ClusterExports(*page_, simulator_, focus_, context_.session, context_.messages);
-    connect(exports, &ClusterExports::statusMessage, this, &ClusterPlace::statusMessage);
     exports->fillMenu(*menu);
     return menu;
 }
@@ -86,11 +86,11 @@ void ClusterPlace::connectParts(const LabPage& lab) {
     connect(&simulator_, &ClusterSimulator::changed, this, [this] {
         if (!simulator_.problems().empty()) playback_.pause();
     });
-    connect(&files_, &ClusterFiles::statusMessage, this, &ClusterPlace::statusMessage);
     connect(&trainer_, &ClusterTrainer::failed, this,
             [this](const QString& why) { context_.messages.show(Severity::Error, why); });
-    connect(&trainer_, &ClusterTrainer::interrupted, this,
-            [this] { Q_EMIT statusMessage(tr("Training was stopped, because the settings changed.")); });
+    connect(&trainer_, &ClusterTrainer::interrupted, this, [this] {
+        showToast(context_.window, tr("Training was stopped, because the settings changed."));
+    });
     for (const auto& [action, show] : {std::pair(&lab.formAction(), &ClusterPage::showForm),
                                        {&lab.metricsAction(), &ClusterPage::showMetrics}}) {
         connect(action, &QAction::toggled, page_.get(), show);

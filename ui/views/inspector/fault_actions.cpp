@@ -6,6 +6,7 @@
 #include "engine/algorithms/updates/client_choice.h"
 #include "engine/results/step_preview.h"
 #include "ui/kit/faults.h"
+#include "ui/kit/toast.h"
 #include "ui/run/store/fault_times.h"
 #include "ui/run/store/step_history.h"
 
@@ -127,16 +128,15 @@ void FaultActions::apply(const FaultChoice& choice) {
     if (!choice.possible || context_.isLive() == choice.fault.atStep.has_value()) return;
     if (context_.isLive()) {
         context_.controller.injectFault(choice.fault);
-        Q_EMIT statusMessage(
-            tr("From the next %1: %2")
-                .arg(faultStepNoun(context_.store.spec()), faultName(choice.fault, namesNow())));
+        showToast(*this, tr("From the next %1: %2")
+                             .arg(faultStepNoun(context_.store.spec()), faultName(choice.fault, namesNow())));
         return;
     }
     context_.document.modify("faults", [&](RunSpec& spec) { spec.faults.push_back(choice.fault); });
-    Q_EMIT statusMessage(tr("Added to the settings: %1 after %2 %3")
-                             .arg(faultName(choice.fault, RankNames::of(context_.document.validSpec())))
-                             .arg(faultStepNoun(context_.document.validSpec()))
-                             .arg(*choice.fault.atStep));
+    showToast(*this, tr("Added to the settings: %1 after %2 %3")
+                         .arg(faultName(choice.fault, RankNames::of(context_.document.validSpec())))
+                         .arg(faultStepNoun(context_.document.validSpec()))
+                         .arg(*choice.fault.atStep));
 }
 
 void FaultActions::onStore(const RunStore::Changes& changes) {
@@ -147,7 +147,7 @@ void FaultActions::onStore(const RunStore::Changes& changes) {
     if (announced_ < faults.size() && context_.controller.busy()) {
         QString name = faultName(faults.back(), RankNames::of(context_.store));
         name.replace(0, 1, name.left(1).toUpper());
-        Q_EMIT statusMessage(tr("%1. %2.").arg(name, whatFollows(context_.store.spec(), faults.back())));
+        showToast(*this, tr("%1. %2.").arg(name, whatFollows(context_.store.spec(), faults.back())));
     }
     announced_ = faults.size();
 }

@@ -27,7 +27,6 @@ class FaultActions final : public QObject {
     QString whyNothing() const;
 
   Q_SIGNALS:
-    void statusMessage(const QString& text);
     /// The menu has added a fault to the settings, at this path.
     void added(const QString& path);
 
@@ -39,7 +38,7 @@ class FaultActions final : public QObject {
     std::int64_t nextStep() const;
 
     const EditContext context_;
-    std::size_t announced_ = 0;  ///< how many of the run's faults statusMessage() has named
+    std::size_t announced_ = 0;  ///< how many of the run's faults a toast has named
 };
 
 }  // namespace rondo::ui

@@ -46,9 +46,7 @@ Inspector::Inspector(const EditContext& context, TopologyView& picture, Timeline
     };
     serveMenu(picture);
     serveMenu(timeline);
-    connect(faults_, &FaultActions::statusMessage, this, &Inspector::statusMessage);
     connect(faults_, &FaultActions::added, this, &Inspector::settingWanted);
-    connect(editor_, &PartEditor::statusMessage, this, &Inspector::statusMessage);
     connect(editor_, &PartEditor::settingWanted, this, &Inspector::settingWanted);
 
     picture_.installEventFilter(this);

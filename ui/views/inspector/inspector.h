@@ -24,7 +24,6 @@ class Inspector final : public QObject {
     Inspector(const EditContext& context, TopologyView& picture, TimelineView& timeline);
 
   Q_SIGNALS:
-    void statusMessage(const QString& text);
     /// The form should show the setting at this path.
     void settingWanted(const QString& path);
 

@@ -7,6 +7,7 @@
 
 #include "engine/estimate/memory/memory_ledger.h"
 #include "ui/kit/faults.h"
+#include "ui/kit/toast.h"
 #include "ui/kit/value_slider.h"
 #include "ui/tr.h"
 #include "ui/views/inspector/fault_actions.h"
@@ -231,7 +232,7 @@ void PartEditor::changeRun(PartSetting quantity, double value) {
     if (changesSettings) changeSettings(quantity, next);
     if (changesBoth) context_.document.undoStack().endMacro();
     if (value > nominal && changesSettings)
-        Q_EMIT statusMessage(tr("A run cannot be sped up, so this value applies to the next run."));
+        showToast(*this, tr("A run cannot be sped up, so this value applies to the next run."));
 }
 
 void PartEditor::onEdited(PartSetting quantity, double value) {

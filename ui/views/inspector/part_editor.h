@@ -29,7 +29,6 @@ class PartEditor final : public QObject {
     /// The part has been removed, or the user has left for the form.
     void finished();
     void settingWanted(const QString& path);
-    void statusMessage(const QString& text);
 
   private:
     using Action = Popover::Action;

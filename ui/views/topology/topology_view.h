@@ -53,6 +53,7 @@ class TopologyView final : public Themed<QWidget> {
     bool drawable() const;
     const Diagram& diagram() const { return *diagram_; }
     DiagramBanner banner() const;
+    bool isPredicting() const { return feed_.isPredicting(); }
     QString bannerText() const;
     const std::optional<StepFormula>& formula() const { return formula_; }
     std::optional<int> rankAt(QPointF point) const;

@@ -1,0 +1,151 @@
+#include "ui/window/lab_modes.h"
+
+#include <QPushButton>
+
+#include "ui/pages/classroom/hosted_class.h"
+#include "ui/pages/lab/comparison.h"
+#include "ui/pages/lab/example_runner.h"
+#include "ui/run/settings/setup_form.h"
+#include "ui/run/sources/playback.h"
+#include "ui/run/store/outside_facts.h"
+#include "ui/views/comparison/remedy_button.h"
+#include "ui/views/panels/comparison_panel.h"
+#include "ui/views/panels/message_bar.h"
+#include "ui/views/panels/preset_hint.h"
+#include "ui/views/topology/topology_view.h"
+#include "ui/window/frame.h"
+#include "ui/window/settings_files.h"
+
+namespace rondo::ui {
+
+LabModes::LabModes(Parts parts)
+    : QObject(&parts.lab),
+      parts_(std::move(parts)),
+      pair_(new RunPair(parts_.lab, parts_.kept, parts_.controller.recordings(), parts_.focus,
+                        parts_.messages)),
+      outside_(
+          new OutsideLab({parts_.lab, parts_.panels.table(), *parts_.transport.actions().stop,
+                          parts_.controller, parts_.store, parts_.focus, parts_.messages, parts_.program})),
+      strip_(new VerdictStrip({parts_.lab, *parts_.example.hint(), parts_.panels.get<TopologyView>(),
+                               parts_.comparison, *pair_, parts_.kept, parts_.store, parts_.focus})),
+      modes_{&parts_.example, outside_, pair_} {
+    new ExampleRunner({parts_.form.questionPage(), *parts_.example.hint(), parts_.document, parts_.controller,
+                       parts_.starter, parts_.series, parts_.leftover, parts_.kept},
+                      this);
+    connectTransitions();
+    for (const LabMode* mode : modes_) connect(mode, &LabMode::changed, this, &LabModes::refresh);
+    connect(&parts_.controller, &RunController::stateChanged, this, &LabModes::refresh);
+    connect(&parts_.panels.get<ComparisonPanel>(), &ComparisonPanel::sideBySideWanted, pair_,
+            &RunPair::showKept);
+    connect(outside_, &OutsideLab::pairWanted, pair_, &RunPair::showFiles);
+    connect(&strip_->button(), &RemedyButton::whatIfChosen, outside_, &OutsideLab::showWhatIf);
+    connect(outside_, &OutsideLab::shown, this, &LabModes::onOutsideShown);
+}
+
+void LabModes::connectTransitions() {
+    connect(&parts_.files, &SettingsFiles::replaced, this, &LabModes::onReplaced);
+    connect(&parts_.files, &SettingsFiles::takenFromRun, this, &LabModes::resetPanels);
+    connect(&parts_.files, &SettingsFiles::recordingChosen, this, [this] {
+        parts_.frame.showPlace(Place::Lab);
+        parts_.messages.dismissAll();
+        parts_.transport.setNextSpeed(0);
+    });
+    connect(&parts_.example, &PresetGuide::opened, this, &LabModes::onExampleOpened);
+    connect(outside_, &OutsideLab::opening, this, &LabModes::beginExperiment);
+    // Whatever concerns the form's settings brings it back.
+    connect(&parts_.form, &SetupForm::settingWanted, this, &LabModes::returnToForm);
+    connect(&parts_.starter, &RunStarter::starting, this, &LabModes::returnToForm);
+    connect(&parts_.document, &SettingsDocument::changed, this,
+            [this, name = parts_.document.loadedName()]() mutable {
+                returnToForm();
+                // Undo and a recording can also bring in the settings of another experiment.
+                if (std::exchange(name, parts_.document.loadedName()) == parts_.document.loadedName()) return;
+                parts_.kept.forgetPrevious();
+                if (parts_.controller.source() == RunController::Source::Live) parts_.controller.clear();
+            });
+    // Whatever concerns the single run ends a pair.
+    connect(&parts_.panels, &PanelTabs::placeWanted, pair_, &RunPair::leave);
+    connect(outside_, &OutsideLab::covering, pair_, &RunPair::leave);
+    connect(&parts_.store, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
+        if (!changes.reset) return;
+        parts_.focus.clear();  // the next run may not have that worker or moment
+        pair_->leave();
+        refresh();
+    });
+}
+
+void LabModes::returnToForm() {
+    pair_->leave();
+    outside_->leave();
+    refresh();
+}
+
+void LabModes::beginExperiment(const QString& name) {
+    parts_.frame.showPlace(Place::Lab);
+    pair_->leave();
+    parts_.example.leave();
+    parts_.transport.setNextSpeed(0);
+    parts_.series.cancel();
+    parts_.kept.startExperiment(name);
+    parts_.panels.reset();
+}
+
+void LabModes::onReplaced() {
+    RunController& controller = parts_.controller;
+    outside_->leave();
+    controller.clear();  // the results on screen belong to the old settings
+    if (parts_.starter.mayBegin() || controller.simulating()) parts_.messages.dismissAll();
+    if (controller.busy() && controller.source() == RunController::Source::Live)
+        parts_.leftover.leave(parts_.liveRunName());
+    beginExperiment(parts_.document.name());
+    resetPanels();
+}
+
+void LabModes::resetPanels() {
+    parts_.form.showTop();
+    parts_.panels.reset();
+    if (parts_.document.resolved().data().shape.isInPlane()) parts_.panels.feature(QStringLiteral("data"));
+}
+
+void LabModes::onExampleOpened(const Preset& preset) {
+    parts_.transport.setNextSpeed(preset.speed);
+    parts_.panels.feature(preset.feature);
+    parts_.panels.show(preset.show);
+    if (!preset.field.isEmpty() && parts_.lab.showsForm()) parts_.form.pointOut(preset.field);
+}
+
+void LabModes::onOutsideShown() {
+    const OutsideReport& details = *outsideReportOf(parts_.store);
+    strip_->button().offerWhatIfs(outside_->canReplay() ? details : OutsideReport());
+    if (parts_.store.spec().origin == RunOrigin::Script && !details.problem) parts_.playback.playThrough();
+    if (parts_.frame.place() != Place::Lab) return;
+    const bool hasTraceback = details.problem && details.problem->kind == MistakeKind::Exception;
+    parts_.panels.show({hasTraceback ? "output" : "timeline"});
+    parts_.transport.bar().runButton()->setFocus();
+}
+
+void LabModes::describeForm(LabLook& look) const {
+    // The class matters more than an example's hint only if the run needs its machines.
+    const bool classFirst = parts_.document.validSpec().runOn == RunOn::Lab || !parts_.example.isActive();
+    look.note = (parts_.starter.note() + ' ' + (classFirst ? parts_.hosted.note() : QString())).trimmed();
+}
+
+void LabModes::refresh() {
+    if (outside_->isActive() && parts_.example.isActive()) parts_.example.leave();
+    LabLook look;
+    describeForm(look);
+    for (const LabMode* mode : modes_)
+        if (mode->isActive()) mode->describe(look);
+    parts_.files.setOtherTitle(look.title);
+    parts_.example.hint()->setNote(look.note);
+    parts_.panels.choose(look.tabs);
+    parts_.lab.arrange(look.cards);
+    parts_.transport.setOutside(look.transport);
+    strip_->setStandsInForPicture(look.stripStandsInForPicture);
+
+    const bool next = serves(parts_.document.validSpec());
+    parts_.panels.showServing(parts_.store.hasRun() ? serves(parts_.store.spec()) : next);
+    if (std::exchange(nextServes_, next) != next && next) parts_.panels.show({QStringLiteral("serving")});
+}
+
+}  // namespace rondo::ui

@@ -1,0 +1,81 @@
+#pragma once
+
+#include <QObject>
+#include <array>
+#include <functional>
+
+#include "ui/pages/lab/leftover_run.h"
+#include "ui/pages/lab/outside_lab.h"
+#include "ui/pages/lab/run_pair.h"
+#include "ui/pages/lab/run_starter.h"
+#include "ui/pages/lab/verdict_strip.h"
+#include "ui/window/preset_guide.h"
+
+namespace rondo::ui {
+
+class Frame;
+class HostedClass;
+class Playback;
+
+/// The one owner of what the Lab shows. The form is always at the bottom. An example or else a script or
+/// trace lies on it, and a pair of runs on top of all. Only this class ends a mode for the sake of another,
+/// and only it applies their look. Thread: GUI only.
+class LabModes final : public QObject {
+    Q_OBJECT
+  public:
+    struct Parts {
+        Frame& frame;
+        LabPage& lab;
+        PanelTabs& panels;
+        SetupForm& form;
+        Transport& transport;
+        SettingsFiles& files;
+        SettingsDocument& document;
+        RunController& controller;
+        RunStore& store;
+        Focus& focus;
+        Playback& playback;
+        RunStarter& starter;
+        RunSeries& series;
+        Comparison& comparison;
+        KeptRuns& kept;
+        LeftoverRun& leftover;
+        PresetGuide& example;
+        const HostedClass& hosted;
+        MessageBar& messages;
+        QString program;                       ///< rondo-cli
+        std::function<QString()> liveRunName;  ///< as the user knows it
+    };
+    explicit LabModes(Parts parts);
+
+    OutsideLab& outside() { return *outside_; }
+    RunPair& pair() { return *pair_; }
+    /// A function that opens a script or trace as soon as a simulated run has stopped.
+    template <class What>
+    auto opener(void (OutsideLab::*open)(const What&)) {
+        return [this, open](const What& what) {
+            parts_.leftover.afterSimulation(std::bind_front(open, outside_, what));
+        };
+    }
+    /// Asks the modes for their look again.
+    void refresh();
+
+  private:
+    void connectTransitions();
+    void returnToForm();
+    void beginExperiment(const QString& name);
+    void onReplaced();
+    void onExampleOpened(const Preset& preset);
+    void onOutsideShown();
+    void resetPanels();
+    void describeForm(LabLook& look) const;
+
+    const Parts parts_;
+    RunPair* const pair_;
+    OutsideLab* const outside_;
+    VerdictStrip* const strip_;
+    const std::array<LabMode*, 3> modes_;  ///< above the form, the lowest first
+    bool nextServes_ = false;              ///< the task in the form, as it was shown last
+};
+
+}  // namespace rondo::ui
