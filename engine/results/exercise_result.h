@@ -57,7 +57,7 @@ struct ExerciseCheck {
         io("correct", c.correct);
         io("feedback", c.feedback);
         io("costs", c.costs);
-        io("graded", c.graded);
+        io.defaulted("graded", c.graded);
     }
     bool operator==(const ExerciseCheck&) const = default;
 };

@@ -95,7 +95,7 @@ bool dependsOnArrival(const RunSpec& spec) {
 json::object comparable(const Report& report) {
     json::object all = toJson(report);
     for (const char* name :
-         {"wall_seconds", "phases", "bottleneck", "spec", "predicted", "events_dropped", "seconds",
+         {"wall_seconds", "phases", "bottleneck", "verdict", "spec", "predicted", "events_dropped", "seconds",
           "samples_per_second", "bubble_fraction", "faults", "time_split", "notices"})
         all.erase(name);
     // The mean error of two parts of a run is a sum in another order.

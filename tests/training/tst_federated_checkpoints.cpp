@@ -71,7 +71,8 @@ Report run(const RunSpec& spec, TrainingOptions options = {}) {
 /// The report without what depends on real time or on the workers.
 std::string comparable(const Report& report) {
     json::object all = toJson(report);
-    for (const char* name : {"wall_seconds", "phases", "bottleneck", "spec", "predicted"}) all.erase(name);
+    for (const char* name : {"wall_seconds", "phases", "bottleneck", "verdict", "spec", "predicted"})
+        all.erase(name);
     all.erase("notices");  // a private run that resumes is reminded of its earlier rounds
     all.erase("memory");   // it has an entry for each worker, and their number differs
     if (all.contains("compression") && all["compression"].is_object())

@@ -130,7 +130,9 @@ void compareExactly(const TrainingResult& resumed, const TrainingResult& whole, 
     QCOMPARE(resumed.report.error, std::string());
     const json::object a = toJson(resumed.report), b = toJson(whole.report);
     for (const auto& [key, value] : b) {
-        if (key == "wall_seconds" || key == "spec" || key == "predicted" || key == "bottleneck") continue;
+        if (key == "wall_seconds" || key == "spec" || key == "predicted" || key == "bottleneck" ||
+            key == "verdict")
+            continue;
         if (key == "notices" || (key == "status" && atItsEnd)) continue;  // see tst_resume_notices
         QVERIFY2(a.at(key) == value,
                  (std::string(key) + ": " + json::serialize(a.at(key)) + "\nbut " + json::serialize(value))

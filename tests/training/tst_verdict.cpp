@@ -1,6 +1,7 @@
 // The figures of a run's verdict mean what the manual says, and the preview has the same ones.
 #include <QTemporaryDir>
 #include <QTest>
+#include <boost/json/serialize.hpp>
 #include <fstream>
 
 #include "engine/base/quantity.h"
@@ -85,6 +86,37 @@ class TestVerdict : public QObject {
         const Report learnt = reportOnTable("bbbbabbbbb", true);
         QVERIFY(learnt.data.majority && noLearningSentences(learnt).empty());
         QVERIFY(!reportOnTable("ab", true).data.majority);
+    }
+
+    void phones_areCountedInTheLastRoundThatHadAny() {
+        using enum ClientsDescribed::Seat;
+        Report report{.spec = shortExample("phones")};
+        const auto verdictAfter = [&](std::initializer_list<ClientsDescribed::Seat> seats) {
+            ClientsDescribed described;
+            for (const auto seat : seats) described.devices.push_back(static_cast<std::uint8_t>(seat));
+            report.signs.take(described);
+            return verdictOn(readReport(boost::json::serialize(toJson(report))).value());
+        };
+        QCOMPARE(verdictAfter({Empty, Empty, Empty}).text, std::string("The first round waits for a phone."));
+        for (const Verdict& verdict :
+             {verdictAfter({Phone, Simulated, Simulated}), verdictAfter({Empty, Empty, Empty})})
+            QCOMPARE(verdict.headline, std::string("The clients are 1 real phone and 2 simulated"));
+    }
+
+    void brokenCheck_isNotCalledAWrongSolution_whateverItsFeedbackSays() {
+        const auto headlineOf = [](const char* graded) {
+            return verdictOn(
+                       readReport(
+                           std::string(
+                               R"({"spec": {"origin": "script"}, "check": {"exercise": "ring", "passed": false,
+                "correct": false, "feedback": "It raised.", "costs": [])") +
+                           graded + "}}")
+                           .value())
+                .headline;
+        };
+        QCOMPARE(headlineOf(R"(, "graded": true)"), std::string("Not solved"));
+        QCOMPARE(headlineOf(R"(, "graded": false)"), std::string("Not graded"));
+        QCOMPARE(headlineOf(""), std::string("Not passed"));  // from a version that did not record it
     }
 
     void costOfUnequalStages_isWhatBalancingGains() {
