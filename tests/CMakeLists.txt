@@ -85,7 +85,7 @@ if(RONDO_UI)
     rondo_tests(e2e LIBRARIES rondo_ui HEADERS_OF rondo_ui QUARTERED tst_examples_legible tst_example_controls tst_lesson_played)
     rondo_tests(hints LIBRARIES rondo_ui $<LINK_ONLY:rondo_training> HEADERS_OF rondo_ui QUARTERED tst_hints)
     rondo_use_stand_ins(hints_tests ../app/stand_ins)
-    set_tests_properties(app/tst_manual PROPERTIES TIMEOUT 600 COST 100)
+    set_tests_properties(app/tst_manual e2e/tst_one_verdict PROPERTIES TIMEOUT 600 COST 100)
     # In .ci/nightly, each makes all runs of all lessons, or dozens of whole runs in the window.
     set_tests_properties(app/tst_lesson_claims e2e/tst_example_page PROPERTIES TIMEOUT 3600 COST 100)
     add_dependencies(e2e_tests rondo rondo-cli)
