@@ -276,11 +276,10 @@ std::string schemaText(const DataSchema& schema, bool withNotes) {
 std::string reportText(const Report& report) {
     Prediction predicted;
     readPrediction(report.predicted, predicted);
-    const Verdict verdict = verdictOn(report);
-    const bool showsError = !report.error.empty() && verdict.text.find(report.error) == std::string::npos;
-    std::string text =
-        row("status", std::string(nameOf(report.status)) + (showsError ? ": " + report.error : "")) +
-        verdictRows(verdict, report.steps > 0 ? report.bottleneck : Bottleneck{}) + schemaText(report.data);
+    std::string text = row("status", std::string(nameOf(report.status)) +
+                                         (report.error.empty() ? "" : ": " + report.error)) +
+                       verdictRows(verdictOn(report), report.steps > 0 ? report.bottleneck : Bottleneck{}) +
+                       schemaText(report.data);
     text += report.serving ? servingRows(report, predicted.serving.value_or(ServingFigures{}))
                            : row("steps", withUnit(static_cast<double>(report.steps)));
     if (const auto& branch = report.branch) {

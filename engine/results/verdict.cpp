@@ -120,9 +120,8 @@ class VerdictRules {
 
     Found mistake() const {
         if (!outside_ || !outside_->problem) return {};
-        constexpr std::array kHeadlines{"A rank failed",    "Deadlock",
-                                        "Mismatched calls", "A call was never awaited",
-                                        "Wrong result",     "No progress"};
+        constexpr std::array kHeadlines{"A rank failed",       "Deadlock",     "Mismatched calls",
+                                        "A wait() is missing", "Wrong result", "No progress"};
         static_assert(kHeadlines.size() == namesOf(MistakeKind{}).size());
         const ScriptMistake& problem = *outside_->problem;
         Verdict verdict =
@@ -158,7 +157,7 @@ class VerdictRules {
     std::string defenceName() const {
         constexpr std::array kNames{
             "plain averaging", "the median",           "the trimmed mean", "Krum",
-            "Multi-Krum",      "the geometric median", "norm clipping",    "the held-out loss"};
+            "Multi-Krum",      "the geometric median", "norm clipping",    "held-out validation"};
         static_assert(kNames.size() == std::variant_size_v<DefenceSpec>);
         return kNames.at(spec_.defence.index());
     }

@@ -82,7 +82,7 @@ class TestCli : public QObject {
     void deadlock_isAFailedRun_andNamesTheWholeCycle() {
         const Outcome outcome = call({"run", kRuns + "break-send-first.json", "--quiet"});
         QCOMPARE(outcome.code, 1);
-        QVERIFY2(outcome.out.contains("rank 3 waits for rank 0 to receive its message.\n"),
+        QVERIFY2(outcome.out.contains("rank 3 waits for rank 0 to receive its message\n"),
                  qPrintable(outcome.out));
     }
 
