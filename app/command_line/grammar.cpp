@@ -122,6 +122,8 @@ void addRun(Grammar& cli) {
     cli.option("--sweep PATH=VALUES", run.sweep,
                "Run once for each value of a setting, as in batch=16,32 or seed=1..5. Repeat the option for "
                "a grid search");
+    cli.flag("--answer", run.answer,
+             "Answer an example's question: run each alternative of its first control, and compare them");
     cli.option("--csv FILE", run.csv, "Write the results of a sweep to a CSV file");
     addOutputs(cli, run.checkpoints, run.output);
     cli.current().option_defaults()->group("Running as one rank of a Gloo job (run_on=gloo)");
@@ -139,6 +141,7 @@ the environment variables. If no rank is given, Rondo starts the ranks itself.
 
 Examples:
   rondo-cli run welcome --set run_on=simulated --set workers=8
+  rondo-cli run byzantine-clients --answer
   rondo-cli run federated --sweep algorithm.local_epochs=1,5 --csv results.csv
   torchrun --nproc_per_node 4 --no_python rondo-cli run welcome --set run_on=gloo)");
 }

@@ -45,6 +45,7 @@ struct RunOptions {
     OutputOptions output;
     std::vector<std::string> sweep;  ///< key=v1,v2,… each; empty: one run
     std::string csv;                 ///< file for the table of a sweep
+    bool answer = false;             ///< runs the alternatives of an example's first control
 };
 /// Continues a run from one of its steps with other settings.
 struct BranchOptions {

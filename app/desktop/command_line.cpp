@@ -203,7 +203,7 @@ void addOptions(CLI::App& app, Arguments& arguments, Request& request) {
     app.add_option("--lesson", arguments.lessons, "Open a built-in lesson such as ring, or your own file")
         ->type_name("NAME|FILE")
         ->allow_extra_args(false);
-    app.add_flag("--start", request.start, "Start the run immediately");
+    app.add_flag("--start", request.start, "Start the run immediately. Without it, a script is only shown");
     auto* screenshots = add("--screenshot", "FOLDER", arguments.screenshots,
                             "Save start.png and after-<seconds>s.png in this folder, then quit. Implies "
                             "--start, unless --watch is given");

@@ -7,6 +7,7 @@ namespace rondo::cli {
 // The commands that train. Each returns an exit code.
 int runCommand(const RunOptions& options);
 int sweepCommand(const RunOptions& options);       ///< run with --sweep
+int questionCommand(const RunOptions& options);    ///< run with --answer
 int trainJobsCommand(const JobsOptions& options);  ///< jobs, if some of them train
 int branchCommand(const BranchOptions& options);
 int hostCommand(const HostOptions& options);

@@ -11,19 +11,35 @@
 
 namespace rondo::cli {
 
+namespace {
+
+/// `series` is the option that asks for several runs.
+void refuseOptionsOfOneRun(const RunOptions& options, const std::string& series) {
+    const std::string combined = "cannot be combined with " + series;
+    for (const auto& [names, given] :
+         {std::pair("--rank, --world-size, --master", options.gloo.given()),
+          std::pair("--checkpoint, --checkpoint-every, --resume", options.checkpoints.given())})
+        if (given) throw BadInput(Problem{names, "these options apply to a single run and " + combined});
+    for (const auto& [name, file] :
+         {std::pair("--record", &options.output.record), std::pair("--weights", &options.output.weights)})
+        if (!file->empty())
+            throw BadInput(Problem{name, "this option saves a single run, so it " + combined});
+}
+
+}  // namespace
+
 int runCommand(const RunOptions& options) {
     if (!options.sweep.empty()) {
-        if (options.gloo.given())
-            throw BadInput(
-                Problem{"--rank, --world-size, --master",
-                        "these options apply to a single run and cannot be combined with --sweep"});
-        if (options.checkpoints.given())
-            throw BadInput(
-                Problem{"--checkpoint, --checkpoint-every, --resume",
-                        "these options apply to a single run and cannot be combined with --sweep"});
+        if (options.answer)
+            throw BadInput(Problem{"--answer", "this option chooses the runs itself; omit --sweep"});
+        refuseOptionsOfOneRun(options, "--sweep");
         return sweepCommand(options);
     }
     if (!options.csv.empty()) throw BadInput(Problem{"--csv", "this option needs --sweep"});
+    if (options.answer) {
+        refuseOptionsOfOneRun(options, "--answer");
+        return questionCommand(options);
+    }
     const RunSpec spec = load(options.settings);
     const OutputOptions& output = options.output;
     const auto rank = glooRankOf(options.gloo, spec);

@@ -89,10 +89,11 @@ inline constexpr std::string_view kGroups[]{"gradients", "servers",     "peers",
 
 /// The Lab's panels, which a `panel` view can show.
 inline constexpr std::string_view kPanelNames[]{
-    "topology",  "curves",   "load",      "bandwidth", "stepTime",    "why",       "data",
-    "results",   "timeline", "compare",   "chunks",    "compression", "staleness", "consensus",
-    "schedules", "class",    "clients",   "ask",       "mistakes",    "serving",   "updates",
-    "curious",   "memory",   "stepParts", "sweep",     "output",      "operations"};
+    "topology",     "curves",     "load",      "bandwidth", "stepTime",    "why",        "data",
+    "results",      "timeline",   "compare",   "chunks",    "compression", "staleness",  "consensus",
+    "schedules",    "class",      "clients",   "ask",       "mistakes",    "serving",    "updates",
+    "curious",      "memory",     "stepParts", "sweep",     "output",      "operations", "updateVectors",
+    "workerModels", "sentValues", "trigger"};
 
 /// Reads the text alone. `file` gives the lesson its name, and problems name the file and the line.
 Result<Lesson> parseLesson(std::string_view text, const std::string& file);

@@ -83,6 +83,21 @@ Value bestAccuracy(const Report& report) {
     return best;
 }
 
+/// At the first evaluation with the accuracy at which the run was to stop.
+template <auto Member>
+Value atTarget(const Report& report) {
+    for (const HistoryEntry& entry : report.history)
+        if (report.spec.stop.accuracy && entry.testAccuracy >= report.spec.stop.accuracy)
+            return Value(entry.*Member);
+    return {};
+}
+
+Value finalStepSeconds(const Report& report) {
+    if (report.history.size() < 2) return stepSeconds(report);
+    const HistoryEntry &last = report.history.back(), &before = *(report.history.end() - 2);
+    return (last.seconds - before.seconds) / static_cast<double>(last.step - before.step);
+}
+
 Value maxActivations(const Report& report) {
     if (!report.stages || report.stages->peakActivations.empty()) return {};
     return std::ranges::max(report.stages->peakActivations);
@@ -121,10 +136,22 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
          return r.history.empty() ? Value() : r.history.back().consensusDistance;
      },
      nullptr, kInCompare, "How far the workers' weights are from their mean.", "consensus_distance"},
+    {Metric::ReconstructionError, "reconstruction_error", "Reconstruction error", Unit::Number,
+     Better::Higher, [](const Report&) { return Value(); }, nullptr, 0,
+     "The mean squared pixel error of gradient inversion on the initial weights, which takes no training."},
     {Metric::Seconds, "seconds", "Time", Unit::Seconds, Better::Lower, field<&Report::seconds>,
      field<&Prediction::seconds>, kInResults | kInKeptRuns | kInCompare},
+    {Metric::SecondsToTarget, "seconds_to_target", "Time to target", Unit::Seconds, Better::Lower,
+     atTarget<&HistoryEntry::seconds>, nullptr, 0, "The time until the accuracy at which the run stops."},
+    {Metric::StepsToTarget, "steps_to_target", "Steps to target", Unit::Count, Better::Lower,
+     atTarget<&HistoryEntry::step>, nullptr, 0,
+     "The steps or rounds until the accuracy at which the run stops."},
     {Metric::StepSeconds, "step_seconds", "Step time", Unit::Seconds, Better::Lower, stepSeconds, stepSeconds,
      kInKeptRuns | kInCompare, "The mean duration of a step or round, without evaluations."},
+    {Metric::SlowestStep, "slowest_step_seconds", "Slowest step", Unit::Seconds, Better::Lower,
+     field<&Report::slowestStepSeconds>, nullptr, 0, "It shows a passing fault, which the mean would hide."},
+    {Metric::FinalStep, "final_step_seconds", "Final step time", Unit::Seconds, Better::Lower,
+     finalStepSeconds, nullptr, 0, "The mean duration of a step between the last two evaluations."},
     {Metric::RequestsPerSecond, "answers_per_second", "Requests/s", Unit::Number, Better::Higher,
      serving<&ServingFigures::answersPerSecond>, serving<&ServingFigures::answersPerSecond>,
      kInResults | kInKeptRuns | kInCompare},
@@ -240,6 +267,12 @@ std::string MetricInfo::lowerLabel() const {
 
 const MetricInfo& infoOf(Metric metric) {
     return metric_table::kRows.at(static_cast<std::size_t>(metric));
+}
+
+std::optional<Metric> metricWithKey(std::string_view key) {
+    for (const MetricInfo& row : metric_table::kRows)
+        if (row.key == key) return row.metric;
+    return std::nullopt;
 }
 
 std::vector<Metric> metricsIn(unsigned lists) {

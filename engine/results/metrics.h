@@ -22,8 +22,13 @@ enum class Metric {
     TestLoss,
     TrainLoss,
     ConsensusDistance,
+    ReconstructionError,
     Seconds,
+    SecondsToTarget,
+    StepsToTarget,
     StepSeconds,
+    SlowestStep,
+    FinalStep,
     RequestsPerSecond,
     MeanLatency,
     LatencyP50,
@@ -91,6 +96,7 @@ struct MetricInfo {
     std::string lowerLabel() const;
 };
 const MetricInfo& infoOf(Metric metric);
+std::optional<Metric> metricWithKey(std::string_view key);
 /// The metrics of any of these lists, in order.
 std::vector<Metric> metricsIn(unsigned lists);
 

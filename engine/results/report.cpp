@@ -176,6 +176,7 @@ struct ReportFields {
                 inner("histogram", *r.staleness);
             });
         io("clock_spread_max", r.clockSpreadMax);
+        ifSet(io, "slowest_step_seconds", r.slowestStepSeconds);
         ifSet(io, "second_eigenvalue", r.secondEigenvalue);
         ifSet(io, "backdoor_accuracy", r.backdoorAccuracy);
         ifSet(io, "epsilon", r.epsilon);

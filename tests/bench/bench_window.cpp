@@ -140,7 +140,7 @@ void measureExamples() {
         finishRun();
         std::printf("example %s\n", qPrintable(example.title));
         std::fflush(stdout);
-        const ExampleControl& control = example.controls.front();
+        const ExampleControl& control = example.question.controls.front();
         for (const boost::json::value& value : control.values) {
             if (fieldText(value) == fieldText(valueAt(window->document().json(), control.path))) continue;
             times.push_back(millisecondsUntilPainted([&] {

@@ -1,14 +1,17 @@
 // Every example has a question, and each of its controls runs and changes a result on the screen. Most
 // examples try one alternative of each control. The exhaustive variant tries all, does not shorten the runs,
-// and logs each outcome.
+// and logs each answer. If RONDO_SCREENSHOTS names a folder, each example is saved there after one change.
 #include <QTest>
 
 #include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/example_input.h"
+#include "tests/support/window/keep_picture.h"
 #include "tests/support/window/test_part.h"
+#include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
 #include "ui/pages/course/player/lesson_list.h"
+#include "ui/pages/lab/example_answers.h"
 #include "ui/views/panels/comparison_model.h"
 #include "ui/views/panels/preset_hint.h"
 
@@ -39,12 +42,37 @@ class TestExampleControls final : public QObject {
     void shorten() const {
         RunSpec spec = window_->document().validSpec();
         const bool changesLater = !spec.faults.empty() || (stagesOf(spec) && stagesOf(spec)->freezeAfter > 0);
-        if (test::exhaustive() || changesLater || serves(spec) || traitsOf(spec).represented) return;
+        if (test::exhaustive() || takesPictures_ || changesLater || serves(spec) ||
+            traitsOf(spec).represented)
+            return;
         if (clientsOf(spec) && spec.stop.epochs) return;
         spec.stop = clientsOf(spec)         ? StopSpec{.rounds = 2, .accuracy = spec.stop.accuracy}
                     : spec.weights.modelled ? StopSpec{.steps = 1}
                                             : StopSpec{.steps = traitsOf(spec).stepsPerRound > 1 ? 100 : 12};
         window_->document().changeTo(spec, "stop");
+    }
+    QString verdict() const { return window_->findChild<PresetHint*>()->verdict(); }
+    /// The screen that answers the question, in the theme that has the least room for it.
+    QStringList problemsOfAnswer() const {
+        QStringList problems;
+        if (!QTest::qWaitFor([this] { return window_->findChild<ExampleAnswers*>()->comparesRuns(); },
+                             60'000))
+            problems << "no answer: " + verdict();
+        window_->show();
+        for (const Theme* theme : {&Theme::light(), &Theme::projector()}) {
+            if (!takesPictures_ && !theme->sparse) continue;
+            if (takesPictures_) window_->setTheme(*theme);
+            for (int pass = 0; pass < 8; ++pass) QCoreApplication::processEvents();  // for nested layouts
+            test::keepPicture(*window_, QString("answer-%1-%2").arg(theme->name, QTest::currentDataTag()));
+            problems << test::textProblems(*window_);
+            const QWidget* why = window_->findChild<QLabel*>("exampleWhy");
+            if (why->visibleRegion().boundingRect() != why->rect()) problems << "the explanation is cut off";
+            if (window_->messages().count() > 0) problems << "a message covers the answer";
+        }
+        window_->hide();
+        problems.removeIf(
+            [](const QString& problem) { return problem.contains("mnist-10k"); });  // it scrolls
+        return problems;
     }
     static std::vector<boost::json::value> alternativesToTry(const ExampleControl& control,
                                                              const QString& own, std::size_t example) {
@@ -61,24 +89,29 @@ class TestExampleControls final : public QObject {
     const std::vector<Preset> examples_ = findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"));
 
     const test::Part part_;
+    const bool takesPictures_ = qEnvironmentVariableIsSet("RONDO_SCREENSHOTS");
 
   public:
     explicit TestExampleControls(test::Part part) : part_(part) {}
 
   private Q_SLOTS:
-    void initTestCase() { window_ = folder_.open(false); }
+    void initTestCase() {
+        window_ = folder_.open(false);
+        window_->setTheme(Theme::projector());
+    }
     void cleanupTestCase() { window_.reset(); }
 
     void everyExample_asksAQuestionOfItsOwn() {
         const auto lessons = findLessons(QStringLiteral(RONDO_ROOT "/resources/lessons"));
         QSet<QString> questions;
         for (const Preset& example : examples_) {
-            QVERIFY2(example.question.endsWith('?'), qPrintable(example.file));
-            QVERIFY2(!example.controls.empty() && example.controls.size() <= 3, qPrintable(example.file));
+            QVERIFY2(example.question.text.ends_with('?'), qPrintable(example.file));
+            QVERIFY2(!example.question.controls.empty() && example.question.controls.size() <= 3,
+                     qPrintable(example.file));
             QVERIFY2(example.lesson.isEmpty() ||
                          std::ranges::count(lessons, example.lesson, &LessonEntry::name) == 1,
                      qPrintable(example.lesson));
-            questions << example.question;
+            questions << QString::fromStdString(example.question.text);
         }
         QCOMPARE(questions.size(), std::ssize(examples_));
     }
@@ -95,7 +128,7 @@ class TestExampleControls final : public QObject {
         SettingsDocument& document = window_->document();
         window_->openFirst(example.file);
         QVERIFY(window_->setup().showsQuestion());
-        QCOMPARE(window_->setup().questionPage().editors().size(), example.controls.size());
+        QCOMPARE(window_->setup().questionPage().editors().size(), example.question.controls.size());
         if (!document.resolved().data().shapeKnown) {
             const QString mnist = QStringLiteral(RONDO_ROOT "/../shared/data/mnist-10k");
             if (!QFileInfo::exists(mnist)) QSKIP("This example needs the MNIST files.");
@@ -103,10 +136,14 @@ class TestExampleControls final : public QObject {
         }
         shorten();
         const RunSpec original = document.validSpec();
+        if (example.question.measures(Metric::ReconstructionError))
+            Q_EMIT window_->setup().questionPage().controlReleased();
         QVERIFY(runEnds());
         const QStringList before = shownResults();
         QStringList problems;
-        for (const ExampleControl& control : example.controls) {
+        bool isFirstChange = true;
+        for (const ExampleControl& control : example.question.controls) {
+            if (takesPictures_ && !isFirstChange) break;
             const boost::json::value stated = valueAt(document.json(), control.path);
             const QString own =
                 stated.is_null() && control.path == "defence.kind" ? "none" : fieldText(stated);
@@ -121,8 +158,9 @@ class TestExampleControls final : public QObject {
                 if (window_->store().state() != RunState::Finished)
                     problems << what + ": " + window_->controller().failure();
                 if (shownResults() == before) problems << what + " changes nothing";
-                if (test::exhaustive())
-                    qInfo("%s", qUtf8Printable(window_->findChild<PresetHint*>()->verdict()));
+                if (std::exchange(isFirstChange, false)) problems << problemsOfAnswer();
+                if (test::exhaustive() || takesPictures_) qInfo("%s", qUtf8Printable(verdict()));
+                if (takesPictures_) break;
                 // The way back must restore the example, which need not run again.
                 QVERIFY(test::chooseAlternative(window_->setup(), control, own));
                 RunSpec back = document.validSpec();

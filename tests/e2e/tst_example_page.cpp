@@ -70,6 +70,7 @@ class TestExamplePage final : public QObject {
         folder_ = std::make_unique<WindowFolder>(kEngine);
         window_ = folder_->openAsInstalled();
         window_->findChild<ExampleRunner*>()->setPatience(1e9);
+        window_->findChild<ExampleRunner*>()->setRunsBaselines(false);
         window_->show();
         QVERIFY(QTest::qWaitForWindowActive(window_.get()));
     }
@@ -88,25 +89,27 @@ class TestExamplePage final : public QObject {
             QCOMPARE(curves().charts.size(), std::size_t{2});
             for (const CurveChart& chart : curves().charts) QVERIFY(chart.frame.area.height() >= 130);
         }
-        QVERIFY2(verdict().startsWith("With a noise multiplier of 4, accuracy reaches"),
+        QVERIFY2(verdict().startsWith("Test accuracy is") && verdict().contains("ε is 0.59, against 4.85"),
                  qPrintable(verdict()));
     }
 
-    void theMedian_isComparedWithTheAverage_afterThreeClicksFromHome() {
+    void theMedian_isComparedWithTheAverage_afterTwoClicksFromHome() {
+        window_->findChild<ExampleRunner*>()->setRunsBaselines(true);
         window_->showPlace(Place::Home);
         QVERIFY(clickOn(*window_, "Byzantine clients"));
-        QVERIFY(run());
+        QVERIFY(window_->controller().busy() && ends());
         QVERIFY2(verdict().startsWith("The model learnt nothing"), qPrintable(verdict()));
         QTRY_COMPARE(button().text(), QString("Use the median"));
         QCOMPARE(window_->messages().count(), 0);
         keepPicture(*window_, "attack");
         QVERIFY(clickInForm(window_->setup(), "Median"));
         QVERIFY(window_->controller().busy() && ends());
-        QVERIFY2(QRegularExpression(
-                     R"(^With the median, accuracy reaches \d\d%. With the average, training diverged.$)")
-                     .match(verdict())
-                     .hasMatch(),
-                 qPrintable(verdict()));
+        QVERIFY2(
+            QRegularExpression(
+                R"(^Test accuracy is 8\d% with the median, and 10% with the average. Training diverges with)")
+                .match(verdict())
+                .hasMatch(),
+            qPrintable(verdict()));
         const QString legend = curves().legend.texts().join('|');
         QVERIFY2(legend.startsWith("Median") && legend.contains("|Average"), qPrintable(legend));
         QCOMPARE(window_->kept().listed().size(), std::size_t{2});
@@ -119,6 +122,7 @@ class TestExamplePage final : public QObject {
         QTRY_VERIFY(chart->isVisible());
         QCOMPARE(chart->spec().series.at(1).name, QString("B · Median"));
         QCOMPARE(chart->spec().series.at(1).values.back(), window_->store().result()->testAccuracy);
+        QVERIFY(comesToShow(*window_->findChild<SideBySide*>(), "with the median, and 10% with the average"));
         keepPicture(*window_, "median-side-by-side");
         QCOMPARE(textProblems(*window_), QStringList());
     }
@@ -126,7 +130,7 @@ class TestExamplePage final : public QObject {
     void anExampleAboutLearning_leadsWithItsAccuracy_notWithALink() {
         open("break-same-shard");
         QVERIFY(run());
-        QVERIFY2(verdict().startsWith("The model reaches"), qPrintable(verdict()));
+        QVERIFY2(verdict().contains(", test accuracy is"), qPrintable(verdict()));
         QVERIFY(!button().isVisible());
         keepPicture(*window_, "same-shard");
     }
@@ -151,8 +155,19 @@ class TestExamplePage final : public QObject {
         QCOMPARE(window_->messages().count(), 0);
         button().click();
         QVERIFY(ends());
-        QVERIFY2(verdict().startsWith("With "), qPrintable(verdict()));
+        QVERIFY2(verdict().contains(" with "), qPrintable(verdict()));
         QVERIFY(!window_->panels().get<TopologyView>().bannerText().startsWith(lead));
+    }
+
+    void aMendedDeadlock_getsNoRemedyForItsSpeed() {
+        open("break-send-first");
+        window_->document().change("stop.steps", 5, false);
+        QVERIFY(run());
+        QVERIFY(verdict().contains("deadlock", Qt::CaseInsensitive));
+        QVERIFY(clickInForm(window_->setup(), "Ring") && ends());
+        QVERIFY2(verdict().contains("completes 5 steps") && verdict().contains("deadlocks with"),
+                 qPrintable(verdict()));
+        QVERIFY2(!button().isVisible(), qPrintable(button().text()));
     }
 
     void otherGlobalBatches_areComparedByThroughput() {
@@ -162,7 +177,7 @@ class TestExamplePage final : public QObject {
         QVERIFY(clickSlider(window_->setup(), "workers", 2) && ends());
         QVERIFY2(verdict().contains("samples/s"), qPrintable(verdict()));
         QVERIFY(clickOn(*window_, "Side by side"));
-        QVERIFY(comesToShow(*window_, "With 8 workers, throughput is"));
+        QVERIFY(comesToShow(*window_, "samples/s with 2 workers"));
     }
 
     void aChangeDuringARun_replacesIt_andKeepsTheFinishedOne() {
@@ -187,7 +202,7 @@ class TestExamplePage final : public QObject {
         QVERIFY(!window_->controller().busy());
         QVERIFY(labelsOf(window_->setup()).contains("The last run was slow") && !verdict().isEmpty());
         QVERIFY(run());
-        QVERIFY2(verdict().startsWith("With the ring, 90% accuracy takes"), qPrintable(verdict()));
+        QVERIFY2(verdict().startsWith("Reaching 90% accuracy takes"), qPrintable(verdict()));
     }
 
     void aNewPipeline_hasOneStepTime() {
@@ -288,7 +303,7 @@ class TestExamplePage final : public QObject {
         QCoreApplication::processEvents();
         QVERIFY(!window_->setup().showsQuestion() && !window_->kept().previous(window_->store()));
         QCOMPARE(window_->findChild<PresetHint*>()->text(), QString());
-        QVERIFY(!button().isVisible() || !button().text().startsWith("Run both"));
+        QVERIFY(window_->kept().question().text.empty());
         QVERIFY(!window_->topBar().runName()->name().contains("server", Qt::CaseInsensitive));
     }
 };

@@ -109,11 +109,12 @@ class TestFromHome final : public QObject {
         QVERIFY(actions_->count() <= 4);
     }
 
-    void exampleChosenDuringASimulatedRun_stopsAndClearsIt() {
+    void exampleChosenDuringASimulatedRun_replacesIt() {
         QVERIFY(test::clickOn(*window_, "Run a first example") && runs());
         window_->showPlace(Place::Home);
         QVERIFY(test::clickOn(*window_, "Gossip SGD"));
-        QTRY_VERIFY_WITH_TIMEOUT(!window_->controller().busy() && !window_->store().hasRun(), 60'000);
+        QTRY_VERIFY_WITH_TIMEOUT(window_->store().hasRun() && spec() == window_->document().validSpec(),
+                                 60'000);
         QCOMPARE(window_->topBar().runName()->name(), window_->document().name());
         QCOMPARE(window_->messages().count(), 0);
         QVERIFY(!window_->kept().previous(window_->store()));

@@ -25,6 +25,7 @@
 #include "ui/views/outside/script_form.h"
 #include "ui/views/outside/source_view.h"
 #include "ui/views/panels/message_bar.h"
+#include "ui/views/panels/preset_hint.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
 #include "ui/window/settings_files.h"
@@ -46,6 +47,10 @@ class TestOwnCode final : public QObject {
                 "torch.ones(9999)\n" +
                 body);
         return file.fileName();
+    }
+    void runFile(const QString& file) const {
+        window_->openFile(file);
+        window_->startRun();
     }
     TopologyView& picture() const { return window_->panels().get<TopologyView>(); }
     SourceView& editor() const { return *window_->findChild<SourceView*>(); }
@@ -75,9 +80,21 @@ class TestOwnCode final : public QObject {
     }
     void cleanup() { window_.reset(); }
 
+    void aScript_isShownBeforeItRuns() {
+        const QString ran = scripts_.filePath("script.py.ran");
+        window_->openFile(writeScript("open(__file__ + '.ran', 'w')"));
+        QVERIFY(comesToShow(*window_, "script.py") && editor().isVisible());
+        QVERIFY(editor().toPlainText().contains(".ran") && !window_->findChild<OutsideJob*>()->isVisible());
+        QTRY_COMPARE(textProblems(*window_).join('\n'), QString());
+        keepPicture(*window_, "script-shown");
+        QVERIFY(!QFile::exists(ran));
+        window_->startUnattended();
+        QVERIFY(showsResult() && QFile::exists(ran));
+    }
+
     void deadlock_isMarked_andItsRecordingCannotRun() {
         const auto settings = window_->document().json();
-        window_->openFile(writeScript("dist.send(x, (dist.get_rank() + 1) % 4)"));
+        runFile(writeScript("dist.send(x, (dist.get_rank() + 1) % 4)"));
         QVERIFY(showsResult());
         QVERIFY(comesToShow(*window_, "isend()"));
         QVERIFY(picture().bannerText().startsWith("Deadlock"));
@@ -98,7 +115,7 @@ class TestOwnCode final : public QObject {
     }
 
     void script_takesItsForm_andRunsBesideThePreviousRunWhenSaved() {
-        window_->openFile(writeScript("dist.all_reduce(x); rondo.log(loss=2)"));
+        runFile(writeScript("dist.all_reduce(x); rondo.log(loss=2)"));
         QVERIFY(showsResult());
         QVERIFY(window_->panels().curves()->isVisible());
         QVERIFY(clickOn(*window_->findChild<QWidget*>("formCard"), "Cluster"));
@@ -113,7 +130,7 @@ class TestOwnCode final : public QObject {
     }
 
     void endlessScript_isStopped() {
-        window_->openFile(writeScript("print('looping')\nwhile True: pass"));
+        runFile(writeScript("print('looping')\nwhile True: pass"));
         QTRY_VERIFY_WITH_TIMEOUT(labelsOf(*window_).contains("looping"), 60'000);
         const auto* progress = window_->findChild<OutsideJob*>();
         QVERIFY(progress->width() > window_->width() / 2);
@@ -145,7 +162,9 @@ class TestOwnCode final : public QObject {
             QCOMPARE(textProblems(picture()), QStringList());
             keepPicture(*window_, "exercise-" + solution);
         };
+        const auto strip = [this] { return window_->findChild<PresetHint*>()->verdict(); };
         solveWith("wasteful", "Correct, but");
+        QVERIFY2(!strip().contains("a step takes"), qPrintable(strip()));
         QVERIFY(picture().bannerText().contains("rounds 7 (target 3)"));
         solveWith("right", "Solved.");
         window_->showPlace(Place::Course);
@@ -157,7 +176,7 @@ class TestOwnCode final : public QObject {
 
     void anEdit_isSavedAndRun_andReplacesNoNewerVersion() {
         const QString file = writeScript("dist.barrier()\n");
-        window_->openFile(file);
+        runFile(file);
         QVERIFY(showsResult());
         editor().setFocus();
         editor().moveCursor(QTextCursor::End);
@@ -199,7 +218,7 @@ class TestOwnCode final : public QObject {
         QCOMPARE(window_->panels().featured().name, "timeline");
         QVERIFY(window_->panels().get<BreakdownView>().isVisible());
         QCOMPARE(textProblems(window_->panels().get<TimelineView>()), QStringList());
-        QVERIFY(clickOn(*window_, "Topology"));
+        QVERIFY(clickOn(*window_, "Network"));
         QCOMPARE(textProblems(picture()), QStringList());
         QVERIFY(
             window_->panels().get<BreakdownView>().findChild<QTableWidget*>()->item(0, 0)->text().startsWith(
@@ -261,7 +280,7 @@ class TestOwnCode final : public QObject {
 
     void aScriptOnThisPc_isShownLive_andThenSimulatedBesideIt() {
         // It goes on until the window has shown it, which a simulated run does not wait for.
-        window_->openFile(writeScript(R"(import os, time
+        runFile(writeScript(R"(import os, time
 model = torch.nn.parallel.DistributedDataParallel(torch.nn.Linear(64, 64))
 optimiser = torch.optim.SGD(model.parameters(), lr=0.1)
 for step in range(12):

@@ -13,7 +13,9 @@
 #include "tests/support/window/window_folder.h"
 #include "ui/kit/replay_bar.h"
 #include "ui/pages/lab/run_pair.h"
+#include "ui/pages/lab/run_series.h"
 #include "ui/pages/runs/run_list.h"
+#include "ui/run/settings/question_page.h"
 #include "ui/run/settings/setup_form.h"
 #include "ui/views/comparison/side_by_side.h"
 #include "ui/views/comparison/sweep_panel.h"
@@ -58,12 +60,13 @@ class TestSideBySide final : public QObject {
     }
     void cleanup() { window_.reset(); }
 
-    void runBoth_showsThemOnOneClock_andSoDoesRuns() {
+    void twoAlternatives_shareOneClock_andSoDoesRuns() {
         open("server-or-ring");
-        QVERIFY(clickOn(*window_, "Run both and compare"));
-        QVERIFY(comesToShow(*window_, "faster per step than the parameter server"));
-        QVERIFY(comesToShow(pair(), "The ring is "));
-        QVERIFY(comesToShow(pair(), "A · Parameter server") && comesToShow(pair(), "B · Ring all-reduce"));
+        QVERIFY(clickOn(*window_, "Run"));
+        QTRY_VERIFY_WITH_TIMEOUT(window_->store().ended() && !window_->controller().busy(), 60'000);
+        QVERIFY(clickOn(window_->setup(), "Ring") && clickOn(*window_, "Side by side"));
+        QVERIFY(comesToShow(*window_, "A · Server") && comesToShow(pair(), "B · Ring"));
+        QVERIFY(comesToShow(pair(), "with the server: a factor of 3"));
         QCOMPARE(textProblems(pair()), QStringList());
         RunColumn &a = pair().column(0), &b = pair().column(1);
         for (const PaintedText& painted : TextRecorder::record(b.timeline()))
@@ -96,7 +99,9 @@ class TestSideBySide final : public QObject {
         QTRY_VERIFY_WITH_TIMEOUT(button->text().startsWith("Split the batch by speed: "), 60'000);
         const QString offer = button->text();
         QVERIFY(clickOn(*window_, offer));
-        QVERIFY(comesToShow(*window_, "With a split by speed, a step is " + offer.section(": ", 1)));
+        QTRY_VERIFY_WITH_TIMEOUT(window_->findChild<SideBySide*>(), 60'000);
+        QVERIFY(comesToShow(pair(), "with a split by speed, and "));
+        QVERIFY(comesToShow(pair(), "a factor of " + offer.section(": ", 1).section(u'×', 0, 0)));
         QCOMPARE(window_->kept().entries().size(), std::size_t{2});
     }
 
@@ -109,8 +114,12 @@ class TestSideBySide final : public QObject {
 
     void theTable_showsWhatDiffers_alsoAfterARestart() {
         open("zero-does-not-fit");
-        QVERIFY(clickOn(*window_, "Run all 4 and compare"));
+        std::vector<RunSpec> stages;
+        for (const auto& spec : window_->setup().questionPage().alternatives())
+            stages.push_back(spec.value());
+        QVERIFY(window_->findChild<RunSeries*>()->run(stages));
         QTRY_COMPARE_WITH_TIMEOUT(window_->kept().entries().size(), std::size_t{4}, 60'000);
+        window_->panels().show({"compare"});
         const auto* table = window_->findChild<ComparisonPanel*>()->findChild<QTableView*>();
         QVERIFY(!table->isColumnHidden(ComparisonModel::columnOf(Metric::PeakMemory)));
         QVERIFY(table->isColumnHidden(ComparisonModel::columnOf(Metric::Steps)) &&

@@ -1,6 +1,6 @@
-// Every hint of resources/runs/presets.json, followed as it is written: what it names is operated in the
-// window, the runs are trained, and what it promises is asserted. A slot is named after the file of its
-// preset. ctest runs it in parts side by side: `tst_hints 2/4`.
+// The hint and the explanation of every example in resources/runs/presets.json: what they name is operated in
+// the window, the runs are trained, and what they claim is asserted. A slot is named after the file of its
+// example. ctest runs it in parts side by side: `tst_hints 2/4`.
 #include <QApplication>
 #include <QPushButton>
 #include <QRegularExpression>
@@ -43,14 +43,14 @@ RunSpec brief(RunSpec spec, std::int64_t steps = 20) {
     spec.evaluateEvery = 0;
     return spec;
 }
-/// Compares a share with the percentage in the hint.
+/// Compares a share with the percentage.
 void percent(std::optional<double> share, double stated, double tolerance = 0.05) {
     QVERIFY(share);
     logMeasurement(qPrintable(QStringLiteral("%1 ± %2%").arg(stated).arg(tolerance)), 100 * *share);
     QVERIFY2(std::abs(100 * *share - stated) <= tolerance,
              qPrintable(QStringLiteral("%1, stated %2").arg(100 * *share).arg(stated)));
 }
-/// Compares a fraction with a range of percentages in the hint.
+/// Compares a fraction with a range of percentages.
 void percentWithin(std::optional<double> fraction, double low, double high) {
     percent(fraction, (low + high) / 2, (high - low) / 2);
 }
@@ -113,11 +113,11 @@ class TestHints : public QObject {
     Q_OBJECT
     std::unique_ptr<PresetWindow> preset_;
 
-    /// The numbers in the hint, in their order.
+    /// The numbers in the hint and the explanation, in their order.
     std::vector<double> stated() const {
         std::vector<double> numbers;
         static const QRegularExpression number(QStringLiteral(R"(\d+(,\d{3})*(\.\d+)?)"));
-        for (auto found = number.globalMatch(preset_->hint()); found.hasNext();)
+        for (auto found = number.globalMatch(preset_->text()); found.hasNext();)
             numbers.push_back(found.next().captured().remove(',').toDouble());
         return numbers;
     }
@@ -137,7 +137,7 @@ class TestHints : public QObject {
         QString file = QString::fromLatin1(QTest::currentTestFunction());
         if (file == "everyHint_isFollowed") return;
         preset_->open(file.replace('_', '-'));
-        QVERIFY(!preset_->hint().isEmpty());
+        QVERIFY(!preset_->text().trimmed().isEmpty());
         if (const auto seed = chosenSeed()) {
             preset_->set("Seed", QString::number(*seed));
             QCOMPARE(preset_->spec().seed, *seed);
@@ -148,7 +148,9 @@ class TestHints : public QObject {
     void everyHint_isFollowed() {
         for (const ui::Preset& preset : ui::findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"))) {
             const QByteArray slot = QFileInfo(preset.file).baseName().replace('-', '_').toLatin1() + "()";
-            QVERIFY2(preset.hint.isEmpty() || metaObject()->indexOfSlot(slot) >= 0, slot);
+            QVERIFY2(metaObject()->indexOfSlot(slot) >= 0, slot);
+            QVERIFY2(!preset.hint.isEmpty() && preset.hint.split(' ').size() <= 30, slot);
+            QVERIFY2(!preset.why.isEmpty(), slot);
         }
     }
 
@@ -159,6 +161,8 @@ class TestHints : public QObject {
         // Every step lasts longer by the three extra computations of the slow worker.
         const double extra = 3 * *predict(preset_->spec()).computeSeconds * static_cast<double>(usual.steps);
         about(reportOf(slowed).seconds - usual.seconds, extra, 0.05 * extra);
+        const Report largest = reportOf(brief(preset_->all().back(), 1));
+        within(static_cast<double>(sentBy(largest, 0)) / static_cast<double>(4 * largest.parameters), 1.7, 2);
     }
 
     void welcome() {
@@ -181,6 +185,9 @@ class TestHints : public QObject {
         QCOMPARE(once.seconds, again.seconds);
         QCOMPARE(once.weightsSha256, again.weightsSha256);
         QVERIFY(preset_->window().topBar().speedButton()->isEnabled());
+        const Report many = reportOf(brief(preset_->all().back(), 2));
+        QCOMPARE(messagesOf(many), 2 * 32 * 2 * (32 - 1));
+        more(many.seconds / 2, once.seconds / 20);
     }
 
     void mnist_folder() {
@@ -194,25 +201,27 @@ class TestHints : public QObject {
         const Report report = learnsMoreThan(0.98, preset_->spec());
         // The boundary begins as a straight line and ends up wound around the spirals.
         QVERIFY(*report.history.front().testAccuracy < 0.75);
+        more(0.85, *reportOf(preset_->all().front()).testAccuracy);
     }
 
     void server_async() {
         const RunSpec byStaleness = preset_->spec();
-        const std::vector<RunSpec> divided = preset_->all();
+        const std::vector<RunSpec> divided =
+            preset_->swept({"algorithm.divide_by=nothing,workers,staleness"});
         QCOMPARE(divided.size(), std::size_t{3});
         QVERIFY(divided[2].algorithm == byStaleness.algorithm);
         preset_->topology("Parameter server", "Synchronous");
         const double seconds = secondsTo(0.9, reportOf(byStaleness));
-        within(seconds, stated().at(1), stated().at(2));
+        within(seconds, 1, 2);
         within(secondsTo(0.9, reportOf(preset_->spec())) / seconds, 1.7, 3.4);
         QVERIFY(std::isfinite(secondsTo(0.9, reportOf(divided[1]))));
         QVERIFY(std::isinf(secondsTo(0.9, reportOf(divided[0]))));
     }
 
-    void server_or_ring() { compareServerWithRing(stated().at(1)); }
+    void server_or_ring() { compareServerWithRing(2.6); }
 
     void server_or_ring_straggler() {
-        compareServerWithRing(stated().at(0));
+        compareServerWithRing(1.2);
         QCOMPARE(preset_->spec().cluster.overrides.front().speed, 0.1);
     }
 
@@ -242,23 +251,24 @@ class TestHints : public QObject {
         for (const RunSpec& spec : preset_->all()) {
             const MemoryReport memory = reportOf(brief(spec, 1)).memory.value();
             const int stage = traitsOf(spec).sharding->stage;
-            QCOMPARE(memory.fits, stage == stated().at(2));
-            QCOMPARE(static_cast<double>(memory.perRank[0].capacity.value()) / 1e6, stated().at(1));
-            if (stage == 0) about(static_cast<double>(memory.perRank[0].peak) / 1e6, stated().at(0), 0.05);
+            QCOMPARE(memory.fits, stage == 3);
+            QCOMPARE(static_cast<double>(memory.perRank[0].capacity.value()) / 1e6, stated().at(0));
+            if (stage == 0) about(static_cast<double>(memory.perRank[0].peak) / 1e6, 14.5, 0.05);
         }
     }
 
     void zero_fsdp() {
         const std::vector<RunSpec> both = preset_->all();
         QVERIFY(both.at(1).algorithm == preset_->spec().algorithm);
-        about(reportOf(brief(both[0], 2)).seconds / reportOf(brief(both[1], 2)).seconds, stated().at(0),
-              0.05);
+        const Report waits = reportOf(brief(both[0], 2)), prefetches = reportOf(brief(both[1], 2));
+        about(waits.seconds / prefetches.seconds, 1.5, 0.05);
+        QVERIFY(prefetches.memory->perRank[0].peak > waits.memory->perRank[0].peak);
     }
 
     void zero_hybrid() {
         const std::vector<RunSpec> both = preset_->all();
-        const Report all = reportOf(brief(both.at(0), 2)), hybrid = reportOf(brief(both.at(1), 2));
-        about(all.seconds / hybrid.seconds, stated().at(0), 0.1);
+        const Report all = reportOf(brief(both.at(1), 2)), hybrid = reportOf(brief(both.at(0), 2));
+        about(all.seconds / hybrid.seconds, 3.9, 0.1);
         about(static_cast<double>(all.memory->perRank[0].owned()) /
                   static_cast<double>(hybrid.memory->perRank[0].owned()),
               0.5, 0.001);
@@ -284,38 +294,35 @@ class TestHints : public QObject {
     }
 
     void gossip_non_iid() {
-        const std::vector<RunSpec> runs = preset_->all();
+        const std::vector<RunSpec> runs =
+            preset_->swept({"split.per_worker=1,10", "algorithm.graph=ring,full"});
         QCOMPARE(runs.size(), std::size_t{4});
-        const std::vector<double> numbers = stated();
         const auto ring = reportOf(runs[0]).testAccuracy, full = reportOf(runs[1]).testAccuracy;
-        percentWithin(ring, numbers.at(0), numbers.at(1));
+        percentWithin(ring, 74, 84);
         preset_->topology("Gossip", "Full graph");
         QVERIFY(preset_->spec().algorithm == runs[1].algorithm);
-        percent(full, numbers.at(2), 2);
+        percent(full, 88, 2);
         more(*full, *ring + 0.04);
-        percent(reportOf(runs[2]).testAccuracy, numbers.at(3), 2);
-        percent(reportOf(runs[3]).testAccuracy, numbers.at(3), 2);
+        percent(reportOf(runs[2]).testAccuracy, 88, 2);
+        percent(reportOf(runs[3]).testAccuracy, 88, 2);
     }
 
     void local_sgd() {
-        const std::vector<double> numbers = stated();
         const Report rarely = reportOf(preset_->spec());
         preset_->set("Local steps", "1");
         const Report always = reportOf(preset_->spec());
-        for (const Report* run : {&rarely, &always})
-            percentWithin(run->testAccuracy, numbers.at(1), numbers.at(2));
-        QCOMPARE(payloadOf(always), std::llround(numbers.at(4)) * payloadOf(rarely));
-        about(always.seconds / rarely.seconds, numbers.at(5), 0.05);
+        for (const Report* run : {&rarely, &always}) percentWithin(run->testAccuracy, 85, 90);
+        QCOMPARE(payloadOf(always), 20 * payloadOf(rarely));
+        about(always.seconds / rarely.seconds, 6.4, 0.05);
     }
 
     void diloco() {
-        const std::vector<double> numbers = stated();
         const Report nesterov = reportOf(preset_->spec());
         preset_->set("Outer optimiser", "Local SGD");
         QVERIFY(preset_->spec().algorithm == AlgorithmSpec(LocalSgdAlgorithm{25}));
         const Report averaged = reportOf(preset_->spec());
-        percentWithin(nesterov.testAccuracy, numbers.at(1), numbers.at(2));
-        percentWithin(averaged.testAccuracy, numbers.at(3), numbers.at(4));
+        percentWithin(nesterov.testAccuracy, 82, 87);
+        percentWithin(averaged.testAccuracy, 78, 83);
         more(*nesterov.testAccuracy, *averaged.testAccuracy + 0.01);
         QCOMPARE(payloadOf(averaged), payloadOf(nesterov));
     }
@@ -324,8 +331,8 @@ class TestHints : public QObject {
         const RunSpec spec = preset_->spec();
         about(std::log(2.0) / -std::log(*predict(spec).secondEigenvalue), 9.4, 0.05);
         preset_->set("Edges", "0-1, 0-2, 0-3, 1-2, 1-3, 2-3, 4-5, 4-6, 4-7, 5-6, 5-7, 6-7, 3-4, 0-7");
-        about(lastDistance(reportOf(spec)), stated().at(1), 0.015);
-        about(lastDistance(reportOf(preset_->spec())), stated().at(2), 0.015);
+        about(lastDistance(reportOf(spec)), 0.11, 0.015);
+        about(lastDistance(reportOf(preset_->spec())), 0.08, 0.015);
     }
 
     void straggler_strikes() {
@@ -359,10 +366,9 @@ class TestHints : public QObject {
     }
 
     void warm_up() {
-        const std::vector<double> numbers = stated();  // the accuracy with a warm-up, 0, and without one
-        percentWithin(reportOf(preset_->spec()).testAccuracy, numbers.at(0), 100);
+        percentWithin(reportOf(preset_->spec()).testAccuracy, 88, 100);
         preset_->set("Warm-up steps", "0");
-        percentWithin(reportOf(preset_->spec()).testAccuracy, 0, numbers.at(2));
+        percentWithin(reportOf(preset_->spec()).testAccuracy, 0, 70);
     }
 
     void accumulation() {
@@ -375,69 +381,69 @@ class TestHints : public QObject {
     }
 
     void serve_queue() {
-        // "An answer takes 10 ms. At 50 requests a second each waits 5 ms, at 90 …"
+        // "… in 10 ms, so its capacity is 100 … The mean wait is 5 ms at half load, 45 ms at 90%"
         const auto said = stated();
         QCOMPARE(said.size(), std::size_t{5});
         RunSpec spec = preset_->spec();
         QCOMPARE(*spec.cluster.times.forwardMs, said[0]);
-        QCOMPARE(spec.requests.perSecond, said[1]);
+        QCOMPARE(1000 / said[0], said[1]);
+        QCOMPARE(spec.requests.perSecond, said[1] / 2);
         about(*predict(spec).serving->waitMs.mean, said[2], 0.1);
         about(*servedBy(spec).waitMs.mean, said[2], 0.1 * said[2]);
         const auto buttons = preset_->window().findChildren<QPushButton*>();
         QVERIFY(std::any_of(buttons.begin(), buttons.end(), [](const QPushButton* button) {
             return button->text() == "Find the knee" && button->isEnabled();
         }));
-        preset_->set("Request rate", QString::number(said[3]));
-        about(*predict(preset_->spec()).serving->waitMs.mean, said[4], 1);
-        about(*servedBy(preset_->spec()).waitMs.mean, said[4], 0.25 * said[4]);
+        preset_->set("Request rate", QString::number(said[4]));
+        about(*predict(preset_->spec()).serving->waitMs.mean, said[3], 1);
+        about(*servedBy(preset_->spec()).waitMs.mean, said[3], 0.25 * said[3]);
     }
 
     void serve_batches() {
-        // "400 requests a second come, and one by one only 100 can be answered: the last take 75 s. Up to 8
-        // together …: 95 % within 20 ms"
+        // "400 inference requests arrive per second … a batch of up to 8 takes 10 ms"
         const auto said = stated();
-        QCOMPARE(said.size(), std::size_t{6});
-        const std::vector<RunSpec> runs = preset_->all();
-        QCOMPARE(runs.size(), std::size_t{2});
+        QCOMPARE(said.size(), std::size_t{3});
+        const std::vector<RunSpec> runs = preset_->swept({"serving.max_batch=1,8"});
         QCOMPARE(runs[0].requests.perSecond, said[0]);
         const ServingFigures alone = servedBy(runs[0]), together = servedBy(runs[1]);
-        about(*alone.answersPerSecond, said[1], 0.02 * said[1]);
-        about(*alone.latencyMs.p99 / 1000, said[2], 0.02 * said[2]);
-        QCOMPARE(static_cast<double>(runs[1].batching.maxBatch), said[3]);
-        about(*together.latencyMs.p95, said[5], 0.1 * said[5]);
+        about(*alone.answersPerSecond, 1000 / said[2], 2);
+        about(*alone.latencyMs.p99 / 1000, 75, 1.5);
+        QCOMPARE(static_cast<double>(runs[1].batching.maxBatch), said[1]);
+        about(*together.latencyMs.p95, 2 * said[2], 2);
     }
 
     void serve_burst() {
-        // "For 10 s in every 40 s, 5 times as many … 8 replicas … 960 machine seconds, and 95 % … within 10
-        // ms. Those that follow the load …, but …"
+        // "For 10 s in every 40 s, the load is 5 times higher … A replica takes 4 s to start"
         const auto said = stated();
-        QCOMPARE(said.size(), std::size_t{8});
+        QCOMPARE(said.size(), std::size_t{4});
         const std::vector<RunSpec> runs = preset_->all();
         QCOMPARE(runs.size(), std::size_t{2});
         const RequestsSpec& requests = runs[0].requests;
         QCOMPARE(requests.burstSeconds, said[0]);
         QCOMPARE(requests.burstEvery, said[1]);
         QCOMPARE(requests.burstFactor, said[2]);
-        QCOMPARE(static_cast<double>(runs[0].workers), said[3]);
+        QCOMPARE(runs[0].workers, 8);
+        QCOMPARE(std::get<ReplicaServing>(runs[1].serving).elastic.startupSeconds, said[3]);
         const ServingFigures always = servedBy(runs[0]), follow = servedBy(runs[1]);
-        about(*always.machineSeconds, said[4], 0.02 * said[4]);
-        about(*always.latencyMs.p95, said[6], 0.05 * said[6]);
+        about(*always.machineSeconds, 960, 20);
+        about(*always.latencyMs.p95, 10, 0.5);
         more(*always.machineSeconds, 2 * *follow.machineSeconds);
-        more(*follow.latencyMs.p95, 1000 * said[7]);
+        more(*follow.latencyMs.p95, 1000);
     }
 
     void serve_model_parallel() {
-        // "… 400 requests a second at most …, but each answer takes 13.8 ms … Choose Replicas …: 11.5 ms"
-        const auto said = stated();
-        QCOMPARE(said.size(), std::size_t{3});
         const auto most = [](const RunSpec& spec) {
             return *predictServing(spec, resolveRun(spec).model()).mostPerSecond;
         };
-        about(most(preset_->spec()), said[0], 2);
-        about(*servedBy(preset_->spec()).latencyMs.mean, said[1], 0.1);
+        about(most(preset_->spec()), 400, 2);
+        about(*servedBy(preset_->spec()).latencyMs.mean, 13.8, 0.1);
+        const ModelPlan model = resolveRun(preset_->spec()).model();
+        more(static_cast<double>(
+                 stageFigures(preset_->spec(), model, planStages(preset_->spec(), model)).front().parameters),
+             0.5 * static_cast<double>(model.parameters()));
         preset_->topology({}, "Replicas");
-        about(most(preset_->spec()), said[0], 2);
-        about(*servedBy(preset_->spec()).latencyMs.mean, said[2], 0.1);
+        about(most(preset_->spec()), 400, 2);
+        about(*servedBy(preset_->spec()).latencyMs.mean, 11.5, 0.1);
     }
 
     void thousand_workers() {
@@ -632,8 +638,7 @@ class TestHints : public QObject {
 
     void federated() {
         const Report plain = reportOf(preset_->spec());
-        const std::vector<double> numbers = stated();  // 100, the range of accuracies, the range of the gain
-        percentWithin(plain.testAccuracy, numbers.at(1), numbers.at(2));
+        percentWithin(plain.testAccuracy, 68, 82);
         // A phone gets 0.2 MB, computes 0.06 GFLOP and sends as much back.
         double sending = 0;
         for (const ClientFigures& client : plain.clients)
@@ -643,7 +648,7 @@ class TestHints : public QObject {
         more(sending / 10, 0.7 * plain.seconds);
         preset_->set("Correction", "SCAFFOLD");
         const Report corrected = reportOf(preset_->spec());
-        percentWithin(*corrected.testAccuracy - *plain.testAccuracy, numbers.at(3), numbers.at(4));
+        percentWithin(*corrected.testAccuracy - *plain.testAccuracy, 3, 13);
         const auto sentUp = [](const Report& report) {
             std::int64_t sum = 0;
             for (const ClientFigures& client : report.clients) sum += client.bytesUp;
@@ -652,14 +657,12 @@ class TestHints : public QObject {
         QCOMPARE(sentUp(corrected), 2 * sentUp(plain));
     }
 
-    void phones() {
-        const std::vector<double> numbers = stated();  // 15, the accuracy alone, the least accuracy together
-        percentWithin(reportOf(preset_->spec()).testAccuracy, numbers.at(2), 100);
-    }
+    void phones() { percentWithin(reportOf(preset_->spec()).testAccuracy, 75, 100); }
 
     // Benditkis et al. 2019: until the same accuracy, and with the answers compressed.
     void edge_comparison() {
-        const std::vector<RunSpec> runs = preset_->all();
+        const std::vector<RunSpec> runs = preset_->swept(
+            {"algorithm.kind=federated,large_batch", "compression.kind=none,dgc,random_mask,quantize"});
         QCOMPARE(runs.size(), std::size_t{8});
         const Report federated = reportOf(runs[0]), masked = reportOf(runs[2]), large = reportOf(runs[4]);
         for (const Report* report : {&federated, &masked, &large}) QVERIFY(*report->testAccuracy >= 0.85);
@@ -686,11 +689,10 @@ class TestHints : public QObject {
 
     // McMahan et al. 2017; a table with their model is in the manual's benchmarks.
     void local_epochs() {
-        const std::vector<RunSpec> runs = preset_->all();
+        const std::vector<RunSpec> runs = preset_->swept({"algorithm.local_epochs=1,5", "batch=600,50,10"});
         QCOMPARE(runs.size(), std::size_t{6});
-        const std::vector<double> numbers = stated();  // 100, 600, 90, 10, and two ranges of rounds
-        within(static_cast<double>(reportOf(runs[5]).rounds), numbers.at(4), numbers.at(5));
-        within(static_cast<double>(reportOf(runs[2]).rounds), numbers.at(6), numbers.at(7));
+        within(static_cast<double>(reportOf(runs[5]).rounds), 3, 6);
+        within(static_cast<double>(reportOf(runs[2]).rounds), 11, 18);
     }
 
     // Bonawitz et al. 2017.
@@ -698,7 +700,7 @@ class TestHints : public QObject {
         const Report hidden = reportOf(preset_->spec());
         preset_->set("Privacy", "None");
         const Report plain = reportOf(preset_->spec());
-        percent(hidden.testAccuracy, stated().front(), 2);
+        percent(hidden.testAccuracy, 86, 2);
         about(*hidden.testAccuracy, *plain.testAccuracy, 0.002);
         std::int64_t counted = 0, rounds = 0;
         for (const ClientFigures& client : plain.clients) {
@@ -730,16 +732,15 @@ class TestHints : public QObject {
 
     // McMahan et al. 2018.
     void differential_privacy() {
-        const std::vector<RunSpec> runs = preset_->all();
+        const std::vector<RunSpec> runs = preset_->swept({"privacy.noise_multiplier=0,1,4"});
         QCOMPARE(runs.size(), std::size_t{3});
-        const std::vector<double> numbers = stated();  // 77, 4.85, 80, 0.59, and a range
         const Report open = reportOf(runs[0]), usual = reportOf(preset_->spec()), closed = reportOf(runs[2]);
         QCOMPARE(preset_->spec().privacy, runs[1].privacy);
-        percent(usual.testAccuracy, numbers.at(0), 2);
-        about(*usual.epsilon, numbers.at(1), 0.006);
-        percent(open.testAccuracy, numbers.at(2), 2);
-        about(*closed.epsilon, numbers.at(3), 0.006);
-        percentWithin(closed.testAccuracy, numbers.at(4), numbers.at(5));
+        percent(usual.testAccuracy, 77, 2);
+        about(*usual.epsilon, 4.85, 0.006);
+        percent(open.testAccuracy, 80, 2);
+        about(*closed.epsilon, 0.59, 0.006);
+        percentWithin(closed.testAccuracy, 50, 61);
     }
 
     // Hsieh et al. 2020, at its worst: a label for each client.
@@ -757,53 +758,52 @@ class TestHints : public QObject {
     }
 
     void byzantine_clients() {
-        const std::vector<RunSpec> runs = preset_->all();
+        const std::vector<RunSpec> runs = preset_->swept({"defence.kind=none,trimmed_mean"});
         QCOMPARE(runs.size(), std::size_t{2});
         const Report mean = reportOf(runs[0]);
         QCOMPARE(mean.liars.size(), std::size_t{2});
         percent(mean.testAccuracy, 10, 3);
         preset_->set("Defence", "Trimmed mean");
         QCOMPARE(preset_->spec().defence, runs[1].defence);
-        percent(reportOf(preset_->spec()).testAccuracy, stated().back(), 2);
+        percent(reportOf(preset_->spec()).testAccuracy, 87, 2);
     }
 
     void krum_rare() {
         percent(reportOf(preset_->spec()).testAccuracy, 10, 3);
         preset_->set("Defence", "None");
-        percent(reportOf(preset_->spec()).testAccuracy, stated().back(), 3);
+        percent(reportOf(preset_->spec()).testAccuracy, 71, 3);
     }
 
     void backdoor() {
-        const std::vector<double> numbers = stated();  // 7, 89, 95, 7, 89, 3
         const Report open = reportOf(preset_->spec());
-        percent(open.testAccuracy, numbers.at(1), 2);
-        percentWithin(open.backdoorAccuracy, numbers.at(2), 100);
+        percent(open.testAccuracy, 89, 2);
+        percentWithin(open.backdoorAccuracy, 95, 100);
         preset_->set("Defence", "Multi-Krum");
         const Report closed = reportOf(preset_->spec());
-        percent(closed.testAccuracy, numbers.at(4), 2);
-        percentWithin(closed.backdoorAccuracy, 0, numbers.at(5));
+        percent(closed.testAccuracy, 89, 2);
+        percentWithin(closed.backdoorAccuracy, 0, 3);
     }
 
     // Hinton, Vinyals and Dean 2015.
     void distillation() {
-        const std::vector<RunSpec> both = preset_->all();
+        const std::vector<RunSpec> both = preset_->swept({"distill.weight=0,0.9"});
         QCOMPARE(both.size(), std::size_t{2});
         const auto learned = [](RunSpec spec) {
             spec.evaluateEvery = 0;
             return reportOf(unsplit(spec));  // one worker learns the same as the ring, and sooner
         };
-        const std::vector<double> numbers = stated();  // 1554, 200, a range, 13, the range of the gain
         const Report alone = learned(both[0]), taught = learned(both[1]);
-        QCOMPARE(alone.parameters, 1554);
-        percentWithin(alone.testAccuracy, numbers.at(2), numbers.at(3));
-        percentWithin(*taught.testAccuracy - *alone.testAccuracy, numbers.at(5), numbers.at(6));
-        about(static_cast<double>(readModel(both[1].distill.from).plan.parameters()) / 1554, 13, 0.5);
+        QCOMPARE(static_cast<double>(alone.parameters), stated().front());
+        percentWithin(alone.testAccuracy, 75, 85);
+        percentWithin(*taught.testAccuracy - *alone.testAccuracy, 2, 9);
+        about(static_cast<double>(readModel(both[1].distill.from).plan.parameters()) / 1554, stated().back(),
+              0.5);
     }
 
     void on_device_inference() {
         const TrainingResult result = train(preset_->spec());
         const Report& report = result.report;
-        percent(report.testAccuracy, stated().at(1), 2.5);
+        percent(report.testAccuracy, 90, 2.5);
         QCOMPARE(report.rounds, 24);
         // Each answer has the size of the weights, and nothing else is sent.
         const std::int64_t weights = 4 * report.parameters;
@@ -855,11 +855,10 @@ class TestHints : public QObject {
     }
 
     void break_learning_rate() {
-        const std::vector<double> numbers = stated();  // a range, the scaled rate, the least accuracy with it
-        percentWithin(reportOf(preset_->spec()).testAccuracy, numbers.at(0), numbers.at(1));
-        QCOMPARE(16 * std::get<SgdOptimizer>(preset_->spec().optimizer).learningRate, numbers.at(2));
-        preset_->set("Learning rate", QString::number(numbers.at(2)));
-        percentWithin(reportOf(preset_->spec()).testAccuracy, numbers.at(3), 100);
+        percentWithin(reportOf(preset_->spec()).testAccuracy, 35, 55);
+        QCOMPARE(16 * std::get<SgdOptimizer>(preset_->spec().optimizer).learningRate, 0.4);
+        preset_->set("Learning rate", QString::number(0.4));
+        percentWithin(reportOf(preset_->spec()).testAccuracy, 80, 100);
     }
 };
 

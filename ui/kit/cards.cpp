@@ -42,7 +42,7 @@ void setSecondFraction(QSplitter& splitter, double fraction) {
 void setFaded(QWidget& widget, bool on) {
     if (on == (widget.graphicsEffect() != nullptr)) return;
     auto* effect = on ? new QGraphicsOpacityEffect : nullptr;
-    if (effect) effect->setOpacity(0.2);
+    if (effect) effect->setOpacity(0.3);
     widget.setGraphicsEffect(effect);
 }
 

@@ -100,7 +100,7 @@ QString faultBadge(FaultKind kind, double factor) {
     switch (kind) {
         case FaultKind::Slow:
         case FaultKind::DegradeLink:
-            return tr("%1× slower").arg(factor, 0, 'g', 3);
+            return factor == 1 ? tr("at full speed") : tr("%1× slower").arg(factor, 0, 'g', 3);
         case FaultKind::Pause:
             return tr("paused");
         case FaultKind::Restart:

@@ -9,6 +9,8 @@ namespace rondo::ui {
 /// Follows the mouse from the first press on, wherever that is. Ignores the wheel unless it has the focus.
 class JumpingSlider final : public QSlider {
   public:
+    static constexpr int kInset =
+        10;  ///< of the first and last stop: the focus border and half of the handle
     explicit JumpingSlider(QWidget* parent) : QSlider(Qt::Horizontal, parent) {}
 
   protected:
@@ -18,7 +20,6 @@ class JumpingSlider final : public QSlider {
         mouseMoveEvent(event);
     }
     void mouseMoveEvent(QMouseEvent* event) override {
-        constexpr int kInset = 10;  // the focus border and half of the handle
         if (isSliderDown())
             setValue(QStyle::sliderValueFromPosition(minimum(), maximum(), event->pos().x() - kInset,
                                                      width() - 2 * kInset));

@@ -97,7 +97,7 @@ ValueSlider::ValueSlider(const QString& label, Scale scale, QWidget* parent)
     grid->setSpacing(0);
     grid->addWidget(label_, 0, 0);
     grid->addWidget(field_, 0, 1);
-    grid->addLayout(groove_, 1, 0, 1, 2);
+    grid->addLayout(groove_, 2, 0, 1, 2);
     groove_->setSpacing(4);
     groove_->addWidget(slider_, 1);
     grid->setColumnStretch(1, 1);
@@ -121,6 +121,10 @@ void ValueSlider::setLabel(const QString& label) {
 
 void ValueSlider::addButton(QWidget* button) {
     groove_->addWidget(button);
+}
+
+void ValueSlider::addChart(QWidget* chart) {
+    static_cast<QGridLayout*>(layout())->addWidget(chart, 1, 0, 1, 2);
 }
 
 void ValueSlider::setScale(Scale scale) {

@@ -36,6 +36,8 @@ class ValueSlider final : public QWidget {
     void setLabel(const QString& label);
     /// Puts a small button at the end of the groove.
     void addButton(QWidget* button);
+    /// Puts a widget above the groove.
+    void addChart(QWidget* chart);
     void setScale(Scale scale);
     double value() const { return value_; }
     /// Shows any value exactly, with the handle at the nearest stop. Emits nothing.

@@ -4,11 +4,13 @@
 
 #include "ui/pages/classroom/hosted_class.h"
 #include "ui/pages/lab/comparison.h"
+#include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/example_runner.h"
 #include "ui/run/settings/setup_form.h"
 #include "ui/run/sources/playback.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/comparison/remedy_button.h"
+#include "ui/views/inference/curious_panel.h"
 #include "ui/views/panels/comparison_panel.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/preset_hint.h"
@@ -26,12 +28,22 @@ LabModes::LabModes(Parts parts)
       outside_(
           new OutsideLab({parts_.lab, parts_.panels.table(), *parts_.transport.actions().stop,
                           parts_.controller, parts_.store, parts_.focus, parts_.messages, parts_.program})),
+      answers_(new ExampleAnswers({parts_.form.questionPage(), parts_.document, parts_.controller,
+                                   parts_.starter, parts_.kept, parts_.program},
+                                  this)),
       strip_(new VerdictStrip({parts_.lab, *parts_.example.hint(), parts_.panels.get<TopologyView>(),
-                               parts_.comparison, *pair_, parts_.kept, parts_.store, parts_.focus})),
+                               parts_.comparison, *pair_, parts_.kept, *answers_, parts_.document,
+                               parts_.store, parts_.focus})),
       modes_{&parts_.example, outside_, pair_} {
-    new ExampleRunner({parts_.form.questionPage(), *parts_.example.hint(), parts_.document, parts_.controller,
-                       parts_.starter, parts_.series, parts_.leftover, parts_.kept},
-                      this);
+    auto* runner = new ExampleRunner({parts_.form.questionPage(), *parts_.example.hint(), parts_.document,
+                                      parts_.controller, parts_.starter, parts_.series, parts_.leftover,
+                                      parts_.kept, *answers_, parts_.panels.get<CuriousPanel>()},
+                                     this);
+    connect(&parts_.example, &PresetGuide::baselineWanted, runner, &ExampleRunner::runBaseline);
+    connect(answers_, &ExampleAnswers::failed, this,
+            [this](const QString& why) { parts_.messages.show(Severity::Error, why); });
+    connect(strip_, &VerdictStrip::outdatedChanged, &parts_.panels, &PanelTabs::setOutdated);
+    connect(strip_, &VerdictStrip::outdatedChanged, &parts_.transport, &Transport::setOutdated);
     connectTransitions();
     for (const LabMode* mode : modes_) connect(mode, &LabMode::changed, this, &LabModes::refresh);
     connect(&parts_.controller, &RunController::stateChanged, this, &LabModes::refresh);
@@ -109,8 +121,9 @@ void LabModes::resetPanels() {
 
 void LabModes::onExampleOpened(const Preset& preset) {
     parts_.transport.setNextSpeed(preset.speed);
-    parts_.panels.feature(preset.feature);
+    parts_.panels.feature(preset.picture);
     parts_.panels.show(preset.show);
+    parts_.lab.foldTabs();
     if (!preset.field.isEmpty() && parts_.lab.showsForm()) parts_.form.pointOut(preset.field);
 }
 

@@ -73,6 +73,7 @@ class LabModes final : public QObject {
     const Parts parts_;
     RunPair* const pair_;
     OutsideLab* const outside_;
+    ExampleAnswers* const answers_;
     VerdictStrip* const strip_;
     const std::array<LabMode*, 3> modes_;  ///< above the form, the lowest first
     bool nextServes_ = false;              ///< the task in the form, as it was shown last

@@ -101,7 +101,7 @@ void MainWindow::makeParts() {
     recordedRuns_ = new RecordedRuns(*this, controller_, kept_, room_.store(), session_, *messages_);
     recording_ = new LastRecording(controller_, store_, session_, this);
     leftover_ = new LeftoverRun(controller_, *messages_, this);
-    presets_ = new PresetGuide(*files_, document_, controller_, *starter_, *comparison_, *form_, this);
+    presets_ = new PresetGuide(*files_, document_, controller_, *starter_, kept_, *form_, this);
     const Comparison::Actions& compare = comparison_->actions();
     panels_ = new PanelTabs(
         panelTable(store_, focus_, kept_, classes_, room_, {*compare.keep, *compare.baseline, *compare.knee}),
@@ -210,10 +210,10 @@ void MainWindow::startRun() {
 }
 
 void MainWindow::startUnattended() {
-    if (place() == Place::Lab && !modes_->outside().isActive())
-        starter_->runAsSet();
-    else
+    if (place() != Place::Lab || modes_->outside().isActive())
         startRun();
+    else if (starter_->mayBegin())  // an example may be running its baseline
+        starter_->runAsSet();
 }
 
 void MainWindow::openFirst(const QString& file, bool play) {

@@ -50,8 +50,8 @@ void MainWindow::makeMenus() {
     run->addAction(&brancher_->action());
     (new CheckpointActions(*this, controller_, *starter_, session_))->fillMenu(*run);
     run->addSeparator();
-    const auto& [keep, baseline, all, knee] = comparison_->actions();
-    run->addActions({keep, baseline, all, knee});
+    const auto& [keep, baseline, knee] = comparison_->actions();
+    run->addActions({keep, baseline, knee});
     QMenu* room = menuBar()->addMenu(tr("&Class"));
     room->setObjectName(QStringLiteral("classMenu"));
     hosted_->fillMenu(*room);

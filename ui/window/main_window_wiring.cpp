@@ -192,7 +192,7 @@ void MainWindow::connectClass() {
     connect(hosted_, &HostedClass::phonesWanted, this, [this] {
         if (starter_->hasPhonesExample()) return;
         for (const Preset& preset : findPresets(places_.resources + QStringLiteral("/runs")))
-            if (preset.file.endsWith(u"/phones.json")) presets_->open(preset);
+            if (preset.file.endsWith(u"/phones.json")) presets_->prepare(preset);
     });
     connect(joined_, &JoinedClass::cardsWanted, this, showClass);
     connect(questions_, &ClassQuestions::presented, joined_, &JoinedClass::showPoll);

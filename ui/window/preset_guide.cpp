@@ -1,26 +1,26 @@
 #include "ui/window/preset_guide.h"
 
-#include "ui/pages/lab/comparison.h"
+#include "ui/pages/lab/run_starter.h"
 #include "ui/run/settings/setup_form.h"
+#include "ui/views/curves/kept_runs.h"
 #include "ui/views/panels/preset_hint.h"
 #include "ui/window/settings_files.h"
 
 namespace rondo::ui {
 
 PresetGuide::PresetGuide(SettingsFiles& files, const SettingsDocument& document,
-                         const RunController& controller, const RunStarter& starter, Comparison& comparison,
+                         const RunController& controller, const RunStarter& starter, KeptRuns& kept,
                          SetupForm& form, QObject* parent)
     : LabMode(parent),
       files_(files),
       document_(document),
       controller_(controller),
       starter_(starter),
-      comparison_(comparison),
       hint_(new PresetHint) {
     connect(&starter_, &RunStarter::starting, this, [this] { hasStartedRun_ = true; });
-    connect(hint_, &PresetHint::changed, this, [this, &form] {
+    connect(hint_, &PresetHint::changed, this, [this, &form, &kept] {
+        kept.setQuestion(hint_->example().question);
         form.setExample(hint_->example());
-        comparison_.setSweep(hint_->sweep());
         refresh();
         Q_EMIT changed();
     });
@@ -37,10 +37,13 @@ bool PresetGuide::isActive() const {
 }
 
 void PresetGuide::describe(LabLook& look) const {
-    const Preset example = hint_->example();
-    look.tabs.feature = example.feature;
+    const Preset& example = hint_->example();
+    look.tabs.feature = example.picture;
     look.tabs.subject = example.show;
-    look.cards.favoursCurves = traitsOf(document_.validSpec()).hasClients();
+    look.cards.favoursCurves = traitsOf(document_.validSpec()).hasClients() || example.show.isEmpty();
+    look.cards.foldsTabs = example.show.isEmpty();
+    look.cards.hasCurves =
+        !example.question.measures(Metric::ReconstructionError) || controller_.store().hasRun();
 }
 
 void PresetGuide::leave() {
@@ -51,14 +54,22 @@ void PresetGuide::leave() {
 bool PresetGuide::open(const Preset& preset) {
     if (!files_.openTemplate(preset.file)) return false;
     show(preset);
+    Q_EMIT baselineWanted();
     return true;
 }
 
-void PresetGuide::openFirst(const Preset& preset, bool play) {
-    if (files_.openFirstTemplate(preset.file, play)) show(preset);
+void PresetGuide::prepare(const Preset& preset) {
+    if (files_.openTemplate(preset.file)) show(preset);
 }
 
-void PresetGuide::show(const Preset& preset) {
+void PresetGuide::openFirst(const Preset& preset, bool play) {
+    if (!files_.openFirstTemplate(preset.file, play)) return;
+    show(preset);
+    Q_EMIT baselineWanted();
+}
+
+void PresetGuide::show(Preset preset) {
+    preset.question.baseline = document_.validSpec();
     hint_->set(preset, document_.loadedName());
     Q_EMIT opened(preset);
 }

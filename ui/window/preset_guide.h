@@ -7,7 +7,7 @@
 
 namespace rondo::ui {
 
-class Comparison;
+class KeptRuns;
 class PresetHint;
 class RunStarter;
 class SettingsFiles;
@@ -19,10 +19,12 @@ class PresetGuide final : public LabMode {
     Q_OBJECT
   public:
     PresetGuide(SettingsFiles& files, const SettingsDocument& document, const RunController& controller,
-                const RunStarter& starter, Comparison& comparison, SetupForm& form, QObject* parent);
+                const RunStarter& starter, KeptRuns& kept, SetupForm& form, QObject* parent);
     /// False if the user cancels or the file cannot be read.
     bool open(const Preset& preset);
-    /// The same for a preset from the command line: as SettingsFiles::openFirst(), without a question.
+    /// The same without running its baseline.
+    void prepare(const Preset& preset);
+    /// Opens a preset from the command line: as SettingsFiles::openFirst(), without a question.
     void openFirst(const Preset& preset, bool play);
     PresetHint* hint() const { return hint_; }
 
@@ -34,9 +36,10 @@ class PresetGuide final : public LabMode {
     /// The form has the settings of the preset now. The window shows the panels and the field that its hint
     /// names.
     void opened(const rondo::ui::Preset& preset);
+    void baselineWanted();
 
   private:
-    void show(const Preset& preset);
+    void show(Preset preset);
     QString nextStep() const;
     void refresh();
 
@@ -44,7 +47,6 @@ class PresetGuide final : public LabMode {
     const SettingsDocument& document_;
     const RunController& controller_;
     const RunStarter& starter_;
-    Comparison& comparison_;
     PresetHint* hint_;
     bool hasStartedRun_ = false;  ///< since the settings were last replaced
 };

@@ -483,6 +483,9 @@ TrainingResult RunFrame::end() {
                           "gathered from the workers. Set evaluate_every or save checkpoints to keep one.");
     result_.report.notices = sink_.sentences();
     result_.report.signs = sink_.signs();
+    // In real time, the ends of two steps may have an evaluation between them.
+    if (spec_.runOn == RunOn::Virtual && !resumed_)
+        result_.report.slowestStepSeconds = sink_.slowestStepSeconds();
     result_.report.eventsDropped = sink_.dropped() - droppedBefore_;
     // The prediction describes only the steps that were made with the present settings.
     const bool forked = result_.report.branch || (resumed_ && forkOfResumed(*resumed_, spec_));

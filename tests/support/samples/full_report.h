@@ -69,11 +69,11 @@ inline Report fullReport() {
 
     Report report;
     auto& [status, error, spec, data, steps, rounds, parameters, testAccuracy, testLoss, trainLoss, seconds,
-           wallSeconds, samplesPerSecond, weightsSha256, weightsL2, updateL2, history, links, traffic,
-           rankTraffic, phases, timeSplit, staleness, clockSpreadMax, stages, batchSizes, branch, memory,
-           largeModel, outside, clients, compression, serving, faults, secondEigenvalue, backdoorAccuracy,
-           epsilon, secureRounds, machinePrivacy, liars, leftOut, bottleneck, signs, deadlocked, predicted,
-           eventsDropped, notices] = report;
+           wallSeconds, samplesPerSecond, slowestStepSeconds, weightsSha256, weightsL2, updateL2, history,
+           links, traffic, rankTraffic, phases, timeSplit, staleness, clockSpreadMax, stages, batchSizes,
+           branch, memory, largeModel, outside, clients, compression, serving, faults, secondEigenvalue,
+           backdoorAccuracy, epsilon, secureRounds, machinePrivacy, liars, leftOut, bottleneck, signs,
+           deadlocked, predicted, eventsDropped, notices] = report;
     notices = {"The optimiser's momentum was discarded."};
     status = RunState::Stopped;
     batchSizes = {8, 24};
@@ -124,6 +124,7 @@ inline Report fullReport() {
     serving = fullServingFigures();
     faults = {
         {{.rank = Rank{1}, .at = Nanoseconds{123'456'789}}, FaultKind::DegradeLink, Rank{0}, 2, 0.1, 4}};
+    slowestStepSeconds = 0.125;
     secondEigenvalue = 0.8, backdoorAccuracy = 0.3;
     epsilon = accountantOf(spec)->after(rounds);
     secureRounds = 0;

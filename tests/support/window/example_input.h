@@ -1,5 +1,6 @@
 #pragma once
 
+#include <QButtonGroup>
 #include <QCheckBox>
 #include <QComboBox>
 #include <QSlider>
@@ -14,12 +15,14 @@
 namespace rondo::test {
 
 /// Operates a control of an example's question. `value` is the fieldText() of one of its alternatives.
-inline bool chooseAlternative(ui::SetupForm& form, const ui::ExampleControl& control, const QString& value) {
+inline bool chooseAlternative(ui::SetupForm& form, const ExampleControl& control, const QString& value) {
     const ui::SettingEditor* editor = form.questionPage().editor(control.path);
     const auto index =
         static_cast<int>(std::ranges::find(control.values, value, ui::fieldText) - control.values.begin());
     if (!editor || index == std::ssize(control.values)) return false;
-    if (editor->slider()) {
+    if (const auto* bars = qobject_cast<const ui::AlternativeBars*>(editor)) {
+        bars->findChild<QButtonGroup*>()->button(index)->click();
+    } else if (editor->slider()) {
         editor->slider()->slider().setValue(index);
     } else if (auto* list = editor->findChild<QComboBox*>()) {
         list->setCurrentIndex(index);

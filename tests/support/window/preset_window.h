@@ -11,6 +11,7 @@
 #include "tests/support/window/form_input.h"
 #include "tests/support/window/menu_entries.h"
 #include "tests/support/window/window_folder.h"
+#include "ui/run/settings/question_page.h"
 #include "ui/run/settings/setup_form.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/preset_hint.h"
@@ -32,9 +33,10 @@ class PresetWindow {
             if (QFileInfo(preset.file).baseName() == file) return choose("E&xamples", {}, preset.title);
         fail("no preset " + file);
     }
-    QString hint() const {
-        window_->messages().dismissAll();  // there may be one about the missing training process
-        return window_->findChild<ui::PresetHint*>()->text();
+    /// The example's hint and its explanation.
+    QString text() const {
+        const ui::Preset& example = window_->findChild<ui::PresetHint*>()->example();
+        return example.hint + ' ' + example.why;
     }
 
     /// An entry of the Topology menu: choose("Parameter server", "Synchronous").
@@ -59,11 +61,14 @@ class PresetWindow {
             fail(QString::fromStdString(textOf(window_->document().problems())));
         return window_->document().validSpec();
     }
-    /// What "Run all and compare" would train, in its order.
+    /// What "Run all" would train, in its order.
     std::vector<RunSpec> all() const {
-        std::vector<std::string> axes;
-        for (const QString& axis : window_->findChild<ui::PresetHint*>()->sweep())
-            axes.push_back(axis.toStdString());
+        std::vector<RunSpec> specs;
+        for (const auto& one : window_->setup().questionPage().alternatives()) specs.push_back(one.value());
+        return specs;
+    }
+    /// The present settings with each combination of these values, which are written as for --sweep.
+    std::vector<RunSpec> swept(const std::vector<std::string>& axes) const {
         const auto specs = Sweep::parse(axes)->specsFrom(toJson(spec()));
         if (!specs) fail(QString::fromStdString(specs.error()));
         return *specs;

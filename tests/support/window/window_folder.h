@@ -9,6 +9,7 @@
 #include "engine/settings/run_spec_json.h"
 #include "tests/places.h"
 #include "tests/support/samples/made_events.h"
+#include "ui/pages/lab/example_runner.h"
 #include "ui/window/main_window.h"
 
 namespace rondo::test {
@@ -21,10 +22,11 @@ class WindowFolder {
   public:
     /// `engine`: the training process, kEngine for the real one. By default there is none.
     explicit WindowFolder(QString engine = {}) : engine_(std::move(engine)) {}
-    /// A first launch gets the settings of welcome.json, which tests can rely on.
+    /// A first launch gets the settings of welcome.json, which tests can rely on. An example waits for Run.
     std::unique_ptr<ui::MainWindow> open(bool recording = true) const {
         const bool first = session().firstLaunch();
         auto window = openAsInstalled(recording);
+        window->findChild<ui::ExampleRunner*>()->setRunsBaselines(false);
         if (first) window->document().replace(*loadRunSpec(RONDO_ROOT "/resources/runs/welcome.json"), {});
         return window;
     }

@@ -27,7 +27,6 @@
 #include "ui/pages/speed_button.h"
 #include "ui/run/settings/presets.h"
 #include "ui/run/settings/setup_form.h"
-#include "ui/views/charts/consensus_view.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/preset_hint.h"
@@ -83,7 +82,7 @@ class TestMainWindow final : public QObject {
         QVERIFY(hint->text().isEmpty());
         test::chooseExample(*window, "Gossip SGD");
         QVERIFY(hint->text().contains("neighbours"));
-        QVERIFY(window->findChild<ConsensusView*>()->isVisible());
+        QVERIFY(window->panels().featured().name == QLatin1String("workerModels"));
         window->document().change("seed", 3, false);
         QVERIFY2(!hint->text().isEmpty(), "a changed setting is still the same experiment");
         window->messages().show(Severity::Error, "more urgent");
@@ -114,11 +113,6 @@ class TestMainWindow final : public QObject {
         QVERIFY(window->controller().busy() && forNext());
         QTRY_VERIFY(!window->controller().busy());  // there is no training process
         QVERIFY(!forNext());
-        test::chooseExample(*window, "Knowledge distillation");
-        hint->findChild<QToolButton*>("remedyButton")->click();
-        QVERIFY(window->controller().busy() && !forNext());
-        test::chooseExample(*window, "Gossip SGD");
-        QVERIFY(window->controller().busy() && forNext());
     }
     void messagesOfTheLastRun_closeWithTheNextExample() {
         auto window = make();
@@ -132,8 +126,7 @@ class TestMainWindow final : public QObject {
         QStringList views;
         for (const Panel& panel : window->panels().table()) views << panel.name;
         for (const Preset& preset : findPresets(kResources + "/runs")) {
-            QVERIFY2(!preset.show.isEmpty(), qPrintable(preset.title));
-            QVERIFY2(preset.feature.isEmpty() || views.contains(preset.feature), qPrintable(preset.title));
+            QVERIFY2(views.contains(preset.picture), qPrintable(preset.title));
             for (const QString& name : preset.show)
                 QVERIFY2(views.contains(panelNameFor(name)), qPrintable(name));
         }

@@ -74,6 +74,7 @@ class TestWindowFrame final : public QObject {
     void open() {
         window_.reset();
         window_ = folder_->openAsInstalled();
+        window_->findChild<ExampleRunner*>()->setRunsBaselines(false);
         window_->show();
         QVERIFY(QTest::qWaitForWindowActive(window_.get()));
         QTRY_VERIFY(window_->messages().text().contains("keeps crashing"));  // there is no training process
@@ -200,7 +201,7 @@ class TestWindowFrame final : public QObject {
         window_->showPlace(Place::Home);
         QVERIFY(test::clickOn(*window_, "Gossip SGD"));
         QVERIFY(!child<LessonScreen>()->isVisible() && window_->setup().isVisible());
-        QVERIFY(child<MetricsCard>()->isVisible());
+        QVERIFY(window_->panels().curves()->isVisible());
         window_->showPlace(Place::Course);
         QVERIFY(child<LessonScreen>()->isVisible());
     }
@@ -210,7 +211,7 @@ class TestWindowFrame final : public QObject {
         test::chooseExample(*window_, "Two spirals");
         QTRY_VERIFY(child<BoundaryView>()->isVisible() && child<BoundaryView>()->height() > 550);
         QVERIFY(!child<TopologyView>()->isVisible());
-        QVERIFY(test::clickOn(*window_, "Main view: Topology"));
+        QVERIFY(test::clickOn(*window_, "Main view: Network"));
         QVERIFY(child<TopologyView>()->isVisible() && !child<BoundaryView>()->isVisible());
         QVERIFY(test::clickOn(*window_, "Main view: Data"));
         QVERIFY(child<BoundaryView>()->isVisible());

@@ -16,7 +16,7 @@ ThumbnailSubject genericClusterThumbnail() {
 
 /// Does not validate the settings, so it reads no data files and works where they are missing.
 std::optional<ThumbnailSubject> subjectOfExample(const Preset& example) {
-    if (example.feature == kPlannerFeature) return ThumbnailSubject{kPlannerFeature};
+    if (example.picture == kPlannerFeature) return ThumbnailSubject{kPlannerFeature};
     if (auto named = thumbnailNamedAfter(example.file)) return named;
     if (example.topic == kClusterTopic) return genericClusterThumbnail();
     const auto json = loadJson(example.file.toStdString());
@@ -76,7 +76,7 @@ Preset plannerEntry() {
         .subtitle = tr("How should I train this model?"),
         .topic = QStringLiteral("large models"),
         .keywords = {"plan", "MFU", "Llama", "GPT", "A100", "H100", "Megatron", "config.json", "calculator"},
-        .feature = kPlannerFeature};
+        .picture = kPlannerFeature};
 }
 
 std::vector<Preset> ownCodeExamples(const QString& resources) {

@@ -97,7 +97,7 @@ void HomePage::addExamples(QVBoxLayout& column) {
 }
 
 void HomePage::choose(const Preset& preset) {
-    if (preset.feature == kPlannerFeature)
+    if (preset.picture == kPlannerFeature)
         Q_EMIT plannerWanted();
     else
         Q_EMIT presetChosen(preset);

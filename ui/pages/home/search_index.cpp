@@ -53,7 +53,7 @@ SearchIndex::SearchIndex(const std::vector<Preset>& presets, const std::vector<L
         const auto topic = std::ranges::find(topics, preset.topic, &Topic::name);
         const QString topicTitle = topic == topics.end() ? QString() : topic->title;
         items_.push_back(itemOf(preset.title, preset.keywords,
-                                QStringList{preset.subtitle, topicTitle, preset.hint}.join(' ')));
+                                QStringList{preset.subtitle, topicTitle, preset.hint, preset.why}.join(' ')));
     }
     for (const LessonEntry& lesson : lessons) {
         QStringList taught;

@@ -3,47 +3,13 @@
 #include <QAction>
 #include <algorithm>
 
-#include "engine/results/sweep.h"
-#include "engine/settings/form.h"
-#include "engine/settings/released_names.h"
-#include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "ui/kit/controls.h"
 #include "ui/run/settings/derived_settings.h"
 #include "ui/run/settings/load_settings.h"
-#include "ui/run/settings/option_labels.h"
-#include "ui/run/settings/run_name.h"
 #include "ui/views/panels/message_bar.h"
 
 namespace rondo::ui {
-
-namespace {
-
-Result<Sweep> sweepOf(const QStringList& axes) {
-    std::vector<std::string> texts;
-    for (const QString& axis : axes) texts.push_back(axis.toStdString());
-    return Sweep::parse(texts);
-}
-
-/// Names a run by its values of the swept settings: "Ring all-reduce", "FedAvg · Top-k", "Prefetch: off".
-std::string variantName(const Sweep& sweep, const RunSpec& spec) {
-    const std::vector<FormRow> rows = allFormRows(spec);
-    QStringList parts;
-    for (const std::string& key : sweep.keys()) {
-        const auto row = std::ranges::find(rows, standardPath(key, spec.privacy), &FormRow::path);
-        if (row == rows.end()) continue;
-        const QString label = QString::fromStdString(row->label), value = valueLabel(*row, row->value);
-        if (key == "algorithm.kind" || key == "algorithm.stage")
-            parts << strategyTitleOf(spec);
-        else if (row->editor == FormRow::Editor::Kind)
-            parts << (row->value == "none" ? Comparison::tr("No %1").arg(label.toLower()) : value);
-        else
-            parts << Comparison::tr("%1: %2").arg(label, value);
-    }
-    return parts.join(QStringLiteral(" · ")).toStdString();
-}
-
-}  // namespace
 
 Comparison::Comparison(QWidget& window, RunSeries& series, RunStarter& starter, const RunStore& store,
                        const KeptRuns& kept, SettingsDocument& document, MessageBar& messages)
@@ -55,19 +21,14 @@ Comparison::Comparison(QWidget& window, RunSeries& series, RunStarter& starter, 
       document_(document),
       messages_(messages),
       actions_{windowAction(window, tr("Keep this run"), {Qt::Key_K}),
-               windowAction(window, tr("Run the baseline")), windowAction(window, tr("Run all and compare")),
-               windowAction(window, tr("Find the knee"))} {
+               windowAction(window, tr("Run the baseline")), windowAction(window, tr("Find the knee"))} {
     actions_.keep->setAutoRepeat(false);
     actions_.baseline->setToolTip(
         tr("Trains the same model on a single worker with the whole global batch, and keeps that run"));
-    actions_.all->setToolTip(tr("Runs each variant of these settings in turn, and keeps the results"));
     connect(actions_.keep, &QAction::triggered, &series_, &RunSeries::keep);
     connect(actions_.baseline, &QAction::triggered, this, [this] {
         if (!starter_.mayBegin()) return;
         if (series_.runBaselineOf(compared())) Q_EMIT started(0);
-    });
-    connect(actions_.all, &QAction::triggered, this, [this] {
-        if (starter_.mayBegin() && !series_.underWay()) starter_.prepare([this] { runAll(); });
     });
     connect(actions_.knee, &QAction::triggered, this, &Comparison::runUnderLoad);
     connect(&store_, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
@@ -80,21 +41,11 @@ Comparison::Comparison(QWidget& window, RunSeries& series, RunStarter& starter, 
     connect(&series_, &RunSeries::kept, this, [this] {
         if (series_.underWay()) results_.push_back(kept_.entries().back());
     });
-    connect(&kept_, &KeptRuns::previousForgotten, this, [this] { variants_.reset(); });
     refresh();
 }
 
 const ResolvedRun& Comparison::compared() const {
     return store_.hasRun() ? store_.resolved() : document_.resolved();
-}
-
-void Comparison::runAll() {
-    const auto sweep = sweepOf(sweep_);
-    if (!sweep) return messages_.show(Severity::Error, QString::fromStdString(sweep.error()));
-    auto specs = sweep->specsFrom(toStandardJson(baseOfVariants()));
-    if (!specs) return messages_.show(Severity::Error, QString::fromStdString(specs.error()));
-    for (RunSpec& spec : *specs) spec.name = variantName(*sweep, spec);
-    runVariants(*std::move(specs));
 }
 
 void Comparison::runSchedules(std::vector<RunSpec> runs) {
@@ -117,12 +68,8 @@ void Comparison::runSchedules(std::vector<RunSpec> runs) {
             Qt::SingleShotConnection);  // each start clears the messages
 }
 
-RunSpec Comparison::baseOfVariants() const {
-    return variants_ ? document_.withEditsSince(variants_->inForm, variants_->base) : document_.validSpec();
-}
-
 bool Comparison::runVariants(std::vector<RunSpec> specs) {
-    variants_ = {baseOfVariants(), document_.validSpec()};
+    inForm_ = document_.validSpec();
     formFollows_ = specs.size() <= kept_.room();
     const double target = specs.front().stop.accuracy.value_or(0);
     if (!series_.run(std::move(specs))) return false;
@@ -132,12 +79,10 @@ bool Comparison::runVariants(std::vector<RunSpec> specs) {
 
 /// An edit during the series belongs to the next run, so it is never overwritten.
 void Comparison::showInForm(RunSpec spec) {
-    if (!formFollows_ || !variants_ || variants_->inForm != document_.validSpec() ||
-        !document_.problems().empty())
-        return;
+    if (!formFollows_ || inForm_ != document_.validSpec() || !document_.problems().empty()) return;
     spec.name = document_.validSpec().name;
     if (spec != document_.validSpec()) document_.changeTo(spec, "algorithm");
-    variants_->inForm = document_.validSpec();
+    inForm_ = document_.validSpec();
 }
 
 void Comparison::runRemedy(const RunRemedy& remedy, VerdictKind kind) {
@@ -185,13 +130,8 @@ void Comparison::runUnderLoad() {
     if (series_.run(std::move(runs))) Q_EMIT loadStarted();
 }
 
-void Comparison::setSweep(const QStringList& sweep) {
-    sweep_ = sweep;
-    refresh();
-}
-
 void Comparison::refresh() {
-    const auto& [keep, baseline, all, knee] = actions_;
+    const auto& [keep, baseline, knee] = actions_;
     keep->setEnabled(store_.over() && !kept_.has(store_) && KeptRun::canBeKept(store_));
     keep->setToolTip(kept_.has(store_) ? tr("This run is already kept")
                      : keep->isEnabled()
@@ -203,11 +143,6 @@ void Comparison::refresh() {
     knee->setToolTip(
         serving ? tr("Sweeps the load from 10% to 110% of capacity in simulated time, and keeps each run")
                 : tr("Available for inference serving"));
-    const auto axes = sweepOf(sweep_);
-    const std::size_t runs = axes ? axes->runs() : 0;
-    all->setVisible(!sweep_.isEmpty());
-    all->setText(runs == 2 ? tr("Run both and compare") : tr("Run all %1 and compare").arg(runs));
-    all->setEnabled(starter_.mayBegin() && !series_.underWay());
 }
 
 }  // namespace rondo::ui

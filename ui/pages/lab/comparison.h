@@ -1,7 +1,6 @@
 #pragma once
 
 #include <QObject>
-#include <QStringList>
 
 #include "engine/results/verdict_remedies.h"
 #include "ui/pages/lab/run_series.h"
@@ -12,19 +11,17 @@ class QWidget;
 
 namespace rondo::ui {
 
-/// The actions for comparing runs: keep the run that is shown, train its baseline, train all runs that a
-/// preset names, answer requests under a growing load. Thread: GUI only.
+/// The actions for comparing runs: keep the run that is shown, train its baseline, try a remedy or several
+/// schedules, answer requests under a growing load. Thread: GUI only.
 class Comparison final : public QObject {
     Q_OBJECT
   public:
     struct Actions {
-        QAction *keep, *baseline, *all, *knee;
+        QAction *keep, *baseline, *knee;
     };
     Comparison(QWidget& window, RunSeries& series, RunStarter& starter, const RunStore& store,
                const KeptRuns& kept, SettingsDocument& document, MessageBar& messages);
     const Actions& actions() const { return actions_; }
-    /// The runs that a preset compares, as PresetHint::sweep() has them.
-    void setSweep(const QStringList& sweep);
     /// Keeps the run that is shown, and runs it again with the remedy. One for speed is then shown side by
     /// side.
     void runRemedy(const RunRemedy& remedy, VerdictKind kind);
@@ -42,8 +39,6 @@ class Comparison final : public QObject {
     void pairFinished(int a, int b);
 
   private:
-    void runAll();
-    RunSpec baseOfVariants() const;
     bool runVariants(std::vector<RunSpec> specs);
     void runUnderLoad();
     void showInForm(RunSpec spec);
@@ -57,12 +52,7 @@ class Comparison final : public QObject {
     SettingsDocument& document_;
     MessageBar& messages_;
     Actions actions_;
-    QStringList sweep_;
-    /// A variant of another kind drops settings, so the next series starts from `base` again.
-    struct Variants {
-        RunSpec base, inForm;
-    };
-    std::optional<Variants> variants_;
+    RunSpec inForm_;                        ///< what the series has last put into the form
     bool formFollows_ = false;              ///< the runs of the series under way
     std::vector<KeptRuns::Entry> results_;  ///< that it compares
     bool wantsPair_ = false;                ///< even if they are equally fast

@@ -1,17 +1,31 @@
 #include "ui/pages/lab/example_runner.h"
 
+#include <QFile>
 #include <utility>
 
+#include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/leftover_run.h"
 #include "ui/pages/lab/run_series.h"
 #include "ui/run/settings/question_page.h"
+#include "ui/views/inference/curious_panel.h"
 #include "ui/views/panels/preset_hint.h"
 
 namespace rondo::ui {
 
 ExampleRunner::ExampleRunner(const Parts& parts, QObject* parent) : QObject(parent), parts_(parts) {
     const RunController& controller = parts_.controller;
-    connect(&parts_.page, &QuestionPage::controlReleased, this, &ExampleRunner::onReleased);
+    connect(&parts_.page, &QuestionPage::controlReleased, this, &ExampleRunner::bringUp);
+    connect(&parts_.answers, &ExampleAnswers::changed, this, [this] {
+        if (parts_.answers.comparesRuns()) parts_.page.explain();
+    });
+    connect(&parts_.answers, &ExampleAnswers::addedInBackground, this, [this] {
+        if (parts_.page.isVisible() && !parts_.controller.busy() && parts_.answers.current()) bringUp();
+    });
+    connect(&parts_.inversion, &CuriousPanel::reconstructed, this, [this](const RunSpec& spec, double error) {
+        RunOutcome outcome{spec, {}};
+        outcome.metrics[Metric::ReconstructionError] = error;
+        if (parts_.kept.question().measures(Metric::ReconstructionError)) parts_.answers.add({outcome});
+    });
     connect(&controller, &RunController::runEnded, this, &ExampleRunner::onRunEnded);
     connect(&controller, &RunController::stateChanged, this, [this, &controller] {
         wasPaced_ |= controller.simulating() &&
@@ -20,6 +34,7 @@ ExampleRunner::ExampleRunner(const Parts& parts, QObject* parent) : QObject(pare
     connect(&parts_.hint, &PresetHint::noteChanged, this, &ExampleRunner::showCaption);
     connect(&parts_.hint, &PresetHint::changed, this, [this] {
         wasSlow_ = pending_ = false;
+        parts_.answers.reset();
         showCaption();
     });
 }
@@ -29,18 +44,57 @@ bool ExampleRunner::runsAtOnce() const {
            (parts_.starter.mayBegin() || parts_.controller.simulating());
 }
 
-void ExampleRunner::onReleased() {
-    const RunStore& store = parts_.controller.store();
-    const bool isShown = (store.hasRun() || parts_.controller.busy()) &&
-                         parts_.starter.latest() == parts_.document.validSpec();
-    if (!runsAtOnce() || isShown || !parts_.document.problems().empty() || std::exchange(pending_, true))
-        return;
+void ExampleRunner::runBaseline() {
+    if (runsBaselines_ && !parts_.kept.question().text.empty()) bringUp();
+}
+
+bool ExampleRunner::isShown() const {
+    const auto shown = parts_.answers.shownSpec();
+    const bool isUnderWay =
+        parts_.controller.busy() && parts_.controller.state() != RunController::State::Stopping;
+    return shown && isSameRun(*shown, parts_.document.validSpec()) &&
+           (isUnderWay || parts_.answers.current());
+}
+
+QString ExampleRunner::recordingToRecall() const {
+    const ExampleAnswers::Result* known = parts_.answers.current();
+    const bool canShow = parts_.starter.mayBegin() || parts_.controller.simulating();
+    return known && canShow && QFile::exists(known->recording) ? known->recording : QString();
+}
+
+void ExampleRunner::bringUp() {
+    if (!parts_.document.problems().empty()) return;
+    if (parts_.kept.question().measures(Metric::ReconstructionError)) {
+        parts_.answers.visit(parts_.document.validSpec());
+        return parts_.inversion.attack();
+    }
+    if (isShown()) return parts_.answers.visit(parts_.document.validSpec());
+    if ((!runsAtOnce() && recordingToRecall().isEmpty()) || std::exchange(pending_, true)) return;
     parts_.series.cancel();
-    if (parts_.controller.simulating()) parts_.kept.supersedeRun();
+    if (parts_.controller.simulating()) {
+        parts_.kept.supersedeRun();
+        // The first change needs the baseline to be compared with.
+        if (parts_.answers.isEmpty() && isSameRun(parts_.starter.latest(), parts_.kept.question().baseline) &&
+            !isSameRun(parts_.starter.latest(), parts_.document.validSpec()))
+            parts_.answers.runInBackground(parts_.starter.latest());
+    }
     parts_.leftover.afterSimulation([this] {
         if (std::exchange(pending_, false) && parts_.starter.mayBegin() && parts_.document.problems().empty())
-            parts_.starter.runAtOnce();
+            start();
     });
+}
+
+void ExampleRunner::start() {
+    const RunSpec& spec = parts_.document.validSpec();
+    // An example in slow motion is there to be watched, so it runs again.
+    const bool isPaced = parts_.controller.speed() > 0 && parts_.hint.example().speed > 0;
+    if (const QString recording = recordingToRecall(); !recording.isEmpty() && !isPaced) {
+        parts_.controller.recall(recording);
+        return parts_.answers.visit(spec);
+    }
+    if (!runsAtOnce()) return;
+    parts_.starter.runAtOnce();
+    if (isPaced) parts_.answers.runInBackground(spec);
 }
 
 /// The time of a run that the user has slowed down or paused says nothing about its cost.
@@ -55,12 +109,12 @@ void ExampleRunner::onRunEnded() {
 
 void ExampleRunner::showCaption() {
     const QString note = parts_.hint.note();
-    if (runsAtOnce() && (note.isEmpty() || note == parts_.starter.note()))
-        return parts_.page.setCaption(tr("A change runs at once, and is compared with the run before it."));
+    if (parts_.kept.question().measures(Metric::ReconstructionError) ||
+        (runsAtOnce() && (note.isEmpty() || note == parts_.starter.note())))
+        return parts_.page.setCaption({});
     parts_.page.setCaption(!note.isEmpty() ? note
-                           : wasSlow_
-                               ? tr("The last run was slow, so a change waits until you press Run.")
-                               : tr("Press Run after a change, and it is compared with the run before it."));
+                           : wasSlow_ ? tr("The last run was slow, so a change waits until you press Run.")
+                                      : tr("Press Run after a change, or Run all."));
 }
 
 }  // namespace rondo::ui

@@ -4,6 +4,8 @@
 
 namespace rondo::ui {
 
+class CuriousPanel;
+class ExampleAnswers;
 class KeptRuns;
 class LeftoverRun;
 class PresetHint;
@@ -13,8 +15,9 @@ class RunSeries;
 class RunStarter;
 class SettingsDocument;
 
-/// Runs a simulated example as soon as the user releases one of its controls, unless its last run was slow.
-/// The caption below the controls says which of the two will happen. Thread: GUI only.
+/// Brings the result of an example's settings to the screen when it opens, and whenever the user releases one
+/// of its controls. A known result comes from its recording. A simulated example runs at once, unless its
+/// last run was slow; the caption below the controls then says so. Thread: GUI only.
 class ExampleRunner final : public QObject {
     Q_OBJECT
   public:
@@ -22,25 +25,33 @@ class ExampleRunner final : public QObject {
         QuestionPage& page;
         const PresetHint& hint;
         const SettingsDocument& document;
-        const RunController& controller;
+        RunController& controller;
         RunStarter& starter;
         RunSeries& series;
         LeftoverRun& leftover;
         KeptRuns& kept;
+        ExampleAnswers& answers;
+        CuriousPanel& inversion;
     };
     ExampleRunner(const Parts& parts, QObject* parent);
+    /// Call it when an example has been opened.
+    void runBaseline();
+    void setRunsBaselines(bool on) { runsBaselines_ = on; }
     /// A run that takes more wall-clock seconds than this is slow.
     void setPatience(double seconds) { patience_ = seconds; }
+    bool runsAtOnce() const;
 
   private:
-    bool runsAtOnce() const;
-    void onReleased();
+    bool isShown() const;
+    QString recordingToRecall() const;
+    void bringUp();
+    void start();
     void onRunEnded();
     void showCaption();
 
     const Parts parts_;
-    double patience_ = 5;
-    bool wasSlow_ = false, wasPaced_ = false, pending_ = false;
+    double patience_ = 10;
+    bool runsBaselines_ = true, wasSlow_ = false, wasPaced_ = false, pending_ = false;
 };
 
 }  // namespace rondo::ui

@@ -4,10 +4,12 @@
 #include <QMenu>
 #include <QSplitter>
 #include <QTabBar>
+#include <QToolButton>
 #include <algorithm>
 #include <utility>
 
 #include "ui/kit/cards.h"
+#include "ui/kit/controls.h"
 #include "ui/kit/tab_stops.h"
 #include "ui/pages/lab/view_switch.h"
 #include "ui/run/settings/setup_form.h"
@@ -53,7 +55,9 @@ LabPage::LabPage(const Parts& parts, Session& session)
         if (isVisible() && !hasRoomForRightColumn()) parts_.panels->feature(QStringLiteral("curves"));
     });
     connect(parts_.form, &SetupForm::rebuilt, this, &LabPage::rebuilt);
-    connect(parts_.form, &SetupForm::pageChanged, this, &LabPage::showCards);
+    connect(parts_.form, &SetupForm::pageChanged, this, &LabPage::onFormPage);
+    connect(unfold_, &QToolButton::toggled, this, &LabPage::showCards);
+    connect(parts_.panels, &PanelTabs::tabWanted, unfold_, [this] { unfold_->setChecked(true); });
 }
 
 void LabPage::makeCards() {
@@ -80,10 +84,18 @@ void LabPage::makeCards() {
     strip->addWidget(switch_);
     strip->addWidget(parts_.hint, 1);
 
+    unfold_ = new QToolButton;
+    unfold_->setText(tr("Timeline and details"));
+    unfold_->setProperty("kind", "link");
+    unfold_->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
+    unfold_->setFocusPolicy(Qt::TabFocus);
+    unfold_->setCheckable(true);
+
     stage_ = new QVBoxLayout;
     stage_->setSpacing(kCardGap / 2);
     stage_->addWidget(strip_);
     stage_->addWidget(rows_, 1);
+    stage_->addWidget(unfold_, 0, Qt::AlignLeft);
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(kCardGap, kCardGap, kCardGap, kCardGap);
     row->setSpacing(kCardGap);
@@ -106,6 +118,7 @@ std::vector<QWidget*> LabPage::tabStops() const {
     stops.push_back(tabs->tabBar());
     addTabStops(tabs->cornerWidget(), stops);
     for (int i = 0; i < tabs->count(); ++i) addTabStops(tabs->widget(i), stops);
+    stops.push_back(unfold_);
     return stops;
 }
 
@@ -115,7 +128,7 @@ void LabPage::themeChanged() {
 }
 
 void LabPage::showUsualCards() {
-    formShown_.setChecked(!theme().sparse);
+    formShown_.setChecked(!theme().sparse || parts_.form->hasQuestion());
     metricsShown_.setChecked(!theme().sparse);
     showPredictions(true);
 }
@@ -126,7 +139,19 @@ void LabPage::showFewerCards() {
     showPredictions(false);
 }
 
+void LabPage::onFormPage() {
+    const bool hasQuestion = parts_.form->hasQuestion();
+    if (std::exchange(hadQuestion_, hasQuestion) != hasQuestion && theme().sparse && predicts_)
+        formShown_.setChecked(hasQuestion);
+    showCards();
+}
+
+void LabPage::foldTabs() {
+    unfold_->setChecked(false);
+}
+
 void LabPage::showPredictions(bool on) {
+    predicts_ = on;
     parts_.panels->setShowsPredictions(on);
     parts_.metrics->setShowsPredictions(on);
 }
@@ -256,7 +281,10 @@ void LabPage::showCards() {
     metricsCard_->setVisible(!enlarged_ && metricsShown_.isChecked() && !arranged_.substitute &&
                              !(compact_ && arranged_.favoursCurves));
     columns_->setVisible(enlarged_ != PanelPlace::Lower);
-    bottomCard_->setVisible(allows(PanelPlace::Lower));
+    const bool folds = compact_ && arranged_.foldsTabs && !enlarged_;
+    unfold_->setVisible(folds && !arranged_.cover);
+    unfold_->setIcon(icon(QLatin1String(unfold_->isChecked() ? "down" : "right"), theme().accent));
+    bottomCard_->setVisible(allows(PanelPlace::Lower) && (!folds || unfold_->isChecked()));
     sizeCards();
 }
 

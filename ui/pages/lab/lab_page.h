@@ -10,6 +10,7 @@
 #include "ui/pages/session.h"
 
 class QSplitter;
+class QToolButton;
 class QVBoxLayout;
 
 namespace rondo::ui {
@@ -21,9 +22,9 @@ class ViewSwitch;
 
 /// The Lab's cards: the form on the left; the main view, the curves and the metrics beside it; the tabs below
 /// them. Featured curves swap cards with the topology. Sizes depend only on the window, the theme and the
-/// user's dragging, never on a card's contents. The projector theme leaves out the form and the metrics, and
-/// a narrow Lab leaves out the right column. While the form shows an example's question, the other cards are
-/// compact. Thread: GUI only.
+/// user's dragging, never on a card's contents. The projector theme leaves out the metrics, and the form
+/// unless it has a question. A narrow Lab leaves out the right column. While the form shows an example's
+/// question, the other cards are compact. Thread: GUI only.
 class LabPage final : public Themed<QWidget> {
     Q_OBJECT
   public:
@@ -66,9 +67,12 @@ class LabPage final : public Themed<QWidget> {
         bool staysBesideCover = false;  ///< the substitute does
         bool hasCurves = true;
         bool favoursCurves = false;  ///< the metrics give way to the curves while the Lab is compact
+        bool foldsTabs = false;      ///< and the bottom card gives way to the picture
         bool operator==(const Arrangement&) const = default;
     };
     void arrange(const Arrangement& next);
+    /// Folds the bottom card away, if the arrangement has it so, until the user asks for a tab.
+    void foldTabs();
     /// Gives the card that holds this panel more room, or takes that room back.
     void makeRoomFor(const QWidget& panel, bool on);
     /// The widgets that Tab stops at, in reading order.
@@ -95,6 +99,7 @@ class LabPage final : public Themed<QWidget> {
     };
     void makeCards();
     void showPredictions(bool on);
+    void onFormPage();
     void watchDoubleClicks();
     void fillCards(bool curvesInCentre);
     void showCards();
@@ -109,6 +114,7 @@ class LabPage final : public Themed<QWidget> {
     const Parts parts_;
     Session& session_;
     ViewSwitch* switch_;
+    QToolButton* unfold_ = nullptr;
     QVBoxLayout* stage_ = nullptr;
     QWidget *formCard_ = nullptr, *strip_ = nullptr, *centreCard_ = nullptr, *rightColumn_ = nullptr;
     QWidget *sideCard_ = nullptr, *metricsCard_ = nullptr, *bottomCard_ = nullptr;
@@ -116,7 +122,8 @@ class LabPage final : public Themed<QWidget> {
     Proportions usual_{0.335, 0.34}, projected_{0.34, 0.33}, question_{0.335, 0.31};
     std::optional<PanelPlace> enlarged_;
     Arrangement arranged_;
-    bool tallBottom_ = false, compact_ = false, showsOtherRun_ = false;
+    bool tallBottom_ = false, compact_ = false, showsOtherRun_ = false, hadQuestion_ = false,
+         predicts_ = true;
     QAction formShown_, metricsShown_;
 };
 

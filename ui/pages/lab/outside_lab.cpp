@@ -96,10 +96,10 @@ bool OutsideLab::isActive() const {
 }
 
 void OutsideLab::openTraces(const QStringList& files) {
-    begin(QFileInfo(files.front()).path(), files);
+    begin(QFileInfo(files.front()).path(), files, false);
 }
 
-void OutsideLab::begin(const QString& path, const QStringList& traces) {
+void OutsideLab::begin(const QString& path, const QStringList& traces, bool mayExecute) {
     const RunController& controller = parts_.controller;
     if (controller.watching() || (controller.busy() && controller.source() == RunController::Source::Live))
         return parts_.messages.show(Severity::Warning,
@@ -114,7 +114,7 @@ void OutsideLab::begin(const QString& path, const QStringList& traces) {
     traces_ = traces.isEmpty() && !isPythonFile(path_) ? QStringList{path_} : traces;
     if (traces_.isEmpty()) watchFile();
     Q_EMIT opening(QFileInfo(path_).fileName());
-    if (!showStatementIfUntouched()) run();
+    if (!showBeforeRunning(mayExecute)) run();
 }
 
 void OutsideLab::watchFile() {
@@ -125,18 +125,22 @@ void OutsideLab::watchFile() {
         connect(watcher_, changed, &settle_, qOverload<>(&QTimer::start));
 }
 
-bool OutsideLab::showStatementIfUntouched() {
+/// Shows an exercise's untouched starter file beside its statement, and a script that may not run yet beside
+/// a note. Running a script that cannot be read only reports the reason.
+bool OutsideLab::showBeforeRunning(bool mayExecute) {
     if (!traces_.isEmpty()) return false;
     const auto script = readScript(path_.toStdString());
-    const std::string name = script ? exerciseNamedIn(script->code) : "";
-    if (name.empty()) return false;
-    const auto exercise = findExercise(name);
-    if (!exercise) return false;
-    if (const auto starter = starterOf(*exercise); !starter || *starter != script->code) return false;
+    if (!script) return false;
+    const std::string name = exerciseNamedIn(script->code);
+    std::optional<Exercise> unsolved;
+    if (const auto exercise = name.empty() ? Result<Exercise>(Problem{}) : findExercise(name))
+        if (const auto starter = starterOf(*exercise); starter && *starter == script->code)
+            unsolved = *exercise;
+    if (!unsolved && mayExecute) return false;
     fingerprint_ = fingerprintOf(path_);
     onDisk_ = ScriptOnDisk(path_);
-    card_->presentCode(QString::fromStdString(script->code));
-    statement_->present(*exercise);
+    card_->presentCode(QString::fromStdString(script->code), unsolved.has_value());
+    unsolved ? statement_->present(*unsolved) : statement_->presentScript(QFileInfo(path_).fileName());
     cover(statement_);
     return true;
 }
@@ -173,7 +177,7 @@ void OutsideLab::openExample(const QString& path) {
     const QString copy = ownScriptsFolder() + QStringLiteral("/example_") + QFileInfo(path).fileName();
     const bool copied = isPythonFile(path) && QDir().mkpath(ownScriptsFolder()) &&
                         (QFile::exists(copy) || QFile::copy(path, copy));
-    open(copied ? copy : path);
+    begin(copied ? copy : path, {}, true);
 }
 
 void OutsideLab::openExercise(const QString& name) {
@@ -182,7 +186,7 @@ void OutsideLab::openExercise(const QString& name) {
         const std::string folder = ownScriptsFolder().toStdString();
         const QString file = QString::fromStdString(solutionFileOf(exercise, folder));
         if (!QFile::exists(file)) valueOrThrow(startExercise(exercise, folder));
-        open(file);
+        begin(file, {}, true);
     } catch (const BadInput& bad) {
         parts_.messages.show(Severity::Error, QString::fromStdString(bad.what()));
     }

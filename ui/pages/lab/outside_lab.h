@@ -42,10 +42,11 @@ class OutsideLab final : public LabMode {
     };
     explicit OutsideLab(const Parts& parts);
 
-    void open(const QString& path) { begin(path, {}); }
+    /// A script is only shown, until run() is called.
+    void open(const QString& path) { begin(path, {}, false); }
     /// Opens only these files, as one job that is named after their folder.
     void openTraces(const QStringList& files);
-    // These two work on a file in the user's documents, which they create unless it exists.
+    // These two work on a file in the user's documents, which they create unless it exists, and run it.
     void openExample(const QString& path);
     void openExercise(const QString& name);
 
@@ -76,11 +77,11 @@ class OutsideLab final : public LabMode {
     void makeWidgets();
     void cover(QWidget* view);
     QStringList panelsOnOffer() const;
-    void begin(const QString& path, const QStringList& traces);
+    void begin(const QString& path, const QStringList& traces, bool mayExecute);
     void start(bool besidePrevious);
     bool saveEdits();
     void watchFile();
-    bool showStatementIfUntouched();
+    bool showBeforeRunning(bool mayExecute);
     void startJob(const QString& title, const QString& name, const QStringList& arguments);
     void onRecorded(const QString& file);
     void onFailed(const QString& why);

@@ -2,6 +2,11 @@
 
 #include <type_traits>
 
+#include "ui/pages/course/views/client/sent_values_view.h"
+#include "ui/pages/course/views/client/trigger_view.h"
+#include "ui/pages/course/views/client/updates_view.h"
+#include "ui/pages/course/views/client/worker_paths_view.h"
+#include "ui/pages/lab/run_picture.h"
 #include "ui/pages/planner/step_parts_view.h"
 #include "ui/tr.h"
 #include "ui/views/charts/boundary_view.h"
@@ -48,6 +53,22 @@ auto ofRun(const RunStore& store, ClassNames& names) {
     return [&store, &names](Focus&) { return new View(store, names); };
 }
 
+/// The same for a view that also draws the previous run.
+template <class Make>
+auto withPrevious(const KeptRuns& kept, Make make) {
+    return [&kept, make](Focus& focus) {
+        auto* view = make(focus);
+        view->setKept(kept);
+        return view;
+    };
+}
+
+template <class View>
+auto pictureOf(const RunStore& store, const KeptRuns& kept, const QString& title) {
+    return
+        [&store, &kept, title](Focus& focus) { return new RunPicture(new View, title, store, kept, focus); };
+}
+
 /// Makes the panel called `only`, or all of them if that is empty.
 std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focus& focus, KeptRuns& kept,
                               ClassNames& names, RoomKeeper& room, const PanelActions& actions) {
@@ -77,14 +98,14 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
     };
     add("topology", {}, Picture, ofRun<TopologyView>(store));
     add("curves", {}, Curves, curves);
-    add("load", {}, Curves, ofRun<LoadView>(store));
+    add("load", {}, Curves, withPrevious(kept, ofRun<LoadView>(store)));
     add("stepParts", {}, Curves, ofRun<StepPartsView>(store));
     add("timeline", tr("Timeline"), Lower, ofRun<TimelineView>(store));
     add("serving", tr("Serving"), Lower, serving);
     add("clients", tr("Clients"), Lower, ofRun<ClientPanel>(store));
     add("schedules", tr("Schedules"), Lower, schedules,
         [](const RunSpec& spec) { return RacePanel::concerns(spec) && !StepPartsView::concerns(spec); });
-    add("consensus", tr("Consensus"), Lower, ofRun<ConsensusView>(store));
+    add("consensus", tr("Consensus"), Lower, withPrevious(kept, ofRun<ConsensusView>(store)));
     add("staleness", tr("Staleness"), Lower, ofRun<StalenessPanel>(store));
     add("compression", tr("Compression"), Lower, compression);
     add("updates", tr("Updates"), Lower, ofRun<UpdateView>(store));
@@ -92,17 +113,32 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
     add("output", tr("Output"), Lower, ofRun<OutputView>(store));
     add("compare", tr("Compare"), Lower, compare);
     add("results", tr("Results"), Lower, ofRun<ResultsView>(store));
-    add("memory", tr("Memory"), Lower, ofRun<MemoryView>(store));
-    add("data", tr("Data"), Lower, ofRun<BoundaryView>(store, names), hasWeights);
+    add("memory", tr("Memory"), Lower, withPrevious(kept, ofRun<MemoryView>(store)));
+    add("data", tr("Data"), Lower, withPrevious(kept, ofRun<BoundaryView>(store, names)), hasWeights);
     add("ask", tr("Ask"), Lower, ofRun<AskPanel>(store, names), hasWeights);
     add("mistakes", tr("Mistakes"), Lower, ofRun<MistakesPanel>(store, names), hasWeights);
     add("curious", tr("Gradient inversion"), Lower, ofRun<CuriousPanel>(store));
+    add("updateVectors", tr("Update vectors"), Lower,
+        pictureOf<UpdatesView>(store, kept, tr("The updates of round 1")),
+        [](const RunSpec& spec) { return clientsOf(spec) && !usesSecureAggregation(spec.privacy); });
+    add("workerModels", tr("Models"), Lower,
+        pictureOf<WorkerPathsView>(store, kept, tr("The workers' models")), [](const RunSpec& spec) {
+            return ConsensusView::concerns(spec) && !clientsOf(spec) && serversOf(spec) == 0;
+        });
+    add("sentValues", tr("Sent values"), Lower,
+        pictureOf<SentValuesView>(store, kept, tr("What is sent of a gradient")), CompressionPanel::concerns);
+    add("trigger", tr("Trigger"), Lower, pictureOf<TriggerView>(store, kept, tr("What the trigger does")),
+        [](const RunSpec& spec) { return std::holds_alternative<BackdoorAttack>(spec.attack); });
     add("sweep", tr("Sweep"), Lower, [](Focus&) { return new SweepPanel; });
     add("class", tr("Class"), Class, classes);
-    const QStringList ofRuns{"consensus", "staleness", "updates", "results", "ask", "mistakes", "curious"};
+    const QStringList ofRuns{"consensus", "staleness",     "updates",      "results",    "ask",    "mistakes",
+                             "curious",   "updateVectors", "workerModels", "sentValues", "trigger"};
+    const QStringList ofSettings{"topology", "stepParts", "timeline", "schedules", "compare",
+                                 "memory",   "data",      "curious",  "sweep",     "class"};
     const QStringList ofOutside{"topology", "curves", "timeline", "operations", "output", "compare", "class"};
     for (Panel& one : panels) {
         one.needsRun = ofRuns.contains(QLatin1String(one.name));
+        one.followsSettings = ofSettings.contains(QLatin1String(one.name));
         one.showsOutside = ofOutside.contains(QLatin1String(one.name));
     }
     return panels;

@@ -55,7 +55,8 @@ struct Panel {
     std::function<void(const QString& name)> showSection = {};
     std::function<void(bool on)> setCompact = {};  ///< leaves out what an example's question does not need
     bool needsRun = false;                         ///< it is empty without one
-    bool showsOutside = false;                     ///< it needs no model, so it can show a script or trace
+    bool followsSettings = false;  ///< it never shows results of other settings as if they were the form's
+    bool showsOutside = false;     ///< it needs no model, so it can show a script or trace
 };
 
 /// The name of the panel that has this name, or a section of this name.

@@ -5,6 +5,7 @@
 #include <array>
 #include <utility>
 
+#include "ui/kit/cards.h"
 #include "ui/kit/themed.h"
 #include "ui/tr.h"
 #include "ui/views/panels/results_view.h"
@@ -17,10 +18,12 @@ constexpr int kMaxLowerTabs = 7, kMaxCompactTabs = 3;
 
 /// The panels behind Ctrl+1 to Ctrl+9, Ctrl+0 and then the same digits with Shift. Users rely on this order.
 /// Ctrl+3 belongs to the scrubber.
-constexpr std::array kPanelShortcuts{
-    "timeline", "compare", "",         "compression", "staleness", "consensus",  "schedules", "class",
-    "clients",  "ask",     "mistakes", "serving",     "updates",   "curious",    "bandwidth", "stepTime",
-    "why",      "results", "data",     "memory",      "sweep",     "operations", "output"};
+constexpr std::array kPanelShortcuts{"timeline",   "compare",    "",        "compression",   "staleness",
+                                     "consensus",  "schedules",  "class",   "clients",       "ask",
+                                     "mistakes",   "serving",    "updates", "curious",       "bandwidth",
+                                     "stepTime",   "why",        "results", "data",          "memory",
+                                     "sweep",      "operations", "output",  "updateVectors", "workerModels",
+                                     "sentValues", "trigger"};
 
 /// The first of the panels that has a tab, apart from `except`.
 QWidget* firstTabAmong(const std::vector<const Panel*>& panels, const LowerTabs& tabs,
@@ -33,7 +36,7 @@ QWidget* firstTabAmong(const std::vector<const Panel*>& panels, const LowerTabs&
 }  // namespace
 
 QString panelTitle(const Panel& panel) {
-    if (panel.place == PanelPlace::Picture) return tr("Topology");
+    if (panel.place == PanelPlace::Picture) return tr("Network");
     if (panel.place == PanelPlace::Curves) return tr("Curves");
     return panel.tab;
 }
@@ -136,6 +139,11 @@ void PanelTabs::setShowsPredictions(bool on) {
         if (panel.setShowsPredictions) panel.setShowsPredictions(on);
 }
 
+void PanelTabs::setOutdated(bool on) {
+    for (const Panel& panel : table_)
+        if (!panel.followsSettings) setFaded(*panel.widget, on);
+}
+
 void PanelTabs::forwardSettings() {
     for (const Panel& panel : table_)
         if (panel.setPreview) panel.setPreview(document_.resolved());
@@ -162,8 +170,8 @@ void PanelTabs::forwardState() {
 
 bool PanelTabs::concernsRun(const Panel& panel) const {
     if (choice_.only) return choice_.only->contains(QLatin1String(panel.name));
-    return !panel.concerns || panel.concerns(document_.validSpec()) ||
-           (store_.hasRun() && panel.concerns(store_.spec()));
+    return !panel.concerns || (compact_ && choice_.feature == QLatin1String(panel.name)) ||
+           panel.concerns(document_.validSpec()) || (store_.hasRun() && panel.concerns(store_.spec()));
 }
 
 void PanelTabs::chooseTabs() {
@@ -251,7 +259,10 @@ void PanelTabs::toFront(const QString& name) {
     if (panel.showSection) panel.showSection(name);
     if (panel.place == PanelPlace::Picture) feature({});
     if (panel.place == PanelPlace::Curves) Q_EMIT curvesWanted();
-    if (lower_->indexOf(panel.widget) >= 0) lower_->bringToFront(panel.widget);
+    if (lower_->indexOf(panel.widget) >= 0) {
+        lower_->bringToFront(panel.widget);
+        Q_EMIT tabWanted();
+    }
     Q_EMIT placeWanted(panel.place == PanelPlace::Class ? Place::Class : Place::Lab);
 }
 

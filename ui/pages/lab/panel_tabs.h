@@ -35,6 +35,8 @@ class PanelTabs final : public QObject {
     void showServing(bool on);
     /// Whether panels show what is predicted for a run that has not started.
     void setShowsPredictions(bool on);
+    /// Fades the panels that cannot preview the settings, while their run has other ones.
+    void setOutdated(bool on);
     /// Leaves three tabs and fewer controls, for an example's question.
     void setCompact(bool on);
     /// What the Lab's mode decides about the panels, by their names.
@@ -72,6 +74,8 @@ class PanelTabs final : public QObject {
   Q_SIGNALS:
     /// featured() or alternative() has changed.
     void featureChanged();
+    /// A tab was asked for, and its card may be folded.
+    void tabWanted();
     /// The curves were asked for, and they may be hidden for lack of room.
     void curvesWanted();
     /// A panel was brought to the front in this place.

@@ -10,6 +10,16 @@
 
 namespace rondo::ui {
 
+namespace {
+
+bool precedesSteps(const Notice& notice, const RunStore& run) {
+    const double seconds = secondsOf(notice.stamp.at);
+    if (serves(run.spec())) return seconds == 0;
+    return run.steps().empty() || seconds < run.steps().front().seconds;
+}
+
+}  // namespace
+
 RunNotices::RunNotices(const RunStore& store, const RunController& controller, MessageBar& messages,
                        std::function<bool()> quiet, QObject* parent)
     : QObject(parent), quiet_(std::move(quiet)), store_(store), controller_(controller), messages_(messages) {
@@ -25,7 +35,8 @@ void RunNotices::onStore(const RunStore::Changes& changes) {
         return;
     }
     if (changes.has<WorldChanged>()) showWorlds();
-    if (changes.has<Notice>()) showNotices();  // in front, since they say what a change of workers has lost
+    // In front, since they say what a change of workers has lost.
+    if (changes.has<Notice>()) showNotices(store_.ended() && !changes.reset && !changes.state);
     if (changes.state) showWhyStopped();
 }
 
@@ -39,7 +50,7 @@ void RunNotices::showWhyStopped() {
                        tr("The run was stopped: %1.").arg(QString::fromStdString(report->error)));
 }
 
-void RunNotices::showNotices() {
+void RunNotices::showNotices(bool afterEnd) {
     constexpr int kMaxWarningsInCard = 2;
     const bool replay = controller_.source() == RunController::Source::Replay;
     const auto& memory = store_.prediction().memory;
@@ -50,10 +61,15 @@ void RunNotices::showNotices() {
         const bool information = notice.kind == Notice::Kind::Information;
         const bool inVerdict =
             notice.kind == Notice::Kind::Divergence || (memory && notice.text == memoryWarning(*memory));
-        if ((replay && information) || (besideVerdict_ && inVerdict)) continue;
+        // How a run has set itself up must not cover the verdict. For a simulation of generated data, it is
+        // the same every time.
+        const bool isSetUp = information && !afterEnd && precedesSteps(notice, store_);
+        const bool isRoutine =
+            isSetUp && store_.spec().runOn == RunOn::Virtual && !isFromFiles(store_.spec().data);
+        if ((replay && information) || (besideVerdict_ && (inVerdict || isRoutine))) continue;
         const QString text = runWarningText(notice.text, store_.spec());
         if (text.isEmpty()) continue;
-        if (besideVerdict_ && !information && warnings_.size() < kMaxWarningsInCard)
+        if (besideVerdict_ && (!information || isSetUp) && warnings_.size() < kMaxWarningsInCard)
             Q_EMIT warningsChanged(warnings_ << text);
         else
             messages_.show(information ? Severity::Information : Severity::Warning, text);

@@ -26,7 +26,7 @@ class RunNotices final : public QObject {
 
   private:
     void onStore(const RunStore::Changes& changes);
-    void showNotices();
+    void showNotices(bool afterEnd);
     void showWorlds();
     void showWhyStopped();
 

@@ -60,6 +60,11 @@ void RunPair::showFiles(const QString& a, const QString& b) {
     open().compare({a}, {b});
 }
 
+void RunPair::show(const ComparedRecording& a, const ComparedRecording& b) {
+    search_.cancel();
+    open().compare(a, b, kept_.question());
+}
+
 void RunPair::showKept(int a, int b) {
     const auto& entries = kept_.listed();
     const auto first = std::ranges::find(entries, a, &KeptRuns::Entry::id),
@@ -76,7 +81,7 @@ void RunPair::showKept(int a, int b) {
                                           tr("%1 cannot be shown side by side, because Runs has no recording "
                                              "of it. Run it again first.")
                                               .arg(recording.name));
-            open().compare(found[0], found[1]);
+            open().compare(found[0], found[1], kept_.question());
         });
 }
 

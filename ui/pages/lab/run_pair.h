@@ -10,6 +10,7 @@ class KeptRuns;
 class MessageBar;
 class RecordingsFolder;
 class SideBySide;
+struct ComparedRecording;
 
 /// Shows two recorded runs side by side in the Lab. Thread: GUI only.
 class RunPair final : public LabMode {
@@ -18,6 +19,8 @@ class RunPair final : public LabMode {
     RunPair(QWidget& lab, const KeptRuns& kept, const RecordingsFolder& folder, const Focus& focus,
             MessageBar& messages);
     void showFiles(const QString& a, const QString& b);
+    /// Two runs of the present experiment.
+    void show(const ComparedRecording& a, const ComparedRecording& b);
     /// Looks for the recordings of two kept runs, which are given by their IDs.
     void showKept(int a, int b);
 

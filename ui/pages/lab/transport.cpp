@@ -60,6 +60,11 @@ void Transport::setOutside(const std::optional<Outside>& outside) {
     if (std::exchange(outside_, outside) != outside) refresh();
 }
 
+void Transport::setOutdated(bool on) {
+    outdated_ = on;
+    refreshStatus();
+}
+
 void Transport::restrictToOutside() {
     const auto& [run, step, stop, reset, again] = actions_;
     run->setEnabled(!outside_->busy);
@@ -101,6 +106,7 @@ void Transport::refreshStatus() {
         const bool isLive = store_.result() && !store_.over() && store_.result()->steps > 0;
         return bar_->setStatus({isLive ? tr("Live · step %L1").arg(store_.result()->steps) : tr("Running")});
     }
+    if (outdated_ && !controller_.busy()) return bar_->setStatus({tr("Not run yet")});
     bar_->setStatus(runStatus(controller_, store_, series_.text()));
 }
 

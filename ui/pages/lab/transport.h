@@ -28,6 +28,8 @@ class Transport final : public QObject {
     /// Sets the speed now or, during a live run, as soon as that has ended. It applies to all further runs,
     /// until the user chooses another.
     void setNextSpeed(double factor);
+    /// Whether the run on the screen has other settings than the name beside its status.
+    void setOutdated(bool on);
     /// A script or trace, which has no live run to pause or step through.
     struct Outside {
         QString name;
@@ -64,7 +66,7 @@ class Transport final : public QObject {
     TopBar* bar_;
     QString leftoverRun_;
     std::optional<Outside> outside_;
-    bool lessonRun_ = false, speedInUse_ = false;
+    bool lessonRun_ = false, speedInUse_ = false, outdated_ = false;
     double nextSpeed_ = 0;
     std::pair<QString, double> speedOfRecording_;  ///< its file, and the speed that the user chose for it
 };

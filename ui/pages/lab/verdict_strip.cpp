@@ -1,12 +1,11 @@
 #include "ui/pages/lab/verdict_strip.h"
 
-#include "engine/results/learning_checks.h"
-#include "ui/kit/number_text.h"
 #include "ui/pages/lab/comparison.h"
+#include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/lab_page.h"
 #include "ui/pages/lab/run_pair.h"
-#include "ui/tr.h"
 #include "ui/views/comparison/remedy_button.h"
+#include "ui/views/comparison/run_column.h"
 #include "ui/views/panels/preset_hint.h"
 #include "ui/views/topology/topology_view.h"
 
@@ -14,14 +13,13 @@ namespace rondo::ui {
 
 namespace {
 
-/// An example that features its curves or its data asks what the model learns, which a bottleneck does not
-/// answer. A worker that the user has slowed down becomes the subject again.
-DiagramBanner aboutSubject(DiagramBanner banner, const Preset& example, const RunStore* run) {
-    if (example.feature.isEmpty() || !isAboutSpeed(banner.kind)) return banner;
-    if (run && (!run->faults().empty() || !run->spec().cluster.overrides.empty())) return banner;
-    if (!run || !run->result() || !run->result()->testAccuracy) return {{example.subtitle}};
-    if (!noLearningSentences(*run->result()).empty()) return banner;
-    return {{tr("The model reaches %1 test accuracy.").arg(percentText(*run->result()->testAccuracy))}};
+/// A bottleneck does not answer a question about what the model learns.
+bool bearsOn(const ExampleQuestion& question, VerdictKind kind) {
+    return question.measure.empty() || question.isAboutSpeed() || !isAboutSpeed(kind);
+}
+
+bool canStandSideBySide(const ExampleAnswers::Result* result) {
+    return result && !result->recording.isEmpty() && result->outcome.ending.state != RunState::Failed;
 }
 
 }  // namespace
@@ -30,52 +28,125 @@ VerdictStrip::VerdictStrip(const Parts& parts)
     : QObject(&parts.lab),
       parts_(parts),
       sideBySide_(tr("Side by side")),
-      button_(new RemedyButton(parts.store, sideBySide_, *parts.comparison.actions().all)) {
+      button_(new RemedyButton(parts.store, sideBySide_)) {
     sideBySide_.setToolTip(tr("Shows this run beside the previous one"));
     parts_.line.setButton(*button_);
-    connect(&sideBySide_, &QAction::triggered, this, [this] {
-        if (const auto runs = parts_.kept.latestPair()) parts_.pair.showKept(runs->first.id, runs->second.id);
-    });
+    connect(&sideBySide_, &QAction::triggered, this, &VerdictStrip::showSideBySide);
     connect(button_, &RemedyButton::chosen, &parts_.comparison, &Comparison::runRemedy);
     connect(&parts_.comparison, &Comparison::pairFinished, &parts_.pair, &RunPair::showKept);
     connect(&parts_.kept, &KeptRuns::listChanged, this, &VerdictStrip::compareRuns);
-    connect(&parts_.focus, &Focus::liarsHiddenChanged, this,
-            [this] { parts_.kept.setHidesAttack(parts_.focus.liarsHidden()); });
+    connect(&parts_.answers, &ExampleAnswers::changed, this, &VerdictStrip::compareRuns);
+    const auto hideAttack = [this] {
+        parts_.kept.setHidesAttack(parts_.focus.liarsHidden());
+        parts_.answers.setHidesAttack(parts_.focus.liarsHidden());
+    };
+    connect(&parts_.focus, &Focus::liarsHiddenChanged, this, hideAttack);
     connect(&parts_.picture, &TopologyView::bannerChanged, this, &VerdictStrip::refresh);
     connect(&parts_.line, &PresetHint::changed, this, &VerdictStrip::refresh);
     connect(&parts_.line, &PresetHint::noteChanged, this,
             [this] { parts_.lab.setShowsOtherRun(parts_.line.isForNextRun()); });
-    for (const auto changed : {&LabPage::compactChanged, &LabPage::rebuilt})
-        connect(&parts_.lab, changed, this, &VerdictStrip::refresh);
-    parts_.kept.setHidesAttack(parts_.focus.liarsHidden());
+    connect(&parts_.lab, &LabPage::compactChanged, this, &VerdictStrip::compareRuns);
+    connect(&parts_.lab, &LabPage::rebuilt, this, &VerdictStrip::refresh);
+    hideAttack();
 }
 
 void VerdictStrip::setStandsInForPicture(bool on) {
     if (std::exchange(standsIn_, on) != on) refresh();
 }
 
+void VerdictStrip::showSideBySide() {
+    const ExampleAnswers::Result *before = parts_.answers.reference(), *now = parts_.answers.current();
+    if (parts_.lab.isCompact() && before && now) {
+        const auto recordingOf = [this](const ExampleAnswers::Result& run,
+                                        const ExampleAnswers::Result& other) {
+            return ComparedRecording{run.recording,
+                                     differenceLabel(run.outcome.spec, other.outcome.spec,
+                                                     parts_.focus.liarsHidden(), parts_.kept.question())};
+        };
+        parts_.pair.show(recordingOf(*before, *now), recordingOf(*now, *before));
+    } else if (const auto runs = parts_.kept.latestPair()) {
+        parts_.pair.showKept(runs->first.id, runs->second.id);
+    }
+}
+
+QStringList VerdictStrip::outdatedWordings() const {
+    const auto shown = parts_.answers.shownSpec();
+    const RunSpec& wanted = parts_.document.validSpec();
+    const ExampleQuestion& question = parts_.kept.question();
+    if (!shown || isSameRun(*shown, wanted) || question.measures(Metric::ReconstructionError)) return {};
+    const QString plain = tr("The faded results are for the previous settings.");
+    const QString before = differencePhrase(*shown, wanted, parts_.focus.liarsHidden(), question),
+                  next = differencePhrase(wanted, *shown, parts_.focus.liarsHidden(), question);
+    if (before.isEmpty() || next.isEmpty()) return {plain};
+    const QString named = tr("The faded results are those with %1.").arg(before);
+    if (!parts_.store.over()) return {named, plain};
+    return {tr("%1 Press Run to get those with %2.").arg(named, next), named, plain};
+}
+
 void VerdictStrip::compareRuns() {
-    const auto runs = parts_.store.state() == RunState::Failed ? std::nullopt : parts_.kept.latestPair();
-    outcome_ = runs ? ChangeOutcome::of(*runs->second.run, *runs->first.run, parts_.focus.liarsHidden())
-                    : ChangeOutcome();
+    const bool isCompact = parts_.lab.isCompact();
+    const auto runs =
+        isCompact || parts_.store.state() == RunState::Failed ? std::nullopt : parts_.kept.latestPair();
+    // A failed run has no metrics to compare with.
+    outcome_ = runs && runs->first.run->ending.state != RunState::Failed
+                   ? ChangeOutcome::of(runs->second.run->outcome(), runs->first.run->outcome(),
+                                       parts_.kept.question(), parts_.focus.liarsHidden())
+                   : ChangeOutcome();
+    outdated_ = isCompact ? outdatedWordings() : QStringList();
     refresh();
+}
+
+/// A single run's answer continues with the verdict, which says why. That of a run that went wrong says it
+/// all.
+void VerdictStrip::showAnswer(const DiagramBanner& verdict) {
+    using Tone = PresetHint::Tone;
+    const ExampleAnswers& answers = parts_.answers;
+    const ChangeOutcome& answer = answers.answer();
+    const bool isAboutStep = isAboutSpeed(verdict.kind) && parts_.kept.question().isAboutSpeed();
+    if (answers.comparesRuns())
+        return parts_.line.setVerdict(answer.wordings, answer.alert ? Tone::Alert : Tone::Outcome);
+    if (answer.wordings.isEmpty() || (answer.alert && verdict.alert && !isAboutSpeed(verdict.kind)) ||
+        (isAboutStep && parts_.focus.cursor())) {
+        const bool bears = isAboutStep || isAboutHarm(verdict.kind) ||
+                           verdict.kind == VerdictKind::Deadlock || verdict.kind == VerdictKind::Failure ||
+                           verdict.kind == VerdictKind::Phones || parts_.kept.question().measure.empty();
+        return bears ? parts_.line.setVerdict(verdict.wordings, verdict.alert ? Tone::Alert : Tone::Plain)
+                     : parts_.line.setVerdict({parts_.line.example().subtitle}, Tone::Plain);
+    }
+    QStringList wordings;
+    if (isAboutStep && parts_.store.over())
+        wordings << answer.wordings.first() + u' ' + verdict.wordings.first();
+    parts_.line.setVerdict(wordings + answer.wordings, answer.alert ? Tone::Alert : Tone::Plain);
 }
 
 void VerdictStrip::refresh() {
     using Tone = PresetHint::Tone;
-    const bool showsRun = parts_.picture.showsRun(), compares = showsRun && !outcome_.wordings.isEmpty();
-    const DiagramBanner banner =
-        aboutSubject(parts_.picture.banner(), parts_.lab.isCompact() ? parts_.line.example() : Preset(),
-                     showsRun ? &parts_.store : nullptr);
-    sideBySide_.setEnabled(compares);
+    const DiagramBanner verdict = parts_.picture.banner();
+    const ExampleAnswers& answers = parts_.answers;
+    // A worker that the user has slowed down becomes the subject.
+    const bool showsRun = parts_.picture.showsRun(), asks = parts_.lab.isCompact() && !answers.isDisturbed();
+    const bool isOutdated = asks && !outdated_.isEmpty() && !answers.comparesRuns();
+    // The grade of an exercise matters more than its speed.
+    const bool compares = showsRun && !outcome_.wordings.isEmpty() && verdict.kind != VerdictKind::Grade;
+    sideBySide_.setEnabled(asks ? answers.comparesRuns() && canStandSideBySide(answers.reference()) &&
+                                      canStandSideBySide(answers.current())
+                                : showsRun && !outcome_.wordings.isEmpty());
     // At the time cursor the banner judges a single step, whereas a remedy is for the whole run.
-    if (!showsRun || !parts_.focus.cursor()) button_->setVerdict(showsRun ? banner.kind : VerdictKind::None);
-    if (compares)
+    const bool hasRemedies = showsRun && !isOutdated && bearsOn(parts_.kept.question(), verdict.kind);
+    if (!showsRun || !parts_.focus.cursor())
+        button_->setVerdict(hasRemedies ? verdict.kind : VerdictKind::None);
+    if (isOutdated)
+        parts_.line.setVerdict(outdated_, Tone::Plain);
+    else if (asks)
+        showAnswer(verdict);
+    else if (compares)
         parts_.line.setVerdict(outcome_.wordings, outcome_.alert ? Tone::Alert : Tone::Outcome);
     else if (parts_.lab.isCompact() || (standsIn_ && parts_.picture.isHidden()))
-        parts_.line.setVerdict(banner.wordings, banner.alert ? Tone::Alert : Tone::Plain);
+        parts_.line.setVerdict(verdict.wordings, verdict.alert ? Tone::Alert : Tone::Plain);
     else
         parts_.line.setVerdict({}, Tone::Plain);
+    if (const bool faded = asks && !outdated_.isEmpty(); std::exchange(wasOutdated_, faded) != faded)
+        Q_EMIT outdatedChanged(faded);
 }
 
 }  // namespace rondo::ui

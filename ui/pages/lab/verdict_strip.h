@@ -8,16 +8,19 @@
 namespace rondo::ui {
 
 class Comparison;
+class ExampleAnswers;
 class Focus;
 class LabPage;
 class PresetHint;
 class RemedyButton;
 class RunPair;
+class SettingsDocument;
 class TopologyView;
+struct DiagramBanner;
 
-/// Fills the line above the Lab's cards. After a change it states the outcome. Otherwise it has the verdict
-/// while the Lab is compact, and else the hint. Its one button leads to the next comparison. Thread: GUI
-/// only.
+/// Fills the line above the Lab's cards. Beside an example's question it has the answer. Elsewhere it
+/// states the outcome of a change, or else has the hint. Its one button leads to the next comparison. Thread:
+/// GUI only.
 class VerdictStrip final : public QObject {
     Q_OBJECT
   public:
@@ -28,6 +31,8 @@ class VerdictStrip final : public QObject {
         Comparison& comparison;
         RunPair& pair;
         KeptRuns& kept;
+        ExampleAnswers& answers;
+        const SettingsDocument& document;
         const RunStore& store;
         const Focus& focus;
     };
@@ -36,15 +41,23 @@ class VerdictStrip final : public QObject {
     /// Whether it also has the verdict while the topology is hidden.
     void setStandsInForPicture(bool on);
 
+  Q_SIGNALS:
+    /// Whether the results beside an example's question belong to other settings than its controls show.
+    void outdatedChanged(bool outdated);
+
   private:
     void compareRuns();
+    void showSideBySide();
+    QStringList outdatedWordings() const;
+    void showAnswer(const DiagramBanner& verdict);
     void refresh();
 
     const Parts parts_;
     QAction sideBySide_;
     RemedyButton* button_;
     ChangeOutcome outcome_;
-    bool standsIn_ = false;
+    QStringList outdated_;  ///< the words that say so
+    bool standsIn_ = false, wasOutdated_ = false;
 };
 
 }  // namespace rondo::ui

@@ -165,12 +165,14 @@ class SweepButton final : public Themed<QToolButton> {
 
 class SliderEditor final : public SettingEditor {
   public:
-    SliderEditor(const FormRow& row, const ValueSlider::Scale& scale, const SweepAxis& axis, QWidget* parent)
+    SliderEditor(const FormRow& row, const ValueSlider::Scale& scale, const SweepAxis& axis, QWidget* parent,
+                 QWidget* chart = nullptr)
         : SettingEditor(row, Bare{}, parent),
           slider_(new ValueSlider(axis.label, scale, this)),
           sweep_(new SweepButton(*this, axis)) {
         slider_->addButton(sweep_);
-        if (row.path.starts_with("faults")) sweep_->hide();  // a sweep leaves out faults
+        if (chart) slider_->addChart(chart);
+        if (chart || row.path.starts_with("faults")) sweep_->hide();  // a sweep leaves out faults
         rowWithoutMargins(this)->addWidget(slider_);
         slider_->setFocusProxy(
             nullptr);  // a proxy would be another Tab stop once the form orders its children
@@ -306,24 +308,26 @@ class AlternativesEditor final : public SettingEditor {
     AlternativesEditor(const FormRow& row, const ExampleControl& control, QWidget* parent)
         : SettingEditor(row, Bare{}, parent), values_(control.values) {
         constexpr int kMaxLetters = 33;
-        QStringList names = control.names;
-        for (auto i = static_cast<std::size_t>(names.size()); i < values_.size(); ++i)
-            names << valueLabel(row, values_[i]);
+        const QString label = QString::fromStdString(control.label);
+        QStringList names;
+        for (const boost::json::value& value : values_)
+            names << (control.names.empty() ? valueLabel(row, value)
+                                            : QString::fromStdString(control.nameOf(value)));
         auto* column = new QVBoxLayout(this);
         column->setContentsMargins({});
         column->setSpacing(4);
-        column->addWidget(styledLabel(control.label, TextStyle::Body, this));
+        column->addWidget(styledLabel(label, TextStyle::Body, this));
         const auto choose = [this](int index) {
             Q_EMIT edited(path(), values_.at(static_cast<std::size_t>(index)), false);
         };
         if (std::ranges::max(names, {}, &QString::size).size() * names.size() <= kMaxLetters) {
-            column->addWidget(segments_ = new SegmentedControl(control.label, names, this));
+            column->addWidget(segments_ = new SegmentedControl(label, names, this));
             connect(segments_, &SegmentedControl::chosen, this, choose);
             return;
         }
         column->addWidget(list_ = new QComboBox(this));
         list_->addItems(names);
-        list_->setAccessibleName(control.label);
+        list_->setAccessibleName(label);
         list_->setSizeAdjustPolicy(QComboBox::AdjustToMinimumContentsLengthWithIcon);
         list_->setFocusPolicy(Qt::StrongFocus);
         list_->installEventFilter(new WheelGuard(list_));
@@ -435,14 +439,14 @@ QString strategyCaption(Strategy strategy) {
     }
 }
 
-SettingEditor* makeExampleEditor(const FormRow& row, const ExampleControl& control, QWidget* parent) {
-    constexpr std::size_t kMinStops = 4;
-    if (row.editor == FormRow::Editor::Boolean) return new CheckEditor(row, control.label, parent);
+SettingEditor* makeExampleEditor(const FormRow& row, const ExampleControl& control, QWidget* chart,
+                                 QWidget* parent) {
+    const QString label = QString::fromStdString(control.label);
+    if (row.editor == FormRow::Editor::Boolean) return new CheckEditor(row, label, parent);
     if (control.values.empty()) return new SettingEditor(row, parent);
-    if (control.values.size() < kMinStops || !control.values.front().is_number() || !control.names.isEmpty())
-        return new AlternativesEditor(row, control, parent);
+    if (!control.isSlider()) return new AlternativesEditor(row, control, parent);
     const ValueSlider::Scale scale = exampleScale(row, control);
-    return new SliderEditor(row, scale, {row.path, control.label, scale.stops, scale.format}, parent);
+    return new SliderEditor(row, scale, {row.path, label, scale.stops, scale.format}, parent, chart);
 }
 
 SettingEditor* makeKeyEditor(const FormRow& row, const QString& label, QWidget* parent) {

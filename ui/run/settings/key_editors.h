@@ -25,7 +25,9 @@ QString strategyCaption(Strategy strategy);
 /// A compact editor of constant height: a slider, a check box, segments for a short choice, or a drop-down.
 SettingEditor* makeKeyEditor(const FormRow& row, const QString& label, QWidget* parent);
 
-/// The same editors for the alternatives of an example's control, with the label above a choice.
-SettingEditor* makeExampleEditor(const FormRow& row, const ExampleControl& control, QWidget* parent);
+/// The same editors for the alternatives of an example's control, with the label above a choice. A slider can
+/// be swept unless it has a `chart`, which it adopts and shows above its track.
+SettingEditor* makeExampleEditor(const FormRow& row, const ExampleControl& control, QWidget* chart,
+                                 QWidget* parent);
 
 }  // namespace rondo::ui

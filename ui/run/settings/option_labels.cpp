@@ -162,8 +162,12 @@ QString valueLabel(const FormRow& row, const boost::json::value& value) {
     QString unit = QString::fromStdString(row.unit);
     if (unit.isEmpty() || unit == u'×') return number + unit;
     if (unit == QLatin1String("1/s")) return tr("%1 per second").arg(number);
-    if (number == u'1' && row.editor == FormRow::Editor::Integer && unit.endsWith('s')) unit.chop(1);
-    return number + ' ' + unit;
+    return number + ' ' +
+           (number == u'1' && row.editor == FormRow::Editor::Integer ? singularOf(unit) : unit);
+}
+
+QString singularOf(const QString& noun) {
+    return noun.chopped(noun.endsWith(u"ches") || noun.endsWith(u"sses") ? 2 : noun.endsWith(u's') ? 1 : 0);
 }
 
 }  // namespace rondo::ui

@@ -15,18 +15,6 @@ namespace rondo::ui {
 
 namespace {
 
-std::vector<ExampleControl> controlsFrom(const QJsonArray& entries) {
-    std::vector<ExampleControl> controls;
-    for (const auto& entry : entries) {
-        const QJsonObject control = entry.toObject();
-        const QByteArray values = QJsonDocument(control[u"values"].toArray()).toJson();
-        controls.push_back({control[u"path"].toString().toStdString(), control[u"label"].toString(),
-                            boost::json::parse(values.toStdString()).as_array(),
-                            control[u"names"].toVariant().toStringList()});
-    }
-    return controls;
-}
-
 Preset presetFrom(const QJsonObject& entry, const QString& file) {
     const auto text = [&](const char* key) { return entry[QLatin1String(key)].toString(); };
     const auto list = [&](const char* key) { return entry[QLatin1String(key)].toVariant().toStringList(); };
@@ -36,15 +24,14 @@ Preset presetFrom(const QJsonObject& entry, const QString& file) {
             .show = list("show"),
             .field = text("field"),
             .group = text("group"),
-            .sweep = list("sweep"),
             .subtitle = text("subtitle"),
             .topic = text("topic"),
             .keywords = list("keywords"),
             .featured = entry[QLatin1String("featured")].toInt(),
-            .feature = text("feature"),
+            .picture = text("picture"),
             .speed = entry[QLatin1String("speed")].toDouble(),
-            .question = text("question"),
-            .controls = controlsFrom(entry[u"controls"].toArray()),
+            .question = ExampleQuestion::of(boost::json::parse(QJsonDocument(entry).toJson().toStdString())),
+            .why = text("why"),
             .lesson = text("lesson")};
 }
 

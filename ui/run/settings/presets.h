@@ -2,35 +2,27 @@
 
 #include <QString>
 #include <QStringList>
-#include <boost/json/array.hpp>
-#include <string>
 #include <vector>
+
+#include "engine/results/example_question.h"
 
 namespace rondo::ui {
 
-/// A setting that answers an example's question.
-struct ExampleControl {
-    std::string path;
-    QString label = {};              ///< empty for the form's label
-    boost::json::array values = {};  ///< the alternatives; empty for a path, which takes any value
-    QStringList names = {};          ///< of the alternatives; empty for the form's names
-};
-
 /// An example: a settings file and its entry in presets.json.
 struct Preset {
-    QString file, title, hint;
-    QStringList show = {};   ///< names of the panels that show what the hint is about
-    QString field = {};      ///< path of the setting that the hint names first; may be empty
-    QString group = {};      ///< one of kGroups (engine/lessons/lesson.h); empty for files that aren't listed
-    QStringList sweep = {};  ///< the runs it compares, in the syntax of `rondo-cli run --sweep`
-    QString subtitle = {};   ///< what to watch for, in a few words
-    QString topic = {};      ///< the name of one of presetTopics()
+    QString file, title;
+    QString hint;           ///< sets the scene, without the result
+    QStringList show = {};  ///< names of the panels below the picture; without any, that card is folded
+    QString field = {};     ///< path of the setting that the front page points out; may be empty
+    QString group = {};     ///< one of kGroups (engine/lessons/lesson.h); empty for files that aren't listed
+    QString subtitle = {};  ///< what to watch for, in a few words
+    QString topic = {};     ///< the name of one of presetTopics()
     QStringList keywords = {};  ///< standard terms and synonyms, for the search
     int featured = 0;           ///< its place among the featured examples, from 1; 0 if it is not featured
-    QString feature = {};       ///< the panel that makes its point and is shown large; empty for the topology
+    QString picture = {};       ///< the panel that shows the idea and is shown large; empty for the network
     double speed = 0;           ///< simulated seconds per second to watch it at; 0 is as fast as possible
-    QString question = {};
-    std::vector<ExampleControl> controls = {};
+    ExampleQuestion question = {};
+    QString why = {};     ///< explains the answer
     QString lesson = {};  ///< the name of the lesson that explains it; may be empty
 };
 

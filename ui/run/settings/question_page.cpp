@@ -16,22 +16,34 @@ QuestionPage::QuestionPage(SettingsDocument& document, QWidget* parent)
     : FormPage(document, parent),
       upper_(new QVBoxLayout),
       controls_(new QVBoxLayout),
+      links_(new QVBoxLayout),
       question_(styledLabel({}, TextStyle::Heading, this)),
       hint_(styledLabel({}, TextStyle::Body, this)),
       caption_(styledLabel({}, TextStyle::Caption, this)),
       warnings_(styledLabel({}, TextStyle::Caption, this)),
+      why_(styledLabel({}, TextStyle::Body, this)),
+      whyBox_(surfaceFrame(Surface::Well, this)),
+      runAll_(styledButton(tr("Run all"), ButtonStyle::Link, this)),
       lesson_(new SummaryRow(tr("Open the lesson"), this)),
       all_(new SummaryRow(tr("All settings"), this)) {
     setObjectName(QStringLiteral("questionPage"));
     question_->setObjectName(QStringLiteral("exampleQuestion"));
     hint_->setProperty("muted", true);
-    for (QLabel* label : {question_, hint_, caption_, warnings_}) label->setWordWrap(true);
+    for (QLabel* label : {question_, hint_, caption_, warnings_, why_}) label->setWordWrap(true);
     controls_->addStretch();
     upper_->addWidget(question_);
     upper_->addWidget(hint_);
     upper_->addLayout(controls_);
     upper_->addWidget(caption_);
     upper_->addWidget(warnings_);
+    upper_->addWidget(whyBox_);
+    auto* explanation = new QVBoxLayout(whyBox_);
+    explanation->setSpacing(2);
+    explanation->addWidget(styledLabel(tr("Why"), TextStyle::Title));
+    explanation->addWidget(why_);
+    why_->setObjectName(QStringLiteral("exampleWhy"));
+    runAll_->setFocusPolicy(Qt::TabFocus);
+    runAll_->hide();
     warnings_->setProperty("problem", true);
     warnings_->hide();
     auto* column = new QVBoxLayout(this);
@@ -39,8 +51,11 @@ QuestionPage::QuestionPage(SettingsDocument& document, QWidget* parent)
     column->setSpacing(0);
     column->addLayout(upper_);
     column->addStretch(1);
-    column->addWidget(lesson_);
-    column->addWidget(all_);
+    column->addLayout(links_);
+    links_->setSpacing(0);
+    links_->addWidget(lesson_, 6);
+    links_->addWidget(all_, 5);
+    connect(runAll_, &QPushButton::clicked, this, &QuestionPage::runAllClicked);
     connect(lesson_, &SummaryRow::clicked, this, [this] { Q_EMIT lessonWanted(example_.lesson); });
     connect(all_, &SummaryRow::clicked, this, &QuestionPage::allSettingsWanted);
 }
@@ -49,18 +64,67 @@ void QuestionPage::themeChanged() {
     const int margin = theme().space(3);
     upper_->setContentsMargins(margin, margin, margin, theme().space(1));
     upper_->setSpacing(theme().space(2));
-    controls_->setContentsMargins(0, theme().space(2), 0, 0);
-    controls_->setSpacing(theme().space(3));
-    for (SummaryRow* row : {lesson_, all_}) row->setRowHeight(theme().space(9));
+    links_->setDirection(theme().sparse ? QBoxLayout::LeftToRight : QBoxLayout::TopToBottom);
+    controls_->setContentsMargins({});
+    controls_->setSpacing(theme().space(theme().sparse ? 1 : 2));
+    whyBox_->layout()->setContentsMargins(theme().space(2), theme().space(1), theme().space(2),
+                                          theme().space(2));
+    for (SummaryRow* row : {lesson_, all_}) row->setRowHeight(theme().space(theme().sparse ? 7 : 9));
+    showTexts();
 }
 
 void QuestionPage::setExample(const Preset& example) {
     example_ = example;
-    original_ = document().json();
-    question_->setText(example.question);
+    const ExampleQuestion& question = example.question;
+    question_->setText(QString::fromStdString(question.text));
     hint_->setText(example.hint);
+    why_->setText(example.why);
     lesson_->setVisible(!example.lesson.isEmpty());
     setEditors({});
+    alternatives_.clear();
+    alternativesOf_.reset();
+    chart_ = {question.measure, {}, {}, {}};
+    for (const Metric metric : question.measure)
+        chart_.titles << QString::fromStdString(measureTitle(metric, question.baseline));
+    if (!question.controls.empty()) chart_.entries.resize(question.controls.front().values.size());
+    explains_ = false;
+    showTexts();
+}
+
+void QuestionPage::explain() {
+    if (!std::exchange(explains_, true)) showTexts();
+}
+
+/// A projector has room for the hint or the explanation.
+void QuestionPage::showTexts() {
+    whyBox_->setVisible(explains_ && !example_.why.isEmpty());
+    hint_->setVisible(whyBox_->isHidden() || !theme().sparse);
+    restyle(*why_, "textStyle", theme().sparse ? "caption" : "body");
+}
+
+const std::vector<std::optional<RunSpec>>& QuestionPage::alternatives() const {
+    const RunSpec& spec = document().validSpec();
+    const auto isPresent = [&](const std::optional<RunSpec>& one) { return one && isSameRun(*one, spec); };
+    if (chart_.entries.empty() || isPresent(alternativesOf_) || std::ranges::any_of(alternatives_, isPresent))
+        return alternatives_;
+    alternativesOf_ = spec;
+    alternatives_.clear();
+    const ExampleControl& control = example_.question.controls.front();
+    for (const boost::json::value& value : control.values) {
+        const auto changed = example_.question.with(spec, control, value);
+        alternatives_.push_back(changed ? std::optional(*changed) : std::nullopt);
+    }
+    return alternatives_;
+}
+
+void QuestionPage::showAnswers(std::vector<AnswerChart::Entry> entries, RunAll runAll) {
+    chart_.entries = std::move(entries);
+    chart_.entries.resize(alternatives().size());
+    runAll_->setText(runAll == RunAll::UnderWay ? tr("Cancel") : tr("Run all"));
+    runAll_->setEnabled(runAll != RunAll::Disabled);
+    for (SettingEditor* one : editors())
+        if (auto* bars = qobject_cast<AlternativeBars*>(one)) bars->refresh();
+    update();
 }
 
 void QuestionPage::setCaption(const QString& text) {
@@ -77,12 +141,18 @@ void QuestionPage::showCaption() {
     const QString problems = document().problemText();
     restyle(*caption_, "problem", !problems.isEmpty());
     caption_->setText(problems.isEmpty() ? captionText_ : problems);
+    caption_->setVisible(!caption_->text().isEmpty());
 }
 
 SettingEditor* QuestionPage::makeEditor(const FormRow& row, ExampleControl control) {
-    if (control.label.isEmpty()) control.label = QString::fromStdString(row.label);
-    SettingEditor* made = adopt(makeExampleEditor(row, control, this));
-    made->setAccessibleName(control.label);
+    if (control.label.empty()) control.label = row.label;
+    const bool isChart = control.path == example_.question.controls.front().path && !chart_.entries.empty() &&
+                         !chart_.measure.empty();
+    SettingEditor* made =
+        adopt(isChart && !control.isSlider()
+                  ? new AlternativeBars(row, control, chart_, this)
+                  : makeExampleEditor(row, control, isChart ? new AlternativePoints(chart_) : nullptr, this));
+    made->setAccessibleName(QString::fromStdString(control.label));
     disconnect(made, &SettingEditor::edited, &document(), nullptr);
     connect(made, &SettingEditor::edited, &document(), std::bind_front(&QuestionPage::apply, this));
     connect(made, &SettingEditor::finishedTyping, this, &QuestionPage::controlReleased);
@@ -91,29 +161,42 @@ SettingEditor* QuestionPage::makeEditor(const FormRow& row, ExampleControl contr
     return made;
 }
 
-/// Another kind or partition replaces settings of its group, so the way back to the example's restores them.
 void QuestionPage::apply(const std::string& path, const boost::json::value& value, bool typing) {
-    const std::string group(parentPath(path));
-    const bool replacesOthers = path.ends_with(".kind") || path == "algorithm.partition";
-    if (replacesOthers && valueAt(original_, path) == value && valueAt(document().json(), path) != value)
-        document().change(group, valueAt(original_, group), false);
-    else
-        document().change(path, value, typing);
+    const ExampleQuestion& question = example_.question;
+    const auto control = std::ranges::find(question.controls, path, &ExampleControl::path);
+    const auto index = control->indexOf(value);
+    std::optional<RunSpec> next;
+    if (index && !typing && document().problems().empty()) {
+        if (control == question.controls.begin())
+            next = alternatives().at(*index);
+        else if (const auto changed = question.with(document().validSpec(), *control, value))
+            next = *changed;
+    }
+    if (next) next->name = document().validSpec().name;
+    // The document adjusts whatever else an invalid value rules out.
+    next ? document().changeTo(*next, path) : document().change(path, value, typing);
     if (!typing) Q_EMIT controlReleased();
 }
 
 void QuestionPage::present(const FormState& state) {
+    const std::vector<ExampleControl>& controls = example_.question.controls;
     std::vector<SettingEditor*> shown;
-    for (const ExampleControl& control : example_.controls) {
+    for (const ExampleControl& control : controls) {
         const ShownRow* row = state.find(control.path);
         if (!row) continue;  // another control has chosen a kind without this setting
         if (isIdle_ && isIdle_(control.path)) continue;
+        if (&control == &controls.front()) chart_.chosen = control.indexOf(row->row.value);
         SettingEditor* one = editor(control.path);
         if (!one || !one->fits(row->row)) one = makeEditor(row->row, control);
         one->present(*row);
         shown.push_back(one);
     }
-    arrange(*controls_, {shown.begin(), shown.end()});
+    std::vector<QWidget*> widgets(shown.begin(), shown.end());
+    runAll_->setVisible(!shown.empty() && shown.front()->path() == controls.front().path &&
+                        !chart_.measure.empty());
+    if (!runAll_->isHidden()) widgets.insert(widgets.begin() + 1, runAll_);
+    arrange(*controls_, widgets);
+    controls_->setAlignment(runAll_, Qt::AlignRight);
     setEditors(std::move(shown));
     showCaption();
 }
@@ -124,7 +207,10 @@ QWidget& QuestionPage::allSettingsRow() const {
 
 std::vector<QWidget*> QuestionPage::tabOrder() const {
     std::vector<QWidget*> order;
-    for (const SettingEditor* one : editors()) std::ranges::copy(one->tabOrder(), std::back_inserter(order));
+    for (const SettingEditor* one : editors()) {
+        std::ranges::copy(one->tabOrder(), std::back_inserter(order));
+        if (one == editors().front()) order.push_back(runAll_);
+    }
     order.insert(order.end(), {lesson_, all_});
     return order;
 }

@@ -3,23 +3,33 @@
 #include <boost/json/value.hpp>
 #include <functional>
 
+#include "ui/run/settings/answer_chart.h"
 #include "ui/run/settings/form_page.h"
 #include "ui/run/settings/presets.h"
 
+class QPushButton;
 class QVBoxLayout;
 
 namespace rondo::ui {
 
 class SummaryRow;
 
-/// The front page of an example: its question and hint, the controls that answer the question, and the ways
-/// to its lesson and to all settings.
+/// The front page of an example: its question and hint, the controls that answer the question, the
+/// explanation, and the ways to its lesson and to all settings. The first control is the chart of the answer.
 class QuestionPage final : public FormPage {
     Q_OBJECT
   public:
     QuestionPage(SettingsDocument& document, QWidget* parent);
     /// The document must hold the example's settings. It takes effect at the next present().
     void setExample(const Preset& example);
+    /// The settings of each alternative of the first control, with all others as they are now; empty where
+    /// they are invalid. Choosing an alternative does not change them.
+    const std::vector<std::optional<RunSpec>>& alternatives() const;
+    enum class RunAll { Disabled, Offered, UnderWay };
+    /// There is an entry for each alternative.
+    void showAnswers(std::vector<AnswerChart::Entry> entries, RunAll runAll);
+    /// Shows why the answer is what it is, until the next example.
+    void explain();
     /// Says below the controls what a change does. A problem with the settings takes its place.
     void setCaption(const QString& text);
     /// Leaves out the controls for whose path it returns true, from the next present() on.
@@ -33,6 +43,8 @@ class QuestionPage final : public FormPage {
   Q_SIGNALS:
     /// The user has finished changing a control, and the document has the new value.
     void controlReleased();
+    /// To run the remaining alternatives, or to cancel that.
+    void runAllClicked();
     void sweepWanted(const rondo::ui::SweepAxis& axis);
     void lessonWanted(const QString& lesson);
     void allSettingsWanted();
@@ -42,13 +54,19 @@ class QuestionPage final : public FormPage {
     SettingEditor* makeEditor(const FormRow& row, ExampleControl control);
     void apply(const std::string& path, const boost::json::value& value, bool typing);
     void showCaption();
+    void showTexts();
 
     Preset example_;
-    boost::json::value original_;  ///< the example's settings
+    AnswerChart chart_;
+    mutable std::vector<std::optional<RunSpec>> alternatives_;
+    mutable std::optional<RunSpec> alternativesOf_;
+    bool explains_ = false;
     QString captionText_;
     std::function<bool(const std::string&)> isIdle_;
-    QVBoxLayout *upper_, *controls_;
-    QLabel *question_, *hint_, *caption_, *warnings_;
+    QVBoxLayout *upper_, *controls_, *links_;
+    QLabel *question_, *hint_, *caption_, *warnings_, *why_;
+    QFrame* whyBox_;
+    QPushButton* runAll_;
     SummaryRow *lesson_, *all_;
 };
 

@@ -184,11 +184,6 @@ void SettingsDocument::changeTo(const RunSpec& next, const std::string& where, b
     commit(State(state_), withDifferences(json(), validSpec(), next), where, typing);
 }
 
-RunSpec SettingsDocument::withEditsSince(const RunSpec& since, const RunSpec& base) const {
-    const auto edited = runSpecFrom(withDifferences(toStandardJson(base), since, validSpec()));
-    return edited ? *edited : validSpec();
-}
-
 void SettingsDocument::modify(const std::string& where, const std::function<void(RunSpec&)>& edit) {
     RunSpec next = readable_.spec();
     edit(next);

@@ -45,9 +45,6 @@ class SettingsDocument final : public QObject {
     /// Takes over what differs between `next` and the valid settings. `where` is the path of the main change:
     /// it is never adjusted, and undo shows it. With `typing`, calls for one `where` are one undo step.
     void changeTo(const RunSpec& next, const std::string& where, bool typing = false);
-    /// `base` with the edits that led from `since` to the valid settings, or those settings if that would be
-    /// invalid.
-    RunSpec withEditsSince(const RunSpec& since, const RunSpec& base) const;
     /// Like changeTo(), for a change of the readable settings, which may have problems.
     void modify(const std::string& where, const std::function<void(RunSpec&)>& edit);
     void endTyping();

@@ -158,12 +158,13 @@ SettingEditor* SetupForm::editor(const std::string& path) {
 }
 
 void SetupForm::setExample(const Preset& example) {
-    hasQuestion_ = !example.question.isEmpty();
-    if (hasQuestion_) question_->setExample(example);
+    hasQuestion_ = !example.question.text.empty();
+    question_->setExample(example);
     front_->offerQuestion(hasQuestion_);
     upToDate_.clear();
     turnTo(hasQuestion_ ? std::nullopt : section_, hasQuestion_);
     updateTabOrder();
+    Q_EMIT pageChanged();
 }
 
 void SetupForm::showQuestion(bool on) {

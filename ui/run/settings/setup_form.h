@@ -44,6 +44,7 @@ class SetupForm final : public Themed<QScrollArea> {
     void setExample(const Preset& example);
     /// Switches between the example's question and the front page.
     void showQuestion(bool on);
+    bool hasQuestion() const { return hasQuestion_; }
     bool showsQuestion() const { return asksQuestion_ && !section_; }
     QuestionPage& questionPage() const { return *question_; }
 

@@ -249,8 +249,13 @@ bool RunController::openRecording(const QString& file, bool play) {
         return false;
     }
     playWhenLoaded_ = play;
+    recalls_ = false;
     loader_.load(file);
     return true;
+}
+
+void RunController::recall(const QString& file) {
+    recalls_ = openRecording(file);
 }
 
 void RunController::recordingMoved(const QString& from, const QString& to) {
@@ -286,7 +291,7 @@ void RunController::onLoaded(const QString& file, Recording& recording) {
     else
         player_.showAll();
     playWhenLoaded_ = false;
-    Q_EMIT recordingOpened(file, settings);
+    if (!recalls_) Q_EMIT recordingOpened(file, settings);
     if (!cut.isEmpty())
         Q_EMIT message(Severity::Warning,
                        tr("%1 ends early, so only its first part is shown. %2").arg(name, cut));

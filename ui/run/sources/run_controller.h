@@ -87,6 +87,9 @@ class RunController final : public QObject {
     /// Reads in the background. `play`: plays it from its start, else shows all of it at once. False if that
     /// isn't possible now; a message gives the reason.
     bool openRecording(const QString& file, bool play = false);
+    /// Shows an earlier run of the present settings again. Unlike openRecording(), it emits no
+    /// recordingOpened().
+    void recall(const QString& file);
     /// The file of a recording has another name, or is gone (`to` empty).
     void recordingMoved(const QString& from, const QString& to);
     /// The run on the screen goes on and is written to recordingFile().
@@ -157,7 +160,7 @@ class RunController final : public QObject {
     double speed_ = 0;
     QString file_;
     QString failure_;
-    bool playWhenLoaded_ = false;
+    bool playWhenLoaded_ = false, recalls_ = false;
     bool willPause_ = false;
     bool simulated_ = false;  ///< the latest live run
     bool killedOnPurpose_ = false;

@@ -12,6 +12,7 @@
 #include "ui/kit/outcome_words.h"
 #include "ui/views/charts/data_painting.h"
 #include "ui/views/charts/plane.h"
+#include "ui/views/curves/kept_runs.h"
 
 namespace rondo::ui {
 
@@ -44,6 +45,21 @@ BoundaryView::BoundaryView(const RunStore& store, ClassNames& names, QWidget* pa
 
 BoundaryView::~BoundaryView() {
     stop_.request_stop();
+}
+
+void BoundaryView::setKept(const KeptRuns& kept) {
+    const auto follow = [this, &kept] {
+        const auto run = kept.previous(store_);
+        const bool fits = run && run->excerpt->boundary() && store_.hasRun() &&
+                          run->spec.data == store_.spec().data && run->spec.seed == store_.spec().seed;
+        previous_ = fits ? run->excerpt : nullptr;
+        if (fits)
+            labels_ = QStringList{differenceLabel(run->spec, store_.spec(), true, kept.question()),
+                                  differenceLabel(store_.spec(), run->spec, true, kept.question())};
+        update();
+    };
+    connect(&kept, &KeptRuns::listChanged, this, follow);
+    follow();
 }
 
 void BoundaryView::themeChanged() {
@@ -140,6 +156,8 @@ void BoundaryView::paintEvent(QPaintEvent*) {
     QPainter painter(this);
     painter.fillRect(rect(), theme().panel);
     const DataPreview* shown = preview();
+    if (previous_ && !plane_.isNull() && content().height() > theme().space(60))
+        return paintBesidePrevious(painter);
     if (!plane_.isNull() || (shown && shown->width == 0)) return paintBoundary(painter);
     QRectF area = content();
     const bool rows = sample_ && !sample_->columns.empty();
@@ -182,18 +200,43 @@ void BoundaryView::paintTable(QPainter& painter, QRectF area) const {
     paintFirstRows(painter, area, *sample_, theme());
 }
 
-void BoundaryView::paintBoundary(QPainter& painter) const {
-    const QRectF area = planeArea();
+void BoundaryView::paintSquare(QPainter& painter, const QRectF& area, const QImage& plane,
+                               const RunStore& run) const {
     const DataPreview* points = preview();
-    const bool trained = !plane_.isNull();
     // The model's grid reaches well beyond the samples, so the view zooms in on them.
-    const double extent = trained || !points ? planeExtent(store_) : planeExtent(*points);
+    const double extent = !plane.isNull() || !points ? planeExtent(run) : planeExtent(*points);
     const double beyond =
         points ? std::clamp(extent / planeExtent(*points) - 1, 0.0, 0.5) * area.width() / 2 : 0;
     painter.save();
     painter.setClipRect(area.adjusted(0, 0, 1, 1), Qt::IntersectClip);
-    paintPlane(painter, area.adjusted(-beyond, -beyond, beyond, beyond), plane_, points, extent, theme());
+    paintPlane(painter, area.adjusted(-beyond, -beyond, beyond, beyond), plane, points, extent, theme());
     painter.restore();
+}
+
+void BoundaryView::paintBesidePrevious(QPainter& painter) const {
+    ChartHeader{{tr("Decision boundary")}}.paint(painter, content(), theme());
+    const double header = ChartHeader::heightIn(theme()), gap = theme().space(3);
+    const double side = std::min((content().width() - gap) / 2, content().height() - 3 * header);
+    QRectF area(content().center().x() - side - gap / 2, content().center().y() - side / 2 + header, side,
+                side);
+    for (const RunStore* run : {previous_.get(), &store_}) {
+        const bool isPrevious = run != &store_;
+        paintSquare(painter, area, isPrevious ? planeImage(*run, theme()) : plane_, *run);
+        QStringList titles{labels_.value(isPrevious ? 0 : 1),
+                           isPrevious ? tr("Previous run") : tr("This run")};
+        titles.removeAll(QString());
+        ChartHeader{titles, run->evaluations().empty()
+                                ? QString()
+                                : shortPercentText(run->evaluations().back().testAccuracy)}
+            .paint(painter, QRectF(area.left(), area.top() - header - 2, side, header), theme());
+        area.translate(side + gap, 0);
+    }
+}
+
+void BoundaryView::paintBoundary(QPainter& painter) const {
+    const QRectF area = planeArea();
+    const bool trained = !plane_.isNull();
+    paintSquare(painter, area, plane_, store_);
     const QString title = trained ? tr("Decision boundary") : tr("Training data");
     const QString when =
         !trained ? tr("before training")

@@ -16,6 +16,8 @@
 
 namespace rondo::ui {
 
+class KeptRuns;
+
 /// The Data view: the training data of the run, or of the settings before a run. Points in the plane lie over
 /// the model's decision boundary; images have their labels; tables and sequences show their first rows. Data
 /// is read on another thread, and only while the view is visible. Thread: GUI only.
@@ -23,6 +25,8 @@ class BoundaryView final : public Themed<QWidget> {
     Q_OBJECT
   public:
     BoundaryView(const RunStore& store, ClassNames& names, QWidget* parent = nullptr);
+    /// Also draws the previous run; `kept` must outlive the view.
+    void setKept(const KeptRuns& kept);
     ~BoundaryView() override;
     void setPreview(const ResolvedRun& next) { shown_.setPreview(next); }
     void mirror(const BoundaryView& shown);
@@ -49,14 +53,18 @@ class BoundaryView final : public Themed<QWidget> {
     bool hasSideColumn() const;
     void refresh();
     void requestSample();
+    void paintSquare(QPainter& painter, const QRectF& area, const QImage& plane, const RunStore& run) const;
     void paintBoundary(QPainter& painter) const;
+    void paintBesidePrevious(QPainter& painter) const;
     void paintSideColumn(QPainter& painter, QRectF column, const QString& title, const QString& when) const;
     void paintTable(QPainter& painter, QRectF area) const;
 
     const RunStore& store_;
     ClassNames& names_;
     ShownRun shown_;
-    QImage plane_;  ///< one pixel for each cell
+    QImage plane_;                              ///< one pixel for each cell
+    std::shared_ptr<const RunStore> previous_;  ///< null unless it has a decision boundary
+    QStringList labels_;                        ///< of the previous run and this one
     std::shared_ptr<const DataSample> sample_;
     std::optional<std::pair<DataSpec, std::int64_t>> requested_;  ///< the data and its seed
     std::stop_source stop_;

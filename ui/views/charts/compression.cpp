@@ -56,6 +56,17 @@ double meanUpTo(const Points& points, int step, ValueOf valueOf) {
 
 }  // namespace
 
+bool feedsErrorBack(const RunSpec& spec) {
+    return std::visit(
+        [](const auto& compression) {
+            if constexpr (requires { compression.errorFeedback; })
+                return compression.errorFeedback;
+            else
+                return false;
+        },
+        spec.compression);
+}
+
 std::optional<CompressionFigures> CompressionFigures::of(const RunStore& store) {
     if (!store.hasRun() || !compressed(store.spec())) return {};
     CompressionFigures figures;

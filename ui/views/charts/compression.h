@@ -10,6 +10,8 @@
 
 namespace rondo::ui {
 
+bool feedsErrorBack(const RunSpec& spec);
+
 /// What compression has done to a run so far.
 struct CompressionFigures {
     qint64 denseBytes = 0, encodedBytes = 0;

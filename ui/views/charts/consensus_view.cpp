@@ -5,10 +5,13 @@
 #include <QPainter>
 #include <QPolygonF>
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 #include "ui/kit/chart_text.h"
 #include "ui/kit/number_text.h"
+#include "ui/kit/run_legend.h"
+#include "ui/views/curves/kept_runs.h"
 #include "ui/views/topology/drift_plot.h"
 
 namespace rondo::ui {
@@ -39,6 +42,19 @@ ConsensusView::ConsensusView(const RunStore& store, Focus& focus, QWidget* paren
     connect(&focus_, &Focus::cursorChanged, this, [this] { update(); });
 }
 
+void ConsensusView::setKept(const KeptRuns& kept) {
+    kept_ = &kept;
+    connect(&kept, &KeptRuns::listChanged, this, [this] {
+        previousNames_ = kept_->previousNames(store_, focus_.liarsHidden());
+        update();
+    });
+}
+
+std::span<const ConsensusMeasured> ConsensusView::previous() const {
+    const auto run = kept_ ? kept_->previous(store_) : nullptr;
+    return run ? std::span(run->excerpt->all<ConsensusMeasured>()) : std::span<const ConsensusMeasured>();
+}
+
 bool ConsensusView::concerns(const RunSpec& spec) {
     return !traitsOf(spec).replicasAgree;
 }
@@ -62,11 +78,14 @@ PlotFrame ConsensusView::frame() const {
     frame.area =
         PlotFrame::areaWithin(outer, theme(), metrics.horizontalAdvance(QStringLiteral("0.00e-00")) + 12);
     double low = 0, high = 0;
-    for (const ConsensusMeasured& one : store_.all<ConsensusMeasured>()) {
-        if (!std::isfinite(one.distance) || one.distance <= 0) continue;
-        low = low > 0 ? std::min(low, one.distance) : one.distance;
-        high = std::max(high, one.distance);
-    }
+    frame.xHigh = 1;
+    for (const auto run : {std::span(store_.all<ConsensusMeasured>()), previous()})
+        for (const ConsensusMeasured& one : run) {
+            frame.xHigh = std::max(frame.xHigh, one.step * 1.02);
+            if (!std::isfinite(one.distance) || one.distance <= 0) continue;
+            low = low > 0 ? std::min(low, one.distance) : one.distance;
+            high = std::max(high, one.distance);
+        }
     frame.yIsPower = true;
     frame.yLow = low > 0 ? std::log10(low) : -1;
     frame.yHigh = high > 0 ? std::log10(high) : 0;
@@ -74,9 +93,6 @@ PlotFrame ConsensusView::frame() const {
     const double spare = std::max(0.1, (1 - (frame.yHigh - frame.yLow)) / 2);
     frame.yLow -= spare;
     frame.yHigh += spare;
-    frame.xHigh = 1;
-    if (!store_.all<ConsensusMeasured>().empty())
-        frame.xHigh = std::max(1, store_.all<ConsensusMeasured>().back().step) * 1.02;
     return frame;
 }
 
@@ -102,6 +118,7 @@ void ConsensusView::paintEvent(QPaintEvent*) {
             return apart < 1 && step != std::floor(step) ? QString() : countText(std::llround(step));
         },
         [](double power, double) { return significantText(std::pow(10.0, power)); });
+    paintPrevious(painter, frame);
     paintCurve(painter, frame);
     paintCursor(painter, frame);
 }
@@ -131,6 +148,18 @@ void ConsensusView::paintEmpty(QPainter& painter) const {
         store_.hasRun() && !concerns(store_.spec())
             ? tr("All workers have the same weights after every step.")
             : tr("At every evaluation, this view plots how far the workers' weights are from their mean."));
+}
+
+void ConsensusView::paintPrevious(QPainter& painter, const PlotFrame& frame) const {
+    QPolygonF line;
+    for (const ConsensusMeasured& one : previous())
+        if (std::isfinite(one.distance)) line << QPointF(frame.xOf(one.step), yOf(frame, one.distance));
+    if (line.isEmpty()) return;
+    painter.setPen(RunStyle::previous(theme()).pen());
+    painter.drawPolyline(line);
+    const std::array entries{RunLegend::Entry{previousNames_, RunStyle::previous(theme())}};
+    const RunLegend legend(entries, frame.area.width() / 2, 1, theme());
+    legend.paint(painter, {frame.area.center().x(), frame.area.center().y() - legend.height() / 2}, theme());
 }
 
 void ConsensusView::paintCurve(QPainter& painter, const PlotFrame& frame) const {

@@ -10,6 +10,7 @@
 #include "ui/kit/faults.h"
 #include "ui/kit/number_text.h"
 #include "ui/run/store/fault_times.h"
+#include "ui/views/curves/kept_runs.h"
 
 namespace rondo::ui {
 
@@ -57,6 +58,19 @@ LoadView::LoadView(const RunStore& store, Focus& focus, QWidget* parent)
     });
 }
 
+void LoadView::setKept(const KeptRuns& kept) {
+    kept_ = &kept;
+    connect(&kept, &KeptRuns::listChanged, this, [this] {
+        previousNames_ = kept_->previousNames(store_, focus_.liarsHidden());
+        update();
+    });
+}
+
+std::span<const ServingPoint> LoadView::previous() const {
+    const auto run = kept_ ? kept_->previous(store_) : nullptr;
+    return run ? std::span(run->servingPoints) : std::span<const ServingPoint>();
+}
+
 std::vector<LoadView::Band> LoadView::bands() const {
     const ServingHistory& serving = store_.serving();
     std::vector<Band> all{Band::Latency, Band::Waiting};
@@ -75,6 +89,7 @@ RunLegend LoadView::legend() const {
     if (store_.serving().empty()) return {};
     std::vector<RunLegend::Entry> entries;
     for (const Percentile& one : percentilesIn(theme())) entries.push_back({{one.name}, one.style});
+    if (!previous().empty()) entries.push_back({previousNames_, RunStyle::previous(theme())});
     if (theoryOf(Band::Latency) || theoryOf(Band::Waiting))
         entries.push_back({{tr("theoretical mean"), tr("theory")}, queueTheoryStyle(theme())});
     return {entries, width() - 2.0 * theme().space(3), 2, theme()};
@@ -130,6 +145,11 @@ PlotFrame LoadView::frameOf(Band band) const {
         if (std::isfinite(point.p50)) least = std::min(least, std::max(point.p50, kLeastMs));
         if (std::isfinite(point.p99)) most = std::max(most, point.p99);
     }
+    for (const ServingPoint& point : previous()) {
+        if (!std::isfinite(point.p95) || point.end > frame.xHigh) continue;
+        least = std::min(least, std::max(point.p95, kLeastMs));
+        most = std::max(most, point.p95);
+    }
     if (most <= 0) return frame;
     frame.yIsPower = true;
     frame.yLow = std::log10(std::min(least, most)) - 0.1;
@@ -183,14 +203,13 @@ void LoadView::paintBand(QPainter& painter, Band band, const PlotFrame& frame) c
 
 void LoadView::paintLatencies(QPainter& painter, const PlotFrame& frame) const {
     if (!frame.yIsPower) return;
-    const auto& points = store_.serving().points();
     painter.save();
     painter.setRenderHint(QPainter::Antialiasing);
-    for (const Percentile& percentile : percentilesIn(theme())) {
+    const auto draw = [&](std::span<const ServingPoint> points, const Percentile& percentile) {
         QPolygonF line;
         for (const ServingPoint& point : points) {
             const double ms = point.*percentile.latency;
-            if (!std::isfinite(ms)) continue;
+            if (!std::isfinite(ms) || point.end > frame.xHigh) continue;
             const QPointF at(frame.xOf((point.begin + point.end) / 2),
                              frame.yOf(std::log10(std::max(ms, kLeastMs))));
             // Points that are too close to tell apart are joined into their worst latency.
@@ -202,7 +221,9 @@ void LoadView::paintLatencies(QPainter& painter, const PlotFrame& frame) const {
         painter.setPen(percentile.style.pen());
         if (line.size() > 1) painter.drawPolyline(line);
         if (line.size() == 1) painter.drawEllipse(line.first(), 1, 1);
-    }
+    };
+    draw(previous(), {{}, &ServingPoint::p95, RunStyle::previous(theme())});
+    for (const Percentile& percentile : percentilesIn(theme())) draw(store_.serving().points(), percentile);
     painter.restore();
 }
 

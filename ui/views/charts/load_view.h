@@ -2,6 +2,7 @@
 
 #include <QWidget>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "ui/kit/chart_text.h"
@@ -13,12 +14,16 @@
 
 namespace rondo::ui {
 
+class KeptRuns;
+
 /// A serving run over time: latency, queue length and, if their number changes, the replicas. It takes the
 /// place of the loss and accuracy plots. Thread: GUI only.
 class LoadView final : public Themed<QWidget> {
     Q_OBJECT
   public:
     LoadView(const RunStore& store, Focus& focus, QWidget* parent = nullptr);
+    /// Also draws the previous run; `kept` must outlive the view.
+    void setKept(const KeptRuns& kept);
     /// A row for each stretch of the run.
     Sheet sheet() const;
     QSize sizeHint() const override { return {theme().space(85), theme().space(85)}; }
@@ -34,6 +39,7 @@ class LoadView final : public Themed<QWidget> {
   private:
     enum class Band { Latency, Waiting, Replicas };
     std::vector<Band> bands() const;
+    std::span<const ServingPoint> previous() const;
     RunLegend legend() const;
     ChartHeader headerOf(Band band) const;
     std::optional<double> theoryOf(Band band) const;
@@ -44,7 +50,9 @@ class LoadView final : public Themed<QWidget> {
     void paintTheory(QPainter& painter, const PlotFrame& frame, Band band) const;
 
     const RunStore& store_;
+    const KeptRuns* kept_ = nullptr;
     Focus& focus_;
+    QStringList previousNames_;
 };
 
 }  // namespace rondo::ui

@@ -6,13 +6,19 @@
 
 namespace rondo::ui {
 
-/// What a change of the settings did: "With the median, accuracy reaches 88%. With the average, training
-/// diverged."
+/// What a change of the settings did: "Test accuracy is 88% with the median, and 10% with the average."
 struct ChangeOutcome {
-    QStringList wordings;  ///< longest first; empty if the settings are the same
+    QStringList wordings;  ///< longest first; empty if there is nothing to compare
     bool alert = false;    ///< the changed run failed at its task
 
-    static ChangeOutcome of(const KeptRun& changed, const KeptRun& previous, bool hideAttack);
+    /// In the question's measure, or else in the two metrics that matter most among those that differ.
+    static ChangeOutcome of(const RunOutcome& changed, const RunOutcome& previous,
+                            const ExampleQuestion& question, bool hideAttack);
+    /// `runs` as for answerWordings(); the first one decides the alert.
+    static ChangeOutcome of(const std::vector<Metric>& measure, const std::vector<NamedOutcome>& runs);
 };
+
+/// The metrics by which to compare two runs that answer no question, most important first; at most two.
+std::vector<Metric> measureBetween(const RunOutcome& a, const RunOutcome& b);
 
 }  // namespace rondo::ui

@@ -8,6 +8,7 @@
 #include "ui/kit/number_text.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/tr.h"
+#include "ui/views/comparison/outcome.h"
 #include "ui/views/panels/fitting_label.h"
 
 namespace rondo::ui {
@@ -23,14 +24,12 @@ double accuracyAt(const std::vector<CurvePoint>& curve, double seconds) {
     return std::lerp(last.value, next->value, (seconds - last.seconds) / (next->seconds - last.seconds));
 }
 
-}  // namespace
-
-QString pairHeadline(const KeptRun& a, const KeptRun& b, bool hideAttack) {
+QString speedHeadline(const KeptRun& a, const KeptRun& b, bool hideAttack) {
     const auto speedup = b.speedupOver(a);
     if (!speedup) return tr("Both runs are shown on one clock.");
     const QString unit = clientsOf(a.spec) && clientsOf(b.spec) ? tr("round") : tr("step");
     const double ratio = std::max(*speedup, 1 / *speedup);
-    const bool bySamples = a.differsInBatchFrom(b);
+    const bool bySamples = differInBatch(a.outcome(), b.outcome());
     if (ratio < KeptRun::kNotableSpeedup)
         return bySamples ? tr("Both runs process about as many samples per second.")
                          : tr("A %1 takes about equally long in both runs.").arg(unit);
@@ -51,7 +50,28 @@ QString pairHeadline(const KeptRun& a, const KeptRun& b, bool hideAttack) {
                      : tr("%1 is %2 faster per %3 than %4.").arg(winner, times, unit, loser);
 }
 
-ChartSpec pairAccuracyChart(const KeptRun& a, const KeptRun& b, bool hideAttack) {
+}  // namespace
+
+QStringList pairHeadlines(const KeptRun& a, const KeptRun& b, const ExampleQuestion& question,
+                          bool hideAttack) {
+    const bool aFailed = a.ending.state == RunState::Failed, bFailed = b.ending.state == RunState::Failed;
+    if (aFailed || bFailed)
+        return {tr("%1 failed, so there are no metrics to compare.")
+                    .arg(aFailed && bFailed ? tr("Both runs")
+                         : aFailed          ? tr("Run A")
+                                            : tr("Run B"))};
+    const std::vector<Metric> measure = measureBetween(a.outcome(), b.outcome());
+    const bool isAboutSpeed = measure.empty() || isOutside(a.spec) || isOutside(b.spec) ||
+                              (question.measure.empty() && (measure.front() == Metric::StepSeconds ||
+                                                            measure.front() == Metric::SamplesPerSecond));
+    const QStringList answer =
+        isAboutSpeed ? QStringList()
+                     : ChangeOutcome::of(b.outcome(), a.outcome(), question, hideAttack).wordings;
+    return answer.isEmpty() ? QStringList{speedHeadline(a, b, hideAttack)} : answer;
+}
+
+ChartSpec pairAccuracyChart(const KeptRun& a, const KeptRun& b, const ExampleQuestion& question,
+                            bool hideAttack) {
     constexpr int kIntervals = 100;
     if (a.accuracy.size() < 2 || b.accuracy.size() < 2) return {};
     ChartSpec chart{
@@ -67,7 +87,7 @@ ChartSpec pairAccuracyChart(const KeptRun& a, const KeptRun& b, bool hideAttack)
     std::ranges::sort(chart.xs);
     for (const KeptRun* run : {&a, &b}) {
         const QString letter = run == &a ? tr("A") : tr("B");
-        const QString label = differenceLabel(run->spec, (run == &a ? b : a).spec, hideAttack);
+        const QString label = differenceLabel(run->spec, (run == &a ? b : a).spec, hideAttack, question);
         ChartSeries& series = chart.series.emplace_back(
             ChartSeries{label.isEmpty() ? letter : tr("%1 · %2").arg(letter, label), {}});
         for (const double seconds : chart.xs) series.values.push_back(accuracyAt(run->accuracy, seconds));
@@ -99,7 +119,8 @@ QStringList pairResultWordings(const KeptRun& a, const KeptRun& b, const QString
     QStringList different, same;
     for (const Metric metric : {TestAccuracy, LatencyP95, RequestsPerSecond, Seconds, PeakMemory, Bubble,
                                 Activations, Epsilon, Traffic, Steps}) {
-        if (!a.metrics[metric] || !b.metrics[metric]) continue;
+        if (!a.metrics[metric] || !b.metrics[metric] || !a.outcome()[metric] || !b.outcome()[metric])
+            continue;
         if ((metric == Seconds && (isRealJob(a.spec.origin) || isRealJob(b.spec.origin))) ||
             (metric == Steps && isThinned(a.spec.origin) && isThinned(b.spec.origin)))
             continue;  // it covers more than the steps

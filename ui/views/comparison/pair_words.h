@@ -9,11 +9,13 @@ namespace rondo::ui {
 
 // What differs between two runs, which are called A and B.
 
-/// "The ring is 2.6× faster per step than the parameter server." It compares samples per second if the global
-/// batches differ.
-QString pairHeadline(const KeptRun& a, const KeptRun& b, bool hideAttack = false);
+/// The answer to the question, or else what the runs differ in most, longest wording first. A difference in
+/// speed reads "The ring is 2.6× faster per step than the parameter server."
+QStringList pairHeadlines(const KeptRun& a, const KeptRun& b, const ExampleQuestion& question,
+                          bool hideAttack);
 /// Test accuracy over time, with a series for each run. It has none unless both runs were evaluated.
-ChartSpec pairAccuracyChart(const KeptRun& a, const KeptRun& b, bool hideAttack);
+ChartSpec pairAccuracyChart(const KeptRun& a, const KeptRun& b, const ExampleQuestion& question,
+                            bool hideAttack);
 /// The settings that differ, as a sentence.
 QString pairSettingsText(const RunSpec& a, const RunSpec& b);
 /// The results that differ, and the names of those that do not; the longest wording first.

@@ -9,8 +9,8 @@
 
 namespace rondo::ui {
 
-RemedyButton::RemedyButton(const RunStore& store, QAction& sideBySide, QAction& runAll)
-    : store_(store), sideBySide_(sideBySide), runAll_(runAll), all_(new QMenu(this)) {
+RemedyButton::RemedyButton(const RunStore& store, QAction& sideBySide)
+    : store_(store), sideBySide_(sideBySide), all_(new QMenu(this)) {
     setObjectName(QStringLiteral("remedyButton"));
     setProperty("framed", true);
     setFocusPolicy(Qt::StrongFocus);
@@ -19,8 +19,7 @@ RemedyButton::RemedyButton(const RunStore& store, QAction& sideBySide, QAction& 
     connect(&store, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
         if (changes.reset || changes.state) search();
     });
-    for (const QAction* action : {&sideBySide, &runAll})
-        connect(action, &QAction::changed, this, &RemedyButton::present);
+    connect(&sideBySide, &QAction::changed, this, &RemedyButton::present);
     present();
 }
 
@@ -72,11 +71,9 @@ void RemedyButton::offerWhatIfs(const OutsideReport& trace) {
 
 void RemedyButton::present() {
     std::vector<Offer> offers = remedies_;
-    const auto offerOf = [](QAction& action) {
-        return Offer{action.text(), action.toolTip(), [&action] { action.trigger(); }};
-    };
-    if (sideBySide_.isEnabled()) offers.insert(offers.begin(), offerOf(sideBySide_))->preferred = true;
-    if (runAll_.isVisible() && runAll_.isEnabled()) offers.push_back(offerOf(runAll_));
+    if (sideBySide_.isEnabled())
+        offers.insert(offers.begin(),
+                      {sideBySide_.text(), sideBySide_.toolTip(), [this] { sideBySide_.trigger(); }, true});
     setEnabled(!offers.empty());
     if (parentWidget()) setVisible(!offers.empty());
     if (offers.empty()) return;

@@ -12,13 +12,13 @@
 namespace rondo::ui {
 
 /// The one button beside a verdict. It offers the first of these that applies, and its menu has the rest: two
-/// runs side by side, a remedy for the finished run in the store, and the example's comparison. Among
+/// runs side by side, and a remedy for the finished run in the store. Among
 /// remedies it prefers the best that costs nothing. It is hidden while there is no offer. Thread: GUI only.
 class RemedyButton final : public QToolButton {
     Q_OBJECT
   public:
-    /// Each action is on offer while it is visible and enabled. They must outlive the button.
-    RemedyButton(const RunStore& store, QAction& sideBySide, QAction& runAll);
+    /// The action is on offer while it is enabled. It must outlive the button.
+    RemedyButton(const RunStore& store, QAction& sideBySide);
     /// What the verdict on the run leads with. The remedies address that alone.
     void setVerdict(VerdictKind kind);
     /// For a trace whose files are at hand.
@@ -39,7 +39,7 @@ class RemedyButton final : public QToolButton {
     void present();
 
     const RunStore& store_;
-    QAction &sideBySide_, &runAll_;
+    QAction& sideBySide_;
     QMenu* all_;
     VerdictKind kind_ = VerdictKind::None;
     std::vector<Offer> remedies_;

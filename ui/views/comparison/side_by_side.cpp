@@ -123,8 +123,10 @@ void SideBySide::clear() {
     for (RunColumn* column : columns_) column->clear();
 }
 
-void SideBySide::compare(const ComparedRecording& a, const ComparedRecording& b) {
+void SideBySide::compare(const ComparedRecording& a, const ComparedRecording& b,
+                         const ExampleQuestion& question) {
     clear();
+    question_ = question;
     headline_->setWordings({tr("Reading the two recordings…")});
     results_->setWordings({});
     columns_[0]->load(a);
@@ -139,12 +141,13 @@ void SideBySide::onLoaded() {
         return details && details->estimated;
     });
     const bool hideAttack = columns_[0]->focus().liarsHidden();
-    QString headline = pairHeadline(*a, *b, hideAttack);
-    if (estimated) headline = tr("By this estimate: %1").arg(headline);
-    showAccuracy(pairAccuracyChart(*a, *b, hideAttack));
+    QStringList headlines = pairHeadlines(*a, *b, question_, hideAttack);
+    if (estimated) headlines = QStringList{tr("By this estimate: %1").arg(headlines.first())};
+    showAccuracy(pairAccuracyChart(*a, *b, question_, hideAttack));
     const bool secret = hideAttack && (a->spec.attack != b->spec.attack || a->spec.liars != b->spec.liars);
-    headline_->setWordings(
-        {secret ? headline : headline + u' ' + pairSettingsText(a->spec, b->spec), headline});
+    if (!secret && question_.phraseFor(a->spec, b->spec).empty())
+        headlines.prepend(headlines.first() + u' ' + pairSettingsText(a->spec, b->spec));
+    headline_->setWordings(headlines);
     QStringList results =
         pairResultWordings(*a, *b, pairWeightsText(columns_[0]->store(), columns_[1]->store()));
     results_->setWordings(results);

@@ -17,7 +17,9 @@ class SideBySide final : public Themed<QWidget> {
   public:
     /// `shared` says whether attackers are hidden.
     explicit SideBySide(const Focus& shared);
-    void compare(const ComparedRecording& a, const ComparedRecording& b);
+    /// `question` is that of the example that both runs belong to, if any.
+    void compare(const ComparedRecording& a, const ComparedRecording& b,
+                 const ExampleQuestion& question = {});
     void clear();
     RunColumn& column(std::size_t index) const { return *columns_.at(index); }
 
@@ -33,6 +35,7 @@ class SideBySide final : public Themed<QWidget> {
     void showReplay(double position);
 
     std::array<RunColumn*, 2> columns_;
+    ExampleQuestion question_;
     QWidget* header_;
     FittingLabel *headline_, *results_;
     FittingLabel* resultLines_;  ///< below the chart, instead of `results_`

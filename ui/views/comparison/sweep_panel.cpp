@@ -51,8 +51,9 @@ void SweepPanel::paintEvent(QPaintEvent*) {
 
 void SweepPanel::setEngine(const QString& engine) {
     trainer_ = new SweepTrainer(engine, this);
-    connect(trainer_, &SweepTrainer::finished, this, [this](const Report& report) {
-        points_.at(trained_++).measured = MetricValues::measuredIn(report);
+    connect(trainer_, &SweepTrainer::finished, this, [this](const RunOutcome& outcome, const QString& error) {
+        if (outcome.ending.state == RunState::Failed) return Q_EMIT trainer_->failed(error);
+        points_.at(trained_++).measured = outcome.metrics;
         trainNext();
     });
     connect(trainer_, &SweepTrainer::failed, this, [this](const QString& why) {

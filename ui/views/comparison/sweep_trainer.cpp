@@ -1,6 +1,8 @@
 #include "ui/views/comparison/sweep_trainer.h"
 
 #include <QFile>
+#include <QJsonDocument>
+#include <QJsonValue>
 #include <utility>
 
 #include "engine/settings/run_spec_json.h"
@@ -13,8 +15,20 @@ SweepTrainer::SweepTrainer(QString engine, QObject* parent) : QObject(parent), e
     connect(&process_, &ChildProcess::finished, this, &SweepTrainer::onExit);
 }
 
-void SweepTrainer::start(const RunSpec& spec) {
+void SweepTrainer::start(const RunSpec& spec, const QString& recording) {
+    attacks_ = false;
+    launch(spec, QStringLiteral("run"),
+           recording.isEmpty() ? QStringList{"--quiet"} : QStringList{"--quiet", "--record", recording});
+}
+
+void SweepTrainer::attack(const RunSpec& spec) {
+    attacks_ = true;
+    launch(spec, QStringLiteral("reconstruct"), {});
+}
+
+void SweepTrainer::launch(const RunSpec& spec, const QString& command, const QStringList& options) {
     cancel();
+    spec_ = spec;
     output_.clear();
     const auto folder = std::make_shared<QTemporaryDir>();
     if (!folder->isValid()) return Q_EMIT failed(folder->errorString());
@@ -22,12 +36,20 @@ void SweepTrainer::start(const RunSpec& spec) {
     const QByteArray text = QByteArray::fromStdString(toText(spec));
     if (!settings.open(QIODevice::WriteOnly) || settings.write(text) != text.size() || !settings.flush())
         return Q_EMIT failed(settings.errorString());
-    process_.start(engine_, {"run", settings.fileName(), "--json", "--quiet"}, folder);
+    process_.start(engine_, QStringList{command, settings.fileName(), "--json"} + options, folder);
 }
 
 void SweepTrainer::onExit(const ChildProcess::Exit& exit) {
-    const auto report = exit.succeeded() ? readReport(output_.toStdString()) : std::nullopt;
-    if (report) return Q_EMIT finished(*report);
+    if (const QJsonValue error = attacks_ ? QJsonDocument::fromJson(output_)[u"distance"] : QJsonValue();
+        error.isDouble()) {
+        RunOutcome outcome{spec_, {}};
+        outcome.metrics[Metric::ReconstructionError] = error.toDouble();
+        return Q_EMIT finished(outcome, {});
+    }
+    if (const auto report = attacks_ ? std::nullopt : readReport(output_.toStdString());
+        report && (exit.succeeded() || report->status == RunState::Failed))
+        return Q_EMIT finished({spec_, MetricValues::measuredIn(*report), RunEnding::of(*report)},
+                               QString::fromStdString(report->error));
     const QString said = process_.lastErrorLine();
     Q_EMIT failed(said.isEmpty() ? exit.description : said);
 }

@@ -162,6 +162,7 @@ Along CurvePlot::automaticAxis() const {
     // A change to the cluster leaves the loss of every step as it was, so only time shows its effect.
     const auto previous = kept_ ? kept_->previous(store_) : nullptr;
     if (!previous || !store_.hasRun()) return Along::Steps;
+    if (!kept_->question().measure.empty() && !kept_->question().isAboutSpeed()) return Along::Steps;
     RunSpec retimed = previous->spec;
     retimed.cluster = store_.spec().cluster;
     retimed.faults = store_.spec().faults;

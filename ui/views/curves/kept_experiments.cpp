@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "ui/kit/run_style.h"
+#include "ui/run/store/run_excerpt.h"
 #include "ui/views/curves/kept_runs.h"
 
 namespace rondo::ui {
@@ -96,6 +97,8 @@ void KeptRuns::follow(const RunStore& store) {
 void KeptRuns::remember(const RunStore& store) {
     auto run = KeptRun::of(store);
     if (!run) return;
+    run->excerpt = excerptOf(store, false);
+    run->servingPoints = store.serving().points();
     if (latest_ && !latest_->isIn(store)) beforeLatest_ = latest_;
     latest_ = std::make_shared<const KeptRun>(std::move(*run));
 }
@@ -105,12 +108,23 @@ std::shared_ptr<const KeptRun> KeptRuns::previous(const RunStore& store) const {
     return run && (!store.hasRun() || run->spec.origin == store.spec().origin) ? run : nullptr;
 }
 
+QStringList KeptRuns::previousNames(const RunStore& store, bool hideAttack) const {
+    const QString plain = tr("previous run");
+    const auto before = previous(store);
+    if (!before || !store.hasRun()) return {plain};
+    const QString label = differenceLabel(before->spec, store.spec(), hideAttack, question_);
+    if (!label.isEmpty()) return {tr("%1 (previous run)").arg(label), label, plain};
+    if (before->spec.attack != store.spec().attack || before->spec.liars != store.spec().liars)
+        return {plain};
+    return {tr("previous run: same settings"), plain};
+}
+
 void KeptRuns::relist() {
     constexpr int kCurrentId = std::numeric_limits<int>::max();
     listed_ = entries_;
     const auto add = [this](int id, int slot, const std::shared_ptr<const KeptRun>& run, const RunSpec& other,
                             const QString& plain) {
-        const QString label = differenceLabel(run->spec, other, hidesAttack_);
+        const QString label = differenceLabel(run->spec, other, hidesAttack_, question_);
         if (!has(*run))
             listed_.push_back({id, slot, label.isEmpty() ? plain : tr("%1 (%2)").arg(label, plain.toLower()),
                                true, false, run});

@@ -4,7 +4,6 @@
 
 #include "engine/algorithms/topology.h"
 #include "engine/estimate/memory/memory_ledger.h"
-#include "engine/results/learning_checks.h"
 #include "engine/spec/origin_traits.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/run/store/outside_facts.h"
@@ -55,7 +54,7 @@ void takeReport(KeptRun& run, const Report& report) {
     if (report.steps <= 0) reported[Metric::Steps] = reported[Metric::Traffic] = std::nullopt;
     if (report.seconds <= 0) reported[Metric::Seconds].reset();
     run.metrics.update(reported);
-    run.learntNothing = !noLearningSentences(report).empty() && !isTooShortToLearn(report);
+    run.ending = RunEnding::of(report);
     if (report.memory && !report.memory->perRank.empty())
         run.memoryCapacity = report.memory->perRank[fullestRank(report.memory->perRank).index()].capacity;
     // The report's times exclude start-up and evaluation, and its bytes include every rank's part of the
@@ -104,8 +103,6 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
     run.spec = store.spec();
     run.algorithm = algorithmWords(run.spec);
     run.status = statusWords(store);
-    run.finished = store.state() == RunState::Finished;
-    run.diverged = hasDiverged(store);
     run.begun = store.started()->unixMilliseconds;
     run.forks = forksOf(store.all<RunBranched>());
     run.stepsPerEpoch = ui::stepsPerEpoch(store);
@@ -132,6 +129,8 @@ std::optional<KeptRun> KeptRun::of(const RunStore& store) {
     }
     takeOtherCurves(run, store);
     if (store.result()) takeReport(run, *store.result());
+    if (store.over() && !store.interrupted()) run.ending.state = store.state();
+    run.ending.diverged |= hasDiverged(store);
     if (!hasTraffic(run.spec.origin)) run.metrics[Metric::Traffic].reset();
     const RunVerdict verdict = verdictAt(store, std::nullopt);
     if (run.metrics[Metric::LongestStageIdle]) run.metrics[Metric::Bubble] = verdict.shares.bubble;
@@ -156,17 +155,17 @@ void KeptRun::takeServing() {
     metrics.update(MetricValues::predictedBy(figures));
 }
 
-bool KeptRun::differsInBatchFrom(const KeptRun& other) const {
+bool differInBatch(const RunOutcome& a, const RunOutcome& b) {
     constexpr double kTolerance = 0.02;
     const auto batchOf = [](const MetricValues& of) {
         return of[Metric::SamplesPerSecond].value_or(0) * of[Metric::StepSeconds].value_or(0);
     };
-    const double own = batchOf(metrics), others = batchOf(other.metrics);
-    return own > 0 && others > 0 && !isOutside(spec) && std::abs(own / others - 1) > kTolerance;
+    const double own = batchOf(a.metrics), others = batchOf(b.metrics);
+    return own > 0 && others > 0 && !isOutside(a.spec) && std::abs(own / others - 1) > kTolerance;
 }
 
 std::optional<double> KeptRun::speedupOver(const KeptRun& other) const {
-    const bool bySamples = differsInBatchFrom(other);
+    const bool bySamples = differInBatch(outcome(), other.outcome());
     const Metric metric = bySamples ? Metric::SamplesPerSecond : Metric::StepSeconds;
     const double own = metrics[metric].value_or(0), others = other.metrics[metric].value_or(0);
     if (!(own > 0 && others > 0)) return std::nullopt;

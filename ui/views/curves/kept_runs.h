@@ -10,7 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "engine/results/metrics.h"
+#include "engine/results/answer.h"
+#include "engine/results/example_question.h"
 #include "engine/spec/run_spec.h"
 #include "engine/training/branch/branch.h"
 #include "ui/run/store/run_store.h"
@@ -38,7 +39,10 @@ struct KeptRun {
     std::optional<double> memoryCapacity;                     ///< bytes of the fullest rank
     std::vector<Fork> forks;                                  ///< of a branch
     // Comparison files do not store these.
-    bool finished = false, diverged = false, learntNothing = false;
+    RunEnding ending = {.state = RunState::Stopped};
+    // Only the previous run has these, so that other views than the curves can draw it.
+    std::shared_ptr<const RunStore> excerpt;  ///< see excerptOf()
+    std::vector<ServingPoint> servingPoints;
 
     /// Empty when there is no run, or it has no step and no answer yet.
     static std::optional<KeptRun> of(const RunStore& store);
@@ -55,9 +59,8 @@ struct KeptRun {
     /// The value of a metric that the run has, and whether its memory fits.
     QString textOf(Metric metric) const;
     bool exceedsMemory() const { return memoryCapacity && metrics[Metric::PeakMemory] > memoryCapacity; }
+    RunOutcome outcome() const { return {spec, metrics, ending}; }
     Lineage lineage() const { return {forks, spec, begun}; }
-    /// True if a step of the other run has another number of samples, so that step times don't compare.
-    bool differsInBatchFrom(const KeptRun& other) const;
     /// By throughput if the batches differ, and else by step time; empty if that is unknown.
     std::optional<double> speedupOver(const KeptRun& other) const;
     /// The first evaluation that reached an accuracy (0–1); empty when none did.
@@ -138,6 +141,12 @@ class KeptRuns final : public QObject {
     /// The latest completed run of this experiment other than the one in the store; null if there is none.
     std::shared_ptr<const KeptRun> previous(const RunStore& store) const;
 
+    /// The names of previous() for a legend, longest first.
+    QStringList previousNames(const RunStore& store, bool hideAttack) const;
+    /// The question of the example that is this experiment. Its controls have the words for the runs.
+    const ExampleQuestion& question() const { return question_; }
+    void setQuestion(const ExampleQuestion& question) { question_ = question; }
+
     /// Forgets the previous run and the one in the store, because the next belongs to another experiment.
     void forgetPrevious();
     /// While it is off, runs are not remembered. A lesson's runs are not part of the Lab's experiment.
@@ -179,10 +188,14 @@ class KeptRuns final : public QObject {
     int nextId_ = 1;
     bool expectsRun_ = false;
     QString experiment_;
+    ExampleQuestion question_;
     std::vector<Experiment> earlier_;
     std::shared_ptr<const KeptRun> latest_, beforeLatest_;
     bool storeIsForeign_ = false;  ///< the followed store's run began in an earlier experiment
 };
+
+/// True if the steps of two runs have different numbers of samples, so that their times don't compare.
+bool differInBatch(const RunOutcome& a, const RunOutcome& b);
 
 /// How the ranks of a run are connected, and what compresses their gradients.
 QString algorithmWords(const RunSpec& spec);
@@ -194,9 +207,11 @@ QStringList differencesOf(const RunSpec& spec, const RunSpec& other);
 QString differenceWords(const RunSpec& spec, const RunSpec& other);
 
 /// What sets `spec` apart from `other`, to follow "with" in a sentence: "the median", "8 workers". Empty if
-/// nothing does.
-QString differencePhrase(RunSpec spec, const RunSpec& other, bool hideAttack);
+/// nothing does. The words of the question's controls take precedence.
+QString differencePhrase(RunSpec spec, const RunSpec& other, bool hideAttack,
+                         const ExampleQuestion& question = {});
 /// The same as a label: "Median", "8 workers".
-QString differenceLabel(const RunSpec& spec, const RunSpec& other, bool hideAttack);
+QString differenceLabel(const RunSpec& spec, const RunSpec& other, bool hideAttack,
+                        const ExampleQuestion& question = {});
 
 }  // namespace rondo::ui

@@ -94,15 +94,6 @@ void dropCommonPrefix(const std::vector<PlottedRun*>& runs) {
     }
 }
 
-QStringList previousRunNames(const RunSpec& previous, const RunStore& store, bool hideAttack) {
-    const QString plain = tr("previous run");
-    if (!store.hasRun()) return {plain};
-    const QString label = differenceLabel(previous, store.spec(), hideAttack);
-    if (!label.isEmpty()) return {tr("%1 (previous run)").arg(label), label, plain};
-    if (previous.attack != store.spec().attack || previous.liars != store.spec().liars) return {plain};
-    return {tr("previous run: same settings"), plain};
-}
-
 /// The groups that are drawn as mean and range. Marks their members in `drawn`.
 std::vector<PlottedRun> seedGroups(const KeptRuns& kept, const PlotOptions& options, const Theme& theme,
                                    std::vector<bool>& drawn) {
@@ -232,8 +223,7 @@ std::vector<PlottedRun> comparedRuns(const KeptRuns& kept, const RunStore& store
     std::optional<PlottedRun> ghost;
     const auto previous = ghostRun(kept, store);
     if (previous)
-        ghost = families.plot(*previous, previousRunNames(previous->spec, store, hideAttack),
-                              RunStyle::previous(theme));
+        ghost = families.plot(*previous, kept.previousNames(store, hideAttack), RunStyle::previous(theme));
 
     std::vector<PlottedRun*> named;
     if (ofCurrent) named.push_back(&current);
@@ -247,7 +237,8 @@ std::vector<PlottedRun> comparedRuns(const KeptRuns& kept, const RunStore& store
         families.label(current, lineageOf(store), ofCurrent ? ofCurrent->name : QString(), hideAttack);
     const auto before =
         store.hasRun() && !ofCurrent && current.names == unlabelled ? kept.previous(store) : nullptr;
-    if (const QString label = before ? differenceLabel(store.spec(), before->spec, hideAttack) : QString();
+    if (const QString label =
+            before ? differenceLabel(store.spec(), before->spec, hideAttack, kept.question()) : QString();
         !label.isEmpty())
         current.names.prepend(label);
     if (ofCurrent || current.names != unlabelled)

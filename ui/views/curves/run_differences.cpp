@@ -97,7 +97,16 @@ constexpr SettingPhrase kSettingPhrases[]{{"defence.kind", "none", "the average"
                                           {"batch_split", "equal", "an equal split"},
                                           {"batch_split", "speed", "a split by speed"},
                                           {"split.kind", "iid", "IID data"},
-                                          {"serving.kind", "pipeline", "a pipeline"}};
+                                          {"serving.kind", "pipeline", "a pipeline"},
+                                          {"serving.autoscaling.min_replicas", "0", "no autoscaling"},
+                                          {"serving.autoscaling.min_replicas", "", "autoscaling down to %1"},
+                                          {"algorithm.shard_group", "0", "sharding over all workers"},
+                                          {"cluster.groups.size", "0", "no racks"},
+                                          {"run_on", "simulated", "the simulated cluster"},
+                                          {"run_on", "class", "the class's machines"},
+                                          {"run_on", "threads", "threads"},
+                                          {"run_on", "processes", "processes"},
+                                          {"run_on", "gloo", "Gloo"}};
 
 /// Acronyms and names keep their capitals.
 QString asCommonNoun(const QString& label) {
@@ -120,10 +129,8 @@ QString settingPhrase(const RunSpec& spec, const FormRow& row, const boost::json
     if (!row.choices.empty()) return shown;
     if (row.editor == FormRow::Editor::Pairs)
         return countedText(std::ssize(value.as_array()), tr("1 edge"), tr("%1 edges"));
-    if (row.editor == FormRow::Editor::Integer && label.endsWith(u's')) {
-        const QString one = label.chopped(label.endsWith(u"ches") ? 2 : 1);
-        return tr("%1 %2").arg(fieldText(value), value == 1 ? one : label);
-    }
+    if (row.editor == FormRow::Editor::Integer && label.endsWith(u's'))
+        return tr("%1 %2").arg(fieldText(value), value == 1 ? singularOf(label) : label);
     if (row.unit == "×") shown = fieldText(value);
     if (row.unit == "Gbit/s") shown = gigabitsText(value.to_number<double>());
     if (label.endsWith(u's')) return tr("%1 of %2").arg(label, shown);
@@ -164,20 +171,23 @@ QStringList differencesOf(const RunSpec& spec, const RunSpec& other) {
     return describeDifferences(spec, other, settingKeywords);
 }
 
-QString differencePhrase(RunSpec spec, const RunSpec& other, bool hideAttack) {
+QString differencePhrase(RunSpec spec, const RunSpec& other, bool hideAttack,
+                         const ExampleQuestion& question) {
     if (isRealJob(spec.origin) || spec.origin != other.origin) return {};  // they share no settings
     if (hideAttack) {
         spec.attack = other.attack;
         spec.liars = other.liars;
     }
+    if (const std::string words = question.phraseFor(spec, other); !words.empty())
+        return QString::fromStdString(words);
     const QStringList phrases = describeDifferences(spec, other, settingPhrase);
-    return phrases.size() > 2 ? tr("%1 and %2 other changes").arg(phrases.first()).arg(phrases.size() - 1)
-                              : phrases.join(tr(" and "));
+    return phrases.size() > 2 ? tr("%1 and other settings").arg(phrases.first()) : phrases.join(tr(" and "));
 }
 
-QString differenceLabel(const RunSpec& spec, const RunSpec& other, bool hideAttack) {
+QString differenceLabel(const RunSpec& spec, const RunSpec& other, bool hideAttack,
+                        const ExampleQuestion& question) {
     static const QRegularExpression article(QStringLiteral("^(the|an?) "));
-    const QString words = differencePhrase(spec, other, hideAttack).remove(article);
+    const QString words = differencePhrase(spec, other, hideAttack, question).remove(article);
     return words.left(1).toUpper() + words.mid(1);
 }
 

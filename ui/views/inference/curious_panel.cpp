@@ -14,7 +14,7 @@
 namespace rondo::ui {
 
 CuriousPanel::CuriousPanel(const RunStore& store, QWidget* parent)
-    : RunPanel(store, tr("Gradient inversion"), {.words = 20, .whole = 45}, parent),
+    : RunPanel(store, tr("Gradient inversion"), {.words = 20, .whole = 45, .stacks = true}, parent),
       distance_(addLine("title")) {
     auto* controls = new QWidget(this);
     sender_ = new QLabel(controls);
@@ -37,6 +37,12 @@ CuriousPanel::CuriousPanel(const RunStore& store, QWidget* parent)
     setPicture(view_);
     setFocusProxy(client_);
     connect(button_, &QToolButton::clicked, this, &CuriousPanel::press);
+    connect(&store, &RunStore::changed, this, [this](const RunStore::Changes& changes) {
+        if (!attacked_ || !changes.has<PictureGuessed>() || store_.all<PictureGuessed>().empty()) return;
+        const PictureGuessed& last = store_.all<PictureGuessed>().back();
+        if (last.question == question_ && last.attempts >= last.mostAttempts && !last.guessed.empty())
+            Q_EMIT reconstructed(RunSpec(*attacked_), last.distance);
+    });
     applyTheme(*this);
     refreshInSight();
 }
@@ -72,7 +78,19 @@ QString CuriousPanel::reason() const {
     return {};
 }
 
+void CuriousPanel::attack() {
+    if (!reason().isEmpty()) return;
+    client_->setValue(0);
+    searching_ = true;
+    attacked_ = next_.spec();
+    refreshInSight();
+    ReconstructPicture question{++question_, 0};
+    question.spec = toText(next_.spec());
+    Q_EMIT asked(question);
+}
+
 void CuriousPanel::press() {
+    attacked_.reset();
     searching_ = !searching_;
     ReconstructPicture question{searching_ ? ++question_ : question_, kNone};
     if (searching_) {
@@ -96,8 +114,7 @@ void CuriousPanel::refresh() {
     const bool drawn = last && !last->guessed.empty();
     showWords(why.isEmpty());
     showPicture(why.isEmpty(), why);
-    say(distance_,
-        drawn ? tr("Distance %1").arg(numberText(last->distance, 0.0001)) : tr("Attack one update"));
+    say(distance_, drawn ? tr("Error %1").arg(numberText(last->distance, 0.0001)) : tr("Attack one update"));
     say(progress_, drawn ? tr("True label: %1. Reconstructed label: %2. Iteration %3 of %4")
                                .arg(last->label)
                                .arg(last->guessedLabel)

@@ -25,6 +25,8 @@ class CuriousPanel final : public RunPanel {
     void setPreview(const ResolvedRun& next);
     /// Why nothing can be computed here; empty: it can.
     void setAbsence(const QString& why);
+    /// Starts to attack the first client's update on the initial weights of the next run.
+    void attack();
     /// The training process has ended, and the search with it.
     void endSearch();
     void mirror(const CuriousPanel& shown);
@@ -32,6 +34,8 @@ class CuriousPanel final : public RunPanel {
 
   Q_SIGNALS:
     void asked(const rondo::ReconstructPicture& question);
+    /// attack() has ended with this mean squared error.
+    void reconstructed(const rondo::RunSpec& spec, double error);
 
   protected:
     bool shows(const RunStore::Changes& changes) const override {
@@ -45,6 +49,7 @@ class CuriousPanel final : public RunPanel {
     QString reason() const;
 
     ResolvedRun next_;
+    std::optional<RunSpec> attacked_;  ///< while the latest question is from attack()
     QString absence_;
     std::int64_t question_ = 0;  ///< the number of the latest one
     bool searching_ = false;

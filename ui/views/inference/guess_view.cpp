@@ -26,7 +26,7 @@ void GuessView::paintEvent(QPaintEvent*) {
     const double gap = theme().fontPixels, caption = theme().fontPixels + 8.0;
     // The curve is beside the images or below them, whichever leaves them larger.
     const double beside = std::min(height() - caption - 6, (width() - 3 * gap) / 3);
-    const double above = std::min(height() * 0.6 - caption, (width() - 2 * gap) / 2);
+    const double above = std::min(height() * 0.65 - caption, (width() - 2 * gap) / 2);
     const double side = std::max(beside, above);
     if (side < 8) return;
     const bool stacked = above > beside;
@@ -79,10 +79,11 @@ void GuessView::paintCurve(QPainter& painter, const QRectF& area) const {
     const double gutter = QFontMetricsF(painter.font()).horizontalAdvance(QStringLiteral("0.000")) + 12;
     const double caption = theme().fontPixels + 8.0;
     frame.area = PlotFrame::areaWithin(area.adjusted(0, caption, 0, 0), theme(), gutter);
-    if (frame.area.width() < 40 || frame.area.height() < 20) return;
+    // An exact reconstruction needs no iterations.
+    if (guesses.back().mostAttempts < 2 || frame.area.width() < 40 || frame.area.height() < 20) return;
     painter.setPen(theme().mutedText);
     painter.drawText(QRectF(area.left(), area.top(), area.width(), caption), Qt::AlignCenter,
-                     tr("Distance by iteration"));
+                     tr("Error by iteration"));
     frame.xHigh = std::max(1, guesses.back().mostAttempts);
     frame.yHigh = 0.01;
     for (const PictureGuessed& one : guesses) frame.yHigh = std::max(frame.yHigh, one.distance * 1.1);

@@ -143,8 +143,12 @@ void FaultActions::onStore(const RunStore::Changes& changes) {
     if (changes.reset) announced_ = 0;
     if (!changes.has<FaultHappened>()) return;
     const auto& faults = context_.store.faults();
-    // Only the latest one, and none if a recording is opened as a whole.
-    if (announced_ < faults.size() && context_.controller.busy()) {
+    // Only the latest one, and none if a recording is opened as a whole. At full speed, a simulation is past
+    // a planned fault before anyone has read of it.
+    const RunController& controller = context_.controller;
+    const bool isPast = controller.simulating() && controller.speed() <= 0 &&
+                        faults.size() <= context_.store.spec().faults.size();
+    if (announced_ < faults.size() && controller.busy() && !isPast) {
         QString name = faultName(faults.back(), RankNames::of(context_.store));
         name.replace(0, 1, name.left(1).toUpper());
         showToast(*this, tr("%1. %2.").arg(name, whatFollows(context_.store.spec(), faults.back())));

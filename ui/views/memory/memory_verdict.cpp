@@ -44,8 +44,11 @@ void MemoryVerdict::setShortfall(const RunSpec& spec, const std::vector<RankMemo
 
 void MemoryVerdict::offerRemediesFor(const ResolvedRun& run) {
     if (offeredFor_ == run.spec()) return;
+    // The buttons stay where they are until the new ones are known, unless they are for another model.
+    if (offeredFor_ && offeredFor_->model != run.spec().model)
+        for (QPushButton* button : buttons_) button->setText({});
     offeredFor_ = run.spec();
-    remedies_.clear();  // the buttons stay where they are until the new ones are known
+    remedies_.clear();
     const auto found = std::make_shared<std::vector<MemoryRemedy>>();
     job_.start(
         [run, found] {

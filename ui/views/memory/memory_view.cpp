@@ -12,6 +12,7 @@
 #include "ui/kit/number_text.h"
 #include "ui/kit/rank_words.h"
 #include "ui/tr.h"
+#include "ui/views/curves/kept_runs.h"
 #include "ui/views/memory/memory_verdict.h"
 
 namespace rondo::ui {
@@ -55,6 +56,11 @@ MemoryView::MemoryView(const RunStore& store, Focus& focus, QWidget* parent)
     });
     connect(&focus_, &Focus::selectionChanged, this, [this] { invalidate(Stale::Curve); });
     connect(&focus_, &Focus::cursorChanged, this, &MemoryView::onCursorMoved);
+}
+
+void MemoryView::setKept(const KeptRuns& kept) {
+    kept_ = &kept;
+    connect(&kept, &KeptRuns::listChanged, this, [this] { invalidate(Stale::Layout); });
 }
 
 bool MemoryView::asksForAttention(const ResolvedRun& run) {

@@ -3,6 +3,7 @@
 #include <QWidget>
 #include <optional>
 
+#include "ui/kit/run_legend.h"
 #include "ui/kit/sheet.h"
 #include "ui/kit/themed.h"
 #include "ui/run/store/focus.h"
@@ -13,6 +14,7 @@
 
 namespace rondo::ui {
 
+class KeptRuns;
 class MemoryVerdict;
 
 /// The Memory view: each rank's peak against its capacity, and the selected rank's memory over the step at
@@ -28,6 +30,8 @@ class MemoryView final : public Themed<QWidget> {
         shown_.setPreview(run);
         invalidate(Stale::Layout);  // a remedy holds all settings, so it must follow every edit
     }
+    /// Also marks the previous run's peak, where there is room; `kept` must outlive the view.
+    void setKept(const KeptRuns& kept);
     void mirror(const MemoryView& shown);
     QSize pictureSize() const;
     Sheet sheet();
@@ -70,6 +74,7 @@ class MemoryView final : public Themed<QWidget> {
     std::optional<std::size_t> selectedRow() const;
     Reading readingNow() const;
     QStringList chartTitles() const;
+    void paintPrevious(QPainter& painter) const;
     void paintChart(QPainter& painter) const;
     void select(std::size_t row);
     void moveCursor(double seconds);
@@ -77,6 +82,7 @@ class MemoryView final : public Themed<QWidget> {
 
     const RunStore& store_;
     Focus& focus_;
+    const KeptRuns* kept_ = nullptr;
     ShownRun shown_;
     MemoryVerdict* verdict_;
     Stale stale_ = Stale::Ledger;
@@ -91,6 +97,8 @@ class MemoryView final : public Themed<QWidget> {
     MemoryBars bars_;
     std::optional<MemoryChart> chart_;
     QRectF barsTitle_, legend_, chartTitle_;
+    double previousPeak_ = 0;  ///< 0 if it is not marked
+    RunLegend previousLegend_;
 };
 
 }  // namespace rondo::ui

@@ -1,11 +1,13 @@
 // The layout and painting of MemoryView.
 #include <QFontMetricsF>
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 #include "ui/kit/chart_text.h"
 #include "ui/kit/number_text.h"
 #include "ui/kit/strokes.h"
+#include "ui/views/curves/kept_runs.h"
 #include "ui/views/memory/memory_verdict.h"
 #include "ui/views/memory/memory_view.h"
 
@@ -71,8 +73,18 @@ void MemoryView::layOut() {
                                : QPointF(area.left(), legend_.bottom() + theme().space(3)),
                           area.bottomRight());
         chartTitle_ = {rest.topLeft(), QSizeF(rest.width(), memoryTitleHeight(theme()))};
+        const auto previous = kept_ && !wide && !shown_.showsPreview() ? kept_->previous(store_) : nullptr;
+        previousPeak_ = previous ? previous->metrics[Metric::PeakMemory].value_or(0) : 0;
+        previousLegend_ = {};
+        if (previousPeak_ > 0) {
+            QStringList names = kept_->previousNames(store_, focus_.liarsHidden());
+            for (QString& name : names) name = tr("%1: peak %2").arg(name, bytesText(previousPeak_));
+            previousLegend_ = {std::array{RunLegend::Entry{names, RunStyle::previous(theme())}}, rest.width(),
+                               1, theme()};
+        }
         chart_.emplace(curve_->curve, ledger_->run(), ranks_[selectedRank().index()].capacity,
-                       rest.adjusted(0, chartTitle_.height(), 0, 0), theme());
+                       rest.adjusted(0, chartTitle_.height() + previousLegend_.height(), 0, 0), theme(),
+                       std::llround(previousPeak_));
     }
     const Rank rank = selectedRank();
     setAccessibleDescription((verdict_->isHidden() ? QString() : verdict_->text() + u'\n') +
@@ -100,6 +112,16 @@ QStringList MemoryView::chartTitles() const {
     return {tr("%1 (not to scale in time)").arg(title), title, name};
 }
 
+void MemoryView::paintPrevious(QPainter& painter) const {
+    const PlotFrame& frame = chart_->frame();
+    QPen pen = RunStyle::previous(theme()).pen();
+    pen.setColor(theme().text);  // it crosses the coloured areas
+    painter.setPen(pen);
+    const double y = frame.yOf(previousPeak_);
+    painter.drawLine(QLineF(frame.area.left(), y, frame.area.right(), y));
+    previousLegend_.paint(painter, chartTitle_.bottomLeft(), theme());
+}
+
 void MemoryView::paintChart(QPainter& painter) const {
     const Reading now = readingNow();
     const std::optional<std::int64_t> capacity = ranks_[selectedRank().index()].capacity;
@@ -112,6 +134,7 @@ void MemoryView::paintChart(QPainter& painter) const {
     writeInMemoryRow(painter, {QPointF(left, chartTitle_.top()), chartTitle_.bottomRight()},
                      {reading(), bytesText(static_cast<double>(now.level.total()))}, Qt::AlignRight, 0);
     chart_->paint(painter);
+    if (previousPeak_ > 0) paintPrevious(painter);
     chart_->paintMarker(painter, now.seconds, now.level, !now.isPeak);
 }
 

@@ -209,7 +209,7 @@ void OutsideCard::listFiles() {
     showFile(0);
 }
 
-void OutsideCard::presentCode(const QString& code) {
+void OutsideCard::presentCode(const QString& code, bool isStarterFile) {
     for (QWidget* unused : std::initializer_list<QWidget*>{tabs_, files_, feedback_, simulate_})
         unused->hide();
     edit_->show();
@@ -217,8 +217,9 @@ void OutsideCard::presentCode(const QString& code) {
     pages_->setCurrentIndex(kSourcePage);
     showsRun_ = false;
     showCode(code);
-    source_->moveCursor(QTextCursor::End);
-    positions_->setWordings({tr("Write your solution here. Run saves and checks it."), {}});
+    source_->moveCursor(isStarterFile ? QTextCursor::End : QTextCursor::Start);
+    positions_->setWordings(
+        {isStarterFile ? tr("Write your solution here. Run saves and checks it.") : QString(), {}});
 }
 
 void OutsideCard::setEditable(bool editable) {

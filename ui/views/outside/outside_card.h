@@ -30,7 +30,7 @@ class OutsideCard final : public QWidget {
     /// Shows the latest report of a job that is being followed.
     void follow();
     /// Shows a script that has not run yet.
-    void presentCode(const QString& code);
+    void presentCode(const QString& code, bool isStarterFile);
     /// Lets the user change the script's main file.
     void setEditable(bool editable);
     /// The main file's code if the user has changed it since it was shown or saved.

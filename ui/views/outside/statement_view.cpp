@@ -36,6 +36,14 @@ StatementView::StatementView(QWidget* parent)
     column->addWidget(area, 1);
 }
 
+void StatementView::presentScript(const QString& name) {
+    title_->setText(tr("This script has not run yet"));
+    statement_->setText(
+        tr("Press Run to execute %1 on the simulated cluster.\n\nA script runs with your rights, so it "
+           "can read and change your files. Read it first if somebody else wrote it.")
+            .arg(name));
+}
+
 void StatementView::present(const Exercise& exercise) {
     // The statement's lines are wrapped for the starter file. Lists and indented code keep theirs.
     static const QRegularExpression kWrappedLine(QStringLiteral(R"((?<=\S)\n(?![\s*-]|\d+\.|$))"));

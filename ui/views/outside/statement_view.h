@@ -10,11 +10,12 @@ struct Exercise;
 
 namespace rondo::ui {
 
-/// What an exercise asks for. It stands beside a starter file that has not been changed yet.
+/// Stands beside code that has not run yet: what an exercise asks for, or what running a script means.
 class StatementView final : public QFrame {
   public:
     explicit StatementView(QWidget* parent);
     void present(const Exercise& exercise);
+    void presentScript(const QString& name);
 
   private:
     QLabel *title_, *statement_;

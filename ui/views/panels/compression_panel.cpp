@@ -31,17 +31,6 @@ QString savedText(const CompressionFigures& figures) {
            QLatin1Char('.');
 }
 
-bool feedsErrorBack(const RunSpec& spec) {
-    return std::visit(
-        [](const auto& compression) {
-            if constexpr (requires { compression.errorFeedback; })
-                return compression.errorFeedback;
-            else
-                return false;
-        },
-        spec.compression);
-}
-
 QString errorText(const CompressionFigures& figures, const RunSpec& spec) {
     if (!figures.error) return {};
     return (figures.everyone ? tr("Mean compression error: %1 of the gradient's L2 norm.")

@@ -89,12 +89,13 @@ void PresetHint::setCovered(int pixels) {
     textArea_->layout()->setContentsMargins(0, 0, words_->isHidden() ? 0 : pixels, 0);
 }
 
-QStringList PresetHint::sweep() const {
-    return name_ == presetName_ ? preset_.sweep : QStringList();
+const Preset& PresetHint::example() const {
+    static const Preset none;
+    return name_ == presetName_ ? preset_ : none;
 }
 
 QString PresetHint::text() const {
-    return name_ == presetName_ ? preset_.hint : QString();
+    return example().hint;
 }
 
 /// A hint for the next run already says what a note would.

@@ -43,11 +43,9 @@ class PresetHint final : public QFrame {
     /// Leaves the right end of the text area empty while a message lies over it.
     void setCovered(int pixels);
     /// The open example; empty if the settings are not an example's.
-    Preset example() const { return name_ == presetName_ ? preset_ : Preset(); }
+    const Preset& example() const;
     /// The example's hint; empty if the settings are not an example's.
     QString text() const;
-    /// The runs that the example compares, in the syntax of `rondo-cli run --sweep`; empty for a single run.
-    QStringList sweep() const;
 
   Q_SIGNALS:
     /// The example, or whether it matches the settings, has changed.

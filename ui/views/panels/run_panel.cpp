@@ -37,8 +37,16 @@ void RunPanel::setPicture(QWidget* picture) {
     row_->addWidget(empty_, 1);
 }
 
+void RunPanel::chooseDirection() {
+    if (!widths_.stacks || !isVisible()) return;
+    if (3 * height() > 2 * width()) return stack(*row_, *column_);
+    row_->setDirection(QBoxLayout::LeftToRight);
+    column_->setFixedWidth(theme().fontPixels * widths_.words);
+}
+
 void RunPanel::themeChanged() {
     column_->setFixedWidth(theme().fontPixels * widths_.words);
+    chooseDirection();
     refreshInSight();  // a sparse theme shows fewer lines
 }
 
@@ -58,6 +66,7 @@ QSize RunPanel::pictureSize() const {
 
 void RunPanel::showEvent(QShowEvent* event) {
     if (stale_) refreshInSight();
+    chooseDirection();
     QWidget::showEvent(event);
 }
 

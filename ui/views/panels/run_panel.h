@@ -26,6 +26,7 @@ class RunPanel : public Themed<QWidget> {
     /// In multiples of the letters' height.
     struct Widths {
         int words, whole;
+        bool stacks = false;  ///< the words above the picture, if the panel is about as high as it is wide
     };
     RunPanel(const RunStore& store, const QString& name, Widths widths, QWidget* parent);
 
@@ -53,10 +54,13 @@ class RunPanel : public Themed<QWidget> {
 
     void themeChanged() override;
     void showEvent(QShowEvent* event) override;
+    void resizeEvent(QResizeEvent* /*event*/) override { chooseDirection(); }
 
     const RunStore& store_;
 
   private:
+    void chooseDirection();
+
     const Widths widths_;
     bool stale_ = true;
     QBoxLayout* row_ = nullptr;

@@ -89,7 +89,7 @@ class TestHomePage final : public QObject {
         for (const Preset& preset : presets_) {
             QVERIFY2(seen.contains(preset.title) && !preset.subtitle.isEmpty(), qPrintable(preset.file));
             QVERIFY(std::ranges::count(kGroups, preset.group.toStdString()) == 1);
-            for (const QString& panel : preset.show + QStringList{preset.feature})
+            for (const QString& panel : preset.show + QStringList{preset.picture})
                 QVERIFY2(panel.isEmpty() || std::ranges::count(kPanelNames, panel.toStdString()) == 1,
                          qPrintable(panel));
         }

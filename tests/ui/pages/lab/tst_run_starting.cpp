@@ -145,14 +145,6 @@ class TestRunStarting final : public QObject {
         QVERIFY(parts_->messages.text().contains("no room"));
     }
 
-    void variantOfAPreset_isNamedByItsValues() {
-        parts_->document.change("name", "Ring", false);
-        parts_->comparison.setSweep({"workers=2,4", "seed=1..2"});
-        QCOMPARE(parts_->comparison.actions().all->text(), QString("Run all 4 and compare"));
-        parts_->comparison.actions().all->trigger();
-        QCOMPARE(parts_->starter.latest().name, std::string("Workers: 2 · Seed: 1"));
-    }
-
     void settingsForAClass_waitForItsMachines() {
         QSignalSpy wanted(&parts_->place, &TrainingPlace::classWanted);
         parts_->document.change("run_on", "lab", false);

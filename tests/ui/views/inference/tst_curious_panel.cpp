@@ -62,10 +62,10 @@ class TestCuriousPanel : public QObject {
         QCOMPARE(asked.back(), (ReconstructPicture{1, kNone}));
         button->click();
         tell(2, 10, 0.05);
-        QVERIFY2(panel_->words().startsWith("Distance 0.05"), qPrintable(panel_->words()));
+        QVERIFY2(panel_->words().startsWith("Error 0.05"), qPrintable(panel_->words()));
         QCOMPARE(button->text(), QString("Stop"));
         tell(2, 20, 0.0125);
-        QVERIFY2(panel_->words().startsWith("Distance 0.0125"), qPrintable(panel_->words()));
+        QVERIFY2(panel_->words().startsWith("Error 0.0125"), qPrintable(panel_->words()));
         QCOMPARE(button->text(), QString("Reconstruct"));
         QCOMPARE(panel_->sheet().rows.size(), 2);
     }

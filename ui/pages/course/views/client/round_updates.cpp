@@ -5,6 +5,7 @@
 #include <numbers>
 
 #include "engine/algorithms/robustness/robust_aggregation.h"
+#include "engine/algorithms/updates/client_choice.h"
 
 namespace rondo::ui {
 
@@ -14,6 +15,20 @@ bool aggregatesByPlainMean(const RunSpec& spec) {
     const bool mean = std::holds_alternative<NoDefence>(spec.defence) || rejectsUpdates(spec.defence);
     return mean && !std::holds_alternative<DifferentialPrivacySpec>(spec.privacy) &&
            traitsOf(spec).correction != ClientCorrection::Nova;
+}
+
+/// The aggregate a is the clipped mean m plus noise n, which is all but orthogonal to m. So |a|² = |a| s +
+/// |n|², where s is the component of m along a.
+void estimateNoisyMean(RoundUpdates& round, const RunStore& store) {
+    const auto* privacy = std::get_if<DifferentialPrivacySpec>(&store.spec().privacy);
+    if (!privacy || privacy->at != NoiseAddedBy::Server || round.updates.empty()) return;
+    const auto clients = static_cast<double>(chosenPerRound(*clientsOf(store.spec())));
+    double along = 0;
+    for (const auto& update : round.updates)
+        along += update.along * std::min(1.0, privacy->clip / update.norm) / clients;
+    round.noiseNorm = privacy->multiplier * privacy->clip *
+                      std::sqrt(static_cast<double>(store.started()->parameters)) / clients;
+    round.aggregateNorm = (along + std::hypot(along, 2 * round.noiseNorm)) / 2;
 }
 
 /// Turns the honest updates to the right, and spreads them and the Byzantine ones evenly around the axis.
@@ -61,6 +76,7 @@ RoundUpdates roundUpdatesOf(const RunStore& store, int round) {
         isMean &= event.staleness == 0;  // stale updates are scaled down
     }
     if (isMean && weights > 0) result.aggregateNorm = sum / weights;
+    estimateNoisyMean(result, store);
     orientUpdates(result);
     return result;
 }

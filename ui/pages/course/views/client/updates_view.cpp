@@ -93,7 +93,26 @@ double UpdatesView::spanOf(const RoundUpdates& round) const {
     return round.updates.empty() ? widest : std::max(extentOf(round).width(), 0.5 * widest);
 }
 
+/// Flat cones in a narrow view are larger one above the other.
+int UpdatesView::columns() const {
+    const auto runs = static_cast<double>(rounds_.size());
+    double spans = 0, widest = 0, highest = 0;
+    for (const RoundUpdates& round : rounds_) {
+        spans += spanOf(round);
+        widest = std::max(widest, spanOf(round));
+        highest = std::max(highest, extentOf(round).height());
+    }
+    const QSizeF labels = labelRoom();
+    const double beside =
+        std::min((width() - runs * labels.width()) / spans, (height() - 3 * labels.height()) / highest);
+    const double stacked =
+        std::min((width() - labels.width()) / widest,
+                 ((height() - 2 * labels.height()) / runs - 1.5 * labels.height()) / highest);
+    return stacked > 1.2 * beside ? 1 : static_cast<int>(rounds_.size());
+}
+
 double UpdatesView::columnWidth(int column, double total) const {
+    if (columns() == 1) return total;
     double spans = 0;
     for (const RoundUpdates& round : rounds_) spans += spanOf(round);
     const double labels = labelRoom().width();
@@ -103,8 +122,10 @@ double UpdatesView::columnWidth(int column, double total) const {
 double UpdatesView::scaleIn(const Cell& cell) const {
     const QSizeF room = (cell.box.size() - labelRoom()).expandedTo({1, 1});
     double scale = room.width() / spanOf(rounds_[cell.index]);
-    for (const RoundUpdates& round : rounds_)
+    for (const RoundUpdates& round : rounds_) {
         scale = std::min(scale, room.height() / extentOf(round).height());
+        if (columns() == 1) scale = std::min(scale, room.width() / spanOf(round));
+    }
     return scale;
 }
 
@@ -199,7 +220,9 @@ void UpdatesView::paintLabels(const Cell& cell, const Plane& plane) const {
     painter.setFont(titleFont(cell.theme));
     painter.setPen(cell.theme.forward);
     const QString text =
-        round.aggregateNorm ? tr("%1\nnorm %2").arg(name, numberText(*round.aggregateNorm, 0.01)) : name;
+        round.noiseNorm > 0   ? tr("Noisy mean\nnoise ≈ %1").arg(numberText(round.noiseNorm, 0.1))
+        : round.aggregateNorm ? tr("%1\nnorm %2").arg(name, numberText(*round.aggregateNorm, 0.01))
+                              : name;
     // An arrow that ends inside the cone is labelled beyond its rim.
     const QPointF end = round.direction > 0 ? QPointF(extentOf(round).right(), 0) : aggregateTipOf(round);
     cell.addTarget("aggregate", writeNear(cell, plane.at(end), {round.direction, 0}, text));

@@ -14,7 +14,7 @@ class UpdatesView final : public RunGridView {
   protected:
     void readScene() override;
     void paintCell(const Cell& cell) const override;
-    int columns() const override { return static_cast<int>(rounds_.size()); }
+    int columns() const override;
     double columnWidth(int column, double total) const override;
     std::vector<LegendEntry> legend() const override;
     QString footnote() const override;
@@ -39,7 +39,7 @@ class UpdatesView final : public RunGridView {
     double spanOf(const RoundUpdates& round) const;
     /// The room for labels around a cone, in pixels.
     QSizeF labelRoom() const { return QSizeF(8, 3.5) * stageTheme().fontPixels; }
-    /// The same in every cell, because columnWidth() is in proportion to spanOf().
+    /// The same in every cell. Side by side, columnWidth() is in proportion to spanOf().
     double scaleIn(const Cell& cell) const;
     /// Shades the cone on which a typical honest update lies.
     void paintCone(const Cell& cell, const Plane& plane) const;

@@ -1,0 +1,121 @@
+// rondo-cli run EXAMPLE --answer
+#include <algorithm>
+
+#include "app/command_line/interrupt.h"
+#include "app/command_line/program.h"
+#include "app/trainer/commands.h"
+#include "app/trainer/sweep_runs.h"
+#include "engine/base/text_columns.h"
+#include "engine/data/data_files.h"
+#include "engine/results/answer.h"
+#include "engine/results/example_question.h"
+#include "engine/settings/run_spec_json.h"
+#include "engine/training/gradient_inversion/invert_update.h"
+#include "engine/training/tensors/machine.h"
+
+namespace rondo::cli {
+
+namespace {
+
+/// Attacks the first client's update on the initial weights, until Ctrl-C.
+std::vector<RunOutcome> attackEach(const std::vector<RunSpec>& specs) {
+    useOneTorchThread();
+    std::stop_source stop;
+    const Interrupt interrupt([&] { stop.request_stop(); });
+    std::vector<RunOutcome> outcomes;
+    for (const RunSpec& spec : specs) {
+        RunOutcome outcome{spec, {}};
+        invertUpdate(0, initialSnapshot(spec, stop.get_token()), stop.get_token(),
+                     [&](const PictureGuessed& guess) {
+                         outcome.metrics[Metric::ReconstructionError] = guess.distance;
+                     });
+        if (stop.stop_requested()) break;
+        outcomes.push_back(outcome);
+    }
+    return outcomes;
+}
+
+/// Fewer than `specs` after Ctrl-C.
+std::vector<RunOutcome> trainEach(const std::vector<RunSpec>& specs, const ExampleControl& control,
+                                  bool quiet) {
+    std::vector<RunOutcome> outcomes;
+    runSweep(
+        specs, [&](std::size_t run) { return control.label + ": " + control.nameOf(control.values[run]); },
+        quiet,
+        [&](std::size_t run, const Report& report) {
+            if (report.status != RunState::Stopped && run == outcomes.size())
+                outcomes.push_back(RunOutcome::of(report));
+        });
+    return outcomes;
+}
+
+std::string answerTable(const ExampleQuestion& question, const std::vector<NamedOutcome>& runs) {
+    const ExampleControl& control = question.controls.front();
+    std::vector<std::vector<std::string>> lines{{control.label}};
+    for (const Metric metric : question.measure) lines[0].push_back(measureTitle(metric, question.baseline));
+    lines[0].emplace_back();
+    for (const NamedOutcome& run : runs) {
+        lines.push_back({control.nameOf(control.values[lines.size() - 1])});
+        for (const Metric metric : question.measure)
+            lines.back().push_back(run.outcome[metric] ? measureText(metric, *run.outcome[metric]) : "–");
+        lines.back().push_back(labelOf(run.outcome.flawFor(question.measure)));
+    }
+    return inColumns(lines, 1);
+}
+
+boost::json::object answerJson(const ExampleQuestion& question, const std::vector<NamedOutcome>& runs,
+                               const std::string& answer) {
+    const ExampleControl& control = question.controls.front();
+    boost::json::array measure, alternatives;
+    for (const Metric metric : question.measure) measure.emplace_back(infoOf(metric).key);
+    for (const NamedOutcome& run : runs) {
+        boost::json::array values;
+        for (const Metric metric : question.measure) {
+            std::optional<double> value = run.outcome[metric];
+            if (value && infoOf(metric).unit == MetricUnit::Milliseconds) *value /= 1000;
+            values.push_back(metricJson(metric, value));
+        }
+        const boost::json::value& setting = control.values[alternatives.size()];
+        alternatives.push_back(boost::json::object{{"label", control.nameOf(setting)},
+                                                   {"values", std::move(values)},
+                                                   {"note", labelOf(run.outcome.flawFor(question.measure))}});
+    }
+    return {{"question", question.text},
+            {"measure", std::move(measure)},
+            {"alternatives", std::move(alternatives)},
+            {"answer", answer}};
+}
+
+}  // namespace
+
+int questionCommand(const RunOptions& options) {
+    const ExampleQuestion question =
+        valueOrThrow(ExampleQuestion::ofFile(settingsFile(options.settings.file)));
+    const ExampleControl& control = question.controls.front();
+    const RunSpec settings = load(options.settings);
+    requireFiles(settings.data);
+    std::vector<RunSpec> specs;
+    for (const boost::json::value& value : control.values)
+        specs.push_back(valueOrThrow(question.with(settings, control, value)));
+
+    std::vector<NamedOutcome> runs;
+    for (RunOutcome& outcome : question.measures(Metric::ReconstructionError)
+                                   ? attackEach(specs)
+                                   : trainEach(specs, control, options.output.quiet))
+        runs.push_back({control.phraseOf(control.values[runs.size()]), std::move(outcome)});
+    const std::vector<std::string> wordings = answerWordings(question.measure, runs);
+    const std::string answer =
+        runs.size() < specs.size() ? "There is no answer, because not all alternatives have run."
+        : wordings.empty() ? "There is no answer, because these settings do not have the example's measure."
+                           : wordings.front();
+    const std::string json = prettyPrint(answerJson(question, runs, answer)) + '\n';
+    const bool written = options.output.report.empty() || writeFile(options.output.report, json);
+    print(options.output.json ? json
+                              : question.text + "\n\n" + answerTable(question, runs) + '\n' + answer + '\n');
+    // An alternative that fails can be the answer.
+    const bool anyRan = std::ranges::any_of(
+        runs, [](const NamedOutcome& run) { return run.outcome.ending.state != RunState::Failed; });
+    return anyRan && written ? kDone : kRunFailed;
+}
+
+}  // namespace rondo::cli

@@ -1,0 +1,311 @@
+#include "engine/results/answer.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <limits>
+
+#include "engine/base/plain_number.h"
+#include "engine/base/quantity.h"
+#include "engine/results/learning_checks.h"
+
+namespace rondo {
+
+namespace {
+
+using RunFlaw = RunOutcome::Flaw;
+
+std::string targetAccuracyText(const RunSpec& spec) {
+    return formatPercent(spec.stop.accuracy.value_or(0)) + " accuracy";
+}
+
+/// How a sentence states a metric: "a stage stores up to" 4 "activations".
+class MetricClause {
+  public:
+    MetricClause(Metric metric, const RunSpec& spec) : metric_(metric) {
+        const std::string step = traitsOf(spec).hasClients() ? "round" : "step";
+        const std::string reaching = "reaching " + targetAccuracyText(spec) + " takes";
+        const std::vector<MetricClause> special{
+            {Metric::BackdoorAccuracy, "the backdoor works on", " of the images"},
+            {Metric::Epsilon, "ε is"},
+            {Metric::ReconstructionError, "the reconstruction error is"},
+            {Metric::ConsensusDistance, "the consensus distance is"},
+            {Metric::Seconds, "the run takes"},
+            {Metric::SecondsToTarget, reaching},
+            {Metric::StepsToTarget, reaching, ' ' + step + 's'},
+            {Metric::StepSeconds, "a " + step + " takes"},
+            {Metric::SlowestStep, "the slowest " + step + " takes"},
+            {Metric::FinalStep, "each of the last " + step + "s takes"},
+            {Metric::RequestsPerSecond, "throughput is", " requests/s"},
+            {Metric::SamplesPerSecond, "throughput is", " samples/s"},
+            {Metric::LatencyP95, "the p95 latency is"},
+            {Metric::Bubble, "the bubble is"},
+            {Metric::Activations, "a stage stores up to", " activations"},
+            {Metric::Steps, "the run completes", ' ' + step + 's'},
+            {Metric::StepTraffic, "a " + step + " sends"},
+            {Metric::Messages, "the run sends", " messages"},
+            {Metric::ClientEnergy, "a client uses"}};
+        const auto found = std::ranges::find(special, metric, &MetricClause::metric_);
+        *this = found == special.end() ? MetricClause(metric, infoOf(metric).lowerLabel() + " is") : *found;
+    }
+    MetricClause(Metric metric, std::string lead, std::string noun = {})
+        : metric_(metric), lead_(std::move(lead)), noun_(std::move(noun)) {}
+
+    std::string with(double value) const {
+        const bool singular = value == 1 && infoOf(metric_).unit == MetricUnit::Count && !noun_.empty();
+        return lead_ + ' ' + measureText(metric_, value) + noun_.substr(0, noun_.size() - (singular ? 1 : 0));
+    }
+
+  private:
+    Metric metric_;
+    std::string lead_, noun_;
+};
+
+std::string answerSentence(std::string text) {
+    if (text.front() >= 'a' && text.front() <= 'z')
+        text.front() = static_cast<char>(std::toupper(text.front()));
+    return text + '.';
+}
+
+/// "with the median", "without compression"
+std::string withPhrase(const std::string& phrase) {
+    return phrase.starts_with("no ") ? "without " + phrase.substr(3) : "with " + phrase;
+}
+
+std::string flawClause(RunFlaw flaw, const RunSpec& spec) {
+    switch (flaw) {
+        case RunFlaw::Deadlocked:
+            return "the run deadlocks";
+        case RunFlaw::Failed:
+            return "the run fails";
+        case RunFlaw::Stopped:
+            return "the run was stopped early";
+        case RunFlaw::Diverged:
+            return "training diverges";
+        case RunFlaw::DoesNotFit:
+            return "the model does not fit";
+        case RunFlaw::LearntNothing:
+            return isFromFiles(spec.data) ? "the model is no better than guessing one class"
+                                          : "the model learns nothing";
+        case RunFlaw::MissedTarget:
+            return targetAccuracyText(spec) + " is never reached";
+        case RunFlaw::None:
+            break;
+    }
+    return {};
+}
+
+/// One sentence for each flaw, with all runs that have it. Each begins with a space.
+std::string flawSentences(std::span<const Metric> measure, std::span<const NamedOutcome> runs) {
+    std::string text;
+    for (auto run = runs.begin(); run != runs.end(); ++run) {
+        const RunFlaw flaw = run->outcome.flawFor(measure);
+        const auto hasIt = [&](const NamedOutcome& one) { return one.outcome.flawFor(measure) == flaw; };
+        if (flaw == RunFlaw::None || std::any_of(runs.begin(), run, hasIt)) continue;
+        std::string names;
+        auto left = std::ranges::count_if(runs, hasIt);
+        for (const NamedOutcome& one : runs)
+            if (hasIt(one)) names += withPhrase(one.phrase) + (--left == 0 ? "" : left == 1 ? " and " : ", ");
+        const std::string clause = flawClause(flaw, run->outcome.spec);
+        if (std::ranges::all_of(runs, hasIt) && runs.size() > 1)
+            names = runs.size() == 2 ? "in both cases" : "in every case";
+        text += ' ' + answerSentence(runs.size() == 1 ? clause : clause + ' ' + names);
+    }
+    return text;
+}
+
+/// ": a factor of 2.6", where a ratio says more than the two values.
+std::string factorText(Metric metric, double a, double b) {
+    constexpr double kMinFactor = 1.2;
+    const MetricUnit unit = infoOf(metric).unit;
+    const bool isAmount = unit == MetricUnit::Seconds || unit == MetricUnit::Milliseconds ||
+                          unit == MetricUnit::Bytes || metric == Metric::SamplesPerSecond;
+    const double factor = std::max(a, b) / std::min(a, b);
+    if (!isAmount || !std::isfinite(factor) || factor < kMinFactor) return {};
+    const std::string ratio = formatRatio(factor);
+    return ": a factor of " + ratio.substr(0, ratio.find("×"));
+}
+
+/// Two runs that both have the metric.
+struct MetricPair {
+    Metric metric;
+    const NamedOutcome &first, &second;
+    const double a = first.outcome[metric].value_or(0), b = second.outcome[metric].value_or(0);
+    const std::string clause = MetricClause(metric, first.outcome.spec).with(a),
+                      other = measureText(metric, b);
+    const bool isEqual = measureText(metric, a) == other, isApart = !isEqual && differsNotably(metric, a, b);
+
+    std::string naming(bool withFactor) const {
+        const std::string lead = clause + ' ' + withPhrase(first.phrase), against = withPhrase(second.phrase);
+        if (isEqual) return lead + ", the same as " + against;
+        if (!isApart) return lead + ", about the same as " + against + " (" + other + ")";
+        return lead + ", and " + other + ' ' + against + (withFactor ? factorText(metric, a, b) : "");
+    }
+    std::string ranking() const {
+        return clause + " at best, " + withPhrase(first.phrase) + ", and " + other + " at worst, " +
+               withPhrase(second.phrase);
+    }
+    /// For a sentence that names only the first run.
+    std::string change() const { return clause + (isEqual ? " as before" : " instead of " + other); }
+    /// For a sentence that follows the names.
+    std::string brief() const {
+        if (isEqual) return clause + " in both cases";
+        return clause + (isApart ? ", against " + other : ", about the same as " + other);
+    }
+};
+
+std::vector<std::string> wordingsOfOne(std::span<const Metric> measure, const NamedOutcome& run) {
+    std::vector<std::string> wordings;
+    std::string text = withPhrase(run.phrase) + ", ";
+    for (const Metric metric : measure) {
+        text += MetricClause(metric, run.outcome.spec).with(run.outcome[metric].value_or(0));
+        wordings.insert(wordings.begin(), answerSentence(text));
+        text += ", and ";
+    }
+    return wordings;
+}
+
+std::vector<std::string> wordingsOfTwo(std::span<const Metric> measure, const NamedOutcome& first,
+                                       const NamedOutcome& second) {
+    const MetricPair lead{measure.front(), first, second};
+    std::vector<std::string> wordings;
+    for (const bool withFactor : {true, false})
+        wordings.push_back(
+            answerSentence(lead.naming(withFactor)) +
+            (measure.size() > 1 ? ' ' + answerSentence(MetricPair{measure[1], first, second}.brief()) : ""));
+    if (measure.size() > 1)
+        wordings.push_back(answerSentence(withPhrase(first.phrase) + ", " + lead.change() + ", and " +
+                                          MetricPair{measure[1], first, second}.change()));
+    wordings.push_back(answerSentence(lead.naming(false)));
+    return wordings;
+}
+
+/// Ties in the first metric go by the second.
+void sortBestFirst(std::span<const Metric> measure, std::vector<NamedOutcome>& runs) {
+    std::ranges::stable_sort(runs, [&](const NamedOutcome& a, const NamedOutcome& b) {
+        for (const Metric metric : measure) {
+            const double x = a.outcome[metric].value_or(0), y = b.outcome[metric].value_or(0);
+            if (measureText(metric, x) != measureText(metric, y))
+                return (x < y) == (infoOf(metric).better == MetricInfo::Better::Lower);
+        }
+        return false;
+    });
+}
+
+std::vector<std::string> wordingsOfMany(std::span<const Metric> measure, std::vector<NamedOutcome> runs) {
+    sortBestFirst(measure, runs);
+    const MetricPair lead{measure.front(), runs.front(), runs.back()};
+    if (lead.isApart) {
+        std::string text = answerSentence(lead.ranking());
+        if (measure.size() == 1) return {text};
+        return {text + ' ' + answerSentence(MetricPair{measure[1], runs.front(), runs.back()}.brief()), text};
+    }
+    std::string text = answerSentence(lead.isEqual ? lead.clause + " in every case"
+                                                   : lead.clause + " at best and " + lead.other +
+                                                         " at worst, which is about the same");
+    if (measure.size() == 1) return {text};
+    return {text + ' ' + wordingsOfMany(measure.subspan(1), runs).front(), text};
+}
+
+}  // namespace
+
+RunEnding RunEnding::of(const Report& report) {
+    return {.state = report.status,
+            .deadlocked = report.deadlocked,
+            .diverged = report.signs.diverged,
+            .learntNothing = !noLearningSentences(report).empty() && !isTooShortToLearn(report),
+            .exceedsMemory = report.memory && !report.memory->fits};
+}
+
+RunOutcome RunOutcome::of(const Report& report) {
+    return {report.spec, MetricValues::measuredIn(report), RunEnding::of(report)};
+}
+
+std::optional<double> RunOutcome::operator[](Metric metric) const {
+    if (ending.state == RunState::Failed) return std::nullopt;
+    if (metric == Metric::Epsilon) return metrics[metric].value_or(std::numeric_limits<double>::infinity());
+    return metrics[metric] && std::isfinite(*metrics[metric]) ? metrics[metric] : std::nullopt;
+}
+
+RunOutcome::Flaw RunOutcome::flawFor(std::span<const Metric> measure) const {
+    const auto has = [&](Metric metric) { return std::ranges::count(measure, metric) > 0; };
+    if (ending.state == RunState::Failed) return ending.deadlocked ? Flaw::Deadlocked : Flaw::Failed;
+    if (ending.diverged) return Flaw::Diverged;
+    if (ending.exceedsMemory) return Flaw::DoesNotFit;
+    if (ending.learntNothing && has(Metric::TestAccuracy)) return Flaw::LearntNothing;
+    // The time of a step is known however few there were.
+    if (ending.state != RunState::Finished && !has(Metric::StepSeconds)) return Flaw::Stopped;
+    const bool hasTarget = spec.stop.accuracy && (has(Metric::SecondsToTarget) || has(Metric::StepsToTarget));
+    return hasTarget && !metrics[Metric::StepsToTarget] ? Flaw::MissedTarget : Flaw::None;
+}
+
+std::string labelOf(RunOutcome::Flaw flaw) {
+    constexpr std::array kLabels{"",         "deadlock",     "failed",       "stopped",
+                                 "diverged", "does not fit", "chance level", "not reached"};
+    return kLabels.at(static_cast<std::size_t>(flaw));
+}
+
+std::string measureTitle(Metric metric, const RunSpec& spec) {
+    std::string title = infoOf(metric).label;
+    if (traitsOf(spec).hasClients() && title.starts_with("Step")) title.replace(0, 4, "Round");
+    if (const std::size_t target = title.find("target"); target != std::string::npos && spec.stop.accuracy)
+        title.replace(target, title.size(), formatPercent(*spec.stop.accuracy));
+    return title;
+}
+
+std::string measureText(Metric metric, double value) {
+    constexpr double kNegligible = 0.001;
+    switch (infoOf(metric).unit) {
+        case MetricUnit::Fraction:
+            return formatPercent(value);
+        case MetricUnit::Seconds:
+            return quantityText(value, Quantity::Time);
+        case MetricUnit::Milliseconds:
+            return quantityText(value / 1000, Quantity::Time);
+        case MetricUnit::Bytes:
+            return quantityText(value, Quantity::Bytes);
+        case MetricUnit::Joules:
+            return roundedNumber(value, 3) + "\u00a0J";
+        case MetricUnit::Epsilon:
+            return formatEpsilon(value);
+        case MetricUnit::Count:
+        case MetricUnit::Number:
+        case MetricUnit::Loss:
+            break;
+    }
+    if (value > 0 && value < kNegligible) return "<0.001";
+    return quantityText(value, value >= 1000 && value < 1e9 ? Quantity::Count : Quantity::Number);
+}
+
+bool differsNotably(Metric metric, double a, double b) {
+    // Another seed moves an accuracy by a point or two, whereas counts and bytes are exact.
+    constexpr double kAccuracyPoints = 0.02, kOtherPoints = 0.005, kExactRatio = 1.01, kRatio = 1.05;
+    const MetricUnit unit = infoOf(metric).unit;
+    if (measureText(metric, a) == measureText(metric, b)) return false;
+    if (metric == Metric::TestAccuracy || metric == Metric::BackdoorAccuracy)
+        return std::abs(a - b) >= kAccuracyPoints;
+    if (unit == MetricUnit::Fraction) return std::abs(a - b) >= kOtherPoints;
+    const bool isExact = unit == MetricUnit::Count || unit == MetricUnit::Bytes;
+    return std::max(a, b) > (isExact ? kExactRatio : kRatio) * std::min(a, b);
+}
+
+std::vector<std::string> answerWordings(std::vector<Metric> measure, std::vector<NamedOutcome> runs) {
+    const std::string flaws = flawSentences(measure, runs);
+    std::erase_if(runs,
+                  [&](const NamedOutcome& run) { return measure.empty() || !run.outcome[measure.front()]; });
+    if (runs.empty()) return flaws.empty() ? std::vector<std::string>() : std::vector{flaws.substr(1)};
+    std::erase_if(measure, [&](Metric metric) {
+        return std::ranges::any_of(runs, [&](const NamedOutcome& run) { return !run.outcome[metric]; });
+    });
+    const std::vector<std::string> plain = runs.size() == 1   ? wordingsOfOne(measure, runs[0])
+                                           : runs.size() == 2 ? wordingsOfTwo(measure, runs[0], runs[1])
+                                                              : wordingsOfMany(measure, runs);
+    std::vector<std::string> wordings;
+    wordings.reserve(plain.size() + 1);
+    for (const std::string& wording : plain) wordings.push_back(wording + flaws);
+    wordings.push_back(plain.back());
+    wordings.erase(std::unique(wordings.begin(), wordings.end()), wordings.end());
+    return wordings;
+}
+
+}  // namespace rondo

@@ -1,0 +1,180 @@
+#include "engine/results/example_question.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "engine/base/plain_number.h"
+#include "engine/settings/form.h"
+#include "engine/settings/released_names.h"
+#include "engine/settings/run_spec_json.h"
+
+namespace rondo {
+
+namespace {
+
+boost::json::value presetMember(const boost::json::value& entry, std::string_view key) {
+    const boost::json::value* found = entry.is_object() ? entry.get_object().if_contains(key) : nullptr;
+    return found ? *found : boost::json::value();
+}
+
+std::string presetText(const boost::json::value& entry, std::string_view key) {
+    const boost::json::value text = presetMember(entry, key);
+    return text.is_string() ? std::string(text.get_string()) : std::string();
+}
+
+boost::json::array presetList(const boost::json::value& entry, std::string_view key) {
+    const boost::json::value list = presetMember(entry, key);
+    return list.is_array() ? list.get_array() : boost::json::array();
+}
+
+std::vector<std::string> presetTexts(const boost::json::value& entry, std::string_view key) {
+    std::vector<std::string> texts;
+    for (const boost::json::value& text : presetList(entry, key))
+        if (text.is_string()) texts.emplace_back(text.get_string());
+    return texts;
+}
+
+bool isSameSetting(const boost::json::value& a, const boost::json::value& b) {
+    return a.is_number() && b.is_number() ? a.to_number<double>() == b.to_number<double>() : a == b;
+}
+
+/// Assigns the value, and drops the settings of its group that are invalid beside it.
+Result<RunSpec> withValidValue(const boost::json::value& settings, const std::string& path,
+                               const boost::json::value& value) {
+    auto changed = withValue(settings, path, value);
+    if (!changed) return changed.problems();
+    auto spec = runSpecFrom(*changed);
+    const std::size_t dot = path.rfind('.');
+    if (spec || dot == std::string::npos || !value.is_string()) return spec;
+    boost::json::value* group = findSetting(*changed, path.substr(0, dot));
+    for (const Problem& problem : spec.problems())
+        if (group && problem.where != path && problem.where.starts_with(path.substr(0, dot + 1)))
+            group->as_object().erase(problem.where.substr(dot + 1));
+    return runSpecFrom(*changed);
+}
+
+}  // namespace
+
+bool isSameRun(RunSpec a, const RunSpec& b) {
+    a.name = b.name;
+    return a == b;
+}
+
+bool ExampleControl::isSlider() const {
+    constexpr std::size_t kMinStops = 4;
+    return values.size() >= kMinStops && values.front().is_number() && names.empty();
+}
+
+boost::json::value ExampleControl::valueIn(const RunSpec& spec) const {
+    for (FormRow& row : allFormRows(spec))
+        if (row.path == path) return std::move(row.value);
+    return {};
+}
+
+std::optional<std::size_t> ExampleControl::indexOf(const boost::json::value& value) const {
+    for (std::size_t i = 0; i < values.size(); ++i)
+        if (isSameSetting(values[i], value)) return i;
+    return std::nullopt;
+}
+
+std::string ExampleControl::nameOf(const boost::json::value& value) const {
+    if (const auto index = indexOf(value); index && *index < names.size()) return names[*index];
+    return value.is_number() ? plainNumber(value.to_number<double>()) : std::string();
+}
+
+std::string ExampleControl::phraseOf(const boost::json::value& value) const {
+    if (phrases.size() != 1) {
+        const auto index = indexOf(value);
+        return index && *index < phrases.size() ? phrases[*index] : std::string();
+    }
+    const std::string name = nameOf(value);
+    if (name.empty()) return {};
+    std::string phrase;
+    std::string_view rest = phrases.front();
+    for (std::size_t open = 0; (open = rest.find('{')) < rest.find('}') && rest.find('}') < rest.size();) {
+        const std::string_view ending = rest.substr(open + 1, rest.find('}') - open - 1);
+        phrase.append(rest.substr(0, open))
+            .append(ending.empty() ? name
+                    : name == "1"  ? ""
+                                   : std::string(ending));
+        rest.remove_prefix(open + ending.size() + 2);
+    }
+    return phrase.append(rest);
+}
+
+ExampleQuestion ExampleQuestion::of(const boost::json::value& entry) {
+    ExampleQuestion question{presetText(entry, "question")};
+    for (const boost::json::value& control : presetList(entry, "controls"))
+        question.controls.push_back({presetText(control, "path"), presetText(control, "label"),
+                                     presetList(control, "values"), presetTexts(control, "names"),
+                                     presetTexts(control, "phrases")});
+    for (const std::string& key : presetTexts(entry, "measure"))
+        if (const auto metric = metricWithKey(key)) question.measure.push_back(*metric);
+    return question;
+}
+
+Result<ExampleQuestion> ExampleQuestion::ofFile(const std::string& file) {
+    const std::filesystem::path path(file);
+    const auto list = loadJson((path.parent_path() / "presets.json").string());
+    for (const boost::json::value& entry :
+         list && list->is_array() ? list->get_array() : boost::json::array()) {
+        ExampleQuestion question = of(entry);
+        if (presetText(entry, "file") != path.filename() || question.measure.empty() ||
+            question.controls.empty() || question.controls.front().values.empty())
+            continue;
+        const auto baseline = loadRunSpec(file);
+        if (!baseline) return baseline.problems();
+        question.baseline = *baseline;
+        return question;
+    }
+    return Problem{file, "this is not an example with a question; name one such as server-or-ring"};
+}
+
+bool ExampleQuestion::measures(Metric metric) const {
+    return std::ranges::count(measure, metric) > 0;
+}
+
+bool ExampleQuestion::isAboutSpeed() const {
+    return std::ranges::any_of(measure, [](Metric metric) {
+        const MetricUnit unit = infoOf(metric).unit;
+        return unit == MetricUnit::Seconds || unit == MetricUnit::Milliseconds || metric == Metric::Bubble ||
+               metric == Metric::SamplesPerSecond;
+    });
+}
+
+Result<RunSpec> ExampleQuestion::with(const RunSpec& spec, const ExampleControl& control,
+                                      const boost::json::value& value) const {
+    const boost::json::value present = control.valueIn(spec);
+    if (isSameSetting(present, value)) return spec;
+    boost::json::value settings = toStandardJson(spec), own = toStandardJson(baseline);
+    const std::string group = control.path.substr(0, control.path.rfind('.'));
+    const auto droppedSettings = [&] {
+        const auto plain = withValue(own, control.path, present);
+        return present.is_string() && (control.path.ends_with(".kind") || !plain || !runSpecFrom(*plain));
+    };
+    const boost::json::value* ownGroup = findSetting(own, group);
+    if (ownGroup && !isSameSetting(present, control.valueIn(baseline)) && droppedSettings()) {
+        settings = withValue(settings, group, *ownGroup).value();
+        for (const ExampleControl& other : controls)
+            if (const boost::json::value kept = other.valueIn(spec);
+                other.path != control.path && other.path.starts_with(group + '.') && !kept.is_null())
+                settings = withValue(settings, other.path, kept).value();
+    }
+    return withValidValue(settings, control.path, value);
+}
+
+std::string ExampleQuestion::phraseFor(const RunSpec& spec, RunSpec other) const {
+    std::string phrases;
+    for (const ExampleControl& control : controls) {
+        const boost::json::value value = control.valueIn(spec);
+        if (value.is_null() || isSameSetting(value, control.valueIn(other))) continue;
+        const auto changed = with(other, control, value);
+        const std::string phrase = control.phraseOf(value);
+        if (!changed || phrase.empty()) return {};
+        other = *changed;
+        phrases += (phrases.empty() ? "" : " and ") + phrase;
+    }
+    return isSameRun(other, spec) ? phrases : std::string();
+}
+
+}  // namespace rondo

@@ -1,0 +1,59 @@
+#pragma once
+
+#include <boost/json/array.hpp>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/base/result.h"
+#include "engine/results/metrics.h"
+
+namespace rondo {
+
+/// A setting that an example invites the user to change.
+struct ExampleControl {
+    std::string path;
+    std::string label = {};               ///< empty for the form's label
+    boost::json::array values = {};       ///< the alternatives; empty for a path, which takes any value
+    std::vector<std::string> names = {};  ///< of the alternatives; empty for numbers or the form's names
+    /// What follows "with" in a sentence: one for each alternative, or a single pattern such as
+    /// "{} micro-batch{es}", where {} stands for the name, and letters in braces are the plural ending.
+    std::vector<std::string> phrases = {};
+
+    bool isSlider() const;
+    /// Null if these settings do not have it.
+    boost::json::value valueIn(const RunSpec& spec) const;
+    std::optional<std::size_t> indexOf(const boost::json::value& value) const;
+    std::string nameOf(const boost::json::value& value) const;
+    /// Empty if the control has no words for this value.
+    std::string phraseOf(const boost::json::value& value) const;
+};
+
+/// What an example asks, the controls that answer it, and the metrics in which the answer is given.
+struct ExampleQuestion {
+    std::string text = {};  ///< empty outside of an example
+    std::vector<ExampleControl> controls = {};
+    std::vector<Metric> measure = {};  ///< one metric, or two for a trade-off
+    RunSpec baseline = {};             ///< the example's own settings
+
+    /// From an entry of presets.json, without the baseline. Whatever is malformed is left out.
+    static ExampleQuestion of(const boost::json::value& entry);
+    /// From the presets.json beside an example's settings file.
+    static Result<ExampleQuestion> ofFile(const std::string& file);
+
+    bool measures(Metric metric) const;
+    /// True if a bottleneck bears on the answer.
+    bool isAboutSpeed() const;
+    /// `spec` with another value of a control. Settings that the value rules out are dropped, and those that
+    /// it needs come back from the baseline.
+    Result<RunSpec> with(const RunSpec& spec, const ExampleControl& control,
+                         const boost::json::value& value) const;
+    /// What sets `spec` apart from `other`, to follow "with": "the median". Empty unless these controls alone
+    /// do, and have words for it.
+    std::string phraseFor(const RunSpec& spec, RunSpec other) const;
+};
+
+/// True if the settings differ at most in their names.
+bool isSameRun(RunSpec a, const RunSpec& b);
+
+}  // namespace rondo

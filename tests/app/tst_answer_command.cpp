@@ -1,0 +1,74 @@
+// rondo-cli run EXAMPLE --answer
+#include <QJsonArray>
+#include <QJsonObject>
+#include <QTest>
+#include <cmath>
+
+#include "tests/support/programs/programs.h"
+#include "tests/support/test_main.h"
+
+namespace tst_answer_command {
+
+using namespace rondo::test;
+
+class TestAnswerCommand : public QObject {
+    Q_OBJECT
+    static QJsonObject answerOf(const QStringList& arguments) {
+        return call(QStringList{"run"} + arguments + QStringList{"--answer", "--json", "--quiet"}).json();
+    }
+    static QJsonValue valueOf(const QJsonObject& answer, int alternative, int metric = 0) {
+        return answer["alternatives"][alternative]["values"][metric];
+    }
+
+  private Q_SLOTS:
+    void theValues_followTheMeasure() {
+        const QJsonObject answer = answerOf({"pipeline-gpipe", "--set", "stop.steps=3"});
+        QCOMPARE(answer["question"].toString(), "Does 1F1B shrink the pipeline bubble?");
+        QCOMPARE(answer["alternatives"][1]["label"].toString(), "1F1B");
+        for (const int schedule : {0, 1})
+            QVERIFY(std::abs(valueOf(answer, schedule).toDouble() - 3.0 / 11) < 1e-3);
+        QCOMPARE(valueOf(answer, 0, 1).toDouble(), 8);
+        QCOMPARE(valueOf(answer, 1, 1).toDouble(), 4);
+        QVERIFY(answer["answer"].toString().contains("the same as"));
+    }
+
+    void aLatency_isInSeconds() {
+        const QJsonObject answer = answerOf({"serve-queue", "--set", "requests.count=200"});
+        const QJsonObject plain =
+            call({"run", "serve-queue", "--set", "requests.count=200", "--json"}).json();
+        QCOMPARE(valueOf(answer, 1).toDouble(), plain["latency_ms"]["p95"].toDouble() / 1000);
+    }
+
+    void aPassingStraggler_isMeasuredWhileItLasts() {
+        const QJsonObject answer = answerOf({"straggler-strikes", "--set", "stop.steps=85"});
+        for (int i = 1; i < 5; ++i)
+            QVERIFY(valueOf(answer, i).toDouble() > 1.5 * valueOf(answer, i - 1).toDouble());
+    }
+
+    void aFailedRun_isNull_andPartOfTheAnswer() {
+        const Outcome text = call({"run", "break-send-first", "--answer", "--set", "stop.steps=3"});
+        QCOMPARE(text.code, 0);
+        QVERIFY2(
+            text.out.startsWith("Why does this ring hang?") && text.out.contains("The run deadlocks with"),
+            qPrintable(text.out));
+        const QJsonObject answer = answerOf({"break-send-first", "--set", "stop.steps=3"});
+        QVERIFY(valueOf(answer, 0).isNull());
+        QCOMPARE(valueOf(answer, 1).toInt(), 3);
+    }
+
+    void whatHasNoAnswer_isRefused() {
+        for (const QStringList& arguments :
+             {QStringList{"run", RONDO_ROOT "/resources/jobs/busy-cluster.json", "--answer"},
+              QStringList{"run", "top-k", "--answer", "--sweep", "seed=1,2"},
+              QStringList{"run", "top-k", "--answer", "--record", "never.rondo"}}) {
+            const Outcome outcome = call(arguments);
+            QVERIFY2(outcome.code == 2 && outcome.out.isEmpty(), qPrintable(outcome.err));
+        }
+    }
+};
+
+RONDO_TEST(TestAnswerCommand)
+
+}  // namespace tst_answer_command
+
+#include "tst_answer_command.moc"

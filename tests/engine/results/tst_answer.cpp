@@ -1,0 +1,113 @@
+// The sentences that answer an example's question, and the questions of the shipped examples.
+#include <QTest>
+#include <boost/json/parse.hpp>
+
+#include "engine/results/answer.h"
+#include "engine/results/example_question.h"
+#include "engine/settings/run_spec_json.h"
+#include "tests/places.h"
+#include "tests/support/test_main.h"
+
+namespace tst_answer {
+
+using namespace rondo;
+using enum Metric;
+
+namespace {
+
+NamedOutcome run(std::string phrase, std::initializer_list<std::pair<Metric, double>> values,
+                 RunEnding ending = {}) {
+    NamedOutcome named{std::move(phrase), {{}, {}, ending}};
+    for (const auto& [metric, value] : values) named.outcome.metrics[metric] = value;
+    return named;
+}
+
+QString answer(const std::vector<Metric>& measure, const std::vector<NamedOutcome>& runs) {
+    const auto wordings = answerWordings(measure, runs);
+    return wordings.empty() ? QString() : QString::fromStdString(wordings.front()).simplified();
+}
+
+}  // namespace
+
+class TestAnswer : public QObject {
+    Q_OBJECT
+
+  private Q_SLOTS:
+    void anEqualResult_isAnAnswer() {
+        QCOMPARE(answer({Bubble, Activations}, {run("1F1B", {{Bubble, 0.27}, {Activations, 4}}),
+                                                run("GPipe", {{Bubble, 0.27}, {Activations, 8}})}),
+                 "The bubble is 27% with 1F1B, the same as with GPipe. A stage stores up to 4 activations, "
+                 "against 8.");
+        QCOMPARE(answer({TestAccuracy}, {run("a", {{TestAccuracy, 0.88}}), run("b", {{TestAccuracy, 0.89}})}),
+                 "Test accuracy is 88% with a, about the same as with b (89%).");
+    }
+
+    void aFailedRun_hasNoFigures() {
+        const NamedOutcome hung =
+            run("a", {{StepSeconds, 0}}, {.state = RunState::Failed, .deadlocked = true});
+        QCOMPARE(answer({StepSeconds}, {run("b", {{StepSeconds, 0.002}}), hung}),
+                 "With b, a step takes 2 ms. The run deadlocks with a.");
+        QCOMPARE(answer({StepSeconds}, {hung}), "The run deadlocks.");
+    }
+
+    void manyRuns_areRankedInTheMetricsDirection() {
+        const std::vector runs{run("a", {{TestAccuracy, 0.5}, {Seconds, 1}}),
+                               run("b", {{TestAccuracy, 0.1}, {Seconds, 2}}, {.diverged = true}),
+                               run("c", {{TestAccuracy, 0.9}, {Seconds, 4}})};
+        QCOMPARE(answer({TestAccuracy}, runs),
+                 "Test accuracy is 90% at best, with c, and 10% at worst, with b. Training diverges with b.");
+        QVERIFY(answer({Seconds}, runs).startsWith("The run takes 1 s at best, with a, and 4 s at worst"));
+    }
+
+    void aMissedTarget_isNotASlowRun() {
+        NamedOutcome missed = run("a", {}), reached = run("b", {{StepsToTarget, 1}});
+        missed.outcome.spec.stop.accuracy = reached.outcome.spec.stop.accuracy = 0.9;
+        QCOMPARE(answer({StepsToTarget}, {missed, reached}),
+                 "With b, reaching 90% accuracy takes 1 step. 90% accuracy is never reached with a.");
+        QCOMPARE(answer({Bubble}, {missed, reached}), "");
+    }
+
+    void aPhrase_agreesWithItsNumber() {
+        const ExampleControl control{.path = "n", .values = {1, 2}, .phrases = {"{} micro-batch{es}"}};
+        QCOMPARE(control.phraseOf(1), "1 micro-batch");
+        QCOMPARE(control.phraseOf(2), "2 micro-batches");
+        QCOMPARE(control.phraseOf(7), "7 micro-batches");
+    }
+
+    void aMalformedEntry_isLeftOut() {
+        for (const char* text : {"7", R"({"question": 1, "measure": "steps", "controls": {}})",
+                                 R"({"measure": [1, "no such metric"]})"})
+            QVERIFY(ExampleQuestion::of(boost::json::parse(text)).measure.empty());
+        for (const char* pattern : {"{", "}{", "{{}"})
+            QVERIFY(!ExampleControl({.path = "n", .phrases = {pattern}}).phraseOf(2).empty());
+    }
+
+    void everyExample_hasAMeasure_andWordsForEachAlternative() {
+        const std::string folder = RONDO_ROOT "/resources/runs/";
+        const boost::json::value list = *loadJson(folder + "presets.json");
+        for (const boost::json::value& entry : list.as_array()) {
+            const std::string file(entry.at("file").as_string());
+            const auto question = ExampleQuestion::ofFile(folder + file);
+            QVERIFY2(question, file.c_str());
+            QCOMPARE(question->measure.size(), entry.at("measure").as_array().size());
+            QVERIFY2(question->measure.size() <= 2, file.c_str());
+            for (const ExampleControl& control : question->controls)
+                for (const boost::json::value& value : control.values) {
+                    const auto changed = question->with(question->baseline, control, value);
+                    QVERIFY2(changed, (file + control.path).c_str());
+                    QVERIFY2(&control != &question->controls.front() || !control.phraseOf(value).empty(),
+                             file.c_str());
+                    if (*changed == question->baseline) continue;
+                    QCOMPARE(question->phraseFor(*changed, question->baseline), control.phraseOf(value));
+                    QCOMPARE(question->phraseFor(question->baseline, *changed),
+                             control.phraseOf(control.valueIn(question->baseline)));
+                }
+        }
+    }
+};
+
+RONDO_TEST(TestAnswer)
+
+}  // namespace tst_answer
+
+#include "tst_answer.moc"

@@ -1,0 +1,204 @@
+#include "ui/pages/lab/example_answers.h"
+
+#include <QFile>
+#include <algorithm>
+#include <utility>
+
+#include "ui/pages/lab/run_starter.h"
+#include "ui/run/settings/question_page.h"
+#include "ui/run/settings/run_name.h"
+#include "ui/run/store/run_forks.h"
+#include "ui/views/comparison/sweep_trainer.h"
+
+namespace rondo::ui {
+
+ExampleAnswers::ExampleAnswers(Parts parts, QObject* parent)
+    : QObject(parent), parts_(std::move(parts)), trainer_(new SweepTrainer(parts_.program, this)) {
+    connect(&parts_.page, &QuestionPage::runAllClicked, this, &ExampleAnswers::toggleRunAll);
+    connect(&parts_.document, &SettingsDocument::changed, this, &ExampleAnswers::onSettings);
+    connect(&parts_.controller, &RunController::runEnded, this, &ExampleAnswers::onRunEnded);
+    connect(&parts_.controller, &RunController::stateChanged, this, &ExampleAnswers::refresh);
+    connect(&parts_.starter, &RunStarter::starting, this, [this] {
+        // Two runs at once would slow each other down, which only simulated time does not notice.
+        if (parts_.starter.latest().runOn != RunOn::Virtual) cancelTrainer();
+        visit(parts_.starter.latest());
+    });
+    connect(trainer_, &SweepTrainer::finished, this, [this](const RunOutcome& outcome) {
+        add({outcome, std::exchange(trainingFile_, {})});
+        Q_EMIT addedInBackground();
+    });
+    connect(trainer_, &SweepTrainer::failed, this, [this](const QString& why) {
+        queue_.clear();
+        QFile::remove(std::exchange(trainingFile_, {}));
+        refresh();
+        Q_EMIT failed(tr("An alternative could not be run. %1").arg(why));
+    });
+}
+
+void ExampleAnswers::reset() {
+    cancelTrainer();
+    queue_.clear();
+    results_.clear();
+    visited_ = reference_ = std::nullopt;
+    refresh();
+}
+
+void ExampleAnswers::setHidesAttack(bool on) {
+    hidesAttack_ = on;
+    refresh();
+}
+
+const ExampleAnswers::Result* ExampleAnswers::resultOf(const RunSpec& spec) const {
+    const auto found = std::ranges::find_if(
+        results_, [&](const Result& result) { return isSameRun(result.outcome.spec, spec); });
+    return found == results_.end() ? nullptr : &*found;
+}
+
+const ExampleAnswers::Result* ExampleAnswers::current() const {
+    return parts_.document.problems().empty() ? resultOf(parts_.document.validSpec()) : nullptr;
+}
+
+void ExampleAnswers::add(Result result) {
+    std::erase_if(results_,
+                  [&](const Result& old) { return isSameRun(old.outcome.spec, result.outcome.spec); });
+    results_.push_back(std::move(result));
+    runNext();
+}
+
+void ExampleAnswers::visit(const RunSpec& spec) {
+    if (visited_ && !isSameRun(*visited_, spec) && (resultOf(*visited_) || !reference_))
+        reference_ = visited_;
+    if (reference_ && isSameRun(*reference_, spec)) reference_.reset();
+    visited_ = spec;
+    refresh();
+}
+
+std::optional<RunSpec> ExampleAnswers::shownSpec() const {
+    const RunController& controller = parts_.controller;
+    if (controller.source() == RunController::Source::Live) return parts_.starter.latest();
+    if (!controller.store().hasRun()) return std::nullopt;
+    const auto recalled = std::ranges::find(results_, controller.recordingFile(), &Result::recording);
+    return recalled == results_.end() ? controller.store().spec() : recalled->outcome.spec;
+}
+
+bool ExampleAnswers::isDisturbed() const {
+    const RunStore& store = parts_.controller.store();
+    return store.faults().size() > store.spec().faults.size() || isBranch(store);
+}
+
+void ExampleAnswers::onRunEnded() {
+    const RunStore& store = parts_.controller.store();
+    const bool counts = !question().measure.empty() && !question().measures(Metric::ReconstructionError) &&
+                        store.hasRun() && store.result() && store.state() != RunState::Stopped &&
+                        store.spec() == parts_.starter.latest() && !isDisturbed() &&
+                        !store.result()->signs.phones;
+    if (counts) return add({RunOutcome::of(*store.result()), parts_.controller.recordingFile()});
+    runNext();
+}
+
+/// A run in slow motion does not count, because its result is a long way off.
+bool ExampleAnswers::runsOnScreen(const RunSpec& spec) const {
+    const RunController& controller = parts_.controller;
+    return controller.busy() && controller.source() == RunController::Source::Live &&
+           controller.speed() <= 0 && isSameRun(parts_.starter.latest(), spec) &&
+           !question().measures(Metric::ReconstructionError);
+}
+
+void ExampleAnswers::runInBackground(const RunSpec& spec) {
+    queue_.push_back(spec);
+    runNext();
+}
+
+void ExampleAnswers::toggleRunAll() {
+    if (isRunning()) {
+        cancelTrainer();
+        queue_.clear();
+        return refresh();
+    }
+    for (const auto& spec : parts_.page.alternatives())
+        if (spec) queue_.push_back(*spec);
+    visited_ = parts_.document.validSpec();
+    reference_.reset();
+    runNext();
+}
+
+void ExampleAnswers::cancelTrainer() {
+    if (!trainer_->running()) return;
+    trainer_->cancel();
+    QFile::remove(std::exchange(trainingFile_, {}));
+}
+
+void ExampleAnswers::onSettings() {
+    const auto isIdle = [this](const RunSpec& spec) {
+        const auto isIt = [&](const std::optional<RunSpec>& other) {
+            return other && isSameRun(*other, spec);
+        };
+        return !isIt(visited_) && !isIt(reference_) && std::ranges::none_of(parts_.page.alternatives(), isIt);
+    };
+    std::erase_if(queue_, isIdle);
+    if (trainer_->running() && isIdle(training_)) cancelTrainer();
+    runNext();
+}
+
+void ExampleAnswers::runNext() {
+    std::erase_if(queue_, [this](const RunSpec& spec) { return resultOf(spec) != nullptr; });
+    if (trainer_->running() && resultOf(training_)) cancelTrainer();
+    const auto next = std::ranges::find_if(queue_, [this](const RunSpec& spec) {
+        return !runsOnScreen(spec) && (spec.runOn == RunOn::Virtual || parts_.starter.mayBegin());
+    });
+    if (!trainer_->running() && next != queue_.end()) {
+        training_ = *next;
+        training_.name = automaticName(training_).toStdString();
+        if (question().measures(Metric::ReconstructionError)) {
+            trainer_->attack(training_);
+        } else {
+            trainingFile_ = parts_.controller.recordings().newFile(QString::fromStdString(training_.name));
+            trainer_->start(training_, trainingFile_);
+        }
+    }
+    refresh();
+}
+
+void ExampleAnswers::refresh() {
+    std::vector<AnswerChart::Entry> entries;
+    bool anyIsMissing = false;
+    for (const auto& spec : parts_.page.alternatives()) {
+        const Result* result = spec ? resultOf(*spec) : nullptr;
+        const bool running =
+            spec && (runsOnScreen(*spec) || (trainer_->running() && isSameRun(training_, *spec)));
+        entries.push_back({result ? std::optional(result->outcome) : std::nullopt, running});
+        anyIsMissing |= spec && !result;
+    }
+    using RunAll = QuestionPage::RunAll;
+    const bool canRun = anyIsMissing && parts_.document.problems().empty() &&
+                        parts_.document.resolved().data().shapeKnown &&
+                        parts_.document.validSpec().runOn != RunOn::Lab;
+    parts_.page.showAnswers(std::move(entries), isRunning() ? RunAll::UnderWay
+                                                : canRun    ? RunAll::Offered
+                                                            : RunAll::Disabled);
+    wordAnswer();
+    Q_EMIT changed();
+}
+
+void ExampleAnswers::wordAnswer() {
+    answer_ = {};
+    compares_ = false;
+    const Result* now = current();
+    if (!now || !visited_ || !isSameRun(*visited_, now->outcome.spec)) return;
+    if (const Result* before = reference())
+        answer_ = ChangeOutcome::of(now->outcome, before->outcome, question(), hidesAttack_);
+    compares_ = !answer_.wordings.isEmpty();
+    const ExampleControl& control = question().controls.front();
+    std::vector<NamedOutcome> runs{{control.phraseOf(control.valueIn(now->outcome.spec)), now->outcome}};
+    if (compares_ || runs.front().phrase.empty()) return;
+    std::vector<NamedOutcome> all;
+    const auto& alternatives = parts_.page.alternatives();
+    for (std::size_t i = 0; i < alternatives.size(); ++i)
+        if (const Result* result = alternatives[i] ? resultOf(*alternatives[i]) : nullptr)
+            all.push_back({control.phraseOf(control.values[i]), result->outcome});
+    compares_ = all.size() == alternatives.size();
+    answer_ = ChangeOutcome::of(question().measure, compares_ ? all : runs);
+    answer_.alert &= !compares_;
+}
+
+}  // namespace rondo::ui

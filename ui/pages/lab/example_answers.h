@@ -1,0 +1,88 @@
+#pragma once
+
+#include <QObject>
+#include <optional>
+#include <vector>
+
+#include "ui/views/comparison/outcome.h"
+
+namespace rondo::ui {
+
+class QuestionPage;
+class RunController;
+class RunStarter;
+class SettingsDocument;
+class SweepTrainer;
+
+/// The results that the open example has had for any of its settings. It charts those of the first control's
+/// alternatives, words the answer, and runs missing alternatives in the background. Thread: GUI only.
+class ExampleAnswers final : public QObject {
+    Q_OBJECT
+  public:
+    struct Parts {
+        QuestionPage& page;
+        const SettingsDocument& document;
+        const RunController& controller;
+        const RunStarter& starter;
+        const KeptRuns& kept;  ///< has the question
+        QString program;       ///< rondo-cli
+    };
+    struct Result {
+        RunOutcome outcome;
+        QString recording = {};
+    };
+    ExampleAnswers(Parts parts, QObject* parent);
+
+    /// Forgets everything, for another example.
+    void reset();
+    /// Null if these settings have not run to their end.
+    const Result* resultOf(const RunSpec& spec) const;
+    bool isEmpty() const { return results_.empty(); }
+    void add(Result result);
+    /// The user has turned to these settings, so they are compared with those before them.
+    void visit(const RunSpec& spec);
+    /// Gets a result for settings whose run on the screen will not give one soon.
+    void runInBackground(const RunSpec& spec);
+    bool isRunning() const { return !queue_.empty(); }
+
+    /// The result of the present settings, and the one that it is compared with. Either may be null.
+    const Result* current() const;
+    const Result* reference() const { return reference_ ? resultOf(*reference_) : nullptr; }
+    /// Compares these two, or else all alternatives, or describes the current result alone.
+    const ChangeOutcome& answer() const { return answer_; }
+    bool comparesRuns() const { return compares_; }
+    /// The settings of the run on the screen; empty if there is none.
+    std::optional<RunSpec> shownSpec() const;
+    /// True if the user has injected a fault into the run on the screen, which its settings then do not
+    /// describe.
+    bool isDisturbed() const;
+    void setHidesAttack(bool on);
+
+  Q_SIGNALS:
+    void changed();
+    void addedInBackground();
+    void failed(const QString& why);
+
+  private:
+    const ExampleQuestion& question() const { return parts_.kept.question(); }
+    bool runsOnScreen(const RunSpec& spec) const;
+    void toggleRunAll();
+    void cancelTrainer();
+    void runNext();
+    void onSettings();
+    void onRunEnded();
+    void refresh();
+    void wordAnswer();
+
+    const Parts parts_;
+    SweepTrainer* trainer_;
+    std::vector<Result> results_;
+    std::vector<RunSpec> queue_;  ///< includes the run that the trainer has
+    RunSpec training_;
+    QString trainingFile_;
+    std::optional<RunSpec> visited_, reference_;
+    ChangeOutcome answer_;
+    bool compares_ = false, hidesAttack_ = false;
+};
+
+}  // namespace rondo::ui

@@ -1,0 +1,67 @@
+#pragma once
+
+#include <QStringList>
+#include <optional>
+#include <vector>
+
+#include "engine/results/answer.h"
+#include "engine/results/example_question.h"
+#include "ui/run/settings/setting_editor.h"
+
+class QButtonGroup;
+
+namespace rondo::ui {
+
+/// What the alternatives of an example's first control have measured so far.
+struct AnswerChart {
+    struct Entry {
+        std::optional<RunOutcome> outcome = {};
+        bool running = false;
+    };
+    std::vector<Metric> measure;
+    QStringList titles;  ///< of the metrics
+    std::vector<Entry> entries;
+    std::optional<std::size_t> chosen;
+
+    std::optional<double> value(std::size_t entry, Metric metric) const;
+    /// From 0 to 1: a value as a fraction of the largest. An infinite one is 1.
+    double length(Metric metric, double value) const;
+    /// The entry's flaw, or why it has no values.
+    QString note(std::size_t entry) const;
+    /// "88%, 4.85" or "10%, diverged".
+    QString summary(std::size_t entry) const;
+};
+
+/// A row for each alternative, with a bar for each metric. A click chooses it. The chart must outlive it.
+class AlternativeBars final : public SettingEditor {
+    Q_OBJECT
+  public:
+    AlternativeBars(const FormRow& row, const ExampleControl& control, const AnswerChart& chart,
+                    QWidget* parent);
+    /// Call it when the chart has changed.
+    void refresh();
+    QWidget* field() const override;
+    std::vector<QWidget*> tabOrder() const override { return {field()}; }
+
+  private:
+    void showValue(const ShownRow& /*shown*/) override { refresh(); }
+
+    const AnswerChart& chart_;
+    QButtonGroup* rows_;
+};
+
+/// A point for each stop of a slider, in a small plot for each metric. The chart must outlive it.
+class AlternativePoints final : public Themed<QWidget> {
+    Q_OBJECT
+  public:
+    explicit AlternativePoints(const AnswerChart& chart) : chart_(chart) {}
+
+  private:
+    void themeChanged() override;
+    void paintEvent(QPaintEvent* event) override;
+    void paintPlot(QPainter& painter, const QRectF& box, Metric metric) const;
+
+    const AnswerChart& chart_;
+};
+
+}  // namespace rondo::ui
