@@ -110,6 +110,8 @@ class TestExampleAnswers final : public QObject {
             QVERIFY(!curvesAreFaded());
         }
         QCOMPARE(verdict(), QString("The run completes 5 steps with some, and 3 with a few."));
+        window_->document().undoStack().undo();
+        QTRY_COMPARE(verdict(), QString("The run completes 3 steps with a few, and 5 with some."));
         QCOMPARE(starts.count(), 0);
         QCOMPARE(window_->messages().count(), 0);
     }

@@ -96,6 +96,7 @@ class TestSideBySide final : public QObject {
         window_->document().change("stop.steps", 40, false);
         QVERIFY(clickOn(*window_, "Run"));
         const auto* button = window_->findChild<QToolButton*>("remedyButton");
+        window_->setup().showQuestion(false);
         QTRY_VERIFY_WITH_TIMEOUT(button->text().startsWith("Split the batch by speed: "), 60'000);
         const QString offer = button->text();
         QVERIFY(clickOn(*window_, offer));

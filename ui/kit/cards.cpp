@@ -44,6 +44,11 @@ void setFaded(QWidget& widget, bool on) {
     auto* effect = on ? new QGraphicsOpacityEffect : nullptr;
     if (effect) effect->setOpacity(0.3);
     widget.setGraphicsEffect(effect);
+    // An opaque child would repaint itself without the effect.
+    for (QWidget* child : widget.findChildren<QWidget*>()) {
+        if (on) child->setProperty("wasOpaque", child->testAttribute(Qt::WA_OpaquePaintEvent));
+        if (child->property("wasOpaque").toBool()) child->setAttribute(Qt::WA_OpaquePaintEvent, !on);
+    }
 }
 
 int formCardWidth(const QWidget& page, const Theme& theme) {

@@ -70,6 +70,8 @@ void ExampleAnswers::visit(const RunSpec& spec) {
         reference_ = visited_;
     if (reference_ && isSameRun(*reference_, spec)) reference_.reset();
     visited_ = spec;
+    // A new attack replaces the one that is under way, which the comparison still needs.
+    if (reference_ && question().measures(Metric::ReconstructionError)) return runInBackground(*reference_);
     refresh();
 }
 

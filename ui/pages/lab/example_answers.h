@@ -37,7 +37,7 @@ class ExampleAnswers final : public QObject {
     void reset();
     /// Null if these settings have not run to their end.
     const Result* resultOf(const RunSpec& spec) const;
-    bool isEmpty() const { return results_.empty(); }
+    std::size_t count() const { return results_.size(); }
     void add(Result result);
     /// The user has turned to these settings, so they are compared with those before them.
     void visit(const RunSpec& spec);

@@ -1,6 +1,7 @@
 #include "ui/pages/lab/example_runner.h"
 
 #include <QFile>
+#include <QUndoStack>
 #include <utility>
 
 #include "ui/pages/lab/example_answers.h"
@@ -16,11 +17,20 @@ ExampleRunner::ExampleRunner(const Parts& parts, QObject* parent) : QObject(pare
     const RunController& controller = parts_.controller;
     connect(&parts_.page, &QuestionPage::controlReleased, this, &ExampleRunner::bringUp);
     connect(&parts_.answers, &ExampleAnswers::changed, this, [this] {
-        if (parts_.answers.comparesRuns()) parts_.page.explain();
+        if (parts_.answers.count() > 1) parts_.page.explain();
     });
-    connect(&parts_.answers, &ExampleAnswers::addedInBackground, this, [this] {
-        if (parts_.page.isVisible() && !parts_.controller.busy() && parts_.answers.current()) bringUp();
-    });
+    const auto bringUpKnown = [this] {
+        if (parts_.page.isVisible() && !parts_.controller.busy() && !recordingToRecall().isEmpty()) bringUp();
+    };
+    connect(&parts_.answers, &ExampleAnswers::addedInBackground, this, bringUpKnown);
+    // An edit replaces or extends the last command, whereas Undo and Redo only move the index.
+    const QUndoStack& edits = parts_.document.undoStack();
+    connect(&edits, &QUndoStack::indexChanged, this,
+            [this, &edits, bringUpKnown, last = std::pair<int, const QUndoCommand*>()](int index) mutable {
+                const auto before = std::exchange(last, {index, edits.command(edits.count() - 1)});
+                if (before.first != index && before.second == last.second)
+                    QMetaObject::invokeMethod(this, bringUpKnown, Qt::QueuedConnection);
+            });
     connect(&parts_.inversion, &CuriousPanel::reconstructed, this, [this](const RunSpec& spec, double error) {
         RunOutcome outcome{spec, {}};
         outcome.metrics[Metric::ReconstructionError] = error;
@@ -74,7 +84,8 @@ void ExampleRunner::bringUp() {
     if (parts_.controller.simulating()) {
         parts_.kept.supersedeRun();
         // The first change needs the baseline to be compared with.
-        if (parts_.answers.isEmpty() && isSameRun(parts_.starter.latest(), parts_.kept.question().baseline) &&
+        if (parts_.answers.count() == 0 &&
+            isSameRun(parts_.starter.latest(), parts_.kept.question().baseline) &&
             !isSameRun(parts_.starter.latest(), parts_.document.validSpec()))
             parts_.answers.runInBackground(parts_.starter.latest());
     }

@@ -24,7 +24,7 @@ class ExampleRunner final : public QObject {
     struct Parts {
         QuestionPage& page;
         const PresetHint& hint;
-        const SettingsDocument& document;
+        SettingsDocument& document;
         RunController& controller;
         RunStarter& starter;
         RunSeries& series;

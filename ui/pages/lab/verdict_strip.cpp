@@ -131,8 +131,11 @@ void VerdictStrip::refresh() {
     sideBySide_.setEnabled(asks ? answers.comparesRuns() && canStandSideBySide(answers.reference()) &&
                                       canStandSideBySide(answers.current())
                                 : showsRun && !outcome_.wordings.isEmpty());
+    // A predicted gain would give away the answer before the first change.
+    const bool spoils = asks && answers.count() < 2 && isAboutSpeed(verdict.kind);
+    const bool hasRemedies =
+        showsRun && !isOutdated && !spoils && bearsOn(parts_.kept.question(), verdict.kind);
     // At the time cursor the banner judges a single step, whereas a remedy is for the whole run.
-    const bool hasRemedies = showsRun && !isOutdated && bearsOn(parts_.kept.question(), verdict.kind);
     if (!showsRun || !parts_.focus.cursor())
         button_->setVerdict(hasRemedies ? verdict.kind : VerdictKind::None);
     if (isOutdated)

@@ -164,7 +164,7 @@ void AlternativeBars::refresh() {
 }
 
 void AlternativePoints::themeChanged() {
-    const int one = theme().sparse ? 20 : 28, two = theme().sparse ? 30 : 44;
+    const int one = theme().sparse ? 20 : 28, two = theme().sparse ? 30 : 36;
     setFixedHeight(theme().space(chart_.measure.size() > 1 ? two : one));
 }
 

@@ -108,7 +108,7 @@ int UpdatesView::columns() const {
     const double stacked =
         std::min((width() - labels.width()) / widest,
                  ((height() - 2 * labels.height()) / runs - 1.5 * labels.height()) / highest);
-    return stacked > 1.2 * beside ? 1 : static_cast<int>(rounds_.size());
+    return stacked > beside ? 1 : static_cast<int>(rounds_.size());
 }
 
 double UpdatesView::columnWidth(int column, double total) const {
