@@ -106,10 +106,11 @@ std::string flawSentences(std::span<const Metric> measure, std::span<const Named
         auto left = std::ranges::count_if(runs, hasIt);
         for (const NamedOutcome& one : runs)
             if (hasIt(one)) names += withPhrase(one.phrase) + (--left == 0 ? "" : left == 1 ? " and " : ", ");
-        const std::string clause = flawClause(flaw, run->outcome.spec);
+        std::string clause = flawClause(flaw, run->outcome.spec);
         if (std::ranges::all_of(runs, hasIt) && runs.size() > 1)
             names = runs.size() == 2 ? "in both cases" : "in every case";
-        text += ' ' + answerSentence(runs.size() == 1 ? clause : clause + ' ' + names);
+        if (runs.size() > 1) clause += ' ' + names;
+        text += ' ' + answerSentence(clause);
     }
     return text;
 }
