@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <atomic>
 #include <mutex>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,7 +13,7 @@
 namespace rondo {
 
 /// Passes a run's events on, and keeps each different warning for the report's `notices`. It adds a warning
-/// as soon as the recording fails, and notes what else the report takes from events. Thread: any.
+/// as soon as the recording fails. Thread: any.
 class NoticeLog final : public EventSink {
   public:
     static constexpr std::size_t kMaxNotices = 200;
@@ -31,7 +30,6 @@ class NoticeLog final : public EventSink {
                            .kind = Notice::Kind::Warning,
                            .text = why + ". The run continues without being recorded."});
         for (const Event& event : batch) {
-            if (const auto* step = std::get_if<StepCompleted>(&event)) time(*step);
             const auto* notice = std::get_if<Notice>(&event);
             if (!notice && !std::holds_alternative<ClientsDescribed>(event)) continue;
             if (notice && notice->kind != Notice::Kind::Information) keep(notice->text);
@@ -64,27 +62,12 @@ class NoticeLog final : public EventSink {
         return signs_;
     }
 
-    /// The longest time between the ends of two consecutive steps.
-    std::optional<double> slowestStepSeconds() const {
-        const std::lock_guard lock(mutex_);
-        return slowestStep_;
-    }
-
   private:
-    void time(const StepCompleted& step) {
-        const std::lock_guard lock(mutex_);
-        if (lastStep_ && step.step == lastStep_->step + 1)
-            slowestStep_ = std::max(slowestStep_.value_or(0), secondsOf(step.stamp.at - lastStep_->stamp.at));
-        lastStep_ = step;
-    }
-
     EventSink& next_;
     std::atomic<bool> toldFailure_ = false;
     mutable std::mutex mutex_;
     std::vector<std::string> sentences_;
     RunSigns signs_;
-    std::optional<StepCompleted> lastStep_;
-    std::optional<double> slowestStep_;
     std::int64_t omitted_ = 0;
 };
 

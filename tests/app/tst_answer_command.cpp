@@ -40,7 +40,7 @@ class TestAnswerCommand : public QObject {
     }
 
     void aPassingStraggler_isMeasuredWhileItLasts() {
-        const QJsonObject answer = answerOf({"straggler-strikes", "--set", "stop.steps=85"});
+        const QJsonObject answer = answerOf({"straggler-strikes", "--set", "stop.steps=90"});
         for (int i = 1; i < 5; ++i)
             QVERIFY(valueOf(answer, i).toDouble() > 1.5 * valueOf(answer, i - 1).toDouble());
     }

@@ -10,6 +10,7 @@
 
 #include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/on_screen.h"
 #include "tests/support/window/test_part.h"
 #include "tests/support/window/text_audit.h"
 #include "tests/support/window/window_folder.h"
@@ -73,6 +74,9 @@ class TestExamplesLegible final : public QObject {
     void auditTabs(const QString& what) {
         LowerTabs& tabs = *window_->panels().tabs();
         QWidget* front = tabs.currentWidget();
+        const bool folded = !tabs.isVisible();
+        if (folded) QVERIFY(test::clickOn(*window_, "Timeline and details"));
+        for (int pass = 0; pass < 3; ++pass) QCoreApplication::processEvents();
         for (const Panel* panel : window_->panels().featurable()) {
             if (panel->widget == front || tabs.indexOf(panel->widget) < 0) continue;
             tabs.bringToFront(panel->widget);
@@ -81,6 +85,7 @@ class TestExamplesLegible final : public QObject {
                 problems_ << what + ", tab " + panel->name + ": " + problem;
         }
         tabs.bringToFront(front);
+        if (folded) QVERIFY(test::clickOn(*window_, "Timeline and details"));
     }
     /// Calls `check` with the name of each theme and size, once the window has them.
     void inEveryLook(const std::function<void(const QString&)>& check) {

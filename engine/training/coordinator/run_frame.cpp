@@ -50,6 +50,19 @@ namespace rondo {
 
 namespace {
 
+/// The highest mean step time between two evaluations. Empty if they are too far apart to show a short fault.
+std::optional<double> slowestStepOf(const std::vector<HistoryEntry>& history) {
+    constexpr std::int64_t kMaxSteps = 5;
+    std::optional<double> slowest;
+    for (std::size_t i = 1; i < history.size(); ++i) {
+        const std::int64_t steps = history[i].step - history[i - 1].step;
+        if (steps < 1 || steps > kMaxSteps) return std::nullopt;
+        slowest = std::max(slowest.value_or(0),
+                           (history[i].seconds - history[i - 1].seconds) / static_cast<double>(steps));
+    }
+    return slowest;
+}
+
 /// Limits the size of the RunEnded event: a run in which each rank sends to each may have a million links.
 /// All evaluations and messages were published as events before.
 constexpr ReportLimits kMostInEvent{.history = 2000, .links = 50'000};
@@ -483,9 +496,8 @@ TrainingResult RunFrame::end() {
                           "gathered from the workers. Set evaluate_every or save checkpoints to keep one.");
     result_.report.notices = sink_.sentences();
     result_.report.signs = sink_.signs();
-    // In real time, the ends of two steps may have an evaluation between them.
-    if (spec_.runOn == RunOn::Virtual && !resumed_)
-        result_.report.slowestStepSeconds = sink_.slowestStepSeconds();
+    if (spec_.runOn == RunOn::Virtual)
+        result_.report.slowestStepSeconds = slowestStepOf(result_.report.history);
     result_.report.eventsDropped = sink_.dropped() - droppedBefore_;
     // The prediction describes only the steps that were made with the present settings.
     const bool forked = result_.report.branch || (resumed_ && forkOfResumed(*resumed_, spec_));

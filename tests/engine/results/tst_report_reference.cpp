@@ -71,8 +71,9 @@ std::vector<Section> sections() {
               "evaluation. It is simulated time if `run_on` is `simulated`."},
              {"wall_seconds", "number", "s", "Wall-clock time of the whole run."},
              {"slowest_step_seconds", "number", "s",
-              "The longest step after the first. It shows a passing fault, which the mean hides.",
-              "absent unless a simulated run made several steps from its beginning"},
+              "The highest mean step time between two evaluations. It shows a passing fault, which the mean "
+              "hides.",
+              "absent unless a simulated run evaluates at least every five steps"},
              {"samples_per_second", "number", "1/s",
               "Throughput of all workers together. It is 0 if no step was timed, or if secure mode withholds "
               "it."},

@@ -207,7 +207,7 @@ void AlternativePoints::paintPlot(QPainter& painter, const QRectF& box, Metric m
         painter.drawEllipse(pointOf(entry), radius, radius);
         const QString text = value ? QString::fromStdString(measureText(metric, *value))
                              : chart_.entries[entry].outcome ? QStringLiteral("–")
-                             : chart_.entries[entry].running ? QStringLiteral("…")
+                             : chart_.entries[entry].running ? tr("running")
                                                              : QString();
         QRectF label(0, pointOf(entry).y() - radius - metrics.height(), metrics.horizontalAdvance(text) + 1,
                      metrics.height());

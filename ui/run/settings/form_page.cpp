@@ -32,6 +32,7 @@ void FormPage::setEditors(std::vector<SettingEditor*> editors) {
         // Losing the focus ends its typing, which must not reach the new settings. Its own signal may still
         // be on the stack.
         disconnect(old, &SettingEditor::edited, &document_, nullptr);
+        disconnect(old, &SettingEditor::finishedTyping, this, nullptr);
         old->hide();
         old->deleteLater();
     }

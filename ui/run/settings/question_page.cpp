@@ -35,8 +35,8 @@ QuestionPage::QuestionPage(SettingsDocument& document, QWidget* parent)
     upper_->addWidget(hint_);
     upper_->addLayout(controls_);
     upper_->addWidget(caption_);
-    upper_->addWidget(warnings_);
     upper_->addWidget(whyBox_);
+    upper_->addWidget(warnings_);
     auto* explanation = new QVBoxLayout(whyBox_);
     explanation->setSpacing(2);
     explanation->addWidget(styledLabel(tr("Why"), TextStyle::Title));

@@ -132,6 +132,7 @@ void MistakesPanel::showSamples() {
                                       countText(countOf(*look, *cell).count),
                                       countText(countOf(*look, *cell).ofLabel))
                       : places.empty() ? tr("Click a cell to see its samples.")
+                      : isSparse()     ? tr("Errors")
                                        : tr("Errors, most confident first. Click a cell to filter."));
     samples_->present(places);
 }

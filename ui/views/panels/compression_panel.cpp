@@ -69,6 +69,11 @@ CompressionPanel::CompressionPanel(const RunStore& store, const KeptRuns& kept, 
     applyTheme(*this);
 }
 
+void CompressionPanel::resizeEvent(QResizeEvent* event) {
+    RunPanel::resizeEvent(event);
+    refreshInSight();
+}
+
 void CompressionPanel::refresh() {
     const auto figures = CompressionFigures::of(store_);
     showWords(figures.has_value());
@@ -85,7 +90,9 @@ void CompressionPanel::refresh() {
                         ? predictedRatioText(*figures->ratio, *figures->predictedRatio)
                         : QString());
     say(saved_, savedText(*figures));
-    say(error_, isSparse() ? QString() : errorText(*figures, store_.spec()));
+    // In a low panel, the curve alone shows the error.
+    say(error_,
+        isSparse() || height() < 14 * theme().fontPixels ? QString() : errorText(*figures, store_.spec()));
     const auto effect = lossEffect(store_, kept_);
     say(effect_, isSparse() ? QString()
                  : effect   ? effectText(*effect)

@@ -22,6 +22,7 @@ class CompressionPanel final : public RunPanel {
         return changes.state || changes.has<CompressionMeasured, Evaluated>();
     }
     void refresh() override;
+    void resizeEvent(QResizeEvent* event) override;
 
   private:
     const KeptRuns& kept_;

@@ -201,6 +201,7 @@ void RacePanel::setPreview(const ResolvedRun& next) {
 }
 
 void RacePanel::resizeEvent(QResizeEvent*) {
+    duration_->setVisible(width() >= 52 * theme().fontPixels);
     fitToSize();
 }
 

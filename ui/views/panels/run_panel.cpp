@@ -38,10 +38,11 @@ void RunPanel::setPicture(QWidget* picture) {
 }
 
 void RunPanel::chooseDirection() {
-    if (!widths_.stacks || !isVisible()) return;
-    if (3 * height() > 2 * width()) return stack(*row_, *column_);
+    if (!isVisible() || !(widths_.stacks || isSparse())) return;
+    if (widths_.stacks && 3 * height() > 2 * width()) return stack(*row_, *column_);
     row_->setDirection(QBoxLayout::LeftToRight);
-    column_->setFixedWidth(theme().fontPixels * widths_.words);
+    // On the projector, an example's question leaves the panel less than its usual width.
+    column_->setFixedWidth(std::min(theme().fontPixels * widths_.words, width() * 3 / 5));
 }
 
 void RunPanel::themeChanged() {
