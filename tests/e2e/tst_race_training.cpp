@@ -73,7 +73,8 @@ class tst_race_training : public QObject {
     void twoSchedules_standSideBySide_evenIfEquallyFast() {
         choose({ScheduleChoice::GPipe, ScheduleChoice::OneFOneB});
         QVERIFY(test::clickOn(panel(), "Train"));
-        QVERIFY(test::comesToShow(*window_, "about equally long"));
+        QVERIFY(test::comesToShow(*window_, "4 activations with 1F1B, and 8 with GPipe"));
+        QVERIFY(test::comesToShow(*window_, "Same: test accuracy, time, bubble"));
         QVERIFY(test::comesToShow(*window_, "Activations: 8 vs. 4"));
     }
 
