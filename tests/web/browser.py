@@ -73,10 +73,11 @@ class Tab:
     def reload(self):
         self.evaluate("window.stale = true")
         self.call("Page.reload")
-        wait_for(lambda: self.evaluate("!window.stale"), "the reload")
+        wait_for(lambda: self.evaluate("!window.stale && document.readyState === 'complete'"), "the reload")
 
     def text(self):
-        return self.evaluate("document.body ? document.body.innerText : ''") or ""
+        """Empty while the page loads, because its markup has texts that its scripts have not yet confirmed."""
+        return self.evaluate("document.readyState === 'complete' ? document.body.innerText : ''") or ""
 
     def sees(self, text):
         try:
