@@ -12,6 +12,7 @@ from teacher import wait_for
 HOST = "classroom"
 FLAGS = ["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
          "--disable-component-update", "--disable-sync", "--no-proxy-server", "--remote-debugging-pipe",
+         "--disable-features=IsolateSandboxedIframes",
          f"--host-resolver-rules=MAP {HOST} 127.0.0.1, MAP * ~NOTFOUND"]
 
 
@@ -54,6 +55,7 @@ class Tab:
 
     def __init__(self, browser, context, width=360, height=740):
         self.browser = browser
+        self.world = {}  # the frame in which expressions are evaluated
         self.target = browser.call("Target.createTarget", url="about:blank", browserContextId=context)["targetId"]
         self.session = browser.call("Target.attachToTarget", targetId=self.target, flatten=True)["sessionId"]
         for domain in ("Page", "Network", "Runtime", "Log"):
@@ -65,7 +67,7 @@ class Tab:
         return self.browser.call(method, self.session, **params)
 
     def evaluate(self, expression):
-        return self.call("Runtime.evaluate", expression=expression, returnByValue=True)["result"].get("value")
+        return self.call("Runtime.evaluate", expression=expression, returnByValue=True, **self.world)["result"].get("value")
 
     def open(self, url):
         self.call("Page.navigate", url=url)

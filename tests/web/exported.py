@@ -37,7 +37,7 @@ def unpacked(page):
 def gradebook(folder, *arguments):
     file = Path(folder).with_suffix(".csv")
     run("rondo-cli", "lesson", "grade", folder, "--csv", file, *arguments)
-    with open(file, newline="", encoding="utf-8") as table:
+    with open(file, newline="", encoding="utf-8-sig") as table:
         return list(csv.DictReader(table))
 
 
@@ -49,6 +49,15 @@ class Reader(Tab):
     def loaded(self, file):
         is_shown = f"location.href === {json.dumps(file.as_uri())} && !!document.querySelector('main > :not(#notice)')"
         wait_for(lambda: self.evaluate(is_shown), f"the page {file.name}")
+
+    def enter_frame(self):
+        """Later calls apply to the page's only frame, which must cover it."""
+        def frames():
+            return self.call("Page.getFrameTree")["frameTree"].get("childFrames")
+
+        wait_for(lambda: frames() and frames()[0]["frame"]["url"].endswith(".html"), "the frame")
+        self.world = {"contextId": self.call("Page.createIsolatedWorld", frameId=frames()[0]["frame"]["id"])["executionContextId"]}
+        wait_for(lambda: self.count("main > :not(#notice)"), "the framed page")
 
     def count(self, selector):
         return self.evaluate(f"document.querySelectorAll({json.dumps(selector)}).length")

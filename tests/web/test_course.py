@@ -66,12 +66,14 @@ class Course(ExportTest):
                 self.assertEqual(tab.flaws(), [], page["title"])
                 self.keep_screenshot(tab, f"{size}-{name}-{number:02}-before")
                 if "question" in page:
+                    self.assertLess(tab.evaluate("document.querySelector('.ask').getBoundingClientRect().top + scrollY"), 600, page["title"])
                     self.predict(tab, page["question"], correctly)
                 tab.click(".actions .primary")
             self.assertEqual(tab.count(".story .correct" if correctly else ".story .wrong"), len(page["outcomes"]), page["title"])
             self.assertEqual(tab.flaws(), [], page["title"])
             self.keep_screenshot(tab, f"{size}-{name}-{number:02}")
             if "picture" in page:
+                self.assertNotRegex(tab.text_of(".picture text"), r"(?m)^×[2-4]$")  # a few workers are never drawn as a group
                 self.try_picture(tab, page)
             if "explain" in page:
                 tab.enter("textarea", "Because of the network.")

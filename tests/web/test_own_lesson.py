@@ -1,6 +1,8 @@
 """A teacher's own lesson as a web page: test_own_lesson.py BUILD [unittest's arguments]"""
+import html
 import json
 import os
+import re
 import signal
 import subprocess
 
@@ -137,6 +139,48 @@ class OwnLesson(ExportTest):
         self.assertNotIn("Download answers", tab.text())
         for part in ("Name: =Ada", "It barely <i>grows</i>.", "The traffic barely grows.", "Why does the traffic barely grow?"):
             self.assertIn(part, tab.text())
+
+    def test_a_viewer_without_scripts_gets_the_text_and_the_first_picture_but_no_answer(self):
+        tab = self.reader("phone")
+        tab.call("Emulation.setScriptExecutionDisabled", value=True)
+        tab.open(self.page.as_uri())
+        for text in ("download the file and open it in a browser", "Four </h1> workers", "<img src=x onerror=alert(1)> stays text"):
+            tab.sees(text)
+        self.assertNotRegex(tab.text(), "barely|Loading")
+        self.assertEqual(tab.evaluate("[...document.images].map((image) => image.naturalWidth > 0 && image.alt.length > 10)"), [True])
+        self.keep_screenshot(tab, "own-no-scripts")
+        self.assertEqual(self.at_question().count("#preview"), 0)
+
+    def test_a_frame_that_blocks_downloads_and_dialogs_can_hand_in_and_restart(self):
+        tab = self.at_question(self.reader("phone"))
+        tab.sees("skipping makes the lesson incomplete")
+        frame = self.folder / "site/course.html"
+        frame.write_text('<meta name="viewport" content="width=device-width"><body style="margin: 0">'
+                         f'<iframe style="border: 0" width="380" height="740" sandbox="allow-scripts" src="{self.page.name}"></iframe>')
+        tab.open(frame.as_uri())
+        tab.enter_frame()
+        while tab.text_of("h1") != "Hand in your answers":
+            tab.choose("Skip") if tab.count(".editor") else tab.click(".actions .primary")
+        tab.enter(".story input", "Zoë  <O'Neil>")
+        tab.choose("Copy answers")
+        pasted = html.escape(tab.evaluate("document.querySelector('.copied').value")).replace(" ", "\n")
+        (self.downloads / "oneilzoe_7_text.html").write_text(f"<html><title>Zoë</title><p>Dear teacher,</p><p>{pasted}</p></html>")
+        [row] = gradebook(self.downloads, "--lesson", LESSON)
+        self.assertEqual((row["student"], row["problem"]), ("Zoë <O'Neil>", ""))
+        self.keep_screenshot(tab, "own-framed")
+        for label, title in (("Cancel", "Hand in your answers"), ("Restart", "Four </h1> workers")):
+            tab.choose("Restart lesson")
+            tab.choose(label)
+            self.assertEqual((tab.text_of("h1"), tab.count("dialog[open]")), (title, 0))
+
+    def test_terms_and_values_reach_safari_and_screen_readers(self):
+        self.assertNotRegex(self.page.read_text(), r"text-decoration: *\w+ ")  # Safari ignores this shorthand with several values
+        tab = self.at_question()
+        self.predict(tab, "2")
+        values = re.findall(r"(?m)^[\d.]+×$", tab.text_of(".picture text[font-weight]"))
+        self.assertEqual(len(values), 2)
+        for value in values:
+            self.assertIn(value, tab.evaluate("document.querySelector('.picture').getAttribute('aria-label')"))
 
     def test_a_lesson_of_format_1_has_its_panels_and_its_fault(self):
         run("rondo", "--export-course", self.folder / "released", "--lesson", ROOT / "tests/app/released/lesson.md")

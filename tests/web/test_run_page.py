@@ -37,6 +37,11 @@ class RunPage(ExportTest):
         recording, report = self.recorded("ring", "run", "simulated-ring-8")
         page = self.exported(recording)
         self.assertLess(page.stat().st_size, 300_000)
+        preview = self.reader("phone")
+        preview.call("Emulation.setScriptExecutionDisabled", value=True)
+        preview.open(page.as_uri())
+        preview.sees(report["bottleneck"]["text"])
+        self.keep_screenshot(preview, "phone-run-no-scripts")
         for size in SIZES:
             tab = self.opened(page, size)
             self.assertEqual(tab.text_of(".verdict"), report["bottleneck"]["text"])

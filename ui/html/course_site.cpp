@@ -134,9 +134,9 @@ QByteArray CourseSite::draw(std::size_t lesson, const LessonRecorder::Parts& par
     };
     try {
         LessonRecorder recorder(parts, one.lesson);
-        const QByteArray data =
+        const PageContents contents =
             packedLesson(recorder, glossary, placeInCourse(lessons_, lesson, resources_), beginPage);
-        return exportedPage(resources_, "lesson.html", one.title(), {{"DATA", data}});
+        return exportedPage(resources_, "lesson.html", one.title(), contents.parts());
     } catch (const std::runtime_error& error) {
         throw std::runtime_error(one.source.toStdString() + ", line " + std::to_string(line) + ": " +
                                  error.what());

@@ -19,6 +19,9 @@ namespace rondo::ui {
 
 namespace {
 
+constexpr QSize kPhonePicture(356, 460);
+constexpr qsizetype kMaxSpokenLabels = 40;
+
 QJsonArray jsonArrayOf(const AnswerValues& values) {
     QJsonArray array;
     for (const double value : values) array.append(value);
@@ -27,7 +30,7 @@ QJsonArray jsonArrayOf(const AnswerValues& values) {
 
 /// What the picture says in words. A caption describes the finished picture, so before a run it may give an
 /// answer away.
-QString sceneDescription(const StageScene& scene, bool awaitsRun) {
+QString sceneDescription(const StageScene& scene, bool awaitsRun, const QStringList& values) {
     const bool unfinished = awaitsRun && !std::ranges::all_of(scene.runs, &StageRun::hasMetrics);
     QStringList parts{scene.title, unfinished ? tr("A picture that the run will complete") : scene.caption};
     for (const StageRun& run : scene.runs) {
@@ -36,6 +39,7 @@ QString sceneDescription(const StageScene& scene, bool awaitsRun) {
                   : run.headline.isEmpty() ? name
                                            : tr("%1: %2").arg(name, run.headline));
     }
+    parts << values;
     for (const StageNote& note : scene.notes) parts << note.text;
     parts.removeAll(QString());
     for (QString& part : parts)
@@ -80,6 +84,22 @@ QJsonObject verdictData(const LessonQuestion& question, const AnswerValues& resu
     return {{"within", listed(verdictTable(question, AnswerSide::Within))},
             {"below", listed(verdictTable(question, AnswerSide::Below))},
             {"above", listed(verdictTable(question, AnswerSide::Above))}};
+}
+
+/// The pages up to the first question, with their first picture. Later pages would give its answer away.
+QByteArray lessonPreview(const QJsonArray& pages, const PackedPage& packed) {
+    QByteArray html;
+    bool hasPicture = false;
+    for (const QJsonValue& page : pages) {
+        const QJsonValue question = page["question"];
+        html += "<h2>" + htmlText(page["title"].toString()) + "</h2>\n" + nodesHtml(page["text"].toArray()) +
+                '\n';
+        const QJsonObject picture = page[question.isObject() ? "before" : "picture"].toObject();
+        if (!picture.isEmpty() && !std::exchange(hasPicture, true))
+            html += packed.stillHtml(picture, picture["frames"].toArray().size() - 1);
+        if (question.isObject()) return html + "<p><b>" + htmlText(question["ask"].toString()) + "</b></p>";
+    }
+    return html;
 }
 
 class LessonPageWriter {
@@ -172,15 +192,27 @@ class LessonPageWriter {
         wide_ = recorder_.makeView();
         narrow_ = recorder_.makeView();
         showOffscreen(*wide_, {900, 560});
-        showOffscreen(*narrow_, {356, 460});
+        showOffscreen(*narrow_, kPhonePicture);
     }
 
     QJsonObject still(bool awaitsRun = false) {
         const StageScene scene = recorder_.loadedScene();
         wide_->setScene(scene);
         narrow_->setScene(scene);
-        return {{"frames", QJsonArray{QJsonValue(packed_.draw(*wide_, *narrow_))}},
-                {"description", sceneDescription(scene, awaitsRun)}};
+        narrow_->setFixedHeight(kPhonePicture.height() +
+                                (narrow_->stackedPanels() - 1) * kPhonePicture.width());
+        const QJsonArray frame = packed_.draw(*wide_, *narrow_);
+        QStringList values = wide_->valuesInWords();
+        if (values.isEmpty()) {
+            QStringList labels = packed_.labelsIn(frame);
+            const QString said = sceneDescription(scene, awaitsRun, {});
+            labels.removeDuplicates();
+            labels.removeIf([&](const QString& label) { return said.contains(label); });
+            if (!labels.isEmpty())
+                values << tr("Labels: %1").arg(labels.mid(0, kMaxSpokenLabels).join(u", "));
+        }
+        return {{"frames", QJsonArray{QJsonValue(frame)}},
+                {"description", sceneDescription(scene, awaitsRun, values)}};
     }
 
     QJsonArray curvesInView(const LessonQuestion& question) const {
@@ -253,8 +285,8 @@ std::size_t controlPositions(const LessonPage& page) {
     return positions;
 }
 
-QByteArray packedLesson(LessonRecorder& recorder, const Glossary& glossary, QJsonObject data,
-                        const std::function<void(int)>& beginPage) {
+PageContents packedLesson(LessonRecorder& recorder, const Glossary& glossary, QJsonObject data,
+                          const std::function<void(int)>& beginPage) {
     LessonPlayer& player = recorder.player();
     const Lesson& lesson = player.lesson();
     const int count = static_cast<int>(lesson.pages.size());
@@ -277,7 +309,7 @@ QByteArray packedLesson(LessonRecorder& recorder, const Glossary& glossary, QJso
     data["title"] = QString::fromStdString(lesson.title);
     data["pages"] = pages;
     data["terms"] = writer.termData(glossary);
-    return writer.packedPage().packed(data);
+    return {writer.packedPage().packed(data), lessonPreview(pages, writer.packedPage())};
 }
 
 }  // namespace rondo::ui

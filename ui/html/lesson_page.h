@@ -1,11 +1,11 @@
 #pragma once
 
-#include <QByteArray>
 #include <QJsonObject>
 #include <functional>
 
 #include "engine/lessons/glossary.h"
 #include "ui/html/lesson_recorder.h"
+#include "ui/html/packed_page.h"
 
 namespace rondo::ui {
 
@@ -13,10 +13,10 @@ namespace rondo::ui {
 inline constexpr std::size_t kMaxControlPositions = 256;
 std::size_t controlPositions(const LessonPage& page);
 
-/// Plays the recorder's lesson from its first page, and returns the packed data of
-/// resources/web/export/lesson.js. `data` has what the page needs to know about the course. `beginPage` is
+/// Plays the recorder's lesson from its first page, and returns the contents of
+/// resources/web/export/lesson.html. `data` has what the page needs to know about the course. `beginPage` is
 /// called with each page's index. Throws what the recorder throws. Thread: GUI only.
-QByteArray packedLesson(LessonRecorder& recorder, const Glossary& glossary, QJsonObject data,
-                        const std::function<void(int)>& beginPage);
+PageContents packedLesson(LessonRecorder& recorder, const Glossary& glossary, QJsonObject data,
+                          const std::function<void(int)>& beginPage);
 
 }  // namespace rondo::ui

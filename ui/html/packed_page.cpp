@@ -4,7 +4,9 @@
 #include <QFile>
 #include <QJsonDocument>
 #include <QPainter>
+#include <QRegularExpression>
 #include <QWidget>
+#include <QXmlStreamReader>
 #include <stdexcept>
 
 #include "engine/base/svg.h"
@@ -17,19 +19,11 @@ namespace rondo::ui {
 
 namespace {
 
-/// Returns the entry's index in `list`, to which it is appended as `json` if it is new.
-int numberOfEntry(const QByteArray& entry, QHash<QByteArray, int>& numbers, QByteArray& list,
-                  QByteArray (*json)(const QByteArray&)) {
+/// Returns the entry's index in `list`, to which it is appended if it is new.
+int numberOfEntry(const QByteArray& entry, QHash<QByteArray, int>& numbers, QByteArrayList& list) {
     if (const auto known = numbers.constFind(entry); known != numbers.constEnd()) return *known;
-    list += (list.isEmpty() ? "" : ",") + json(entry);
+    list.append(entry);
     return *numbers.insert(entry, static_cast<int>(numbers.size()));
-}
-
-QByteArray jsonStringOf(const QByteArray& text) {
-    return QJsonDocument(QJsonArray{QString::fromUtf8(text)})
-        .toJson(QJsonDocument::Compact)
-        .chopped(1)
-        .mid(1);
 }
 
 }  // namespace
@@ -57,17 +51,47 @@ int PackedPage::frameOf(QWidget& view) {
     int previous = 0;
     for (const QByteArray& line : device.svg().split('\n')) {
         if (line.isEmpty() || line.startsWith("<?xml") || line.startsWith("<title>")) continue;
-        const int number = numberOfEntry(line, lineNumbers_, lines_, jsonStringOf);
+        const int number = numberOfEntry(line, lineNumbers_, lines_);
         differences += QByteArray::number(number - std::exchange(previous, number)) + ',';
     }
-    return numberOfEntry(differences, frameNumbers_, frames_,
-                         [](const QByteArray& entry) -> QByteArray { return '[' + entry.chopped(1) + ']'; });
+    return numberOfEntry(differences.chopped(1), frameNumbers_, frames_);
+}
+
+QByteArray PackedPage::svgOf(int frame) const {
+    QByteArray svg;
+    int line = 0;
+    for (const QByteArray& difference : frames_[frame].split(',')) svg += lines_[line += difference.toInt()];
+    return svg;
+}
+
+QStringList PackedPage::labelsIn(const QJsonArray& frame) const {
+    static const QRegularExpression kTick(QStringLiteral(R"(^[-−\d.,]+\s?\S{0,3}$)"));
+    QStringList labels;
+    for (QXmlStreamReader svg(svgOf(frame.first().toInt())); !svg.atEnd();) {
+        if (svg.readNext() != QXmlStreamReader::StartElement || svg.name() != u"text") continue;
+        const bool isBold = svg.attributes().hasAttribute(QLatin1String("font-weight"));
+        if (const QString text = svg.readElementText().simplified(); isBold || !kTick.match(text).hasMatch())
+            labels << text;
+    }
+    return labels;
+}
+
+QByteArray PackedPage::stillHtml(const QJsonObject& picture, qsizetype frame) const {
+    const auto source = [&](int layout) -> QByteArray {
+        return "\"data:image/svg+xml;base64," + svgOf(picture["frames"][frame][layout].toInt()).toBase64() +
+               '"';
+    };
+    return "<picture><source media=\"(max-width: 639px)\" srcset=" + source(1) + "><img alt=\"" +
+           htmlText(picture["description"].toString()) + "\" src=" + source(0) + "></picture>\n";
 }
 
 QByteArray PackedPage::packed(const QJsonObject& data) const {
     constexpr int kLengthBytes = 4;  // Qt puts them in front of the zlib stream
+    QJsonArray lines;
+    for (const QByteArray& line : lines_) lines.append(QString::fromUtf8(line));
     const QByteArray json = "{\"data\":" + QJsonDocument(data).toJson(QJsonDocument::Compact) +
-                            ",\"lines\":[" + lines_ + "],\"frames\":[" + frames_ + "]}";
+                            ",\"lines\":" + QJsonDocument(lines).toJson(QJsonDocument::Compact) +
+                            ",\"frames\":[[" + frames_.join("],[") + "]]}";
     return qCompress(json, 9).mid(kLengthBytes).toBase64();
 }
 

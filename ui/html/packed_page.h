@@ -5,6 +5,7 @@
 #include <QJsonObject>
 #include <QMap>
 #include <QSize>
+#include <QStringList>
 
 class QWidget;
 
@@ -20,14 +21,27 @@ class PackedPage {
     /// Draws the same picture from a view for laptops and one for phones, and returns the two frames'
     /// numbers.
     QJsonArray draw(QWidget& wide, QWidget& narrow) { return {frameOf(wide), frameOf(narrow)}; }
+    /// The texts of a frame from draw() for laptops, without the numbers on its axes.
+    QStringList labelsIn(const QJsonArray& frame) const;
+    /// One frame of a picture, with its "frames" and "description", as HTML that needs no script.
+    QByteArray stillHtml(const QJsonObject& picture, qsizetype frame) const;
     /// `data` and the frames as compressed JSON in Base64.
     QByteArray packed(const QJsonObject& data) const;
 
   private:
     int frameOf(QWidget& view);
+    QByteArray svgOf(int frame) const;
 
     QHash<QByteArray, int> lineNumbers_, frameNumbers_;
-    QByteArray lines_, frames_;  ///< the entries of two JSON arrays
+    QByteArrayList lines_;
+    QByteArrayList frames_;  ///< the differences of their line numbers, separated by commas
+};
+
+/// What a page shows with and without scripts.
+struct PageContents {
+    QByteArray packed, previewHtml;
+
+    QMap<QByteArray, QByteArray> parts() const { return {{"DATA", packed}, {"PREVIEW", previewHtml}}; }
 };
 
 /// The file `name` of resources/web/export as one document. Each `%%KEY%%` in it becomes the HTML that

@@ -129,7 +129,7 @@ class RunPageWriter {
         focus_.hideLiars(options.hideAttackers);
     }
 
-    QByteArray packed(const QString& title, const QString& missing) {
+    PageContents contents(const QString& title, const QString& missing) {
         QJsonObject data{{"title", title}, {"about", about() + u' ' + missing}, {"stretch", stretch_.name}};
         addTopology(data);
         addCurves(data);
@@ -147,10 +147,23 @@ class RunPageWriter {
         data["sources"] = sources;
         data["metrics"] = metrics();
         data["remarks"] = remarks();
-        return page_.packed(data);
+        return {page_.packed(data), previewOf(data)};
     }
 
   private:
+    QByteArray previewOf(const QJsonObject& data) const {
+        const auto paragraph = [](const QString& text) -> QByteArray {
+            return "<p>" + htmlText(text) + "</p>\n";
+        };
+        QByteArray html =
+            paragraph(data["verdict"].toString()) +
+            page_.stillHtml(data["topology"].toObject(), endsInFailure() ? kRunPageFrames - 1 : 0);
+        for (const QJsonValue& metric : data["metrics"].toArray())
+            html += paragraph(tr("%1: %2").arg(metric[0].toString(), metric[1].toString()));
+        for (const QJsonValue& remark : data["remarks"].toArray()) html += paragraph(remark.toString());
+        return html + paragraph(data["about"].toString());
+    }
+
     /// Halfway through each frame's part of the stretch, where no step begins or ends.
     double instantOf(int frame) const {
         return std::lerp(stretch_.window.begin, stretch_.window.end, (frame + 0.5) / kRunPageFrames);
@@ -263,7 +276,7 @@ QByteArray runPage(const QString& recording, const RunPageOptions& options, cons
             Problem{"--with-source", "this recording has no source code; only that of a script has"});
     const QString title = QString::fromStdString(store.spec().name);
     return exportedPage(resources, "run.html", title,
-                        {{"DATA", RunPageWriter(store, options).packed(title, missing)}});
+                        RunPageWriter(store, options).contents(title, missing).parts());
 }
 
 }  // namespace rondo::ui

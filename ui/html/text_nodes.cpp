@@ -5,6 +5,7 @@
 #include <QTextList>
 #include <QTextTable>
 
+#include "ui/html/packed_page.h"
 #include "ui/kit/code_style.h"
 #include "ui/pages/course/lesson_text.h"
 #include "ui/pages/course/markdown.h"
@@ -90,6 +91,21 @@ QJsonArray markdownNodes(const QString& markdown, QSet<QString>* terms) {
         ++at;
     }
     return nodes;
+}
+
+QByteArray nodesHtml(const QJsonArray& nodes) {
+    QByteArray html;
+    for (const QJsonValue& node : nodes) {
+        QJsonArray children = node.toArray();
+        const QByteArray tag = children.takeAt(0).toString().toLatin1();
+        if (node.isString())
+            html += htmlText(node.toString());
+        else if (tag == "term")
+            html += nodesHtml(QJsonArray() << children.last());
+        else
+            html += '<' + tag + '>' + nodesHtml(children) + "</" + tag + '>';
+    }
+    return html;
 }
 
 QJsonArray codeNodes(const QString& code, bool isPython) {

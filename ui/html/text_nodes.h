@@ -11,6 +11,8 @@ namespace rondo::ui {
 
 /// Markdown as the window reads it: HTML stays text, and only terms are links. It adds those to `terms`.
 QJsonArray markdownNodes(const QString& markdown, QSet<QString>* terms = nullptr);
+/// Nodes from markdownNodes() as HTML, for a viewer that runs no scripts.
+QByteArray nodesHtml(const QJsonArray& nodes);
 /// A "span" for each line. Python is highlighted.
 QJsonArray codeNodes(const QString& code, bool isPython);
 

@@ -1,5 +1,6 @@
 #include "engine/lessons/answers/answers_file.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <set>
 
@@ -40,12 +41,37 @@ Problem damagedAnswers(const std::string& why) {
     return {{}, "damaged: " + why};
 }
 
+/// The answers that a student has pasted into an e-mail or a course site's text box, which saves them as
+/// HTML.
+std::string pastedAnswersIn(const std::string& text) {
+    constexpr std::pair<std::string_view, char> kChanged[]{{"&quot;", '"'}, {"&#34;", '"'},  {"“", '"'},
+                                                           {"”", '"'},      {"&nbsp;", ' '}, {"&#160;", ' '},
+                                                           {"\u00A0", ' '}, {"\n", ' '}};
+    std::string plain;
+    for (std::string_view rest = text; !rest.empty();) {
+        const auto* changed =
+            std::ranges::find_if(kChanged, [&](const auto& one) { return rest.starts_with(one.first); });
+        const bool isChanged = changed != std::end(kChanged);
+        if (rest.front() != '<') plain += isChanged ? changed->second : rest.front();
+        rest.remove_prefix(rest.front() == '<' ? std::min(rest.find('>'), rest.size() - 1) + 1
+                           : isChanged         ? changed->first.size()
+                                               : 1);
+    }
+    const std::size_t begin = plain.find(R"({"format":"rondo-answers")"), end = plain.rfind('}');
+    return begin < end && end != std::string::npos ? plain.substr(begin, end + 1 - begin) : "";
+}
+
 /// The file's object, if it has the format and the version of an answers file.
 Result<boost::json::object> answersObject(std::string bytes) {
     if (bytes.size() > kMaxAnswersBytes) return notAnswers("it is larger than 1 MB");
-    const std::string kind = kindOfFile(bytes), text = textFrom(std::move(bytes));
+    const std::string kind = kindOfFile(bytes);
+    std::string text = textFrom(std::move(bytes));
     if (text.find_first_not_of(" \t\n") == std::string::npos) return damagedAnswers("the file is empty");
     JsonText json = readJson(text);
+    if (std::string pasted = json ? "" : pastedAnswersIn(text); !pasted.empty() && readJson(pasted)) {
+        text = std::move(pasted);
+        json = readJson(text);
+    }
     if (!json && text.find(kAnswersFormat) != std::string::npos && kind.empty())
         return damagedAnswers("it is cut off or is not valid JSON at " + lineAndColumn(text, json.at));
     if (!json) return notAnswers(kind.empty() ? "it is not JSON" : "it is " + kind);

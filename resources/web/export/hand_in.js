@@ -63,6 +63,26 @@ function downloadAnswers(answers) {
     return link.download;
 }
 
+/**
+ * The answers file on one line, without characters that an e-mail or a course site's text box would change.
+ * @param {Answers} answers
+ */
+function pastableAnswers(answers) {
+    return JSON.stringify(JSON.parse(answers.fileText()))
+        .replace(/[^ -~]|[<>&']| (?= )/g, (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`);
+}
+
+/**
+ * A frame may also forbid the clipboard, so the text stays selected in `field`.
+ * @param {Answers} answers @param {HTMLTextAreaElement} field
+ */
+function copyAnswers(answers, field) {
+    Object.assign(field, { hidden: false, value: pastableAnswers(answers) });
+    field.select();
+    const copied = document.execCommand("copy");
+    return `${copied ? "Your answers are copied. Paste them" : "Copy the text below, and paste it"} into the assignment’s text box or a text file.`;
+}
+
 /** @param {Answers} answers @param {(page: number) => void} goTo */
 function handInParts(answers, goTo) {
     const student = element("b", "", answers.progress.student);
@@ -73,19 +93,31 @@ function handInParts(answers, goTo) {
         answers.change((progress) => (progress.student = name.value));
         setText(student, name.value);
         setText(status, "");
+        copied.hidden = true;
         name.removeAttribute("aria-invalid");
     };
-    const download = button("Download answers", "primary", () => {
+    const copied = Object.assign(element("textarea", "copied"), { hidden: true, readOnly: true, rows: 4 });
+    copied.setAttribute("aria-label", "Your answers as text");
+    const withName = (/** @type {() => string} */ handIn) => () => {
         const named = isWritten(name.value);
         name.setAttribute("aria-invalid", String(!named));
         status.className = named ? "muted" : "problem";
-        setText(status, named ? `Hand in the downloaded file, ${downloadAnswers(answers)}.` : "Enter your name first.");
+        copied.hidden = true;
+        setText(status, named ? handIn() : "Enter your name first.");
         if (!named) name.focus();
+    };
+    // A page cannot tell whether its frame has blocked a download or printing.
+    const download = button("Download answers", "primary",
+        withName(() => `Hand in the file ${downloadAnswers(answers)}. If no file was downloaded, copy your answers instead.`));
+    const print = button("Print worksheet", "secondary", () => {
+        status.className = "muted";
+        if (window.top !== window) setText(status, "If nothing happens, open this lesson in its own tab to print it.");
+        window.print();
     });
     name.addEventListener("keydown", (event) => event.key === "Enter" && download.click());
     return {
         story: [completeness(answers, goTo), element("label", "", "Your name, as your teacher knows it", name), download,
-            button("Print worksheet", "secondary", () => window.print()), status],
+            element("div", "pair", button("Copy answers", "secondary", withName(() => copyAnswers(answers, copied))), print), status, copied],
         stage: worksheet(answers, student),
     };
 }

@@ -67,14 +67,18 @@ class LessonScreen {
         this.player = null;
         this.showProgress();
         const page = this.lesson.pages[this.index];
-        const { story, stage, work = [], actions } = page ? this.partsOf(page) : this.handIn();
+        /** @type {{story: Element[], stage: ?Element, work: Element[], actions: Element[]}} */
+        const { story, stage, work, actions } = page ? this.partsOf(page) : this.handIn();
         const heading = Object.assign(element("h1", "", page ? page.title : "Hand in your answers"), { tabIndex: -1 });
         if (!this.answers.lasting && (!page || this.index === 0))
             story.push(element("p", "well warning", "This browser does not store your answers. Hand them in before you close this tab."));
         const back = Object.assign(button("Back", "secondary", () => this.goTo(this.index - 1)), { disabled: this.index === 0 });
         if (stage) stage.classList.add("stage");
-        part("main").className = stage ? "" : "single";
-        fill(part("main"), [element("div", "story", heading, ...story), ...(stage ? [stage] : []), element("div", "work", ...work),
+        // In one column, an open question comes before the picture, which would push it off the screen.
+        const asks = work.some((one) => one.matches(".editor"));
+        const rest = [...(stage ? [stage] : []), element("div", "work", ...work)];
+        part("main").className = `${stage ? "" : "single"} ${asks ? "asking" : ""}`;
+        fill(part("main"), [element("div", "story", heading, ...story), ...(asks ? rest.reverse() : rest),
             element("div", "actions", back, ...actions)]);
     }
 
@@ -94,11 +98,10 @@ class LessonScreen {
     handIn() {
         const { next } = this.lesson;
         const { story, stage } = handInParts(this.answers, (page) => this.goTo(page));
-        const restart = button("Restart lesson", "link", () => {
-            if (!confirm("Clear your answers and restart the lesson?")) return;
+        const restart = button("Restart lesson", "link", () => askToConfirm("Clear your answers and restart the lesson?", "Restart", () => {
             this.answers.restart();
             this.goTo(0);
-        });
+        }));
         const onward = element("a", "secondary", next ? "Next lesson" : "All lessons");
         onward.href = next ? next.link : "index.html";
         return { story: /** @type {Element[]} */ (story), stage, work: [], actions: [restart, onward] };
@@ -149,7 +152,8 @@ class LessonScreen {
             this.entered = answer || [];
             this.main.disabled = !answer;
         });
-        const editor = element("div", "editor", element("p", "ask", question.ask), ...parts);
+        const editor = element("div", "editor", element("p", "ask", question.ask), ...parts,
+            element("p", "muted", "A wrong prediction still counts, but skipping makes the lesson incomplete."));
         editor.setAttribute("role", "group");
         editor.setAttribute("aria-label", question.ask);
         return editor;

@@ -39,7 +39,7 @@ function outcomeCard(question, answer, resolved) {
     const verdict = resolved ? verdictOn(question, answer) : undefined;
     if (resolved && result.length && kind === "number") card.append(outcomeBars(question, answer));
     if (resolved && result.length && kind === "curve") card.append(outcomeCurves(question, answer));
-    if (!answer.length) add("You made no prediction.");
+    if (!answer.length) add("You made no prediction. To complete the lesson, restart it on its last page.");
     else if (!verdict) add(kind === "curve" ? "Your curve is saved." : `Your prediction: ${predictionText(question, answer)}`);
     else if (verdict.correct) add("Correct.", "correct");
     else if (kind === "curve") add("Not quite.", "wrong");
@@ -99,21 +99,34 @@ function controlsPanel(controls, stops, report) {
     return element("div", "controls", element("div", "spread", element("h2", "section", "Try it"), reset), ...views.map(({ box }) => box));
 }
 
+/** @param {string} title @param {string} closing the label of the button that closes it @param {(Node|string)[]} parts */
+function showDialog(title, closing, parts) {
+    const dialog = /** @type {any} */ (part("#glossary"));
+    const heading = Object.assign(element("h2", "", title), { id: "term" });
+    fill(dialog, [element("div", "card", element("div", "spread", heading, button(closing, "link", () => dialog.close())), ...parts)]);
+    dialog.onclick = (/** @type {any} */ { target }) => {
+        if (target === dialog || target.matches(".primary")) dialog.close();
+    };
+    dialog.showModal();
+}
+
+/**
+ * Unlike confirm(), it also works in a course site's sandboxed frame.
+ * @param {string} question @param {string} label @param {() => void} action
+ */
+function askToConfirm(question, label, action) {
+    showDialog(question, "Cancel", [button(label, "primary", action)]);
+}
+
 /** @param {Term} term */
 function showTerm({ name, text, picture, formula, paper }) {
-    const dialog = /** @type {any} */ (part("#glossary"));
     const image = (/** @type {TermImage} */ { source, description }) =>
         Object.assign(element("img", ""), { src: source, alt: description });
-    fill(dialog, [element("div", "card",
-        element("div", "spread", Object.assign(element("h2", "", name), { id: "term" }), button("Close", "link", () => dialog.close())),
+    showDialog(name, "Close", [
         ...text.map((node) => formatted(node)),
         ...(picture ? [image(picture), element("p", "muted", picture.description)] : []),
         ...(formula ? [element("h3", "section", "Formula"), image(formula)] : []),
-        ...(paper.length ? [element("h3", "section", "Paper"), ...paper.map((node) => formatted(node))] : []))]);
-    dialog.onclick = (/** @type {Event} */ event) => {
-        if (event.target === dialog) dialog.close();
-    };
-    dialog.showModal();
+        ...(paper.length ? [element("h3", "section", "Paper"), ...paper.map((node) => formatted(node))] : [])]);
 }
 
 /** @param {TextNode[]} nodes @param {Record<string, Term>} terms */

@@ -23,8 +23,8 @@ function part(selector) {
  */
 async function openPage(show) {
     const { DecompressionStream } = /** @type {any} */ (window);
-    setText(part("#notice"), DecompressionStream ? "Loading…" : "This page needs a browser from 2023 or later.");
     if (!DecompressionStream) return;
+    part("#preview").remove();
     const bytes = Uint8Array.from(atob(part("#data").textContent || ""), (letter) => letter.charCodeAt(0));
     const stream = /** @type {any} */ (new Blob([bytes])).stream().pipeThrough(new DecompressionStream("deflate"));
     const unpacked = await new Response(stream).json();

@@ -34,6 +34,11 @@ class StageView : public Themed<QWidget> {
     /// True if there is nothing of the runs to see.
     virtual bool isBlank() const = 0;
 
+    /// A chart's values for a screen reader, as phrases; empty if the view cannot tell them.
+    virtual QStringList valuesInWords() const { return {}; }
+    /// How many pictures it puts below each other on a phone.
+    virtual int stackedPanels() const { return 1; }
+
     /// How long a replay of the picture lasts, in seconds on the wall clock; 0 if it cannot be replayed.
     virtual double replaySeconds() const { return 0; }
     /// Shows the picture up to this fraction of its replay. Notes appear only at 1, which is the default.

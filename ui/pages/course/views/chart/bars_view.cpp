@@ -51,6 +51,24 @@ QRectF BarsView::anchorOf(const LessonNote& note) const {
     return found == anchors_.end() ? QRectF() : found->second;
 }
 
+QStringList BarsView::valuesInWords() const {
+    QStringList phrases;
+    for (std::size_t run = 0; run < scene().runs.size(); ++run)
+        for (const BarTable::Column& column : table_.columns) {
+            const auto add = [&](const QString& what, std::optional<double> value) {
+                const QString name =
+                    scene().runs[run].label + (what.isEmpty() ? what : QStringLiteral(", ") + what);
+                if (value) phrases << tr("%1: %2").arg(name, column.axis.valueText(*value));
+            };
+            for (const BarTable::Series& series : column.series) {
+                add(series.look.text, series.values[run]);
+                add(tr("theory"), series.theories[run]);
+            }
+            if (table_.stacked) add(tr("total"), column.total(run));
+        }
+    return phrases;
+}
+
 NoteMark BarsView::markOf(const LessonNote& note) const {
     // An outline around a bar and its value would look like a longer bar.
     return std::ranges::count(shortBars_, anchorOf(note)) > 0 ? NoteMark::Pointer : NoteMark::Outline;

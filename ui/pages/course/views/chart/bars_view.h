@@ -18,6 +18,7 @@ class BarsView final : public StageChart {
 
     QRectF anchorOf(const LessonNote& note) const override;
     bool isBlank() const override { return blank_; }
+    QStringList valuesInWords() const override;
 
   private:
     /// The vertical layout, which all columns share.

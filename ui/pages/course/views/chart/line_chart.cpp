@@ -48,6 +48,18 @@ QRectF StageLineChart::ringAround(QPointF value) const {
 }
 
 void StageLineChart::addPlot(const Axes& axes, const std::vector<Line>& lines, bool joined) {
+    constexpr std::size_t kMaxSpokenPoints = 12;  // a longer line is told by its end
+    values_.clear();
+    for (const Line& line : lines) {
+        QStringList points;
+        for (const QPointF point : line.points)
+            if (line.points.size() <= kMaxSpokenPoints && std::isfinite(point.y()))
+                points << tr("%1 at %2").arg(axes.y.valueText(point.y()), axes.x.valueText(point.x()));
+        if (!line.detail.isEmpty()) points << line.detail;
+        if (!points.isEmpty())
+            values_ << tr("%1: %2").arg(line.label.isEmpty() ? axes.yName : line.label, points.join(u", "));
+    }
+    if (!values_.isEmpty()) values_.prepend(tr("%1 by %2").arg(axes.yName, axes.xName));
     const Theme& look = stageTheme();
     axes_ = axes;
     const QRectF area = addMissingLines(lines, addHeader({}, true));

@@ -15,6 +15,8 @@ class StageLineChart : public StageChart {
   public:
     using StageChart::StageChart;
 
+    QStringList valuesInWords() const override { return values_; }
+
   protected:
     struct Line {
         QString label, detail;  ///< the label may be empty
@@ -54,6 +56,7 @@ class StageLineChart : public StageChart {
 
     Axes axes_;
     QRectF plot_;
+    QStringList values_;
 };
 
 }  // namespace rondo::ui

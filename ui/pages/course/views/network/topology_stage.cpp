@@ -74,16 +74,16 @@ void TopologyStage::refresh() {
 
 void TopologyStage::arrangePanels(const QRectF& area) {
     const bool two = panels_.size() > 1, wide = std::ranges::any_of(scene().runs, isDrawnLeftToRight);
-    const bool beside = two && !wide;
+    const bool beside = two && !wide && width() > height();
     const double gap = stageTheme().space(6);
     const QSizeF size(beside ? (area.width() - gap) / 2 : area.width(),
-                      two && wide ? (area.height() - gap) / 2 : area.height());
+                      two && !beside ? (area.height() - gap) / 2 : area.height());
     const QPointF centre = area.center();
     divider_ = beside ? QLineF(centre.x(), area.top(), centre.x(), area.bottom()) : QLineF();
     double heading = 0;
     for (const StageRun& run : scene().runs)
         heading = std::max(heading, runHeadingHeight(stageTheme(), run, size.width()));
-    const QSizeF ems(wide ? 50 : beside ? 23 : 42, two && wide ? 17 : 26);
+    const QSizeF ems(wide ? 50 : two ? 23 : 42, two && wide ? 17 : 26);
     QPointF corner = area.topLeft();
     for (Panel& panel : panels_) {
         panel.heading = QRectF(corner, QSizeF(size.width(), heading));

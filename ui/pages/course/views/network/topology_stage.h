@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <vector>
 
@@ -14,6 +15,7 @@ class TopologyStage final : public StageView {
   public:
     QRectF anchorOf(const LessonNote& note) const override;
     bool isBlank() const override;
+    int stackedPanels() const override { return std::max(1, static_cast<int>(panels_.size())); }
     double replaySeconds() const override;
 
   protected:
