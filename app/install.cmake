@@ -27,14 +27,16 @@ rondo_install(rondo-cli worker rondo-worker)
 install(TARGETS rondo-trainer rondo-bench DESTINATION libexec/rondo COMPONENT worker)
 set(RONDO_CLI_RESOURCES runs manual jobs python scripts exercises homework)
 list(TRANSFORM RONDO_CLI_RESOURCES PREPEND ${PROJECT_SOURCE_DIR}/resources/)
+# The ring's script solves an exercise, so no edition for students has it.
+set(RONDO_NOT_INSTALLED PATTERN __pycache__ EXCLUDE PATTERN update EXCLUDE PATTERN ring_all_reduce.py EXCLUDE)
 install(DIRECTORY ${RONDO_CLI_RESOURCES} ${PROJECT_SOURCE_DIR}/resources/bench ${PROJECT_SOURCE_DIR}/resources/web
         DESTINATION share/rondo COMPONENT worker
-        PATTERN __pycache__ EXCLUDE PATTERN update EXCLUDE PATTERN tsconfig.json EXCLUDE PATTERN .eslintrc.json EXCLUDE)
+        ${RONDO_NOT_INSTALLED} PATTERN tsconfig.json EXCLUDE PATTERN .eslintrc.json EXCLUDE)
 
 # The wheel's package rondo_lab, which is installed only on request (setup/make_wheel.py).
 install(TARGETS rondo-cli DESTINATION bin COMPONENT wheel EXCLUDE_FROM_ALL)
 install(DIRECTORY ${RONDO_CLI_RESOURCES} ${PROJECT_SOURCE_DIR}/resources/traces DESTINATION share/rondo COMPONENT wheel EXCLUDE_FROM_ALL
-        PATTERN __pycache__ EXCLUDE PATTERN update EXCLUDE PATTERN images EXCLUDE)
+        ${RONDO_NOT_INSTALLED} PATTERN images EXCLUDE)
 install(DIRECTORY ${RONDO_INSTALLED}/rondo_lab/ DESTINATION . COMPONENT wheel EXCLUDE_FROM_ALL PATTERN __pycache__ EXCLUDE)
 
 if(RONDO_UI)

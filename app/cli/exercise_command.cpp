@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <array>
 #include <cstdio>
 
 #include "app/cli/commands.h"
@@ -8,8 +9,10 @@
 #include "engine/base/json/json_fields.h"
 #include "engine/base/output_check.h"
 #include "engine/base/plain_number.h"
+#include "engine/base/scratch_folder.h"
 #include "engine/base/text.h"
 #include "engine/base/text_columns.h"
+#include "engine/data/class_download.h"
 #include "engine/outside/exercise/exercise_check.h"
 #include "engine/outside/exercise/homework.h"
 #include "engine/outside/exercise/submissions.h"
@@ -73,43 +76,69 @@ int checkOneSolution(const Exercise& exercise, const ExerciseOptions& options, O
     return check.passed && recorded ? kDone : kRunFailed;
 }
 
+/// The costs that have a column. Both kinds of rounds share one.
+constexpr std::array kCostColumns{ExerciseCost::BytesPerRank, ExerciseCost::TotalBytes, ExerciseCost::Memory,
+                                  ExerciseCost::Messages, ExerciseCost::Seconds};
+
 /// Each cost is the worst ratio to its target over the world sizes.
-std::string gradeRow(const std::string& student, const ExerciseCheck& check) {
-    std::string row = csvCell(student) + ',';
+std::string gradeRow(const Submission& submission, const ExerciseCheck& check) {
+    std::string row = csvCell(submission.student) + ',';
     for (const bool holds : {check.passed, check.correct})
         row += check.graded == false ? "," : holds ? "1," : "0,";
-    for (const std::string_view name : namesOf(ExerciseCost{})) {
+    for (const ExerciseCost column : kCostColumns) {
         std::optional<double> worst;
         for (const CostCheck& cost : check.costs)
-            if (check.correct && nameOf(cost.cost) == name && cost.target > 0)
+            if (check.correct && cost.target > 0 &&
+                column == (cost.cost == ExerciseCost::Rounds ? ExerciseCost::Messages : cost.cost))
                 worst = std::max(worst.value_or(0), cost.measured / cost.target);
         row += (worst ? plainNumber(std::round(*worst * 1000) / 1000) : "") + ',';
     }
-    return row + csvCell(check.feedback) + '\n';
+    return row + csvCell(check.feedback) + ',' + csvCell(submission.notes) + '\n';
+}
+
+/// The signs in Rondo's own feedback are no reason for a byte order mark.
+std::string gradesFile(const std::string& csv) {
+    std::string plain;
+    for (std::string_view rest = csv; !rest.empty();) {
+        const char32_t c = takeCharacter(rest);
+        appendCharacter(plain, c == U'×'        ? 'x'
+                               : c == U'−'      ? '-'
+                               : c == U'µ'      ? 'u'
+                               : c == U'\u00A0' ? ' '
+                                                : c);
+    }
+    return markedForExcel(plain) == plain ? plain : markedForExcel(csv);
 }
 
 int gradeSubmissions(const Exercise& exercise, const ExerciseOptions& options, OutsideCommand& command) {
-    const auto submissions = valueOrThrow(submissionsIn(exercise, options.path, options.csv));
+    const ScratchFolder scratch("submissions");
+    const auto submissions = valueOrThrow(submissionsIn(exercise, options.path, scratch.path(), options.csv));
     std::string csv = "student,passed,correct,";
-    for (const std::string_view name : namesOf(ExerciseCost{})) csv.append(name).append("_ratio,");
-    csv += "feedback\n";
+    for (const ExerciseCost column : kCostColumns) csv.append(nameOf(column)).append("_ratio,");
+    csv += "feedback,notes\n";
     boost::json::array grades;
     std::size_t ungraded = 0;
-    for (const auto& [student, file] : submissions) {
+    for (const Submission& submission : submissions) {
         command.showProgress("Grading " + std::to_string(grades.size() + 1) + " of " +
                              std::to_string(submissions.size()));
-        const ExerciseCheck check = gradeSubmission(exercise, limitedLaunch(file, options, command));
+        const ExerciseCheck check =
+            gradeSubmission(exercise, submission, limitedLaunch(submission.script, options, command));
         if (command.stopToken().stop_requested()) break;
         ungraded += check.graded == false ? 1 : 0;
-        csv += gradeRow(student, check);
-        grades.emplace_back(checkJson(check, file)).as_object()["student"] = student;
+        csv += gradeRow(submission, check);
+        boost::json::object& grade = grades.emplace_back(checkJson(check, submission.file)).as_object();
+        grade["student"] = submission.student;
+        grade["notes"] = submission.notes;
     }
     // Partial grades are printed, and do not replace an earlier file.
     const bool complete = grades.size() == submissions.size();
-    const bool saved = complete && !options.csv.empty() && writeFile(options.csv, csv);
-    command.printResult(
-        boost::json::object{{"exercise", exercise.name}, {"submissions", grades}},
-        saved ? "Wrote " + counted(grades.size(), "grade") + " to " + options.csv + ".\n" : csv);
+    const bool saved = complete && !options.csv.empty() && writeFile(options.csv, gradesFile(csv));
+    std::string summary = "Wrote " + counted(grades.size(), "grade") + " to " + options.csv + ".\n";
+    if (const auto noted =
+            std::ranges::count_if(submissions, [](const Submission& one) { return !one.notes.empty(); }))
+        summary += "The notes column has something to check for " + counted(noted, "student") + ".\n";
+    command.printResult(boost::json::object{{"exercise", exercise.name}, {"submissions", grades}},
+                        saved ? summary : csv);
     if (ungraded > 0)
         std::fprintf(
             stderr,

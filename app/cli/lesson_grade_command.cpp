@@ -8,8 +8,9 @@
 #include "app/cli/lesson_runs.h"
 #include "app/command_line/program.h"
 #include "engine/base/resources.h"
-#include "engine/base/scope_exit.h"
+#include "engine/base/scratch_folder.h"
 #include "engine/base/text.h"
+#include "engine/data/class_download.h"
 #include "engine/events/recording.h"
 #include "engine/lessons/answers/gradebook.h"
 #include "engine/lessons/stored_run.h"
@@ -70,13 +71,12 @@ AnswerValues recordedCurve(const LessonQuestion& question, const std::string& re
 }
 
 void measureResults(AnswerKey& key) {
-    const std::string folder = makeScratchFolder();
-    std::error_code error;
-    const ScopeExit cleanUp([&] { std::filesystem::remove_all(folder, error); });
-    key.reports = makeLessonRuns(key.lesson, resourcesFolder() + "/runs", {.keep = folder});
+    const ScratchFolder folder("lesson");
+    key.reports = makeLessonRuns(key.lesson, resourcesFolder() + "/runs", {.keep = folder.path()});
     for (const LessonPage& page : key.lesson.pages)
         if (const auto& question = page.question; question && question->kind == Question::Kind::Curve)
-            key.curves[question->name] = recordedCurve(*question, recordingFileOf(folder, question->run));
+            key.curves[question->name] =
+                recordedCurve(*question, recordingFileOf(folder.path(), question->run));
 }
 
 std::string gradebookCsv(const std::vector<std::vector<std::string>>& table) {
@@ -142,7 +142,8 @@ int lessonGradeCommand(const LessonGradeOptions& options) {
     const std::vector<GradebookRow> rows = gradebookOf(files, keys);
     const auto table = gradebookCells(rows, keys);
     const std::vector<Misconception> misconceptions = misconceptionsIn(rows, keys);
-    if (!options.csv.empty() && !writeFile(options.csv, gradebookCsv(table))) return kRunFailed;
+    if (!options.csv.empty() && !writeFile(options.csv, markedForExcel(gradebookCsv(table))))
+        return kRunFailed;
     if (options.json) {
         print(prettyPrint(gradebookJson(table, misconceptions)) + '\n');
     } else if (options.csv.empty()) {

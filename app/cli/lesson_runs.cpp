@@ -15,7 +15,7 @@
 #include "engine/base/json/read_json.h"
 #include "engine/base/platform/process.h"
 #include "engine/base/resources.h"
-#include "engine/base/scope_exit.h"
+#include "engine/base/scratch_folder.h"
 #include "engine/base/shared_work.h"
 #include "engine/base/text_file.h"
 #include "engine/lessons/lesson_settings.h"
@@ -79,16 +79,9 @@ std::string lessonFileNamed(const std::string& name) {
     return name;
 }
 
-std::string makeScratchFolder() {
-    std::string scratch = (fs::temp_directory_path() / "rondo-lesson-XXXXXX").string();
-    if (::mkdtemp(scratch.data()) == nullptr) throw std::runtime_error(scratch + " cannot be created");
-    return scratch;
-}
-
 RunReports makeLessonRuns(const Lesson& lesson, const std::string& presets, const LessonOptions& options) {
-    const std::string scratch = makeScratchFolder();
+    const ScratchFolder scratch("lesson");
     std::error_code error;
-    const ScopeExit cleanUp([&] { fs::remove_all(scratch, error); });
     if (!options.keep.empty() && (fs::create_directories(options.keep, error), error))
         throw BadInput(Problem{options.keep, "this folder cannot be created: " + error.message()});
     std::vector<Experiment> experiments;
@@ -109,7 +102,7 @@ RunReports makeLessonRuns(const Lesson& lesson, const std::string& presets, cons
         const std::size_t index = missing[task];
         const LessonRun& run = lesson.runs[index];
         const Experiment& settings = experiments[index];
-        const std::string own = scratch + '/' + std::to_string(index);
+        const std::string own = scratch.path() + '/' + std::to_string(index);
         fs::create_directory(own);
         const boost::json::value& report = made[index].emplace(
             settings.cluster() ? settings.metrics() : makeRun(run, settings.run().spec(), options.keep, own));

@@ -362,8 +362,9 @@ void addExercises(Grammar& cli) {
                         "file FILE", "The solution")
                         .output);
     auto& grade =
-        add(Action::Grade, "grade", "Grade a folder of submissions as CSV. They run with your rights",
-            "folder FOLDER", "It has a script, notebook, zip archive or subfolder for each student");
+        add(Action::Grade, "grade", "Grade a class's submissions as CSV. They run with your rights",
+            "folder FOLDER",
+            "A folder or zip archive with a script, notebook, archive or subfolder for each student");
     cli.option("--csv FILE", grade.csv, "Write the grades to this file instead of standard output");
     cli.json(grade.output.json);
     auto& homework =

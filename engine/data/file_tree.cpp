@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <map>
 #include <mutex>
+#include <optional>
 
 #include "engine/base/text_file.h"
 #include "engine/data/file_problem.h"
@@ -49,14 +50,18 @@ std::string normalisedZipName(std::string_view name) {
 
 class ZipTree final : public FileTree {
   public:
-    explicit ZipTree(const std::string& file) : file_(file) {
-        int code = 0;
-        archive_.reset(zip_open(file.c_str(), ZIP_RDONLY, &code));
+    /// It reads `file` unless there are `bytes`.
+    ZipTree(const std::string& file, std::optional<std::string> bytes)
+        : file_(file), bytes_(std::move(bytes)) {
+        zip_error_t error;
+        zip_error_init(&error);
+        zip_source_t* source = bytes_ ? zip_source_buffer_create(bytes_->data(), bytes_->size(), 0, &error)
+                                      : zip_source_file_create(file.c_str(), 0, -1, &error);
+        if (source) archive_.reset(zip_open_from_source(source, ZIP_RDONLY, &error));
+        const std::string why = zip_error_strerror(&error);
+        zip_error_fini(&error);
         if (!archive_) {
-            zip_error_t error;
-            zip_error_init_with_code(&error, code);
-            const std::string why = zip_error_strerror(&error);
-            zip_error_fini(&error);
+            zip_source_free(source);
             refuseFile(file, "is not a folder or a readable zip archive (" + why + ")");
         }
         const auto count = static_cast<zip_uint64_t>(zip_get_num_entries(archive_.get(), 0));
@@ -103,6 +108,7 @@ class ZipTree final : public FileTree {
 
   private:
     std::string file_;
+    std::optional<std::string> bytes_;
     std::map<std::string, zip_uint64_t> indices_;  ///< by normalised name
     mutable std::mutex mutex_;                     ///< libzip allows one thread at a time per archive
     std::unique_ptr<zip_t, decltype(&zip_discard)> archive_{nullptr, zip_discard};
@@ -115,7 +121,11 @@ std::shared_ptr<const FileTree> filesOnDisk() {
 }
 
 std::shared_ptr<const FileTree> filesInZip(const std::string& archive) {
-    return std::make_shared<ZipTree>(archive);
+    return std::make_shared<ZipTree>(archive, std::nullopt);
+}
+
+std::shared_ptr<const FileTree> filesInZip(const std::string& name, std::string bytes) {
+    return std::make_shared<ZipTree>(name, std::move(bytes));
 }
 
 }  // namespace rondo

@@ -29,5 +29,7 @@ std::shared_ptr<const FileTree> filesOnDisk();
 /// Opens a zip archive as if it were a folder, with paths such as `pets.zip/cat/1.png`. Nothing is extracted.
 /// Throws BadInput if the file is not a readable zip archive.
 std::shared_ptr<const FileTree> filesInZip(const std::string& archive);
+/// The same for an archive in memory, whose paths begin with `name`.
+std::shared_ptr<const FileTree> filesInZip(const std::string& name, std::string bytes);
 
 }  // namespace rondo

@@ -42,7 +42,7 @@ std::vector<std::pair<std::string, std::string>> summaryOf(const Report& report)
     if (simulated) {
         rows.emplace_back("Payload sent", memoryText(report.traffic.payloadBytes));
         rows.emplace_back("Messages", groupedDigits(report.traffic.messages));
-        rows.emplace_back("Rounds", groupedDigits(details.messageRounds.value_or(0)));
+        if (details.dependentRounds) rows.emplace_back("Rounds", groupedDigits(*details.dependentRounds));
     }
     if (const auto overlap = details.meanOverlap()) rows.emplace_back("Overlap", formatPercent(*overlap));
     if (details.latestRank)

@@ -9,10 +9,11 @@
 
 namespace rondo {
 
-/// A cost that an exercise limits.
-enum class ExerciseCost { BytesPerRank, TotalBytes, Memory, Rounds, Seconds };
+/// A cost that an exercise limits. Messages are those through the busiest port; their released key is
+/// "rounds".
+enum class ExerciseCost { BytesPerRank, TotalBytes, Memory, Messages, Rounds, Seconds };
 constexpr auto namesOf(ExerciseCost) {
-    return nameList("bytes_per_rank", "total_bytes", "memory", "rounds", "seconds");
+    return nameList("bytes_per_rank", "total_bytes", "memory", "rounds", "dependent_rounds", "seconds");
 }
 
 struct CostCheck {
@@ -22,14 +23,15 @@ struct CostCheck {
     bool passed = false;
 
     std::string title() const {
-        return std::string(nameList("Bytes per rank", "Bytes in total", "Memory", "Rounds", "Time")
-                               .at(static_cast<std::size_t>(cost)));
+        return std::string(
+            nameList("Bytes per rank", "Bytes in total", "Memory", "Messages per rank", "Rounds", "Time")
+                .at(static_cast<std::size_t>(cost)));
     }
-    std::string textOf(double value) const {
-        return quantityText(value, cost == ExerciseCost::Seconds  ? Quantity::Time
-                                   : cost == ExerciseCost::Rounds ? Quantity::Count
-                                                                  : Quantity::Bytes);
+    Quantity quantity() const {
+        if (cost == ExerciseCost::Messages || cost == ExerciseCost::Rounds) return Quantity::Count;
+        return cost == ExerciseCost::Seconds ? Quantity::Time : Quantity::Bytes;
     }
+    std::string textOf(double value) const { return quantityText(value, quantity()); }
     static void fields(auto& io, auto& c) {
         io("name", c.cost);
         io("workers", c.workers);

@@ -107,7 +107,8 @@ struct OutsideReport {
     std::vector<std::optional<double>> overlap;
 
     std::optional<ScriptMistake> problem;
-    std::optional<std::int64_t> messageRounds;  ///< the messages through the busiest port
+    std::optional<std::int64_t> messageRounds;    ///< the messages through the busiest port
+    std::optional<std::int64_t> dependentRounds;  ///< the longest chain of dependent messages
     std::optional<ExerciseCheck> check;
 
     bool transferIncludesWaiting = false;  ///< some calls could not be matched on all their ranks
@@ -139,6 +140,7 @@ struct OutsideReport {
         io("overlap", r.overlap);
         io.optional("problem", r.problem);
         io.optional("message_rounds", r.messageRounds);
+        io.optional("dependent_rounds", r.dependentRounds);
         io.optional("check", r.check);
         io.optional("transfer_includes_waiting", r.transferIncludesWaiting);
         if (io.has("latest_rank", !r.messageRounds)) io("latest_rank", r.latestRank);

@@ -91,8 +91,9 @@ class TestInstalled final : public QObject {
     }
 
     void scriptsExercisesAndTraces_work() {
+        QVERIFY(!QFile::exists(tree_ + "/share/rondo/scripts/ring_all_reduce.py"));  // it solves an exercise
         for (const QStringList& command :
-             {QStringList{"launch", tree_ + "/share/rondo/scripts/ring_all_reduce.py"},
+             {QStringList{"launch", tree_ + "/share/rondo/scripts/neighbours.py"},
               {"exercise", "start", "broadcast", folder_.filePath("work")},
               {"trace", tree_ + "/share/rondo/traces/slow-data-loader"}}) {
             const Outcome outcome = start("bin/rondo-cli", command);

@@ -1,4 +1,4 @@
-"""Every exercise with two right solutions, a wasteful one, a wrong one and its starter. `-k NAME` tests one exercise."""
+"""Every exercise with two right solutions, a wasteful one, the laziest one, a wrong one and its starter. `-k NAME` tests one exercise."""
 import functools
 import unittest
 from pathlib import Path
@@ -6,19 +6,33 @@ from pathlib import Path
 from command_line import CommandLineTest
 
 SOLUTIONS = Path(__file__).resolve().parent / "solutions"
-# The last target at the largest world size (in ns, or else in rounds), the feedback on wasteful.py, and an edit that makes right.py wrong.
+# The last target at the largest world size (in ns, or else in messages), the feedback on wasteful.py, and an edit that makes right.py wrong.
 EXERCISES = {
     "broadcast": (303_072, "too many rounds (7 instead of 3", ("(rank - src) % size", "rank")),
     "ring-all-reduce": (3_235_008, "each rank sends 4× the necessary bytes", ("target + incoming", "incoming")),
     "halving-doubling": (2_435_008, "too many rounds (14 instead of 6", ("own +=", "own -=")),
-    "all-to-all": (1_617_504, "the best known time", ("outputs[rank].copy_(inputs[rank])", "pass")),
+    "all-to-all": (1_617_504, "too many rounds", ("outputs[rank].copy_(inputs[rank])", "pass")),
     "ddp": (36_983_572, "1.27× the best known time", (" / dist.get_world_size()", "")),
-    "sharded-adam": (16_080_064, "8× the necessary memory", ("total / size", "total")),
-    "pipeline-1f1b": (33_000_000, "8× the necessary memory", ("index - warm_up,", "0,")),
+    "sharded-adam": (16_080_064, "8× the allowed memory", ("total / size", "total")),
+    "pipeline-1f1b": (33_000_000, "8× the allowed memory", ("index - warm_up,", "0,")),
     "fedavg": (9_188_608, "1.75× the best known time", ("samples[rank] * update", "update")),
-    "tensor-parallel": (1_937_280, "1.5× the necessary bytes", ("        dist.all_reduce(gradient)\n", "")),
-    "experts": (12, "2.56× the necessary bytes", ("top.softmax(1)", "top.sigmoid()")),
-    "ring-attention": (693_216, "1.33× the necessary bytes", ("(rank - step) % size", "(rank + step) % size")),
+    "tensor-parallel": (1_494_912, "1.5× the necessary bytes", ("        dist.all_reduce(gradient)\n", "")),
+    "experts": (12, "2.63× the necessary bytes", ("top.softmax(1)", "top.sigmoid()")),
+    "ring-attention": (4_966_080, "1.07× the necessary bytes", ("(rank - step) % size", "(rank + step) % size")),
+}
+# What lazy.py is told. It gets the right values without the exercise's technique.
+LAZY = {
+    "broadcast": r"too many rounds \(7 instead of 3 .* pass it on",
+    "ring-all-reduce": "the necessary bytes .* chunks",
+    "halving-doubling": "the necessary bytes .* Halve the range",
+    "all-to-all": "8× the necessary bytes .* straight to the rank",
+    "ddp": "too many messages .* four buckets",
+    "sharded-adam": r"not updated by adam\(\)",
+    "pipeline-1f1b": "best known time .* Fill the pipeline",
+    "fedavg": "best known time .* Post the receives first",
+    "tensor-parallel": "the necessary bytes .* The weights stay on their ranks",
+    "experts": "the necessary bytes .* only its own",
+    "ring-attention": "the allowed memory .* running softmax",
 }
 
 
@@ -32,12 +46,14 @@ class Exercises(CommandLineTest):
         else:
             self.assertAlmostEqual(costs[-1]["target"] * 1e9, target, delta=10)
         self.assertTrue(any(cost["workers"] % 2 for cost in costs))
-        self.assertTrue(all(cost["measured"] > 0.999 * cost["target"] for cost in costs), costs)
+        if name != "ring-attention":  # its targets leave room for temporary tensors and for a second message
+            self.assertTrue(all(cost["measured"] > 0.999 * cost["target"] for cost in costs), costs)
 
         self.assertTrue(self.json("exercise", "check", name, SOLUTIONS / name / "also_right.py")["passed"])
         wasteful = self.json("exercise", "check", name, SOLUTIONS / name / "wasteful.py", code=1)
         self.assertTrue(wasteful["correct"], wasteful)
         self.assertIn(feedback, wasteful["feedback"])
+        self.assertRegex(self.json("exercise", "check", name, SOLUTIONS / name / "lazy.py", code=1)["feedback"], LAZY[name])
         wrong = self.write("wrong.py", (SOLUTIONS / name / "right.py").read_text().replace(*edit))
         self.assertEqual(self.json("exercise", "check", name, wrong, code=1)["problem"]["kind"], "wrong_result")
 

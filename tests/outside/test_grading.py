@@ -1,5 +1,7 @@
 """Grades that must not be wrong: shortcuts, every kind of submission, and a teacher's own exercise with and without mistakes."""
+import codecs
 import csv
+import io
 import json
 import textwrap
 import unittest
@@ -20,6 +22,13 @@ def notebook(*sources):
     return json.dumps({"cells": cells, "nbformat": 4})
 
 
+def zipped(files):
+    with zipfile.ZipFile(buffer := io.BytesIO(), "w") as archive:
+        for name, content in files.items():
+            archive.writestr(name, content)
+    return buffer.getvalue()
+
+
 class Grading(CommandLineTest):
     def own_exercise(self, check=None):
         self.write("shift/exercise.json", '{"title": "Shift", "workers": [2]}' if check else manual_example("exercises.md", '"workers"'))
@@ -27,9 +36,13 @@ class Grading(CommandLineTest):
         self.write("shift/statement.md", "Shift x to the right.")
         self.write("shift/starter.py", solution("pass"))
 
-    def grades(self):
-        self.cli("exercise", "grade", "shift", "in", "--csv", "in/grades.csv")
-        return {row["student"]: row for row in csv.DictReader((self.folder / "in/grades.csv").read_text().splitlines())}
+    def grades(self, download="in"):
+        (self.folder / "in").mkdir(exist_ok=True)
+        self.cli("exercise", "grade", "shift", download, "--csv", "in/grades.csv")
+        return {row["student"]: row for row in csv.DictReader((self.folder / "in/grades.csv").read_text("utf-8-sig").splitlines())}
+
+    def checked(self, exercise, code, passes=False):
+        return self.json("exercise", "check", exercise, self.write("answer.py", code), code=int(not passes))
 
     def test_grading_an_own_exercise(self):
         self.own_exercise()
@@ -67,6 +80,67 @@ class Grading(CommandLineTest):
         for student, words in (("upper.ipynb", "damaged"), ("essay.pdf", "not a Python file"), ("broken", "zip archive")):
             self.assertIn(words, rows[student]["feedback"])
 
+    def test_a_platforms_download_gives_each_student_one_row(self):
+        self.own_exercise(manual_example("exercises.md", "Check("))
+        starter = "# Rondo exercise: shift\r\n" + solution("pass")
+        downloads = {
+            "moodle": {"Zoë Li_11_assignsubmission_file/shift.py": starter, "Zoë Li_11_assignsubmission_file/a.ipynb": notebook(solution()),
+                       "Zoë Li_11_assignsubmission_onlinetext/onlinetext.html": "Hello",
+                       "Zoë Li_12_assignsubmission_file/w.zip": zipped({"w/mine.py": "# mine\n" + solution(), "w/plot.py": "x = 1"}),
+                       "Zoë Li_13_assignsubmission_file/shift.py": starter},
+            "canvas": {"lizoe_11_71_helper.py": solution(), "lizoe_11_72_shift.py": "from helper import shift", "lizoe_11_73_a.pdf": "%PDF",
+                       "lizoe_LATE_12_74_shift-1.py": solution(), "lizoe_13_text.html": "Sorry"},
+            "mail": {"class/ada.py": solution(), "class/bo.zip": zipped({"shift.py": solution() + "y = 1"}), "class/cy/shift.py": starter}}
+        for name, files in downloads.items():
+            with self.subTest(name):
+                (self.folder / f"{name}.zip").write_bytes(zipped(files))
+                rows = list(self.grades(f"{name}.zip").values())
+                self.assertEqual(sorted(row["passed"] for row in rows), ["0", "1", "1"], rows)
+                self.assertEqual(["identical" in row["notes"] for row in rows], [name == "moodle"] * 2 + [False])
+                self.assertEqual((self.folder / "in/grades.csv").read_bytes().startswith(codecs.BOM_UTF8), name == "moodle")
+        self.assertIn("unchanged starter", rows[2]["notes"])
+
+    def test_names_that_only_resemble_a_platforms_keep_their_rows(self):
+        self.own_exercise(manual_example("exercises.md", "Check("))
+        for name in ("hw_2026_1204_ada.py", "hw_2026_1205_bo.py"):
+            self.write("in/" + name, solution(SHIFT + f"; name = {name!r}; import time; time.sleep(1)"))
+        self.assertEqual([row["correct"] for row in self.grades().values()], ["1", "1"])
+        self.assertIn("x the best known time", (self.folder / "in/grades.csv").read_text("ascii"))
+
+    def test_lines_that_only_jupyter_understands_cost_nothing(self):
+        self.own_exercise(manual_example("exercises.md", "Check("))
+        text = "text = '''\n!kept\nwhy?\n'''  # why?\nassert text == '\\n!kept\\nwhy?\\n' and (7\n% 4) == 3"
+        cells = ["import torch\ntorch.ones??\n?torch.zeros", "files = !ls \\\n  -l\nprint(len(files))", "pip install torch", "ls",
+                 "  y = %time 1 + 1\n  assert y == 2", "if 'colab' in str(get_ipython()):\n    ! pip install x\ndisplay(y)", text]
+        self.write("in/a.ipynb", notebook(*cells, solution()))
+        self.assertEqual((row := self.grades()["a"])["passed"], "1", row)
+
+    def test_a_check_may_use_pytorchs_names_and_is_told_of_its_mistakes(self):
+        check = manual_example("exercises.md", "Check(")
+        swap = solution("d.all_to_all_single(x, x + 0, *[[1000 * (peer != d.get_rank()) for peer in range(2)]] * 2)")
+        for allowed, extra, code, passes, words in (
+                ('["all_to_all_single"]', "", swap, True, "every target.$"),
+                ('["dist.isend", "irecv", "wait"]', "", swap, False, "^It fails .* allows only isend and irecv"),
+                ('["alltoall"]', "", swap, False, "^Not graded.* check.py:3, .*'alltoall', which is not a function"),
+                ('["send", "recv", "sned"]', "check.target('memory', 1)", solution(), True, "'sned'.* without measured=")):
+            with self.subTest(allowed):
+                self.own_exercise(check.replace('["send", "recv"]', allowed) + extra)
+                self.assertRegex(self.checked("./shift", code, passes)["feedback"], words)
+
+    def test_common_mistakes_are_named(self):
+        solutions = ROOT / "tests/outside/solutions"
+        for name, old, new, words in (
+                ("ring-all-reduce", "x.tensor_split", "x.clone().tensor_split", "values are unchanged"),
+                ("ring-attention", "torch.logaddexp(log_total, scores.logsumexp(2, keepdim=True))", "log_total", "NaN or infinite"),
+                ("ddp", " / dist.get_world_size()", "", "2 times too large"),
+                ("ddp", "len(ready) == 2", "len(ready) == 4", "already overlap"),
+                ("ddp", "async_op=True)))", "async_op=True))); buckets[-1][1].wait()", "wait only at its end"),
+                ("experts", "minlength=dist.get_world_size()", "", "^It fails with 3 ranks")):
+            with self.subTest(words):
+                self.assertRegex(self.checked(name, (solutions / name / "right.py").read_text().replace(old, new))["feedback"], words)
+        to_itself = (solutions / "all-to-all/right.py").read_text().replace("range(1, size)", "range(size)")
+        self.assertIn("its own rank, which makes Gloo", self.checked("all-to-all", to_itself, passes=True)["feedback"])
+
     def test_a_faulty_check_gives_no_grade(self):
         start = "from rondo.exercise import Check\ncheck = Check()\nx = check.values(check.rank, 4)\n"
         self.write("in/right.py", solution())
@@ -97,6 +171,8 @@ class Grading(CommandLineTest):
     def test_stored_exercises_and_recordings_still_open(self):
         stored = ROOT / "tests/outside/released"
         self.assertTrue(self.json("exercise", "check", stored / "broadcast", stored / "../solutions/broadcast/right.py")["passed"])
+        chain = self.json("exercise", "check", stored / "broadcast", stored / "../solutions/broadcast/lazy.py", code=1)["costs"][-2]
+        self.assertEqual([chain[key] for key in ("name", "title", "measured", "passed")], ["rounds", "Messages per rank", 1, True])
         self.assertEqual(self.json("replay", stored / "script.rondo")["traffic"]["payload_bytes"], 2 * 2**20)
         self.assertEqual(self.json("replay", stored / "trace.rondo")["ranks"], [1])
 

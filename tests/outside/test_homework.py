@@ -50,6 +50,7 @@ class Homework(CommandLineTest):
         names = zipfile.ZipFile(self.wheel).namelist()
         for ending in ("licenses/LICENSE", "zlib1g.copyright", "libcli11-dev.copyright"):
             self.assertTrue(any(name.endswith(ending) for name in names), ending)
+        self.assertEqual([name for name in names if "all_reduce" in name], [])  # a script of that name solves an exercise
         if platform.libc_ver()[1] == "2.36":  # releases are built on Debian 12
             self.assertIn("manylinux_2_35", self.wheel.name)
             self.assertLess(self.wheel.stat().st_size, 10_000_000)

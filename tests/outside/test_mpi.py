@@ -41,7 +41,9 @@ class Mpi(CommandLineTest):
                 ("comm.allreduce(1) if rank else comm.reduce(1)", "mismatch", ["allreduce()", "communicator"]),
                 ("comm.Gatherv(x[:3], [x, [3, 4]])", "mismatch", ["Gatherv()", "room for 4"]),
                 ("comm.Irecv(x)", "never_waited", ["Irecv()", "Wait()"]),
-                ("comm.Create_cart([2])", "exception", ["cannot be simulated", "Create_cart"]),
+                ("comm.Create_graph([1], [0])", "exception", ["cannot be simulated", "Create_graph"]),
+                ("comm.Create_cart([3])", "exception", ["needs 3 ranks"]),
+                ("comm.Probe(1 - rank)", "deadlock", ["in Probe()"]),
                 ("from mpi4py.futures import MPIPoolExecutor", "exception", ["cannot be simulated", "mpi4py.futures"])]:
             with self.subTest(body):
                 problem = self.launch(body, init=INIT, code=1)["problem"]

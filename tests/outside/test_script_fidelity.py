@@ -20,6 +20,48 @@ class Fidelity(CommandLineTest):
             self.assertTrue(any(notice.startswith(f"At script.py:{line}, rank") and words in notice for notice in report["notices"]),
                             (line, words, report["notices"]))
 
+    def test_a_barrier_also_waits_for_the_groups_earlier_collectives(self):
+        body = "other = dist.new_group(); dist.all_reduce(x, async_op=True); dist.barrier(%s); assert x[0] == n"
+        self.assert_notices(self.launch(body % "", init=GLOO))
+        self.assertEqual(self.launch(body % "other", init=GLOO, code=1)["problem"]["kind"], "never_waited")
+
+    def test_messages_that_need_their_tags_get_a_notice_under_nccl(self):
+        body = """
+        x = x.cuda()
+        for order in ((1, 2), (2, 1)):
+            works = [dist.irecv(x.clone(), 0, tag=tag) for tag in order] if rank else [dist.isend(x, 1, tag=tag) for tag in (1, 2)]
+            for work in works: work.wait()
+        """
+        self.assert_notices(self.launch(body), (5, "NCCL ignores tags"))
+        self.assert_notices(self.launch(body.replace("(2, 1)", "(1, 2)")))
+        self.assert_notices(self.launch(body, init=GLOO))
+
+    def test_a_process_that_is_no_rank_may_start_before_the_group(self):
+        report = self.launch("""
+        import multiprocessing as mp
+        class Reader(mp.Process):
+            def run(self): self._args[0].send(torch.ones(1).item())
+        def train(value):
+            dist.init_process_group('gloo')
+            dist.all_reduce(x := torch.tensor([value]))
+            assert x == 6
+        def main():
+            queue, (near, far) = mp.Queue(), mp.Pipe()
+            helpers = [mp.Process(target=lambda: queue.put(1)), Reader(args=(far,))]
+            for helper in helpers: helper.start()
+            helpers[0].join()
+            train(queue.get() + near.recv())
+        if __name__ == '__main__':
+            main()
+        """, init="", workers=3)
+        self.assertEqual((report["world_size"], report["notices"]), (3, []))
+
+    def test_rounds_are_the_longest_chain_of_messages(self):
+        for body, rounds in (("rank and dist.recv(x, rank - 1); rank < 7 and dist.send(x, rank + 1)", 7),
+                             ("dist.broadcast(x, 0); dist.all_reduce(torch.ones(8))", 3 + 14),
+                             ("[w.wait() for w in [(dist.irecv if rank % 2 else dist.isend)(x + 0, rank ^ 1) for _ in range(5)]]", 1)):
+            self.assertEqual(self.launch(body, init=GLOO, workers=8)["dependent_rounds"], rounds)
+
     def test_spawned_ranks_inherit_seeds_from_above_the_guard_and_share_their_arguments(self):
         self.launch("""
         torch.manual_seed(3); numpy.random.seed(3)

@@ -2,26 +2,17 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "engine/base/plain_words.h"
 #include "engine/base/text_columns.h"
-#include "engine/data/categories.h"
+#include "engine/lessons/answers/students.h"
 #include "engine/lessons/lesson_check.h"
 #include "engine/lessons/quoted_text.h"
 
 namespace rondo {
 
 namespace {
-
-/// One student's files, for each key.
-struct StudentFiles {
-    std::string name;
-    std::vector<std::vector<const HandedIn*>> byLesson;
-};
-
-std::string fileCell(const HandedIn& one) {
-    return plainWords(one.file, one.file.size());
-}
 
 /// keys.size() if the file belongs to none. Among lessons with the same title, the name decides.
 std::size_t keyIndexFor(const AnswersFile& answers, const std::vector<AnswerKey>& keys) {
@@ -33,7 +24,8 @@ std::size_t keyIndexFor(const AnswersFile& answers, const std::vector<AnswerKey>
     return found;
 }
 
-std::string foreignLessonText(const AnswersFile& answers, const std::string& student) {
+std::string foreignLessonText(const AnswersFile& answers) {
+    const std::string student = writtenWords(answers.student, kMaxStudentCharacters);
     return "it has the answers" + (student.empty() ? "" : " of " + student) + " to another lesson, \"" +
            writtenWords(answers.title, 100) + '"' +
            (answers.builtIn ? "" : "; to grade them, name that lesson's file with --lesson");
@@ -48,20 +40,21 @@ LessonGrade gradeLatest(std::vector<const HandedIn*> files, const AnswerKey& key
         return other.predictions != grade.predictions || other.explanations != grade.explanations;
     };
     if (std::any_of(files.begin(), files.end() - 1, differs))
-        grade.notes.push_back(std::to_string(files.size()) +
-                              " files with this name have different answers. " + fileCell(*files.back()) +
-                              " was saved last and is graded; check whether two students share the name.");
-    for (const HandedIn* one : files) row.files.push_back(fileCell(*one));
+        grade.notes.push_back(
+            std::to_string(files.size()) + " files with this name have different answers. " +
+            shownPath(*files.back()) + " was saved last and is graded" +
+            (files.back()->submitter ? "." : "; check whether two students share the name."));
+    for (const HandedIn* one : files) row.files.push_back(shownPath(*one));
     for (const std::string& note : grade.notes) row.notes.push_back(key.lesson.name + ": " + note);
     return grade;
 }
 
 GradebookRow studentRow(const StudentFiles& student, const std::vector<AnswerKey>& keys) {
-    GradebookRow row{.student = student.name};
-    if (student.name.empty()) row.notes.emplace_back("The file has no name in it.");
+    GradebookRow row{.student = student.name, .notes = student.notes, .submitters = student.submitters};
     row.grades.resize(keys.size());
-    for (std::size_t i = 0; i < keys.size(); ++i)
-        if (!student.byLesson[i].empty()) row.grades[i] = gradeLatest(student.byLesson[i], keys[i], row);
+    std::map<std::size_t, std::vector<const HandedIn*>> byLesson;
+    for (const auto& [file, lesson] : student.files) byLesson[lesson].push_back(file);
+    for (const auto& [lesson, files] : byLesson) row.grades[lesson] = gradeLatest(files, keys[lesson], row);
     return row;
 }
 
@@ -110,25 +103,25 @@ std::vector<std::string> totalCells(const GradebookRow& row) {
 
 std::vector<GradebookRow> gradebookOf(const std::vector<HandedIn>& files,
                                       const std::vector<AnswerKey>& keys) {
-    std::map<std::pair<std::string, std::string>, StudentFiles>
-        students;  // a file without a name stays alone
-    std::vector<GradebookRow> ungraded;
+    std::vector<LessonFile> gradable;
+    std::vector<const HandedIn*> others;
+    std::set<Submitter> named;
     for (const HandedIn& one : files) {
-        const std::string name = one.answers ? writtenWords(one.answers->student, kMaxStudentCharacters) : "";
         const std::size_t key = one.answers ? keyIndexFor(*one.answers, keys) : keys.size();
-        if (key == keys.size()) {
-            const std::string why = one.answers ? foreignLessonText(*one.answers, name) : one.answers.error();
-            ungraded.push_back({.files = {fileCell(one)}, .problem = plainWords(why, 1000)});
-            continue;
-        }
-        StudentFiles& student = students[{foldedSpelling(name), name.empty() ? one.file : ""}];
-        if (student.byLesson.empty()) student = {name, decltype(student.byLesson)(keys.size())};
-        student.byLesson[key].push_back(&one);
+        key < keys.size() ? gradable.push_back({&one, key}) : others.push_back(&one);
+        if (key < keys.size() && one.submitter) named.insert(*one.submitter);
     }
     std::vector<GradebookRow> rows;
-    rows.reserve(students.size() + ungraded.size());
-    for (const auto& entry : students) rows.push_back(studentRow(entry.second, keys));
-    rows.insert(rows.end(), ungraded.begin(), ungraded.end());
+    for (const StudentFiles& student : studentsOf(gradable)) rows.push_back(studentRow(student, keys));
+    for (const HandedIn* one : others) {
+        const std::string why = one->answers ? foreignLessonText(*one->answers) : one->answers.error();
+        GradebookRow& row =
+            rows.emplace_back(GradebookRow{.files = {shownPath(*one)}, .problem = plainWords(why, 1000)});
+        if (!one->submitter) continue;
+        row.submitters = {plainWords(one->submitter->label(), 1000)};
+        if (named.insert(*one->submitter).second)
+            row.student = writtenWords(one->submitter->name, kMaxStudentCharacters);
+    }
     return rows;
 }
 
@@ -154,6 +147,9 @@ std::vector<std::vector<std::string>> gradebookCells(const std::vector<Gradebook
             table[i + 1].resize(table.front().size());
         }
     }
+    table.front().emplace_back("submitter");
+    for (std::size_t i = 0; i < rows.size(); ++i)
+        table[i + 1].push_back(joinedCell(rows[i].submitters, " | "));
     return table;
 }
 

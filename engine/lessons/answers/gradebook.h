@@ -16,10 +16,11 @@ struct GradebookRow {
     std::string problem;                             ///< why the file cannot be graded; empty for a student
     std::vector<std::optional<LessonGrade>> grades;  ///< for each key; empty if nothing was handed in
     std::vector<std::string> notes;
+    std::vector<std::string> submitters = {};
 };
 
-/// The students by name, and then the files that cannot be graded. Files with the same name in them belong to
-/// one student. If several are for one lesson, the one that was saved last counts.
+/// The students of studentsOf(), and then the files that cannot be graded. If a student has several files for
+/// one lesson, the one that was saved last counts.
 std::vector<GradebookRow> gradebookOf(const std::vector<HandedIn>& files, const std::vector<AnswerKey>& keys);
 
 /// The headings, and then the cells of each row.

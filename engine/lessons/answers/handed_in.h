@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/data/submitters.h"
 #include "engine/lessons/answers/answers_file.h"
 
 namespace rondo {
@@ -11,13 +12,12 @@ namespace rondo {
 struct HandedIn {
     std::string file;  ///< relative to the folder
     Result<AnswersFile> answers;
+    std::optional<Submitter> submitter = {};
 };
 
 inline constexpr std::size_t kMaxHandedInFiles = 20'000, kMaxHandedInBytes = 500'000'000;
 
-/// All files in a folder or zip archive and in its subfolders and archives, sorted by name. It leaves out the
-/// file `ignored` and those that operating systems add. Fails if the folder is unreadable, empty or too
-/// large.
+/// The files of visitDownload(), sorted by name. Fails if the folder is unreadable, empty or too large.
 Result<std::vector<HandedIn>> handedInFiles(const std::string& folder, const std::string& ignored = {});
 
 }  // namespace rondo

@@ -17,8 +17,10 @@ double measuredCost(ExerciseCost cost, const Report& report, const RankRequest& 
             return static_cast<double>(std::ranges::max(report.rankTraffic, {}, &RankTraffic::sent).sent);
         case ExerciseCost::TotalBytes:
             return static_cast<double>(report.traffic.payloadBytes);
-        case ExerciseCost::Rounds:
+        case ExerciseCost::Messages:
             return static_cast<double>(report.outside->messageRounds.value_or(0));
+        case ExerciseCost::Rounds:
+            return static_cast<double>(report.outside->dependentRounds.value_or(0));
         case ExerciseCost::Seconds:
             return report.seconds;
         case ExerciseCost::Memory:
@@ -28,8 +30,8 @@ double measuredCost(ExerciseCost cost, const Report& report, const RankRequest& 
 }
 
 /// Bytes allow for unequal chunks, and time for a schedule that is nearly the best.
-double toleranceOf(ExerciseCost cost) {
-    return cost == ExerciseCost::Seconds ? 1.05 : cost == ExerciseCost::Rounds ? 1 : 1.01;
+double toleranceOf(const CostCheck& check) {
+    return check.quantity() == Quantity::Time ? 1.05 : check.quantity() == Quantity::Count ? 1 : 1.01;
 }
 
 std::string excessText(const CostCheck& check, const Report& report) {
@@ -46,7 +48,9 @@ std::string excessText(const CostCheck& check, const Report& report) {
         case ExerciseCost::TotalBytes:
             return "the ranks send " + factor + " the necessary bytes" + figures;
         case ExerciseCost::Memory:
-            return "a rank holds " + factor + " the necessary memory" + figures;
+            return "a rank holds " + factor + " the allowed memory" + figures;
+        case ExerciseCost::Messages:
+            return "a rank sends or receives too many messages" + figures;
         case ExerciseCost::Rounds:
             return "it needs too many rounds" + figures;
         case ExerciseCost::Seconds:
@@ -85,7 +89,7 @@ std::string shortfallOf(const ScriptOutcome& outcome) {
                 return "The ranks send no data to each other. All data must travel in messages.";
             const CostCheck check{cost, report.spec.workers, measuredCost(cost, report, target)};
             if (const double minimum = target.minimum.value_or(0);
-                check.measured * toleranceOf(cost) < minimum)
+                check.measured * toleranceOf(check) < minimum)
                 return check.title() + ": " + check.textOf(check.measured) +
                        ", but no correct solution needs less than " + check.textOf(minimum) +
                        (isBytes ? ". All data must travel in messages, at full precision." : ".");
@@ -125,13 +129,21 @@ std::string checkCosts(const ScriptOutcome& outcome, std::vector<CostCheck>& che
         if (!worst) continue;
         CostCheck check{cost, outcome.report.spec.workers, measuredCost(cost, outcome.report, *worst),
                         worst->amount.value_or(0)};
-        check.passed = check.measured <= toleranceOf(cost) * check.target;
+        check.passed = check.measured <= toleranceOf(check) * check.target;
         checks.push_back(check);
         if (!check.passed && feedback.empty())
             feedback = "Correct, but " + excessText(check, outcome.report) +
                        (worst->text.empty() ? "" : " ") + worst->text;
     }
     return feedback;
+}
+
+/// Sentences that continue the feedback on a correct solution.
+std::string noticesText(const std::vector<std::string>& notices) {
+    constexpr std::size_t kMaxNotices = 3;
+    std::string text;
+    for (std::size_t i = 0; i < std::min(kMaxNotices, notices.size()); ++i) text += " Note: " + notices[i];
+    return text;
 }
 
 }  // namespace
@@ -146,6 +158,7 @@ CheckedSolution checkSolution(const Exercise& exercise, ScriptLaunch launch) {
     launch.arguments = {launch.shownSource, plainNumber(link.latency), plainNumber(link.bytesPerSecond),
                         plainNumber(cluster.deviceGflops * 1e9)};
     auto spec = exercise.runs.begin();
+    std::vector<std::string> notices;  // of the smallest world size that has any
     launchScript(launch, exercise.runs, [&](ScriptOutcome outcome) {
         const std::int64_t workers = spec++->workers;
         const std::string fault = faultOfCheck(outcome, launch.script), mistake = whyIncorrect(outcome);
@@ -155,12 +168,14 @@ CheckedSolution checkSolution(const Exercise& exercise, ScriptLaunch launch) {
                                      : !fault.empty()
                                          ? "Not graded, because " + fault
                                          : "It fails with " + counted(workers, "rank") + ". " + mistake;
+        if (notices.empty()) notices = outcome.report.notices;
         if (check.passed || !feedback.empty()) shown = std::move(outcome);
         if (feedback.empty()) return true;
         check.passed = false;
         check.feedback = feedback;
         return check.correct;
     });
+    if (check.correct) check.feedback += noticesText(notices);
     OutsideReport details = *shown.value().report.outside;
     details.check = check;
     shown->report.outside = std::make_shared<const OutsideReport>(std::move(details));

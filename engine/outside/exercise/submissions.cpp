@@ -1,15 +1,15 @@
 #include "engine/outside/exercise/submissions.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <sstream>
 #include <tuple>
 
-#include "engine/base/scope_exit.h"
+#include "engine/base/scratch_folder.h"
 #include "engine/base/typed_input.h"
-#include "engine/data/file_tree.h"
+#include "engine/data/class_download.h"
 #include "engine/outside/exercise/exercise_check.h"
 #include "engine/outside/script/script_file.h"
 
@@ -19,140 +19,228 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool isZipArchive(const fs::path& path) {
-    return sameName(path.extension().string(), ".zip");
+/// The code without comment lines, blank lines and trailing blanks.
+std::string significantLines(const std::string& code) {
+    std::string kept;
+    std::istringstream lines(code);
+    for (std::string line; std::getline(lines, line);)
+        if (const std::size_t first = line.find_first_not_of(" \t");
+            first != std::string::npos && line[first] != '#')
+            kept += line.substr(0, line.find_last_not_of(" \t") + 1) + '\n';
+    return kept;
 }
 
-bool isHiddenEntry(const std::string& name) {
-    return name.starts_with('.') || name.starts_with("__");
+/// A script or notebook that may be a student's solution.
+struct Candidate {
+    std::string path, entry, script, problem;
+    std::size_t codeHash = 0;
+    bool isUnrelated = false;  ///< it has neither the starter's name nor its function
+    bool isStarter = false;
+    std::size_t archives = 0;  ///< that enclose it
+    enum class Naming : std::uint8_t { NamedScript, NamedOther, Script, Other } naming = Naming::Other;
+    bool lacksFunction = false;
+
+    auto preference() const { return std::tuple(isUnrelated, isStarter, archives, naming, lacksFunction); }
+};
+
+struct StudentWork {
+    fs::path folder;  ///< for its unpacked scripts
+    std::string firstEntry, problem;
+    bool isSingleFile = false;
+    std::size_t unpackedBytes = 0;
+    std::vector<Candidate> candidates;
+};
+
+/// "A, B, C and 4 more"
+std::string firstFewOf(const std::vector<std::string>& names, std::size_t count) {
+    std::string text;
+    const std::size_t shown = std::min<std::size_t>(names.size(), 3);
+    for (std::size_t i = 0; i < shown; ++i) text += (i == 0 ? "" : ", ") + names[i];
+    return count > shown ? text + " and " + std::to_string(count - shown) + " more" : text;
 }
 
-bool isSystemEntry(const std::string& name) {
-    return name.starts_with("._") || (name.starts_with('.') && scriptStem(name).empty()) ||
-           name == "__MACOSX" || name == "__pycache__" || name == "__init__.py" || name == "Thumbs.db" ||
-           name == "desktop.ini";
-}
-
-/// The file that is named like the starter, or else the only script or archive, at any depth. A .py file is
-/// preferred to a notebook.
-std::string solutionWithin(const Exercise& exercise, const fs::path& folder) {
-    enum Preference : std::uint8_t { NamedScript, NamedOther, Script, Other, Archive };
-    std::map<Preference, std::vector<std::string>> candidates;
-    std::error_code error;
-    for (fs::recursive_directory_iterator entry(folder, error); entry != fs::end(entry);
-         entry.increment(error)) {
-        const fs::path& path = entry->path();
-        const std::string stem = scriptStem(path.filename());
-        const bool isScript = sameName(path.extension().string(), ".py");
-        if (isHiddenEntry(path.filename()))
-            entry.disable_recursion_pending();
-        else if (isZipArchive(path))
-            candidates[Archive].push_back(path);
-        else if (path.filename() == solutionFileOf(exercise, {}))
-            candidates[NamedScript].push_back(path);
-        else if (!stem.empty())
-            candidates[sameName(stem, exercise.name) ? NamedOther
-                       : isScript                    ? Script
-                                                     : Other]
-                .push_back(path);
+class SubmissionCollector {
+  public:
+    SubmissionCollector(const Exercise& exercise, fs::path download, fs::path scratch)
+        : exercise_(exercise), download_(std::move(download)), scratch_(std::move(scratch)) {
+        const auto starter = starterCodeOf(exercise);
+        starter_ = significantLines(starter ? *starter : "");
+        // The starter's last function is the one to write. Those before it may be helpers.
+        if (const std::size_t def = ('\n' + starter_).rfind("\ndef "); def != std::string::npos)
+            function_ = starter_.substr(def, starter_.find('(', def) + 1 - def);
     }
-    return !candidates.empty() && candidates.begin()->second.size() == 1 ? candidates.begin()->second.front()
-                                                                         : "";
-}
 
-/// Writes an archive's scripts and notebooks into `folder`. Throws BadInput.
-void unpackScripts(const std::string& archive, const fs::path& folder) {
-    constexpr std::size_t kMaxEntries = 2000, kMaxBytes = 50'000'000;
-    const auto files = filesInZip(archive);
-    std::size_t entries = 0, bytes = 0;
-    std::vector<std::pair<std::string, fs::path>> waiting{{archive, folder}};
-    while (!waiting.empty()) {
-        const auto [from, to] = waiting.back();
-        waiting.pop_back();
+    void add(const SubmittedFile& file) {
+        const bool isScript = !scriptStem(file.name).empty(), isEntry = file.path == file.entry;
+        if (isEntry && (file.name == "__init__.py" || (file.name.starts_with('.') && !isScript))) return;
+        StudentWork& work =
+            students_[file.submitter ? file.submitter->download + '/' + file.submitter->label() : file.entry];
+        const auto readable = file.read(0);
+        if (work.firstEntry.empty())
+            work = {scratch_ / std::to_string(students_.size()), file.entry, {}, isEntry && readable};
+        anyIsCheckable_ = anyIsCheckable_ || isScript || !isEntry || !readable;
+        if (!readable && !fs::is_directory(file.onDisk))
+            work.problem = file.path + ": " + readable.problems().front().what;
+        if (!readable || !isScript) return;
+        Candidate candidate{file.path, file.entry, file.onDisk};
+        try {
+            if (fs::path(file.onDisk).filename() != file.name) candidate.script = unpacked(file, work);
+            describe(candidate, valueOrThrow(readScript(candidate.script)).code);
+        } catch (const BadInput& bad) {
+            candidate.problem = file.path + ": " + bad.problems().front().what;
+        }
+        classifyName(candidate, file.name);
+        if (isEntry || !(file.name.starts_with('.') || file.name.starts_with("__")))
+            work.candidates.push_back(std::move(candidate));
+    }
+
+    Result<std::vector<Submission>> submissions() {
+        if (!anyIsCheckable_)
+            return Problem{download_,
+                           "no submissions; expected a Python file, notebook, zip archive or subfolder for "
+                           "each student"};
+        for (auto& student : students_) choose(student.second);
+        nameStudents();
+        noteIdenticalCode();
+        std::ranges::sort(chosen_, {}, [](const Submission& one) { return std::tie(one.student, one.file); });
+        return chosen_;
+    }
+
+  private:
+    /// Writes a script under its original name, so that the student's other scripts can import it.
+    static std::string unpacked(const SubmittedFile& file, StudentWork& work) {
+        constexpr std::size_t kMaxBytes = 50'000'000;
+        const std::string bytes = valueOrThrow(file.read(kMaxBytes + 1 - work.unpackedBytes));
+        if (work.unpackedBytes += bytes.size(); work.unpackedBytes > kMaxBytes)
+            throw BadInput(Problem{{}, "this student has more than 50 MB of code; keep only the solution"});
+        const fs::path folder =
+            work.folder / fs::path(file.path.substr(file.entry.size())).relative_path().parent_path();
         std::error_code error;
-        fs::create_directory(to, error);
-        for (const FileTree::Entry& entry : valueOrThrow(files->list(from))) {
-            if (entry.name.starts_with('.') || isSystemEntry(entry.name)) continue;  // ".." too
-            if (entry.isFolder) waiting.emplace_back(entry.path, to / entry.name);
-            if (!entry.isFolder && !scriptStem(entry.name).empty()) {
-                const std::string content = valueOrThrow(files->read(entry.path, kMaxBytes - bytes + 1));
-                bytes += content.size();
-                std::ofstream(to / entry.name, std::ios::binary) << content;
-            }
-            if (++entries > kMaxEntries || bytes > kMaxBytes)
-                throw BadInput(Problem{archive,
-                                       "has more than 2,000 entries or 50 MB of code; unpack it and "
-                                       "keep only the solution"});
+        fs::create_directories(folder, error);
+        // Each of a student's entries may have a file of this name.
+        const fs::path target = fs::exists(folder / file.name, error)
+                                    ? folder / (std::to_string(work.candidates.size()) + '-' + file.name)
+                                    : folder / file.name;
+        if (!(std::ofstream(target, std::ios::binary) << bytes << std::flush))
+            throw BadInput(Problem{{}, "it could not be unpacked into a temporary folder"});
+        return target;
+    }
+
+    void describe(Candidate& candidate, const std::string& code) const {
+        const std::string lines = significantLines(code);
+        candidate.codeHash = std::hash<std::string>()(lines);
+        candidate.isStarter = lines == starter_;
+        candidate.lacksFunction = lines.find(function_) == std::string::npos;
+    }
+
+    void classifyName(Candidate& candidate, const std::string& name) const {
+        using enum Candidate::Naming;
+        candidate.naming = name == solutionFileOf(exercise_, {})                  ? NamedScript
+                           : sameName(scriptStem(name), exercise_.name)           ? NamedOther
+                           : sameName(fs::path(name).extension().string(), ".py") ? Script
+                                                                                  : Other;
+        candidate.isUnrelated = candidate.lacksFunction && candidate.naming >= Script;
+        for (const fs::path& part : fs::path(candidate.path))
+            candidate.archives += sameName(part.extension().string(), ".zip") ? 1 : 0;
+    }
+
+    std::string whyNothingToCheck(const StudentWork& work) const {
+        if (!work.problem.empty() && work.candidates.empty()) return work.problem;
+        if (work.isSingleFile && work.candidates.empty())
+            return fs::path(work.firstEntry).filename().string() +
+                   " was not checked, because it is not a Python file, notebook or zip archive.";
+        return "The folder or archive needs exactly one Python file or notebook, or one named " +
+               solutionFileOf(exercise_, {}) + '.';
+    }
+
+    /// Equally likely solutions get a row each if they were uploaded separately.
+    void choose(StudentWork& work) {
+        std::vector<Candidate>& all = work.candidates;
+        std::ranges::stable_sort(all, {}, &Candidate::preference);
+        std::map<std::string, const Candidate*> best;  // by entry
+        bool isAmbiguous = all.empty();
+        std::vector<std::string> others;
+        for (const Candidate& one : all) {
+            if (&one != all.data() && one.codeHash == all[0].codeHash) continue;
+            if (one.preference() == all[0].preference())
+                isAmbiguous = !best.emplace(one.entry, &one).second || isAmbiguous;
+            else if (!one.isUnrelated && !one.isStarter)
+                others.push_back(one.path);
+        }
+        if (isAmbiguous) {
+            chosen_.push_back({.student = work.firstEntry, .problem = whyNothingToCheck(work)});
+            return;
+        }
+        for (const auto& [entry, one] : best) {
+            std::string notes = one->isStarter ? "This is the unchanged starter file." : "";
+            if (!others.empty())
+                notes = one->path + " was graded, but not " + firstFewOf(others, others.size()) + '.';
+            if (!work.problem.empty()) notes += (notes.empty() ? "" : " ") + work.problem + '.';
+            if (one->problem.empty() && !one->isStarter) sameCode_[one->codeHash].push_back(chosen_.size());
+            chosen_.push_back(
+                {entry, download_ / one->path, one->problem.empty() ? one->script : "", one->problem, notes});
         }
     }
-}
 
-/// The script to check. Throws BadInput, whose text is the feedback.
-std::string scriptToGrade(const Exercise& exercise, std::string file, const fs::path& scratch) {
-    if (isZipArchive(file)) {
-        unpackScripts(file, scratch);
-        file = solutionWithin(exercise, scratch);
+    /// Until now, each submission is named by its entry's path.
+    void nameStudents() {
+        const auto shortName = [](const fs::path& entry) {
+            const std::string stem = sameName(entry.extension().string(), ".zip")
+                                         ? entry.stem().string()
+                                         : scriptStem(entry.filename());
+            return stem.empty() ? entry.filename().string() : stem;
+        };
+        std::map<std::string, int> namesakes;
+        for (const Submission& one : chosen_) ++namesakes[shortName(one.student)];
+        for (Submission& one : chosen_)
+            if (const std::string name = shortName(one.student);
+                namesakes[name] == 1 || one.student == name + ".py")
+                one.student = name;
     }
-    if (file.empty())
-        throw BadInput(
-            Problem{"", "The folder or archive needs exactly one Python file or notebook, or one named " +
-                            solutionFileOf(exercise, {}) + '.'});
-    if (scriptStem(fs::path(file).filename()).empty())
-        throw BadInput(
-            Problem{"", fs::path(file).filename().string() +
-                            " was not checked, because it is not a Python file, notebook or zip archive."});
-    valueOrThrow(readScript(file));
-    return file;
-}
+
+    void noteIdenticalCode() {
+        for (const auto& [hash, indices] : sameCode_)
+            for (const std::size_t own : indices) {
+                std::vector<std::string> names;
+                for (std::size_t i = 0; i < indices.size() && names.size() < 3; ++i)
+                    if (indices[i] != own) names.push_back(chosen_[indices[i]].student);
+                std::string& notes = chosen_[own].notes;
+                if (!names.empty())
+                    notes += (notes.empty() ? "" : " ") +
+                             ("Apart from comments, the code is identical to that of " +
+                              firstFewOf(names, indices.size() - 1)) +
+                             '.';
+            }
+    }
+
+    const Exercise& exercise_;
+    const fs::path download_, scratch_;
+    std::string starter_, function_;  ///< its significant lines, and the beginning of its function
+    std::map<std::string, StudentWork> students_;
+    bool anyIsCheckable_ = false;
+    std::vector<Submission> chosen_;
+    std::map<std::size_t, std::vector<std::size_t>>
+        sameCode_;  ///< indices into `chosen_`, by the code's hash
+};
 
 }  // namespace
 
-Result<std::vector<Submission>> submissionsIn(const Exercise& exercise, const std::string& folder,
-                                              const std::string& ignored) {
-    std::vector<Submission> all;
-    std::map<std::string, int> namesakes;
-    bool anyIsCheckable = false;
-    std::error_code error, unknown;
-    for (const auto& entry : fs::directory_iterator(folder, error)) {
-        const fs::path& path = entry.path();
-        if (isSystemEntry(path.filename()) || fs::equivalent(path, ignored, unknown)) continue;
-        const bool isFolder = entry.is_directory(unknown);
-        const std::string stem = isFolder             ? path.filename().string()
-                                 : isZipArchive(path) ? path.stem().string()
-                                                      : scriptStem(path.filename());
-        anyIsCheckable = anyIsCheckable || !stem.empty();
-        all.push_back({stem.empty() ? path.filename().string() : stem,
-                       isFolder ? solutionWithin(exercise, path) : path.string()});
-        ++namesakes[all.back().student];
-    }
-    if (error) return Problem{folder, error.message()};
-    if (!anyIsCheckable)
-        return Problem{
-            folder,
-            "no submissions; expected a Python file, notebook, zip archive or subfolder for each student"};
-    for (Submission& submission : all) {
-        const fs::path file = submission.file;
-        const bool isOwnEntry = fs::equivalent(file.parent_path(), folder, unknown);
-        if (namesakes[submission.student] > 1 && isOwnEntry && file.extension() != ".py")
-            submission.student = file.filename();
-    }
-    std::ranges::sort(all, {}, [](const Submission& one) { return std::tie(one.student, one.file); });
-    return all;
+Result<std::vector<Submission>> submissionsIn(const Exercise& exercise, const std::string& download,
+                                              const std::string& scratch, const std::string& ignored) {
+    SubmissionCollector collector(exercise, download, scratch);
+    const Problems problems = visitDownload(download, ignored, [&](const SubmittedFile& file) {
+        collector.add(file);
+        return true;
+    });
+    return problems.empty() ? collector.submissions() : problems;
 }
 
-ExerciseCheck gradeSubmission(const Exercise& exercise, ScriptLaunch launch) {
-    std::string scratch = fs::temp_directory_path() / "rondo-grade-XXXXXX";
-    if (!::mkdtemp(scratch.data())) throw std::system_error(errno, std::generic_category(), scratch);
-    const ScopeExit removeFolder([&] {
-        std::error_code ignored;
-        fs::remove_all(scratch, ignored);
-    });
-    try {
-        launch.script = scriptToGrade(exercise, launch.script, fs::path(scratch) / "unpacked");
-    } catch (const BadInput& bad) {
-        return {.exercise = exercise.name, .feedback = bad.what(), .graded = true};
-    }
-    launch.folder = scratch;
+ExerciseCheck gradeSubmission(const Exercise& exercise, const Submission& submission, ScriptLaunch launch) {
+    if (submission.script.empty())
+        return {.exercise = exercise.name, .feedback = submission.problem, .graded = true};
+    const ScratchFolder scratch("grade");
+    launch.script = submission.script;
+    launch.folder = scratch.path();
     launch.onOutput = {};
     launch.onProgress = {};
     return checkSolution(exercise, launch).check;

@@ -11,15 +11,18 @@ namespace rondo {
 
 struct Submission {
     std::string student;  ///< the name of its file or folder, without the ending if that is unambiguous
-    std::string file;     ///< empty if a folder has no file that is clearly the solution
+    std::string file;     ///< the solution's place in the download; empty if no file is clearly the solution
+    std::string script;   ///< where it is on disk; empty if there is a `problem`
+    std::string problem;  ///< the feedback, if there is nothing to check
+    std::string notes;    ///< sentences about what the teacher should check
 };
 
-/// Every entry of a folder, by name, except those that the operating system adds and the file `ignored`.
-Result<std::vector<Submission>> submissionsIn(const Exercise& exercise, const std::string& folder,
-                                              const std::string& ignored = {});
+/// One submission for each student in a folder or zip archive, by name. Scripts in archives are unpacked into
+/// the folder `scratch`. The file `ignored` is left out.
+Result<std::vector<Submission>> submissionsIn(const Exercise& exercise, const std::string& download,
+                                              const std::string& scratch, const std::string& ignored = {});
 
-/// Checks the submitted file in `launch`, which may be a zip archive or no solution at all. It runs in an
-/// empty folder, so that stray files do not land among the submissions.
-ExerciseCheck gradeSubmission(const Exercise& exercise, ScriptLaunch launch);
+/// It runs in an empty folder, so that stray files do not land among the submissions.
+ExerciseCheck gradeSubmission(const Exercise& exercise, const Submission& submission, ScriptLaunch launch);
 
 }  // namespace rondo

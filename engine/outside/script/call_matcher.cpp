@@ -6,6 +6,15 @@
 
 namespace rondo {
 
+namespace {
+
+bool acceptsMessage(const PostedCall& receive, const PostedCall& send) {
+    const RankRequest& wanted = receive.request;
+    return (wanted.peer.value == kNone || wanted.peer == send.rank) && wanted.acceptsTag(send.request.tag);
+}
+
+}  // namespace
+
 std::size_t CallMatcher::Group::indexOf(Rank rank) const {
     const auto member = std::ranges::find(members, rank);
     requireProtocol(member != members.end(), "a rank is not in its group");
@@ -38,25 +47,39 @@ MatchedCalls CallMatcher::postMessage(Group& group, const std::shared_ptr<Posted
     const std::pair key(sends ? call->request.peer : call->rank,
                         call->request.api == CallApi::Mpi ? 0 : call->request.tag);
     Mailbox& mailbox = group.mailboxes[key];
+    // A receive may take the message that a probe is waiting for, so it ends the rank's probes.
+    if (!sends && !call->request.probes)
+        for (const auto& probe : std::exchange(mailbox.probes, {})) answeredProbes_.push_back(probe);
     Queue& others = sends ? mailbox.receives : mailbox.sends;
     const auto other = std::ranges::find_if(others, [&](const auto& candidate) {
-        const RankRequest& wanted = (sends ? candidate : call)->request;
-        const PostedCall& offered = *(sends ? call : candidate);
-        return (wanted.peer.value == kNone || wanted.peer == offered.rank) &&
-               wanted.acceptsTag(offered.request.tag);
+        return sends ? acceptsMessage(*candidate, *call) : acceptsMessage(*call, *candidate);
     });
-    if (other == others.end()) {
-        (sends ? mailbox.sends : mailbox.receives).push_back(call);
+    if (const bool probes = call->request.probes && !sends; probes || other == others.end()) {
+        (probes ? mailbox.probes : sends ? mailbox.sends : mailbox.receives).push_back(call);
+        answerProbes(mailbox);
         return {};
     }
     const auto send = sends ? call : *other, receive = sends ? *other : call;
     others.erase(other);
-    if (mailbox.sends.empty() && mailbox.receives.empty()) group.mailboxes.erase(key);
+    if (mailbox.sends.empty() && mailbox.receives.empty() && mailbox.probes.empty())
+        group.mailboxes.erase(key);
     checkCallsAgree(*send, *receive);
     send->partner = receive->rank;
     receive->partner = send->rank;
     receive->partnerCall = send->request.call;
     return {send, receive};
+}
+
+void CallMatcher::answerProbes(Mailbox& mailbox) {
+    std::erase_if(mailbox.probes, [&](const std::shared_ptr<PostedCall>& probe) {
+        const auto send = std::ranges::find_if(mailbox.sends,
+                                               [&](const auto& one) { return acceptsMessage(*probe, *one); });
+        if (send == mailbox.sends.end()) return false;
+        probe->partner = (*send)->rank;
+        probe->partnerCall = (*send)->request.call;
+        answeredProbes_.push_back(probe);
+        return true;
+    });
 }
 
 MatchedCalls CallMatcher::postCollective(Group& group, const std::shared_ptr<PostedCall>& call) {

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "engine/outside/script/rank_request.h"
@@ -20,6 +21,7 @@ struct PostedCall {
     Rank partner{kNone};
     std::int64_t partnerCall = 0;
     bool complete = false;
+    std::int64_t round = 0;  ///< in which it has completed
 
     bool isMessage() const { return request.kind == CallKind::Send || request.kind == CallKind::Receive; }
 };
@@ -34,6 +36,10 @@ class CallMatcher {
     /// Returns the calls that can now start; none if this one has to wait. Throws MistakeFound if it does
     /// not fit those that it meets.
     MatchedCalls post(const std::shared_ptr<PostedCall>& call);
+    /// Returns the probes that have found a message, or were ended by a receive, since the last call.
+    std::vector<std::shared_ptr<PostedCall>> takeAnsweredProbes() {
+        return std::exchange(answeredProbes_, {});
+    }
     /// The ranks that have yet to make their call; for a receive from any rank, all that could.
     std::vector<std::int32_t> awaitedRanks(const PostedCall& call) const;
 
@@ -42,7 +48,7 @@ class CallMatcher {
     /// The unmatched messages of one receiver and tag, in the order in which they were posted. MPI's tags
     /// share one mailbox, because a receive may accept any of them.
     struct Mailbox {
-        Queue sends, receives;
+        Queue sends, receives, probes;
     };
     struct Group {
         std::vector<Rank> members;
@@ -50,11 +56,13 @@ class CallMatcher {
         std::map<std::pair<Rank, std::int64_t>, Mailbox> mailboxes;
         std::size_t indexOf(Rank rank) const;
     };
-    static MatchedCalls postMessage(Group& group, const std::shared_ptr<PostedCall>& call);
+    MatchedCalls postMessage(Group& group, const std::shared_ptr<PostedCall>& call);
+    void answerProbes(Mailbox& mailbox);
     static MatchedCalls postCollective(Group& group, const std::shared_ptr<PostedCall>& call);
 
     int worldSize_;
     std::map<std::string, Group> groups_;
+    std::vector<std::shared_ptr<PostedCall>> answeredProbes_;
 };
 
 }  // namespace rondo

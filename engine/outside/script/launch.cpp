@@ -171,7 +171,7 @@ class ScriptSession {
         attachSources(mistake);
         if (main_.skippedCommands > 0)
             world_->record().warn("Rondo skipped " + counted(main_.skippedCommands, "IPython command") +
-                                  " in the notebook. They begin with % or !.");
+                                  " in the notebook, such as lines with %, ! or ?.");
         Report report = world_->finish(mistake);
         report.status = status;
         report.error = error;

@@ -18,15 +18,16 @@ PortNetwork::PortNetwork(Scheduler& scheduler, const RunSpec& spec, Observer obs
 
 void PortNetwork::send(Transfer transfer) {
     const Rank from = transfer.sender->rank, to = transfer.receiver->rank;
-    if (from == to) return transfer.onArrival();
+    if (from == to) return transfer.onArrival(transfer.round);
     transfer.begin = scheduler_.now();
     ports_[from.index()].queued[to].push_back(std::move(transfer));
     scheduleDispatch();
 }
 
-std::int64_t PortNetwork::rounds() const {
+std::int64_t PortNetwork::busiestPortMessages() const {
     std::int64_t busiest = 0;
-    for (const Ports& ports : ports_) busiest = std::max({busiest, ports.sent, ports.received});
+    for (const Ports& ports : ports_)
+        busiest = std::max({busiest, ports.outgoing.messages, ports.incoming.messages});
     return busiest;
 }
 
@@ -42,7 +43,7 @@ void PortNetwork::happen(std::uint32_t sender) {
     const Transfer transfer = *std::exchange(ports_[sender].sending, std::nullopt);
     ports_[transfer.receiver->rank.index()].receiving = false;
     observer_.arrived(transfer);
-    transfer.onArrival();
+    transfer.onArrival(transfer.round);
     scheduleDispatch();
 }
 
@@ -68,8 +69,11 @@ void PortNetwork::start(Rank from, Rank to) {
     queue.pop_front();
     if (queue.empty()) sender.queued.erase(to);
     receiver.receiving = true;
-    ++sender.sent;
-    ++receiver.received;
+    transfer.round = std::max(
+        {transfer.round + 1, sender.outgoing.nextRoundWith(to), receiver.incoming.nextRoundWith(from)});
+    sender.outgoing = {sender.outgoing.messages + 1, transfer.round, to};
+    receiver.incoming = {receiver.incoming.messages + 1, transfer.round, from};
+    rounds_ = std::max(rounds_, transfer.round);
 
     const NetworkModel::Departure departure = model_.depart(from, to, transfer.bytes, scheduler_.now());
     transfer.begin = departure.begin;

@@ -21,7 +21,9 @@ class PortNetwork final : private Scheduler::Target {
     struct Transfer {
         std::shared_ptr<const PostedCall> sender, receiver;
         std::int64_t bytes = 0;
-        std::function<void()> onArrival;
+        std::function<void(std::int64_t round)> onArrival;
+        /// Until it starts, this is the latest round that either end had waited for before its call.
+        std::int64_t round = 0;
         Picoseconds begin{0}, end{0};  ///< while it is queued, `begin` is when it became ready
     };
     struct Observer {
@@ -33,16 +35,25 @@ class PortNetwork final : private Scheduler::Target {
     void send(Transfer transfer);
 
     /// The number of messages through the busiest port.
-    std::int64_t rounds() const;
+    std::int64_t busiestPortMessages() const;
+    /// The length of the longest chain of messages, each of which waited for the previous one or for its
+    /// port. Messages that are posted together between the same two ranks share a round.
+    std::int64_t rounds() const { return rounds_; }
     /// The part of the messages' time that is latency.
     double latencyFraction() const { return wireSeconds_ > 0 ? latencySeconds_ / wireSeconds_ : 0; }
 
   private:
+    struct PortUse {
+        std::int64_t messages = 0, round = 0;
+        Rank lastPeer{kNone};
+
+        std::int64_t nextRoundWith(Rank peer) const { return peer == lastPeer ? round : round + 1; }
+    };
     struct Ports {
         std::optional<Transfer> sending;
         bool receiving = false;
         std::map<Rank, std::deque<Transfer>> queued;  ///< by receiver
-        std::int64_t sent = 0, received = 0;
+        PortUse outgoing, incoming;
     };
     void happen(std::uint32_t sender) override;
     void scheduleDispatch();
@@ -54,6 +65,7 @@ class PortNetwork final : private Scheduler::Target {
     Observer observer_;
     std::vector<Ports> ports_;
     bool dispatchScheduled_ = false;
+    std::int64_t rounds_ = 0;
     double wireSeconds_ = 0, latencySeconds_ = 0;
 };
 

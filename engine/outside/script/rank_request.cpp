@@ -14,6 +14,9 @@ void readPostedCall(JsonFieldReader& io, RankRequest& request) {
     io("peer", request.peer);
     io.optional("tag", request.tag);
     io.optional("bufferable", request.bufferable);
+    io.optional("probes", request.probes);
+    io.optional("round", request.round, 0, kMaxElements);
+    io.optional("sequence", request.sequence);
     io.optional("dtype", request.dtype);
     io.optional("op", request.op);
     io.optional("elements", request.elements, 0, kMaxElements);

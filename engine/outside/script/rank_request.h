@@ -74,6 +74,10 @@ struct RankRequest {
     CallKind kind = CallKind::Barrier;
     CallApi api = CallApi::Torch;
     bool bufferable = false;  ///< a send that may complete before its receive is posted
+    bool probes = false;      ///< a receive that leaves its message for a later one
+    std::int64_t round = 0;   ///< the latest round of the calls that the rank has waited for
+    /// Under NCCL, the number of earlier messages in this direction between the two ranks.
+    std::optional<std::int64_t> sequence;
     std::string group, dtype, op;
     Rank peer{kNone};  ///< the other end, or a collective's root
     std::int64_t elements = 0, elementBytes = 0;

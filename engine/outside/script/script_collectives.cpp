@@ -92,32 +92,41 @@ void FiberCondition::notify(Scheduler& scheduler) {
 class ScriptCollectives::Member final : public Communicator {
   public:
     Member(ScriptCollectives& owner, Stream& stream, Rank own)
-        : owner_(owner), calls_(stream.queue.front()), inboxes_(stream.inboxes), own_(own) {}
+        : owner_(owner),
+          calls_(stream.queue.front()),
+          inboxes_(stream.inboxes),
+          own_(own),
+          round_(stream.firstRound) {}
 
+    /// The latest round that this member has waited for.
+    std::int64_t round() const { return round_; }
     Rank rank() const override { return own_; }
     int worldSize() const override { return static_cast<int>(calls_.size()); }
     void setDeadline(std::optional<std::chrono::nanoseconds>) override {}
 
     SendTicket beginSend(Rank to, const Parcel& parcel) override {
         const SendTicket ticket{inbox().delivered.size()};
-        inbox().delivered.push_back(false);
+        inbox().delivered.emplace_back();
         const auto& call = calls_[own_.index()];
-        const auto onArrival = [this, to, ticket] {
-            inbox().delivered[ticket.id] = true;
-            ++inboxes_[to.index()].arrived[own_];
+        const auto onArrival = [this, to, ticket](std::int64_t round) {
+            inbox().delivered[ticket.id] = round;
+            inboxes_[to.index()].arrived[own_].push_back(round);
             for (const Rank end : {own_, to}) inboxes_[end.index()].changed.notify(owner_.scheduler_);
         };
         const std::int64_t elements = parcel.payloadBytes / std::int64_t{sizeof(float)};
-        owner_.network_.send({call, calls_[to.index()], elements * call->request.elementBytes, onArrival});
+        owner_.network_.send(
+            {call, calls_[to.index()], elements * call->request.elementBytes, onArrival, round_});
         return ticket;
     }
     void finishSend(SendTicket ticket) override {
-        inbox().changed.await(owner_.scheduler_, [&]() -> bool { return inbox().delivered[ticket.id]; });
+        inbox().changed.await(owner_.scheduler_, [&] { return inbox().delivered[ticket.id].has_value(); });
+        round_ = std::max(round_, inbox().delivered[ticket.id].value_or(0));
     }
     std::int64_t receive(Rank from, Tag, FunctionRef<void(ReceivedBytes)> consume) override {
-        int& waiting = inbox().arrived[from];
-        inbox().changed.await(owner_.scheduler_, [&] { return waiting > 0; });
-        --waiting;
+        std::deque<std::int64_t>& waiting = inbox().arrived[from];
+        inbox().changed.await(owner_.scheduler_, [&] { return !waiting.empty(); });
+        round_ = std::max(round_, waiting.front());
+        waiting.pop_front();
         consume({});
         return 0;
     }
@@ -132,6 +141,7 @@ class ScriptCollectives::Member final : public Communicator {
     const MatchedCalls& calls_;
     std::vector<Inbox>& inboxes_;
     const Rank own_;
+    std::int64_t round_;
 };
 
 void ScriptCollectives::enqueue(MatchedCalls calls) {
@@ -143,6 +153,9 @@ void ScriptCollectives::enqueue(MatchedCalls calls) {
 void ScriptCollectives::startNext(Stream& stream) {
     stream.unfinished = stream.queue.front().size();
     stream.inboxes.assign(stream.unfinished, {});
+    for (const auto& call : stream.queue.front())
+        stream.lastRound = std::max(stream.lastRound, call->request.round);
+    stream.firstRound = stream.lastRound;
     for (Rank member{0}; member.index() < stream.unfinished; ++member.value)
         scheduler_.spawn([this, &stream, member] { runMember(stream, member); }, {});
 }
@@ -154,6 +167,8 @@ void ScriptCollectives::runMember(Stream& stream, Rank member) {
     Member comm(*this, stream, member);
     sendMessagesOf(calls, Rank{root == calls.end() ? 0 : static_cast<std::int32_t>(root - calls.begin())},
                    comm);
+    call.round = comm.round();
+    stream.lastRound = std::max(stream.lastRound, call.round);
     onComplete_(call);
     if (--stream.unfinished > 0) return;
     stream.queue.pop_front();

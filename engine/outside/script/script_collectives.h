@@ -31,14 +31,16 @@ class ScriptCollectives {
   private:
     class Member;
     struct Inbox {
-        std::map<Rank, int> arrived;  ///< messages that the member has not taken yet, by sender
-        std::vector<bool> delivered;  ///< of its own sends, by ticket
+        /// The rounds of the messages that the member has not taken yet, by sender.
+        std::map<Rank, std::deque<std::int64_t>> arrived;
+        std::vector<std::optional<std::int64_t>> delivered;  ///< the rounds of its own sends, by ticket
         FiberCondition changed;
     };
     struct Stream {
         std::deque<MatchedCalls> queue;  ///< the first is running
         std::vector<Inbox> inboxes;      ///< by member
         std::size_t unfinished = 0;
+        std::int64_t firstRound = 0, lastRound = 0;  ///< after which the running one began, and so far
     };
     void startNext(Stream& stream);
     void runMember(Stream& stream, Rank member);

@@ -9,6 +9,7 @@
 
 #include "engine/base/json/read_json.h"
 #include "engine/base/text_file.h"
+#include "engine/outside/script/notebook_cell.h"
 
 namespace rondo {
 
@@ -88,32 +89,17 @@ std::optional<std::string> writtenSolution(const std::vector<std::string>& cells
     return code;
 }
 
-/// A continued expression may begin with "% " or "!=".
-bool isIpythonCommand(std::string_view line) {
-    if (line.size() < 2) return false;
-    if (line[0] == '!') return line[1] != '=';
-    return line[0] == '%' && (line[1] == '%' || std::isalpha(static_cast<unsigned char>(line[1])) != 0);
-}
-
 void appendCell(std::string source, ScriptText& script) {
-    constexpr std::string_view kTimed = "%time ";
     source.erase(0, source.find_first_not_of("\r\n"));
-    const bool isForeign = isForeignCell(source);
-    script.skippedCommands += isForeign ? 1 : 0;
-    std::istringstream lines(source);
-    for (std::string line; std::getline(lines, line);) {
-        const std::size_t indent = std::min(line.find_first_not_of(" \t"), line.size());
-        const std::string_view statement = std::string_view(line).substr(indent);
-        if (isForeign) {
-            line.insert(0, "# ");
-        } else if (statement.starts_with(kTimed)) {
-            line.erase(indent, kTimed.size());
-        } else if (isIpythonCommand(statement)) {
-            line.insert(indent, indent > 0 ? "pass  # " : "# ");
-            ++script.skippedCommands;
-        }
-        script.code.append(line).append("\n");
+    if (!isForeignCell(source)) {
+        const PlainCell plain = withoutIpythonCommands(source);
+        script.code += plain.code;
+        script.skippedCommands += plain.skippedCommands;
+        return;
     }
+    ++script.skippedCommands;
+    std::istringstream lines(source);
+    for (std::string line; std::getline(lines, line);) script.code += "# " + line + '\n';
 }
 
 Result<ScriptText> notebookCode(const std::string& file, const boost::json::array& cells) {
@@ -123,7 +109,7 @@ Result<ScriptText> notebookCode(const std::string& file, const boost::json::arra
         if (!cell || !cell->contains("source") || !cell->contains("cell_type") ||
             cell->at("cell_type") != "code")
             continue;
-        sources.push_back(sourceOfCell(cell->at("source")));
+        sources.push_back(textFrom(sourceOfCell(cell->at("source"))));
     }
     if (sources.empty()) return Problem{file, "this notebook has no code cells"};
     if (auto solution = writtenSolution(sources)) return ScriptText{*std::move(solution), true};

@@ -131,14 +131,30 @@ void ScriptWorld::post(Rank rank, RankRequest request) {
                     "a call is posted twice");
     futileResumes_ = 0;
     MatchedCalls matched = matcher_.post(call);
+    for (const auto& probe : matcher_.takeAnsweredProbes()) complete(*probe);
     if (matched.empty()) return;
     if (!call->isMessage()) return collectives_.enqueue(std::move(matched));
     sentMessages_ = true;
-    const auto onArrival = [this, matched] {
-        for (const auto& end : matched) complete(*end);
+    const auto onArrival = [this, matched](std::int64_t round) {
+        for (const auto& end : matched) {
+            end->round = round;
+            complete(*end);
+        }
     };
-    const RankRequest& sent = matched.front()->request;
-    network_.send({matched.front(), matched.back(), sent.elements * sent.elementBytes, onArrival});
+    const RankRequest &sent = matched.front()->request, &received = matched.back()->request;
+    if (sent.sequence && received.sequence && sent.sequence != received.sequence)
+        remarkOnTags(*matched.back());
+    network_.send({matched.front(), matched.back(), sent.elements * sent.elementBytes, onArrival,
+                   std::max(sent.round, received.round)});
+}
+
+void ScriptWorld::remarkOnTags(const PostedCall& receive) {
+    RankRequest request = receive.request;
+    request.text =
+        "relies on a tag to receive messages in another order than they were sent. NCCL ignores tags, "
+        "and would give this " +
+        request.name + "() another message. Receive in the order of sending.";
+    remark(receive.rank, request);
 }
 
 void ScriptWorld::complete(PostedCall& call) {
@@ -224,8 +240,9 @@ boost::json::object ScriptWorld::answerFor(Rank rank) {
     boost::json::array completed;
     for (const std::int64_t id : std::exchange(state.completed, {})) {
         const auto call = state.calls.extract(id).mapped();
-        completed.push_back(boost::json::array{
-            id, call->request.kind == CallKind::Receive ? call->partner.value : kNone, call->partnerCall});
+        completed.push_back(
+            boost::json::array{id, call->request.kind == CallKind::Receive ? call->partner.value : kNone,
+                               call->partnerCall, call->round});
     }
     return {
         {"rank", rank.value}, {"now_ns", nanosecondsOf(now()).count()}, {"completed", std::move(completed)}};
@@ -276,7 +293,8 @@ Report ScriptWorld::finish(std::optional<ScriptMistake> mistake) {
     if (avoidedDeadlock_ && !isDeadlock) record_.warn(bufferingNotice(*avoidedDeadlock_));
     OutsideReport details;
     details.problem = std::move(mistake);
-    details.messageRounds = network_.rounds();
+    details.messageRounds = network_.busiestPortMessages();
+    details.dependentRounds = network_.rounds();
     for (RankState& state : ranks_) details.overlap.push_back(state.lanes.finish(now()));
     if (stepEnds_.empty()) stepEnds_.push_back(nanosecondsOf(now()));
     for (std::size_t step = 0; step < stepEnds_.size(); ++step) {

@@ -70,6 +70,7 @@ class ScriptWorld {
     void bufferBlockedSends();
     void resumeTestingRanks();
     void remark(Rank rank, const RankRequest& request);
+    void remarkOnTags(const PostedCall& receive);
     void remarkOnTimeout(Rank rank, RankRequest wait, const std::string& callName);
     void endStep(RankState& state);
     std::int32_t labelFor(const std::string& name, const RankRequest& place);

@@ -11,5 +11,5 @@ for peer in range(n):
 
 necessary = (n - 1) * 4 * count
 check.target("bytes_per_rank", necessary, "Send each block straight to the rank that needs it.", minimum=necessary)
-check.target("rounds", n - 1, "One message to each other rank is enough.")
+check.target("dependent_rounds", n - 1, "Let all ranks send at once, each to a different rank.")
 check.target("seconds", (n - 1) * check.message_seconds(4 * count), "In round k, let every rank send to the rank k places after it.")

@@ -13,5 +13,5 @@ rounds = math.ceil(math.log2(n))
 advice = "Every rank that has the data can pass it on, which doubles their number in each round."
 necessary = (n - 1) * size
 check.target("total_bytes", necessary, "Each rank needs to receive the data only once.", minimum=necessary)
-check.target("rounds", rounds, advice)
+check.target("dependent_rounds", rounds, advice)
 check.target("seconds", rounds * check.message_seconds(size), advice)

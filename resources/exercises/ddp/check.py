@@ -30,6 +30,9 @@ parameters, repeats = list(model.parameters()), SAMPLES // DISTINCT_SAMPLES
 with check.uncharged():
     mean_loss = model(torch.cat([samples_of(rank) for rank in range(n)])).square().sum() * repeats / n
     expected = torch.autograd.grad(mean_loss, parameters)
+# The first layer's gradient is the last to be computed.
+pending_at_the_end: list[int] = []
+parameters[0].register_hook(lambda gradient: pending_at_the_end.append(check.pending_calls))
 check.function("backward")(model, model(samples_of(check.rank).repeat(repeats, 1)).square().sum())
 for index, parameter in enumerate(parameters):
     check.expect(f"the gradient of layer {index}", parameter.grad, expected[index], tolerance=1e-4)
@@ -37,5 +40,7 @@ for index, parameter in enumerate(parameters):
 necessary = 2 * (n - 1) * LAYERS * LAYER_BYTES / n
 check.target("bytes_per_rank", necessary, "Reduce each gradient only once.", minimum=necessary)
 check.target("rounds", BUCKETS * 2 * (n - 1), "Every all-reduce costs 2(N−1) latencies, so join gradients into at most four buckets.")
-check.target("seconds", min(map(step_seconds, itertools.combinations(range(1, LAYERS), BUCKETS - 1))),
-             "Start each bucket's all-reduce during the backward pass, and wait only at its end.")
+advice = ("The all-reduces already overlap with the backward pass, so try other bucket sizes. Nothing is sent until the first bucket is "
+          "full, and the last bucket starts only when the backward pass has ended." if any(pending_at_the_end) else
+          "Start each bucket's all-reduce during the backward pass with async_op=True, and wait only at its end.")
+check.target("seconds", min(map(step_seconds, itertools.combinations(range(1, LAYERS), BUCKETS - 1))), advice)

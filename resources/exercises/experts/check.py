@@ -12,9 +12,12 @@ def tokens_of(rank: int) -> torch.Tensor:
 
 
 def logits_of(rank: int) -> torch.Tensor:
-    """The router prefers the later experts, and no token of rank 1 goes to expert 0."""
+    """The router prefers the later experts. Rank 0 has no token for the last one, and rank 1 none for the first. With five ranks,
+    expert 2 gets no token at all."""
     logits = check.floats(100 + rank, TOKENS * n).view(TOKENS, n) + torch.linspace(0, 1, n)
+    logits[:, -1] -= 20 * (rank == 0)
     logits[:, 0] -= 20 * (rank == 1)
+    logits[:, 2] -= 20 * (n == 5)
     return logits
 
 

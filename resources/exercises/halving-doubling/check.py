@@ -11,5 +11,5 @@ hand_over = int(n > 2**levels)
 messages = [size / 2**level for level in range(1, levels + 1)] + [size] * hand_over
 check.target("bytes_per_rank", 2 * sum(messages) - hand_over * size, "Halve the range that you send in every round.",
              minimum=2 * (n - 1) * size / n)
-check.target("rounds", 2 * levels + hand_over, "Exchange with partners at distances 1, 2, 4 and so on.")
+check.target("dependent_rounds", 2 * (levels + hand_over), "Exchange with partners at distances 1, 2, 4 and so on.")
 check.target("seconds", 2 * sum(map(check.message_seconds, messages)), "With isend(), both partners can send at the same time.")

@@ -10,5 +10,5 @@ check.expect("x", x, sum(check.floats(rank, size // 4) for rank in range(n)))
 rounds = 2 * (n - 1)
 necessary = rounds * size / n
 check.target("bytes_per_rank", necessary, "Cut x into N chunks, and pass on one chunk in each round.", minimum=necessary)
-check.target("rounds", rounds, "A reduce-scatter and an all-gather need N−1 rounds each.")
+check.target("dependent_rounds", rounds, "A reduce-scatter and an all-gather need N−1 rounds each, if all ranks send at once with isend().")
 check.target("seconds", rounds * check.message_seconds(size / n), "With isend(), all ranks can send and receive at the same time.")

@@ -1,7 +1,7 @@
 import torch
 from rondo.exercise import Check
 
-TOKENS, WIDTH, HIDDEN_PER_RANK = 960, 64, 32
+TOKENS, WIDTH, HIDDEN_PER_RANK = 96, 256, 512  # as in a large model, the weights are larger than x
 check = Check(allowed=["send", "recv", "broadcast", "reduce", "all_reduce", "gather", "all_gather", "scatter", "reduce_scatter",
                        "all_to_all"])
 n = check.world_size
@@ -9,7 +9,7 @@ own = slice(check.rank * HIDDEN_PER_RANK, (check.rank + 1) * HIDDEN_PER_RANK)
 
 
 def matrix(seed: int, rows: int, columns: int) -> torch.Tensor:
-    return check.floats(seed, rows * columns).view(rows, columns) / 4
+    return check.floats(seed, rows * columns).view(rows, columns) / 16
 
 
 def leaf(values: torch.Tensor) -> torch.Tensor:
@@ -32,7 +32,8 @@ check.expect("up.grad", up.grad, a.grad[:, own])
 check.expect("down.grad", down.grad, b.grad[own])
 
 chunk_bytes, rounds = 4 * TOKENS * WIDTH / n, 4 * (n - 1)
-advice = "Sum the partial outputs in the forward pass, and the partial gradients of x in the backward pass. Nothing else needs to travel."
+advice = ("The weights stay on their ranks. Sum the partial outputs in the forward pass, and the partial gradients of x in the backward "
+          "pass. Nothing else needs to travel.")
 check.target("bytes_per_rank", rounds * chunk_bytes, advice)
-check.target("rounds", rounds, advice)
+check.target("dependent_rounds", rounds, advice)
 check.target("seconds", rounds * check.message_seconds(chunk_bytes), advice)

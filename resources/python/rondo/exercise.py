@@ -15,10 +15,24 @@ from typing import Any, Callable, Collection, NoReturn
 import torch
 import torch.distributed as dist
 
+from . import wrong_values
 from .simulator import calls, meter, process_group, rank, sources
+from .simulator.devices import tensors_in
+from .simulator.peak_memory import PeakMemory
 
-COSTS = ("bytes_per_rank", "total_bytes", "memory", "rounds", "seconds")
+COSTS = ("bytes_per_rank", "total_bytes", "memory", "rounds", "dependent_rounds", "seconds")
 POINT_TO_POINT = ("send", "recv")
+# The kinds of call, each with the other names that PyTorch has for it.
+_OTHER_NAMES = {
+    "send": "isend send_object_list batch_isend_irecv", "recv": "irecv recv_object_list batch_isend_irecv",
+    "barrier": "monitored_barrier", "broadcast": "broadcast_object_list", "reduce": "", "all_reduce": "all_reduce_coalesced",
+    "gather": "gather_object", "scatter": "scatter_object_list", "all_to_all": "all_to_all_single",
+    "all_gather": "all_gather_into_tensor all_gather_single all_gather_object all_gather_coalesced _all_gather_base",
+    "reduce_scatter": "reduce_scatter_tensor reduce_scatter_single _reduce_scatter_base"}
+
+
+def _kinds_named(name: str) -> set[str]:
+    return {kind for kind, others in _OTHER_NAMES.items() if name in (kind, *others.split())}
 
 
 def _parameter_count(source: str, function: str) -> int | None:
@@ -32,9 +46,10 @@ def _parameter_count(source: str, function: str) -> int | None:
 class Check:
     """Creating it initialises the process group and loads the solution."""
     uncharged = staticmethod(meter.uncharged)
+    peak_memory = PeakMemory
 
     def __init__(self, allowed: Collection[str] = POINT_TO_POINT) -> None:
-        """`allowed` are the kinds of call that the solution may make, besides barriers."""
+        """`allowed` names the functions of torch.distributed that the solution may call, besides barriers. Each allows its variants too."""
         self._check_file, self._site = sys.argv[0], sources.Site(sys.argv[1])
         self.latency, self.bytes_per_second, self.flops_per_second = map(float, sys.argv[2:5])
         sources.hide(self._check_file)
@@ -42,7 +57,8 @@ class Check:
         self.rank: int = dist.get_rank()
         self.world_size: int = dist.get_world_size()
         self.peers: Collection[int] = range(self.world_size)  # the ranks to which this one may send
-        self._allowed = allowed
+        self._allow([allowed] if isinstance(allowed, str) else allowed, sys._getframe(1).f_lineno)
+        self._inputs: set[int | None] = set()  # the checksums of the tensors that the solution was given
         self._in_solution = False
         process_group.observers.append(self._check_call)
         sys.path.append(self._site.file.rpartition("/")[0])
@@ -50,6 +66,15 @@ class Check:
         solution.__file__ = self._site.file
         self._solution = vars(solution)
         self._run_solution(lambda: exec(compile(sources.read(self._site.file), self._site.file, "exec", dont_inherit=True), self._solution))
+
+    def _allow(self, names: Collection[str], line: int) -> None:
+        self._allowed_names = [str(name).rpartition(".")[2].removesuffix("()") for name in names]
+        self._allowed_kinds = {"barrier"}.union(*map(_kinds_named, self._allowed_names))
+        unknown = [name for name in self._allowed_names if not (_kinds_named(name) or hasattr(dist, name) or hasattr(calls.Work, name))]
+        self._naming_mistake = unknown and (f"allows {unknown[0]!r}, which is not a function of torch.distributed. The kinds of call are "
+                                            f"{', '.join(_OTHER_NAMES)}.", sources.Site(self._check_file, line))
+        if self._naming_mistake:
+            rank.current().notice(*self._naming_mistake)
 
     def _run_solution(self, action: Callable[[], Any], has_starter_signature: bool = False) -> Any:
         """An exception without a line of the solution would be taken for the check's own, although a wrong signature causes one too."""
@@ -68,10 +93,12 @@ class Check:
         return Path(self._check_file).with_name(name).read_text(errors="replace")
 
     def _check_call(self, call: calls.Call, kind: str, peer: int) -> None:
-        if kind not in (*self._allowed, "barrier"):
+        if kind not in self._allowed_kinds:
+            if self._naming_mistake:  # the check may have meant to allow this call
+                rank.current().fail("exception", *self._naming_mistake)
             if not self._in_solution and not call.site.file:
                 raise RuntimeError(f"the check itself calls {call.name}(), which would count as the solution's cost")
-            self.fail(f"calls {call.name}(), but this exercise allows only {' and '.join(self._allowed)}")
+            self.fail(f"calls {call.name}(), but this exercise allows only {' and '.join(self._allowed_names) or 'barriers'}")
         if kind == "send" and peer not in self.peers:
             self.fail(f"sends to rank {peer}, but it has links only to {sorted(self.peers)}")
 
@@ -92,6 +119,7 @@ class Check:
         return functools.wraps(found)(functools.partial(self._call_solution, found, has_starter_signature))
 
     def _call_solution(self, function: Callable[..., Any], has_starter_signature: bool, /, *args: Any, **kwargs: Any) -> Any:
+        self._inputs.update(map(wrong_values.checksum, tensors_in((*args, *kwargs.values()))))
         return self._run_solution(lambda: function(*args, **kwargs), has_starter_signature)
 
     def fail(self, text: str) -> NoReturn:
@@ -114,8 +142,14 @@ class Check:
         wrong = ~((actual - expected).abs() <= tolerance * expected.abs().max()).flatten()
         if wrong.any():
             first = int(wrong.nonzero()[0])
+            cause = wrong_values.likely_cause(actual, expected, tolerance, self.world_size, self._inputs)
             self.fail(f"has {int(wrong.sum()):,} of {len(wrong):,} values wrong in {what}: element {first} is "
-                      f"{float(actual.flatten()[first]):g} instead of {float(expected.flatten()[first]):g}")
+                      f"{float(actual.flatten()[first]):g} instead of {float(expected.flatten()[first]):g}. {cause}".strip())
+
+    @property
+    def pending_calls(self) -> int:
+        """The calls that this rank has started, and not yet waited for."""
+        return len(rank.current().open_calls)
 
     def compute(self, seconds: float, phase: str = "other") -> None:
         """Lets the rank compute for some simulated time. The other phases are forward, backward_input and update."""
@@ -132,4 +166,7 @@ class Check:
         figures = {key: float(value) for key, value in dict(amount=amount, measured=measured, minimum=minimum).items() if value is not None}
         if "amount" not in figures or not all(map(math.isfinite, figures.values())):
             raise ValueError(f"the target for {cost} needs finite numbers, not {figures}")
+        if cost == "memory" and measured is None:
+            rank.current().notice("sets a memory target without measured=, so every solution meets it. This is a mistake of the exercise.",
+                                  sources.Site(self._check_file, sys._getframe(1).f_lineno))
         rank.current().request("target", sources.Site(), None, name=cost, text=str(advice), **figures)

@@ -7,6 +7,7 @@
 
 #include "engine/lessons/answers/gradebook.h"
 #include "engine/lessons/verdict_table.h"
+#include "engine/outside/exercise/exercise_files.h"
 #include "tests/places.h"
 #include "tests/support/test_main.h"
 
@@ -186,6 +187,50 @@ class TestGradebook : public QObject {
         QCOMPARE(common[0].prediction + ' ' + common[0].reply, "The server Its link is shared.");
         QCOMPARE(common[1].prediction, "about 8 steps");
         QVERIFY(common[1].students == 2 && common[1].answered == 3);
+    }
+
+    void everySubmitter_hasARow_data() {
+        // Each file is "path=typed name", and each row "student/submitter/what its notes mention".
+        QTest::addColumn<QStringList>("files");
+        QTest::addColumn<QStringList>("rows");
+        QTest::newRow("Moodle's namesakes")
+            << QStringList{"Min Park_1_assignsubmission_file/a.json=Min Park",
+                           "Min Park_2_assignsubmission_file_a.json=min park"}
+            << QStringList{"Min Park/Min Park_1/same name", "min park/Min Park_2/same name"};
+        QTest::newRow("a friend's file in Canvas")
+            << QStringList{"munozzoe_1_7_a.json=Zoë Muñoz", "lin_LATE_2_8_a-1.json=Zoë Muñoz",
+                           "oh_3_9_a.pdf="}
+            << QStringList{"lin/lin_2/has the name,identical", "Zoë Muñoz/munozzoe_1/identical", "oh/oh_3/"};
+        QTest::newRow("a friend's file in a folder")
+            << QStringList{"ada/a.json=Ada", "bo/a.json=Ada"}
+            << QStringList{"Ada/ada/same name,identical", "Ada/bo/same name,identical"};
+        QTest::newRow("two assignments") << QStringList{"1/Ada_5_assignsubmission_file/a.json=Ada",
+                                                        "2/Ada_9_assignsubmission_file/second.json=ada"}
+                                         << QStringList{"Ada/Ada_5 | Ada_9/"};
+        QTest::newRow("folders by week") << QStringList{"1/a.json=Ada", "1/b.json=Bo", "2/second.json=Ada"}
+                                         << QStringList{"Ada/2/", "Bo//"};
+    }
+    void everySubmitter_hasARow() {
+        QFETCH(QStringList, files);
+        const std::vector keys{keyOf(), keyOf(replaced(kLesson, "# Own", "# Second"))};
+        FileContents contents;
+        for (const QString& file : files) {
+            AnswersFile answers = answersOf(file.section('=', 1).toStdString(), 1, 4);
+            answers.lesson = answers.title = file.contains("second") ? "Second" : "Own";
+            contents[file.section('=', 0, 0).toStdString()] =
+                file.contains(".pdf") ? "%PDF" : answersText(answers);
+        }
+        const QTemporaryDir folder;
+        const std::string archive = folder.filePath("class.zip").toStdString();
+        std::ofstream(archive, std::ios::binary) << zipArchiveOf(contents);
+        QStringList seen;
+        for (const auto& cells : gradebookCells(gradebookOf(*handedInFiles(archive), keys), keys)) {
+            QStringList mentioned;
+            for (const char* words : {"has the name", "same name", "identical"})
+                if (cells[7].find(words) != std::string::npos) mentioned << words;
+            seen << QString::fromStdString(cells[0] + '/' + cells.back() + '/') + mentioned.join(',');
+        }
+        QTEST(seen.mid(1), "rows");
     }
 
     void fileOfVersion1_isRead() {

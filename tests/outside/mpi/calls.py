@@ -99,4 +99,21 @@ twin = comm.Dup()
 requests = [twin.isend("twin", right), comm.isend("world", right)]
 show("Dup", comm.recv(), twin.recv(), MPI.Request.Waitall(requests))
 twin.Free()
+
+show("nothing to probe", comm.Iprobe(), comm.iprobe(left, 4), comm.Probe(MPI.PROC_NULL, status=status), envelope(), MPI.SUCCESS)
+requests = [comm.Isend(own(rank + 1), right, 4), comm.Isend(own(2000), right, 5)]
+show("Probe", comm.Probe(tag=5, status=status), envelope(), comm.Probe(left, status=status), envelope(), comm.Iprobe(left, 4))
+received = filled(lambda out: comm.Recv(out, status.source, status.tag), status.Get_count(MPI.INT))
+while not comm.Iprobe(status=status):
+    pass
+show("probed", received, envelope(), comm.Iprobe(left, 4), filled(comm.Recv, 2000)[-1], MPI.Request.Waitall(requests), comm.Iprobe())
+
+show("dims", [MPI.Compute_dims(size, axes) for size in (1, 7, 12, 36, 72, 180) for axes in (2, 3)], MPI.Compute_dims(24, [0, 3, 0]))
+grid = comm.Create_cart([2, 2], periods=[True, False])
+if grid:
+    row = grid.Sub([False, True])
+    facts = [grid.Get_topo(), grid.dims, grid.coords, grid.ndim, grid.Get_coords(2), grid.Get_cart_rank([-1, 1]), grid.Dup().periods,
+             [grid.Shift(axis, step) for axis in (0, 1) for step in (1, -3)], row.topo, row.allgather(rank), grid.Split().size,
+             grid.sendrecv(rank, grid.Shift(1, 1)[1], source=grid.Shift(1, 1)[0]), grid.Sub([False, False]).size]
+show("Cart", grid == MPI.COMM_NULL or facts, comm.Create_cart((n,)).Shift(0, 1), comm.Create_cart([n], True, True).Shift(0, 2))
 MPI.Finalize()

@@ -9,6 +9,7 @@ from .devices import placement
 
 # Gloo treats a tensor as one block of memory in these, which is harmless if only the order of its dimensions differs.
 _ELEMENTWISE = ("all_reduce", "reduce", "broadcast", "scatter")
+SEND_TO_SELF = "sends a message to its own rank, which makes Gloo raise an error or crash. Copy the tensor instead."
 
 
 def _has_gaps(tensor: torch.Tensor) -> bool:

@@ -31,6 +31,7 @@ class Call:
         self.on_gpu = on_gpu
         self.completes_on_use = False  # the script has waited for it in a way that need not block yet
         self.sender = -1
+        self.collective_in = ""  # its group
         self.done = False
         self._sent: tuple[torch.Tensor, payloads.Part] | None = None
         owner.call_count += 1
@@ -44,7 +45,8 @@ class Call:
         if not self.done and self.id not in owner.completed:
             owner.ask(action, current_site(), call=self.id, amount=timeout, **fields)
         if self.id in owner.completed:
-            self.sender, parts = owner.completed.pop(self.id)
+            self.sender, own_round, parts = owner.completed.pop(self.id)
+            owner.round = max(owner.round, own_round)
             del owner.open_calls[self.id]
             unfilled.pop(self, None)
             self._deliver(parts)

@@ -15,7 +15,7 @@ from . import generators, sources
 HALF_TYPES = (torch.float16, torch.bfloat16)
 
 
-def _storage_of(tensor: torch.Tensor) -> Any:
+def storage_of(tensor: torch.Tensor) -> Any:
     """None for sparse, distributed and other special tensors."""
     if type(tensor) not in (torch.Tensor, torch.nn.Parameter):
         return None
@@ -45,11 +45,11 @@ class Placement:
     def of(self, tensor: torch.Tensor) -> str:
         if not self.uses_gpu or tensor.is_meta:
             return "cpu"
-        storage = _storage_of(tensor)
+        storage = storage_of(tensor)
         return "cpu" if storage is not None and storage._cdata in self._host else "cuda"
 
     def put_on_host(self, tensors: Iterable[torch.Tensor]) -> None:
-        for storage in map(_storage_of, tensors):
+        for storage in map(storage_of, tensors):
             if storage is not None and storage._cdata not in self._host:
                 self._host[storage._cdata] = StorageWeakRef(storage)
         if len(self._host) > self._sweep_at:
@@ -183,7 +183,7 @@ class DeviceMapping(TorchFunctionMode):  # type: ignore[misc]
 def move_module(original: Any, module: torch.nn.Module, /, *args: Any, **kwargs: Any) -> Any:
     """Module.to() loses the device when it parses its arguments, so the tensors are moved here."""
     if "cuda" in map(type_of, (*args, kwargs.get("device"))):
-        module._apply(lambda tensor: tensor.to("cuda") if _storage_of(tensor) is not None else tensor)
+        module._apply(lambda tensor: tensor.to("cuda") if storage_of(tensor) is not None else tensor)
     return original(module, *args, **kwargs)
 
 

@@ -114,22 +114,27 @@ class PayloadStore:
 
     def __init__(self) -> None:
         self._sent: dict[tuple[int, int], list[Part]] = {}  # by rank and call
+        self._probes: set[tuple[int, int]] = set()
         self._ready: dict[tuple[int, int], list[Part]] = {}
         self._collective_of: dict[tuple[int, int], tuple[str, int]] = {}
         self._members: dict[tuple[str, int], list[tuple[int, Payload]]] = {}
 
     def add(self, rank: int, payload: Payload) -> None:
-        if payload.collective is None:
+        if payload.kind == "probe":
+            self._probes.add((rank, payload.call))
+        elif payload.collective is None:
             self._sent[rank, payload.call] = payload.parts
         else:
             self._collective_of[rank, payload.call] = payload.collective
             self._members.setdefault(payload.collective, []).append((rank, payload))
 
-    def take_message(self, sender: int, call: int) -> list[Part]:
-        return self._sent.pop((sender, call))
-
-    def take_result(self, rank: int, call: int) -> list[Part]:
-        """The result of a collective that has completed; empty for any other call."""
+    def take(self, rank: int, call: int, sender: int, sender_call: int) -> list[Part]:
+        """The result of a call that has completed; empty for a send. Only a receive or probe has a `sender`."""
+        if (rank, call) in self._probes:
+            self._probes.remove((rank, call))
+            return self._sent.get((sender, sender_call), [])
+        if sender >= 0:
+            return self._sent.pop((sender, sender_call))
         if (rank, call) in self._collective_of:
             members = sorted(self._members.pop(self._collective_of[rank, call]), key=lambda entry: entry[1].member)
             for (member, payload), result in zip(members, _results([payload for _, payload in members])):

@@ -1,6 +1,7 @@
 """The torch.distributed backend. Whichever backend a script asks for, it gets this one, which opens no ports."""
 from __future__ import annotations
 
+import collections
 import datetime
 import inspect
 import os
@@ -50,7 +51,10 @@ class Membership:
         payload = None
         if kind == "send":
             payload = payloads.Payload(call.id, kind, parts)
+        elif fields.get("probes"):
+            payload = payloads.Payload(call.id, "probe", [])
         elif kind != "recv":
+            call.collective_in = self.key
             owner.collective_counts[self.key] += 1
             payload = payloads.Payload(call.id, result_of or kind, parts, (self.key, owner.collective_counts[self.key]), self.index,
                                        peer or 0, fields.get("dtype", ""), op)
@@ -58,7 +62,8 @@ class Membership:
         for observer in observers:
             observer(call, kind, global_peer)
         fields.setdefault("name", call.name)
-        owner.request("post", call.site, payload, call=call.id, kind=kind, group=self.key, peer=global_peer, op=op, **fields)
+        owner.request("post", call.site, payload, call=call.id, kind=kind, group=self.key, peer=global_peer, op=op,
+                      round=owner.round, **fields)
 
 
 class Group(dist.ProcessGroup):  # type: ignore[misc]
@@ -74,6 +79,7 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
         self._timeout: float = options.timeout.total_seconds()
         self._backend = _backend_of_new_group  # empty if PyTorch chooses it by each tensor's device
         self._membership = Membership(f"{self._name}:{zlib.crc32(repr(self._members).encode())}", self._members, self._member)
+        self._message_counts: collections.Counter[tuple[str, int]] = collections.Counter()  # by kind and peer
         Group._alive.append(self)
 
     def _post(self, kind: str, inputs: Tensors, outputs: Tensors, peer: int | None = None, op: str = "", **fields: Any) -> Call:
@@ -92,6 +98,11 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
             if call.by_user:
                 for text in backend_rules.violations(self._backend, kind, call.name, inputs, outputs, op, kind == "recv" and peer is None):
                     owner.notice(text, call.site)
+        if kind == "send" and peer == self._member and not call.on_gpu:
+            owner.notice(backend_rules.SEND_TO_SELF, call.site)
+        if kind in ("send", "recv") and peer is not None and call.on_gpu:  # NCCL matches messages by their order alone
+            fields["sequence"] = self._message_counts[kind, peer]
+            self._message_counts[kind, peer] += 1
         if kind == "send":
             call.watch_send_buffer(inputs[0], parts[0])
         self._membership.post(call, kind, parts, peer, op, **fields)
@@ -135,7 +146,9 @@ class Group(dist.ProcessGroup):  # type: ignore[misc]
         return self._work(tensors, self._post("recv", [], tensors, tag=int(tag)))
 
     def barrier(self, opts: Any = None, **fields: Any) -> Work:
-        return self._work([], self._post("barrier", [], [], **fields))
+        """In Gloo and NCCL, it also waits for the group's earlier collectives."""
+        earlier = [call for call in rank.current().open_calls.values() if call.by_user and call.collective_in == self._membership.key]
+        return self._work([], self._post("barrier", [], [], **fields), *earlier)
 
     def broadcast(self, tensors: Tensors, opts: Any) -> Work:
         is_root = opts.rootRank == self._member

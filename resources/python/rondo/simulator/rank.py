@@ -31,7 +31,8 @@ class Rank:
         self.is_spawned = is_spawned
         self.world_size = world_size
         self.open_calls: dict[int, Call] = {}
-        self.completed: dict[int, tuple[int, list[Part]]] = {}  # the sender and result of open calls that have completed
+        self.completed: dict[int, tuple[int, int, list[Part]]] = {}  # the sender, round and result of open calls that have completed
+        self.round = 0  # the latest round of the calls that it has waited for
         self.call_count = 0
         self.collective_counts: collections.Counter[str] = collections.Counter()
         self.has_optimizer = False

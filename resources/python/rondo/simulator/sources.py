@@ -1,6 +1,7 @@
 """Tells the user's code from libraries, so that every event and mistake has a line that the user wrote."""
 from __future__ import annotations
 
+import builtins
 import codecs
 import functools
 import linecache
@@ -59,6 +60,7 @@ def is_hidden(file: str) -> bool:
 def add_notebook(file: str, code: str) -> None:
     """Makes read() and tracebacks use the code that the engine has taken from a notebook."""
     _notebooks[file] = code
+    vars(builtins).update(display=print, get_ipython=lambda: None)  # IPython defines these without an import
     linecache.cache[file] = (len(code), None, code.splitlines(keepends=True), file)
 
 

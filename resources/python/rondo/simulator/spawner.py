@@ -8,13 +8,14 @@ import multiprocessing.queues
 import os
 import shutil
 import sys
+import traceback
 import types
 from multiprocessing.process import BaseProcess
 from typing import Any, Callable, NamedTuple, Sequence
 
 import torch
 
-from . import generators, payloads, rank, sources
+from . import generators, payloads, rank, reach, sources
 from .devices import placement, plain_tensors, reachable_tensors
 from .patching import Function, NotSimulated, ignore, returning, wrap
 from .world import Engine, World
@@ -41,6 +42,11 @@ def _share_tensors(arguments: object) -> bool:
         except RuntimeError:
             return False
     return True
+
+
+def _is_helper(process: BaseProcess) -> bool:
+    """True for a process that is no rank, such as one that prepares data. In doubt, a process counts as a rank."""
+    return not reach.may_join(process) and reach.may_join(*(frame for frame, _ in traceback.walk_stack(sys._getframe())))
 
 
 class Spawner:
@@ -121,7 +127,7 @@ class Spawner:
         World(self._engine, size, body, is_spawned=True).run()
 
     def _start(self, original: Function, process: BaseProcess) -> None:
-        if not sources.is_user_code(sys._getframe(2).f_code.co_filename) or not self._may_spawn():
+        if not sources.is_user_code(sys._getframe(2).f_code.co_filename) or not self._may_spawn() or _is_helper(process):
             original(process)
             return
         # The world size is known only when the script first waits for its processes. From then on, they have exited.

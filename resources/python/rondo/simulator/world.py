@@ -102,9 +102,8 @@ class World:
             if number not in self._processes:
                 self._fork(index)
             else:
-                store = self._payloads
-                completed = {call: (sender, store.take_result(index, call) if sender < 0 else store.take_message(sender, sender_call))
-                             for call, sender, sender_call in answer.get("completed", ())}
+                completed = {call: (sender, own_round, self._payloads.take(index, call, sender, sender_call))
+                             for call, sender, sender_call, own_round in answer.get("completed", ())}
                 self._processes[number][1].send((index, answer["now_ns"], completed))
             requests, payloads = self._receive(*self._processes[number])
             return requests, payloads

@@ -10,14 +10,20 @@ def positions(rank: int, tokens: int) -> torch.Tensor:
 
 
 def ring_attention(q, k, v):
-    """Collects all blocks before it computes."""
+    """Sends the keys and the values in one batch, and merges in double precision."""
     rank, size, tokens = dist.get_rank(), dist.get_world_size(), q.shape[1]
-    blocks = [torch.stack([k, v])]
-    for _ in range(size - 1):
-        sending = dist.isend(blocks[-1], (rank + 1) % size)
-        blocks.append(torch.empty_like(blocks[0]))
-        dist.recv(blocks[-1], (rank - 1) % size)
-        sending.wait()
-    keys, values = torch.cat(blocks, 2)
-    future = torch.cat([positions((rank - step) % size, tokens) for step in range(size)]) > positions(rank, tokens)[:, None]
-    return (q @ keys.transpose(1, 2) / q.shape[2]**0.5).masked_fill(future, -torch.inf).softmax(2) @ values
+    total, weight, peak = 0, 0, torch.full((*q.shape[:2], 1), -1e30, dtype=torch.float64)
+    for step in range(size):
+        incoming = torch.empty_like(k), torch.empty_like(v)
+        operations = [dist.P2POp(dist.isend, each, (rank + 1) % size) for each in (k, v)]
+        operations += [dist.P2POp(dist.irecv, each, (rank - 1) % size) for each in incoming]
+        works = dist.batch_isend_irecv(operations) if step < size - 1 else []
+        future = positions((rank - step) % size, tokens) > positions(rank, tokens)[:, None]
+        scores = (q.double() @ k.double().transpose(1, 2) / q.shape[2]**0.5).masked_fill(future, -torch.inf)
+        new_peak = torch.maximum(peak, scores.amax(2, keepdim=True))
+        scale, shares, peak = (peak - new_peak).exp(), (scores - new_peak).exp(), new_peak
+        total, weight = total * scale + shares @ v.double(), weight * scale + shares.sum(2, keepdim=True)
+        for work in works:
+            work.wait()
+        k, v = incoming
+    return (total / weight).float()

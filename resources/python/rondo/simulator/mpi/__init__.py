@@ -10,7 +10,7 @@ from typing import Any, NoReturn
 
 from ..patching import NotSimulated
 
-_SUPPORTED = "Rondo's mpi4py has COMM_WORLD, Split(), point-to-point messages and the usual collectives, but not {}."
+_SUPPORTED = "Rondo's mpi4py has COMM_WORLD, Split(), Cartesian topologies, point-to-point messages and the usual collectives, but not {}."
 
 
 class MissingName(NotSimulated, AttributeError):

@@ -3,13 +3,14 @@ from __future__ import annotations
 
 import functools
 import pickle
-from typing import Any, NoReturn
+from typing import Any, Callable, NoReturn
 
 from .. import rank
 from ..patching import Function
 from ..sources import current_site
 from .buffer_collectives import BufferCollectives
 from .buffers import IN_PLACE, describe, whole
+from .cartesian import Grid
 from .messages import OBJECT, Messages, pickled, unpickled
 from .operations import SUM, Op
 from .requests import PROC_NULL, UNDEFINED, Decoder, MpiError
@@ -44,6 +45,9 @@ class Comm(BufferCollectives):
         return self.size
 
     def Split(self, color: int = 0, key: int = 0) -> Comm | _NullComm:
+        return self._split(color, key, Comm)
+
+    def _split(self, color: int, key: int, create: Callable[[str, list[int]], Comm]) -> Comm | _NullComm:
         color, key = int(color), int(key)
         if color < 0 and color != UNDEFINED:
             raise MpiError(f"the colour must be MPI.UNDEFINED or at least 0, not {color} (MPI_ERR_ARG)")
@@ -52,12 +56,20 @@ class Comm(BufferCollectives):
         if color == UNDEFINED:
             return COMM_NULL
         order = sorted((index for index in range(self.size) if colors[index] == color), key=lambda index: keys[index])
-        return Comm(f"{self._group.key}/{self._splits}.{color}", [self._group.members[index] for index in order])
+        return create(f"{self._group.key}/{self._splits}.{color}", [self._group.members[index] for index in order])
 
     def Dup(self) -> Comm | _NullComm:
         return self.Split()
 
-    Clone = Dup
+    def Clone(self) -> Comm | _NullComm:
+        return self.Dup()
+
+    def Create_cart(self, dims: Any, periods: Any = None, reorder: bool = False) -> Comm | _NullComm:
+        """Ranks keep their numbers, which MPI allows also with `reorder`."""
+        grid = Grid(dims, periods)
+        if grid.size > self.size:
+            raise MpiError(f"a grid of {grid.dims} needs {grid.size} ranks, but there are {self.size} (MPI_ERR_ARG)")
+        return self._split(0 if self.rank < grid.size else UNDEFINED, 0, functools.partial(Cartcomm, grid))
 
     def Free(self) -> None:
         """A simulated communicator holds nothing that needs to be released."""
@@ -137,3 +149,37 @@ class Comm(BufferCollectives):
 
     def Exscan(self, sendbuf: Any, recvbuf: Any, op: Op = SUM) -> None:
         self._scan_buffers(sendbuf, recvbuf, op, inclusive=False)
+
+
+class Cartcomm(Comm):
+    def __init__(self, grid: Grid, key: str, members: list[int]) -> None:
+        super().__init__(key, members)
+        self._grid = grid
+        self.topo = self.dims, self.periods, self.coords = self.Get_topo()
+        self.dim = self.ndim = self.Get_dim()
+
+    def Get_topo(self) -> tuple[list[int], list[int], list[int]]:
+        return list(self._grid.dims), list(self._grid.periods), self._grid.coords(self.rank)
+
+    def Get_dim(self) -> int:
+        return len(self._grid.dims)
+
+    def Get_coords(self, rank: int) -> list[int]:
+        return self._grid.coords(rank)
+
+    def Get_cart_rank(self, coords: Any) -> int:
+        if (found := self._grid.rank_at(coords)) == PROC_NULL:
+            raise MpiError(f"the coordinates {list(coords)} are outside the grid of {self.dims} (MPI_ERR_ARG)")
+        return found
+
+    def Shift(self, direction: int, disp: int) -> tuple[int, int]:
+        return self._grid.shifted(self.rank, direction, -disp), self._grid.shifted(self.rank, direction, disp)
+
+    def Sub(self, remain_dims: Any) -> Comm | _NullComm:
+        if len(remain_dims) != self.ndim:
+            raise ValueError(f"expected {self.ndim} items, one for each dimension, but got {len(remain_dims)}")
+        corner = self._grid.rank_at([0 if remains else place for place, remains in zip(self._grid.coords(self.rank), remain_dims)])
+        return self._split(corner, 0, functools.partial(Cartcomm, self._grid.part([axis for axis in range(self.ndim) if remain_dims[axis]])))
+
+    def Dup(self) -> Comm | _NullComm:
+        return self.Sub([True] * self.ndim)

@@ -1,6 +1,7 @@
 """A communicator's point-to-point messages. mpi4py dictates the names of the methods and their parameters."""
 from __future__ import annotations
 
+import functools
 import pickle
 from typing import Any
 
@@ -10,7 +11,7 @@ from ..process_group import Membership
 from ..sources import current_site
 from . import Partial
 from .buffers import describe, fill, whole
-from .requests import ANY_SOURCE, ANY_TAG, PROC_NULL, Decoder, MpiCall, MpiError, Request, Status
+from .requests import ANY_SOURCE, ANY_TAG, PROC_NULL, Decoder, MpiCall, MpiError, ProbeCall, Request, Status
 
 OBJECT: dict[str, Any] = {"dtype": "a Python object", "element_bytes": 1}
 _ANY_SIZE = 1 << 40
@@ -32,10 +33,16 @@ def _valid_tag(tag: int, lowest: int) -> int:
     return int(tag)
 
 
+def _read_envelope(status: Status, parts: list[bytes]) -> None:
+    status.source, status.tag = pickle.loads(parts[1])
+    status.count = len(parts[0])
+
+
 class Messages(Partial):
     def __init__(self, key: str, members: list[int]) -> None:
         self.rank, self.size = members.index(rank.current().index), len(members)
         self._group = Membership(key, members, self.rank)
+        self._probes: dict[tuple[int, int], tuple[ProbeCall, Status]] = {}  # by source and tag, since the last receive
 
     def _post(self, kind: str, parts: list[bytes], peer: int | None, decode: Decoder = ignore, status: Status | None = None,
               **fields: Any) -> Request:
@@ -66,13 +73,40 @@ class Messages(Partial):
         status = Status(PROC_NULL)
 
         def open_message(parts: list[bytes]) -> Any:
-            status.source, status.tag = pickle.loads(parts[1])
-            status.count = len(parts[0])
+            _read_envelope(status, parts)
             return decode(parts)
         if int(source) == PROC_NULL:
             return Request(status=status)
+        # This receive may take the message that a probe has found.
+        while self._probes:
+            self._probes.popitem()[1][0].abandon()
         return self._post("recv", [], None if source == ANY_SOURCE else source, open_message, status, tag=_valid_tag(tag, ANY_TAG),
                           **fields)
+
+    def _probe(self, source: int, tag: int, status: Status | None, action: str) -> bool:
+        """Repeated probes share one call, so that a loop of them is a rank that polls."""
+        key = source, tag = int(source), _valid_tag(tag, ANY_TAG)
+        found = Status(PROC_NULL)
+        if source != PROC_NULL:
+            if key not in self._probes:
+                peer = None if source == ANY_SOURCE else source
+                self._group.check_peer(peer)
+                self._probes[key] = ProbeCall("recv", functools.partial(_read_envelope, found), False), found
+                self._group.post(self._probes[key][0], "recv", [], peer, api="mpi", tag=tag, probes=True)
+            probe, found = self._probes[key]
+            if not probe.complete(action, api="mpi"):
+                return False
+        if status is not None:
+            vars(status).update(vars(found))
+        return True
+
+    def Probe(self, source: int = ANY_SOURCE, tag: int = ANY_TAG, status: Status | None = None) -> bool:
+        return self._probe(source, tag, status, "wait")
+
+    def Iprobe(self, source: int = ANY_SOURCE, tag: int = ANY_TAG, status: Status | None = None) -> bool:
+        return self._probe(source, tag, status, "poll")
+
+    probe, iprobe = Probe, Iprobe
 
     def Isend(self, buf: Any, dest: int, tag: int = 0) -> Request:
         return self._send_buffer(buf, dest, tag, synchronous=False)

@@ -7,7 +7,8 @@ from .. import rank
 from ..clocks import RESOLUTION_NS, clock
 from ..patching import ignore, returning
 from .buffers import DATATYPES, IN_PLACE, Datatype
-from .communicator import COMM_NULL, Comm
+from .cartesian import compute_dims
+from .communicator import COMM_NULL, Cartcomm, Comm
 from .operations import OPERATIONS, Op
 from .requests import ANY_SOURCE, ANY_TAG, PROC_NULL, UNDEFINED, MpiCall, MpiError, Request, Status
 
@@ -20,6 +21,7 @@ def names() -> dict[str, Any]:
     own = rank.current()
     return dict(
         **DATATYPES, **OPERATIONS, Comm=Comm, Intracomm=Comm, Datatype=Datatype, Op=Op, Request=Request, Status=Status, Exception=MpiError,
+        Cartcomm=Cartcomm, Compute_dims=compute_dims, SUCCESS=0,
         COMM_WORLD=Comm("mpi", list(range(own.world_size))), COMM_SELF=Comm(f"mpi self {own.index}", [own.index]), COMM_NULL=COMM_NULL,
         ANY_SOURCE=ANY_SOURCE, ANY_TAG=ANY_TAG, PROC_NULL=PROC_NULL, UNDEFINED=UNDEFINED, IN_PLACE=IN_PLACE, REQUEST_NULL=Request(),
         Wtime=clock.seconds, Wtick=returning(RESOLUTION_NS / 1e9), Get_processor_name=returning(f"worker{own.index}"),

@@ -66,6 +66,11 @@ class MpiCall(Call):
         self.complete()
 
 
+class ProbeCall(MpiCall):
+    def abandon(self) -> None:
+        rank.current().open_calls.pop(self.id, None)
+
+
 class Request(Partial):
     """Like MPI_REQUEST_NULL, it is false once it has been waited for. A message to or from PROC_NULL has a status but no call."""
 
