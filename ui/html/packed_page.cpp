@@ -70,7 +70,8 @@ QStringList PackedPage::labelsIn(const QJsonArray& frame) const {
     for (QXmlStreamReader svg(svgOf(frame.first().toInt())); !svg.atEnd();) {
         if (svg.readNext() != QXmlStreamReader::StartElement || svg.name() != u"text") continue;
         const bool isBold = svg.attributes().hasAttribute(QLatin1String("font-weight"));
-        if (const QString text = svg.readElementText().simplified(); isBold || !kTick.match(text).hasMatch())
+        if (const QString text = svg.readElementText().simplified();
+            text.size() > 2 && (isBold || !kTick.match(text).hasMatch()))
             labels << text;
     }
     return labels;

@@ -55,7 +55,8 @@ void StageLineChart::addPlot(const Axes& axes, const std::vector<Line>& lines, b
         for (const QPointF point : line.points)
             if (line.points.size() <= kMaxSpokenPoints && std::isfinite(point.y()))
                 points << tr("%1 at %2").arg(axes.y.valueText(point.y()), axes.x.valueText(point.x()));
-        if (!line.detail.isEmpty()) points << line.detail;
+        if (!line.points.empty() && !line.detail.isEmpty() && !points.join(u' ').contains(line.detail))
+            points << line.detail;
         if (!points.isEmpty())
             values_ << tr("%1: %2").arg(line.label.isEmpty() ? axes.yName : line.label, points.join(u", "));
     }
