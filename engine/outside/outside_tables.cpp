@@ -46,7 +46,7 @@ std::vector<std::pair<std::string, std::string>> summaryOf(const Report& report)
     }
     if (const auto overlap = details.meanOverlap()) rows.emplace_back("Overlap", formatPercent(*overlap));
     if (details.latestRank)
-        rows.emplace_back("Most often last", "Rank " + std::to_string(*details.latestRank));
+        rows.emplace_back("Most waited for", "Rank " + std::to_string(*details.latestRank));
     return rows;
 }
 

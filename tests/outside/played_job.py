@@ -21,6 +21,8 @@ class Plan:
     slowdown: float = 1  # of their kernels
     slow_loading: float = 0
     stall: float = 0  # of their CPUs, in the second step
+    hot_slowdown: float = 1  # of another rank's kernel in each micro-batch, as with an overloaded expert
+    warm_up: float = 0  # of every CPU, in the first step
     noise: float = 0.01
     seed: int = 0
     synchronises: bool = True  # after each step, or else only at the end
@@ -94,10 +96,10 @@ class Rank:
         pipeline = self.group(plan.tensor * plan.data, plan.stages)
         for scope, length, order in (("forward", 1, pipeline), ("backward", 2, pipeline[::-1])):
             place = order.index(self.index)
-            for _ in range(plan.micro_batches):
+            for batch in range(plan.micro_batches):
                 if place > 0:
                     yield from self.communicate("recv", pipeline, order[place - 1])
-                self.compute(scope, length)
+                self.compute(scope, length * (plan.hot_slowdown if batch % plan.size == self.index else 1))
                 yield from self.communicate("allreduce", self.group(1, plan.tensor), kernel=plan.tensor_kernel)
                 if place + 1 < len(order):
                     yield from self.communicate("send", pipeline, order[place + 1])
@@ -110,7 +112,7 @@ class Rank:
                 with self.on_host("user_annotation", loader):
                     self.host = max(self.host + plan.loading + plan.slow_loading * self.is_slow, (step + 0.5) * plan.batch_period)
                 with self.on_host("user_annotation", "checkpoint"):
-                    self.host += plan.stall * (self.is_slow and step == 1)
+                    self.host += plan.stall * (self.is_slow and step == 1) + plan.warm_up * (step == 0)
                 yield from self.passes()
                 yield from self.communicate("allreduce", self.group(plan.tensor, plan.data))
                 self.compute("Optimizer.step#SGD.step", 0.1)

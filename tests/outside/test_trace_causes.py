@@ -71,6 +71,25 @@ class Causes(CommandLineTest):
         self.assertIn("occurs in step 2 of 8", self.verdict(replace(plan, slow_ranks=range(16), stall=300_000)))
         self.assertIn("no single rank is always late", self.verdict(Plan(data=32, steps=8, noise=20)))
 
+    def test_a_straggler_that_moves_between_layers_costs_all_its_waits(self):
+        plan = Plan(data=1, tensor=4, micro_batches=4, noise=0)
+        traces, _ = play(replace(plan, hot_slowdown=2))
+        self.assertAlmostEqual(self.trace(traces, "--what-if", "no_straggler")["what_if"]["step_seconds"] / play(plan)[1], 1, delta=0.03)
+
+    def test_a_warm_up_is_left_out(self):
+        plan = Plan(data=2, steps=5, loading=6000, noise=0)
+        report = self.trace(play(replace(plan, warm_up=1e6))[0])
+        self.assertEqual(report["bottleneck"]["kind"], "data")
+        self.assertAlmostEqual(report["step_seconds"] / play(plan)[1], 1, delta=0.02)
+        self.assertIn("warm-up", " ".join(report["notices"]))
+
+    def test_a_named_block_without_operators_is_no_computation(self):
+        parts = (("user_annotation", "ProfilerStep#{}", 0, 1000), ("user_annotation", "read_shard", 0, 700), ("cpu_op", "aten::mm", 700, 300))
+        events = [{"ph": "X", "cat": category, "name": name.format(step), "pid": 1, "tid": 1, "ts": 1000 * step + begin, "dur": length}
+                  for step in range(2, 6) for category, name, begin, length in parts]
+        verdict = self.trace([{"traceEvents": events}])["bottleneck"]
+        self.assertEqual((verdict["kind"], "read_shard" in verdict["text"]), ("cpu", True), verdict)
+
     def test_the_time_to_unpack_a_batch_hides_no_straggler(self):
         plan = Plan(data=4, kernel=20_000, loading=8000, batch_period=1, slow_ranks=(2,), slowdown=1.5)
         self.assertIn("Rank 2 is a straggler", self.verdict(plan))

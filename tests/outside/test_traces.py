@@ -166,7 +166,7 @@ class RealTraces(CommandLineTest):
             self.assertAlmostEqual(split["compute"] * 1e6, compute, delta=1)
             self.assertAlmostEqual(split["idle"] * 1e6, idle, delta=1)
         self.assertEqual([sum(row["calls"] for row in report["collectives"]) for report in (merged, vllm)], [21, 74])
-        self.assertRegex(merged["bottleneck"]["text"], r"wait for the CPU.*Rank 3 .*\(21 of 21\)")
+        self.assertRegex(merged["bottleneck"]["text"], r"wait for the CPU.*Rank 3 .*100% of the waiting")
         for report, step in ((merged, 46100), (ahead, (18980 + 18983 + 18554) / 3), (qwen, 33131), (ascend, 14092)):
             self.assertAlmostEqual(report["step_seconds"] * 1e6 / step, 1, delta=0.02)
         self.assertGreater(qwen["what_if"]["step_seconds"] * 1e6, 28834)
@@ -180,6 +180,8 @@ class RealTraces(CommandLineTest):
         slow, even = (self.json("trace", REAL / f"cpu-ddp-torch2.6-{name}", "--what-if", "no_straggler") for name in ("slow", "even"))
         self.assertEqual((slow["bottleneck"]["rank"], even["bottleneck"]["kind"]), (1, "none"))
         self.assertAlmostEqual(slow["what_if"]["step_seconds"] / even["step_seconds"], 1, delta=0.1)
+        late = self.json("trace", REAL / "cpu-fsdp-slow")
+        self.assertEqual((late["bottleneck"]["kind"], late["bottleneck"]["rank"], late["latest_rank"]), ("worker", 1, 1))
 
 
 if __name__ == "__main__":

@@ -9,6 +9,7 @@
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/outside/profiler/match_calls.h"
+#include "engine/outside/profiler/time_use.h"
 
 namespace rondo::profiler {
 
@@ -148,6 +149,45 @@ void reconcileWindowsWithSteps(TracedJob& job) {
         "Part of a step lies before the first or after the last GPU event, and counts as idle time.");
 }
 
+/// Without a schedule's warm-up, the first steps include starting CUDA, choosing kernels and compiling.
+void leaveOutWarmUp(TracedJob& job) {
+    constexpr std::size_t kMinLaterSteps = 2;
+    constexpr double kMinRatio = 2;
+    const std::vector<Interval> steps = job.steps();
+    const auto startsCold = [&](const RankTrace& trace) {
+        return trace.steps.size() == steps.size() &&
+               (trace.stepsAre != RankTrace::Steps::Marked || trace.steps.front().number == 0);
+    };
+    if (!std::ranges::all_of(job.ranks, startsCold)) return;
+    const auto isSlow = [&](std::size_t step, std::size_t count, const auto& secondsOf) {
+        for (std::size_t later = count; later < steps.size(); ++later)
+            if (secondsOf(step) < kMinRatio * secondsOf(later)) return false;
+        return true;
+    };
+    const auto length = [&](std::size_t step) { return toSeconds(steps[step].length()); };
+    std::size_t slow = 0;
+    for (std::size_t first = 1; first <= 2 && first + kMinLaterSteps <= steps.size(); ++first)
+        if (isSlow(0, first, length) && isSlow(first - 1, first, length)) slow = first;
+    if (slow == 0) return;
+    // A rank that only waits is not warming up, so another one has stalled.
+    for (const TimeUse& use : timeUseOf(job))
+        while (slow > 0 &&
+               !isSlow(slow - 1, slow, [&](std::size_t step) { return use.device.steps[step].own(); }))
+            --slow;
+    const auto count = static_cast<std::ptrdiff_t>(slow);
+    if (count == 0) return;
+    for (RankTrace& trace : job.ranks) {
+        trace.backlogEnd = (trace.steps.begin() + count - 1)->deviceEnd;
+        trace.steps.erase(trace.steps.begin(), trace.steps.begin() + count);
+        if (trace.backlogEnd <= trace.steps.front().begin) trace.backlogEnd.reset();
+    }
+    job.warnings.push_back(
+        std::string(count == 1 ? "The first step takes " : "The first two steps take ") +
+        quantityText(toSeconds((steps.begin() + count - 1)->end - steps.front().begin), Quantity::Time) +
+        ", which Rondo takes for a warm-up. The step time and the verdict leave it out, but the ranks' times "
+        "include it.");
+}
+
 /// A server's front end writes a trace too.
 void dropOtherProcesses(TracedJob& job) {
     const auto isRank = [](const RankTrace& trace) {
@@ -200,6 +240,7 @@ void assembleJob(TracedJob& job) {
     reconcileWindowsWithSteps(job);
     matchCalls(job, applyOrigins(job));
     warnAboutLateProfiler(job);
+    leaveOutWarmUp(job);
     startAtZero(job);
 }
 

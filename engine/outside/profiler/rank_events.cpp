@@ -116,7 +116,7 @@ void RankEvents::takeHostEvent(const TraceEvent& event, EventNames& names) {
     const bool isOperator = event.category == "cpu_op" || name.text.find("::") != std::string::npos ||
                             name.text.find("Compiled") != std::string::npos;
     if (!thread.isInsideOperator(time))
-        thread.addScope({time, id, byUser ? name.userPhase : name.phase, false, !isOperator});
+        thread.addScope({time, id, byUser ? name.userPhase : name.phase, false, !isOperator, 0, !isOperator});
 }
 
 void RankEvents::takeDeviceEvent(const TraceEvent& event, EventNames& names, bool isCopy) {

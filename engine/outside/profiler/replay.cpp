@@ -111,20 +111,24 @@ class Replay {
 
     double loadingFactor() const { return change_.noLoading ? 0 : 1 / change_.loading; }
 
-    /// What remains of a use's time without the rank's excess.
+    bool keepsUp(std::size_t rank) const {
+        return change_.noStraggler &&
+               (change_.stragglers.empty() || std::ranges::binary_search(change_.stragglers, rank));
+    }
+
+    /// What remains of a use's time in a whole step without the rank's excess.
     double paceOf(std::size_t rank, bool onHost, std::size_t step, Use use) const {
-        if (!change_.noStraggler ||
-            !(change_.stragglers.empty() || std::ranges::binary_search(change_.stragglers, rank)))
-            return 1;
-        const double excess = (onHost ? model_.hostExcess : model_.deviceExcess)[rank][step].of(use);
+        const double excess =
+            keepsUp(rank) ? (onHost ? model_.hostExcess : model_.deviceExcess)[rank][step].of(use) : 0;
         const TimeUse& own = model_.uses[rank];
         return excess > 0 ? 1 - excess / (onHost ? own.host : own.device).steps[step].of(use) : 1;
     }
 
     double factorOf(std::size_t rank, bool onHost, const Segment& segment) const {
         const Use use = segment.use;
-        const double pace =
-            segment.step == kNone ? 1 : paceOf(rank, onHost, static_cast<std::size_t>(segment.step), use);
+        const double pace = segment.step == kNone || !keepsUp(rank) ? 1
+                            : onHost ? paceOf(rank, true, static_cast<std::size_t>(segment.step), use)
+                                     : model_.devicePace.of(rank, segment);
         if (use < Use::Loading) return segment.event->isPython ? pace : pace / change_.speed;
         return use == Use::Loading                         ? pace * loadingFactor()
                : use == Use::Host && change_.noCpuOverhead ? 0
@@ -260,6 +264,7 @@ JobModel::JobModel(const TracedJob& traced)
       uses(timeUseOf(job)),
       deviceExcess(excessOf(job, uses, &TimeUse::device)),
       hostExcess(excessOf(job, uses, &TimeUse::host)),
+      devicePace(job, uses),
       dependencies(dependenciesOf(job, uses)) {}
 
 double JobModel::stepSecondsWith(const WhatIf& change) const {

@@ -20,6 +20,7 @@ class JobModel {
     const std::vector<Interval> steps;
     const std::vector<TimeUse> uses;
     const Excess deviceExcess, hostExcess;
+    const MedianPace devicePace;
     const std::vector<Dependency> dependencies;
 
   private:

@@ -2,6 +2,7 @@
 
 #include <map>
 #include <numeric>
+#include <set>
 
 namespace rondo::profiler {
 
@@ -51,7 +52,62 @@ Suspects slowIn(const Excess& excess, std::vector<std::size_t> steps,
     return suspects;
 }
 
+/// By step, the ends of the collectives during which a rank does little else.
+std::vector<std::vector<Time>> blockingCollectivesOf(const Track& track) {
+    std::map<const Work*, Time> exposed;
+    std::vector<std::vector<Time>> ends(track.steps.size());
+    for (const Segment& segment : track.segments) {
+        if (segment.use < Use::Transfer || segment.step == kNone) continue;
+        const auto& comm = static_cast<const Comm&>(*segment.event);
+        Time& sum = exposed[&comm];
+        const bool wasCounted = 10 * sum > 9 * comm.length();
+        sum += segment.length();
+        if (synchronises(comm.kind) && !wasCounted && 10 * sum > 9 * comm.length())
+            ends[static_cast<std::size_t>(segment.step)].push_back(segment.end);
+    }
+    return ends;
+}
+
 }  // namespace
+
+MedianPace::MedianPace(const TracedJob& job, const std::vector<TimeUse>& uses) : sections_(uses.size()) {
+    std::vector<std::vector<std::vector<Time>>> ends;
+    std::map<std::int64_t, std::set<std::size_t>> counts;  // by the step's number
+    for (std::size_t rank = 0; rank < uses.size(); ++rank) {
+        ends.push_back(blockingCollectivesOf(uses[rank].device));
+        for (std::size_t step = 0; step < ends[rank].size(); ++step)
+            counts[job.ranks[rank].steps[step].number].insert(ends[rank][step].size());
+    }
+    std::map<std::pair<std::int64_t, std::size_t>, std::vector<ByUse*>> byPlace;
+    for (std::size_t rank = 0; rank < uses.size(); ++rank) {
+        std::vector<Section>& own = sections_[rank];
+        std::vector<std::pair<std::int64_t, std::size_t>> places;
+        const std::vector<Interval> periods = job.ranks[rank].periods();
+        for (std::size_t step = 0; step < periods.size(); ++step) {
+            const std::int64_t number = job.ranks[rank].steps[step].number;
+            // Unless all ranks block equally often, their sections do not correspond.
+            if (counts[number].size() > 1) ends[rank][step].clear();
+            for (std::size_t index = 0; index <= ends[rank][step].size(); ++index) {
+                own.push_back({index == 0 ? periods[step].begin : ends[rank][step][index - 1]});
+                places.emplace_back(number, index);
+            }
+        }
+        for (const Segment& segment : uses[rank].device.segments)
+            if (const auto next = std::ranges::upper_bound(own, segment.begin, {}, &Section::begin);
+                segment.step != kNone && next != own.begin())
+                (next - 1)->seconds.of(segment.use) += toSeconds(segment.length());
+        for (std::size_t index = 0; index < own.size(); ++index)
+            byPlace[places[index]].push_back(&(own[index].excess = own[index].seconds));
+    }
+    for (const auto& entry : byPlace) keepExcess(entry.second);
+}
+
+double MedianPace::of(std::size_t rank, const Segment& segment) const {
+    const auto next = std::ranges::upper_bound(sections_[rank], segment.begin, {}, &Section::begin);
+    if (segment.step == kNone || next == sections_[rank].begin()) return 1;
+    const double excess = (next - 1)->excess.of(segment.use);
+    return excess > 0 ? 1 - excess / (next - 1)->seconds.of(segment.use) : 1;
+}
 
 Excess excessOf(const TracedJob& job, const std::vector<TimeUse>& uses, Track TimeUse::*track) {
     Excess excess(uses.size());

@@ -110,10 +110,12 @@ class TimeUseBuilder {
             use_.overlap = 1 - toSeconds(busy_.length() - computing) / toSeconds(communicating.length());
     }
 
-    /// Without a GPU, an annotated block counts as computation.
+    /// Without a GPU, an annotated block counts as computation only within a known phase.
     void addHostWork(Interval time, Use otherwise = Use::Host) {
         cutAt(trace_.scopes, time, [&](Interval part, const Work* scope) {
-            const bool counts = scope && (!trace_.onGpu || scope->phase == Phase::Load);
+            const bool counts =
+                scope && (trace_.onGpu ? scope->phase == Phase::Load
+                                       : scope->phase != Phase::Other || !scope->isNamedBlock);
             segments_.push_back({part, scope, counts ? useOf(scope->phase, false) : otherwise});
         });
     }

@@ -174,8 +174,9 @@ void qualifyEstimate(const JobModel& model, const WhatIf& change, OutsideRun& ru
             "access.");
     else if (!job.ranks.front().onGpu && change.speed > 1)
         run.warn(
-            "The estimate speeds up operators and the annotated blocks that contain none, but not the Python "
-            "code between operators.");
+            "The estimate speeds up operators, and blocks without any in the forward or backward pass, but "
+            "not other "
+            "Python code.");
     if (std::ranges::count(model.dependencies, Dependency::Kind::Batch, &Dependency::kind) > 0)
         run.warn(
             "The data loader's workers set the pace, so only faster loading shortens the steps that wait for "

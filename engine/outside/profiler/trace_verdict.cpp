@@ -109,11 +109,11 @@ class TraceDiagnosis {
 
     std::string latestArrival(const Cause& cause) const {
         const auto latest = latestArrivalIn(job_);
-        if (!latest || 2 * latest->times <= latest->of || isPipeline_ || cause.use == Use::Unrecorded ||
+        if (!latest || latest->fraction <= 0.5 || isPipeline_ || cause.use == Use::Unrecorded ||
             shareOf(Use::Waiting) + shareOf(Use::Starting) < 0.1)
             return {};
-        return " Rank " + std::to_string(latest->rank.value) + " arrives last most often (" +
-               groupedDigits(latest->times) + " of " + groupedDigits(latest->of) + ").";
+        return " Rank " + std::to_string(latest->rank.value) + " arrives last, and causes " +
+               formatPercent(latest->fraction) + " of the waiting at calls.";
     }
 
     Bottleneck withoutCause(const Cause& link, const Cause& late) const {
@@ -360,17 +360,20 @@ class TraceDiagnosis {
 
 std::optional<LatestArrival> latestArrivalIn(const TracedJob& job) {
     for (const bool messages : {false, true}) {
-        std::vector<std::int64_t> times(job.ranks.size());
-        std::int64_t all = 0;
+        std::vector<double> waited(job.ranks.size());
+        double all = 0;
         for (const Match& match : job.matches) {
             if (isPointToPoint(job.commOf(match.members.front()).kind) != messages) continue;
-            ++times[match.last];
-            ++all;
+            double seconds = 1e-9;  // so that the count decides if nobody waits
+            for (const Match::Member member : match.members)
+                seconds += toSeconds(job.commOf(member).length() - job.commOf(member).transfer);
+            waited[match.last] += seconds;
+            all += seconds;
         }
-        const auto most = std::ranges::max_element(times);
+        const auto most = std::ranges::max_element(waited);
         if (all > 0)
-            return LatestArrival{job.ranks[static_cast<std::size_t>(most - times.begin())].rank(), *most,
-                                 all};
+            return LatestArrival{job.ranks[static_cast<std::size_t>(most - waited.begin())].rank(),
+                                 *most / all};
     }
     return std::nullopt;
 }

@@ -5,10 +5,10 @@
 
 namespace rondo::profiler {
 
-/// The rank that most often arrives last at collectives, or at messages if there are no collectives.
+/// The rank for which the others wait longest at collectives, or at messages if there are no collectives.
 struct LatestArrival {
     Rank rank;
-    std::int64_t times = 0, of = 0;
+    double fraction = 0;  ///< of all that waiting
 };
 std::optional<LatestArrival> latestArrivalIn(const TracedJob& job);
 

@@ -16,6 +16,7 @@ struct Work : Interval {
     bool hasLaunch = false;
     bool isPython = false;  ///< an annotated block around operators, which a faster device does not shorten
     Time launch = 0;        ///< when the CPU had handed it over; without a launch, the latest possible time
+    bool isNamedBlock = false;  ///< a scope that is no operator
 };
 
 /// A send or receive. A batch has several in one call.
