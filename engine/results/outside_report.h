@@ -29,6 +29,8 @@ struct RankAtFault {
         io("file", r.file);
         io("line", r.line);
         io("doing", r.doing);
+        std::string text = "Rank " + std::to_string(r.rank) + ' ' + r.doing;
+        io.optional("text", text);
         io.optional("waits_for", r.waitsFor);
     }
     bool operator==(const RankAtFault&) const = default;
@@ -98,6 +100,22 @@ struct WhatIfEstimate {
     bool operator==(const WhatIfEstimate&) const = default;
 };
 
+/// A step of a watched job that took far longer than most.
+struct JobPause {
+    std::int64_t step = 0;
+    double seconds = 0;
+    std::optional<std::int32_t> rank;  ///< empty if all ranks paused, or the records do not tell
+    std::string phase;                 ///< "data loading"; empty if the records do not tell
+
+    static void fields(auto& io, auto& p) {
+        io("step", p.step);
+        io("seconds", p.seconds);
+        io("rank", p.rank);
+        io("phase", p.phase);
+    }
+    bool operator==(const JobPause&) const = default;
+};
+
 /// What only the report of a script or a trace has. Its keys stand beside those of the Report.
 struct OutsideReport {
     std::int32_t worldSize = 0;
@@ -117,8 +135,9 @@ struct OutsideReport {
     std::vector<KernelTotal> kernels;  ///< the most expensive first, as are the collectives
     std::vector<CollectiveTotal> collectives;
     std::vector<std::string> unknown;  ///< what the trace cannot tell, and how to record it
-    /// Of a watched job, the first and the last step on which its times and its verdict rest; or empty.
+    /// Of a watched job, the first and the last step on which its detailed times rest; or empty.
     std::vector<std::int64_t> analysedSteps;
+    std::vector<JobPause> pauses;  ///< of a watched job, the longest first
     std::optional<WhatIfEstimate> whatIf;
     std::vector<WhatIfEstimate> remedies;  ///< the largest gain first
     bool estimated = false;                ///< this is the report of a what-if, not of a measurement
@@ -150,6 +169,7 @@ struct OutsideReport {
         io.optional("collectives", r.collectives);
         io.optional("unknown", r.unknown);
         io.optional("analysed_steps", r.analysedSteps);
+        io.optional("pauses", r.pauses);
         io.optional("what_if", r.whatIf);
         io.optional("remedies", r.remedies);
         io.optional("estimated", r.estimated);

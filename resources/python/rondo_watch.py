@@ -16,6 +16,7 @@ import functools
 import heapq
 import importlib.machinery
 import json
+import marshal
 import math
 import operator
 import os
@@ -25,8 +26,8 @@ import threading
 import time
 import traceback
 import weakref
-from types import CodeType, FrameType, FunctionType, MethodType
-from typing import Any, Callable, Iterator, List
+from types import CodeType, FrameType, FunctionType, MethodType, ModuleType
+from typing import Any, Callable, Iterator, List, cast
 
 Record = List[Any]
 Function = Callable[..., Any]
@@ -38,6 +39,8 @@ SEGMENT_BYTES = {"kept": 8 << 20, "steps": 1 << 20, "beats": 128 << 10}
 MAX_QUEUED, MAX_RECENT_CALLS, MAX_STEP_EVENTS, MAX_CHANNELS, MAX_SOURCE_BYTES, MAX_KEPT_STARTS = 4096, 256, 2048, 4096, 200_000, 16
 TIMED_STEPS, SLOWEST_STEPS, KEPT_DETAIL_BYTES = 16, 16, 2 << 20
 OTHER, LOAD, BACKWARD, UPDATE, WAIT, POST = range(6)
+BETWEEN, UNSEEN = 5, 6  # A step's totals have these after the first five phases, and count posting as waiting.
+LAST_CALLS, LAST_CALL_BYTES = 64, 1024
 # The first name that an operator's name contains, without underscores, gives its kind.
 KINDS = ("barrier", "all_reduce", "all_gather", "reduce_scatter", "all_to_all", "broadcast", "reduce", "gather", "scatter", "send", "recv")
 MODULE_CODE = sys._getframe().f_code
@@ -142,20 +145,56 @@ class StepLog:
         return True
 
     def write(self, steps: list[Record], is_last: bool = False) -> None:
-        """Each step is [number, begin, end, loss, detail]."""
+        """Each step is [number, begin, end, loss, detail], and perhaps its own totals and those of all steps so far."""
         kept, latest, detail_bytes = self.thinned, [], self.detail_bytes
-        for number, begin, end, loss, detail in steps:
-            latest.append(encoded(["step", *self.identity, number, begin, end, loss, detail]))
+        for number, begin, end, loss, detail, *totals in steps:
+            latest.append(encoded(["step", *self.identity, number, begin, end, loss, detail, *totals]))
             if number <= TIMED_STEPS // 2 or self.is_among_slowest(end - begin):
                 kept.append(latest[-1])
                 self.detail_bytes += len(latest[-1])
             elif not is_thinned_out(number):
-                kept.append(encoded(["step", *self.identity, number, begin, end, loss, None]))
+                kept.append(encoded(["step", *self.identity, number, begin, end, loss, None, *totals]))
         segment = self.latest.segment
         self.latest.write(latest)
         if is_last or len(kept) >= 64 or self.detail_bytes > detail_bytes or self.latest.segment > segment:
             self.kept.write(kept)
             kept.clear()
+
+
+class LastCalls:
+    """A rank's phase and latest calls, in local shared memory. If the rank is killed, its node's `run` writes them into the records."""
+
+    def __init__(self, rank: int, start: int) -> None:
+        self.memory: Any = bytearray(LAST_CALL_BYTES * (1 + LAST_CALLS))
+        self.count, self.file = 0, ""
+        with contextlib.suppress(Exception):
+            import fcntl
+            import mmap
+            file = os.path.join(os.environ["RONDO_WATCH_LOCAL"], f"{rank}-{start}-{os.getpid()}")
+            self.descriptor = os.open(file + ".new", os.O_CREAT | os.O_RDWR, 0o600)
+            os.posix_fallocate(self.descriptor, 0, len(self.memory))  # Writing to a page without room would kill the rank.
+            self.memory, self.file = mmap.mmap(self.descriptor, len(self.memory)), file
+            fcntl.lockf(self.descriptor, fcntl.LOCK_EX)  # The system releases it when the process ends.
+            os.rename(file + ".new", file)
+
+    def add(self, record: Record) -> None:
+        self.count += 1
+        data, at = marshal.dumps([self.count, record], 2), LAST_CALL_BYTES * (1 + self.count % LAST_CALLS)
+        if len(data) <= LAST_CALL_BYTES:
+            self.memory[at:at + len(data)] = data
+
+    def discard(self) -> None:
+        with contextlib.suppress(OSError):
+            os.remove(self.file)
+
+    @staticmethod
+    def read(memory: bytes) -> Record:
+        """The phase, and the calls in their order."""
+        calls = []
+        for at in range(LAST_CALL_BYTES, len(memory), LAST_CALL_BYTES):
+            with contextlib.suppress(Exception):  # an empty or half-written slot
+                calls.append(marshal.loads(memory[at:at + LAST_CALL_BYTES]))
+        return [memory[0], [record for _, record in sorted(calls)]]
 
 
 # What a rank does
@@ -170,6 +209,36 @@ def site_of(frame: FrameType | None) -> tuple[str, int]:
     while frame is not None and not is_user_code(frame.f_code.co_filename):
         frame = frame.f_back
     return (frame.f_code.co_filename, frame.f_lineno or 0) if frame else ("", 0)
+
+
+@functools.lru_cache(maxsize=1024)
+def path_beside(script: str, file: str) -> str:
+    folder, file = os.path.dirname(script) + os.sep, file and os.path.abspath(file)
+    return file[len(folder):] if file.startswith(folder) else file
+
+
+def main_script() -> str:
+    return os.path.abspath(getattr(sys.modules["__main__"], "__file__", None) or "python")
+
+
+def stack_of(frame: FrameType | None) -> list[tuple[str, int, str]]:
+    """The frames outside PyTorch and this file, the outermost first."""
+    hidden = (os.path.dirname(sys.modules["torch"].__file__ or "<") + os.sep, MODULE_CODE.co_filename, "<")
+    frames = [(each.f_code.co_filename, line or 0, each.f_code.co_name) for each, line in traceback.walk_stack(frame)] if frame else []
+    return [each for each in reversed(frames) if not each[0].startswith(hidden)][:64]
+
+
+def exception_text(error: BaseException) -> tuple[str, tuple[str, int]]:
+    """The whole message and the user's innermost line. A DataLoader puts its worker's traceback into the message."""
+    sites = [(frame.f_code.co_filename, line) for frame, line in traceback.walk_tb(error.__traceback__)]
+    text = f"{type(error).__name__}: {error}".rstrip(": \n")
+    head, mark, remote = text.partition("Original Traceback (most recent call last):")
+    if mark:
+        sites += [(file, int(line)) for file, line in re.findall(r'File "(.*)", line (\d+)', remote)]
+        text = head + re.sub(r"(?m)^  .*\n", "", remote)
+    text = " ".join(text.split())
+    site = next((site for site in reversed(sites) if is_user_code(site[0])), ("", 0))
+    return text if len(text) <= 1500 else f"{text[:750]} ... {text[-750:]}", site
 
 
 def caller_outside_hooks() -> FrameType | None:
@@ -189,6 +258,10 @@ def elements_in(tensors: list[Any]) -> int:
     return sum(int(one.numel()) for one in tensors)
 
 
+def bytes_in(tensor: Any) -> int:
+    return sum(map(bytes_in, (tensor._values(), tensor._indices()))) if tensor.is_sparse else int(tensor.numel() * tensor.element_size())
+
+
 def is_on_cpu(tensor: Any) -> bool:
     return bool(tensor.device.type == "cpu")
 
@@ -198,13 +271,28 @@ def is_capturing() -> bool:
     return bool(sys.modules["torch"].cuda.is_current_stream_capturing())
 
 
+def has_failed(work: Any) -> bool:
+    try:
+        return bool(work and work.is_completed() and not type(work).wait.__wrapped__(work))
+    except RuntimeError:
+        return True
+
+
+def constant_factor_of(loss: Any) -> float:
+    """The power of two by which a tensor was just multiplied, as a loss scale is; otherwise 1."""
+    factor: Any = getattr(loss.grad_fn, "_saved_other", 1) if type(loss.grad_fn).__name__.startswith("MulBackward") else 1
+    if not isinstance(factor, (int, float)):
+        factor = float(factor) if factor is not None and factor.dim() == 0 and is_on_cpu(factor) and not factor.requires_grad else 1
+    return float(factor) if factor > 1 and math.frexp(factor)[0] == 0.5 else 1.0
+
+
 class Scalar:
-    """A tensor's only value. From a GPU it is copied to pinned memory and read later, so the host never waits for it."""
+    """A number, or a tensor's only value. From a GPU it is copied to pinned memory and read later, so the host never waits for it."""
 
     def __init__(self, tensor: Any) -> None:
         self.value: float | None = None
-        if is_on_cpu(tensor):
-            self.value = float(tensor.item())
+        if isinstance(tensor, float) or is_on_cpu(tensor):
+            self.value = tensor if isinstance(tensor, float) else float(tensor.item())
             return
         torch = sys.modules["torch"]
         self.copy = torch.empty((), dtype=tensor.dtype, device="cpu", pin_memory=True)
@@ -226,7 +314,7 @@ class Call:
     def __init__(self, kind: str, group: str, peer: int, tag: int, tensors: list[Any], site: tuple[str, int]) -> None:
         self.kind, self.group, self.peer, self.tag, self.site = kind, group, peer, tag, site
         self.channel, self.number, self.begin = group, 0, now()
-        self.size = (elements_in(tensors), tensors[0].dtype if tensors else "", sum(one.numel() * one.element_size() for one in tensors))
+        self.size = (elements_in(tensors), tensors[0].dtype if tensors else "", sum(map(bytes_in, tensors)))
         self.end: int | None = None
         # Whether the rank waits for it at once, or at the end of the backward pass. PyTorch may do both in C++, where no hook sees it.
         self.blocks = self.overlaps = False
@@ -240,6 +328,9 @@ class Step:
         self.losses: list[tuple[Scalar, Scalar | None, int]] = []  # with the loss scale and the number of micro-batches
         self.logged: list[float] = []
         self.posted = 0
+        self.totals = [0] * (UNSEEN + 1)  # the time in each phase, which is kept for every step
+        self.totals_so_far: list[int] = []
+        self.has_gradients = False
 
     def loss(self) -> float | str | None:
         """The sum of the scalars from which the backward passes started, unless rondo.log() has reported it."""
@@ -291,14 +382,14 @@ class Watcher:
 
     def __init__(self, folder: str, rank: int, world: int) -> None:
         self.folder, self.rank, self.start, self.main = folder, rank, now(), threading.get_ident()
-        self.script = os.path.abspath(getattr(sys.modules["__main__"], "__file__", None) or "python")
+        self.script = main_script()
         self.step, self.schedule = Step(1, self.start, True), TimingSchedule(self.start)
         self.previous: Step | None = None
         self.finished: collections.deque[Step] = collections.deque(maxlen=MAX_QUEUED)
         self.awaiting_loss: collections.deque[Step] = collections.deque()
         self.recent: collections.deque[Call] = collections.deque(maxlen=MAX_RECENT_CALLS)
         self.counts: dict[str, int] = {}
-        self.groups: dict[str, tuple[str, list[int]]] = {}
+        self.groups: dict[tuple[str, bool], tuple[str, list[int]]] = {}  # by name, and whether the tensors are on the CPU
         self.works: weakref.WeakKeyDictionary[Any, Call] = weakref.WeakKeyDictionary()
         self.latest_work: Any = None  # keeps its Python object alive until the script has it
         self.polled: list[tuple[Callable[[], Any], Call]] = []
@@ -307,6 +398,12 @@ class Watcher:
         self.waiting: Call | None = None
         self.posting_threads: set[int] = set()
         self.phase, self.progress, self.dropped, self.foreign_steps = OTHER, 0, 0, 0
+        self.account, self.account_since = OTHER, self.start  # where the present time will be added to the step's totals
+        self.saw_gradients = False
+        self.last_calls = LastCalls(rank, self.start)
+        self.unawaited_work: Any = None  # of the latest call for which PyTorch waits in C++
+        self.call_error = 0  # the id of the latest exception that came out of a call
+        self.notices: set[str] = set()
         self.scale: Scalar | None = None
         self.optimiser: Callable[[], Any] = lambda: None
         self.on_gpu = self.waits_with_timeout = self.closed = False
@@ -317,7 +414,8 @@ class Watcher:
         self.log, self.beats = StepLog(folder, rank, self.start), Stream(folder, f"rank{rank}-{self.start}", "beats")
         self.facts: collections.deque[Record] = collections.deque(maxlen=MAX_QUEUED)
         self.exit: Record | None = None
-        self.ending: tuple[int, str | None, tuple[str, int]] = (0, None, ("", 0))  # the step, exception and place of an attempt to exit
+        # The step, exception and place of an attempt to exit, and whether the exception came out of a call.
+        self.ending: tuple[int, str | None, tuple[str, int], bool] = (0, None, ("", 0), False)
         self.is_exiting, self.has_exited = threading.Event(), threading.Event()
         self.cpu_clock = time.pthread_getcpuclockid(self.main)
         self.sources: set[str] = set()
@@ -335,13 +433,37 @@ class Watcher:
             self.sees_all_calls = False
             self.state_fact("blind", why)
 
+    def notice(self, text: str) -> None:
+        if text not in self.notices:
+            self.notices.add(text)
+            self.state_fact("notice", text)
+
     # These run on the job's threads.
 
+    def charge(self, account: int) -> int:
+        """Adds the time since the last call to the step's totals, and returns the present time."""
+        at = now()
+        self.step.totals[self.account] += at - self.account_since
+        self.account, self.account_since = account, at
+        self.last_calls.memory[0] = account
+        return at
+
     def enter(self, phase: int) -> None:
+        totals = self.step.totals
+        if phase == LOAD and self.account == OTHER and not (totals[LOAD] or self.step.has_gradients):
+            self.account, totals[BETWEEN], totals[OTHER] = BETWEEN, totals[BETWEEN] + totals[OTHER], 0
+        at = self.charge(min(phase, WAIT))
         self.phase = phase
         self.progress += 1
         if self.step.timed and len(self.step.marks) <= MAX_STEP_EVENTS:
-            self.step.marks.append((now(), phase))
+            self.step.marks.append((at, phase))
+
+    def adopt_thread(self) -> None:
+        """The thread that trains need not be the one that joined the group. What it has done in this step was not observed."""
+        self.main = threading.get_ident()
+        self.cpu_clock = time.pthread_getcpuclockid(self.main)
+        self.charge(OTHER)
+        self.step.timed, self.step.totals = False, [0] * UNSEEN + [sum(self.step.totals)]
 
     def during(self, phase: int, original: Function, /, *args: Any, **kwargs: Any) -> Any:
         if threading.get_ident() != self.main:
@@ -364,16 +486,25 @@ class Watcher:
             return self.miss_calls(f"The job uses more than {MAX_CHANNELS:,} tags and groups")
         call.number = self.counts[call.channel] = self.counts.get(call.channel, 0) + 1
 
+    def group_of(self, group: Any, on_cpu: bool) -> tuple[str, list[int]]:
+        """Its name and members. Each backend of a group such as "cpu:gloo,cuda:nccl" orders its calls by itself."""
+        dist = sys.modules["torch.distributed"]
+        key = (getattr(group, "group_name", None) or dist.distributed_c10d._pg_names[group], on_cpu)
+        if key not in self.groups:
+            members, backends = list(dist.get_process_group_ranks(group)), set()
+            with contextlib.suppress(Exception):
+                backends = {part.rpartition(":")[2] for part in dist.get_backend_config(group).split(",")}
+            self.groups[key] = (f"{key[0]}@{members[0]}{'' if on_cpu or len(backends) < 2 else '/gpu'}", members)
+            self.state_fact("group", *self.groups[key])
+        return self.groups[key]
+
     def post(self, kind: str, group: Any, buffers: Any, peer: int, tag: int) -> Call:
         """`peer` is the other end of a message or a collective's root, as a rank of the group."""
-        dist = sys.modules["torch.distributed"]
-        name = getattr(group, "group_name", None) or dist.distributed_c10d._pg_names[group]
-        if name not in self.groups:
-            members = list(dist.get_process_group_ranks(group))
-            self.groups[name] = (f"{name}@{members[0]}", members)
-            self.state_fact("group", *self.groups[name])
-        name, members = self.groups[name]
-        tensors = [] if kind == "barrier" else max(map(tensors_in, [[], *buffers]), key=elements_in)
+        tensors = max(map(tensors_in, [[], *buffers]), key=elements_in)
+        name, members = self.group_of(group, not tensors or is_on_cpu(tensors[0]))
+        tensors = [] if kind == "barrier" else tensors
+        if threading.get_ident() != self.main and self.main not in sys._current_frames():
+            self.adopt_thread()
         self.on_gpu = self.on_gpu or (bool(tensors) and not is_on_cpu(tensors[0]))
         caller = caller_outside_hooks()
         site = site_of(caller)
@@ -385,6 +516,12 @@ class Watcher:
         elif file.endswith(("parallel/distributed.py", "_ops.py")):
             call.blocks = True
         self.number(call)
+        self.last_calls.add(self.call_fields(call, self.start))
+        if call.overlaps and self.account in (BACKWARD, WAIT):  # After its last bucket, the backward pass only waits.
+            self.account = BACKWARD
+            self.charge(BACKWARD if self.on_gpu else WAIT)
+        elif call.blocks and self.phase != WAIT and not self.on_gpu:
+            self.charge(UNSEEN)
         self.posting_threads.add(threading.get_ident())
         self.recent.append(call)
         self.progress += 1
@@ -399,6 +536,7 @@ class Watcher:
         if work is None or self.on_gpu:
             return
         if call.overlaps or call.blocks:
+            self.unawaited_work = work
             if self.step.timed:
                 future = work.get_future()
                 future.add_done_callback(as_callback(functools.partial(setattr, call, "end"), CLOCK))
@@ -422,12 +560,32 @@ class Watcher:
                     self.number(call)
         return result
 
+    def communicate(self, phase: int, action: Callable[[], Any]) -> Any:
+        try:
+            return self.during(phase, action)
+        except RuntimeError as error:
+            self.call_error = id(error)
+            raise
+
+    def came_out_of_call(self, error: BaseException | None) -> bool:
+        """Such an exception is usually the consequence of another rank's failure."""
+        for _ in range(8):
+            if error is None:
+                break
+            if id(error) == self.call_error or any(kind.__name__ == "DistError" for kind in type(error).__mro__):
+                return True
+            frames = [frame.f_code.co_filename for frame, _ in traceback.walk_tb(error.__traceback__)]
+            if isinstance(error, RuntimeError) and frames and not is_user_code(frames[-1]) and has_failed(self.unawaited_work):
+                return True
+            error = error.__cause__ or error.__context__
+        return False
+
     def wait_for(self, call: Call | None, has_timeout: bool, wait: Callable[[], Any]) -> Any:
         """A call that holds its rank up ends exactly when the rank's work resumes."""
         is_main, is_open = threading.get_ident() == self.main, call and call.end is None
         if is_main:
             self.waiting, self.waits_with_timeout = call, has_timeout
-        result = self.during(WAIT, wait)
+        result = self.communicate(WAIT, wait)
         if is_main:
             self.waiting = None  # It stays after an exception, which it helps to explain.
         if call and is_open:
@@ -439,8 +597,11 @@ class Watcher:
             return original(*args, **kwargs)
         with contextlib.suppress(Exception):
             self.note_loss(args[0] if args else kwargs.get("tensors"), args[1] if len(args) > 1 else kwargs.get("grad_tensors"))
+        if not has_optimiser and threading.get_ident() != self.main:
+            self.adopt_thread()
         while self.unhooked_models:
             hook_reducer(self, self.unhooked_models.pop())
+        self.step.has_gradients = self.saw_gradients = True
         result = self.during(BACKWARD, original, *args, **kwargs)
         if not has_optimiser:
             self.end_step()
@@ -449,10 +610,27 @@ class Watcher:
     def note_loss(self, roots: Any, gradients: Any) -> None:
         [loss] = tensors_in(roots)
         self.on_gpu = self.on_gpu or not is_on_cpu(loss)
-        if type(loss) is not sys.modules["torch"].Tensor or loss.numel() != 1 or tensors_in(gradients):
+        torch, scale = sys.modules["torch"], self.scale
+        if type(loss) is not torch.Tensor:
+            if type(loss).__torch_dispatch__ is not torch.Tensor.__torch_dispatch__:  # Reading a DTensor may communicate.
+                return
+            with torch._C.DisableTorchFunction():
+                return self.note_loss(loss.detach().as_subclass(torch.Tensor), gradients)
+        if loss.numel() != 1 or tensors_in(gradients):
             return
+        if not scale and (factor := constant_factor_of(loss)) > 1:
+            scale = self.unscale(factor)
         if len(self.step.losses) < MAX_STEP_EVENTS and (is_on_cpu(loss) or not is_capturing()):
-            self.step.losses.append((Scalar(loss), self.scale, micro_batches()))
+            self.step.losses.append((Scalar(loss), scale, micro_batches()))
+
+    def unscale(self, factor: float) -> Scalar | None:
+        """Libraries such as DeepSpeed scale the loss without GradScaler. In the script's own code, a factor may be part of the loss."""
+        if not is_user_code(stack_of(sys._getframe())[-1][0]):
+            self.notice("A library multiplies the loss by a power of two, which Rondo takes for a loss scale and divides out.")
+            return Scalar(factor)
+        if factor >= 128:
+            self.notice("The loss includes a large power of two, which may be a loss scale. If so, report the loss with rondo.log().")
+        return None
 
     def log_loss(self, loss: float) -> None:
         """Right after the optimiser's step, it is still about the step that has ended."""
@@ -476,7 +654,11 @@ class Watcher:
             return original(optimiser, *args, **kwargs)
         if "closure" in kwargs:
             kwargs["closure"] = self.watched_closure(kwargs["closure"])
+        if threading.get_ident() != self.main and self.phase == OTHER:
+            self.adopt_thread()
         result = self.during(UPDATE, original, optimiser, *map(self.watched_closure, args), **kwargs)
+        if self.saw_gradients and not self.step.has_gradients:  # A wrapper may apply one backward pass in several parts.
+            return result
         # Of several optimisers, the first ends the steps for as long as it is in use.
         self.foreign_steps += bool(self.step.losses) and self.phase == OTHER
         if self.optimiser() in (None, optimiser) or self.foreign_steps > TIMED_STEPS:
@@ -485,10 +667,12 @@ class Watcher:
         return result
 
     def end_step(self) -> None:
-        step = self.previous = self.step
-        step.end = now()
+        step, before = self.step, self.previous.totals_so_far if self.previous else [0] * len(self.step.totals)
+        step.end, self.previous, self.unawaited_work = self.charge(self.account), step, None
+        step.totals_so_far = list(map(operator.add, before, step.totals))
         self.step = Step(step.number + 1, step.end, self.schedule.times_next(step))
         if self.phase != OTHER:
+            self.step.has_gradients = self.phase == BACKWARD
             self.enter(self.phase)
         self.awaiting_loss.append(step)
         with contextlib.suppress(Exception):
@@ -525,17 +709,15 @@ class Watcher:
         """The script may still catch it, so it counts only if no further step ends."""
         text = None
         if error and not isinstance(error, SystemExit):
-            sites = [(frame.f_code.co_filename, line) for frame, line in traceback.walk_tb(error.__traceback__)]
-            site = next((site for site in reversed(sites) if is_user_code(site[0])), ("", 0))
-            text = f"{type(error).__name__}: {error}".partition("\n")[0].rstrip(": ")[:300]
+            text, site = exception_text(error)
         if (text or site[0]) and threading.get_ident() in (self.main, threading.main_thread().ident):
-            self.ending = (self.step.number, text, site)
+            self.ending = (self.step.number, text, site, bool(text) and self.came_out_of_call(error))
 
     def close(self) -> None:
         if self.closed:
             return
         self.closed = True
-        _, error, site = self.ending if self.ending[0] == self.step.number else (0, None, ("", 0))
+        _, error, site, in_call = self.ending if self.ending[0] == self.step.number else (0, None, ("", 0), False)
         deadline = time.monotonic() + 5
         # A callback during Python's shutdown would abort the process.
         while any(call.end is None for call in self.callbacks.copy()) and time.monotonic() < deadline:
@@ -546,9 +728,10 @@ class Watcher:
             self.end_step()
         with contextlib.suppress(Exception):
             self.collect_losses(0)
-        self.exit = ["exit", self.rank, self.start, now(), error, self.shown(site[0]), site[1]]
+        self.exit = ["exit", self.rank, self.start, now(), error, self.shown(site[0]), site[1], in_call]
         self.is_exiting.set()
         self.has_exited.wait(2)  # The background thread writes it, because the disk may be stuck.
+        self.last_calls.discard()
 
     # These run on the background threads.
 
@@ -567,9 +750,7 @@ class Watcher:
                     del work
 
     def shown(self, file: str) -> str:
-        folder = os.path.dirname(self.script) + os.sep
-        file = file and os.path.abspath(file)
-        return file[len(folder):] if file.startswith(folder) else file
+        return path_beside(self.script, file)
 
     def attach_source(self, file: str) -> None:
         if file and file not in self.sources and len(self.sources) < 16:
@@ -580,6 +761,9 @@ class Watcher:
     def call_record(self, call: Call, origin: int) -> Record:
         if self.rank == 0:
             self.attach_source(call.site[0])
+        return self.call_fields(call, origin)
+
+    def call_fields(self, call: Call, origin: int) -> Record:
         elements, dtype, size = call.size
         return [call.channel, call.number, call.kind, call.peer, elements, str(dtype).rpartition(".")[2], size, self.shown(call.site[0]),
                 call.site[1], call.begin - origin, None if call.end is None or self.on_gpu else call.end - origin]
@@ -594,7 +778,7 @@ class Watcher:
             self.finished.popleft()
             complete = step.timed and max(len(step.marks), len(step.calls)) <= MAX_STEP_EVENTS
             detail = complete and [None if self.on_gpu else step.phases(), [self.call_record(call, step.begin) for call in step.calls]]
-            yield [step.number, step.begin, step.end, step.loss(), detail or None]
+            yield [step.number, step.begin, step.end, step.loss(), detail or None, step.totals, step.totals_so_far]
 
     def state(self, is_idle: bool) -> Record:
         """What the rank has posted, the calls that hold it up, and whether only their completion can release it."""
@@ -606,8 +790,10 @@ class Watcher:
         has_helpers = any(thread.ident != self.main and (not thread.daemon or thread.ident in self.posting_threads)
                           for thread in threading.enumerate())
         is_certain = bool(self.waiting) and self.phase == WAIT and not self.waits_with_timeout or not self.waiting
+        frames = [] if self.closed else stack_of(sys._current_frames().get(self.main))
+        stack = [[self.shown(file), line, function] for file, line, function in frames]
         return [dict(self.counts), [self.call_record(call, self.start) for call in recent],
-                [index for index, call in enumerate(recent) if call in awaited], is_certain and not has_helpers]
+                [index for index, call in enumerate(recent) if call in awaited], is_certain and not has_helpers, stack]
 
     def beat(self, is_idle: bool) -> None:
         at, progress = now(), self.progress
@@ -644,8 +830,10 @@ class Watcher:
         while not self.has_exited.is_set():
             self.is_exiting.wait(TICK_SECONDS)
             last_record = self.exit
+            before = used
+            with contextlib.suppress(OSError):  # The thread may have ended.
+                used = time.clock_gettime(self.cpu_clock)
             with contextlib.suppress(Exception):
-                before, used = used, time.clock_gettime(self.cpu_clock)
                 self.write_facts()
                 self.log.write(list(self.take_steps()), bool(last_record))
                 self.beat(used - before < 0.002)
@@ -707,7 +895,7 @@ def posted(describe: Callable[[Watcher], Call], start: Callable[[], Any], work_i
         except Exception as error:
             watcher.miss_calls(f"A call could not be recorded ({error!r:.100})")
     # Gloo copies a message while it is posted, which must not look like computation between two calls.
-    result = watcher.during(POST, start) if watcher and call and call.kind in ("send", "recv") else start()
+    result = watcher.communicate(POST, start) if watcher and call and call.kind in ("send", "recv") else start()
     if watcher and call:
         with contextlib.suppress(Exception):
             watcher.follow(call, work_in(result))
@@ -732,6 +920,8 @@ def hook_dispatcher() -> Any:
         start = functools.partial(overload.redispatch, keys & below, *args, **kwargs)
         return start() if keys.has(keys_of.Meta) else posted(describe, start, work_in)
 
+    wrap(sys.modules["torch.distributed"], "_broadcast_coalesced",  # DDP waits in C++ for its buffers
+         if_watching(lambda watcher, *args, **kwargs: watcher.communicate(WAIT, functools.partial(*args, **kwargs))))
     library = torch.library.Library("c10d", "IMPL")
     for name in [full[len("c10d::"):] for full in torch._C._dispatch_get_all_op_names() if full.startswith("c10d::")]:
         if kind := kind_named(name):
@@ -818,16 +1008,27 @@ def hook_training() -> None:
             watcher.note_ending(sys.exc_info()[1] if args and args[0] else None, site_of(sys._getframe()))
         return original(*args)
 
+    def leave_at_once(original: Function, /, *args: Any) -> Any:
+        if current and sys.exc_info()[1] or hasattr(sys, "last_value"):
+            end_process()
+        return original(*args)
+
+    def differentiate(watcher: Watcher, original: Function, /, *args: Any, **kwargs: Any) -> Any:
+        watcher.step.has_gradients = True
+        return original(*args, **kwargs)
+
     scaler = getattr(torch.amp, "GradScaler", torch.cuda.amp.GradScaler)
     wrap(scaler, "scale", if_watching(scale))
     wrap(scaler, "update", if_watching(skip_overflow))
     wrap(torch.autograd, "backward", if_watching(Watcher.backward))
     wrap(torch._C._distributed_c10d.Work, "wait", if_watching(Watcher.wait))
-    wrap(torch.utils.data.dataloader._BaseDataLoaderIter, "__next__",
-         if_watching(lambda watcher, *args: watcher.during(LOAD, *args)))
+    wrap(torch.autograd, "grad", if_watching(differentiate))
+    for owner, name in ((torch.utils.data.DataLoader, "__iter__"), (torch.utils.data.dataloader._BaseDataLoaderIter, "__next__")):
+        wrap(owner, name, if_watching(lambda watcher, *args: watcher.during(LOAD, *args)))
     wrap(sys, "excepthook", if_watching(report_exception))
     wrap(sys, "exit", if_watching(leave))
-    atexit.register(stop_watching)
+    wrap(os, "_exit", leave_at_once)
+    atexit.register(end_process)
 
 
 def start_watching(rank: int, world: int, is_distributed: bool) -> None:
@@ -856,11 +1057,31 @@ def stop_watching() -> None:
 
 
 def end_process() -> None:
-    """Up to Python 3.12, multiprocessing calls this while the exception that ends its process is still active."""
+    """Up to Python 3.12, multiprocessing calls this while the exception that ends its process is still active. Python keeps
+    an uncaught exception in sys.last_value, also if the script has its own excepthook."""
     with contextlib.suppress(Exception):
         if current:
-            current.note_ending(sys.exc_info()[1])
+            current.note_ending(sys.exc_info()[1] or getattr(sys, "last_value", None))
     stop_watching()
+
+
+@contextlib.contextmanager
+def announced_arrival(arguments: dict[str, Any]) -> Iterator[None]:
+    """Records that a rank is in init_process_group(), and then that it has got through."""
+    def announce(has_joined: bool) -> None:
+        with contextlib.suppress(Exception):
+            rank, world = (int(os.environ[name.upper()] if arguments.get(name, -1) in (None, -1) else arguments[name])
+                           for name in ("rank", "world_size"))
+            record = ["arrival", rank, began, world, os.uname().nodename, path_beside(main_script(), file), line, has_joined]
+            stream = Stream(os.environ["RONDO_WATCH"], f"rank{rank}-0", "beats")
+            writer = threading.Thread(target=stream.write, args=([encoded(record)],), daemon=True)
+            writer.start()
+            writer.join(0.5)  # The disk may be stuck, and PyTorch may keep the GIL while it waits.
+
+    began, (file, line) = now(), site_of(sys._getframe())
+    announce(False)
+    yield
+    announce(True)
 
 
 def hook_torch() -> None:
@@ -869,7 +1090,8 @@ def hook_torch() -> None:
     is_alone = [os.environ.get("WORLD_SIZE", "1") == "1"]
 
     def initialise(original: Function, /, *args: Any, **kwargs: Any) -> Any:
-        result = original(*args, **kwargs)
+        with announced_arrival({**dict(zip(("backend", "init_method", "timeout", "world_size", "rank"), args)), **kwargs}):
+            result = original(*args, **kwargs)
         is_alone[0] = False
         start_watching(dist.get_rank(), dist.get_world_size(), True)
         return result
@@ -905,6 +1127,19 @@ def hook_rondo() -> None:
     setattr(sys.modules["rondo"], "_on_loss", on_loss)
 
 
+class RondoStandIn:
+    """Gives a script `rondo.log` and `rondo.span` on a cluster that has only this file."""
+
+    def create_module(self, spec: Any) -> None:
+        return None
+
+    def exec_module(self, module: ModuleType) -> None:
+        def log(*, loss: Any) -> None:
+            getattr(module, "_on_loss")(float(getattr(loss, "data", loss)))
+        vars(module).update(log=log, span=contextlib.contextmanager(lambda name: (yield)))
+        hook_rondo()
+
+
 class AfterImport:
     """Hooks modules when the script imports them, so that it can still set environment variables first."""
 
@@ -915,6 +1150,8 @@ class AfterImport:
             return None
         finders = (finder for finder in sys.meta_path if finder is not self and hasattr(finder, "find_spec"))
         spec = next(filter(None, (finder.find_spec(name, path, target) for finder in finders)), None)
+        if name == "rondo" and not (spec and spec.origin):  # A folder of that name is no package.
+            return importlib.machinery.ModuleSpec(name, cast(Any, RondoStandIn()))
         if spec and isinstance(spec.loader, importlib.machinery.SourceFileLoader):
             setattr(spec.loader, "exec_module", functools.partial(self.load, spec.loader.exec_module, name))
         return spec
@@ -938,11 +1175,88 @@ if sys.version_info >= (3, 8):
     sys.modules["rondo_watch"] = watch = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(watch)
     sys.meta_path.insert(0, watch.AfterImport())
+    watch.report_signals()
 try:
     import sitecustomize
 except ImportError:
     sys.modules["sitecustomize"] = own
 """
+
+
+def report_signals() -> None:
+    """The command tells `run` of each signal that it handles, so that one that reached both is not passed on."""
+    with contextlib.suppress(Exception):
+        import signal
+        path = os.path.join(os.environ["RONDO_WATCH_LOCAL"], f"signals.{os.getppid()}")
+        descriptor = os.open(path, os.O_RDWR | os.O_NONBLOCK)
+        signal.set_wakeup_fd(descriptor, warn_on_full_buffer=False)
+
+        def stop_in_child() -> None:
+            if (other := signal.set_wakeup_fd(-1)) != descriptor:
+                signal.set_wakeup_fd(other)
+        os.register_at_fork(after_in_child=stop_in_child)
+
+
+class Node:
+    """What `run` observes on its own machine, through a folder in memory: the deaths of ranks, and the signals of the command."""
+
+    def __init__(self, records: str) -> None:
+        import tempfile
+        self.records = records
+        self.folder = tempfile.mkdtemp(prefix="rondo-watch-", dir=os.environ.get("RONDO_WATCH_MEMORY", "/dev/shm"))
+        self.ranks: dict[str, threading.Thread] = {}
+        self.handled_at: dict[int, float] = {}
+        self.passed_at: dict[int, float] = {}
+        os.mkfifo(signals := os.path.join(self.folder, f"signals.{os.getpid()}"))
+        self.signals = os.open(signals, os.O_RDWR)
+
+    def observe(self) -> None:
+        import select
+        while True:
+            if select.select([self.signals], [], [], 0.1)[0]:
+                for number in os.read(self.signals, 64):
+                    if time.monotonic() > self.passed_at.pop(number, 0) + 0.2:
+                        self.handled_at[number] = time.monotonic()
+            self.find_ranks()
+
+    def find_ranks(self) -> None:
+        with contextlib.suppress(OSError):
+            for name in os.listdir(self.folder):
+                thread = threading.Thread(target=self.await_death, args=(name,), daemon=True)
+                if "." not in name and self.ranks.setdefault(name, thread) is thread:
+                    thread.start()
+
+    def await_death(self, name: str) -> None:
+        """A rank that has recorded its exit removes its file. Until its parent notices the death, /proc has its status."""
+        import fcntl
+        with contextlib.suppress(OSError, ValueError), open(path := os.path.join(self.folder, name), "r+b") as file:
+            (rank, start, process), code = map(int, name.split("-")), None
+            fcntl.lockf(file, fcntl.LOCK_EX)
+            at = now()
+            with contextlib.suppress(OSError, IndexError), open(f"/proc/{process}/stat") as stat:
+                status = int(stat.read().rpartition(")")[2].split()[49])
+                code = -(status & 127) or status >> 8
+            os.remove(path)
+            stream = Stream(self.records, f"rank{rank}-{start}", "kept")
+            stream.segment = 1
+            stream.write([encoded(["death", rank, start, at, code, *LastCalls.read(file.read())])] if code != 0 else [])
+
+    def has_reached_command(self, number: int) -> bool:
+        """A scheduler signals all processes of a job, in any order."""
+        time.sleep(0.25)
+        if time.monotonic() < self.handled_at.pop(number, -2) + 2:
+            return True
+        self.passed_at[number] = time.monotonic()
+        return False
+
+    def close(self) -> None:
+        import shutil
+        self.find_ranks()
+        deadline = time.monotonic() + 0.5
+        for thread in list(self.ranks.values()):
+            with contextlib.suppress(RuntimeError):  # It may not have started yet.
+                thread.join(max(0, deadline - time.monotonic()))
+        shutil.rmtree(self.folder, ignore_errors=True)
 
 
 def hooked_environment(folder: str, hooks: str) -> dict[str, str]:
@@ -954,7 +1268,7 @@ def hooked_environment(folder: str, hooks: str) -> dict[str, str]:
     return {"PYTHONPATH": os.pathsep.join(filter(None, [hooks, os.environ.get("PYTHONPATH")])), "RONDO_WATCH": folder}
 
 
-def supervise(command: list[str], environment: dict[str, str], beat: Callable[[], Any]) -> int:
+def supervise(command: list[str], environment: dict[str, str], beat: Callable[[], Any], node: Node | None) -> int:
     """Runs the command as if this process were not there: signals reach it, and it is killed if this process is."""
     import ctypes
     import signal
@@ -973,10 +1287,12 @@ def supervise(command: list[str], environment: dict[str, str], beat: Callable[[]
             time.sleep(5 * BEAT_SECONDS)
 
     job = subprocess.Popen(command, env={**os.environ, **environment}, preexec_fn=prepare, close_fds=False)
-    threading.Thread(target=beat_periodically, daemon=True).start()
+    for task in (beat_periodically, node and node.observe):
+        threading.Thread(target=task, daemon=True).start()
     while job.poll() is None:
         received = signal.sigwaitinfo({signal.SIGCHLD, *passed_on})
-        if received.si_signo in passed_on and received.si_pid != 0:  # A terminal's Ctrl-C has reached the job already.
+        # A terminal's Ctrl-C has reached the job already.
+        if received.si_signo in passed_on and received.si_pid != 0 and not (node and node.has_reached_command(received.si_signo)):
             job.send_signal(received.si_signo)
     return job.returncode
 
@@ -992,17 +1308,23 @@ def run(folder: str, command: list[str], profiled_step: int = 0) -> int:
         environment = {**hooked_environment(folder, hooks), "RONDO_WATCH_PROFILE": str(profiled_step)}
     except OSError as error:
         warn(f"the job runs unwatched, because {folder} cannot be written: {error.strerror}")
+    node = None
+    with contextlib.suppress(OSError):
+        node = Node(folder)
+        environment["RONDO_WATCH_LOCAL"] = node.folder
     stream = Stream(folder, f"launcher-{start}", "beats")
 
     def beat(code: int | None = None) -> None:
         stream.write([encoded(["launcher", start, now(), code])])
 
     def finish() -> None:
+        if node:
+            node.close()
         beat(code)
         shutil.rmtree(hooks, ignore_errors=True)
 
     try:
-        code = supervise(command, environment, beat)
+        code = supervise(command, environment, beat, node)
     except OSError as error:
         warn(f"{command[0]}: {error.strerror}")
         code = 127 if isinstance(error, FileNotFoundError) else 126

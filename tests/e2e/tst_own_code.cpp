@@ -1,7 +1,9 @@
 // Scripts, exercises and profiler traces in the window.
+#include <QComboBox>
 #include <QDropEvent>
 #include <QLineEdit>
 #include <QMimeData>
+#include <QProcess>
 #include <QTableWidget>
 #include <QTest>
 #include <QToolButton>
@@ -20,6 +22,7 @@
 #include "ui/run/settings/setup_form.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/comparison/side_by_side.h"
+#include "ui/views/curves/curve_plot.h"
 #include "ui/views/outside/breakdown_view.h"
 #include "ui/views/outside/output_view.h"
 #include "ui/views/outside/script_form.h"
@@ -317,6 +320,26 @@ for step in range(12):
         QTRY_COMPARE(textProblems(*window_).join('\n'), QString());
         window_->document().setWorkers(3);
         QVERIFY(window_->setup().isVisible() && !window_->store().hasRun());
+    }
+
+    void aWatchedJob_showsItsStepTime_andWhoPaused() {
+        const QString records = scripts_.filePath("paused");
+        const char* const plant =
+            "import random, sys, watch_records as w; w.plant_delay(sys.argv[1], random.Random(1), "
+            "w.Cause('periodic', 1, w.watch.LOAD, 0.6, 420, 2, False), 100, 50)";
+        QProcess writer;
+        writer.setWorkingDirectory(RONDO_ROOT "/tests/outside");
+        writer.start("/usr/bin/python3", {"-B", "-c", plant, records});
+        QVERIFY(writer.waitForFinished() && writer.exitCode() == 0);
+        window_->openFile(records);
+        const CurvePlot& plot = window_->panels().get<CurvePlot>();
+        QTRY_VERIFY_WITH_TIMEOUT(window_->store().over() && plot.isVisible(), 60'000);
+        QTRY_VERIFY(plot.canvas().accessibleDescription().contains("Step time"));
+        QCOMPARE(plot.canvas().accessibleDescription().count(QRegularExpression("ank 1.*data loading")), 4);
+        const auto* axis = plot.findChild<QComboBox*>();
+        QCOMPARE(QStringList({axis->itemText(0), axis->itemText(1), axis->itemText(2)}),
+                 QStringList({"Steps", "Seconds", ""}));
+        QTRY_COMPARE(textProblems(*window_).join('\n'), QString());
     }
 
     void missingScript_leavesTheFormInPlace() {

@@ -152,6 +152,53 @@ class Explained(WatchTest):
             except ZeroDivisionError: sys.exit(1)""", code=1)["error"]
         self.assertRegex(error, "^At train.py:6, rank 1 raises ZeroDivisionError")
 
+    def test_a_rank_that_gloo_aborts_keeps_its_last_call(self):
+        problem = self.real("train(2); dist.all_reduce(torch.ones(100 if rank else 100_000))", code=1)["problem"]
+        self.assertEqual((problem["kind"], [one["line"] for one in problem["ranks"]]), ("mismatch", [6, 6]))
+
+    def test_the_first_rank_to_die_is_named(self):
+        error = self.real("""
+            train(3); dist.barrier()
+            if rank: time.sleep(0.5); os.kill(os.getpid(), 9)
+            train(3)""", code=1)["error"]
+        # The launcher may collect the status first.
+        self.assertRegex(error, r"^Rank 1 on \S+ was the first to end: it was (killed by SIGKILL|ended without an exception)")
+
+    def test_an_exception_in_a_loader_is_the_cause_whatever_its_words_and_the_excepthook(self):
+        error = self.real("""
+            sys.excepthook = lambda *_: None
+            def collate(batch):
+                if rank: raise RuntimeError("Connection closed by peer\\nwhile reading shard 7")
+            for _ in torch.utils.data.DataLoader([0], num_workers=1, collate_fn=collate, multiprocessing_context="fork"): train(2)""",
+                          code=1)["error"]
+        self.assertRegex(error, "^At train.py:8, rank 1 raises RuntimeError.*while reading shard 7")
+
+    def test_another_thread_trains_in_parts_with_the_single_file(self):
+        script = self.training("""
+            import rondo, threading
+            def work():
+                for step in range(8):
+                    time.sleep(0.2 * rank); train(1); optimiser.step(); rondo.log(loss=step)
+            (thread := threading.Thread(target=work)).start(); thread.join()""")
+        self.run_job([*WATCH, *torchrun(2), script], PYTHONPATH="")
+        report = self.json("follow", "job")
+        self.assertEqual((report["steps"], report["train_loss"], report["bottleneck"].get("rank")), (8, 7, 1))
+
+    def test_a_signal_arrives_once_whoever_gets_it(self):
+        self.write("count.py", textwrap.dedent("""
+            import signal, sys, time
+            signal.signal(signal.SIGUSR1, lambda *_: print("one", flush=True))
+            signal.signal(signal.SIGUSR2, lambda *_: sys.exit())
+            print("ready", flush=True); time.sleep(100)"""))
+        for send in (os.kill, os.killpg):
+            with subprocess.Popen([*WATCH, PYTHON, "count.py"], cwd=self.folder, stdout=subprocess.PIPE, text=True,
+                                  start_new_session=True) as job:
+                self.assertEqual(job.stdout.readline(), "ready\n")
+                send(job.pid, signal.SIGUSR1)
+                self.assertEqual(job.stdout.readline(), "one\n")
+                job.send_signal(signal.SIGUSR2)
+                self.assertEqual(job.stdout.read(), "")
+
     def test_a_closure_is_evaluated_as_a_forward_pass_and_a_sending_thread_is_no_deadlock(self):
         report = self.real("""
             import threading

@@ -2,13 +2,14 @@
 import csv
 import json
 import os
+import random
 import subprocess
 import sys
 import unittest
 
 from command_line import CLI, ROOT, CommandLineTest
 from played_job import Plan, play
-from watch_records import SECOND, Job, call, watch, write_week
+from watch_records import PHASES, SECOND, Job, call, plant, watch, write_week
 
 
 class RecordsTest(CommandLineTest):
@@ -115,6 +116,39 @@ class Steps(RecordsTest):
         self.assertEqual((report["bottleneck"]["rank"], report["analysed_steps"], report["steps"]), (0, [10, 12], 20))
 
 
+class WholeRun(RecordsTest):
+    def test_planted_causes_are_found_and_none_is_invented(self):
+        cases, found, draw = 400 if os.environ.get("RONDO_EXHAUSTIVE") else 80, 0, random.Random(int(os.environ.get("RONDO_SEED", 1)))
+        for number in range(cases):
+            self.setUp()
+            cause = plant(self.folder / "job", draw)
+            verdict = self.report()["bottleneck"]
+            with self.subTest(number=number, cause=cause, verdict=verdict["text"]):
+                if not cause.fraction:
+                    self.assertEqual((verdict["kind"], verdict["rank"]), ("none", None))
+                elif "do not decide" in verdict["text"] or "does not show which rank" in verdict["text"]:
+                    continue
+                else:
+                    self.assertEqual(verdict["rank"], cause.rank)
+                    self.assertRegex(verdict["text"], PHASES[cause.phase])
+                    self.assertAlmostEqual(verdict["fraction"], cause.fraction, delta=0.1)
+                found += 1
+        print(f"{found} of {cases} causes found")
+        self.assertGreaterEqual(found, 0.95 * cases)
+
+    def test_released_records_get_no_all_clear_if_untimed_steps_were_slow(self):
+        job = self.job()
+        job.steps(9)
+        for log in job.logs:
+            log.write([[10, job.time, job.time + 5 * SECOND, 1.0, None]])
+        job.number, job.time = 10, job.time + 5 * SECOND
+        job.steps(20)
+        job.end()
+        report = self.report()
+        self.assertIn("do not decide", report["bottleneck"]["text"])
+        self.assertEqual(report["pauses"], [{"step": 10, "seconds": 5, "rank": None, "phase": ""}])
+
+
 class Hangs(RecordsTest):
     def problem(self, *beats, **options):
         """Each rank's beat has these arguments."""
@@ -144,6 +178,21 @@ class Hangs(RecordsTest):
         self.assertIn("with 7 float32 elements", self.problem(own, {"posted": [call("all_reduce", 6, 12, elements=7)]})["text"])
         on_gpu = self.problem({**own, "waits": False}, {"posted": [call("barrier", 6, 14)], "waits": False}, gpu=True)
         self.assertEqual(on_gpu["kind"], "mismatch")
+
+    def test_gathers_must_have_equal_parts(self):
+        for kind, root, sizes, expected in (("all_gather", -1, (56, 96), "mismatch"), ("reduce_scatter", -1, (8, 8), "stalled"),
+                                            ("gather", 0, (8, 4), "stalled"), ("gather", 0, (8, 5), "mismatch")):
+            beats = [{"posted": [call(kind, 6, 12, root, elements=size)], "waits": False} for size in sizes]
+            self.assertEqual(self.problem(*beats, gpu=True)["kind"], expected)
+
+    def test_ranks_that_wait_for_their_group_are_named(self):
+        job = self.job(world=0)
+        job.launcher()
+        for rank in (0, 2):
+            arrival = ["arrival", rank, job.start, 4, "node", "train.py", 3, False]
+            watch.Stream(job.folder, f"rank{rank}-0", "beats").write([watch.encoded(arrival)])
+        self.assertRegex(self.report()["problem"]["text"], r"ranks 0, 2 on node have waited in init_process_group\(\) at train.py:3 .* 4, "
+                                                           "but ranks 1, 3 have not arrived")
 
     def test_a_slow_transfer_is_only_a_pause(self):
         uneven = [{"posted": [call("all_to_all", 6, 12, elements=size)]} for size in (5, 9)]

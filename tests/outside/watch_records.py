@@ -1,4 +1,5 @@
 """Writes the records of an imagined job with the watcher's own writers. `watch_records.py FOLDER [RANKS]` writes a week of 50 ms steps."""
+import collections
 import sys
 import time
 from pathlib import Path
@@ -70,6 +71,59 @@ class Job:
     def launcher(self, code=None):
         record = ["launcher", self.start - SECOND, int(time.time() * SECOND), code]
         watch.Stream(self.folder, f"launcher-{self.start - SECOND}", "beats").write([watch.encoded(record)])
+
+
+Cause = collections.namedtuple("Cause", "pattern rank phase fraction steps world gpu")
+PHASES = {watch.BETWEEN: "between the optimiser step|other code", watch.LOAD: "(?i)data loading", watch.OTHER: "forward pass",
+          watch.BACKWARD: "backward pass", watch.UPDATE: "optimiser step"}
+
+
+def plant(folder, draw):
+    """Draws a steady, periodic or one-off delay, or none."""
+    world, steps, gpu = draw.choice([2, 3, 4, 8]), draw.choice([60, 420, 900, 5000]), draw.random() < 0.15
+    pattern, share = draw.choice(["steady", "periodic", "once", "periodic", "none"]), draw.uniform(0.3, 0.7)
+    phase, rank = draw.choice([watch.LOAD, watch.BETWEEN] if gpu else list(PHASES)), draw.choice([*range(world), None])
+    if rank is None or (gpu and pattern == "steady"):  # Work that all ranks do in every step is no overhead.
+        phase = watch.LOAD if gpu or pattern == "steady" else phase
+    period = {"steady": 1, "periodic": draw.randint(5, steps // 3)}.get(pattern, steps)
+    offset = draw.randrange(period) if pattern == "periodic" else draw.randint(5, steps - 1) % period
+    return plant_delay(folder, draw, Cause(pattern, rank, phase, share, steps, world, gpu), period, offset)
+
+
+def plant_delay(folder, draw, cause, period, offset):
+    """Plays a synchronous job with jitter, which the watcher's own schedule times. Returns the cause with the fraction that it took."""
+    pattern, rank, phase, share, steps, world, gpu = cause
+    usual = {watch.BETWEEN: 50, watch.LOAD: 200, watch.OTHER: 3000, watch.BACKWARD: 6000, watch.UPDATE: 500}
+    delay = 0 if pattern == "none" else int(10_000 * period * share / (1 - share))
+    job, lost = Job(folder, world, age=1000, gpu=gpu), 0
+    ends = [job.start] * world
+    schedule, timed, so_far, records = watch.TimingSchedule(job.start), True, [[0] * 7 for _ in range(world)], [[] for _ in range(world)]
+    for number in range(1, steps + 1):
+        own = [{each: int(time * draw.uniform(0.98, 1.02)) for each, time in usual.items()} for _ in range(world)]
+        if number > 2 and number % period == offset:
+            lost += delay
+            for times in own if rank is None else [own[rank]]:
+                times[phase] += delay
+        reduced = max(ends[each] + sum(own[each].values()) - own[each][watch.UPDATE] for each in range(world)) + 300
+        for each, times in enumerate(own):
+            begin, at, marks = ends[each], 0, []
+            for part in (watch.BETWEEN, watch.LOAD, watch.OTHER, watch.BACKWARD):
+                marks.append([at, watch.OTHER if part == watch.BETWEEN else part])
+                at += times[part]
+            marks += [[at, watch.WAIT], [reduced - begin, watch.UPDATE]]
+            totals = [times.get(part, 0) for part in range(7)]
+            totals[watch.UPDATE if gpu else watch.WAIT] += reduced - begin - at  # A GPU's host blocks where it next synchronises.
+            ends[each], so_far[each] = reduced + times[watch.UPDATE], [a + b for a, b in zip(so_far[each], totals)]
+            detail = [None if gpu else marks, [call("all_reduce", number, 9, begin=at, end=None if gpu else reduced - begin)]]
+            records[each].append([number, begin, ends[each], 1.0, detail if timed else None, totals, so_far[each]])
+        step = watch.Step(number, records[0][-1][1], timed)
+        step.end, step.marks = ends[0], [0] * 8
+        timed = schedule.times_next(step)
+    for log, batch in zip(job.logs, records):
+        log.write(batch, is_last=True)
+    job.time = max(ends)
+    job.end()
+    return cause._replace(fraction=lost / (job.time - job.start))
 
 
 def write_week(folder, world=8):

@@ -184,7 +184,10 @@ class RunPageWriter {
         return {{"frames", frames}, {"description", description}};
     }
 
-    bool hasCurves() const { return serves(store_.spec()) || !isOutside(store_.spec()) || hasLoss(store_); }
+    bool hasCurves() const {
+        return serves(store_.spec()) || !isOutside(store_.spec()) || hasLoss(store_) ||
+               hasStepTimeCurve(store_);
+    }
 
     void addTopology(QJsonObject& data) {
         ViewPair<TopologyView> views(store_, focus_, {hasCurves() ? 780 : 1180, 420}, 420);

@@ -4,6 +4,7 @@
 
 #include "engine/base/quantity.h"
 #include "engine/base/rank_list.h"
+#include "engine/outside/live/last_moments.h"
 #include "engine/outside/script/mistakes.h"
 
 namespace rondo::live {
@@ -12,23 +13,19 @@ namespace {
 
 constexpr Micros kSilentAfter = 5 * kSecond;
 
-RankRequest requestAt(Site site) {
-    RankRequest request;
-    request.file = site.file;
-    request.line = site.line;
-    return request;
-}
-
-/// Only some collectives need tensors of the same size and dtype on all ranks.
+/// Only an all-to-all may have different sizes on its ranks. A call's size is that of its larger buffer,
+/// which at the root of a gather or scatter has a part for each member.
 PostedCall postedCallOf(const RankProcess& process, const RecordedCall& call) {
     RankRequest request = requestAt(call.site);
     request.name = nameOf(call.kind);
     request.kind = call.kind;
     request.tag = call.tag;
     request.peer = Rank{call.peer};
-    if (call.kind == CallKind::AllReduce || call.kind == CallKind::Broadcast ||
-        call.kind == CallKind::Reduce) {
-        request.elements = call.elements;
+    const bool hasParts = call.kind == CallKind::Gather || call.kind == CallKind::Scatter;
+    const std::int64_t members = std::ssize(process.membersOf(call));
+    if (!call.isMessage() && call.kind != CallKind::AllToAll &&
+        !(hasParts && (call.peer == kNone || members == 0))) {
+        request.elements = hasParts && call.peer == process.rank ? call.elements / members : call.elements;
         request.dtype = call.dtype;
     }
     return {Rank{process.rank}, std::move(request)};
@@ -39,12 +36,13 @@ bool standsStill(const RankProcess& process) {
     return process.state && process.state->progress == process.beat.progress;
 }
 
-/// A rank raises such an exception because of another rank.
+/// A rank raises such an exception because of another rank. Released records do not say where it came from.
 bool failedInCall(const RankProcess& process) {
     constexpr std::array kSigns{"gloo/transport",           "Connection closed by peer",
                                 "Connection reset by peer", "DistNetworkError",
                                 "DistBackendError",         "NCCL communicator was aborted"};
     if (!process.exit || process.exit->error.empty()) return false;
+    if (process.exit->cameOutOfCall) return *process.exit->cameOutOfCall;
     return (standsStill(process) && !process.state->awaited.empty()) ||
            std::ranges::any_of(
                kSigns, [&](const char* sign) { return process.exit->error.find(sign) != std::string::npos; });
@@ -52,12 +50,6 @@ bool failedInCall(const RankProcess& process) {
 
 bool hasLeft(const RankProcess& process) {
     return process.exit && process.exit->error.empty();
-}
-
-std::string wholeSecondsText(Micros duration) {
-    const std::int64_t seconds = duration / kSecond;
-    return seconds < 60 ? std::to_string(seconds) + " s"
-                        : quantityText(static_cast<double>(seconds), Quantity::Time);
 }
 
 class TroubleFinder {
@@ -70,12 +62,15 @@ class TroubleFinder {
     }
 
     std::optional<Trouble> find() {
-        if (auto raised = exception()) return Trouble{*std::move(raised)};
+        const RankProcess* victim = firstToDie(attempt_);
+        if (auto raised = exception(victim)) return Trouble{*std::move(raised)};
         if (!attempt_.blindRank()) {
             if (auto found = mismatch()) return Trouble{*std::move(found), isPermanent()};
-            if (auto found = deadlock()) return Trouble{*std::move(found), isPermanent()};
+            if (auto found = victim ? std::nullopt : deadlock())
+                return Trouble{*std::move(found), isPermanent()};
         }
         if (history_.isOver && !history_.isLost && history_.exitCode == 0) return std::nullopt;
+        if (victim) return Trouble{withOtherRanks(explainDeath(*victim))};
         auto found = pause();
         if (!found) found = lostRanks();
         return found ? std::optional(Trouble{*std::move(found)}) : std::nullopt;
@@ -130,7 +125,7 @@ class TroubleFinder {
     /// When a rank exits, torchrun soon ends or restarts the others.
     bool isPermanent() const {
         if (attempt_.onGpu()) return stillFor() > 6 * kSilentAfter;
-        const auto hasExited = [](const RankProcess* process) { return process->exit.has_value(); };
+        const auto hasExited = [](const RankProcess* process) { return process->exit || process->death; };
         return std::ranges::none_of(attempt_.ranks, hasExited) || stillFor() > 2 * kSilentAfter;
     }
 
@@ -146,13 +141,13 @@ class TroubleFinder {
         return shortest.value_or(0);
     }
 
-    std::optional<ScriptMistake> exception() const {
+    std::optional<ScriptMistake> exception(const RankProcess* victim) const {
         const RankProcess* first = nullptr;
         for (const RankProcess* process : attempt_.ranks)
             if (process->exit && !hasLeft(*process) && !failedInCall(*process) &&
                 (!first || process->exit->at < first->exit->at))
                 first = process;
-        if (!first) return std::nullopt;
+        if (!first || (victim && victim->death->at < first->exit->at)) return std::nullopt;
         RankRequest failure = requestAt(first->exit->site);
         failure.text = "raises " + first->exit->error;
         return reportedMistake(Rank{first->rank}, failure);
@@ -163,12 +158,14 @@ class TroubleFinder {
         using Part = std::pair<const RankProcess*, const RecordedCall*>;
         std::map<std::pair<std::int64_t, ChannelId>, std::vector<Part>> collectives;
         for (const RankProcess* process : attempt_.ranks) {
-            if (!process->state) continue;
-            for (const RecordedCall& call : process->state->recent)
+            if (!process->state && !process->death) continue;
+            for (const RecordedCall& call :
+                 process->death ? process->death->lastCalls : process->state->recent)
                 if (!call.isMessage()) collectives[{call.number, call.channel}].emplace_back(process, &call);
         }
         const auto holdsUp = [](const Part& part) {
             const auto& [process, call] = part;
+            if (process->death && process->death->doing == Account::Wait) return true;
             return !call->end && standsStill(*process) && !hasLeft(*process) &&
                    (!process->state->awaited.empty() || failedInCall(*process) ||
                     (process->beat.onGpu && process->beat.stillFor > 3 * kSecond));
@@ -249,6 +246,9 @@ class TroubleFinder {
             site = process.exit->site;
             clause = hasLeft(process) ? RankClause{process.rank, "has", "have", " exited"}
                                       : RankClause{process.rank, "has", "have", " failed in a call"};
+        } else if (process.death && !wait) {
+            site = placeOfDeath(process);
+            clause = {process.rank, "was", "were", ' ' + mannerOfDeath(*process.death)};
         } else if (!process.exit && silenceOf(process) >= kSilentAfter) {
             clause = {process.rank, "was", "were",
                       " last seen " + wholeSecondsText(silenceOf(process)) +
@@ -319,7 +319,8 @@ class TroubleFinder {
             return std::nullopt;
         const auto failed =
             std::ranges::find_if(attempt_.ranks, [](auto* one) { return failedInCall(*one); });
-        const bool someVanished = std::ranges::any_of(attempt_.ranks, [](auto* one) { return !one->exit; });
+        const bool someVanished = std::ranges::any_of(
+            attempt_.ranks, [](auto* one) { return !one->exit && !(one->death && one->death->code); });
         std::string advice = someVanished
                                  ? "A rank that ends without an exception was killed, for example for "
                                    "lack of memory or by a time limit. Gloo also aborts a rank whose "
@@ -344,7 +345,13 @@ class TroubleFinder {
 }  // namespace
 
 std::optional<Trouble> findTrouble(const JobHistory& history, double stepSeconds) {
-    return history.awaitsRanks ? std::nullopt : TroubleFinder(history, stepSeconds).find();
+    if (auto waiting = explainArrivals(history)) return Trouble{*std::move(waiting)};
+    auto trouble = history.awaitsRanks ? std::nullopt : TroubleFinder(history, stepSeconds).find();
+    if (trouble && trouble->problem.kind != MistakeKind::Exception)
+        if (const std::string frames = differingFrames(history.attempts.back()); !frames.empty())
+            trouble->problem.advice =
+                frames + (trouble->problem.advice.empty() ? "" : " ") + trouble->problem.advice;
+    return trouble;
 }
 
 }  // namespace rondo::live

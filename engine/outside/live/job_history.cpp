@@ -54,6 +54,24 @@ void countSteps(Attempt& attempt, bool isOver, Micros now) {
         attempt.steps = 0;
 }
 
+/// An arrival belongs to an earlier start if a later one has got through, or its launcher has been replaced.
+void findArrivingRanks(const JobRecords& records, JobHistory& history) {
+    Micros since = 0, until = 0;
+    for (const auto& [key, arrival] : records.arrivals())
+        if (arrival.hasJoined) since = std::max(since, key.second);
+    if (!history.attempts.empty()) since = std::max(since, history.attempts.back().ranks.front()->start);
+    for (const auto& [start, launcher] : records.launchers()) until = std::max(until, launcher.recordedAt);
+    for (const auto& [start, launcher] : records.launchers())
+        if (launcher.recordedAt <
+            records.launchers().rbegin()->first - (launcher.exitCode ? 0 : 2 * kRecordPatience))
+            since = std::max(since, launcher.recordedAt + 5 * kSecond * (launcher.exitCode ? 0 : 1));
+    for (const auto& [key, arrival] : records.arrivals()) {
+        if (arrival.hasJoined || key.second < since) continue;
+        history.arriving.emplace_back(key.first, &arrival);
+        history.arrivingFor = std::max(history.arrivingFor, (until > 0 ? until : history.now) - key.second);
+    }
+}
+
 }  // namespace
 
 const RankProcess* Attempt::rank(std::int32_t number) const {
@@ -115,6 +133,7 @@ JobHistory::JobHistory(const JobRecords& records) : attempts(attemptsIn(records)
         attempt.stepsBefore = std::exchange(steps, steps + attempt.steps);
     }
     if (!attempts.empty()) zero = attempts.front().ranks.front()->start;
+    findArrivingRanks(records, *this);
 }
 
 std::int32_t Attempt::numberOf(std::int64_t step) const {

@@ -35,6 +35,10 @@ struct JobHistory {
     bool isLost = false;       ///< the latter
     bool awaitsRanks = false;  ///< the latest launcher has started none
     int exitCode = 0;
+    /// The ranks that are still in init_process_group(), ascending, and for how long the first has been
+    /// there.
+    std::vector<std::pair<std::int32_t, const Arrival*>> arriving;
+    Micros arrivingFor = 0;
 
     Nanoseconds sinceStart(Micros time) const;
 };

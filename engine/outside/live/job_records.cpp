@@ -17,7 +17,8 @@ namespace {
 constexpr std::int64_t kRecordVersion = 1, kMaxStepNumber = 1'000'000'000, kMaxCount = std::int64_t{1} << 53;
 constexpr Micros kLatestTime = 3'000'000'000 * kSecond, kLongestStep = 100'000'000 * kSecond;
 constexpr std::size_t kMaxStarts = 16, kMaxLaunchers = 16'384, kMaxNames = 4096, kMaxGroups = 4096,
-                      kMaxSources = 16, kMaxStepEvents = 2048, kMaxRecentCalls = 256, kMaxTextBytes = 400;
+                      kMaxSources = 16, kMaxStepEvents = 2048, kMaxRecentCalls = 256, kMaxTextBytes = 400,
+                      kMaxErrorBytes = 6000, kMaxFrames = 64, kMaxNotices = 8;
 
 struct DamagedRecord : std::exception {};
 
@@ -144,6 +145,9 @@ class JobRecords::Parser {
         if (kind == "group") return readGroup();
         if (kind == "source") return readSource();
         if (kind == "exit") return readExit();
+        if (kind == "death") return readDeath();
+        if (kind == "arrival") return readArrival();
+        if (kind == "notice") return readNotice();
         if (kind == "blind") return store(&RankProcess::missesCallsBecause, fields_.plainText());
         expect(kind == "profile");
         store(&RankProcess::profiledStep, fields_.integer(1, kMaxStepNumber));
@@ -270,6 +274,13 @@ class JobRecords::Parser {
         return std::make_unique<const StepDetail>(std::move(detail));
     }
 
+    Accounts accounts() {
+        Accounts times;
+        RecordFields list = fields_.list(4 * kAccounts);
+        for (Micros& time : times) time = list.integer(0, kLongestStep);
+        return times;
+    }
+
     void readStep() {
         const std::int64_t number = fields_.integer(1, kMaxStepNumber);
         RecordedStep step;
@@ -277,6 +288,7 @@ class JobRecords::Parser {
         step.end = fields_.integer(step.begin, start_ + kLongestStep);
         step.loss = loss();
         if (!fields_.skipsNull()) step.detail = detailIn(RecordFields(fields_.any()), step);
+        if (fields_.hasMore()) step.totals = StepTotals{accounts(), accounts()};
         RankProcess* own = process();
         if (!own) return;
         own->addedSinceThinning += eventsOf(step);
@@ -298,6 +310,11 @@ class JobRecords::Parser {
         for (RecordFields list = fields.list(kMaxRecentCalls); list.hasMore();)
             state.awaited.push_back(list.integer<std::size_t>(0, std::ssize(state.recent) - 1));
         state.isCertain = fields.flag();
+        if (!fields.hasMore()) return state;
+        for (RecordFields list = fields.list(kMaxFrames); list.hasMore();) {
+            RecordFields frame(list.any());
+            state.stack.push_back({siteIn(frame), nameIn(frame)});
+        }
         return state;
     }
 
@@ -323,12 +340,40 @@ class JobRecords::Parser {
     void readExit() {
         RankExit exit;
         exit.at = fields_.integer(start_, start_ + kLongestStep);
-        if (!fields_.skipsNull()) exit.error = fields_.plainText();
+        if (!fields_.skipsNull()) exit.error = plainWords(fields_.text(), kMaxErrorBytes);
         exit.site = siteIn(fields_);
+        if (fields_.hasMore()) exit.cameOutOfCall = fields_.flag();
         if (RankProcess* own = process()) {
             noteRecordAt(*own, exit.at);
             own->exit = std::move(exit);
         }
+    }
+
+    void readDeath() {
+        RankDeath death;
+        death.at = fields_.integer(start_, start_ + kLongestStep);
+        if (!fields_.skipsNull()) death.code = fields_.integer<int>(-255, 255);
+        death.doing = fields_.integer<Account>(0, kAccounts - 1);
+        death.lastCalls = callsIn(fields_.list(kMaxRecentCalls), start_);
+        if (RankProcess* own = process()) {
+            noteRecordAt(*own, death.at);
+            own->death = std::move(death);
+        }
+    }
+
+    void readArrival() {
+        Arrival arrival{fields_.integer<std::int32_t>(1, INT32_MAX), fields_.plainText(), siteIn(fields_),
+                        fields_.flag()};
+        auto& all = job_.arrivals_;
+        if (Arrival& known = all[{rank_, start_}]; !known.hasJoined) known = std::move(arrival);
+        const auto first = all.lower_bound({rank_, 0});
+        if (std::cmp_greater(std::distance(first, all.lower_bound({rank_ + 1, 0})), kMaxStarts))
+            all.erase(first);
+    }
+
+    void readNotice() {
+        std::string text = fields_.plainText();
+        if (job_.notices_.size() < kMaxNotices) job_.notices_.insert(std::move(text));
     }
 
     JobRecords& job_;

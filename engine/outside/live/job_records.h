@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <map>
 #include <memory>
 #include <optional>
@@ -52,10 +53,21 @@ struct StepDetail {
     std::vector<RecordedCall> calls;
 };
 
+/// What a rank's time is counted as in every step, timed or not. Between is the code from the optimiser step
+/// to the next batch. In Unseen time, the rank may have computed or waited.
+enum class Account : std::uint8_t { Other, Load, Backward, Update, Wait, Between, Unseen };
+inline constexpr std::size_t kAccounts = static_cast<std::size_t>(Account::Unseen) + 1;
+using Accounts = std::array<Micros, kAccounts>;
+
+struct StepTotals {
+    Accounts own{}, soFar{};  ///< of this step, and of all steps up to its end
+};
+
 struct RecordedStep {
     Micros begin = 0, end = 0;
     double loss = 0;  ///< NaN if there is none, and infinite if it has diverged
     std::unique_ptr<const StepDetail> detail;
+    std::optional<StepTotals> totals = {};  ///< the first watchers did not record them
 
     Micros length() const { return end - begin; }
     bool isTimed() const { return detail && detail->marks; }
@@ -70,6 +82,11 @@ struct Heartbeat {
     bool onGpu = false;
 };
 
+struct StackFrame {
+    Site site;
+    std::string_view function;
+};
+
 /// What a rank had posted when it stood still or exited.
 struct PostedState {
     std::int64_t progress = 0;
@@ -77,12 +94,30 @@ struct PostedState {
     std::vector<RecordedCall> recent;
     std::vector<std::size_t> awaited;  ///< indices into `recent`
     bool isCertain = false;            ///< nothing but their completion can release the rank
+    std::vector<StackFrame> stack;     ///< outside PyTorch, the outermost first
 };
 
 struct RankExit {
     Micros at = 0;
     std::string error;  ///< empty without an exception
     Site site;
+    std::optional<bool> cameOutOfCall;  ///< the first watchers did not say
+};
+
+/// The end of a rank that could not record its own exit, as its node's launcher saw it.
+struct RankDeath {
+    Micros at = 0;
+    std::optional<int> code;  ///< negative for a signal
+    Account doing = Account::Other;
+    std::vector<RecordedCall> lastCalls;
+};
+
+/// A rank that has entered init_process_group().
+struct Arrival {
+    std::int32_t world = 0;
+    std::string host;
+    Site site;
+    bool hasJoined = false;
 };
 
 /// When something was last recorded.
@@ -105,6 +140,7 @@ struct RankProcess : Liveness {
     Heartbeat beat;
     std::optional<PostedState> state;
     std::optional<RankExit> exit;
+    std::optional<RankDeath> death;
     std::size_t addedSinceThinning = 0;
 
     std::int64_t lastStep() const { return steps.empty() ? 0 : steps.rbegin()->first; }
@@ -141,6 +177,9 @@ class JobRecords {
     /// By rank and start.
     const std::map<std::pair<std::int32_t, Micros>, RankProcess>& processes() const { return processes_; }
     const std::map<Micros, Launcher>& launchers() const { return launchers_; }
+    /// By rank and time.
+    const std::map<std::pair<std::int32_t, Micros>, Arrival>& arrivals() const { return arrivals_; }
+    const std::set<std::string>& notices() const { return notices_; }
     struct Source {
         Micros start = 0;
         std::string text;
@@ -153,6 +192,8 @@ class JobRecords {
 
     std::map<std::pair<std::int32_t, Micros>, RankProcess> processes_;
     std::map<Micros, Launcher> launchers_;
+    std::map<std::pair<std::int32_t, Micros>, Arrival> arrivals_;
+    std::set<std::string> notices_;
     std::map<std::string_view, Source> sources_;
     std::set<std::string, std::less<>> names_;
     std::set<std::vector<std::int32_t>> groups_;

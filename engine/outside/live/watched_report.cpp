@@ -6,6 +6,7 @@
 #include "engine/base/rank_list.h"
 #include "engine/base/text.h"
 #include "engine/outside/live/hangs.h"
+#include "engine/outside/live/whole_run.h"
 #include "engine/outside/profiler/assemble_job.h"
 #include "engine/outside/profiler/trace_verdict.h"
 
@@ -96,23 +97,17 @@ Report unanalysedReport(const JobHistory& history, const RunSpec& spec) {
     return report;
 }
 
-/// Empty unless a step after the warm-up took much longer than the median.
-std::string slowestStepNotice(const Attempt& attempt, Micros zero) {
-    constexpr Micros kMinExcess = kSecond / 10;
-    std::vector<Micros> lengths;
-    std::pair<Micros, std::int64_t> slowest;
-    for (const auto& [number, step] : attempt.reference().steps) {
-        if (number <= kWarmUpSteps || number > attempt.steps) continue;
-        lengths.push_back(step.length());
-        slowest = std::max(slowest, {step.length(), number});
-    }
-    const auto [length, number] = slowest;
-    const Micros median = lengths.empty() ? 0 : profiler::lowerMedian(lengths);
-    if (length < 3 * median + kMinExcess || attempt.onGpu()) return {};
-    std::string notice = "The slowest step is step " + groupedDigits(attempt.numberOf(number)) + ": " +
-                         quantityText(inSeconds(length), Quantity::Time) + ", against a median of " +
-                         quantityText(inSeconds(median), Quantity::Time) + '.';
-    const auto hasTimedIt = [number = number](const RankProcess* process) {
+std::string slowestStepNotice(const Attempt& attempt, const JobPause& pause, Micros zero) {
+    const std::int64_t number = pause.step - attempt.stepsBefore;
+    std::string notice = "The slowest step is step " + groupedDigits(pause.step) + ": " +
+                         quantityText(pause.seconds, Quantity::Time) + ", against a median of " +
+                         quantityText(medianStepSeconds(attempt), Quantity::Time) + '.';
+    if (!pause.phase.empty())
+        return notice +
+               (pause.rank ? " Rank " + std::to_string(*pause.rank) + " stalls in its "
+                           : " The job stalls in its ") +
+               pause.phase + '.';
+    const auto hasTimedIt = [number](const RankProcess* process) {
         return process->step(number) && process->step(number)->isTimed();
     };
     if (attempt.blindRank() || !std::ranges::all_of(attempt.stepping, hasTimedIt)) return notice;
@@ -125,6 +120,7 @@ std::vector<std::string> noticesAbout(const JobRecords& records, const JobHistor
     std::vector<std::string> notices;
     if (records.damagedLines() > 0)
         notices.push_back("Rondo skipped " + counted(records.damagedLines(), "damaged record") + '.');
+    notices.insert(notices.end(), records.notices().begin(), records.notices().end());
     if (history.attempts.empty()) return notices;
     const Attempt& latest = history.attempts.back();
     if (history.attempts.size() > 1)
@@ -143,8 +139,6 @@ std::vector<std::string> noticesAbout(const JobRecords& records, const JobHistor
     if (!apart.empty())
         notices.push_back("The times and the loss leave out " + rankListText(apart) +
                           ", with far fewer steps than the others.");
-    if (std::string slowest = slowestStepNotice(attemptToAnalyse(history), history.zero); !slowest.empty())
-        notices.push_back(std::move(slowest));
     return notices;
 }
 
@@ -228,11 +222,21 @@ Report reportOfWatched(const JobRecords& records, const JobHistory& history, con
         report.trainLoss = lastLossOf(attemptToAnalyse(history), history.isOver);
         if (report.trainLoss && std::isinf(*report.trainLoss))
             report.notices.push_back(divergenceNotice(attemptToAnalyse(history), history.isOver));
+        if (!report.trainLoss && report.steps > 1)
+            report.notices.emplace_back(
+                "Rondo could not read the loss, because backward() does not start from a plain tensor with "
+                "one "
+                "value. Report it with rondo.log(loss=…).");
+        judgeWholeRun(attemptToAnalyse(history), details, report);
         if (std::string outdated = outdatedVerdictNotice(attemptToAnalyse(history), details);
             !outdated.empty())
             report.notices.push_back(std::move(outdated));
     }
     for (std::string& notice : noticesAbout(records, history)) report.notices.push_back(std::move(notice));
+    if (!history.attempts.empty()) details.pauses = pausesOf(attemptToAnalyse(history));
+    if (!details.pauses.empty())
+        report.notices.push_back(
+            slowestStepNotice(attemptToAnalyse(history), details.pauses.front(), history.zero));
     if (history.isOver && history.awaitsRanks && history.exitCode == 0)
         report.notices.emplace_back(
             "The command started no rank that Rondo could watch. A rank is recorded from its "

@@ -162,7 +162,8 @@ def launch(engine: int, folder: str, world: int, arguments: list[str]) -> None:
     torchrun = ["-c", TORCHRUN, f"--nproc_per_node={world}", "--master_addr=127.0.0.1", f"--master_port={port}", "--monitor_interval=0.1"]
     # Debian 13's PyTorch is built without libuv.
     environment = {**os.environ, "USE_LIBUV": "0", "GLOO_SOCKET_IFNAME": "lo", "MASTER_ADDR": "127.0.0.1", "MASTER_PORT": port,
-                   "PYTHONDONTWRITEBYTECODE": "1", "PYTHONPATH": os.pathsep.join(filter(None, paths)), "TMPDIR": folder}
+                   "PYTHONDONTWRITEBYTECODE": "1", "PYTHONPATH": os.pathsep.join(filter(None, paths)), "TMPDIR": folder,
+                   "RONDO_WATCH_MEMORY": folder}  # Rondo removes this folder also after it has killed the watcher.
     run_watched(engine, folder, [sys.executable, *([] if spawns_its_ranks(script) else torchrun), *arguments], environment)
     try:
         answer("exit")

@@ -366,7 +366,7 @@ QStringList OutsideLab::panelsOnOffer() const {
     QStringList names;
     for (const Panel& panel : parts_.panels)
         if (panel.showsOutside && (!panel.concerns || panel.concerns(store.spec())) &&
-            (panel.place != PanelPlace::Curves || hasLoss(store)))
+            (panel.place != PanelPlace::Curves || hasLoss(store) || hasStepTimeCurve(store)))
             names << QLatin1String(panel.name);
     if (isRealJob(store.spec().origin) && store.all<OutputWritten>().empty()) names.removeAll(u"output");
     return names;
@@ -385,7 +385,7 @@ void OutsideLab::describe(LabLook& look) const {
         look.tabs = {isRealJob(origin) ? "timeline" : "", "timeline", {}, panelsOnOffer()};
         look.cards.substitute = card_;
         look.cards.isSource = hasSource(origin) && (!isRealJob(origin) || hasScript() || mistakeOf(store));
-        look.cards.hasCurves = hasLoss(store);
+        look.cards.hasCurves = hasLoss(store) || hasStepTimeCurve(store);
     }
     if (cover_ && cover_ == statement_) look.cards = {statement_, card_, true, true};
 }

@@ -5,6 +5,7 @@
 
 #include "engine/events/labels.h"
 #include "engine/results/outside_report.h"
+#include "engine/spec/origin_traits.h"
 #include "ui/run/store/run_store.h"
 
 // What a store knows about a script or a profiler trace.
@@ -33,6 +34,11 @@ inline QString spanLabelText(const RunStore& store, const LaneSpan& span) {
 /// A script need not log a loss in every step. In a built-in run, NaN means divergence.
 inline bool lacksLoss(const RunStore& store, const StepPoint& step) {
     return std::isnan(step.loss) && isOutside(store.spec());
+}
+
+/// A watched job's pauses lie outside the few steps that its timeline shows.
+inline bool hasStepTimeCurve(const RunStore& store) {
+    return store.hasRun() && isThinned(store.spec().origin);
 }
 
 /// False for a shape-only model, a trace, and a script that logs no loss.

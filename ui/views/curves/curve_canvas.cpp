@@ -154,11 +154,18 @@ QString CurveCanvas::summary() const {
         if (const ChartHeader header = headerOf(chart); !header.value.isEmpty())
             lines << tr("%1: %2").arg(header.titles.first(), header.value);
     if (scene_.current.flag) lines << scene_.current.flag->words.first();
+    for (const PlottedRun::Flag& pause : pauseFlags()) lines << pause.words.first();
     if (settings_.shapeOnly) lines << shapeOnlyNote();
     return (lines << scene_.legend.texts()).join(u'\n');
 }
 
 QString CurveCanvas::tipAt(QPointF point) const {
+    for (const CurveChart& chart : scene().charts)
+        for (const PlottedRun::Flag& pause : pauseFlags())
+            if (chart.quantity == CurveQuantity::StepTime &&
+                chart.frame.area.united(chart.header).contains(point) &&
+                std::abs(chart.frame.xOf(pause.x) - point.x()) < theme().space(2))
+                return pause.words.first();
     const PlotFrame& frame = scene().charts.front().frame;
     if (store_.steps().empty() || !frame.area.contains(point)) return {};
     const auto pixelOf = [&](double seconds) { return frame.xOf(xOfMoment(seconds)); };

@@ -80,6 +80,9 @@ class CurveCanvas final : public Themed<QCustomPlot> {
     void redrawOverlay();
     void paintOverlay(QPainter& painter) const;
     void paintForeground(QPainter& painter, const CurveChart& chart) const;
+    /// Where a watched job paused, and why. The longest comes first.
+    std::vector<PlottedRun::Flag> pauseFlags() const;
+    void paintPauses(QPainter& painter, const CurveChart& chart) const;
     void paintFooter(QPainter& painter) const;
     QStringList shapeOnlyNote() const;
     QString summary() const;

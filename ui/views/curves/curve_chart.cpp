@@ -47,11 +47,16 @@ void CurveChart::fitY(Runs runs, bool logarithmic) {
     frame.yHigh = kAxisHeadroom;
     if (isFraction(quantity)) return;
     if (quantity != CurveQuantity::Loss) {
-        double high = 0;
+        double low = HUGE_VAL, high = 0;
         for (const PlottedRun* run : runs)
-            for (const CurveXY& point : (*run)[quantity].line)
+            for (const CurveXY& point : (*run)[quantity].line) {
                 if (std::isfinite(point.y)) high = std::max(high, point.y);
-        frame.yHigh = roundedUp(high);
+                if (point.y > 0) low = std::min(low, point.y);
+            }
+        // A pause would flatten all other steps.
+        frame.yIsPower = quantity == CurveQuantity::StepTime && high > 20 * low;
+        frame.yHigh = frame.yIsPower ? std::log10(high) + 0.1 : roundedUp(high);
+        if (frame.yIsPower) frame.yLow = std::floor(std::log10(low));
         return;
     }
     const auto [low, high] = lossRange(runs);
@@ -63,6 +68,8 @@ void CurveChart::fitY(Runs runs, bool logarithmic) {
 }
 
 QString CurveChart::yTickText(double value, double step) const {
+    if (quantity == CurveQuantity::StepTime && value > 0)
+        return timeText(value, frame.yIsPower ? value : step);
     if (frame.yIsPower) return significantText(value);
     if (isFraction(quantity)) return wholeText(value * 100) + u'%';
     if (value == 0) return QStringLiteral("0");
@@ -72,8 +79,9 @@ QString CurveChart::yTickText(double value, double step) const {
 
 double CurveChart::gutter(const Theme& theme) const {
     const QFontMetricsF metrics(captionFont(theme));
-    const QString longest =
-        frame.yIsPower ? QStringLiteral("0.0005") : yTickText(frame.yHigh, tickStep(frame.yHigh, 6));
+    const QString longest = quantity == CurveQuantity::StepTime ? QStringLiteral("100 ms")
+                            : frame.yIsPower                    ? QStringLiteral("0.0005")
+                                             : yTickText(frame.yHigh, tickStep(frame.yHigh, 6));
     return std::ceil(std::max(metrics.horizontalAdvance(longest),
                               metrics.horizontalAdvance(QStringLiteral("100%")))) +
            7;
@@ -94,6 +102,8 @@ QStringList CurveChart::titles() const {
             return {tr("Steps completed"), tr("Steps")};
         case CurveQuantity::Rate:
             return {tr("Learning rate")};
+        case CurveQuantity::StepTime:
+            return {tr("Step time")};
     }
     return {};
 }
@@ -103,6 +113,7 @@ QString CurveChart::valueText(double value) const {
     if (quantity == CurveQuantity::Epsilon) return epsilonText(value);
     if (quantity == CurveQuantity::Progress) return wholeText(value);
     if (quantity == CurveQuantity::Rate) return significantText(value);
+    if (quantity == CurveQuantity::StepTime) return durationText(value);
     if (!std::isfinite(value)) return std::isnan(value) ? tr("NaN") : QStringLiteral("∞");
     return value >= 1000 || value < 1e-3 ? significantText(value) : lossText(value);
 }

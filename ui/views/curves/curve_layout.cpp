@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "ui/run/store/outside_facts.h"
 #include "ui/views/curves/curve_canvas.h"
 
 namespace rondo::ui {
@@ -37,6 +38,8 @@ std::vector<const PlottedRun*> CurveCanvas::allRuns() const {
 std::vector<CurveQuantity> CurveCanvas::wantedQuantities() const {
     using enum CurveQuantity;
     if (settings_.shapeOnly) return {Progress};
+    if (hasStepTimeCurve(store_))
+        return (*curves_)[Loss].empty() ? std::vector{StepTime} : std::vector{StepTime, Loss};
     if (isOutside(store_.spec())) return {Loss};
     const auto runs = allRuns();
     const auto occurs = [&](CurveQuantity quantity) {
@@ -145,8 +148,9 @@ void CurveCanvas::layOutCharts(const QRectF& space) const {
         if (isStrip) box = QRectF(space.left(), space.bottom() - stripHeight, box.width(), stripHeight);
         chart.header = QRectF(box.topLeft(), QSizeF(box.width(), header));
         chart.labelsX = labelEach || &chart == &scene_.charts.back();
-        const double above =
-            header + (flags && chart.quantity == CurveQuantity::Loss ? line + 1 : line / 2 + 1);
+        const bool hasMarks =
+            chart.quantity == CurveQuantity::StepTime || (flags && chart.quantity == CurveQuantity::Loss);
+        const double above = header + (hasMarks ? line + 1 : line / 2 + 1);
         chart.frame.area =
             box.adjusted(gutter, above, -theme().space(2), labelEach ? -labels : -gap).toRect();
         box.translate(across, down);

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "ui/kit/faults.h"
+#include "ui/kit/number_text.h"
 #include "ui/kit/strokes.h"
+#include "ui/run/store/outside_facts.h"
 #include "ui/views/curves/curve_canvas.h"
 
 namespace rondo::ui {
@@ -106,11 +108,41 @@ void CurveCanvas::paintForeground(QPainter& painter, const CurveChart& chart) co
     chart.paintEnd(painter, scene_.current);
     painter.restore();
     if (chart.quantity == CurveQuantity::Loss) chart.paintFlags(painter, runs, theme());
+    if (chart.quantity == CurveQuantity::StepTime) paintPauses(painter, chart);
     if (const auto index = focus_.instant() ? stepIndexAt(store_.steps(), *focus_.instant()) : std::nullopt) {
         const double x = settings_.options.along == Along::Seconds ? *focus_.instant() : xOfStep(*index);
         const double pixel = std::min(std::round(chart.frame.xOf(x)), area.right());
         painter.fillRect(QRectF(pixel, area.top(), 1, area.height()), theme().accent);
     }
+}
+
+std::vector<PlottedRun::Flag> CurveCanvas::pauseFlags() const {
+    std::vector<PlottedRun::Flag> flags;
+    const OutsideReport* details = outsideReportOf(store_);
+    for (const JobPause& pause : details ? details->pauses : std::vector<JobPause>()) {
+        const auto index = indexOfStep(store_.steps(), static_cast<int>(pause.step - 1));
+        const QString who = pause.rank            ? tr("Rank %1").arg(*pause.rank)
+                            : pause.phase.empty() ? tr("Cause unknown")
+                                                  : tr("All ranks");
+        const QString why =
+            pause.phase.empty() ? who : tr("%1: %2").arg(who, QString::fromStdString(pause.phase));
+        if (index)
+            flags.push_back(
+                {xOfStep(*index),
+                 {tr("Step %1 takes %2. %3").arg(countText(pause.step), durationText(pause.seconds), why),
+                  why, who}});
+    }
+    return flags;
+}
+
+void CurveCanvas::paintPauses(QPainter& painter, const CurveChart& chart) const {
+    std::vector<PlottedRun> pauses;
+    for (const PlottedRun::Flag& flag : pauseFlags())
+        pauses.push_back(
+            {.style = scene_.current.style, .flag = PlottedRun::Flag{flag.x, flag.words.mid(1)}});
+    std::vector<const PlottedRun*> marked(pauses.size());
+    std::ranges::transform(pauses, marked.begin(), [](const PlottedRun& one) { return &one; });
+    chart.paintFlags(painter, marked, theme());
 }
 
 void CurveCanvas::paintFooter(QPainter& painter) const {

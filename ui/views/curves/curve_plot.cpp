@@ -7,6 +7,7 @@
 #include <cmath>
 #include <utility>
 
+#include "engine/spec/origin_traits.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/widgets.h"
 #include "ui/views/curves/curve_canvas.h"
@@ -39,7 +40,6 @@ CurvePlot::CurvePlot(const RunStore& store, Focus& focus, QWidget* parent)
 
 void CurvePlot::makeControls() {
     axis_->setObjectName(QStringLiteral("curveAxis"));
-    axis_->addItems({tr("Steps"), tr("Seconds"), tr("Epochs"), tr("Bytes")});
     axis_->setToolTip(tr("The quantity on the horizontal axis"));
     axis_->setAccessibleName(tr("Horizontal axis"));
     log_->setAccessibleName(tr("Logarithmic loss axis"));
@@ -53,7 +53,7 @@ void CurvePlot::makeControls() {
     row->addWidget(smooth_);
     row->addStretch(1);
     connect(axis_, &QComboBox::currentIndexChanged, this,
-            [this](int index) { setAlong(static_cast<Along>(index)); });
+            [this] { setAlong(static_cast<Along>(axis_->currentData().toInt())); });
     for (QToolButton* toggle : {log_, smooth_})
         connect(toggle, &QToolButton::toggled, this, &CurvePlot::apply);
 }
@@ -150,7 +150,7 @@ void CurvePlot::mirror(const CurvePlot& shown) {
     controls_->hide();
     setLogarithmic(shown.log_->isChecked());
     setSmooth(shown.smooth_->isChecked());
-    setAlong(static_cast<Along>(shown.axis_->currentIndex()));
+    setAlong(static_cast<Along>(shown.axis_->currentData().toInt()));
     layout()->activate();
 }
 
@@ -174,13 +174,24 @@ Along CurvePlot::automaticAxis() const {
     return ratio > 1.25 || ratio < 0.8 ? Along::Seconds : Along::Steps;
 }
 
+/// Rondo does not know the dataset of someone's own code, nor the bytes of a real job's steps.
+void CurvePlot::offerAxes() {
+    const RunSpec* spec = store_.hasRun() ? &store_.spec() : nullptr;
+    axis_->clear();
+    axis_->addItem(spec && traitsOf(*spec).hasClients() ? tr("Rounds") : tr("Steps"),
+                   static_cast<int>(Along::Steps));
+    axis_->addItem(tr("Seconds"), static_cast<int>(Along::Seconds));
+    if (!spec || !isOutside(*spec)) axis_->addItem(tr("Epochs"), static_cast<int>(Along::Epochs));
+    if (!spec || !isRealJob(spec->origin)) axis_->addItem(tr("Bytes"), static_cast<int>(Along::Bytes));
+}
+
 void CurvePlot::apply() {
     const bool shapeOnly = isShapeOnly();
-    const Along along = shapeOnly ? Along::Seconds : chosenAxis_ ? *chosenAxis_ : automaticAxis();
     const QSignalBlocker quiet(axis_);
-    axis_->setItemText(0,
-                       store_.hasRun() && traitsOf(store_.spec()).hasClients() ? tr("Rounds") : tr("Steps"));
-    axis_->setCurrentIndex(static_cast<int>(along));
+    offerAxes();
+    const Along wanted = shapeOnly ? Along::Seconds : chosenAxis_ ? *chosenAxis_ : automaticAxis();
+    axis_->setCurrentIndex(std::max(0, axis_->findData(static_cast<int>(wanted))));
+    const auto along = static_cast<Along>(axis_->currentData().toInt());
     axis_->setVisible(!shapeOnly && !exported_);
     for (QToolButton* toggle : {log_, smooth_})
         toggle->setVisible(!shapeOnly && !exported_ && !theme().sparse);

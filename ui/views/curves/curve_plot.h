@@ -63,6 +63,7 @@ class CurvePlot final : public Themed<QWidget> {
     void makeControls();
     bool isShapeOnly() const;
     Along automaticAxis() const;
+    void offerAxes();
     void apply();
 
     const RunStore& store_;

@@ -56,6 +56,8 @@ void RunCurves::follow(const RunStore& store) {
     const bool learns = !store.spec().weights.modelled;
     if (learns && !isOutside(store.spec())) followRates(store);
     for (const StepPoint& step : addedSince(store.steps(), store.stepHistory().ever(), stepsTaken_)) {
+        if (hasStepTimeCurve(store))
+            curve(CurveQuantity::StepTime).add(curvePointAt(step, step.seconds - step.begin));
         if (lacksLoss(store, step)) continue;
         const CurvePoint point = curvePointAt(step, learns ? step.loss : step.step + 1);
         learns ? addLoss(point) : curve(CurveQuantity::Progress).add(point);

@@ -15,9 +15,9 @@ class RunStore;
 struct KeptRun;
 
 /// What a plot shows. Accuracy and Backdoor are fractions. Progress counts the steps of a shape-only run.
-/// Rate is the learning rate.
-enum class CurveQuantity { Loss, Accuracy, Backdoor, Epsilon, Progress, Rate };
-inline constexpr std::size_t kQuantities = 6;
+/// Rate is the learning rate. StepTime is in seconds, and only a watched job has it.
+enum class CurveQuantity { Loss, Accuracy, Backdoor, Epsilon, Progress, Rate, StepTime };
+inline constexpr std::size_t kQuantities = 7;
 
 /// The x axis of the plots.
 enum class Along { Steps, Seconds, Epochs, Bytes };
@@ -62,9 +62,9 @@ class RunCurves {
     /// Recomputes the curve of the learning rate if the run has a new fork or generation.
     void followRates(const RunStore& store);
 
-    std::array<ThinnedCurve, kQuantities> curves_{ThinnedCurve(kBuckets), ThinnedCurve(kBuckets),
-                                                  ThinnedCurve(kBuckets), ThinnedCurve(kBuckets),
-                                                  ThinnedCurve(kBuckets), ThinnedCurve(kBuckets)};
+    std::array<ThinnedCurve, kQuantities> curves_{
+        ThinnedCurve(kBuckets), ThinnedCurve(kBuckets), ThinnedCurve(kBuckets), ThinnedCurve(kBuckets),
+        ThinnedCurve(kBuckets), ThinnedCurve(kBuckets), ThinnedCurve(kBuckets)};
     std::optional<RunRates> rates_;
     std::optional<std::size_t> rateChangesTaken_;
     std::optional<CurvePoint> divergence_, spike_;
