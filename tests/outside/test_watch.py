@@ -157,12 +157,13 @@ class Explained(WatchTest):
         self.assertEqual((problem["kind"], [one["line"] for one in problem["ranks"]]), ("mismatch", [6, 6]))
 
     def test_the_first_rank_to_die_is_named(self):
-        error = self.real("""
+        report = self.real("""
             train(3); dist.barrier()
-            if rank: time.sleep(0.5); os.kill(os.getpid(), 9)
-            train(3)""", code=1)["error"]
+            if rank: os.kill(os.getpid(), 9)
+            train(3)""", code=1)
+        self.assertNotIn("could not read the loss", str(report))
         # The launcher may collect the status first.
-        self.assertRegex(error, r"^Rank 1 on \S+ was the first to end: it was (killed by SIGKILL|ended without an exception)")
+        self.assertRegex(report["error"], r"^Rank 1 on \S+ was the first to end: it was (killed by SIGKILL|ended without an exception)")
 
     def test_an_exception_in_a_loader_is_the_cause_whatever_its_words_and_the_excepthook(self):
         error = self.real("""

@@ -150,6 +150,15 @@ std::optional<double> lastLossOf(const Attempt& attempt, bool isOver) {
     return std::nullopt;
 }
 
+/// A rank that was killed may not have written the steps that had a loss.
+bool recordsNoLoss(const Attempt& attempt) {
+    return std::ranges::all_of(attempt.ranks, [](const RankProcess* process) {
+        return !(process->death && process->steps.empty()) &&
+               std::ranges::all_of(process->steps,
+                                   [](const auto& one) { return std::isnan(one.second.loss); });
+    });
+}
+
 /// Empty unless the job's speed has changed since its last timed steps.
 std::string outdatedVerdictNotice(const Attempt& attempt, const OutsideReport& details) {
     constexpr std::int64_t kMinSteps = 4, kMaxSteps = 16;
@@ -222,11 +231,10 @@ Report reportOfWatched(const JobRecords& records, const JobHistory& history, con
         report.trainLoss = lastLossOf(attemptToAnalyse(history), history.isOver);
         if (report.trainLoss && std::isinf(*report.trainLoss))
             report.notices.push_back(divergenceNotice(attemptToAnalyse(history), history.isOver));
-        if (!report.trainLoss && report.steps > 1)
+        if (report.steps > 1 && recordsNoLoss(attemptToAnalyse(history)))
             report.notices.emplace_back(
-                "Rondo could not read the loss, because backward() does not start from a plain tensor with "
-                "one "
-                "value. Report it with rondo.log(loss=…).");
+                "Rondo could not read the loss, because backward() does not start from a plain scalar "
+                "tensor. Report it with rondo.log(loss=…).");
         judgeWholeRun(attemptToAnalyse(history), details, report);
         if (std::string outdated = outdatedVerdictNotice(attemptToAnalyse(history), details);
             !outdated.empty())

@@ -290,7 +290,7 @@ void doubtAllClear(const Attempt& attempt, const OutsideReport& details, Report&
 
 }  // namespace
 
-void judgeWholeRun(const Attempt& attempt, const OutsideReport& details, Report& report) {
+void judgeWholeRun(const Attempt& attempt, OutsideReport& details, Report& report) {
     constexpr double kMaxUnseen = 0.2;
     const WholeRun run(attempt);
     if (attempt.blindRank()) return;
@@ -331,6 +331,8 @@ void judgeWholeRun(const Attempt& attempt, const OutsideReport& details, Report&
             (verdict.remark.empty() ? "" : " ") +
             ("The verdict covers all steps, which take " + secondsText(whole.seconds / whole.steps)) +
             " on average.";
+    details.remedies.clear();
+    if (verdict.rank) details.latestRank = verdict.rank;
     report.bottleneck = std::move(verdict);
 }
 

@@ -8,8 +8,8 @@
 namespace rondo::live {
 
 /// `report` has the verdict on the steps that `details` names. It stays if those steps are like the whole
-/// run, and otherwise becomes a notice beside a verdict from the totals.
-void judgeWholeRun(const Attempt& attempt, const OutsideReport& details, Report& report);
+/// run, and otherwise becomes a notice beside a verdict from the totals, and their remedies are dropped.
+void judgeWholeRun(const Attempt& attempt, OutsideReport& details, Report& report);
 
 /// The steps after the warm-up that took much longer than the median, the longest first.
 std::vector<JobPause> pausesOf(const Attempt& attempt);
