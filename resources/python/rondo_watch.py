@@ -43,6 +43,7 @@ BETWEEN, UNSEEN = 5, 6  # A step's totals have these after the first five phases
 LAST_CALLS, LAST_CALL_BYTES = 64, 1024
 # The first name that an operator's name contains, without underscores, gives its kind.
 KINDS = ("barrier", "all_reduce", "all_gather", "reduce_scatter", "all_to_all", "broadcast", "reduce", "gather", "scatter", "send", "recv")
+ENCODER = json.JSONEncoder(separators=(",", ":"), ensure_ascii=False, check_circular=False)
 MODULE_CODE = sys._getframe().f_code
 EPOCH = time.time_ns() - time.monotonic_ns()
 
@@ -100,7 +101,7 @@ class Stream:
 
 
 def encoded(record: Record) -> bytes:
-    return json.dumps(record, separators=(",", ":"), ensure_ascii=False).encode(errors="replace") + b"\n"
+    return ENCODER.encode(record).encode(errors="replace") + b"\n"
 
 
 def record_files(folder: str) -> list[tuple[str, int, str, int, str]]:
@@ -153,7 +154,7 @@ class StepLog:
                 kept.append(latest[-1])
                 self.detail_bytes += len(latest[-1])
             elif not is_thinned_out(number):
-                kept.append(encoded(["step", *self.identity, number, begin, end, loss, None, *totals]))
+                kept.append(encoded(["step", *self.identity, number, begin, end, loss, None, *totals]) if detail else latest[-1])
         segment = self.latest.segment
         self.latest.write(latest)
         if is_last or len(kept) >= 64 or self.detail_bytes > detail_bytes or self.latest.segment > segment:
@@ -249,17 +250,22 @@ def caller_outside_hooks() -> FrameType | None:
 
 
 def tensors_in(value: Any) -> list[Any]:
-    if isinstance(value, (list, tuple)):
-        return [tensor for item in value for tensor in tensors_in(item)]
-    return [value] if hasattr(value, "element_size") else []
+    if not isinstance(value, (list, tuple)):
+        return [value] if hasattr(value, "element_size") else []
+    return tensors_in(value[0]) if len(value) == 1 else [tensor for item in value for tensor in tensors_in(item)]
 
 
 def elements_in(tensors: list[Any]) -> int:
-    return sum(int(one.numel()) for one in tensors)
+    return int(tensors[0].numel() if len(tensors) == 1 else sum(one.numel() for one in tensors))
 
 
 def bytes_in(tensor: Any) -> int:
     return sum(map(bytes_in, (tensor._values(), tensor._indices()))) if tensor.is_sparse else int(tensor.numel() * tensor.element_size())
+
+
+@functools.lru_cache(maxsize=None)
+def dtype_name(dtype: Any) -> str:
+    return str(dtype).rpartition(".")[2]
 
 
 def is_on_cpu(tensor: Any) -> bool:
@@ -280,7 +286,9 @@ def has_failed(work: Any) -> bool:
 
 def constant_factor_of(loss: Any) -> float:
     """The power of two by which a tensor was just multiplied, as a loss scale is; otherwise 1."""
-    factor: Any = getattr(loss.grad_fn, "_saved_other", 1) if type(loss.grad_fn).__name__.startswith("MulBackward") else 1
+    if not type(node := loss.grad_fn).__name__.startswith("MulBackward"):
+        return 1.0
+    factor: Any = getattr(node, "_saved_other", 1)
     if not isinstance(factor, (int, float)):
         factor = float(factor) if factor is not None and factor.dim() == 0 and is_on_cpu(factor) and not factor.requires_grad else 1
     return float(factor) if factor > 1 and math.frexp(factor)[0] == 0.5 else 1.0
@@ -500,12 +508,14 @@ class Watcher:
 
     def post(self, kind: str, group: Any, buffers: Any, peer: int, tag: int) -> Call:
         """`peer` is the other end of a message or a collective's root, as a rank of the group."""
-        tensors = max(map(tensors_in, [[], *buffers]), key=elements_in)
-        name, members = self.group_of(group, not tensors or is_on_cpu(tensors[0]))
+        lists = list(map(tensors_in, buffers))
+        tensors = lists[0] if len(lists) == 1 else max(lists, key=elements_in, default=[])
+        on_cpu = not tensors or is_on_cpu(tensors[0])
+        name, members = self.group_of(group, on_cpu)
         tensors = [] if kind == "barrier" else tensors
         if threading.get_ident() != self.main and self.main not in sys._current_frames():
             self.adopt_thread()
-        self.on_gpu = self.on_gpu or (bool(tensors) and not is_on_cpu(tensors[0]))
+        self.on_gpu = self.on_gpu or (bool(tensors) and not on_cpu)
         caller = caller_outside_hooks()
         site = site_of(caller)
         call = Call(kind, name, members[peer] if peer >= 0 else -1, tag, tensors,
@@ -609,19 +619,19 @@ class Watcher:
 
     def note_loss(self, roots: Any, gradients: Any) -> None:
         [loss] = tensors_in(roots)
-        self.on_gpu = self.on_gpu or not is_on_cpu(loss)
-        torch, scale = sys.modules["torch"], self.scale
+        torch, scale, on_cpu = sys.modules["torch"], self.scale, is_on_cpu(loss)
+        self.on_gpu = self.on_gpu or not on_cpu
         if type(loss) is not torch.Tensor:
             if type(loss).__torch_dispatch__ is not torch.Tensor.__torch_dispatch__:  # Reading a DTensor may communicate.
                 return
             with torch._C.DisableTorchFunction():
                 return self.note_loss(loss.detach().as_subclass(torch.Tensor), gradients)
-        if loss.numel() != 1 or tensors_in(gradients):
+        if loss.numel() != 1 or (gradients is not None and tensors_in(gradients)):
             return
         if not scale and (factor := constant_factor_of(loss)) > 1:
             scale = self.unscale(factor)
-        if len(self.step.losses) < MAX_STEP_EVENTS and (is_on_cpu(loss) or not is_capturing()):
-            self.step.losses.append((Scalar(loss), scale, micro_batches()))
+        if len(self.step.losses) < MAX_STEP_EVENTS and (on_cpu or not is_capturing()):
+            self.step.losses.append((Scalar(float(loss.item()) if on_cpu else loss), scale, micro_batches()))
 
     def unscale(self, factor: float) -> Scalar | None:
         """Libraries such as DeepSpeed scale the loss without GradScaler. In the script's own code, a factor may be part of the loss."""
@@ -765,7 +775,7 @@ class Watcher:
 
     def call_fields(self, call: Call, origin: int) -> Record:
         elements, dtype, size = call.size
-        return [call.channel, call.number, call.kind, call.peer, elements, str(dtype).rpartition(".")[2], size, self.shown(call.site[0]),
+        return [call.channel, call.number, call.kind, call.peer, elements, dtype_name(dtype), size, self.shown(call.site[0]),
                 call.site[1], call.begin - origin, None if call.end is None or self.on_gpu else call.end - origin]
 
     def take_steps(self) -> Iterator[Record]:
@@ -1136,7 +1146,10 @@ class RondoStandIn:
     def exec_module(self, module: ModuleType) -> None:
         def log(*, loss: Any) -> None:
             getattr(module, "_on_loss")(float(getattr(loss, "data", loss)))
-        vars(module).update(log=log, span=contextlib.contextmanager(lambda name: (yield)))
+
+        def span(name: str) -> Iterator[None]:
+            yield
+        vars(module).update(log=log, span=contextlib.contextmanager(span))
         hook_rondo()
 
 
@@ -1287,7 +1300,7 @@ def supervise(command: list[str], environment: dict[str, str], beat: Callable[[]
             time.sleep(5 * BEAT_SECONDS)
 
     job = subprocess.Popen(command, env={**os.environ, **environment}, preexec_fn=prepare, close_fds=False)
-    for task in (beat_periodically, node and node.observe):
+    for task in [beat_periodically, node.observe] if node else [beat_periodically]:
         threading.Thread(target=task, daemon=True).start()
     while job.poll() is None:
         received = signal.sigwaitinfo({signal.SIGCHLD, *passed_on})

@@ -22,6 +22,7 @@
 #include "ui/run/settings/setup_form.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/comparison/side_by_side.h"
+#include "ui/views/curves/curve_canvas.h"
 #include "ui/views/curves/curve_plot.h"
 #include "ui/views/outside/breakdown_view.h"
 #include "ui/views/outside/output_view.h"

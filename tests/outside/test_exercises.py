@@ -6,7 +6,7 @@ from pathlib import Path
 from command_line import CommandLineTest
 
 SOLUTIONS = Path(__file__).resolve().parent / "solutions"
-# The last target at the largest world size (in ns, or else in messages), the feedback on wasteful.py, and an edit that makes right.py wrong.
+# The last target at the largest world size (in ns, or else in messages), the feedback on wasteful.py, and an edit that breaks right.py.
 EXERCISES = {
     "broadcast": (303_072, "too many rounds (7 instead of 3", ("(rank - src) % size", "rank")),
     "ring-all-reduce": (3_235_008, "each rank sends 4× the necessary bytes", ("target + incoming", "incoming")),

@@ -84,7 +84,8 @@ class Causes(CommandLineTest):
         self.assertIn("warm-up", " ".join(report["notices"]))
 
     def test_a_named_block_without_operators_is_no_computation(self):
-        parts = (("user_annotation", "ProfilerStep#{}", 0, 1000), ("user_annotation", "read_shard", 0, 700), ("cpu_op", "aten::mm", 700, 300))
+        parts = (("user_annotation", "ProfilerStep#{}", 0, 1000), ("user_annotation", "read_shard", 0, 700),
+                 ("cpu_op", "aten::mm", 700, 300))
         events = [{"ph": "X", "cat": category, "name": name.format(step), "pid": 1, "tid": 1, "ts": 1000 * step + begin, "dur": length}
                   for step in range(2, 6) for category, name, begin, length in parts]
         verdict = self.trace([{"traceEvents": events}])["bottleneck"]

@@ -66,7 +66,8 @@ class Course(ExportTest):
                 self.assertEqual(tab.flaws(), [], page["title"])
                 self.keep_screenshot(tab, f"{size}-{name}-{number:02}-before")
                 if "question" in page:
-                    self.assertLess(tab.evaluate("document.querySelector('.ask').getBoundingClientRect().top + scrollY"), 600, page["title"])
+                    top = tab.evaluate("document.querySelector('.ask').getBoundingClientRect().top + scrollY")
+                    self.assertLess(top, 600, page["title"])
                     self.predict(tab, page["question"], correctly)
                 tab.click(".actions .primary")
             self.assertEqual(tab.count(".story .correct" if correctly else ".story .wrong"), len(page["outcomes"]), page["title"])

@@ -90,7 +90,7 @@ QJsonObject verdictData(const LessonQuestion& question, const AnswerValues& resu
 QByteArray lessonPreview(const QJsonArray& pages, const PackedPage& packed) {
     QByteArray html;
     bool hasPicture = false;
-    for (const QJsonValue& page : pages) {
+    for (const QJsonValue page : pages) {
         const QJsonValue question = page["question"];
         html += "<h2>" + htmlText(page["title"].toString()) + "</h2>\n" + nodesHtml(page["text"].toArray()) +
                 '\n';

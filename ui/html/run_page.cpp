@@ -158,9 +158,9 @@ class RunPageWriter {
         QByteArray html =
             paragraph(data["verdict"].toString()) +
             page_.stillHtml(data["topology"].toObject(), endsInFailure() ? kRunPageFrames - 1 : 0);
-        for (const QJsonValue& metric : data["metrics"].toArray())
+        for (const QJsonValue metric : data["metrics"].toArray())
             html += paragraph(tr("%1: %2").arg(metric[0].toString(), metric[1].toString()));
-        for (const QJsonValue& remark : data["remarks"].toArray()) html += paragraph(remark.toString());
+        for (const QJsonValue remark : data["remarks"].toArray()) html += paragraph(remark.toString());
         return html + paragraph(data["about"].toString());
     }
 

@@ -95,7 +95,7 @@ QJsonArray markdownNodes(const QString& markdown, QSet<QString>* terms) {
 
 QByteArray nodesHtml(const QJsonArray& nodes) {
     QByteArray html;
-    for (const QJsonValue& node : nodes) {
+    for (const QJsonValue node : nodes) {
         QJsonArray children = node.toArray();
         const QByteArray tag = children.takeAt(0).toString().toLatin1();
         if (node.isString())

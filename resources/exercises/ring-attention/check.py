@@ -20,7 +20,8 @@ check.expect("the output", output, expected.float(), tolerance=1e-4)
 
 block_bytes = 2 * 4 * HEADS * TOKENS * HEAD_SIZE
 check.target("bytes_per_rank", (n - 1) * block_bytes, "Only keys and values travel, and they need not return to their owner.")
-check.target("memory", 12 * block_bytes, "Merge each block into a running softmax when it arrives, and do not keep it.", measured=memory.bytes)
+check.target("memory", 12 * block_bytes, "Merge each block into a running softmax when it arrives, and do not keep it.",
+             measured=memory.bytes)
 advice = "Start sending the keys and the values before you wait for either. With isend(), all ranks can send at once."
 check.target("dependent_rounds", n - 1, advice)
 check.target("seconds", (n - 1) * 2 * check.message_seconds(block_bytes / 2), advice)

@@ -80,7 +80,8 @@ function copyAnswers(answers, field) {
     Object.assign(field, { hidden: false, value: pastableAnswers(answers) });
     field.select();
     const copied = document.execCommand("copy");
-    return `${copied ? "Your answers are copied. Paste them" : "Copy the text below, and paste it"} into the assignment’s text box or a text file.`;
+    const request = copied ? "Your answers are copied. Paste them" : "Copy the text below, and paste it";
+    return `${request} into the assignment’s text box or a text file.`;
 }
 
 /** @param {Answers} answers @param {(page: number) => void} goTo */
@@ -117,7 +118,8 @@ function handInParts(answers, goTo) {
     name.addEventListener("keydown", (event) => event.key === "Enter" && download.click());
     return {
         story: [completeness(answers, goTo), element("label", "", "Your name, as your teacher knows it", name), download,
-            element("div", "pair", button("Copy answers", "secondary", withName(() => copyAnswers(answers, copied))), print), status, copied],
+            element("div", "pair", button("Copy answers", "secondary", withName(() => copyAnswers(answers, copied))), print),
+            status, copied],
         stage: worksheet(answers, student),
     };
 }

@@ -45,7 +45,8 @@ def _referents(value: Any) -> Iterator[Any]:
 
 def may_join(*roots: Any) -> bool:
     """`roots` are functions, frames, or objects that hold them. True also if there is too much to search."""
-    waiting, seen = list(roots), {}
+    waiting = list(roots)
+    seen: dict[int, Any] = {}
     while waiting and len(seen) < _MAX_OBJECTS:
         value = waiting.pop()
         if isinstance(value, set) and not _JOINING_NAMES.isdisjoint(value):

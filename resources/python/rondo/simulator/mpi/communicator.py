@@ -179,7 +179,8 @@ class Cartcomm(Comm):
         if len(remain_dims) != self.ndim:
             raise ValueError(f"expected {self.ndim} items, one for each dimension, but got {len(remain_dims)}")
         corner = self._grid.rank_at([0 if remains else place for place, remains in zip(self._grid.coords(self.rank), remain_dims)])
-        return self._split(corner, 0, functools.partial(Cartcomm, self._grid.part([axis for axis in range(self.ndim) if remain_dims[axis]])))
+        grid = self._grid.part([axis for axis in range(self.ndim) if remain_dims[axis]])
+        return self._split(corner, 0, functools.partial(Cartcomm, grid))
 
     def Dup(self) -> Comm | _NullComm:
         return self.Sub([True] * self.ndim)
