@@ -14,6 +14,7 @@
 #include "engine/base/text_columns.h"
 #include "engine/model/named_models.h"
 #include "engine/planner/calibration.h"
+#include "engine/planner/leaner_training.h"
 #include "engine/planner/plan_advice.h"
 #include "engine/planner/plan_assumptions.h"
 #include "engine/planner/plan_json.h"
@@ -27,19 +28,29 @@ namespace {
 
 using PlanTable = std::vector<std::vector<std::string>>;
 
-constexpr std::size_t kListedPlans = 10;
-
 std::span<const RankedPlan> firstPlans(std::span<const RankedPlan> plans, std::size_t count) {
     return plans.first(std::min(count, plans.size()));
 }
 
-std::string adviceText(const PlanRequest& request, const PlanList& list) {
+/// " --lora 16 --sequence 2048"
+std::string addedOptions(const PlanRequest& asked, const PlanRequest& offered) {
+    std::string text;
+    const auto add = [&](const char* flag, std::int64_t before, std::int64_t after) {
+        if (after != before) text += flag + std::to_string(after);
+    };
+    add(" --lora ", asked.loraRank.value_or(0), offered.loraRank.value_or(0));
+    add(" --weight-bits ", asked.weightBits, offered.weightBits);
+    add(" --optimizer-bits ", asked.optimizerBits, offered.optimizerBits);
+    add(" --sequence ", asked.model.sequence, offered.model.sequence);
+    return offered.offload == asked.offload ? text : text + " --offload";
+}
+
+std::string adviceText(const PlanRequest& request, const PlanList& list, const char* separator) {
     std::string advice = adviceIfNothingFits(request, list);
-    const auto tuning = request.loraRank ? std::nullopt : fineTuningThatFits(request);
-    if (!tuning) return advice;
-    const std::int64_t sequence = tuning->model.sequence;
-    return advice + " For LoRA, add --lora " + std::to_string(*tuning->loraRank) +
-           (sequence == request.model.sequence ? "" : " --sequence " + std::to_string(sequence)) + '.';
+    for (const LeanerTraining& leaner : leanerTrainingThatFits(request))
+        advice +=
+            separator + ("For " + leaner.method) + ", add" + addedOptions(request, leaner.request) + '.';
+    return advice;
 }
 
 boost::json::object plannedJson(const PlannedTraining& planned, std::size_t top) {
@@ -57,12 +68,13 @@ boost::json::object plannedJson(const PlannedTraining& planned, std::size_t top)
                              {"sequence", request.model.sequence},
                              {"estimate", true},
                              {"notes", boost::json::value_from(notes)},
+                             {"accuracy", accuracyText(request)},
                              {"valid_plans", list.plans.size()},
                              {"fitting_plans", list.fitting},
                              {"rejected", std::move(rejected)}};
     if (request.loraRank)
-        json["trainable_parameters"] = request.model.layers * request.model.loraParameters(*request.loraRank);
-    if (list.fitting == 0) json["advice"] = adviceText(request, list);
+        json["trainable_parameters"] = trainedParameters(request.model, layerOptionsOf(request));
+    if (list.fitting == 0) json["advice"] = adviceText(request, list, " ");
     boost::json::array& recommended = json["recommended"].emplace_array();
     for (const Recommendation& one : recommendPlans(list))
         recommended.push_back({{"goal", one.goal},
@@ -80,23 +92,31 @@ std::string expertsText(const LanguageModel& model) {
            groupedDigits(model.activeParameters()) + " active parameters\n";
 }
 
+std::string clusterText(const PlanRequest& request) {
+    const Gpu gpu = gpuOf(request.gpu, request.memoryGb);
+    std::string text = groupedDigits(request.devices) + " × " + gpu.title;
+    if (request.memoryGb) text += " with " + memoryText(gpu.memoryBytes);
+    if (request.devices <= gpu.perMachine) return text;
+    return text + ", " + std::to_string(gpu.perMachine) + " per machine, " +
+           formatText("%g Gbit/s per machine", gpu.machineBandwidth * 8 / 1e9);
+}
+
 std::string requestText(const PlanRequest& request) {
     const LanguageModel& model = request.model;
-    const Gpu gpu = gpuOf(request.gpu, request.memoryGb);
     return "Model:    " + std::string(titleOf(model)) + ", " + groupedDigits(model.parameters()) +
            " parameters (" + counted(model.layers, "layer") + ", width " + groupedDigits(model.width) + ", " +
            counted(model.heads, "head") + ", vocabulary " + groupedDigits(model.vocabulary) + ")\n" +
-           expertsText(model) + "Cluster:  " + groupedDigits(request.devices) + " × " + gpu.title + ", " +
-           std::to_string(gpu.perMachine) + " per machine, " +
-           formatText("%g Gbit/s per machine\n", gpu.machineBandwidth * 8 / 1e9) +
-           "Batch:    " + groupedDigits(request.batch) + " × " + groupedDigits(model.sequence) + " tokens" +
+           expertsText(model) + "Cluster:  " + clusterText(request) +
+           "\nBatch:    " + groupedDigits(request.batch) + " × " + groupedDigits(model.sequence) + " tokens" +
            (request.loraRank ? "\n" : ", training all parameters\n");
 }
 
 std::string fitsText(const PlanRequest& request, const RankedPlan& ranked) {
     const RankMemory& memory = ranked.estimate.memory;
     if (!memory.fits()) return "no, by " + memoryText(memory.peak - memory.capacity.value_or(0));
-    return peakWithoutFusedKernels(request, ranked.plan) <= memory.capacity ? "yes" : "only in Megatron-LM";
+    const bool inPyTorch = peakWithoutFusedKernels(request, ranked.plan) <= memory.capacity;
+    if (ranked.estimate.isTight()) return inPyTorch ? "tight" : "tight, only in Megatron-LM";
+    return inPyTorch ? "yes" : "only in Megatron-LM";
 }
 
 std::string planTableText(const PlanRequest& request, std::span<const RankedPlan> plans) {
@@ -125,15 +145,17 @@ std::string planTableText(const PlanRequest& request, std::span<const RankedPlan
     if (std::ranges::all_of(plans, [](const RankedPlan& one) { return one.plan.context == 1; }))
         dropColumn("c");
     if (!request.model.hasExperts()) dropColumn("e");
+    if (request.devices == 1)
+        for (const char* title : {"t", "p", "d", "v", "ZeRO", "Transfers", "Bubble"}) dropColumn(title);
     return inColumns(lines, 1);
 }
 
 std::string answerText(const PlanRequest& request, const PlanList& list) {
     const auto figures = [&](const RankedPlan& ranked) {
         const auto budget = budgetOf(request, ranked.estimate);
-        const std::string kernels = fusedKernelsText(request, ranked);
+        const std::string caveats = memoryCaveats(request, ranked);
         return "  " + speedText(ranked.estimate) + (budget ? " · " + budgetText(*budget) : "") + '\n' +
-               (kernels.empty() ? "" : "  " + kernels + '\n');
+               (caveats.empty() ? "" : "  " + caveats + '\n');
     };
     const RankedPlan& first = list.plans.front();
     std::string text;
@@ -142,11 +164,14 @@ std::string answerText(const PlanRequest& request, const PlanList& list) {
                (first.plan.fusesKernels() ? ", in Megatron-LM.\n  " : ", in PyTorch.\n  ") +
                largestOverhead(first.estimate.time) + '\n' + figures(first);
     } else {
-        for (const Recommendation& one : recommendPlans(list))
-            text +=
-                one.title + ": " + one.method + "\n  " + one.reason + '\n' + figures(list.plans[one.plan]);
+        const std::vector<Recommendation> all = recommendPlans(list);
+        for (const Recommendation& one : all) {
+            const bool repeated = &one != &all.front() && one.plan == all.front().plan;
+            text += one.title + ": " + one.method + (repeated ? " " : "\n  ") + one.reason + '\n' +
+                    (repeated ? "" : figures(list.plans[one.plan]));
+        }
     }
-    return list.fitting > 0 ? text : text + adviceText(request, list) + '\n';
+    return list.fitting > 0 ? text : text + adviceText(request, list, "\n  ") + '\n';
 }
 
 std::string plannedText(const PlannedTraining& planned, std::size_t top) {
@@ -158,16 +183,18 @@ std::string plannedText(const PlannedTraining& planned, std::size_t top) {
     text += '\n' + answerText(request, list);
 
     const auto shown = firstPlans(list.plans, top);
-    text += '\n' + planTableText(request, shown) + '\n';
+    text += shown.empty() ? "\n" : '\n' + planTableText(request, shown) + '\n';
     if (list.plans.size() > 1)
         text += groupedDigits(static_cast<std::int64_t>(list.fitting)) + " of " +
                 groupedDigits(std::ssize(list.plans)) + " valid plans fit in memory" +
-                (shown.size() < list.plans.size() ? "; --top lists more.\n" : ".\n");
-    for (const RejectedChoice& one : list.rejected)
-        text.append("Not valid: ").append(one.choice).append(". ").append(one.reason).append("\n");
-    return text +
-           "All times and memory sizes are estimates; --measurements compares them with published runs.\n" +
-           accuracyText() + '\n';
+                (shown.empty()                      ? "; --top N lists them.\n"
+                 : shown.size() < list.plans.size() ? "; --top lists more.\n"
+                                                    : ".\n");
+    if (!shown.empty())
+        for (const RejectedChoice& one : list.rejected)
+            text.append("Not valid: ").append(one.choice).append(". ").append(one.reason).append("\n");
+    const bool showsTimes = list.fitting > 0 || !shown.empty();
+    return showsTimes ? text + accuracyText(request) + " See --measurements.\n" : text;
 }
 
 }  // namespace
@@ -182,9 +209,9 @@ int planCommand(const PlanOptions& options) {
         options.save.empty() ||
         writeFile(options.save,
                   prettyPrint(settingsJsonOf(planned.request, planned.list.plans[first].plan)) + '\n');
-    const std::size_t top = options.top    ? static_cast<std::size_t>(*options.top)
-                            : options.json ? planned.list.plans.size()
-                                           : kListedPlans;
+    const std::size_t top = options.top ? static_cast<std::size_t>(*options.top)
+                            : options.json || planned.list.plans.size() == 1 ? planned.list.plans.size()
+                                                                             : 0;
     std::fputs(
         (options.json ? prettyPrint(plannedJson(planned, top)) + '\n' : plannedText(planned, top)).c_str(),
         stdout);

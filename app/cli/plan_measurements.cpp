@@ -39,15 +39,22 @@ constexpr auto kRunGroups = std::to_array<RunGroup>({
      [](Measured run) { return !run.fitted && hasExpertsOrContext(run); }},
 });
 
+std::vector<std::string> errorRow(std::string title, const ErrorSummary& errors) {
+    return {std::move(title), std::to_string(errors.runs), formatText("%.1f%%", 100 * errors.mean),
+            formatText("%+.0f%%", 100 * errors.lowest), formatText("%+.0f%%", 100 * errors.highest)};
+}
+
 }  // namespace
 
 int printMeasuredRuns(bool json) {
     std::vector<std::vector<std::string>> lines{
         {"Model", "GPUs", "Plan", "Measured", "Estimated", "Error", "Fit", "Source"}};
+    std::vector<std::vector<std::string>> peaks{{"Peak memory", "Plan", "Measured", "Estimated", "Error"}};
     boost::json::array rows;
     for (const MeasuredRun& measured : measuredRuns()) {
         const LargeRun run = largeRunOf(measured);
-        const double estimated = estimatePlan(run).stepSeconds(), error = estimated / measured.seconds - 1;
+        const PlanEstimate estimate = estimatePlan(run);
+        const double estimated = estimate.stepSeconds(), error = estimated / measured.seconds - 1;
         lines.push_back({measured.title, groupedDigits(run.plan.gpus()) + " × " + run.gpu.title,
                          describePlan(run.plan), formatText("%.2f s", measured.seconds),
                          formatText("%.2f s", estimated), formatText("%+.1f%%", 100 * error),
@@ -64,19 +71,37 @@ int printMeasuredRuns(bool json) {
                         {"estimated_seconds", estimated},
                         {"fitted", measured.fitted},
                         {"outdated", measured.outdated}});
+        if (!measured.peakGib) continue;
+        const double peak = *measured.peakGib * (1 << 30);
+        peaks.push_back(
+            {measured.title, describePlan(run.plan), memoryText(peak), memoryText(estimate.memory.peak),
+             formatText("%+.0f%%", 100 * (static_cast<double>(estimate.memory.peak) / peak - 1))});
     }
     boost::json::object result;
     std::vector<std::vector<std::string>> summary{{"Runs", "Count", "Mean error", "Lowest", "Highest"}};
     for (const RunGroup& group : kRunGroups) {
         const ErrorSummary errors = summariseErrors(group.includes);
         result[group.key] = errors.mean;
-        summary.push_back({group.title, std::to_string(errors.runs), formatText("%.1f%%", 100 * errors.mean),
-                           formatText("%+.0f%%", 100 * errors.lowest),
-                           formatText("%+.0f%%", 100 * errors.highest)});
+        summary.push_back(errorRow(group.title, errors));
+    }
+    std::vector<std::vector<std::string>> kinds{{"Kind, without the outdated runs", "Count", "Mean error",
+                                                 "Lowest", "Highest", "Outside the fit", "Their mean error"}};
+    using enum PlannedRunKind;
+    for (const PlannedRunKind kind : {Dense, SmallDense, LongContext, Experts, Lora}) {
+        const auto isOfKind = [kind](Measured run) {
+            return !run.outdated && runKindOf(run.request) == kind;
+        };
+        const ErrorSummary unseen =
+            summariseErrors([&](Measured run) { return isOfKind(run) && !run.fitted; });
+        std::vector<std::string>& row =
+            kinds.emplace_back(errorRow(runKindText(kind), summariseErrors(isOfKind)));
+        row.push_back(std::to_string(unseen.runs));
+        row.push_back(unseen.runs > 0 ? formatText("%.1f%%", 100 * unseen.mean) : "");
     }
     result["runs"] = std::move(rows);
     std::puts((json ? prettyPrint(result)
-                    : inColumns(lines, 3) + '\n' + inColumns(summary, 1) + '\n' + accuracyText())
+                    : inColumns(lines, 3) + '\n' + inColumns(peaks, 2) + '\n' + inColumns(summary, 1) + '\n' +
+                          inColumns(kinds, 1))
                   .c_str());
     return kDone;
 }

@@ -30,7 +30,11 @@ constexpr PlanFieldNames kPlanFlags{.heads = "--heads",
                                     .shardGroup = "--shard-group",
                                     .context = "--cp",
                                     .expert = "--ep",
-                                    .parts = "--part"};
+                                    .parts = "--part",
+                                    .lora = "--lora",
+                                    .loraTargets = "--lora-targets",
+                                    .weightBits = "--weight-bits",
+                                    .optimizerBits = "--optimizer-bits"};
 
 /// The option for a problem's place, which may be a key of the settings.
 std::string planFlagOf(std::string where) {
@@ -57,6 +61,9 @@ std::optional<bool> switchOf(const char* flag, const std::string& given) {
 
 GpuKind gpuKindOf(std::string name) {
     if (sameName(name, "a100") || sameName(name, "h100")) name += "-80gb";
+    if (sameName(name, "v100")) name += "-32gb";
+    if (sameName(name, "rtx-a6000")) name = "a6000";
+    if (name == "3090" || name == "4090" || name == "5090") name.insert(0, "rtx");
     if (sameName(name, "h200-141gb") || sameName(name, "b200-180gb")) name.resize(4);
     return static_cast<GpuKind>(indexOfName("--device", name, namesOf(GpuKind{})));
 }
@@ -149,7 +156,7 @@ PlannedTraining planFromOptions(const PlanOptions& options) {
                         .zero = options.zero,
                         .sequenceParallel = switchOf("--sequence-parallel", options.sequenceParallel),
                         .flashAttention = switchOf("--flash-attention", options.flashAttention),
-                        .fp32Gradients = options.fp32Gradients,
+                        .gradientBits = options.fp32Gradients ? 32 : options.gradientBits,
                         .reshardAfterForward = !options.keepGathered,
                         .overlapGradients = switchOf("--overlap-gradients", options.overlapGradients),
                         .shardGroup = options.shardGroup,
@@ -158,7 +165,13 @@ PlannedTraining planFromOptions(const PlanOptions& options) {
                         .context = options.context,
                         .expert = options.expert,
                         .loraRank = options.lora,
-                        .imbalance = options.imbalance};
+                        .imbalance = options.imbalance,
+                        .weightBits = options.weightBits,
+                        .optimizerBits = options.optimizerBits,
+                        .offload = options.offload};
+    if (!options.loraTargets.empty())
+        request.loraTargets = static_cast<LoraTargets>(
+            indexOfName("--lora-targets", options.loraTargets, namesOf(LoraTargets{})));
     if (!options.framework.empty())
         request.framework =
             static_cast<Framework>(indexOfName("--framework", options.framework, namesOf(Framework{})));

@@ -194,7 +194,7 @@ void addPlan(Grammar& cli) {
     auto& plan = cli.command<PlanOptions>(
         "plan", "Estimate how to train a large model on a GPU cluster, and list the fastest plans");
     const auto heading = [&](const char* text) { cli.current().option_defaults()->group(text); };
-    cli.option("--top", plan.top, "List only this many plans. Default: 10, or all with --json")
+    cli.option("--top", plan.top, "List this many plans in a table. With --json, all are listed by default")
         ->check(CLI::Range(1, 1'000'000));
     cli.option("--save FILE", plan.save,
                "Write the first plan's settings to a JSON file, for rondo-cli run or the window");
@@ -229,13 +229,15 @@ void addPlan(Grammar& cli) {
                "Can be repeated");
 
     heading("Cluster");
-    cli.option("--device NAME", plan.device, "The GPU: a100-80gb, a100-40gb, h100-80gb, h200 or b200")
+    cli.option("--device NAME", plan.device,
+               "The GPU: a100-80gb, a100-40gb, h100-80gb, h200, b200, l40s, a40, a6000, a10g, l4, t4, "
+               "v100-32gb, v100-16gb, rtx5090, rtx4090 or rtx3090")
         ->capture_default_str();
     cli.option("--devices", plan.devices, "The number of GPUs")->capture_default_str();
     cli.option("--devices-per-machine", plan.devicesPerMachine, "GPUs that share a machine and its NVLink")
         ->capture_default_str();
     cli.option("--machine-gbit", plan.machineGbit,
-               "A machine's total network bandwidth in Gbit/s. Default: 200 per A100, otherwise 400 per GPU");
+               "A machine's total network bandwidth in Gbit/s. Default: what is usual for the GPU");
     cli.option("--tflops", plan.tflops, "Your own device: its dense 16-bit peak in TFLOP/s");
     cli.option("--memory-gb", plan.memoryGb, "Your own device: its memory in GB");
     cli.option("--memory-gb-per-s", plan.memoryGbPerS, "Your own device: its memory bandwidth in GB/s");
@@ -256,9 +258,10 @@ void addPlan(Grammar& cli) {
     cli.option("--zero", plan.zero, "ZeRO stage, from 0 to 3");
     cli.option("--recompute NAME", plan.recompute, "Activation recomputation: none, selective or full");
     cli.option("--sequence-parallel on|off", plan.sequenceParallel,
-               "Sequence parallelism. Default: on, except for a GPT that fits with full recomputation alone");
+               "Sequence parallelism. Default: on, except for a GPT larger than GPT-2 that fits with full "
+               "recomputation alone");
     cli.option("--flash-attention on|off", plan.flashAttention,
-               "FlashAttention. Default: on, except for a GPT");
+               "FlashAttention. Default: on, except for a GPT larger than GPT-2");
     cli.option("--shard-group", plan.shardGroup,
                "Hybrid sharding (HSDP): the replicas over which ZeRO shards. Default: all");
     cli.option(
@@ -266,13 +269,25 @@ void addPlan(Grammar& cli) {
         "pytorch, or megatron for fused kernels. Default: megatron for model parallelism without FSDP");
     cli.option("--overlap-gradients on|off", plan.overlapGradients,
                "Reduce the gradients during the backward pass. Default: on in PyTorch");
-    cli.option("--lora RANK", plan.lora,
-               "Fine-tune with LoRA adapters of this rank. Default: train all parameters");
     cli.option("--imbalance", plan.imbalance,
                "The tokens of the busiest expert rank, as a multiple of the mean. Default: 1");
-    cli.flag("--fp32-gradients", plan.fp32Gradients, "Accumulate and reduce the gradients in 32 bits");
+    CLI::Option* gradientBits = cli.option(
+        "--gradient-bits 16|32", plan.gradientBits,
+        "Bits in which the gradients are accumulated and reduced. Default: 32 in Megatron-LM, 16 in PyTorch");
+    cli.flag("--fp32-gradients", plan.fp32Gradients, "The same as --gradient-bits 32")
+        ->excludes(gradientBits);
     cli.flag("--keep-gathered", plan.keepGathered,
              "With ZeRO stage 3, keep the gathered parameters until the backward pass");
+
+    heading("Saving memory");
+    cli.option("--lora RANK", plan.lora,
+               "Fine-tune with LoRA adapters of this rank. Default: train all parameters");
+    cli.option("--lora-targets attention|all", plan.loraTargets,
+               "Adapt the query and value projections, or all linear layers. Default: attention");
+    cli.option("--weight-bits 4|8|16", plan.weightBits, "Bits of the frozen weights with LoRA; 4 is QLoRA")
+        ->capture_default_str();
+    cli.option("--optimizer-bits 8|32", plan.optimizerBits, "Bits of Adam's moments")->capture_default_str();
+    cli.flag("--offload", plan.offload, "Offload the optimiser to the CPU");
     cli.current().footer(
         "Example:\n  rondo-cli plan --model llama3-70b --device h100-80gb --devices 512 --batch 512");
 }
@@ -625,7 +640,8 @@ void addClasses(Grammar& cli) {
     cli.flag("--no-reconnect,--once", worker.once, "Exit instead of reconnecting if the connection is lost");
     cli.flag("--quiet", worker.quiet, "Do not print status messages");
 
-    auto& watch = cli.command<WatchOptions>("watch", "Watch the runs of a class without training");
+    auto& watch = cli.command<WatchOptions>(
+        "watch", "Watch the runs of a class without training. For a PyTorch job, use follow");
     addJoining(cli, watch, "This viewer's name in the class");
     cli.option("--record FILE", watch.record, "Record all received events in a .rondo file");
     cli.flag("--stream", watch.stream, "Write the events to standard output, in the .rondo format");

@@ -22,7 +22,10 @@ struct PlanOptions {
     std::optional<std::int64_t> tensor, pipeline, microBatch, chunks, zero, shardGroup, context, expert, lora;
     std::optional<double> imbalance;
     std::string recompute, sequenceParallel, flashAttention, framework, overlapGradients;
-    bool fp32Gradients = false, keepGathered = false;
+    std::string loraTargets;
+    std::int64_t weightBits = 16, optimizerBits = 32;
+    std::optional<std::int64_t> gradientBits;
+    bool fp32Gradients = false, keepGathered = false, offload = false;
 
     std::string tokens;
     std::optional<double> price;

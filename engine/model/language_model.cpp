@@ -43,17 +43,33 @@ ModuleSize attentionSize(const LanguageModel& m, LayerKind kind) {
     return size;
 }
 
-ModuleSize mlpSize(const LanguageModel& m, std::int64_t hidden, bool bias) {
+ModuleSize mlpSize(const LanguageModel& m, std::int64_t width, std::int64_t hidden, bool bias) {
     const std::int64_t inputs = m.parts.gatedMlp ? 2 : 1;
-    return {(inputs + 1) * m.width * hidden, bias && hidden > 0 ? inputs * hidden + m.width : 0};
+    return {(inputs + 1) * width * hidden, bias && hidden > 0 ? inputs * hidden + width : 0};
 }
 
-/// The MLP that every token passes, with the router if there is one.
+/// An adapter of rank 1 has a parameter for each input and each output of its matrix.
+std::int64_t mlpAdapters(const LanguageModel& m, std::int64_t width, std::int64_t hidden) {
+    return hidden > 0 ? (m.parts.gatedMlp ? 3 : 2) * (width + hidden) : 0;
+}
+
+std::int64_t attentionAdapters(const LanguageModel& m) {
+    const std::int64_t output = m.outputWidth() + m.width;
+    const LatentAttention& latent = m.parts.latent;
+    if (m.hasLatentAttention())
+        return 2 * m.width + 2 * latent.queryRank + m.queryWidth() + 2 * latent.kvRank + latent.ropeSize +
+               m.keyWidth() - m.heads * latent.ropeSize + m.valueWidth() + output;
+    // A GPT computes queries, keys and values with one matrix.
+    return (m.isGpt() ? 1 : 3) * m.width + m.queryWidth() + m.keyWidth() + m.valueWidth() +
+           (m.parts.attentionGate ? m.outputWidth() : 0) + output;
+}
+
+/// The MLP that every token passes, with the router and the projections around the routed experts.
 ModuleSize commonMlpSize(const LanguageModel& m, LayerKind kind) {
-    ModuleSize size = mlpSize(m, m.commonMlpWidth(kind), m.parts.mlpBias);
+    ModuleSize size = mlpSize(m, m.width, m.commonMlpWidth(kind), m.parts.mlpBias);
     if (!kind.experts) return size;
     const ExpertParts& experts = m.parts.experts;
-    size.matrices += m.width * (experts.count + (experts.sharedGate ? 1 : 0));
+    size.matrices += m.width * (experts.count + (experts.sharedGate ? 1 : 0) + 2 * experts.latentWidth);
     size.others += experts.routerBias ? experts.count : 0;
     return size;
 }
@@ -106,7 +122,7 @@ std::int64_t LanguageModel::attentionParameters(LayerKind kind) const {
 }
 
 std::int64_t LanguageModel::expertParameters() const {
-    return mlpSize(*this, parts.experts.width, parts.experts.bias).total();
+    return mlpSize(*this, routedWidth(), parts.experts.width, parts.experts.bias).total();
 }
 
 std::int64_t LanguageModel::routedParameters(LayerKind kind) const {
@@ -118,8 +134,16 @@ std::int64_t LanguageModel::layerParameters(LayerKind kind) const {
            parts.layerNorms * normParameters(*this, width) + parts.extraParameters;
 }
 
-std::int64_t LanguageModel::loraParameters(std::int64_t rank) const {
-    return rank * (2 * width + queryWidth() + valueWidth());
+std::int64_t LanguageModel::queryValueAdapters() const {
+    return 2 * width + queryWidth() + valueWidth();
+}
+
+std::int64_t LanguageModel::commonAdapters(LayerKind kind) const {
+    return attentionAdapters(*this) + mlpAdapters(*this, width, commonMlpWidth(kind));
+}
+
+std::int64_t LanguageModel::routedAdapters(LayerKind kind) const {
+    return kind.experts ? parts.experts.count * mlpAdapters(*this, routedWidth(), parts.experts.width) : 0;
 }
 
 std::int64_t LanguageModel::embeddingParameters() const {
@@ -156,7 +180,7 @@ double LanguageModel::attentionFlops(LayerKind kind) const {
 double LanguageModel::routedFlops(LayerKind kind) const {
     if (!kind.experts) return 0;
     return 2 * static_cast<double>(sequence * parts.experts.perToken) *
-           static_cast<double>(mlpSize(*this, parts.experts.width, false).matrices);
+           static_cast<double>(mlpSize(*this, routedWidth(), parts.experts.width, false).matrices);
 }
 
 double LanguageModel::headFlops() const {

@@ -83,6 +83,10 @@ struct LanguageModel {
     std::int64_t commonMlpWidth(LayerKind kind) const {
         return kind.experts ? parts.experts.sharedWidth : mlpWidth;
     }
+    /// Of a token as the routed experts receive it.
+    std::int64_t routedWidth() const {
+        return parts.experts.latentWidth > 0 ? parts.experts.latentWidth : width;
+    }
     std::int64_t embeddingWidth() const { return parts.embeddingWidth.value_or(width); }
     std::int64_t positions() const;  ///< with a learned embedding
 
@@ -92,9 +96,12 @@ struct LanguageModel {
     std::int64_t expertParameters() const;                ///< of one routed expert
     std::int64_t routedParameters(LayerKind kind) const;  ///< of all routed experts in a layer
     std::int64_t layerParameters(LayerKind kind = {}) const;
-    /// The adapters of one layer, on its query and value projections.
-    std::int64_t loraParameters(std::int64_t rank) const;
-    std::int64_t embeddingParameters() const;  ///< of everything before the first layer
+    // LoRA's adapters of rank 1. Their number grows in proportion to the rank.
+    std::int64_t queryValueAdapters() const;  ///< of one layer
+    std::int64_t commonAdapters(
+        LayerKind kind) const;  ///< on the attention and on the MLP that every token passes
+    std::int64_t routedAdapters(LayerKind kind) const;  ///< on all routed experts of a layer
+    std::int64_t embeddingParameters() const;           ///< of everything before the first layer
     /// The final normalisation and, unless it is tied, the output layer.
     std::int64_t headParameters() const;
     std::int64_t parameters() const;

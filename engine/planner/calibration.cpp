@@ -1,6 +1,7 @@
 #include "engine/planner/calibration.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 #include "engine/base/format_text.h"
@@ -24,7 +25,7 @@ double relativeError(const MeasuredRun& measured, const GpuEfficiency& efficienc
     return errorWith(largeRunOf(measured), measured.seconds, efficiency);
 }
 
-ErrorSummary summariseErrors(bool (*includes)(const MeasuredRun&)) {
+ErrorSummary summariseErrors(const std::function<bool(const MeasuredRun&)>& includes) {
     ErrorSummary summary;
     for (const MeasuredRun& run : measuredRuns()) {
         if (!includes(run)) continue;
@@ -36,13 +37,35 @@ ErrorSummary summariseErrors(bool (*includes)(const MeasuredRun&)) {
     return summary;
 }
 
-std::string accuracyText() {
-    const ErrorSummary errors = summariseErrors([](const MeasuredRun& run) { return !run.fitted; });
-    return formatText(
-        "On %d published runs outside the fit, the step time is %.0f%% off on average, from %.0f%% too "
-        "short to %.0f%% too long. Small models on large clusters can be several times slower than "
-        "estimated.",
-        static_cast<int>(errors.runs), 100 * errors.mean, -100 * errors.lowest, 100 * errors.highest);
+PlannedRunKind runKindOf(const PlanRequest& request) {
+    constexpr std::int64_t kMinLongSequence = 16'384, kMinLargeModel = 6'000'000'000;
+    if (request.loraRank) return PlannedRunKind::Lora;
+    if (request.model.hasExperts()) return PlannedRunKind::Experts;
+    if (request.model.sequence >= kMinLongSequence) return PlannedRunKind::LongContext;
+    return request.model.parameters() < kMinLargeModel ? PlannedRunKind::SmallDense : PlannedRunKind::Dense;
+}
+
+std::string runKindText(PlannedRunKind kind) {
+    constexpr std::array kTexts{"runs with LoRA", "runs with experts", "dense runs with long sequences",
+                                "dense runs below 6B parameters", "dense runs from 6B parameters"};
+    return kTexts.at(static_cast<std::size_t>(kind));
+}
+
+std::string accuracyText(const PlanRequest& request) {
+    if (request.weightBits < 16 || request.offload)
+        return std::string("No measurement supports the times with ") +
+               (request.offload ? "offloading" : "quantised weights") + ", so they may be far too short.";
+    const PlannedRunKind kind = runKindOf(request);
+    const ErrorSummary errors = summariseErrors(
+        [kind](const MeasuredRun& run) { return !run.outdated && runKindOf(run.request) == kind; });
+    std::string text = formatText(
+        "On %d published %s, the estimated step is from %.0f%% too short to %.0f%% too long.",
+        static_cast<int>(errors.runs), runKindText(kind).c_str(), -100 * errors.lowest, 100 * errors.highest);
+    if (!gpuOf(request.gpu).fitted) text += " None of them used this GPU.";
+    if (request.optimizerBits == 8) text += " No measurement supports the time of the 8-bit optimiser.";
+    if (kind == PlannedRunKind::SmallDense && request.devices > request.gpu.perMachine)
+        text += " Small models on large clusters can be several times slower.";
+    return text;
 }
 
 GpuEfficiency fitEfficiency(std::span<const MeasuredRun> runs, GpuEfficiency start,
@@ -52,9 +75,7 @@ GpuEfficiency fitEfficiency(std::span<const MeasuredRun> runs, GpuEfficiency sta
         if (run.fitted) fitted.emplace_back(largeRunOf(run), run.seconds);
     const bool fitsTuned = std::ranges::count(constants, &GpuEfficiency::tunedMatmul) > 0;
     const auto completed = [&](GpuEfficiency efficiency) {
-        if (fitsTuned) return efficiency;
-        efficiency.tunedMatmul = efficiency.matmul;
-        efficiency.tunedAttention = efficiency.attention;
+        if (!fitsTuned) efficiency.tunedMatmul = efficiency.matmul;
         return efficiency;
     };
     const auto squaredError = [&](const GpuEfficiency& efficiency) {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -15,11 +17,14 @@ struct MeasuredRun {
     PlanRequest request;  ///< with every choice fixed
     double seconds = 0;
     bool megatron = false;  ///< a row of the two Megatron-LM papers, without ZeRO
-    bool fitted = true;     ///< false if it is only compared, and has no influence on the constants
-    /// Its software used the network far less efficiently than today's, so the estimate is much too fast.
+    /// False if it was first compared with an estimate after the model and its constants were fixed.
+    bool fitted = true;
+    /// Its software used the network or computed attention far less efficiently than today's. It is not
+    /// fitted.
     bool outdated = false;
     /// It recomputed parts of its layers that no choice of the planner matches, so it may seem not to fit.
     bool partialRecomputation = false;
+    std::optional<double> peakGib;  ///< of each GPU
 };
 std::span<const MeasuredRun> measuredRuns();
 
@@ -34,14 +39,20 @@ struct ErrorSummary {
     double mean = 0;  ///< of their absolute values
     double lowest = 0, highest = 0;
 };
-ErrorSummary summariseErrors(bool (*includes)(const MeasuredRun&));
-/// The sentences that state how far an estimate may be off.
-std::string accuracyText();
+ErrorSummary summariseErrors(const std::function<bool(const MeasuredRun&)>& includes);
+
+/// Kinds of runs whose estimates have errors of their own size. A run is of the first kind that describes it.
+enum class PlannedRunKind { Lora, Experts, LongContext, SmallDense, Dense };
+PlannedRunKind runKindOf(const PlanRequest& request);
+/// "runs with experts"
+std::string runKindText(PlannedRunKind kind);
+/// The sentences that state how far the step times of this request may be off.
+std::string accuracyText(const PlanRequest& request);
 
 /// One of the members of GpuEfficiency.
 using EfficiencyConstant = double GpuEfficiency::*;
 /// Changes these constants of `start` to minimise the squared relative error of the runs that are `fitted`.
-/// Unless the constants of Megatron-Core are among them, these follow the plain ones.
+/// Unless `tunedMatmul` is among them, it follows `matmul`.
 GpuEfficiency fitEfficiency(std::span<const MeasuredRun> runs, GpuEfficiency start,
                             std::span<const EfficiencyConstant> constants);
 

@@ -21,6 +21,7 @@ std::optional<ConfigKeys> ConfigKeys::inner(std::string_view key) const {
 }
 
 const boost::json::value* ConfigKeys::given(std::string_view key) const {
+    asked_.emplace(key);
     const boost::json::value* value = config_.if_contains(key);
     return value && !value->is_null() ? value : nullptr;
 }
@@ -34,6 +35,7 @@ double ConfigKeys::number(std::string_view key, double otherwise) const {
 }
 
 std::optional<std::int64_t> ConfigKeys::size(Names keys, std::int64_t max, std::int64_t min) const {
+    ignore(keys);
     for (const std::string_view key : keys) {
         if (!given(key)) continue;
         const double value = number(key, NAN);
@@ -93,6 +95,14 @@ bool ConfigKeys::flag(std::string_view key, bool otherwise) const {
     const boost::json::value* value = given(key);
     if (value && !value->is_bool()) refuse(key, shown(*value) + ", expected true or false");
     return value ? value->as_bool() : otherwise;
+}
+
+std::vector<std::string> ConfigKeys::unreadNumbers() const {
+    std::vector<std::string> keys;
+    for (const auto& [key, value] : config_)
+        if (value.is_int64() && value.get_int64() > 1 && !asked_.contains(std::string_view(key)))
+            keys.emplace_back(key);
+    return keys;
 }
 
 void ConfigKeys::refuse(std::string_view key, std::string why) const {

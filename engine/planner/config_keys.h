@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <initializer_list>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -39,12 +40,19 @@ class ConfigKeys {
     bool flag(std::string_view key, bool otherwise = false) const;
     /// `otherwise` for anything but a number.
     double number(std::string_view key, double otherwise = 0) const;
+    /// Marks keys as known although their values do not matter.
+    void ignore(Names keys) const {
+        for (const std::string_view key : keys) asked_.emplace(key);
+    }
+    /// The keys that nobody has asked for so far, although they have a whole number above 1.
+    std::vector<std::string> unreadNumbers() const;
     [[noreturn]] void refuse(std::string_view key, std::string why) const;
 
   private:
     const boost::json::object& config_;
     std::vector<std::string>& omitted_;
     std::string prefix_;
+    mutable std::set<std::string, std::less<>> asked_;
 };
 
 /// The layers below `layers` for whose number, counted from 0, `holds` is true.

@@ -3,6 +3,7 @@
 #include "engine/base/format_text.h"
 #include "engine/model/named_models.h"
 #include "engine/planner/calibration.h"
+#include "engine/planner/pytorch_runs.h"
 #include "engine/planner/tuned_runs.h"
 
 namespace rondo {
@@ -125,41 +126,43 @@ MeasuredRun fsdpRun(const char* source, std::string title, LanguageModel model, 
 
 constexpr GpuKind kA100 = GpuKind::A100With80Gb, kH100 = GpuKind::H100With80Gb;
 
-/// The 7B and 30B models are fitted, and the other two are left out.
+/// Their attention is older than FlashAttention-2 and half as fast, which decides the runs with long
+/// sequences.
 void addMptRuns(std::vector<MeasuredRun>& runs) {
     using enum Recomputation;
-    const auto add = [&](const char* title, const PublishedShape& shape, bool fitted,
+    const auto add = [&](const char* title, const PublishedShape& shape,
                          std::initializer_list<FsdpRow> rows) {
         const LanguageModel model =
             *languageModelOf(GptModel{shape.layers, shape.width, shape.heads, 2048, 50'368});
         for (const FsdpRow& row : rows) {
             MeasuredRun& run = runs.emplace_back(fsdpRun("MosaicML, MPT benchmarks", title, model, row));
-            run.fitted = fitted;
+            run.outdated = row.sequence > 2048;
+            run.fitted = !run.outdated;
             run.request.framework = Framework::Megatron;  // like it, they have a fused cross-entropy
         }
     };
-    add("MPT 7B", {32, 4096, 32}, true,
+    add("MPT 7B", {32, 4096, 32},
         {{kA100, 8, 2048, 6, 2, None, 4641},
          {kA100, 8, 65'536, 1, 2, Full, 1013},
          {kH100, 128, 2048, 6, 1, None, 10'475},
          {kH100, 8, 65'536, 1, 2, Full, 1956}});
-    add("MPT 30B", {48, 7168, 56}, true, {{kH100, 128, 2048, 8, 1, Full, 2199}});
-    add("MPT 13B", {40, 5120, 40}, false,
+    add("MPT 30B", {48, 7168, 56}, {{kH100, 128, 2048, 8, 1, Full, 2199}});
+    add("MPT 13B", {40, 5120, 40},
         {{kH100, 64, 2048, 2, 1, None, 4800},
          {kA100, 8, 32'768, 1, 3, Full, 1016},
          {kH100, 8, 32'768, 1, 3, Full, 1976}});
-    add("MPT 70B", {80, 8192, 64}, false,
+    add("MPT 70B", {80, 8192, 64},
         {{kH100, 32, 2048, 2, 16, Full, 882}, {kA100, 32, 2048, 2, 16, Full, 373}});
 }
 
 /// The source recomputes some of the layers. Its HFU shows that these are all layers of the 70B model, and
 /// few of the 13B one. Its bandwidth is read as that of a machine.
 void addIbmRuns(std::vector<MeasuredRun>& runs) {
-    const auto add = [&](const char* name, const FsdpRow& row) -> PlanRequest& {
+    const auto add = [&](const char* name, const FsdpRow& row, bool fitted = true) -> PlanRequest& {
         const NamedModel& named = *findNamedModel(name);
         MeasuredRun& run =
             runs.emplace_back(fsdpRun("IBM, fms-fsdp", std::string(named.title), named.model, row));
-        run.fitted = false;
+        run.fitted = fitted;
         run.request.gpu.machineGbitPerS = row.gpu == kA100 ? 400 : 800;
         return run.request;
     };
@@ -167,6 +170,10 @@ void addIbmRuns(std::vector<MeasuredRun>& runs) {
     add("llama2-13b", {kH100, 96, 4096, 2, 1, Recomputation::Selective, 4850});
     add("llama2-7b", {kA100, 128, 4096, 2, 1, Recomputation::None, 4550}).shardGroup = 8;
     add("llama2-7b", {kH100, 96, 4096, 2, 1, Recomputation::None, 9600}).shardGroup = 8;
+    // An earlier version of the table, without torch.compile.
+    add("llama2-7b", {kA100, 128, 4096, 2, 1, Recomputation::None, 3760}, false).shardGroup = 8;
+    add("llama2-13b", {kA100, 128, 4096, 1, 1, Recomputation::None, 1700}, false).shardGroup = 8;
+    add("llama2-70b", {kA100, 128, 4096, 6, 1, Recomputation::Full, 380}, false);
 }
 
 /// 430 TFLOP/s per GPU mean 12.1 to 12.6 s, depending on how causal attention is counted. b and v are
@@ -184,7 +191,7 @@ MeasuredRun llama3Run() {
                         .chunks = 8,
                         .zero = 3,
                         .recompute = Recomputation::None,
-                        .fp32Gradients = true},
+                        .gradientBits = 32},
             .seconds = 12.35};
 }
 
@@ -199,6 +206,7 @@ std::span<const MeasuredRun> measuredRuns() {
         addIbmRuns(all);
         all.push_back(llama3Run());
         addTunedRuns(all);
+        addPyTorchRuns(all);
         return all;
     }();
     return runs;

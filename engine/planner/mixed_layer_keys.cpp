@@ -24,6 +24,8 @@ void readExperts(const ConfigKeys& config, LanguageModel& model) {
     readExpertCounts(config, model);
     ExpertParts& experts = model.parts.experts;
     experts.width = config.sizeOr({"moe_intermediate_size"}, experts.width, kMaxExpertWidth);
+    experts.latentWidth =
+        config.size({"routed_expert_hidden_size", "moe_latent_size"}, kMaxExpertWidth, 0).value_or(0);
     experts.groups = config.size({"n_group", "num_expert_group"}, kMaxExperts).value_or(experts.groups);
     experts.chosenGroups =
         std::min(experts.groups, config.size({"topk_group"}).value_or(experts.chosenGroups));
@@ -52,6 +54,7 @@ std::optional<LayerSet> listedLinearLayers(const ConfigKeys& config, const Langu
 }
 
 void readLatentAttention(const ConfigKeys& config, LanguageModel& model) {
+    config.ignore({"num_key_value_heads", "head_dim", "qk_head_dim"});
     LatentAttention& latent = model.parts.latent;
     const std::int64_t withoutPosition =
         config.sizeOr({"qk_nope_head_dim"}, model.headSize() - latent.ropeSize, kMaxHeadSize);
@@ -92,6 +95,7 @@ std::int64_t kimiDeltaParameters(const ConfigKeys& config, const LanguageModel& 
 }
 
 std::int64_t mamba2Parameters(const ConfigKeys& config, const LanguageModel& model) {
+    config.ignore({"mamba_d_head"});
     const std::int64_t inner = config.sizeOr({"mamba_expand"}, 2, 16) * model.width,
                        heads = config.sizeOr({"mamba_n_heads"}, 128, kMaxHeads),
                        groups = config.sizeOr({"mamba_n_groups"}, 1, kMaxHeads),

@@ -271,6 +271,7 @@ void readGemma4(const ConfigKeys& config, LanguageModel& model) {
         config.refuse("num_kv_shared_layers", "layers that share their keys and values are not supported");
     readAttentionBias(config, model);
     model.parts.extraAttention = gemmaGlobalAttention(config, model);
+    config.ignore({"num_experts", "top_k_experts", "moe_intermediate_size", "num_global_key_value_heads"});
     if (!config.flag("enable_moe_block")) return;
     readExperts(config, model);
     model.parts.experts.sharedWidth = model.mlpWidth;

@@ -4,6 +4,7 @@
 #include <boost/json/object.hpp>
 #include <cctype>
 #include <filesystem>
+#include <span>
 #include <utility>
 
 #include "engine/base/json/read_json.h"
@@ -40,6 +41,19 @@ void refuseExperts(const ConfigKeys& config, std::string_view type) {
         if (config.number(key) > 1)
             config.refuse(key,
                           "mixture-of-experts layers are not part of the model_type " + std::string(type));
+}
+
+/// True if a word of the key suggests a size, and none says that it is about something without parameters.
+bool looksLikeSize(const std::string& key) {
+    const auto hasAny = [words = '_' + key + '_'](std::initializer_list<const char*> wanted) {
+        return std::ranges::any_of(wanted, [&](const char* word) {
+            return words.find('_' + std::string(word) + '_') != std::string::npos;
+        });
+    };
+    return hasAny({"size", "dim", "dims", "width", "rank", "channels", "num", "n", "d", "heads", "layers",
+                   "experts"}) &&
+           !hasAny({"window", "chunk", "block", "blocks", "rotary", "rope", "position", "positions", "seq",
+                    "batch", "beams", "ep", "tp", "topk", "image", "patch", "vision", "audio", "mm"});
 }
 
 /// Python writes these words for numbers that JSON lacks. They become texts, which only matter as a size.
@@ -93,6 +107,7 @@ class ModelConfigReader {
         noteOmittedKeys();
         noteOtherArchitecture(type);
         noteIgnoredKeys(model);
+        noteUnknownSizes();
         return {model, std::move(notes_), sequenceNote_};
     }
 
@@ -199,6 +214,21 @@ class ModelConfigReader {
                 "expansion_ratio is ignored, as in transformers. Set the MLP width to apply it.");
         if (const boost::json::value* cross = config_.given("add_cross_attention"); cross && *cross == true)
             notes_.emplace_back("add_cross_attention is ignored, so the parameter count is too low.");
+    }
+
+    void noteUnknownSizes() {
+        constexpr std::size_t kMaxNamedKeys = 8;
+        std::vector<std::string> keys = config_.unreadNumbers();
+        std::erase_if(keys, [](const std::string& key) { return !looksLikeSize(key); });
+        if (keys.empty()) return;
+        std::string named;
+        for (const std::string& key : std::span(keys).first(std::min(keys.size(), kMaxNamedKeys)))
+            named.append(named.empty() ? "" : ", ").append(shown(boost::json::value(key)));
+        if (keys.size() > kMaxNamedKeys)
+            named += " and " + std::to_string(keys.size() - kMaxNamedKeys) + " more";
+        notes_.push_back("The parameter count may be wrong, because " + named +
+                         (keys.size() == 1 ? " looks like a size but is" : " look like sizes but are") +
+                         " not known for this model_type.");
     }
 
     std::vector<std::string> omitted_, notes_;

@@ -1,11 +1,10 @@
 #include "engine/planner/plan_advice.h"
 
 #include <algorithm>
-#include <span>
 
 #include "engine/base/quantity.h"
 #include "engine/model/large/divisors.h"
-#include "engine/model/large/stage_memory.h"
+#include "engine/planner/leaner_training.h"
 #include "engine/planner/plan_search.h"
 #include "engine/planner/plan_text.h"
 #include "engine/spec/spec_visitor.h"
@@ -19,18 +18,6 @@ PlanRequest withFreeChoices(PlanRequest request) {
     request.shardGroup = request.context = request.expert = std::nullopt;
     request.recompute = std::nullopt;
     return request;
-}
-
-/// Looks only at memory, which is much faster than ranking the plans.
-std::optional<ParallelPlan> anyFittingPlan(const PlanRequest& request) {
-    const auto found = searchPlans(request, {});
-    if (!found) return std::nullopt;
-    LargeRun run = largeRunOf(request, {});
-    for (const ParallelPlan& plan : found->plans) {
-        run.plan = plan;
-        if (fitsInMemory(run)) return plan;
-    }
-    return std::nullopt;
 }
 
 std::string adviceOnDevices(const PlanRequest& request) {
@@ -55,6 +42,10 @@ std::string adviceOnKernels(PlanRequest request) {
     if (anyFittingPlan(request)) return " With sequence parallelism, a plan fits on these GPUs.";
     request.flashAttention = true;
     if (anyFittingPlan(request)) return " With FlashAttention, a plan fits on these GPUs.";
+    if (needsPyTorch(layerOptionsOf(request))) return {};
+    request.gradientBits = 16;
+    if (anyFittingPlan(request)) return " With 16-bit gradients, a plan fits on these GPUs.";
+    request.gradientBits.reset();
     request.framework = Framework::Megatron;
     return anyFittingPlan(request)
                ? " With fused kernels (the framework Megatron), a plan fits on these GPUs."
@@ -62,33 +53,13 @@ std::string adviceOnKernels(PlanRequest request) {
 }
 
 /// Full training is the default, although most people with few GPUs want to fine-tune.
-std::string adviceOnLora(const PlanRequest& request) {
-    std::string assumption = request.loraRank ? "" : " This assumes that all parameters are trained.";
-    const auto tuning = fineTuningThatFits(request);
-    const auto list = tuning ? planTraining(*tuning, {}) : Result<PlanList>(PlanList());
-    if (!list || list->fitting == 0) return assumption;
-    const auto peakOf = [](const RankedPlan& one) { return one.estimate.memory.peak; };
-    const std::int64_t peak =
-        peakOf(std::ranges::min(std::span(list->plans).first(list->fitting), {}, peakOf));
-    const std::string shorter =
-        tuning->model.sequence == request.model.sequence
-            ? ""
-            : " with sequences of " + groupedDigits(tuning->model.sequence) + " tokens";
-    return assumption + " Fine-tuning with LoRA of rank " + std::to_string(*tuning->loraRank) + " fits" +
-           shorter + ", in as little as " + memoryText(peak) + " per GPU.";
+std::string adviceOnLeanerTraining(const PlanRequest& request) {
+    std::string text = request.loraRank ? "" : " This assumes that all parameters are trained.";
+    for (const LeanerTraining& leaner : leanerTrainingThatFits(request)) text += ' ' + leaner.text;
+    return text;
 }
 
 }  // namespace
-
-std::optional<PlanRequest> fineTuningThatFits(PlanRequest request) {
-    constexpr std::int64_t kUsualLoraRank = 16, kMinSequence = 512;
-    request.loraRank = request.loraRank.value_or(kUsualLoraRank);
-    while (!anyFittingPlan(request)) {
-        request.model.sequence /= 2;
-        if (request.model.sequence < kMinSequence) return std::nullopt;
-    }
-    return request;
-}
 
 std::int64_t fewestDevicesThatFit(const PlanRequest& request, std::int64_t min, std::int64_t multipleOf) {
     // Interleaving and less recomputation only take more memory.
@@ -105,8 +76,13 @@ std::int64_t fewestDevicesThatFit(const PlanRequest& request, std::int64_t min, 
             fewest = lean.devices;
         }
     };
+    if (needsPyTorch(layerOptionsOf(request))) {
+        lean.context = lean.tensor = lean.pipeline = 1;
+        tryReplicas();
+        return fewest > RunLimits::gpus ? 0 : fewest;
+    }
     for (const std::int64_t context : searchedContextRanks(request.model))
-        for (const std::int64_t tensor : divisorsOf(maxTensorRanks(request.model)))
+        for (const std::int64_t tensor : searchedTensorRanks(request))
             for (std::int64_t stages = 1; stages <= request.model.layers; ++stages) {
                 lean.context = context;
                 lean.tensor = tensor;
@@ -126,7 +102,7 @@ std::string adviceIfNothingFits(const PlanRequest& request, const PlanList& list
     const PlanRequest free = withFreeChoices(request);
     if (const auto other = free == request ? std::nullopt : anyFittingPlan(free))
         return text + " Other choices fit on these GPUs, such as " + describePlan(*other) + '.';
-    return text + adviceOnLora(request) + adviceOnKernels(free) + adviceOnDevices(free);
+    return text + adviceOnLeanerTraining(request) + adviceOnKernels(free) + adviceOnDevices(free);
 }
 
 std::string hybridShardingHint(const PlanRequest& request, const PlanList& list) {

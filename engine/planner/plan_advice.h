@@ -6,10 +6,6 @@
 
 namespace rondo {
 
-/// The request with LoRA, and with its sequences halved until a plan fits. Empty if none fits even with short
-/// sequences.
-std::optional<PlanRequest> fineTuningThatFits(PlanRequest request);
-
 /// The fewest GPUs, from `min` on and in multiples of `multipleOf`, on which some plan fits with the
 /// request's global batch; 0 if there is no such number. It ignores the request's fixed choices from t to
 /// recomputation.

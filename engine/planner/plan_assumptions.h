@@ -15,8 +15,10 @@ std::string frameworksText(const PlanRequest& request);
 
 /// The peak memory of a plan in plain PyTorch, which keeps more activations than fused kernels do.
 std::int64_t peakWithoutFusedKernels(const PlanRequest& request, ParallelPlan plan);
-/// For a plan that fits with fused kernels, a sentence that says whether it also fits without them. Empty for
-/// any other plan.
-std::string fusedKernelsText(const PlanRequest& request, const RankedPlan& ranked);
+/// The CPU memory that each machine needs for an offloaded optimiser; otherwise 0.
+std::int64_t hostBytes(const PlanRequest& request, const ParallelPlan& plan);
+/// What a plan relies on to fit: fused kernels, 16-bit gradients in Megatron-LM, or CPU memory. Empty if it
+/// relies on none of them, or does not fit.
+std::string memoryCaveats(const PlanRequest& request, const RankedPlan& ranked);
 
 }  // namespace rondo

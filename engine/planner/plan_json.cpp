@@ -46,6 +46,7 @@ boost::json::object planJson(const PlanRequest& request, const RankedPlan& ranke
         {"shard_group", plan.shards()},
         {"framework", nameOf(plan.fusesKernels() ? Framework::Megatron : Framework::PyTorch)},
         {"overlap_gradients", plan.overlapsGradients()},
+        {"gradient_bits", 8 * plan.gradientBytes()},
         {"step_seconds", estimate.stepSeconds()},
         {"mfu", estimate.mfu},
         {"tokens_per_second", estimate.tokensPerSecond},
@@ -60,7 +61,9 @@ boost::json::object planJson(const PlanRequest& request, const RankedPlan& ranke
           {"bubble", time.bubble},
           {"update", time.update}}},
         {"memory", std::move(memory)},
-        {"fits", estimate.fits()}};
+        {"fits", estimate.fits()},
+        {"tight", estimate.isTight()}};
+    if (plan.layers.offload) json["host_bytes"] = hostBytes(request, plan);
     const std::int64_t unfused =
         plan.fusesKernels() ? peakWithoutFusedKernels(request, plan) : estimate.memory.peak;
     json["pytorch_peak"] = unfused;

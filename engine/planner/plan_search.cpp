@@ -42,6 +42,10 @@ bool hasEvenParts(const LanguageModel& model, const ParallelPlan& plan) {
            (model.parts.experts.count > 0 && missing <= 3);
 }
 
+std::int64_t maxSearchedTensorRanks(const PlanRequest& request) {
+    return std::max(request.model.kvHeads, request.gpu.perMachine);
+}
+
 bool searchesContext(const PlanRequest& request) {
     const bool namesOnePlan = request.tensor && request.pipeline && request.microBatch &&
                               (request.chunks || request.pipeline == 1) && request.zero && request.recompute;
@@ -54,8 +58,7 @@ class PlanSearch {
     PlanSearch(const PlanRequest& request, const PlanFieldNames& names) : request_(request), names_(names) {}
 
     Result<PlanCandidates> run() {
-        for (const std::int64_t tensor :
-             request_.tensor ? PlanValues{*request_.tensor} : divisorsOf(request_.devices))
+        for (const std::int64_t tensor : triedDegrees(request_.tensor, divisorsOf(request_.devices)))
             chooseTensor({.tensor = tensor});
         if (plans_.empty()) return failures_.rbegin()->second;
         return PlanCandidates{std::move(plans_), rejectedChoices()};
@@ -74,13 +77,19 @@ class PlanSearch {
         values.insert(value);
     }
 
+    /// The libraries that quantise and offload are used without model parallelism.
+    PlanValues triedDegrees(std::optional<std::int64_t> fixed, const PlanValues& valid) const {
+        return fixed ? PlanValues{*fixed} : needsPyTorch(options_) ? PlanValues{1} : valid;
+    }
+
     void chooseTensor(const ParallelPlan& plan) {
-        if (auto problem = tensorProblem(request_.model, plan.tensor, request_.devices, names_))
+        if (auto problem = tensorProblem(request_.model, plan.tensor, options_, request_.devices, names_))
             return reject(Rule::Heads, plan.tensor, std::move(*problem));
+        if (!request_.tensor && plan.tensor > maxSearchedTensorRanks(request_)) return;
         const PlanValues valid = divisorsOf(request_.devices / plan.tensor);
         if (!searchesContext(request_))
             return chooseContext({.tensor = plan.tensor, .context = request_.context.value_or(1)}, valid);
-        for (const std::int64_t context : contexts_)
+        for (const std::int64_t context : triedDegrees({}, contexts_))
             if (std::ranges::binary_search(valid, context))
                 chooseContext({.tensor = plan.tensor, .context = context}, valid);
     }
@@ -92,7 +101,7 @@ class PlanSearch {
             problem = doesNotDivide(names_.context, plan.context, groupsText(groups, plan.tensor, 1), valid);
         if (problem) return reject(Rule::Context, plan.tensor, *std::move(problem));
         const PlanValues stages = divisorsOf(groups / plan.context);
-        for (const std::int64_t pipeline : request_.pipeline ? PlanValues{*request_.pipeline} : stages) {
+        for (const std::int64_t pipeline : triedDegrees(request_.pipeline, stages)) {
             plan.pipeline = pipeline;
             choosePipeline(plan, stages);
         }
@@ -130,7 +139,7 @@ class PlanSearch {
     }
 
     void chooseExperts(ParallelPlan plan) {
-        if (request_.expert || !hasExperts_) {
+        if (request_.expert || !hasExperts_ || needsPyTorch(options_)) {
             plan.expert = request_.expert.value_or(1);
             if (auto problem = expertProblem(request_.model, plan, names_))
                 return reject(Rule::Experts, plan.pipeline, *std::move(problem));
@@ -190,17 +199,12 @@ class PlanSearch {
     }
 
     void chooseMemorySavings(ParallelPlan plan) {
-        plan.layers = {.sequenceParallel = request_.sequenceParallel.value_or(true),
-                       .flashAttention = request_.flashAttention.value_or(!request_.model.isGpt()),
-                       .fp32Gradients = request_.fp32Gradients,
-                       .reshardAfterForward = request_.reshardAfterForward,
-                       .framework = request_.framework,
-                       .overlapGradients = request_.overlapGradients,
-                       .loraRank = request_.loraRank.value_or(0),
-                       .imbalance = plan.expert > 1 ? request_.imbalance.value_or(1) : 1};
+        plan.layers = options_;
+        plan.layers.imbalance = plan.expert > 1 ? request_.imbalance.value_or(1) : 1;
+        if (plan.tensor > request_.model.kvHeads) plan.layers.framework = Framework::Megatron;
         // A single replica has nothing to shard, and a pipeline gains nothing from the stages above 1.
         const bool replicated = plan.weightReplicas() > 1 || (plan.expert > 1 && plan.expertReplicas() > 1);
-        const std::int64_t firstStage = plan.shardGroup > 0 ? 1 : 0;
+        const std::int64_t firstStage = plan.shardGroup > 0 || (options_.offload && replicated) ? 1 : 0;
         const std::int64_t lastStage = !replicated                                       ? 0
                                        : plan.pipeline > 1 || plan.weightReplicas() == 1 ? 1
                                                                                          : 3;
@@ -213,12 +217,15 @@ class PlanSearch {
         }
     }
 
-    void add(const ParallelPlan& plan) {
+    void add(ParallelPlan plan) {
+        const bool published = isPlannedAsPublished(request_.model);
+        if (!request_.gradientBits)
+            plan.layers.fp32Gradients = plan.fusesKernels() && plan.zero < 2 && !published;
         const Recomputation recompute = plan.layers.recompute;
         if (recompute == Recomputation::Selective && !request_.recompute)
             if (const LayerActivations bytes(request_.model, plan); bytes.kept == bytes.layer) return;
         // The published GPT runs with full recomputation had no sequence parallelism.
-        if (recompute == Recomputation::Full && !request_.sequenceParallel && request_.model.isGpt()) {
+        if (recompute == Recomputation::Full && !request_.sequenceParallel && published) {
             run_.plan = plan;
             run_.plan.layers.sequenceParallel = false;
             if (fitsInMemory(run_)) return plans_.push_back(run_.plan);
@@ -233,9 +240,14 @@ class PlanSearch {
             if (const auto values = rejected_.find(rule); values != rejected_.end())
                 choices.push_back({listedValues(symbol, values->second), std::move(reason)});
         };
-        const std::string heads = model.kvHeads < model.heads ? counted(model.kvHeads, "key-value head")
-                                                              : counted(model.heads, "attention head");
-        add(Rule::Heads, "t", "The tensor-parallel degree must divide the " + heads + " and the MLP width.");
+        const std::string heads = counted(model.heads, "attention head");
+        const std::string keyValueRule = model.kvHeads == model.heads
+                                             ? ""
+                                             : " It must also divide the " +
+                                                   counted(model.kvHeads, "key-value head") +
+                                                   ", or in Megatron-LM be a multiple of them.";
+        add(Rule::Heads, "t",
+            "The tensor-parallel degree must divide the " + heads + " and the MLP width." + keyValueRule);
         add(Rule::Context, "t", "The tensor and context ranks together must divide the number of GPUs.");
         add(Rule::Layers, "p",
             "There would be more pipeline stages than the " + counted(model.layers, "layer") + ".");
@@ -255,6 +267,7 @@ class PlanSearch {
     const PlanFieldNames& names_;
     const PlanValues contexts_ =
         searchesContext(request_) ? searchedContextRanks(request_.model) : PlanValues();
+    const LayerOptions options_ = layerOptionsOf(request_);
     const bool hasExperts_ = request_.model.hasExperts();
     LargeRun run_ = largeRunOf(request_, {});
     std::vector<ParallelPlan> plans_;
@@ -263,6 +276,15 @@ class PlanSearch {
 };
 
 }  // namespace
+
+std::vector<std::int64_t> searchedTensorRanks(const PlanRequest& request) {
+    PlanValues ranks = divisorsOf(request.model.heads);
+    std::erase_if(ranks, [&](std::int64_t tensor) {
+        return tensor > maxSearchedTensorRanks(request) ||
+               tensorProblem(request.model, tensor, layerOptionsOf(request), 0, {});
+    });
+    return ranks;
+}
 
 std::vector<std::int64_t> searchedContextRanks(const LanguageModel& model) {
     if (model.sequence <= 2 * kMinContextTokens) return {1};
@@ -275,6 +297,17 @@ std::vector<std::int64_t> searchedContextRanks(const LanguageModel& model) {
 
 Result<PlanCandidates> searchPlans(const PlanRequest& request, const PlanFieldNames& names) {
     return PlanSearch(request, names).run();
+}
+
+std::optional<ParallelPlan> anyFittingPlan(const PlanRequest& request) {
+    const auto found = searchPlans(request, {});
+    if (!found) return std::nullopt;
+    LargeRun run = largeRunOf(request, {});
+    for (const ParallelPlan& plan : found->plans) {
+        run.plan = plan;
+        if (fitsInMemory(run)) return plan;
+    }
+    return std::nullopt;
 }
 
 }  // namespace rondo

@@ -17,9 +17,14 @@ std::string describePlan(const ParallelPlan& plan) {
     if (plan.expert > 1) text += ", e = " + std::to_string(plan.expert);
     text += ", b = " + std::to_string(plan.microBatch);
     if (plan.chunks > 1) text += ", v = " + std::to_string(plan.chunks);
+    if (plan.gpus() == 1) text = "b = " + std::to_string(plan.microBatch);
     if (plan.zero > 0) text += ", ZeRO-" + std::to_string(plan.zero);
     if (plan.isHybrid()) text += " in groups of " + std::to_string(plan.shards());
-    if (plan.usesLora()) text += ", LoRA of rank " + std::to_string(plan.layers.loraRank);
+    if (plan.usesLora())
+        text += (plan.layers.weightBits == 4 ? ", QLoRA of rank " : ", LoRA of rank ") +
+                std::to_string(plan.layers.loraRank);
+    if (plan.layers.optimizerBits == 8) text += ", 8-bit optimiser";
+    if (plan.layers.offload) text += ", offloading";
     const Recomputation recompute = plan.layers.recompute;
     if (recompute == Recomputation::Full && plan.tensor > 1 && plan.layers.sequenceParallel)
         text += ", sequence parallelism";

@@ -42,6 +42,13 @@ Problems requestLimitProblems(PlanRequest request, const PlanFieldNames& names) 
     check(names.chunks, request.chunks, {1, kMaxPlannedChunks});
     check(names.zero, request.zero, {0, 3});
     check(names.shardGroup, request.shardGroup, {1, RunLimits::gpus});
+    if (request.gradientBits && request.gradientBits != 16 && request.gradientBits != 32)
+        problems.push_back({"gradient_bits", std::to_string(*request.gradientBits) + ", expected 16 or 32"});
+    if (request.loraTargets != LoraTargets::Attention && !request.loraRank)
+        problems.push_back({std::string(names.loraTargets),
+                            "there are no adapters; set " + std::string(names.lora) + ", for example to 16"});
+    for (Problem& problem : memorySavingProblems(layerOptionsOf(request), names))
+        problems.push_back(std::move(problem));
     if (request.shardGroup && request.zero == 0)
         problems.push_back(
             {std::string(names.shardGroup), "ZeRO stage 0 shards nothing; choose a higher stage"});
@@ -70,6 +77,25 @@ std::optional<Problem> searchSizeProblem(const std::vector<ParallelPlan>& plans,
 }
 
 }  // namespace
+
+bool isPlannedAsPublished(const LanguageModel& model) {
+    constexpr std::int64_t kGpt2XlWidth = 1600;
+    return model.isGpt() && model.width > kGpt2XlWidth;
+}
+
+LayerOptions layerOptionsOf(const PlanRequest& request) {
+    return {.sequenceParallel = request.sequenceParallel.value_or(true),
+            .flashAttention = request.flashAttention.value_or(!isPlannedAsPublished(request.model)),
+            .fp32Gradients = request.gradientBits == 32,
+            .reshardAfterForward = request.reshardAfterForward,
+            .framework = request.framework,
+            .overlapGradients = request.overlapGradients,
+            .loraRank = request.loraRank.value_or(0),
+            .loraTargets = request.loraTargets,
+            .weightBits = request.weightBits,
+            .optimizerBits = request.optimizerBits,
+            .offload = request.offload};
+}
 
 Result<PlanList> planTraining(const PlanRequest& request, const PlanFieldNames& names,
                               const std::stop_token& stop) {

@@ -23,10 +23,10 @@ struct PlanRequest {
     // The planner tries every value of each choice that is left empty.
     std::optional<std::int64_t> tensor, pipeline, microBatch, chunks, zero;
     std::optional<Recomputation> recompute;
-    // These are never searched. If they are empty, both are on, except for a GPT: it has no FlashAttention,
-    // and with full recomputation it uses sequence parallelism only if it would not fit otherwise.
+    // These are never searched. If they are empty, both are on, except as isPlannedAsPublished() says.
     std::optional<bool> sequenceParallel, flashAttention;
-    bool fp32Gradients = false, reshardAfterForward = true;
+    std::optional<std::int64_t> gradientBits;  ///< 16 or 32; by default 32 in Megatron-LM and 16 in PyTorch
+    bool reshardAfterForward = true;
     Framework framework = Framework::Auto;
     std::optional<bool> overlapGradients;
     std::optional<std::int64_t> shardGroup;
@@ -38,8 +38,20 @@ struct PlanRequest {
     std::optional<std::int64_t> loraRank;
     std::optional<double> imbalance;
 
+    // The other ways to save memory, as in LayerOptions.
+    LoraTargets loraTargets = LoraTargets::Attention;
+    std::int64_t weightBits = 16, optimizerBits = 32;
+    bool offload = false;
+
     bool operator==(const PlanRequest&) const = default;
 };
+
+/// True for a GPT larger than GPT-2. It takes the defaults of the Megatron-LM papers, which measured such
+/// models: no FlashAttention, 16-bit gradients, and with full recomputation no sequence parallelism unless it
+/// needs it to fit.
+bool isPlannedAsPublished(const LanguageModel& model);
+/// The options that all plans of a request share.
+LayerOptions layerOptionsOf(const PlanRequest& request);
 
 struct RankedPlan {
     ParallelPlan plan;

@@ -11,10 +11,12 @@ namespace rondo {
 
 namespace {
 
-/// Step times within the first factor count as equal. No recommended plan is slower than the second.
+/// Step times within the first factor count as equal. A simpler or leaner plan may be slower by the second.
 constexpr double kNearlyEqualTime = 1.02, kMaxRecommendedSlowdown = 1.25;
-/// A plan that fills more of the memory than this may well run out of it.
-constexpr double kComfortableMemory = 0.9;
+/// A single GPU may be slower by this factor to avoid tight memory, which allows full recomputation.
+constexpr double kMaxSlowdownForSafety = 1.5;
+/// The fraction of the memory that a third plan has to free to be worth a recommendation.
+constexpr double kMinExtraHeadroom = 0.1;
 
 std::int64_t freeBytesOf(const RankedPlan& one) {
     return *one.estimate.memory.capacity - one.estimate.memory.peak;
@@ -23,8 +25,8 @@ std::int64_t freeBytesOf(const RankedPlan& one) {
 /// 0 for every plan with enough headroom.
 double memoryRiskOf(const RankedPlan& one) {
     const RankMemory& memory = one.estimate.memory;
-    return std::max(
-        0.0, static_cast<double>(memory.peak) / static_cast<double>(*memory.capacity) - kComfortableMemory);
+    return one.estimate.isTight() ? static_cast<double>(memory.peak) / static_cast<double>(*memory.capacity)
+                                  : 0;
 }
 
 /// Splitting a model changes its code, while sharding and recomputation only wrap it.
@@ -69,12 +71,13 @@ std::string methodText(const ParallelPlan& plan) {
 
 std::string extraTimeText(const RankedPlan& plan, const RankedPlan& fastest) {
     const double extra = plan.estimate.stepSeconds() / fastest.estimate.stepSeconds() - 1;
+    if (extra >= 1) return "takes " + quantityText(1 + extra, Quantity::Times) + " as long";
     return extra < 0.001 ? "takes no longer" : "takes " + formatPercent(extra) + " longer";
 }
 
 std::string whyFastest(const RankedPlan& plan, const RankedPlan& first) {
     if (&plan != &first)
-        return "It " + extraTimeText(plan, first) + " than the top plan of the table, which leaves only " +
+        return "It " + extraTimeText(plan, first) + " than a plan that leaves only " +
                memoryText(freeBytesOf(first)) + " free.";
     const StepBreakdown& time = plan.estimate.time;
     return "It spends " + formatPercent(time.compute / time.seconds()) +
@@ -82,45 +85,72 @@ std::string whyFastest(const RankedPlan& plan, const RankedPlan& first) {
            (memoryRiskOf(plan) > 0 ? ", but leaves only " + memoryText(freeBytesOf(plan)) + " free." : ".");
 }
 
-std::string whySimplest(const ParallelPlan& plan) {
-    if (plan.pipeline == 1)
-        return plan.tensor * plan.context * plan.expert == 1 ? "It needs no model parallelism"
-                                                             : "It needs no pipeline";
+std::string whySimplest(const RankedPlan& simplest, const RankedPlan& fastest) {
+    const ParallelPlan& plan = simplest.plan;
+    if (&simplest != &fastest && !fastest.plan.splitsModel()) {
+        if (memoryRiskOf(simplest) < memoryRiskOf(fastest))
+            return "It needs no model parallelism either, has more memory to spare";
+        return plan.zero < fastest.plan.zero ? "It needs no sharding" : "It needs no recomputation";
+    }
+    if (!plan.splitsModel()) return "It needs no model parallelism";
+    if (plan.pipeline == 1) return "It needs no pipeline";
     if (plan.tensor == 1) return "It needs no tensor parallelism";
     return plan.chunks == 1 ? "It needs no interleaving" : "It has no simpler alternative of similar speed";
+}
+
+using RankedPlans = std::vector<const RankedPlan*>;
+
+/// The plan with the lowest key among those that are at most `slowdown` times slower than the first. Of
+/// equally good plans, it is the fastest.
+const RankedPlan& bestWithin(const RankedPlans& plans, double slowdown, const auto& key) {
+    const auto end = std::ranges::find_if(plans, [&](const RankedPlan* one) {
+        return one->estimate.stepSeconds() > slowdown * plans.front()->estimate.stepSeconds();
+    });
+    return **std::ranges::min_element(plans.begin(), end, {},
+                                      [&](const RankedPlan* one) { return key(*one); });
 }
 
 }  // namespace
 
 std::vector<Recommendation> recommendPlans(const PlanList& list) {
     if (list.fitting == 0) return {};
-    const std::span<const RankedPlan> fitting(list.plans.data(), list.fitting);
-    // Of equally good plans, the first is the fastest.
-    const auto best = [&](double slowdown, const auto& key) -> const RankedPlan& {
-        const auto end = std::ranges::find_if(fitting, [&](const RankedPlan& one) {
-            return one.estimate.stepSeconds() > slowdown * fitting.front().estimate.stepSeconds();
-        });
-        return *std::ranges::min_element(fitting.begin(), end, {}, key);
-    };
+    RankedPlans fitting, unsplit;
+    for (const RankedPlan& one : std::span(list.plans).first(list.fitting)) {
+        fitting.push_back(&one);
+        if (!one.plan.splitsModel()) unsplit.push_back(&one);
+    }
     std::vector<Recommendation> all;
     const auto add = [&](const char* goal, const char* title, const RankedPlan& plan, std::string reason) {
-        const auto index = static_cast<std::size_t>(&plan - fitting.data());
+        const auto index = static_cast<std::size_t>(&plan - list.plans.data());
         const auto same = std::ranges::find(all, index, &Recommendation::plan);
         all.push_back({goal, title, index,
                        same == all.end() ? methodText(plan.plan) : "Use the " + same->goal + " plan.",
                        std::move(reason)});
     };
-    const RankedPlan& fastest = best(kNearlyEqualTime, memoryRiskOf);
-    const RankedPlan& simplest = best(kMaxRecommendedSlowdown, effortOf);
-    const RankedPlan& roomiest =
-        best(kMaxRecommendedSlowdown, [](const RankedPlan& one) { return one.estimate.memory.peak; });
+    const bool oneGpu = fitting.front()->plan.gpus() == 1;
+    const RankedPlan& fastest =
+        bestWithin(fitting, oneGpu ? kMaxSlowdownForSafety : kNearlyEqualTime, memoryRiskOf);
+    add("fastest", oneGpu ? "Best plan" : "Fastest", fastest, whyFastest(fastest, *fitting.front()));
+    if (oneGpu) return all;
+
     const auto price = [&](const RankedPlan& plan) {
         return &plan == &fastest ? "." : ", and " + extraTimeText(plan, fastest) + '.';
     };
-    add("fastest", "Fastest", fastest, whyFastest(fastest, fitting.front()));
-    add("simplest", "Simplest", simplest, whySimplest(simplest.plan) + price(simplest));
-    add("headroom", "Most headroom", roomiest,
-        "It leaves " + memoryText(freeBytesOf(roomiest)) + " free on each GPU" + price(roomiest));
+    const RankedPlan& simplest =
+        bestWithin(unsplit.empty() ? fitting : unsplit, kMaxRecommendedSlowdown, effortOf);
+    add("simplest", "Simplest", simplest, whySimplest(simplest, fastest) + price(simplest));
+
+    const RankedPlan& roomiest = bestWithin(fitting, kMaxRecommendedSlowdown,
+                                            [](const RankedPlan& one) { return one.estimate.memory.peak; });
+    // A much slower plan is no alternative for someone who wants headroom.
+    const bool simplestCompetes =
+        simplest.estimate.stepSeconds() <= kMaxRecommendedSlowdown * fastest.estimate.stepSeconds();
+    const std::int64_t gain =
+        freeBytesOf(roomiest) - std::max(freeBytesOf(fastest), simplestCompetes ? freeBytesOf(simplest) : 0);
+    if (static_cast<double>(gain) >=
+        kMinExtraHeadroom * static_cast<double>(*roomiest.estimate.memory.capacity))
+        add("headroom", "Most headroom", roomiest,
+            "It leaves " + memoryText(freeBytesOf(roomiest)) + " free on each GPU" + price(roomiest));
     return all;
 }
 
@@ -134,7 +164,8 @@ std::optional<TrainingBudget> budgetOf(const PlanRequest& request, const PlanEst
 
 std::string speedText(const PlanEstimate& estimate) {
     return quantityText(estimate.stepSeconds(), Quantity::Time) + " per step · " +
-           formatPercent(estimate.mfu) + " MFU · " + memoryText(estimate.memory.peak);
+           formatPercent(estimate.mfu) + " MFU · " + memoryText(estimate.memory.peak) +
+           (estimate.isTight() ? " (tight)" : "");
 }
 
 std::string budgetText(const TrainingBudget& budget) {

@@ -14,8 +14,9 @@ struct Recommendation {
     std::size_t plan = 0;        ///< its index in PlanList::plans
     std::string method, reason;  ///< a sentence each: what to do, and why it wins
 };
-/// The fastest plan, the simplest, and the one with the most headroom, which may be the same. Empty if none
-/// fits.
+/// The fastest plan and the simplest, which may be the same, and the one with the most headroom if it has
+/// clearly more. The simplest has no model parallelism if any such plan fits. One GPU gets one plan. Empty if
+/// none fits.
 std::vector<Recommendation> recommendPlans(const PlanList& list);
 
 /// What it takes to train on the request's tokens, without failures and checkpoints.

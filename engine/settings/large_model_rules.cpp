@@ -27,7 +27,11 @@ constexpr PlanFieldNames kPlanSettings{.heads = "model.heads",
                                        .shardGroup = "algorithm.shard_group",
                                        .context = "algorithm.context",
                                        .expert = "algorithm.expert",
-                                       .parts = "model"};
+                                       .parts = "model",
+                                       .lora = "algorithm.lora_rank",
+                                       .loraTargets = "algorithm.lora_targets",
+                                       .weightBits = "algorithm.weight_bits",
+                                       .optimizerBits = "algorithm.optimizer_bits"};
 
 void addProblems(RuleCheck& check, Problems problems) {
     std::ranges::move(problems, std::back_inserter(check.problems));

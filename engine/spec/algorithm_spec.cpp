@@ -268,10 +268,39 @@ void LayerOptions::describe(SpecVisitor& v, bool tensorParallel, bool shardsPara
         overlapGradients);
     v.integer({.key = "lora_rank",
                .label = "LoRA rank",
-               .help = "Train only adapters of this rank on the query and value projections; 0 trains all "
-                       "parameters",
+               .help = "Train only adapters of this rank; 0 trains all parameters",
                .newer = true},
               loraRank, {0, kMaxLoraRank});
+    choose(v,
+           {.key = "lora_targets",
+            .label = "LoRA targets",
+            .help = "attention adapts the query and value projections, and all every linear layer but the "
+                    "output layer",
+            .applies = loraRank > 0,
+            .newer = true,
+            .unset = loraTargets == LoraTargets::Attention},
+           loraTargets);
+    v.integer({.key = "weight_bits",
+               .label = "Frozen weights",
+               .help = "Bits of each frozen weight with LoRA: 4 (QLoRA), 8 or 16",
+               .unit = "bits",
+               .applies = loraRank > 0 || weightBits < 16,
+               .newer = true,
+               .unset = weightBits == 16},
+              weightBits, {4, 16});
+    v.integer({.key = "optimizer_bits",
+               .label = "Optimiser state",
+               .help = "Bits of Adam's moments: 32, or 8 as in bitsandbytes",
+               .unit = "bits",
+               .newer = true,
+               .unset = optimizerBits == 32},
+              optimizerBits, {8, 32});
+    v.boolean({.key = "offload",
+               .label = "Offload optimiser",
+               .help = "Keep the optimiser state in the host's memory and run the optimiser step on the CPU",
+               .newer = true,
+               .unset = !offload},
+              offload);
 }
 
 void LargeModelAlgorithm::describe(SpecVisitor& v) {

@@ -187,6 +187,12 @@ enum class Framework : std::uint8_t { Auto, PyTorch, Megatron };
 constexpr auto namesOf(Framework) {
     return nameList("auto", "pytorch", "megatron");
 }
+/// The layers that get LoRA adapters: the query and value projections, or all linear layers but the output
+/// layer.
+enum class LoraTargets : std::uint8_t { Attention, All };
+constexpr auto namesOf(LoraTargets) {
+    return nameList("attention", "all");
+}
 /// How each layer of a large model is computed and stored.
 struct LayerOptions {
     Recomputation recompute = Recomputation::None;
@@ -198,6 +204,10 @@ struct LayerOptions {
     std::optional<bool> overlapGradients = {};  ///< the framework's default if empty
     std::int64_t loraRank = 0;                  ///< 0 if all parameters are trained
     double imbalance = 1;  ///< the tokens of the busiest expert rank, as a multiple of the mean
+    LoraTargets loraTargets = LoraTargets::Attention;
+    std::int64_t weightBits = 16;     ///< of the frozen weights in the layers: 4 (QLoRA), 8 or 16
+    std::int64_t optimizerBits = 32;  ///< of Adam's moments: 8 or 32
+    bool offload = false;             ///< the optimiser runs on the CPU
     void describe(SpecVisitor&, bool tensorParallel, bool shardsParameters);
     bool operator==(const LayerOptions&) const = default;
 };

@@ -72,9 +72,28 @@ struct DeviceSpec {
     bool operator==(const DeviceSpec&) const = default;
 };
 
-enum class GpuKind { A100With80Gb, A100With40Gb, H100With80Gb, H200With141Gb, B200With180Gb };
+/// Saved requests of the planner hold these numbers, so new kinds are added at the end.
+enum class GpuKind {
+    A100With80Gb,
+    A100With40Gb,
+    H100With80Gb,
+    H200With141Gb,
+    B200With180Gb,
+    L40S,
+    A40,
+    RtxA6000,
+    A10G,
+    L4,
+    T4,
+    V100With32Gb,
+    V100With16Gb,
+    Rtx5090,
+    Rtx4090,
+    Rtx3090
+};
 constexpr auto namesOf(GpuKind) {
-    return nameList("a100-80gb", "a100-40gb", "h100-80gb", "h200", "b200");
+    return nameList("a100-80gb", "a100-40gb", "h100-80gb", "h200", "b200", "l40s", "a40", "a6000", "a10g",
+                    "l4", "t4", "v100-32gb", "v100-16gb", "rtx5090", "rtx4090", "rtx3090");
 }
 /// The GPUs and machines on which a large model is simulated. Empty values are those of the kind.
 struct GpuSpec {

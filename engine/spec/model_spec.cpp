@@ -55,6 +55,12 @@ void describeExperts(SpecVisitor& v, ExpertParts& experts) {
     v.integer(partField("shared_width", "Shared width",
                         "Total hidden size of the shared experts, which process every token", on),
               experts.sharedWidth, {0, kMlpWidths.high});
+    v.integer({.key = "latent_width",
+               .label = "Latent width",
+               .help = "Width to which tokens are projected for the routed experts; 0 for the model's width",
+               .applies = on,
+               .newer = true},
+              experts.latentWidth, {0, kMaxExpertWidth});
     v.integer(partField("groups", "Expert groups", "Groups of experts for group-limited routing", on),
               experts.groups, {1, kMaxExperts});
     v.integer(partField("chosen_groups", "Groups per token",

@@ -108,6 +108,8 @@ struct ExpertParts {
     std::int64_t groups = 1, chosenGroups = 1;
     bool sharedGate = false, bias = false, routerBias = false;
     LayerSet denseLayers = {};
+    /// Of the latent space into which tokens are projected for the routed experts; 0 if there is none.
+    std::int64_t latentWidth = 0;
     bool operator==(const ExpertParts&) const = default;
 };
 /// Multi-head latent attention (DeepSeek-V2). The head size is that of the queries and keys.

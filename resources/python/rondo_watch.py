@@ -1100,6 +1100,9 @@ def hook_torch() -> None:
     is_alone = [os.environ.get("WORLD_SIZE", "1") == "1"]
 
     def initialise(original: Function, /, *args: Any, **kwargs: Any) -> Any:
+        if getattr(torch.multiprocessing.current_process(), "_inheriting", False):
+            is_alone[0] = False  # A loader's worker imports a script that has no main guard. That is no new start of the job.
+            return original(*args, **kwargs)
         with announced_arrival({**dict(zip(("backend", "init_method", "timeout", "world_size", "rank"), args)), **kwargs}):
             result = original(*args, **kwargs)
         is_alone[0] = False

@@ -66,7 +66,7 @@ class TestPlanCommand : public QObject {
         const double hours = 1.5e12 / (64 * 1024) * plan["step_seconds"].toDouble() / 3600;
         QCOMPARE(plan["days"].toDouble(), hours / 24);
         QCOMPARE(plan["cost"].toDouble(), hours * 8 * 2.5);
-        QCOMPARE(planned["recommended"].toArray().size(), 3);
+        QVERIFY(planned["recommended"][0]["plan"]["cost"].toDouble() > 0);
     }
 
     void badInput_namesItsOption_data() {
@@ -88,7 +88,12 @@ class TestPlanCommand : public QObject {
         row("--model gpt2 --machine-gbit 0", "--machine-gbit: 0, expected");
         row("--model gpt2 --tflops -1", "--tflops: -1, expected");
         row("--model gpt2 --memory-gb 0", "--memory-gb: 0, expected");
-        row("--model gpt2 --device v100", "expected a100-80gb, a100-40gb, h100-80gb, h200 or b200");
+        row("--model gpt2 --device p100", "expected a100-80gb, a100-40gb, h100-80gb, h200, b200, l40s");
+        row("--model gpt2 --weight-bits 4", "--weight-bits: quantised weights are frozen");
+        row("--model gpt2 --lora 8 --weight-bits 6", "--weight-bits: 6, expected 4, 8 or 16");
+        row("--model gpt2 --lora-targets all", "set --lora");
+        row("--model gpt2 --optimizer-bits 16", "--optimizer-bits: 16, expected 8 or 32");
+        row("--model gpt2 --gradient-bits 8", "--gradient-bits: 8, expected 16 or 32");
         row("--model gpt2 --ep 2", "--ep: the model has no experts");
         row("--model gpt2 --cp 0", "--cp: 0, expected");
         row("--model gpt2 --lora 0", "--lora: 0, expected");
@@ -113,19 +118,25 @@ class TestPlanCommand : public QObject {
         QCOMPARE(QFileInfo(config).size(), bytes.size());
     }
 
-    void theManual_listsTheCurrentEstimates() {
-        QFile page(RONDO_ROOT "/resources/manual/large-models.md");
+    void theDefaultAnswer_fitsOnAScreen_andItsOffersCanBeTyped() {
+        QVERIFY(call(words("plan --model llama3-70b --device h100 --devices 256")).out.count('\n') <= 24);
+        const QStringList question =
+            words("plan --model llama2-13b --device rtx4090 --devices 1 --sequence 1024");
+        const QString advice = call(question).out;
+        QVERIFY(!advice.contains("Gbit") && advice.contains("For QLoRA, add "));
+        const QStringList options = advice.section("For QLoRA, add ", 1).section('.', 0, 0).split(' ');
+        QCOMPARE(call(question + options << "--json").json()["recommended"].toArray().size(), 1);
+    }
+
+    void theManual_listsTheCurrentErrors() {
+        QFile page(RONDO_ROOT "/resources/manual/planner-accuracy.md");
         QVERIFY(page.open(QIODevice::ReadOnly));
-        const QString text = QString::fromUtf8(page.readAll());
-        const QJsonArray runs = call(words("plan --measurements --json")).json()["runs"].toArray();
-        QVERIFY(!runs.isEmpty());
-        for (const QJsonValue run : runs) {
-            const QString cells = QString("| %1 | %2 | %3 |")
-                                      .arg(run["plan"].toString())
-                                      .arg(run["measured_seconds"].toDouble(), 0, 'f', 2)
-                                      .arg(run["estimated_seconds"].toDouble(), 0, 'f', 2);
-            QVERIFY2(text.contains(cells), qPrintable(cells));
-        }
+        const QString text = QString::fromUtf8(page.readAll()).remove('|').replace(u'−', '-').simplified();
+        const QStringList rows = QString(call(words("plan --measurements")).out)
+                                     .section("Their mean error", 1)
+                                     .split('\n', Qt::SkipEmptyParts);
+        QCOMPARE(rows.size(), 5);
+        for (const QString& row : rows) QVERIFY2(text.contains(row.simplified()), qPrintable(row));
     }
 };
 

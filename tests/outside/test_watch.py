@@ -121,7 +121,7 @@ class Unchanged(WatchTest):
 
 class Explained(WatchTest):
     def test_the_manual_names_its_slow_loader(self):
-        self.write("slow_loader.py", manual_example("watching-a-job.md", "class Samples"))
+        self.write("slow_loader.py", manual_example("first-diagnosis.md", "class Samples"))
         report = self.json("launch", "slow_loader.py", "--real", "--workers", 2, "--record", "real.rondo")
         self.assertRegex(report["bottleneck"]["text"], "^Rank 1 is a straggler: its data loading")
         simulated = self.json("launch", "slow_loader.py", "--like", "real.rondo")
@@ -173,6 +173,22 @@ class Explained(WatchTest):
             for _ in torch.utils.data.DataLoader([0], num_workers=1, collate_fn=collate, multiprocessing_context="fork"): train(2)""",
                           code=1)["error"]
         self.assertRegex(error, "^At train.py:8, rank 1 raises RuntimeError.*while reading shard 7")
+
+    def test_a_loader_that_imports_an_unguarded_script_is_no_new_start_of_the_job(self):
+        script = self.training("""
+            train(2)
+            for _ in torch.utils.data.DataLoader([0], num_workers=rank, multiprocessing_context="spawn" if rank else None): train(1)""")
+        # The worker's own group never forms, because it has a store to itself. It ends with its rank.
+        start = ('import ctypes; ctypes.CDLL(None).prctl(1, 9); '  # PR_SET_PDEATHSIG, SIGKILL
+                 'dist.init_process_group("gloo", "file://" + os.path.abspath(__name__), rank=int(os.environ["RANK"]), world_size=2)')
+        script.write_text(script.read_text().replace('dist.init_process_group("gloo")', start))
+        job = self.enterContext(subprocess.Popen([*WATCH, *torchrun(2), script], cwd=self.folder, stderr=subprocess.DEVNULL))
+        self.addCleanup(job.terminate)
+        with subprocess.Popen([CLI, "follow", "job"], cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE,
+                              text=True) as follow:
+            verdict = next(line for line in follow.stderr if "No progress" in line or "has not started" in line)
+            follow.terminate()
+        self.assertRegex(verdict, r"No progress .* rank 1 is loading data")
 
     def test_another_thread_trains_in_parts_with_the_single_file(self):
         script = self.training("""

@@ -8,6 +8,7 @@
 #include <QTextBlock>
 #include <QTextBrowser>
 
+#include "ui/kit/widgets.h"
 #include "ui/pages/course/markdown.h"
 #include "ui/pages/course/text_search.h"
 
@@ -45,23 +46,13 @@ ManualWindow::ManualWindow(const QString& folder, QWidget* parent)
     grid->addWidget(pages_, 1, 0);
     grid->addWidget(text_, 0, 1, 2, 1);
     grid->setColumnStretch(1, 1);
-    pages_->setFixedWidth(16 * theme().fontPixels);
+    pages_->setHorizontalScrollBarPolicy(Qt::ScrollBarAlwaysOff);
     setTabOrder(search_, pages_);
     search_->setFocus();
 
-    QStringList files{"README.md"};
-    for (const auto& link :
-         QRegularExpression(R"(\(([\w-]+\.md)\))").globalMatch(manualPage(folder_.filePath(files[0]))))
-        files << link.captured(1);
-    files.removeDuplicates();
-    for (const QString& file : files) {
-        const QString text = manualPage(folder_.filePath(file));
-        auto* page = new QListWidgetItem(text.section('\n', 0, 0).mid(2), pages_);
-        page->setData(kPageFileRole, file);
-        page->setData(kPageTextRole, text);
-    }
+    listPages();
     connect(search_, &QLineEdit::textChanged, this, [this](const QString& term) {
-        for (int row = 0; row < pages_->count(); ++row)
+        for (int row = 0; row < pages_->count(); ++row)  // A heading has no text, so a search hides it.
             pages_->item(row)->setHidden(
                 !mentionsTerm(pages_->item(row)->data(kPageTextRole).toString(), term));
     });
@@ -70,8 +61,39 @@ ManualWindow::ManualWindow(const QString& folder, QWidget* parent)
     pages_->setCurrentRow(0);
 }
 
+void ManualWindow::listPages() {
+    QStringList listed;
+    const auto addPage = [&](const QString& file) {
+        if (listed.contains(file)) return;
+        listed << file;
+        const QString text = manualPage(folder_.filePath(file));
+        auto* page = new QListWidgetItem(text.section('\n', 0, 0).mid(2), pages_);
+        page->setData(kPageFileRole, file);
+        page->setData(kPageTextRole, text);
+        page->setToolTip(page->text());
+    };
+    addPage("README.md");
+    static const QRegularExpression kHeadingOrRow(R"((?m)^## (.+)$|^\| \[[^]]+\]\(([\w-]+\.md)\))");
+    for (const auto& match : kHeadingOrRow.globalMatch(pages_->item(0)->data(kPageTextRole).toString())) {
+        if (match.hasCaptured(2)) {
+            addPage(match.captured(2));
+            continue;
+        }
+        auto* heading = new QListWidgetItem(match.captured(1), pages_);
+        heading->setFlags(Qt::NoItemFlags);
+    }
+}
+
 void ManualWindow::themeChanged() {
-    pages_->setFixedWidth(16 * theme().fontPixels);
+    pages_->setFixedWidth(20 * theme().fontPixels);
+    for (int row = 0; row < pages_->count(); ++row) {
+        QListWidgetItem* heading = pages_->item(row);
+        if (heading->flags() != Qt::NoItemFlags) continue;
+        heading->setFont(fontOf(theme(), TextStyle::Section));
+        heading->setForeground(theme().accent);
+        heading->setTextAlignment(Qt::AlignLeft | Qt::AlignBottom);
+        heading->setSizeHint({0, 5 * theme().fontPixels / 2});
+    }
     const int firstVisible = text_->cursorForPosition({0, 0}).position();
     showPage();
     QTextCursor cursor(text_->document());
@@ -89,7 +111,7 @@ void ManualWindow::showPage() {
         const QString name = format.toImageFormat().name();
         if (name.isEmpty()) continue;
         QImage image = QImage(folder_.filePath(name))
-                           .scaledToWidth(qRound((width() - 23 * theme().fontPixels) * devicePixelRatioF()),
+                           .scaledToWidth(qRound((width() - 27 * theme().fontPixels) * devicePixelRatioF()),
                                           Qt::SmoothTransformation);
         image.setDevicePixelRatio(devicePixelRatioF());
         text_->document()->addResource(QTextDocument::ImageResource, name, image);

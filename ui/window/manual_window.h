@@ -11,7 +11,8 @@ class QTextBrowser;
 
 namespace rondo::ui {
 
-/// Shows the manual: the pages that its README.md links to, with a search over their text. Thread: GUI only.
+/// Shows the manual: the pages that its README.md lists, under its headings, with a search over their text.
+/// Thread: GUI only.
 class ManualWindow final : public Themed<QDialog> {
     Q_OBJECT
   public:
@@ -21,6 +22,7 @@ class ManualWindow final : public Themed<QDialog> {
     void themeChanged() override;
 
   private:
+    void listPages();
     void showPage();
     /// `link`: a page's file name, optionally followed by # and the anchor of a heading.
     void follow(const QUrl& link);

@@ -17,10 +17,10 @@ struct GpuEfficiency {
     double network = 0;  ///< the fraction of the network's bandwidth that transfers between machines reach
     /// The fraction of the peak that FlashAttention reaches, if the masked half of its arithmetic counts too.
     double attention = 0;
-    /// The same two fractions in Megatron-Core (ParallelPlan::usesTunedKernels).
-    double tunedMatmul = 0, tunedAttention = 0;
-    /// The time that a pass through a layer of experts loses to sorting tokens and waiting for the host.
-    double routingSeconds = 0;
+    double tunedMatmul = 0;  ///< `matmul` in Megatron-Core (ParallelPlan::usesTunedKernels)
+    /// The time in which the host launches the kernels of a layer's forward pass, and the time that each
+    /// routed expert on the GPU adds to it. A GPU with less work than that waits.
+    double launchSeconds = 0, expertLaunchSeconds = 0;
     bool operator==(const GpuEfficiency&) const = default;
 };
 
@@ -34,9 +34,14 @@ struct Gpu {
     double machineBandwidth = 0;  ///< of all NICs of a machine together
     std::int64_t perMachine = 8;
     GpuEfficiency efficiency;
-    bool fitted = true;  ///< false if it borrows the constants of another GPU
+    bool fitted = true;       ///< false if it borrows the constants of another GPU
+    bool hasNvlink = true;    ///< otherwise `nvlinkBandwidth` is that of PCIe
+    bool hasBfloat16 = true;  ///< false before Ampere, where FlashAttention-2 does not run either
     bool operator==(const Gpu&) const = default;
 };
+
+/// What transfers reach over PCIe, in bytes per second: between GPUs without NVLink, and to the host.
+inline constexpr double kPcieBandwidth = 12e9;
 
 /// The published figures of `spec.kind`, replaced by those that are given.
 Gpu gpuOf(const GpuSpec& spec, std::optional<double> memoryGb = {});

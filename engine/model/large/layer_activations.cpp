@@ -30,7 +30,7 @@ BytesPerToken bytesPerToken(const LanguageModel& model, LayerKind kind, bool fus
     const std::int64_t softmax = llamaStyle && !fused ? 6 : 2;
     // Each expert keeps its copy of a token. PyTorch keeps the expert's output too, for the router's
     // gradient.
-    const std::int64_t expert = (fused ? 2 : 4) * model.width + mlp * parts.experts.width;
+    const std::int64_t expert = (fused ? 2 : 4) * model.routedWidth() + mlp * parts.experts.width;
     const std::int64_t latent = model.hasLatentAttention() ? parts.latent.queryRank + parts.latent.kvRank : 0;
     return {(parts.layerNorms * norm + masks) * model.width + norm * latent,
             attention + mlp * model.commonMlpWidth(kind),
@@ -57,7 +57,8 @@ LayerActivations::LayerActivations(const LanguageModel& model, const ParallelPla
 
     hidden = 2 * tokens * static_cast<double>(model.width);
     input = hidden / sequenceRanks;
-    routed = kind.experts ? hidden / ranks * plan.expertLoad() : 0;
+    routed =
+        kind.experts ? 2 * tokens * static_cast<double>(model.routedWidth()) / ranks * plan.expertLoad() : 0;
     scores = plan.layers.flashAttention
                  ? 0
                  : tokens * static_cast<double>(bytes.perScore * model.heads * model.sequence) / ranks;

@@ -14,6 +14,11 @@ namespace rondo {
 /// Bytes per parameter in mixed precision. Adam's state is a 32-bit copy of the parameter and two moments.
 inline constexpr std::int64_t kHalfBytes = 2, kAdamStateBytes = 12;
 
+/// True for the ways to save memory that come from bitsandbytes and DeepSpeed.
+inline bool needsPyTorch(const LayerOptions& layers) {
+    return layers.weightBits < 16 || layers.optimizerBits < 32 || layers.offload;
+}
+
 /// How the training of a large model is divided among GPUs. Tensor ranks are neighbours, then follow the
 /// context ranks, the replicas and the stages, as in Megatron-LM. The routed experts are divided
 /// independently of these: each `expert` neighbouring GPUs of a stage hold one copy of them, and no expert is
@@ -42,6 +47,8 @@ struct ParallelPlan {
     std::int64_t expertShards() const {
         return zero == 0 ? 1 : tensor * shards() / std::gcd(tensor * shards(), expert);
     }
+    /// False for DDP, ZeRO and FSDP, which only wrap a model.
+    bool splitsModel() const { return tensor * context * pipeline * expert > 1; }
     bool isHybrid() const { return zero > 0 && shards() < weightReplicas(); }
     /// True if ZeRO reduces, and in stage 3 gathers, layer by layer in every micro-batch. A pipeline instead
     /// keeps its layers unsharded for the whole step, since it would gather them for each micro-batch.
@@ -50,16 +57,21 @@ struct ParallelPlan {
     /// parallelism and FSDP, also with tensor ranks.
     bool fusesKernels() const {
         if (layers.framework != Framework::Auto) return layers.framework == Framework::Megatron;
-        return expert > 1 || (tensor * context * pipeline > 1 && !shardsPerLayer());
+        return !needsPyTorch(layers) && (expert > 1 || (splitsModel() && !shardsPerLayer()));
     }
     /// True if the speed is that of Megatron-Core. The measured dense runs with ZeRO-2 or ZeRO-3 used
     /// PyTorch's FSDP and its slower kernels, even where they fused others to save memory.
     bool usesTunedKernels() const { return fusesKernels() && (zero < 2 || expert > 1); }
+    /// True if each layer's gradients move to the host as soon as they are computed, as in ZeRO-Offload.
+    bool offloadsGradients() const {
+        return layers.offload && pipeline == 1 && (zero >= 2 || weightReplicas() == 1);
+    }
     bool usesLora() const { return layers.loraRank > 0; }
     /// The load of the busiest expert rank as a multiple of the mean.
     double expertLoad() const { return expert > 1 ? layers.imbalance : 1; }
     bool overlapsGradients() const { return layers.overlapGradients.value_or(!fusesKernels()); }
     std::int64_t gradientBytes() const { return layers.fp32Gradients ? 4 : 2; }  ///< per parameter
+    double optimizerBytes() const;  ///< per trained parameter, on the GPU or on the host
     bool operator==(const ParallelPlan&) const = default;
 };
 
@@ -68,6 +80,9 @@ struct LocalParameters {
     std::int64_t common = 0, routed = 0;
     std::int64_t total() const { return common + routed; }
 };
+
+/// The parameters of a whole model that are trained: all, or LoRA's adapters.
+std::int64_t trainedParameters(const LanguageModel& model, const LayerOptions& layers);
 
 /// The inputs of the memory and time estimates.
 struct LargeRun {
@@ -91,6 +106,9 @@ struct LargeRun {
     /// Those that have gradients and optimiser state: all, or LoRA's adapters.
     LocalParameters trainedOfLayer(LayerKind kind) const;
     LocalParameters trainedOfStage(std::int64_t stage) const;
+    /// The 16-bit words in which the parameters are stored. Quantised weights share words.
+    LocalParameters wordsOfLayer(LayerKind kind) const;
+    LocalParameters wordsOfStage(std::int64_t stage) const;
 };
 
 /// Empty unless the settings are those of a language model with the large_model algorithm. They need not be

@@ -31,6 +31,9 @@ struct StepBreakdown {
     double seconds() const { return compute + recompute + transfers() + bubble + update; }
 };
 
+/// The fraction by which a real peak often exceeds the estimate. The manual compares it with measurements.
+inline constexpr double kMemoryError = 0.2;
+
 struct PlanEstimate {
     StepBreakdown time;
     double mfu = 0, tokensPerSecond = 0;
@@ -39,6 +42,11 @@ struct PlanEstimate {
 
     double stepSeconds() const { return time.seconds(); }
     bool fits() const { return memory.fits(); }
+    /// True if it fits, but by less than the error of the estimate.
+    bool isTight() const {
+        return fits() && memory.capacity &&
+               (1 + kMemoryError) * static_cast<double>(memory.peak) > static_cast<double>(*memory.capacity);
+    }
 };
 
 /// The step time is within 5% of the simulated step. The plan must be valid.

@@ -44,14 +44,33 @@ std::int64_t maxTensorRanks(const LanguageModel& model) {
     return std::gcd(std::gcd(model.heads, model.kvHeads), splitMlpWidth(model));
 }
 
-std::optional<Problem> tensorProblem(const LanguageModel& model, std::int64_t tensor, std::int64_t devices,
+Problems memorySavingProblems(const LayerOptions& layers, const PlanFieldNames& names) {
+    Problems problems;
+    const auto add = [&](std::string_view where, std::string what) {
+        problems.push_back({std::string(where), std::move(what)});
+    };
+    const std::string setLora = "; set " + std::string(names.lora) + ", for example to 16";
+    if (layers.weightBits != 4 && layers.weightBits != 8 && layers.weightBits != 16)
+        add(names.weightBits, std::to_string(layers.weightBits) + ", expected 4, 8 or 16");
+    else if (layers.weightBits < 16 && layers.loraRank == 0)
+        add(names.weightBits, "quantised weights are frozen, so only LoRA adapters can be trained" + setLora);
+    if (layers.optimizerBits != 8 && layers.optimizerBits != 32)
+        add(names.optimizerBits, std::to_string(layers.optimizerBits) + ", expected 8 or 32");
+    return problems;
+}
+
+std::optional<Problem> tensorProblem(const LanguageModel& model, std::int64_t tensor,
+                                     const LayerOptions& layers, std::int64_t devices,
                                      const PlanFieldNames& names) {
     const auto refuse = [&](const std::string& what) {
         return doesNotDivide(names.tensor, tensor, what,
                              divisorsOf(std::gcd(maxTensorRanks(model), devices)));
     };
     if (model.heads % tensor != 0) return refuse("the " + counted(model.heads, "attention head"));
-    if (model.kvHeads % tensor != 0) return refuse("the " + counted(model.kvHeads, "key-value head"));
+    const bool sharesHeads =
+        tensor % model.kvHeads == 0 && layers.framework != Framework::PyTorch && !needsPyTorch(layers);
+    if (model.kvHeads % tensor != 0 && !sharesHeads)
+        return refuse("the " + counted(model.kvHeads, "key-value head"));
     if (const std::int64_t width = splitMlpWidth(model); width % tensor != 0)
         return refuse("the MLP width of " + std::to_string(width));
     if (devices % tensor != 0) return refuse("the " + counted(devices, "GPU"));
@@ -114,8 +133,9 @@ std::optional<Problem> chunksProblem(const LanguageModel& model, const ParallelP
 }
 
 Problems planProblems(const LanguageModel& model, const ParallelPlan& plan, const PlanFieldNames& names) {
-    Problems problems;
-    if (auto problem = tensorProblem(model, plan.tensor, 0, names)) problems.push_back(std::move(*problem));
+    Problems problems = memorySavingProblems(plan.layers, names);
+    if (auto problem = tensorProblem(model, plan.tensor, plan.layers, 0, names))
+        problems.push_back(std::move(*problem));
     if (auto problem = contextProblem(model, plan.context, names)) problems.push_back(std::move(*problem));
     if (auto problem = expertProblem(model, plan, names)) problems.push_back(std::move(*problem));
     auto ofStages = pipelineProblem(model, plan.pipeline, names);

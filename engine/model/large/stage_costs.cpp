@@ -17,6 +17,37 @@ void addPasses(PassCost& sum, const PassCost& pass, double count) {
 
 /// After each block, ring attention reads the block's 16-bit output, and updates the 32-bit total.
 constexpr double kMergeBytesPerValue = 10;
+/// The bandwidth that is assumed for a host's memory, which limits an optimiser on its CPU.
+constexpr double kHostBandwidth = 100e9;
+
+/// The host's time for a forward pass. A dense layer with fused kernels has too few of them to matter.
+double launchSeconds(const LargeRun& run, LayerKind kind) {
+    const GpuEfficiency& efficiency = run.gpu.efficiency;
+    if (!kind.experts) return run.plan.fusesKernels() ? 0 : efficiency.launchSeconds;
+    return efficiency.launchSeconds + efficiency.expertLaunchSeconds *
+                                          static_cast<double>(run.model.parts.experts.count) /
+                                          static_cast<double>(run.plan.expert);
+}
+
+/// The inputs and outputs of a layer's adapters, which PEFT computes in 32 bits.
+double adapterBytes(const LargeRun& run, const LocalParameters& trained) {
+    const ParallelPlan& plan = run.plan;
+    if (!plan.usesLora()) return 0;
+    const auto tokens =
+        static_cast<double>(run.model.sequence * plan.microBatch) / static_cast<double>(plan.context);
+    return 4 * tokens * static_cast<double>(trained.common) / static_cast<double>(plan.layers.loraRank);
+}
+
+double updateSecondsPerParameter(const LargeRun& run) {
+    const ParallelPlan& plan = run.plan;
+    const auto gradientBytes = static_cast<double>(plan.gradientBytes());
+    // The optimiser reads and writes all state of the parameters that it updates.
+    const double traffic = 2 * (kHalfBytes + gradientBytes + plan.optimizerBytes());
+    if (!plan.layers.offload) return traffic / run.gpu.memoryBandwidth;
+    const auto gradientCopies = static_cast<double>(plan.offloadsGradients() ? plan.microBatches : 1);
+    return (gradientCopies * gradientBytes + kHalfBytes) / kPcieBandwidth +
+           traffic * static_cast<double>(std::min(plan.gpus(), run.gpu.perMachine)) / kHostBandwidth;
+}
 
 }  // namespace
 
@@ -54,24 +85,28 @@ StageCosts::Passes StageCosts::layerPasses(LayerKind kind) const {
     const LanguageModel& model = run_.model;
     const ParallelPlan& plan = run_.plan;
     const LayerActivations activations(model, plan, kind);
-    const LocalParameters held = run_.parametersOfLayer(kind), trained = run_.trainedOfLayer(kind);
+    const LocalParameters held = run_.parametersOfLayer(kind), words = run_.wordsOfLayer(kind),
+                          trained = run_.trainedOfLayer(kind);
     const double attention = model.attentionFlops(kind);
     // The experts' outputs are written too, although they need not be kept.
     const double expertOutputs = activations.routed * static_cast<double>(model.parts.experts.perToken);
-    Passes passes =
-        computePasses({.matrixFlops = model.layerFlops(kind) - attention +
-                                      (plan.expertLoad() - 1) * model.routedFlops(kind),
-                       .attentionFlops = attention,
-                       .activationBytes = activations.layer + (plan.fusesKernels() ? expertOutputs : 0),
-                       .parameters = static_cast<double>(held.total()),
-                       .trained = static_cast<double>(trained.total())});
+    Passes passes = computePasses(
+        {.matrixFlops =
+             model.layerFlops(kind) - attention + (plan.expertLoad() - 1) * model.routedFlops(kind),
+         .attentionFlops = attention,
+         .activationBytes =
+             activations.layer + (plan.fusesKernels() ? expertOutputs : 0) + adapterBytes(run_, trained),
+         // A quantised weight is read, written in 16 bits, and read again.
+         .parameters =
+             static_cast<double>(words.total() + (plan.layers.weightBits < 16 ? 2 * held.total() : 0)),
+         .trained = static_cast<double>(trained.total())});
     for (PassCost* pass : {&passes.forward, &passes.backward}) {
+        const double work = pass == &passes.forward ? 1 : 2;
+        pass->compute = std::max(pass->compute, work * launchSeconds(run_, kind));
         // Routed experts need no all-reduce, since each tensor rank routes its own part of the sequence.
         addTensorAllReduces(*pass, model.commonMlpWidth(kind) > 0 ? 2 : 1);
-        addRing(*pass, kind, pass == &passes.forward ? 1 : 2);
-        if (!kind.experts) continue;
-        pass->compute += run_.gpu.efficiency.routingSeconds;
-        addAllToAlls(*pass, activations.routed);
+        addRing(*pass, kind, work);
+        if (kind.experts) addAllToAlls(*pass, activations.routed);
     }
     if (plan.layers.recompute == Recomputation::Full) {
         PassCost repeated = passes.forward;
@@ -83,17 +118,14 @@ StageCosts::Passes StageCosts::layerPasses(LayerKind kind) const {
                            .activationBytes = activations.layer - activations.kept})
                 .forward.compute;
     }
-    addSharding(passes, held, trained);
+    addSharding(passes, words, trained);
     return passes;
 }
 
 /// Without FlashAttention, attention consists of matrix products and the memory traffic of its scores.
 double StageCosts::attentionSeconds(double flops) const {
-    const ParallelPlan& plan = run_.plan;
-    const GpuEfficiency& efficiency = run_.gpu.efficiency;
-    if (!plan.layers.flashAttention) return matmulSeconds(flops);
-    return flopsPerGpu(flops) / (run_.gpu.peakFlops * (plan.usesTunedKernels() ? efficiency.tunedAttention
-                                                                               : efficiency.attention));
+    if (!run_.plan.layers.flashAttention) return matmulSeconds(flops);
+    return flopsPerGpu(flops) / (run_.gpu.peakFlops * run_.gpu.efficiency.attention);
 }
 
 double StageCosts::matmulSeconds(double flops) const {
@@ -228,8 +260,7 @@ StepEndCost StageCosts::stepEnd(std::int64_t stage) const {
             end.gradientTransfer += shards.gatherSeconds(parameters * gradientBytes);
             end.gradientBytes += shards.gatherBytes(parameters * gradientBytes);
         }
-        // The optimiser reads and writes all state of the parameters that it updates.
-        end.update += 2 * updated * (kHalfBytes + gradientBytes + kAdamStateBytes) / run_.gpu.memoryBandwidth;
+        end.update += updated * updateSecondsPerParameter(run_);
         if (plan.zero == 3 && plan.shardsPerLayer()) return;
         end.parameterTransfer += shards.gatherSeconds(parameters * kHalfBytes);
         end.parameterBytes += shards.gatherBytes(parameters * kHalfBytes);

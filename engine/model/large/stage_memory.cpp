@@ -82,12 +82,13 @@ std::int64_t unshardedBytes(const LargeRun& run, const LocalParameters& held,
     if (plan.zero < 2) return 0;
     std::int64_t gradients = shardable(plan, trained), parameters = shardable(plan, held);
     if (plan.shardsPerLayer()) {
-        std::int64_t layer = 0;
+        std::int64_t layer = 0, adapters = 0;
         run.model.layerCounts().forEach([&](LayerKind kind, std::int64_t) {
-            layer = std::max(layer, shardable(plan, run.parametersOfLayer(kind)));
+            layer = std::max(layer, shardable(plan, run.wordsOfLayer(kind)));
+            adapters = std::max(adapters, run.trainedOfLayer(kind).total());
         });
         const std::int64_t largest = std::max(layer, run.model.embeddingParameters() / plan.tensor);
-        gradients = plan.usesLora() ? run.trainedOfLayer({}).total() : largest;
+        gradients = plan.usesLora() ? adapters : largest;
         if (plan.layers.reshardAfterForward) parameters = largest + layer;  // one computes, one is prefetched
     }
     return gradients * plan.gradientBytes() + (plan.zero == 3 ? parameters * kHalfBytes : 0);
@@ -102,10 +103,30 @@ double temporaryBytes(const LargeRun& run, std::int64_t stage) {
         if (stage == plan.pipeline - 1) loss = activations.loss;
         recomputed = std::max(recomputed, activations.layer - activations.kept);
     });
+    // A quantised matrix is expanded to 16 bits for each product.
+    if (plan.layers.weightBits < 16)
+        recomputed += static_cast<double>(kHalfBytes * run.model.width *
+                                          std::max(run.model.mlpWidth, run.model.width)) /
+                      static_cast<double>(plan.tensor);
     // The loss is freed before the first layer is recomputed. Both still count in PyTorch, as an allowance
     // for that layer's gradients and for the blocks that the allocator caches.
     return plan.fusesKernels() ? std::max(loss, recomputed) : loss + recomputed;
 }
+
+/// A GPU's part of state that ZeRO shards from the given stage on.
+std::int64_t ownedPart(const ParallelPlan& plan, const LocalParameters& parameters,
+                       std::int64_t shardedFromStage) {
+    if (plan.zero < shardedFromStage) return parameters.total();
+    return (parameters.common + plan.shards() - 1) / plan.shards() +
+           (parameters.routed + plan.expertShards() - 1) / plan.expertShards();
+}
+
+std::int64_t optimizerStateBytes(const ParallelPlan& plan, const LocalParameters& trained) {
+    return wholeBytes(static_cast<double>(ownedPart(plan, trained, 1)) * plan.optimizerBytes());
+}
+
+/// The gradients that DeepSpeed collects on the GPU before it moves them to the host (`reduce_bucket_size`).
+constexpr std::int64_t kOffloadBucket = 500'000'000;
 
 }  // namespace
 
@@ -115,21 +136,24 @@ std::int64_t partActivationBytes(const LargeRun& run, std::int64_t part) {
 
 RankMemory memoryOfStage(const LargeRun& run, std::int64_t stage) {
     const ParallelPlan& plan = run.plan;
-    const LocalParameters held = run.parametersOfStage(stage),
+    const LocalParameters held = run.wordsOfStage(stage),
                           trained = plan.usesLora() ? run.trainedOfStage(stage) : held;
-    const auto owned = [&](const LocalParameters& parameters, std::int64_t shardedFromStage) {
-        if (plan.zero < shardedFromStage) return parameters.total();
-        return (parameters.common + plan.shards() - 1) / plan.shards() +
-               (parameters.routed + plan.expertShards() - 1) / plan.expertShards();
-    };
-    RankMemory memory{.parameters = owned(held, 3) * kHalfBytes,
-                      .gradients = owned(trained, 2) * plan.gradientBytes(),
-                      .optimizer = owned(trained, 1) * kAdamStateBytes,
+    std::int64_t gradients = ownedPart(plan, trained, 2);
+    if (plan.offloadsGradients()) gradients = std::min(gradients, kOffloadBucket);
+    RankMemory memory{.parameters = ownedPart(plan, held, 3) * kHalfBytes,
+                      .gradients = gradients * plan.gradientBytes(),
+                      .optimizer = plan.layers.offload ? 0 : optimizerStateBytes(plan, trained),
                       .activations = wholeBytes(activationsInFlight(run, stage)),
                       .buffers = wholeBytes(temporaryBytes(run, stage)) + unshardedBytes(run, held, trained),
                       .capacity = run.gpu.memoryBytes};
     memory.peak = memory.owned() + memory.activations + memory.buffers;
     return memory;
+}
+
+std::int64_t offloadedBytes(const LargeRun& run, std::int64_t stage) {
+    if (!run.plan.layers.offload) return 0;
+    const LocalParameters trained = run.trainedOfStage(stage);
+    return optimizerStateBytes(run.plan, trained) + 4 * ownedPart(run.plan, trained, 1);
 }
 
 std::int64_t peakMemory(const LargeRun& run) {

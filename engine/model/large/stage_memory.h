@@ -11,10 +11,13 @@ namespace rondo {
 /// they follow Korthikanti et al. 2022, table 2.
 std::int64_t partActivationBytes(const LargeRun& run, std::int64_t part);
 
-/// The ledger of each GPU of a stage: 16-bit parameters and gradients, and 12 bytes of optimiser state per
-/// parameter (a 32-bit copy and Adam's two moments). `activations` counts the transformer layers. `buffers`
-/// has the loss, the layer that is being recomputed, and what ZeRO holds unsharded. The plan must be valid.
+/// The ledger of each GPU of a stage, with the sizes of ParallelPlan. `activations` counts the transformer
+/// layers. `buffers` has the loss, the layer that is being recomputed, and what ZeRO holds unsharded. The
+/// plan must be valid.
 RankMemory memoryOfStage(const LargeRun& run, std::int64_t stage);
+
+/// What each GPU of a stage offloads to its host: the optimiser state and 32-bit gradients.
+std::int64_t offloadedBytes(const LargeRun& run, std::int64_t stage);
 
 std::int64_t peakMemory(const LargeRun& run);  ///< of the fullest stage
 bool fitsInMemory(const LargeRun& run);

@@ -7,6 +7,7 @@
 #include "engine/model/large/stage_memory.h"
 #include "engine/model/named_models.h"
 #include "engine/planner/calibration.h"
+#include "engine/planner/leaner_training.h"
 #include "engine/planner/plan_advice.h"
 #include "engine/planner/plan_assumptions.h"
 #include "engine/planner/plan_json.h"
@@ -169,12 +170,12 @@ class TestExpertsAndContext : public QObject {
         request.loraRank = 16;
         QVERIFY(planTraining(request, kNames)->fitting > 0);
         // 32 layers, each with two matrices for the queries and two for the values.
-        VERIFY_FACTS(assumed(request), "LoRA trains 6,815,744 parameters…");
+        VERIFY_FACTS(assumed(request), "…LoRA trains 6,815,744 parameters…");
     }
 
     void loraThatNeedsShorterSequences_isOfferedWithTheLongestThatFit() {
         PlanRequest request{.model = named("llama3-8b", 8192), .memoryGb = 24, .devices = 1, .batch = 8};
-        PlanRequest offered = fineTuningThatFits(request).value();
+        PlanRequest offered = leanerTrainingThatFits(request).back().request;
         QVERIFY(planTraining(offered, kNames)->fitting > 0);
         const std::string length = groupedDigits(offered.model.sequence);
         offered.model.sequence *= 2;
@@ -185,12 +186,12 @@ class TestExpertsAndContext : public QObject {
             QVERIFY2(advice.find("fits with sequences of " + length) != std::string::npos, advice.c_str());
         }
         request.model = named("llama3-70b", 8192);
-        QVERIFY(!fineTuningThatFits(request));
+        QVERIFY(leanerTrainingThatFits(request).empty());
     }
 
     void aSearchOverTwoFrameworks_saysThatOneIsFaster() {
         PlanRequest request{.model = named("llama3-8b", 8192), .gpu = kH100, .devices = 8};
-        VERIFY_FACTS(frameworksText(request), "…assume Megatron-LM…faster…");
+        VERIFY_FACTS(frameworksText(request), "…assumes Megatron-LM…faster…");
         request.framework = Framework::Megatron;
         QVERIFY(frameworksText(request).empty());
     }
@@ -201,6 +202,8 @@ class TestExpertsAndContext : public QObject {
         VERIFY_FACTS(assumed({.model = model, .gpu = {.tflops = 165}}), "…NVLink of the A100…PCIe…");
         QCOMPARE(assumed({.model = model, .gpu = {.tflops = 165, .nvlinkGbPerS = 12}}), "");
         VERIFY_FACTS(assumed({.model = model, .gpu = {GpuKind::B200With180Gb}}), "The B200 is not fitted…");
+        VERIFY_FACTS(assumed({.model = model, .gpu = {GpuKind::T4}}), "The T4 is not fitted…float16…PCIe…");
+        VERIFY_FACTS(assumed({.model = model, .memoryGb = 24}), "Times assume the speed of the A100…");
     }
 
     void aPlanThatNeedsFusedKernels_saysSo() {
@@ -211,7 +214,7 @@ class TestExpertsAndContext : public QObject {
                             .microBatch = 1,
                             .zero = 1,
                             .recompute = Recomputation::None};
-        const auto text = [&] { return fusedKernelsText(request, planTraining(request, kNames)->plans[0]); };
+        const auto text = [&] { return memoryCaveats(request, planTraining(request, kNames)->plans[0]); };
         request.memoryGb = 1000;
         VERIFY_FACTS(text(), "Without Megatron-LM's fused kernels…still fits.");
         request.memoryGb =

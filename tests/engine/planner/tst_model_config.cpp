@@ -42,6 +42,31 @@ const std::string kLlamaConfig =
 class TestModelConfig : public QObject {
     Q_OBJECT
   private Q_SLOTS:
+    void expertsInALatentSpace_haveNarrowMatricesAndTwoProjections() {
+        const QString config(
+            R"({%1 "model_type": "kimi_linear", "num_hidden_layers": 3, "hidden_size": 2048, "num_experts": 16, "moe_intermediate_size": 512})");
+        const LanguageModel wide = modelIn(config.arg("")).model,
+                            narrow = modelIn(config.arg(R"("routed_expert_hidden_size": 256,)")).model;
+        constexpr std::int64_t kSavedInALayer = 16 * 3 * 512 * (2048 - 256) - 2 * 2048 * 256;
+        QCOMPARE(wide.parameters() - narrow.parameters(), 2 * kSavedInALayer);
+        QVERIFY(withParts(wide, partAssignments(narrow))->parts == narrow.parts);
+    }
+
+    void anUnknownKeyThatLooksLikeASize_isNamed_butNoneInAModelThatIsCountedExactly() {
+        const auto doubts = [](const QString& config) {
+            std::string all;
+            for (const std::string& note : modelIn(config).notes)
+                if (note.find("may be wrong") != std::string::npos) all += note;
+            return all;
+        };
+        VERIFY_FACTS(doubts(R"({"model_type": "llama", "adapter_dim": 64, "bos_token_id": 7})"),
+                     "…because \"adapter_dim\" looks like a size…");
+        std::string falseAlarms;
+        for (const QJsonObject& row : transformersCounts())
+            falseAlarms += doubts(QJsonDocument(row["config"].toObject()).toJson());
+        QVERIFY2(falseAlarms.empty(), falseAlarms.c_str());
+    }
+
     void publishedModels_areCountedExactly_data() {
         QTest::addColumn<QString>("config");
         QTest::addColumn<qint64>("parameters");

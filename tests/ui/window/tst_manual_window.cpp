@@ -22,13 +22,19 @@ class TestManualWindow : public QObject {
         QStringList titles;
         for (const QListWidgetItem* page :
              window_->findChild<QListWidget*>()->findItems({}, Qt::MatchContains))
-            if (!page->isHidden()) titles << page->text();
+            if (!page->isHidden() && page->flags() != Qt::NoItemFlags) titles << page->text();
         return titles;
     }
 
   private Q_SLOTS:
     void everyPage_isListed() {
         QCOMPARE(pagesFor({}).size(), QDir(RONDO_ROOT "/resources/manual").entryList({"*.md"}).size());
+    }
+    void pages_standUnderTheHeadingOfTheirReader() {
+        const auto* list = window_->findChild<QListWidget*>();
+        const auto headings = list->findItems("Understanding a real job", Qt::MatchExactly);
+        QCOMPARE(headings.size(), 1);
+        QCOMPARE(list->item(list->row(headings[0]) + 1)->text(), "Your first diagnosis");
     }
     void search_acceptsBothSpellings() {
         QVERIFY(pagesFor("post-training quantization").contains("Inference"));

@@ -51,7 +51,7 @@ PlotFrame CalibrationView::frame() const {
     const double low = std::log10(fastest.measured) - 0.2, high = std::log10(slowest.measured) + 0.2;
     const double line = QFontMetricsF(captionFont(theme())).height();
     const QRectF outer(0, line, width() * 0.48, height() - 2 * line);
-    return {PlotFrame::areaWithin(outer, theme(), theme().space(12)), low, high, low, high, true, true};
+    return {PlotFrame::areaWithin(outer, theme(), theme().space(16)), low, high, low, high, true, true};
 }
 
 void CalibrationView::paintEvent(QPaintEvent*) {
@@ -99,12 +99,12 @@ void CalibrationView::paintExplanation(QPainter& painter) const {
     write(tr("Calibrated on published training runs"), TextStyle::Title);
     for (const bool fitted : {true, false}) write(errorText(fitted), TextStyle::Body, fitted);
     write(tr("Small models on large clusters can be several times slower than estimated. The worst runs "
-             "shown used the ZeRO-3 of 2021."),
+             "shown used outdated software."),
           TextStyle::Body);
     write(tr("A few constants are fitted for the A100 and the H100. They are the same for all models."),
           TextStyle::Caption);
     write(tr("On the dashed line, the estimate equals the measurement. Point at a run to see its source. The "
-             "manual's page on large models lists what is not modelled."),
+             "manual's page on the planner's accuracy lists what is not modelled."),
           TextStyle::Caption);
 }
 

@@ -7,6 +7,7 @@
 
 #include "engine/base/typed_input.h"
 #include "engine/model/named_models.h"
+#include "engine/planner/leaner_training.h"
 #include "engine/planner/model_parts.h"
 #include "engine/planner/plan_text.h"
 #include "engine/spec/spec_visitor.h"
@@ -61,6 +62,35 @@ PlanField optionField(const char* flag, const QString& label, const QString& hel
     for (const std::string_view name : names)
         field.options << QString::fromUtf8(name.data(), std::ssize(name));
     return field;
+}
+
+/// An option whose names are numbers of bits, which the request holds instead of the option's index.
+PlanField bitsField(const char* flag, const QString& label, const QString& help, const auto& names,
+                    auto member) {
+    PlanField field = boundField(optionField(flag, label, help, names), member);
+    field.get = [get = field.get, options = field.options](const PlanRequest& request) -> PlanValue {
+        const PlanValue bits = get(request);
+        return bits ? PlanValue(options.indexOf(QString::number(*bits))) : bits;
+    };
+    field.set = [set = field.set, options = field.options](PlanRequest& request, PlanValue index) {
+        set(request, index ? PlanValue(options[std::lround(*index)].toDouble()) : index);
+    };
+    return field;
+}
+
+/// Targets and quantised weights need adapters. Choosing them turns LoRA on, and turning it off resets them.
+void keepLoraRules(PlanField& field) {
+    field.set = [set = field.set](PlanRequest& request, PlanValue value) {
+        const bool hadRank = request.loraRank.has_value();
+        set(request, value);
+        if (request.loraRank) return;
+        if (hadRank) {
+            request.loraTargets = LoraTargets::Attention;
+            request.weightBits = 16;
+        } else if (request.loraTargets != LoraTargets::Attention || request.weightBits < 16) {
+            request.loraRank = kUsualLoraRank;
+        }
+    };
 }
 
 /// A GPT has no grouped-query attention and always ties its embeddings, and its MLP follows its width.
@@ -186,6 +216,31 @@ void addClusterFields(std::vector<PlanField>& all) {
                    [](auto& r) { return &r.batch; }));
 }
 
+void addMemorySavingFields(std::vector<PlanField>& all) {
+    keepLoraRules(all.emplace_back(
+        boundField({"lora", tr("LoRA rank"),
+                    tr("Fine-tunes only adapters of this rank. If empty, all parameters are trained."),
+                    PlanFieldKind::Whole, 1, kMaxLoraRank},
+                   [](auto& r) { return &r.loraRank; })));
+    keepLoraRules(all.emplace_back(boundField(
+        optionField("lora-targets", tr("Adapters"),
+                    tr("LoRA adapts the attention's query and value projections, or all linear layers."),
+                    namesOf(LoraTargets{})),
+        [](auto& r) { return &r.loraTargets; })));
+    keepLoraRules(
+        all.emplace_back(bitsField("weight-bits", tr("Weight bits"),
+                                   tr("Quantises the frozen weights of LoRA. With 4 bits, this is QLoRA."),
+                                   nameList("4", "8", "16"), [](auto& r) { return &r.weightBits; })));
+    all.push_back(bitsField("optimizer-bits", tr("Optimiser bits"),
+                            tr("An 8-bit optimiser quantises Adam's moments, as in bitsandbytes."),
+                            nameList("8", "32"), [](auto& r) { return &r.optimizerBits; }));
+    all.push_back(
+        boundField({"offload", tr("Offload the optimiser to the CPU"),
+                    tr("Keeps the optimiser state in the host's memory, as in DeepSpeed's ZeRO-Offload."),
+                    PlanFieldKind::Switch, 0},
+                   [](auto& r) { return &r.offload; }));
+}
+
 void addChoiceFields(std::vector<PlanField>& all) {
     const auto add = [&](PlanField field, auto member) {
         all.push_back(boundField(std::move(field), member));
@@ -208,11 +263,6 @@ void addChoiceFields(std::vector<PlanField>& all) {
             "balanced."),
          PlanFieldKind::Real, 1, kMaxImbalance},
         [](auto& r) { return &r.imbalance; });
-    add({"lora", tr("LoRA rank"),
-         tr("Fine-tunes only adapters of this rank on the query and value projections. If empty, all "
-            "parameters are trained."),
-         whole, 1, kMaxLoraRank},
-        [](auto& r) { return &r.loraRank; });
     add({"pp", tr("Pipeline stages (p)"), tr("Pipeline parallelism splits the layers into this many stages."),
          whole, 1, 1024},
         [](auto& r) { return &r.pipeline; });
@@ -235,11 +285,11 @@ void addChoiceFields(std::vector<PlanField>& all) {
         [](auto& r) { return &r.recompute; });
     add(optionField("sequence-parallel", tr("Sequence parallelism"),
                     tr("Shards the activations of norms and dropouts over the tensor ranks. Auto uses it "
-                       "unless a GPT fits with full recomputation alone."),
+                       "unless a GPT larger than GPT-2 fits with full recomputation alone."),
                     nameList("off", "on")),
         [](auto& r) { return &r.sequenceParallel; });
     add(optionField("flash-attention", tr("FlashAttention"),
-                    tr("Never stores the attention scores. Auto uses it except for a GPT."),
+                    tr("Never stores the attention scores. Auto uses it except for a GPT larger than GPT-2."),
                     nameList("off", "on")),
         [](auto& r) { return &r.flashAttention; });
     add({"shard-group", tr("Shard group"),
@@ -262,9 +312,10 @@ void addChoiceFields(std::vector<PlanField>& all) {
     add({"price", tr("Price per GPU-hour"), tr("In any currency, for the cost of the training tokens."),
          PlanFieldKind::Real, 0, kMaxGpuHourPrice},
         [](auto& r) { return &r.price; });
-    add({"fp32-gradients", tr("32-bit gradients"),
-         tr("Accumulates and reduces the gradients in 32 bits instead of 16."), PlanFieldKind::Switch, 0},
-        [](auto& r) { return &r.fp32Gradients; });
+    all.push_back(bitsField("gradient-bits", tr("Gradient bits"),
+                            tr("The precision in which gradients are accumulated and reduced. Auto is 32 "
+                               "bits in Megatron-LM, and 16 in PyTorch."),
+                            nameList("16", "32"), [](auto& r) { return &r.gradientBits; }));
     all.push_back({.flag = "keep-gathered",
                    .label = tr("Keep gathered parameters"),
                    .help = tr("ZeRO stage 3 keeps the parameters after the forward pass, which saves an "
@@ -310,6 +361,7 @@ QString PlanField::format(PlanValue value) const {
 }
 
 bool PlanField::appliesTo(const PlanRequest& request) const {
+    if (flag == u"machine-gbit") return request.devices > request.gpu.perMachine;
     if (flag == u"price") return request.tokens.has_value();
     if (flag == u"ep" || flag == u"imbalance") return request.model.hasExperts() || get(request) > 1;
     if (flag == u"mlp-width") return request.model.expertLayers() < request.model.layers;
@@ -321,6 +373,7 @@ std::span<const PlanField> planFields() {
         std::vector<PlanField> all;
         addModelFields(all);
         addClusterFields(all);
+        addMemorySavingFields(all);
         addChoiceFields(all);
         return all;
     }();
@@ -352,7 +405,11 @@ PlanFieldNames planFieldLabels() {
             .zero = of("zero"),
             .shardGroup = of("shard-group"),
             .context = of("cp"),
-            .expert = of("ep")};
+            .expert = of("ep"),
+            .lora = of("lora"),
+            .loraTargets = of("lora-targets"),
+            .weightBits = of("weight-bits"),
+            .optimizerBits = of("optimizer-bits")};
 }
 
 QString planCommand(const PlanRequest& request) {
@@ -365,7 +422,9 @@ QString planCommand(const PlanRequest& request) {
             (named && field.ofShape) ||
             (named && field.flag == u"sequence" && request.model.sequence == named->model.sequence) ||
             (field.flag == u"devices-per-machine" && request.gpu.perMachine == GpuSpec{}.perMachine) ||
-            ((field.kind == PlanField::Kind::Switch || field.flag == u"framework") && value == 0);
+            ((field.kind == PlanField::Kind::Switch || field.kind == PlanField::Kind::Option) &&
+             !field.ofShape && field.flag != u"device" && value == field.get({})) ||
+            (field.kind == PlanField::Kind::Switch && value == 0);
         if (!value || implied || (!field.appliesTo(request) && field.flag != u"mlp-width")) continue;
         words << "--" + field.flag;
         if (field.kind == PlanField::Kind::Option) words << field.options[std::lround(*value)];

@@ -123,7 +123,9 @@ QString PlanTimePicture::caption() const {
 void PlanTimePicture::paintBody(QPainter& painter, const QRectF& box) const {
     std::vector<WaterfallRow> rows;
     const double step = estimate().stepSeconds();
-    for (const StepPart& part : stepPartsOf(estimate().time, theme()))
+    std::vector<StepPart> parts = stepPartsOf(estimate().time, theme());
+    if (run().plan.gpus() == 1) std::erase_if(parts, [](const StepPart& part) { return part.seconds == 0; });
+    for (const StepPart& part : parts)
         rows.push_back({part.name, shortPercentText(part.seconds / step), part.seconds / step,
                         [&painter, part, this](const QRectF& bar) { part.paint(painter, bar, theme()); }});
     paintWaterfall(painter, box, std::move(rows), theme());
@@ -147,6 +149,9 @@ QString PlanMemoryPicture::caption() const {
     const QString parts = tr("%1 of parameters, gradients and optimiser state, and %2 of activations")
                               .arg(bytesText(static_cast<double>(memory.owned())),
                                    bytesText(static_cast<double>(memory.activations)));
+    if (estimate().isTight())
+        return tr("This is tight. Real runs often need %1% more than estimated, which would not fit.")
+            .arg(100 * kMemoryError);
     return run().plan.pipeline == 1
                ? tr("Each GPU holds %1.").arg(parts)
                : tr("Stage %1 is the fullest: %2.").arg(estimate().fullestStage).arg(parts);

@@ -105,7 +105,7 @@ class PlanTable::Model final : public QAbstractTableModel {
         if (role == Qt::AccessibleTextRole || role == (isBar ? Qt::ToolTipRole : Qt::DisplayRole))
             return column.text(plan);
         if (role == Qt::ToolTipRole)
-            return QString::fromStdString(whyItDoesNotFit(plan) + fusedKernelsText(planned->request, plan));
+            return QString::fromStdString(whyItDoesNotFit(plan) + memoryCaveats(planned->request, plan));
         if (role == Qt::TextAlignmentRole) return alignmentOf(index.column());
         if (role == Qt::FontRole && index.column() == kStepTimeColumn) return titleFont(theme);
         if (role == Qt::ForegroundRole && !plan.estimate.fits())

@@ -19,9 +19,10 @@ Result<PlannedRequest> planInBackground(const PlanRequest& request, const PlanFi
     if (!list) return list.problems();
     const std::string advice = adviceIfNothingFits(request, *list) + hybridShardingHint(request, *list);
     std::vector<Recommendation> recommended = recommendPlans(*list);
-    const auto withLora = list->fitting > 0 || request.loraRank ? std::nullopt : fineTuningThatFits(request);
+    const auto leaner = list->fitting > 0 ? std::vector<LeanerTraining>() : leanerTrainingThatFits(request);
     return PlannedRequest{request, std::move(list).value(), std::move(recommended),
-                          QString::fromStdString(advice), withLora};
+                          QString::fromStdString(advice),
+                          leaner.empty() ? std::nullopt : std::optional(leaner.front())};
 }
 
 }  // namespace
@@ -88,10 +89,10 @@ void PlannerDocument::chooseGpu(GpuKind kind) {
     commit(next);
 }
 
-void PlannerDocument::useLora() {
-    if (!result_ || !result_->withLora) return;
+void PlannerDocument::useLeanerTraining() {
+    if (!result_ || !result_->leaner) return;
     refused_.clear();
-    commit({*result_->withLora, state_.guesses});
+    commit({result_->leaner->request, state_.guesses});
 }
 
 Problems PlannerDocument::openConfig(const QString& file) {
@@ -135,6 +136,7 @@ void PlannerDocument::restore(const QStringList& saved) {
     for (const QString& entry : saved) {
         const QString key = entry.section('=', 0, 0), text = entry.section('=', 1);
         if (key == u"guess") state.guesses << text;
+        if (entry == u"fp32-gradients=1") state.request.gradientBits = 32;
         if (key == u"part")
             if (const auto model = withParts(state.request.model, {text.toStdString()}))
                 state.request.model = *model;

@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 
+#include "engine/planner/leaner_training.h"
 #include "engine/planner/recommendations.h"
 #include "ui/kit/side_job.h"
 #include "ui/kit/undo_history.h"
@@ -16,9 +17,8 @@ struct PlannedRequest {
     PlanRequest request;
     PlanList list;
     std::vector<Recommendation> recommended;
-    QString advice;  ///< what would make a plan fit, or make it faster; may be empty
-    /// If training all parameters does not fit, a request with LoRA that does.
-    std::optional<PlanRequest> withLora;
+    QString advice;                        ///< what would make a plan fit, or make it faster; may be empty
+    std::optional<LeanerTraining> leaner;  ///< if no plan fits, the least drastic change that does
 };
 
 /// The Planner's request, with undo. Every edit plans again, in the background. Until then, and while the
@@ -46,8 +46,8 @@ class PlannerDocument final : public QObject {
     void chooseModel(const LanguageModel& model, const QStringList& guesses = {});
     /// Also resets the GPU's specifications, but not the network.
     void chooseGpu(GpuKind kind);
-    /// Changes to the request with LoRA that result() offers, in one undo step.
-    void useLora();
+    /// Changes to the leaner request that result() offers, in one undo step.
+    void useLeanerTraining();
     /// Reads a Hugging Face config.json. If there are problems, nothing changes.
     Problems openConfig(const QString& file);
     QUndoStack& undoStack() { return history_.stack(); }

@@ -38,6 +38,7 @@ PlannerForm::PlannerForm(PlannerDocument& document)
     widget()->setObjectName(QStringLiteral("setupPage"));
     addModel();
     addCluster();
+    addMemorySavings();
     addChoices();
     column_->addStretch();
     connect(&document, &PlannerDocument::changed, this, &PlannerForm::present);
@@ -51,7 +52,10 @@ void PlannerForm::addModel() {
     QPushButton* open = styledButton(tr("Open config.json…"), ButtonStyle::Link);
     open->setToolTip(tr("Read the shape of a Hugging Face model (Ctrl+O)"));
     connect(open, &QPushButton::clicked, this, &PlannerForm::configWanted);
-    addHeading(tr("Model"))->addWidget(open);
+    auto* head = new QHBoxLayout;
+    column_->addLayout(head);
+    head->addWidget(styledLabel(tr("Model"), TextStyle::Section), 1);
+    head->addWidget(open);
     models_ = addList(tr("Model"));
     for (const NamedModel& named : namedModels())
         models_->addItem(QString::fromStdString(std::string(named.title)));
@@ -67,14 +71,13 @@ void PlannerForm::addModel() {
         document_.chooseModel(namedModels()[static_cast<std::size_t>(index)].model);
     });
     add(PlanEditor::slider(document_, "sequence", 512, 131'072));
-    add(PlanEditor::slider(document_, "batch", 8, 16'384));
-    add(PlanEditor::plain(document_, "lora"));
+    add(PlanEditor::slider(document_, "batch", 1, 16'384));
     add(PlanEditor::plain(document_, "tokens"));
     add(PlanEditor::plain(document_, "price"));
 }
 
 void PlannerForm::addCluster() {
-    addHeading(tr("Cluster"));
+    addMinorHeading(tr("Cluster"));
     gpus_ = addList(tr("GPU"));
     for (std::size_t kind = 0; kind <= lastOf(GpuKind{}); ++kind)
         gpus_->addItem(publishedGpuTitle(static_cast<GpuKind>(kind)));
@@ -88,37 +91,43 @@ void PlannerForm::addCluster() {
         if (index == gpus_->count() - 1) return fold->setChecked(true);
         document_.chooseGpu(static_cast<GpuKind>(index));
     });
-    add(PlanEditor::slider(document_, "devices", 8, 16'384));
+    add(PlanEditor::slider(document_, "devices", 1, 16'384));
     add(PlanEditor::slider(document_, "machine-gbit", 25, 6400));
 }
 
+void PlannerForm::addMemorySavings() {
+    addMinorHeading(tr("Saving memory"));
+    add(PlanEditor::plain(document_, "lora"));
+    add(PlanEditor::options(document_, "lora-targets", {tr("Attention"), tr("All")}));
+    for (const char* flag : {"weight-bits", "optimizer-bits"})
+        add(PlanEditor::options(document_, flag, planField(flag).options));
+    add(PlanEditor::plain(document_, "offload"));
+}
+
 void PlannerForm::addChoices() {
-    addHeading(tr("Plan"));
-    add(PlanEditor::autoOrNumber(document_, "tp", {1, 2, 4, 8, 16}));
-    add(PlanEditor::autoOrNumber(document_, "cp", {1, 2, 4, 8, 16, 32}));
-    add(PlanEditor::autoOrNumber(document_, "ep", {1, 2, 4, 8, 16, 32, 64}));
-    add(PlanEditor::autoOrNumber(document_, "pp", {1, 2, 4, 8, 16, 32, 64}));
-    add(PlanEditor::autoOrNumber(document_, "micro-batch", {1, 2, 4, 8, 16}));
-    add(PlanEditor::autoOrNumber(document_, "chunks", {1, 2, 3, 4, 8}));
-    add(PlanEditor::options(document_, "zero", planField("zero").options));
-    add(PlanEditor::options(document_, "recompute", recomputationNames()));
     const QStringList offOrOn{tr("Off"), tr("On")};
-    addFold(tr("More options"), nullptr,
-            {PlanEditor::options(document_, "sequence-parallel", offOrOn),
+    addFold({}, nullptr,
+            {PlanEditor::autoOrNumber(document_, "tp", {1, 2, 4, 8, 16}),
+             PlanEditor::autoOrNumber(document_, "cp", {1, 2, 4, 8, 16, 32}),
+             PlanEditor::autoOrNumber(document_, "ep", {1, 2, 4, 8, 16, 32, 64}),
+             PlanEditor::autoOrNumber(document_, "pp", {1, 2, 4, 8, 16, 32, 64}),
+             PlanEditor::autoOrNumber(document_, "micro-batch", {1, 2, 4, 8, 16}),
+             PlanEditor::autoOrNumber(document_, "chunks", {1, 2, 3, 4, 8}),
+             PlanEditor::options(document_, "zero", planField("zero").options),
+             PlanEditor::options(document_, "recompute", recomputationNames()),
+             PlanEditor::options(document_, "sequence-parallel", offOrOn),
              PlanEditor::options(document_, "flash-attention", offOrOn),
              PlanEditor::autoOrNumber(document_, "shard-group", {2, 4, 8, 16, 32}),
              PlanEditor::options(document_, "framework", {tr("Auto"), tr("PyTorch"), tr("Megatron")}),
              PlanEditor::options(document_, "overlap-gradients", offOrOn),
-             PlanEditor::plain(document_, "imbalance"), PlanEditor::plain(document_, "fp32-gradients"),
-             PlanEditor::plain(document_, "keep-gathered")});
+             PlanEditor::options(document_, "gradient-bits", planField("gradient-bits").options),
+             PlanEditor::plain(document_, "imbalance"), PlanEditor::plain(document_, "keep-gathered")});
 }
 
-QBoxLayout* PlannerForm::addHeading(const QString& title) {
-    auto* row = new QHBoxLayout;
-    column_->addLayout(row);
-    row->addWidget(styledLabel(title, TextStyle::Section), 1);
-    if (column_->count() > 1) row->setContentsMargins(0, kCardRadius / 2, 0, 0);
-    return row;
+void PlannerForm::addMinorHeading(const QString& title) {
+    QLabel* heading = minorHeadings_.emplace_back(styledLabel(title, TextStyle::Section));
+    heading->setContentsMargins(0, kCardRadius / 2, 0, 0);
+    column_->addWidget(heading);
 }
 
 QComboBox* PlannerForm::addList(const QString& name) {
@@ -160,8 +169,10 @@ void PlannerForm::showFold(const Fold& fold) {
 }
 
 void PlannerForm::themeChanged() {
-    column_->setContentsMargins(theme().space(3), theme().space(2), theme().space(3), theme().space(1));
+    column_->setContentsMargins(theme().space(3), theme().space(theme().sparse ? 1 : 2), theme().space(3),
+                                theme().sparse ? 0 : theme().space(1));
     column_->setSpacing(theme().sparse ? theme().space(1) : theme().space(3) / 2);
+    for (QLabel* heading : minorHeadings_) heading->setVisible(!theme().sparse);
     for (const Fold& fold : folds_) {
         fold.body->layout()->setSpacing(theme().space(1));
         showFold(fold);
@@ -176,12 +187,25 @@ void PlannerForm::showFileProblem(const QString& text) {
 void PlannerForm::present() {
     presentModel();
     presentGpu();
+    presentFixedChoices();
     const Problems problems = document_.problems();
     for (PlanEditor* editor : editors_) {
         if (!editor->present(problems)) continue;
         for (const Fold& fold : folds_)
             if (fold.body->isAncestorOf(editor)) fold.button->setChecked(true);
     }
+}
+
+/// The fold may be closed, so its button says if it narrows the search.
+void PlannerForm::presentFixedChoices() {
+    const Fold& fold = folds_.back();
+    const auto fixed = std::ranges::count_if(editors_, [&](const PlanEditor* editor) {
+        const PlanField& field = planField(qPrintable(editor->objectName()));
+        return fold.body->isAncestorOf(editor) && field.get(document_.request()) != field.get({});
+    });
+    fold.button->setText(fixed == 0
+                             ? tr("Plan: automatic")
+                             : countedText(fixed, tr("Plan: 1 fixed choice"), tr("Plan: %1 fixed choices")));
 }
 
 void PlannerForm::presentModel() {

@@ -37,8 +37,10 @@ class PlannerForm final : public Themed<QScrollArea> {
     };
     void addModel();
     void addCluster();
+    void addMemorySavings();
     void addChoices();
-    QBoxLayout* addHeading(const QString& title);
+    /// The projector theme has no room for it.
+    void addMinorHeading(const QString& title);
     QComboBox* addList(const QString& name);
     QPushButton* addFold(const QString& title, QLabel* summary, const std::vector<PlanEditor*>& editors);
     void add(PlanEditor* editor);
@@ -46,6 +48,7 @@ class PlannerForm final : public Themed<QScrollArea> {
     void present();
     void presentModel();
     void presentGpu();
+    void presentFixedChoices();
 
     PlannerDocument& document_;
     QBoxLayout* column_;
@@ -54,6 +57,7 @@ class PlannerForm final : public Themed<QScrollArea> {
     SettingNote* modelNote_;
     std::vector<PlanEditor*> editors_;
     std::vector<Fold> folds_;
+    std::vector<QLabel*> minorHeadings_;
 };
 
 }  // namespace rondo::ui

@@ -6,6 +6,7 @@
 #include <QPushButton>
 #include <QSplitter>
 
+#include "engine/planner/calibration.h"
 #include "engine/planner/plan_advice.h"
 #include "engine/planner/plan_assumptions.h"
 #include "ui/kit/cards.h"
@@ -35,8 +36,8 @@ PlannerPage::PlannerPage(PlannerDocument& document)
     : document_(document),
       form_(new PlannerForm(document)),
       banner_(surfaceFrame(Surface::Well)),
-      answer_(styledLabel({}, TextStyle::Title, banner_)),
-      lora_(styledButton(tr("Use LoRA"), ButtonStyle::Primary, banner_)),
+      answer_(styledLabel({}, TextStyle::Body, banner_)),
+      leaner_(styledButton({}, ButtonStyle::Primary, banner_)),
       assumptions_(styledLabel({}, TextStyle::Caption, this)),
       results_(new PlanResults),
       details_(new PlanDetails),
@@ -49,7 +50,7 @@ PlannerPage::PlannerPage(PlannerDocument& document)
     answer_->setTextInteractionFlags(Qt::TextSelectableByMouse);
     auto* advice = new QHBoxLayout(banner_);
     advice->addWidget(answer_, 1);
-    advice->addWidget(lora_);
+    advice->addWidget(leaner_);
     assumptions_->setObjectName(QStringLiteral("plannerAssumptions"));
     assumptions_->setWordWrap(true);
     auto* column = new QVBoxLayout(upper_);
@@ -66,7 +67,7 @@ PlannerPage::PlannerPage(PlannerDocument& document)
     row->addWidget(rows, 1);
 
     connect(&document, &PlannerDocument::changed, this, &PlannerPage::present);
-    connect(lora_, &QPushButton::clicked, &document, &PlannerDocument::useLora);
+    connect(leaner_, &QPushButton::clicked, &document, &PlannerDocument::useLeanerTraining);
     connect(form_, &PlannerForm::configWanted, this, &PlannerPage::configWanted);
     connect(&results_->table(), &PlanTable::planOpened, this, &PlannerPage::labWanted);
     connect(&results_->table(), &PlanTable::planSelected, this,
@@ -112,7 +113,8 @@ void PlannerPage::present() {
         for (const std::string& sentence : assumptionsOf(planned->request))
             sentences << QString::fromStdString(sentence);
         sentences << QString::fromStdString(frameworksText(planned->request));
-        assumptions_->setText(sentences.join(' ').trimmed());
+        if (planned->list.fitting > 0) sentences << QString::fromStdString(accuracyText(planned->request));
+        assumptions_->setText(sentences.join(' ').simplified());
     }
     if (const Problems problems = document_.problems(); !problems.empty())
         showStatus(planned ? outdatedPlansText(problems) : planSentence(problems.front().text()), true, true);
@@ -123,7 +125,10 @@ void PlannerPage::present() {
 void PlannerPage::showStatus(const QString& text, bool warning, bool outdated) {
     answer_->setText(text);
     banner_->setVisible(!text.isEmpty());
-    lora_->setVisible(!outdated && document_.result()->withLora);
+    const bool offersLeaner = !outdated && document_.result()->leaner;
+    leaner_->setVisible(offersLeaner);
+    if (offersLeaner)
+        leaner_->setText(tr("Use %1").arg(QString::fromStdString(document_.result()->leaner->method)));
     assumptions_->setVisible(!assumptions_->text().isEmpty());
     setSurface(*banner_, warning ? Surface::Warning : Surface::Well);
     restyle(*answer_, "problem", warning);

@@ -46,7 +46,7 @@ class PlannerPage final : public Themed<QWidget> {
     PlannerForm* form_;
     QFrame* banner_;
     QLabel* answer_;
-    QPushButton* lora_;
+    QPushButton* leaner_;
     QLabel* assumptions_;
     PlanResults* results_;
     PlanDetails* details_;

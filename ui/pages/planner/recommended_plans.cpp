@@ -47,7 +47,7 @@ class RecommendedPlans::Row final : public Themed<QAbstractButton> {
         title_->setText(QString::fromStdString(recommended.title));
         figures_->setWordings(figures);
         const QString kernels =
-            QString::fromStdString(fusedKernelsText(planned.request, planned.list.plans[plan_]));
+            QString::fromStdString(memoryCaveats(planned.request, planned.list.plans[plan_]));
         const auto withKernels = [&kernels](const QString& text) { return (text + ' ' + kernels).trimmed(); };
         sentences_->setWordings({withKernels(method + '\n' + reason), withKernels(method + ' ' + reason),
                                  withKernels(method), withKernels(brief + '.'), brief});
@@ -61,6 +61,7 @@ class RecommendedPlans::Row final : public Themed<QAbstractButton> {
     void themeChanged() override {
         const int vertical = theme().sparse ? 2 : theme().space(2);
         layout()->setContentsMargins(theme().space(3), vertical, theme().space(3), vertical);
+        setMaximumHeight(theme().space(34));
     }
     void paintEvent(QPaintEvent*) override {
         QPainter painter(this);
@@ -86,6 +87,7 @@ RecommendedPlans::RecommendedPlans() {
             Q_EMIT chosen(row->plan());
         });
     }
+    column->addStretch();
 }
 
 void RecommendedPlans::themeChanged() {
@@ -95,14 +97,17 @@ void RecommendedPlans::themeChanged() {
 
 void RecommendedPlans::present(const PlannedRequest& planned) {
     clicked_ = nullptr;
-    for (std::size_t i = 0; i < planned.recommended.size(); ++i)
-        rows_.at(i)->present(planned, planned.recommended[i]);
+    for (std::size_t i = 0; Row * row : rows_) {
+        row->setVisible(i < planned.recommended.size());
+        if (i < planned.recommended.size()) row->present(planned, planned.recommended[i]);
+        ++i;
+    }
 }
 
 bool RecommendedPlans::select(std::size_t plan) {
     const Row* marked = clicked_ && clicked_->plan() == plan ? clicked_ : nullptr;
     for (Row* row : rows_) {
-        if (!marked && row->plan() == plan) marked = row;
+        if (!marked && !row->isHidden() && row->plan() == plan) marked = row;
         row->setChecked(row == marked);
     }
     return marked != nullptr;

@@ -84,7 +84,8 @@ void addStrategyFeatures(const RunSpec& spec, QStringList& features) {
         features << tr("t = %1, p = %2, d = %3").arg(large->tensor).arg(spec.workers).arg(large->data);
         if (large->context > 1) features << tr("c = %1").arg(large->context);
         if (large->expert > 1) features << tr("e = %1").arg(large->expert);
-        if (large->layers.loraRank > 0) features << tr("LoRA");
+        if (large->layers.loraRank > 0)
+            features << (large->layers.weightBits == 4 ? tr("QLoRA") : tr("LoRA"));
         if (large->zero > 0 && large->data * large->context > 1) features << tr("ZeRO-%1").arg(large->zero);
         if (large->layers.recompute != Recomputation::None)
             features << tr("%1 recomputation").arg(QString::fromUtf8(nameOf(large->layers.recompute)));

@@ -5,6 +5,7 @@
 #include <QJsonDocument>
 #include <QJsonObject>
 #include <QProcess>
+#include <QScrollBar>
 #include <QSlider>
 #include <QTabBar>
 
@@ -19,6 +20,7 @@
 #include "ui/pages/planner/calibration_view.h"
 #include "ui/pages/planner/plan_editor.h"
 #include "ui/pages/planner/plan_table.h"
+#include "ui/pages/planner/planner_form.h"
 #include "ui/pages/planner/planner_place.h"
 #include "ui/views/timeline/timeline_view.h"
 
@@ -71,6 +73,7 @@ class TestPlannerPage final : public QObject {
         window_->activateWindow();
         QVERIFY(QTest::qWaitForWindowActive(window_.get()));
     }
+    void openPlanChoices() const { QVERIFY(clickOn(page(), "Plan: automatic")); }
     void clickRow(int row) const {
         QTest::mouseClick(table().viewport(), Qt::LeftButton, {},
                           table().visualRect(table().model()->index(row, 0)).center());
@@ -143,10 +146,34 @@ class TestPlannerPage final : public QObject {
         document().type(planField("memory-gb"), "24");
         QCOMPARE(list().fitting, 0U);
         QCOMPARE(audit("no-lora"), QStringList());
-        QVERIFY(clickOn(page(), "Use LoRA"));
+        QVERIFY(clickOn(page(), "Use QLoRA"));
         QVERIFY(list().fitting > 0);
         QCOMPARE(audit("lora").join('\n'), QString());
         verifyThatTheCommandAgrees();
+    }
+
+    void theWaysToSaveMemory_areChosenWithoutScrolling() {
+        for (const Theme& theme : {Theme::projector(), Theme::light()}) {
+            window_->setTheme(theme);
+            QCOMPARE(audit("form-" + theme.name), QStringList());
+            QCOMPARE(page().findChild<PlannerForm*>()->verticalScrollBar()->maximum(), 0);
+        }
+        choose("GPU", "RTX 4090");
+        type("devices", "4");
+        for (const char* choice :
+             {"Weight bits: 4", "Adapters: All", "Optimiser bits: 8", "Offload the optimiser to the CPU"})
+            QVERIFY2(clickOn(page(), choice), choice);
+        QVERIFY(copiedCommand().endsWith(
+            "--lora 16 --lora-targets all --weight-bits 4 --optimizer-bits 8 --offload"));
+        verifyThatTheCommandAgrees();
+        const PlanRequest request = document().request();
+        window_.reset();
+        window_ = folder_->openAsInstalled();
+        QVERIFY(document().request() == request);
+        document().type(planField("lora"), "");
+        QVERIFY(document().problems().empty() && document().request().weightBits == 16);
+        document().restore({"fp32-gradients=1"});  // as released versions saved it
+        QCOMPARE(document().request().gradientBits, 32);
     }
 
     void controls_planAgain_whileTheyAreDragged_andOneUndoRevertsTheDrag() {
@@ -158,6 +185,7 @@ class TestPlannerPage final : public QObject {
         QTest::mouseMove(slider, {1, slider->height() / 2});
         PlanRequest expected;
         expected.model = findNamedModel("llama3-8b")->model;
+        expected.devices = 1;
         expected.batch = 512;
         QVERIFY(document().result()->request == expected);
         const PlanList plans = *planTraining(expected, {});
@@ -171,6 +199,7 @@ class TestPlannerPage final : public QObject {
 
     void fixedChoices_narrowThePlans_andAutoFreesThem() {
         const std::size_t all = list().plans.size();
+        openPlanChoices();
         choose("Tensor ranks (t)", "4");
         type("pp", "16");
         QVERIFY(clickOn(page(), "ZeRO stage: 1") && clickOn(page(), "Recomputation: Full"));
@@ -203,6 +232,7 @@ class TestPlannerPage final : public QObject {
         QFETCH(QString, wrong);
         QFETCH(QString, explanation);
         QFETCH(QString, right);
+        openPlanChoices();
         QVERIFY(clickOn(page(), "Shape") && clickOn(page(), "Plans: Fit"));
         type(flag, wrong);
         QVERIFY2(test::labelsOf(editor(flag)).contains(explanation),
@@ -294,6 +324,7 @@ class TestPlannerPage final : public QObject {
         window_->document().setWorkers(3);
         for (const Place place : {Place::Cluster, Place::Planner, Place::Cluster, Place::Lab, Place::Planner})
             window_->showPlace(place);
+        openPlanChoices();
         QVERIFY(clickOn(page(), "ZeRO stage: 2"));
         press(Qt::Key_Z, Qt::ControlModifier);
         QVERIFY(!document().request().zero && window_->document().validSpec().workers == 3);
@@ -320,7 +351,8 @@ class TestPlannerPage final : public QObject {
     void request_isCopiedAsACommand_andRememberedInTheSession() {
         QCOMPARE(copiedCommand(),
                  "rondo-cli plan --model llama3-70b --device h100-80gb --devices 256 --batch 512");
-        QVERIFY(clickOn(page(), "Specs") && clickOn(page(), "More options"));
+        QVERIFY(clickOn(page(), "Specs"));
+        openPlanChoices();
         type("memory-gb", "141.5");
         type("sequence", "4096");
         type("tp", "8");
@@ -334,7 +366,7 @@ class TestPlannerPage final : public QObject {
         window_.reset();
         window_ = folder_->openAsInstalled();
         QVERIFY(document().request() == request);
-        document().restore({"layers=-4", "batch=nan", "device=7", "devices=", "unknown=1", "="});
+        document().restore({"layers=-4", "batch=nan", "device=99", "devices=", "unknown=1", "="});
         QVERIFY(document().request() == request);
     }
 
@@ -374,13 +406,14 @@ class TestPlannerPage final : public QObject {
         problems += audit(look + "accuracy");
         choose("Model", "GPT-3 175B");
         type("devices", "16384");
+        openPlanChoices();
         type("tp", "16");
         QVERIFY(clickOn(page(), "Plans: Invalid choices"));
         problems += audit(look + "invalid");
         QVERIFY(clickOn(page(), "Plans: Fit"));
         type("tp", "2");
         type("devices", "16");
-        QVERIFY(clickOn(page(), "Shape") && clickOn(page(), "Specs") && clickOn(page(), "More options"));
+        QVERIFY(clickOn(page(), "Shape") && clickOn(page(), "Specs"));
         QVERIFY(!switches || clickOn(page(), "Picture: Memory"));
         problems += audit(look + "nothing-fits");
         QCOMPARE(problems.join('\n'), QString());

@@ -1,0 +1,83 @@
+#include "engine/planner/leaner_training.h"
+
+#include <algorithm>
+#include <optional>
+#include <span>
+
+#include "engine/base/quantity.h"
+#include "engine/model/large/stage_memory.h"
+#include "engine/planner/plan_assumptions.h"
+#include "engine/planner/plan_search.h"
+
+namespace rondo {
+
+namespace {
+
+constexpr std::int64_t kMinOfferedSequence = 512;
+/// Offloading is offered only if the host's memory need not be larger than this multiple of its GPUs'.
+constexpr std::int64_t kMaxHostToGpuMemory = 6;
+
+/// "fits with sequences of 2,048 tokens, in 21.3 GB per GPU, which is tight"
+std::string howItFits(const PlanRequest& asked, const PlanRequest& offered) {
+    const PlanList list = valueOrThrow(planTraining(offered, {}));
+    const RankedPlan leanest =
+        std::ranges::min(std::span(list.plans).first(list.fitting), {},
+                         [](const RankedPlan& one) { return one.estimate.memory.peak; });
+    std::string text = " fits";
+    if (offered.model.sequence != asked.model.sequence)
+        text += " with sequences of " + groupedDigits(offered.model.sequence) + " tokens,";
+    text += " in " + memoryText(leanest.estimate.memory.peak) + " per GPU";
+    if (offered.offload)
+        text += " and " + memoryText(hostBytes(offered, leanest.plan)) + " of CPU memory per machine";
+    return text + (leanest.estimate.isTight() ? ", which is tight." : ".");
+}
+
+std::optional<LeanerTraining> withLeanerOptimiser(const PlanRequest& request) {
+    PlanRequest small = request, offloaded = request;
+    small.optimizerBits = 8;
+    if (small != request && anyFittingPlan(small))
+        return LeanerTraining{small, "8-bit Adam",
+                              "Training with an 8-bit optimiser" + howItFits(request, small)};
+    offloaded.offload = true;
+    if (offloaded == request || !anyFittingPlan(offloaded)) return std::nullopt;
+    const LargeRun run =
+        largeRunOf(offloaded, {.data = request.devices, .zero = 3, .layers = layerOptionsOf(offloaded)});
+    if (offloadedBytes(run, 0) > kMaxHostToGpuMemory * run.gpu.memoryBytes) return std::nullopt;
+    return LeanerTraining{offloaded, "offloading",
+                          "Offloading the optimiser" + howItFits(request, offloaded)};
+}
+
+/// Halves the sequences until a plan fits.
+std::optional<LeanerTraining> withAdapters(const PlanRequest& request, std::int64_t weightBits) {
+    PlanRequest tuning = request;
+    tuning.loraRank = request.loraRank.value_or(kUsualLoraRank);
+    tuning.weightBits = weightBits;
+    while (!anyFittingPlan(tuning)) {
+        tuning.model.sequence /= 2;
+        if (tuning.model.sequence < kMinOfferedSequence) return std::nullopt;
+    }
+    const std::string name = weightBits == 4 ? "QLoRA" : "LoRA";
+    const bool onlyShorter = request.loraRank && request.weightBits == weightBits;
+    return LeanerTraining{tuning, onlyShorter ? "shorter sequences" : name,
+                          "Fine-tuning with " + name + " of rank " + std::to_string(*tuning.loraRank) +
+                              (weightBits == 4 ? " (4-bit weights)" : "") + howItFits(request, tuning)};
+}
+
+}  // namespace
+
+std::vector<LeanerTraining> leanerTrainingThatFits(const PlanRequest& request) {
+    std::vector<LeanerTraining> all;
+    if (auto optimiser = withLeanerOptimiser(request)) all.push_back(*std::move(optimiser));
+    const auto lora = withAdapters(request, request.weightBits);
+    if (lora) all.push_back(*lora);
+    const std::int64_t reached = lora ? lora->request.model.sequence : 0;
+    if (request.weightBits > 4 && reached < request.model.sequence)
+        if (auto quantised = withAdapters(request, 4);
+            quantised && quantised->request.model.sequence > reached)
+            all.push_back(*std::move(quantised));
+    std::ranges::stable_partition(
+        all, [&](const LeanerTraining& one) { return one.request.model == request.model; });
+    return all;
+}
+
+}  // namespace rondo
