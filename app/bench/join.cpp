@@ -1,3 +1,4 @@
+#include <fcntl.h>
 #include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -31,7 +32,8 @@ double secondsToStart(int count) {
         const pid_t process = ::fork();
         if (process < 0) throw std::runtime_error("cannot start another process");
         if (process == 0) {
-            if (!std::freopen("/dev/null", "w", stdout)) ::_exit(126);
+            // `stdout` is a stream of our own, which freopen() cannot redirect.
+            if (::dup2(::open("/dev/null", O_WRONLY), STDOUT_FILENO) < 0) ::_exit(126);
             ::execl(program.c_str(), "rondo-bench", "--version", nullptr);
             ::_exit(127);
         }

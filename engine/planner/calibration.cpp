@@ -26,10 +26,18 @@ double relativeError(const MeasuredRun& measured, const GpuEfficiency& efficienc
 }
 
 ErrorSummary summariseErrors(const std::function<bool(const MeasuredRun&)>& includes) {
+    // The window asks after every edit.
+    static const std::vector<double> errors = [] {
+        std::vector<double> all;
+        all.reserve(measuredRuns().size());
+        for (const MeasuredRun& run : measuredRuns())
+            all.push_back(relativeError(run, gpuOf(run.request.gpu).efficiency));
+        return all;
+    }();
     ErrorSummary summary;
-    for (const MeasuredRun& run : measuredRuns()) {
-        if (!includes(run)) continue;
-        const double error = relativeError(run, gpuOf(run.request.gpu).efficiency);
+    for (std::size_t i = 0; i < errors.size(); ++i) {
+        if (!includes(measuredRuns()[i])) continue;
+        const double error = errors[i];
         summary.mean += (std::abs(error) - summary.mean) / static_cast<double>(++summary.runs);
         summary.lowest = std::min(summary.lowest, error);
         summary.highest = std::max(summary.highest, error);

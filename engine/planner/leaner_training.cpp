@@ -1,8 +1,8 @@
 #include "engine/planner/leaner_training.h"
 
 #include <algorithm>
+#include <limits>
 #include <optional>
-#include <span>
 
 #include "engine/base/quantity.h"
 #include "engine/model/large/stage_memory.h"
@@ -17,12 +17,27 @@ constexpr std::int64_t kMinOfferedSequence = 512;
 /// Offloading is offered only if the host's memory need not be larger than this multiple of its GPUs'.
 constexpr std::int64_t kMaxHostToGpuMemory = 6;
 
+/// Only that plan's time is estimated, which is much faster than ranking all plans.
+RankedPlan leanestPlan(const PlanRequest& request) {
+    LargeRun run = largeRunOf(request, {});
+    ParallelPlan leanest;
+    std::int64_t lowest = std::numeric_limits<std::int64_t>::max();
+    const PlanCandidates found = valueOrThrow(searchPlans(request, {}));
+    for (const ParallelPlan& plan : found.plans) {
+        run.plan = plan;
+        if (memoryOfStage(run, 0).peak >= lowest) continue;
+        if (const std::int64_t peak = peakMemory(run); peak < lowest) {
+            lowest = peak;
+            leanest = plan;
+        }
+    }
+    run.plan = leanest;
+    return {leanest, estimatePlan(run)};
+}
+
 /// "fits with sequences of 2,048 tokens, in 21.3 GB per GPU, which is tight"
 std::string howItFits(const PlanRequest& asked, const PlanRequest& offered) {
-    const PlanList list = valueOrThrow(planTraining(offered, {}));
-    const RankedPlan leanest =
-        std::ranges::min(std::span(list.plans).first(list.fitting), {},
-                         [](const RankedPlan& one) { return one.estimate.memory.peak; });
+    const RankedPlan leanest = leanestPlan(offered);
     std::string text = " fits";
     if (offered.model.sequence != asked.model.sequence)
         text += " with sequences of " + groupedDigits(offered.model.sequence) + " tokens,";
