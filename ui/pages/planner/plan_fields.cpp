@@ -78,18 +78,14 @@ PlanField bitsField(const char* flag, const QString& label, const QString& help,
     return field;
 }
 
-/// Targets and quantised weights need adapters. Choosing them turns LoRA on, and turning it off resets them.
+/// Targets and quantised weights need adapters, so choosing them turns LoRA on.
 void keepLoraRules(PlanField& field) {
     field.set = [set = field.set](PlanRequest& request, PlanValue value) {
-        const bool hadRank = request.loraRank.has_value();
+        const PlanRequest before = request;
         set(request, value);
-        if (request.loraRank) return;
-        if (hadRank) {
-            request.loraTargets = LoraTargets::Attention;
-            request.weightBits = 16;
-        } else if (request.loraTargets != LoraTargets::Attention || request.weightBits < 16) {
-            request.loraRank = kUsualLoraRank;
-        }
+        const bool needsAdapters =
+            request.weightBits < before.weightBits || request.loraTargets > before.loraTargets;
+        if (needsAdapters && !request.loraRank) request.loraRank = kUsualLoraRank;
     };
 }
 
@@ -217,11 +213,11 @@ void addClusterFields(std::vector<PlanField>& all) {
 }
 
 void addMemorySavingFields(std::vector<PlanField>& all) {
-    keepLoraRules(all.emplace_back(
+    all.push_back(
         boundField({"lora", tr("LoRA rank"),
                     tr("Fine-tunes only adapters of this rank. If empty, all parameters are trained."),
                     PlanFieldKind::Whole, 1, kMaxLoraRank},
-                   [](auto& r) { return &r.loraRank; })));
+                   [](auto& r) { return &r.loraRank; }));
     keepLoraRules(all.emplace_back(boundField(
         optionField("lora-targets", tr("Adapters"),
                     tr("LoRA adapts the attention's query and value projections, or all linear layers."),

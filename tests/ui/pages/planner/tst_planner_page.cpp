@@ -165,13 +165,16 @@ class TestPlannerPage final : public QObject {
             QVERIFY2(clickOn(page(), choice), choice);
         QVERIFY(copiedCommand().endsWith(
             "--lora 16 --lora-targets all --weight-bits 4 --optimizer-bits 8 --offload"));
+        document().type(planField("lora"), "");
+        QVERIFY2(test::labelsOf(editor("weight-bits")).contains("LoRA rank"),
+                 qPrintable(test::labelsOf(page())));
+        type("lora", "32");  // Retyping the rank loses no other choice.
+        QVERIFY(document().problems().empty() && document().request().weightBits == 4);
         verifyThatTheCommandAgrees();
         const PlanRequest request = document().request();
         window_.reset();
         window_ = folder_->openAsInstalled();
         QVERIFY(document().request() == request);
-        document().type(planField("lora"), "");
-        QVERIFY(document().problems().empty() && document().request().weightBits == 16);
         document().restore({"fp32-gradients=1"});  // as released versions saved it
         QCOMPARE(document().request().gradientBits, 32);
     }
