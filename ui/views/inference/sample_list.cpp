@@ -20,7 +20,6 @@ SampleList::SampleList(const RunStore& store, const ClassNames& names, QWidget* 
     setFrameShape(QFrame::NoFrame);
     setResizeMode(QListView::Adjust);
     setMovement(QListView::Static);
-    setUniformItemSizes(true);
     setHorizontalScrollBarPolicy(Qt::ScrollBarAlwaysOff);
     setAccessibleName(tr("Samples of the test set"));
     const auto choose = [this](const QListWidgetItem* item) {
@@ -56,6 +55,8 @@ void SampleList::present(const std::vector<int>& places, bool answers) {
     const bool pictures = look->width > 0 && look->height > 0;
     const int side = 4 * theme().fontPixels;
     setViewMode(pictures ? QListView::IconMode : QListView::ListMode);
+    setUniformItemSizes(pictures);
+    setWordWrap(!pictures);
     setIconSize(pictures ? QSize(side, side) : QSize());
     setGridSize(pictures ? QSize(9 * theme().fontPixels, side + 3 * theme().fontPixels) : QSize());
     const std::size_t known =

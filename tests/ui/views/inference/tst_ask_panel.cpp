@@ -9,6 +9,7 @@
 #include "tests/support/samples/made_answers.h"
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
+#include "tests/support/window/text_audit.h"
 #include "ui/views/inference/answer_bars.h"
 #include "ui/views/inference/ask_panel.h"
 #include "ui/views/inference/confusion.h"
@@ -238,6 +239,26 @@ class tst_ask_panel : public QObject {
         const Sheet sheet = mistakes_->sheet();
         QCOMPARE(sheet.rows[9][1], QString("10"));
         QCOMPARE(sheet.rows[9][10], QString("190"));
+    }
+
+    void samplesWithoutPictures_wrapInANarrowList() {
+        begin();
+        ModelExamined look;
+        look.classes = 2;
+        look.counts = {3, 1, 1, 4};
+        look.samples = {5, 123'456};
+        look.labels = {0, 1};
+        look.answers = {1, 0};
+        look.shares = {0.8F, 1.0F};
+        store_->apply(std::vector<Event>{look});
+        SampleList list(*store_, names_);
+        list.show();
+        list.present({0, 1});
+        for (const int width : {600, 200, 120}) {
+            list.resize(width, 300);
+            QTRY_COMPARE(test::textProblems(list), QStringList());
+        }
+        QVERIFY(list.visualItemRect(list.item(1)).height() >= 2 * list.fontMetrics().height());
     }
 
     void chosenCell_endsWithItsClasses() {
