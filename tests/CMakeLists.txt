@@ -107,7 +107,9 @@ rondo_test(app/test_plan_memory /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/
 foreach(script launch script_mistakes script_fidelity grading exercises traces trace_causes mpi homework watch watch_records)
     rondo_test(outside/test_${script} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/outside/test_${script}.py ${PROJECT_BINARY_DIR} --verbose)
 endforeach()
-set_tests_properties(outside/test_watch outside/test_exercises PROPERTIES TIMEOUT 600 COST 100)
+set_tests_properties(app/tst_bench outside/test_watch outside/test_exercises PROPERTIES TIMEOUT 600 COST 100)
+# In .ci/nightly, these have many times as many cases.
+set_tests_properties(outside/test_trace_causes outside/test_watch_records app/tst_quantize_command PROPERTIES TIMEOUT 3600)
 set(RONDO_WEB_TESTS ${CMAKE_CURRENT_SOURCE_DIR}/web)
 rondo_test(web/test_page /usr/bin/python3 -B ${RONDO_WEB_TESTS}/test_page.py ${PROJECT_BINARY_DIR} --verbose)
 # One short trial, which checks the counts but not the speed.

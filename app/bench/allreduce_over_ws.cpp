@@ -21,7 +21,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr int kRounds = 9;
+const int kRounds = isBrief() ? 1 : 9;
 /// All-reduces before each round that aren't timed: TCP sends slowly after a pause, and caches are cold.
 constexpr int kWarmUps = 5;
 constexpr std::array<std::int64_t, 6> kBytes{4'000, 64'000, 1'000'000, 4'000'000, 16'000'000, 64'000'000};
@@ -101,6 +101,7 @@ static boost::json::object run() {
                                    steadyNow);
         });
         for (const std::int64_t bytes : kBytes) {
+            if (isBrief() && bytes > kBytes.front()) break;
             std::fprintf(stderr, "%d ranks, %lld bytes …\n", ranks, static_cast<long long>(bytes));
             for (const Way& way : kWays) ws.check(way.sum, bytes);
             gloo.check(glooSum, bytes);

@@ -19,8 +19,9 @@ namespace rondo::cli::federated_bench {
 
 namespace {
 
-constexpr int kTimes = 5;
-constexpr std::int64_t kClients = 10, kSamples = 100, kEpochs = 5, kBatch = 10, kRounds = 10;
+const int kTimes = isBrief() ? 1 : 5;
+const std::int64_t kRounds = isBrief() ? 1 : 10;
+constexpr std::int64_t kClients = 10, kSamples = 100, kEpochs = 5, kBatch = 10;
 constexpr double kRate = 0.1;
 
 /// McMahan's 2NN: ten clients of a hundred samples, fifty local steps each.
@@ -83,7 +84,7 @@ double plainSecondsPerRound(const Samples& samples) {
         }
         given = std::move(mean);
     }
-    return secondsSince(begin) / kRounds;
+    return secondsSince(begin) / static_cast<double>(kRounds);
 }
 
 /// The most memory that this process has used, in MB.
@@ -95,7 +96,7 @@ double peakMegabytes() {
 
 /// Ten thousand clients of ten samples, a hundred in a round.
 boost::json::object manyClients() {
-    const RunSpec spec = roundsSpec(10'000, 0.01, 10, 5);
+    const RunSpec spec = roundsSpec(10'000, 0.01, 10, isBrief() ? 1 : 5);
     const auto data = std::make_shared<const Dataset>(loadDataset(spec.data, 1, 2));
     const double seconds = secondsPerRound(spec, data);
     return {

@@ -18,8 +18,8 @@ namespace rondo::cli::join_bench {
 
 namespace {
 
-constexpr int kWorkers = 40;
-constexpr int kRounds = 2;
+const int kWorkers = isBrief() ? 2 : 40;
+const int kRounds = isBrief() ? 1 : 2;
 
 using Clock = std::chrono::steady_clock;
 

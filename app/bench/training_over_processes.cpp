@@ -12,7 +12,7 @@ namespace rondo::cli::training_over_processes_bench {
 namespace {
 
 constexpr int kWorkers = 2;
-constexpr int kRounds = 7;
+const int kRounds = isBrief() ? 1 : 7;
 
 /// Two worker processes of this computer that carry out one run after the other. Their start isn't part of
 /// the rate, as it isn't in PyTorch's.
@@ -44,13 +44,14 @@ class Processes {
 };
 
 boost::json::object measure(Processes& processes, const BenchModel& model, DdpPeer& ddp) {
-    processes.samplesPerSecond(model, model.steps / 5);
+    const std::int64_t steps = isBrief() ? 5 : model.steps;
+    processes.samplesPerSecond(model, steps / 5);
     std::vector<double> rates, peers, ratios;
     for (int round = 0; round < kRounds; ++round) {
         // PyTorch between two of our runs: if the computer becomes slower meanwhile, both lose the same.
-        double rate = processes.samplesPerSecond(model, model.steps);
-        const double peer = ddp.samplesPerSecond(model, std::max<std::int64_t>(model.steps / 3, 10));
-        rate = (rate + processes.samplesPerSecond(model, model.steps)) / 2;
+        double rate = processes.samplesPerSecond(model, steps);
+        const double peer = ddp.samplesPerSecond(model, std::max<std::int64_t>(steps / 3, 10));
+        rate = (rate + processes.samplesPerSecond(model, steps)) / 2;
         rates.push_back(rate);
         if (peer <= 0) continue;
         peers.push_back(peer);

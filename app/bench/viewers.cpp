@@ -15,9 +15,10 @@ namespace rondo::cli::viewers_bench {
 
 namespace {
 
-constexpr int kViewers = 200;
+const int kViewers = isBrief() ? 2 : 200;
 constexpr int kWorkers = 1;  // two cores must suffice for it, the host and the viewers
-constexpr int kRounds = 5;
+const int kRounds = isBrief() ? 1 : 5;
+const std::int64_t kSteps = isBrief() ? 10 : 1500;  // about half a second
 
 /// Viewers that receive all events and drop them, on a thread of their own.
 class Viewers {
@@ -85,7 +86,6 @@ static boost::json::object run() {
         if (result.report.status != RunState::Finished) throw std::runtime_error(result.report.error);
         return result.report.seconds / static_cast<double>(result.report.steps);
     };
-    constexpr std::int64_t kSteps = 1500;  // about half a second
     secondsAStep(kSteps / 5);
     std::vector<double> alone, watched, ratios;
     std::int64_t bytes = 0;

@@ -195,6 +195,33 @@ class TestBench : public QObject {
         }
     }
 
+    void otherBenches_printTheirResult_data() {
+        QTest::addColumn<QString>("arguments");
+        QTest::addColumn<QString>("pattern");  // # stands for a positive number
+        QTest::newRow("allreduce ws") << "allreduce --transport ws"
+                                      << "4 +4000 +ring +# +# +# +# +#×";
+        QTest::newRow("training processes") << "training --transport processes"
+                                            << "cnn +2 +# ";
+        QTest::newRow("federated") << "federated"
+                                   << "# s per round, #× as fast as a plain LibTorch loop";
+        QTest::newRow("jobs") << "jobs"
+                              << "las +[0-9.]+ s +# s +#";
+        QTest::newRow("join") << "join"
+                              << "ready after # s.* take # s.*\nEach worker uses # MB";
+        QTest::newRow("viewers") << "viewers"
+                                 << "takes # µs with 2 viewers and # µs with none";
+        QTest::newRow("watch") << "watch"
+                               << "takes # ms of CPU time";
+    }
+    void otherBenches_printTheirResult() {
+        QFETCH(QString, arguments);
+        QFETCH(QString, pattern);
+        const Outcome outcome = call(("bench " + arguments).split(' '));
+        QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
+        QVERIFY2(outcome.out.contains(QRegularExpression(pattern.replace('#', "[0.]*[1-9][0-9.]*"))),
+                 qPrintable(outcome.out));
+    }
+
     void blasBench_findsOpenBlas() {
         const auto result = call({"bench", "blas", "--json"});
         QCOMPARE(result.code, 0);
