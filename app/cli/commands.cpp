@@ -50,9 +50,8 @@ void build(const std::string& program, const fs::path& folder) {
         throw std::runtime_error(
             "this command needs LibTorch, but the pip edition of Rondo does not train. It has launch, "
             "exercise, trace, follow, plan, predict, jobs and export.\nThe full edition is Rondo's portable "
-            "archive "
-            "or Debian package, which app/package builds from the sources. See " +
-            resourcesFolder() + "/manual/getting-started.md");
+            "archive or Debian package, which app/package builds from the sources. See " +
+            resourcesFolder() + "/manual/installing.md");
     if (sources.empty() && !fs::exists(file, failed)) {
         file = (here / "../libexec/rondo" / program).lexically_normal();
         if (!fs::exists(file, failed))
