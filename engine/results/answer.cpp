@@ -107,8 +107,10 @@ std::string flawSentences(std::span<const Metric> measure, std::span<const Named
         for (const NamedOutcome& one : runs)
             if (hasIt(one)) names += withPhrase(one.phrase) + (--left == 0 ? "" : left == 1 ? " and " : ", ");
         std::string clause = flawClause(flaw, run->outcome.spec);
+        // "Does not fit in every case" would mean that it fits in some.
+        const bool isNegated = flaw == RunFlaw::DoesNotFit || flaw == RunFlaw::MissedTarget;
         if (std::ranges::all_of(runs, hasIt) && runs.size() > 1)
-            names = runs.size() == 2 ? "in both cases" : "in every case";
+            names = runs.size() == 2 ? "in either case" : isNegated ? "in any case" : "in every case";
         if (runs.size() > 1) clause += ' ' + names;
         text += ' ' + answerSentence(clause);
     }

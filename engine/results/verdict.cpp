@@ -241,7 +241,8 @@ class VerdictRules {
         if (!seats) return {};
         if (seats->real + seats->simulated == 0)
             return makeVerdict(Kind::Phones, false, "No phone yet", "The first round waits for a phone.");
-        const std::string who = "The clients are " + seats->text();
+        const std::string who =
+            seats->real == 0 ? "All clients are simulated" : "The clients are " + seats->text();
         return makeVerdict(Kind::Phones, false, who, who + '.',
                            {isFromFiles(spec_.data)
                                 ? ""

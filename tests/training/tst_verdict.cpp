@@ -98,6 +98,8 @@ class TestVerdict : public QObject {
             return verdictOn(readReport(boost::json::serialize(toJson(report))).value());
         };
         QCOMPARE(verdictAfter({Empty, Empty, Empty}).text, std::string("The first round waits for a phone."));
+        QCOMPARE(verdictAfter({Empty, Simulated, Simulated}).headline,
+                 std::string("All clients are simulated"));
         for (const Verdict& verdict :
              {verdictAfter({Phone, Simulated, Simulated}), verdictAfter({Empty, Empty, Empty})})
             QCOMPARE(verdict.headline, std::string("The clients are 1 real phone and 2 simulated"));

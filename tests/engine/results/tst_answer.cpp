@@ -42,6 +42,12 @@ class TestAnswer : public QObject {
                  "Test accuracy is 88% with a, about the same as with b (89%).");
     }
 
+    void aFlawOfAllRuns_isNotReadAsAFlawOfSome() {
+        const NamedOutcome large = run("a", {}, {.exceedsMemory = true});
+        QCOMPARE(answer({StepSeconds}, {large, large}), "The model does not fit in either case.");
+        QCOMPARE(answer({StepSeconds}, {large, large, large}), "The model does not fit in any case.");
+    }
+
     void aFailedRun_hasNoFigures() {
         const NamedOutcome hung =
             run("a", {{StepSeconds, 0}}, {.state = RunState::Failed, .deadlocked = true});

@@ -1,5 +1,6 @@
 #include "ui/pages/home/search_index.h"
 
+#include <QFileInfo>
 #include <QRegularExpression>
 #include <algorithm>
 
@@ -52,8 +53,13 @@ SearchIndex::SearchIndex(const std::vector<Preset>& presets, const std::vector<L
     for (const Preset& preset : presets) {
         const auto topic = std::ranges::find(topics, preset.topic, &Topic::name);
         const QString topicTitle = topic == topics.end() ? QString() : topic->title;
-        items_.push_back(itemOf(preset.title, preset.keywords,
-                                QStringList{preset.subtitle, topicTitle, preset.hint, preset.why}.join(' ')));
+        const QStringList texts{QFileInfo(preset.file).baseName(),
+                                QString::fromStdString(preset.question.text),
+                                preset.subtitle,
+                                topicTitle,
+                                preset.hint,
+                                preset.why};
+        items_.push_back(itemOf(preset.title, preset.keywords, texts.join(' ')));
     }
     for (const LessonEntry& lesson : lessons) {
         QStringList taught;

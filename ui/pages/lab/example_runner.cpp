@@ -125,7 +125,7 @@ void ExampleRunner::showCaption() {
         return parts_.page.setCaption({});
     parts_.page.setCaption(!note.isEmpty() ? note
                            : wasSlow_ ? tr("The last run was slow, so a change waits until you press Run.")
-                                      : tr("Press Run after a change, or Run all."));
+                                      : tr("Press Run after a change."));
 }
 
 }  // namespace rondo::ui

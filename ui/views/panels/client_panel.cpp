@@ -274,11 +274,11 @@ void ClientPanel::sayAll() {
         labels << countedText(withOwnData, tr("1 client keeps its labels private."),
                               tr("%1 clients keep their labels private."));
     if (withOwnData < clients.present()) {
-        labels << tr("Label skew: %1").arg(numberText(clients.divergence(), 0.01));
-        if (!theme().sparse)
-            labels << (std::holds_alternative<WritersSplit>(store_.spec().split)
-                           ? tr("Feature skew: by writer")
-                           : tr("(0 = IID, 1 = disjoint)"));
+        const bool byWriter = std::holds_alternative<WritersSplit>(store_.spec().split);
+        if (!byWriter || !theme().sparse)
+            labels << tr("Label skew: %1").arg(numberText(clients.divergence(), 0.01));
+        if (byWriter || !theme().sparse)
+            labels << (byWriter ? tr("Feature skew: by writer") : tr("(0 = IID, 1 = disjoint)"));
     }
     say(labels_, theme().sparse && !trust_->isHidden() ? QString() : labels.join(QLatin1Char('\n')));
     const auto& rounds = store_.steps();

@@ -114,7 +114,9 @@ class ZeroDiagram final : public Diagram {
         const auto columns = static_cast<double>(rows_.front().cards.size()),
                    rows = static_cast<double>(rows_.size());
         const double pitch = std::min(area.width() / columns, 14 * unit);
-        const double gap = std::clamp(0.2 * pitch, unit, 2.4 * unit), below = columns > 2 ? 1.2 * unit : 0;
+        const std::vector<DiagramNode>& cards = rows_.front().cards;
+        const bool closesBelow = columns > 2 || cards.front().count + cards.back().count > 2;
+        const double gap = std::clamp(0.2 * pitch, unit, 2.4 * unit), below = closesBelow ? 1.2 * unit : 0;
         const double between = 1.6 * unit;
         const QSizeF card(std::max(1.0, std::min((area.width() + gap) / columns, pitch + gap) - gap),
                           std::clamp((area.height() - below + between) / rows - between, 1.0, 17 * unit));

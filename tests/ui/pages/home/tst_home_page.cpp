@@ -192,6 +192,15 @@ class TestHomePage final : public QObject {
         }
     }
 
+    void everyExample_isFoundByItsQuestionAndItsName() {
+        for (const Preset& preset : presets_)
+            for (const QString& query :
+                 {QString::fromStdString(preset.question.text), QFileInfo(preset.file).baseName()}) {
+                home_->setSearch(query);
+                QVERIFY2(titles().contains(preset.title), qPrintable(query));
+            }
+    }
+
     void searchWithoutExamples_offersTheGlossaryAndOtherQueries() {
         home_->setSearch("label leakage");
         QCOMPARE(cardsOf(*home_).size(), 1);
