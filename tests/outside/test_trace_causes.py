@@ -44,7 +44,8 @@ class Causes(CommandLineTest):
         return self.trace(play(plan)[0])["bottleneck"]["text"].replace("\u00a0", " ")
 
     def test_planted_causes_are_found_and_no_other(self):
-        seeds, found = range(2250 if os.environ.get("RONDO_EXHAUSTIVE") else 225), 0
+        in_lockstep = (1271, 1469)  # unnamed groups whose calls end together by chance
+        seeds, found = range(2250) if os.environ.get("RONDO_EXHAUSTIVE") else (*range(225), *in_lockstep), 0
         for seed in seeds:
             plan, sound, kind = random_job(seed)
             traces, step = play(plan)

@@ -50,8 +50,9 @@ std::vector<Match> endingTogether(const TracedJob& job, std::vector<Match::Membe
     return matches;
 }
 
-/// Two groups may end their calls together by chance. A match is divided if it consists of its ranks' most
-/// frequent groups, and none of them has waited for another.
+/// Two groups may end their calls together by chance. A match is divided along its ranks' most frequent
+/// groups if each part also occurs alone, and none of them has waited for another. A part may be smaller than
+/// its group, because groups in lockstep usually appear as one.
 std::vector<Match> withoutCoincidences(const TracedJob& job, const std::vector<Match>& matches) {
     std::map<RankSet, std::size_t> counts;
     for (const Match& match : matches) ++counts[ranksIn(match)];
@@ -67,7 +68,7 @@ std::vector<Match> withoutCoincidences(const TracedJob& job, const std::vector<M
             parts[usual[member.rank]->first.front()].members.push_back(member);
         const Time transfer = job.commOf(shortestOf(job, match)).length();
         const bool isChance = std::ranges::all_of(parts, [&](const auto& part) {
-            return ranksIn(part.second) == usual[part.first]->first &&
+            return counts.contains(ranksIn(part.second)) &&
                    job.commOf(shortestOf(job, part.second)).length() <= transfer + toleranceFor(transfer);
         });
         if (!isChance) parts = {{0, match}};
