@@ -197,7 +197,7 @@ class TestBench : public QObject {
 
     void otherBenches_printTheirResult_data() {
         QTest::addColumn<QString>("arguments");
-        QTest::addColumn<QString>("pattern");  // # stands for a positive number
+        QTest::addColumn<QString>("pattern");  // # stands for a number, which may round to 0
         QTest::newRow("allreduce ws") << "allreduce --transport ws"
                                       << "4 +4000 +ring +# +# +# +# +#×";
         QTest::newRow("training processes") << "training --transport processes"
@@ -205,7 +205,7 @@ class TestBench : public QObject {
         QTest::newRow("federated") << "federated"
                                    << "# s per round, #× as fast as a plain LibTorch loop";
         QTest::newRow("jobs") << "jobs"
-                              << "las +[0-9.]+ s +# s +#";
+                              << "las +# s +# s +#";
         QTest::newRow("join") << "join"
                               << "ready after # s.* take # s.*\nEach worker uses # MB";
         QTest::newRow("viewers") << "viewers"
@@ -218,7 +218,7 @@ class TestBench : public QObject {
         QFETCH(QString, pattern);
         const Outcome outcome = call(("bench " + arguments).split(' '));
         QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
-        QVERIFY2(outcome.out.contains(QRegularExpression(pattern.replace('#', "[0.]*[1-9][0-9.]*"))),
+        QVERIFY2(outcome.out.contains(QRegularExpression(pattern.replace('#', "[0-9][0-9.]*"))),
                  qPrintable(outcome.out));
     }
 
