@@ -4,6 +4,7 @@
 
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <stdexcept>
@@ -59,6 +60,8 @@ void build(const std::string& program, const fs::path& folder) {
                                      " is missing; reinstall Rondo, or use a link to rondo-cli, not a copy");
     }
     if (program == "rondo-bench" && !fs::exists(file, failed)) build(program, here.parent_path());
+    // Debian 13's LibTorch loads UCX, which would take SIGHUP for its debug mode, even under nohup.
+    ::setenv("UCX_DEBUG_SIGNO", "0", 0);
     execute(file.string(), platform::commandLine());
     const int error = errno;
     throw std::runtime_error(file.string() + ": " + std::strerror(error) +
