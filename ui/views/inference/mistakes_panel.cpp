@@ -127,13 +127,16 @@ void MistakesPanel::showSamples() {
                    ? look->shares[static_cast<std::size_t>(place)]
                    : 0;
     });
-    caption_->setText(cell ? tr("%1 predicted as %2 (%3 of %4), most confident first")
-                                 .arg(names_.of(cell->label), names_.of(cell->answer),
-                                      countText(countOf(*look, *cell).count),
-                                      countText(countOf(*look, *cell).ofLabel))
-                      : places.empty() ? tr("Click a cell to see its samples.")
-                      : isSparse()     ? tr("Errors")
-                                       : tr("Errors, most confident first. Click a cell to filter."));
+    if (isSparse())
+        caption_->setText(cell ? tr("%1 as %2").arg(names_.of(cell->label), names_.of(cell->answer))
+                               : tr("Errors"));
+    else
+        caption_->setText(cell ? tr("%1 predicted as %2 (%3 of %4), most confident first")
+                                     .arg(names_.of(cell->label), names_.of(cell->answer),
+                                          countText(countOf(*look, *cell).count),
+                                          countText(countOf(*look, *cell).ofLabel))
+                          : places.empty() ? tr("Click a cell to see its samples.")
+                                           : tr("Errors, most confident first. Click a cell to filter."));
     samples_->present(places);
 }
 
