@@ -203,8 +203,8 @@ class Explained(WatchTest):
 
     def test_a_signal_arrives_once_whoever_gets_it(self):
         self.write("count.py", textwrap.dedent("""
-            import signal, sys, time
-            signal.signal(signal.SIGUSR1, lambda *_: print("one", flush=True))
+            import os, signal, sys, time
+            signal.signal(signal.SIGUSR1, lambda *_: os.write(1, b"one\\n"))  # print is not reentrant
             signal.signal(signal.SIGUSR2, lambda *_: sys.exit())
             print("ready", flush=True); time.sleep(100)"""))
         for send in (os.kill, os.killpg):
