@@ -13,21 +13,9 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE Release CACHE STRING "" FORCE)
 endif()
-# Only the first configuration looks for ccache: finding it later would change every command and recompile everything.
-if(NOT DEFINED CACHE{CCACHE})
-    find_program(CCACHE ccache)
-endif()
-if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-    # These settings let ccache reuse objects that were compiled with a precompiled header.
-    set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
-        CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1 ${CCACHE})
-endif()
+include(app/setup/ccache.cmake)
 # GCC 12 is wrong about std::string in both (bugs 105651 and 105329).
 add_compile_options(-Wall -Wextra -Wpedantic -Wno-missing-field-initializers -Wno-restrict -Wno-stringop-overflow)
-if(CCACHE)
-    # ccache may only reuse what a precompiled header took part in when the compiler records no paths into it.
-    add_compile_options(-fpch-preprocess)
-endif()
 # Each test links the engine, most LibTorch as well: binutils' other linker takes a seventh of the time.
 include(CheckLinkerFlag)
 check_linker_flag(CXX -fuse-ld=gold RONDO_GOLD)
@@ -118,9 +106,4 @@ if(RONDO_TESTS)
 endif()
 
 include(app/setup/unity_units.cmake)
-foreach(target rondo_engine rondo_engine_cold rondo_training rondo_net rondo_ui
-        engine_tests tensors_tests training_tests app_tests ui_tests)
-    if(CMAKE_UNITY_BUILD AND TARGET ${target})
-        rondo_units_by_folder(${target})
-    endif()
-endforeach()
+rondo_write_unity_units(${PROJECT_SOURCE_DIR})

@@ -39,12 +39,13 @@ foreach(target rondo_engine rondo_engine_cold)
     target_include_directories(${target} PUBLIC ${PROJECT_SOURCE_DIR})
     target_link_libraries(${target} PUBLIC Boost::json Boost::context Threads::Threads PRIVATE ZLIB::ZLIB OpenSSL::Crypto
         ${ZIP_LIBRARY} ${UTF8PROC_LIBRARY} ${GLPK_LIBRARY} ${SIMDJSON_LIBRARY} JPEG::JPEG PNG::PNG ${WEBP_DEMUX_LIBRARY} ${WEBP_LIBRARY})
-    target_compile_definitions(${target} PUBLIC RONDO_VERSION="${PROJECT_VERSION}")
     # Generated data must be the same to the last bit on every machine, also where the compiler could fuse × and +.
     target_compile_options(${target} PRIVATE -ffp-contract=off)
     target_precompile_headers(${target} PRIVATE <boost/json.hpp> <engine/events/event.h>)
 endforeach()
 target_compile_options(rondo_engine_cold PRIVATE ${RONDO_COLD_CODE})
+# A new version recompiles only this source.
+set_source_files_properties(base/version.cpp PROPERTIES COMPILE_DEFINITIONS RONDO_VERSION="${PROJECT_VERSION}" SKIP_PRECOMPILE_HEADERS ON)
 # These options let the compiler vectorise the pen's loops. They change no result.
 set_source_files_properties(data/digits.cpp PROPERTIES COMPILE_OPTIONS "-fno-math-errno;-fno-trapping-math" SKIP_PRECOMPILE_HEADERS ON)
 # stb_image relies on signed integers that wrap around.

@@ -3,12 +3,9 @@
 # for all of them; HEADERS_OF shares another target's. QUARTERED: tests that ctest runs in four parts side by side,
 # `tst_x 1/4` to `tst_x 4/4`.
 set(RONDO_TEST_DEFINITIONS QT_NO_KEYWORDS)
-# A header, not a definition for all: only who includes it is compiled anew in another folder.
-file(CONFIGURE OUTPUT places.h CONTENT
-"#pragma once
-#define RONDO_ROOT \"${PROJECT_SOURCE_DIR}\"
-#define RONDO_BINARIES \"${PROJECT_BINARY_DIR}/app\"
-")
+add_library(test_places STATIC support/places.cpp)
+target_include_directories(test_places PUBLIC ${PROJECT_SOURCE_DIR})
+target_compile_definitions(test_places PRIVATE RONDO_SOURCE_FOLDER="${PROJECT_SOURCE_DIR}" RONDO_BUILD_FOLDER="${PROJECT_BINARY_DIR}")
 # Tests run briefly, the libraries they call stay as fast as ever.
 set(RONDO_TEST_OPTIONS -Og)
 
@@ -37,8 +34,8 @@ function(rondo_tests folder)
     file(MAKE_DIRECTORY ${moc})
     add_executable(${program} ${sources} support/test_main.cpp ${ARG_SOURCES})
     add_dependencies(${program} conformance_moc)
-    target_link_libraries(${program} PRIVATE ${ARG_LIBRARIES} Qt6::Test)
-    target_include_directories(${program} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${moc})
+    target_link_libraries(${program} PRIVATE ${ARG_LIBRARIES} test_places Qt6::Test)
+    target_include_directories(${program} PRIVATE ${moc})
     target_compile_definitions(${program} PRIVATE ${RONDO_TEST_DEFINITIONS})
     target_compile_options(${program} PRIVATE ${RONDO_TEST_OPTIONS})
     set_target_properties(${program} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 20)
@@ -78,7 +75,6 @@ foreach(folder tensors training room app)
 endforeach()
 add_library(shifted_clock MODULE support/shifted_clock.cpp)
 target_link_libraries(shifted_clock PRIVATE ${CMAKE_DL_LIBS})
-target_compile_definitions(app_tests PRIVATE RONDO_SHIFTED_CLOCK="$<TARGET_FILE:shifted_clock>")
 add_dependencies(app_tests rondo-cli rondo-bench shifted_clock)
 if(RONDO_UI)
     rondo_tests(ui LIBRARIES rondo_ui HEADERS_OF rondo_ui)
@@ -92,8 +88,7 @@ if(RONDO_UI)
     # Measures, judges nothing: built by name, run by hand.
     foreach(bench bench_timeline bench_window)
         add_executable(${bench} EXCLUDE_FROM_ALL bench/${bench}.cpp)
-        target_link_libraries(${bench} PRIVATE rondo_ui)
-        target_include_directories(${bench} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
+        target_link_libraries(${bench} PRIVATE rondo_ui test_places)
     endforeach()
     add_dependencies(bench_window rondo-cli)
 endif()

@@ -10,6 +10,7 @@
 #include "app/command_line/self_description.h"
 #include "app/command_line/typed_options.h"
 #include "engine/base/typed_input.h"
+#include "engine/base/version.h"
 
 namespace rondo::cli {
 
@@ -697,7 +698,7 @@ void addTools(Grammar& cli) {
 Parsed parseCommandLine(int argc, char** argv) {
     CLI::App app{"Train, simulate and inspect distributed machine learning", "rondo-cli"};
     useWrappedHelp(app);
-    app.set_version_flag("--version", "rondo-cli " RONDO_VERSION, "Print the version and exit");
+    app.set_version_flag("--version", "rondo-cli " + programVersion(), "Print the version and exit");
     app.require_subcommand(1);
     Grammar cli(app);
     addExperiments(cli);

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "app/command_line/self_description.h"
+#include "engine/base/version.h"
 
 namespace rondo {
 
@@ -120,7 +121,7 @@ std::string manualPage(const CLI::App& app, const std::string& name, const std::
     std::string title = name, other = name == "rondo" ? "rondo-cli" : "rondo";
     for (char& c : title) c = static_cast<char>(std::toupper(c));
     const std::string commands = commandsOf(app, name);
-    std::string page = ".TH " + roff(title) + " 1 " + date + " \"Rondo " RONDO_VERSION "\"\n";
+    std::string page = ".TH " + roff(title) + " 1 " + date + " \"Rondo " + programVersion() + "\"\n";
     page += ".SH NAME\n" + roff(name) + " \\- " + roff(app.get_description()) + "\n";
     page += ".SH SYNOPSIS\n" + bold(name) + (commands.empty() ? "" : " \\fIcommand\\fR");
     for (const CLI::Option* option : app.get_options())

@@ -12,6 +12,7 @@
 #include "app/command_line/typed_options.h"
 #include "engine/base/join_code.h"
 #include "engine/base/typed_input.h"
+#include "engine/base/version.h"
 #include "engine/data/data_files.h"
 #include "engine/lessons/lesson.h"
 #include "engine/settings/quick_start.h"
@@ -192,7 +193,7 @@ std::string problemOfExport(const Arguments& arguments) {
 
 void addOptions(CLI::App& app, Arguments& arguments, Request& request) {
     useWrappedHelp(app);
-    app.set_version_flag("--version", std::string("Rondo ") + RONDO_VERSION, "Print the version and exit");
+    app.set_version_flag("--version", "Rondo " + programVersion(), "Print the version and exit");
     const auto add = [&app](const char* name, const char* type, std::string& value, const char* help) {
         return app.add_option(name, value, help)->type_name(type);
     };

@@ -14,6 +14,7 @@
 #include "engine/base/platform/process.h"
 #include "engine/base/resources.h"
 #include "engine/base/terminal.h"
+#include "engine/base/version.h"
 #include "ui/kit/plain_numbers.h"
 #include "ui/kit/save_file.h"
 #include "ui/window/main_window.h"
@@ -75,7 +76,7 @@ int main(int argc, char** argv) {
     rondo::ui::usePlainNumbers(application);
     QApplication::setOrganizationName(QStringLiteral("Rondo"));
     QApplication::setApplicationName(QStringLiteral("Rondo"));
-    QApplication::setApplicationVersion(QStringLiteral(RONDO_VERSION));
+    QApplication::setApplicationVersion(QString::fromStdString(rondo::programVersion()));
     QApplication::setDesktopFileName(QStringLiteral("rondo"));
     QApplication::setStyle(
         QStringLiteral("Fusion"));  // the same on every desktop; our themes set its colours

@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "app/room/rank_transport.h"
+#include "engine/base/version.h"
 #include "engine/comm/gloo/sockets.h"
 #include "engine/events/event.h"
 #include "engine/settings/capabilities.h"
@@ -253,7 +254,7 @@ std::optional<std::string> HostWorkerPool::explainRefusal(MemberId member, const
     if (!why || !present_) return std::nullopt;
     inbox_.post({member, MemberLost{*why, MemberLost::How::Removed}});
     // Removal is the only reason that the first release of 0.1 shows to its user.
-    return info->name + " " + *why + "; update it to Rondo " RONDO_VERSION;
+    return info->name + " " + *why + "; update it to Rondo " + programVersion();
 }
 
 std::optional<std::string> HostWorkerPool::ready(const net::MemberInfo& member) {

@@ -9,6 +9,7 @@
 
 #include "engine/base/functions.h"
 #include "engine/base/result.h"
+#include "engine/base/version.h"
 
 namespace rondo::cli {
 
@@ -344,7 +345,7 @@ std::string onnxOf(const ModelPlan& plan, std::span<const float> weights, const 
     onnx::ModelProto model;
     model.set_ir_version(7);
     model.set_producer_name("Rondo");
-    model.set_producer_version(RONDO_VERSION);
+    model.set_producer_version(programVersion());
     auto& opset = *model.add_opset_import();
     opset.set_domain("");
     opset.set_version(13);

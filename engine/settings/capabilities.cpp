@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "engine/algorithms/pipeline/schedule_csv.h"
+#include "engine/base/version.h"
 
 namespace rondo {
 
@@ -165,7 +166,7 @@ const std::string& Announcement::own() {
         for (const Capability& capability : kCapabilities) names.append(capability.name).append(" ");
         names.append(kStepUndoCapability).append(" ");
         names.append(kResidentMemoryCapability).append(" ").append(kTimeSplitCapability);
-        return std::string(kProduct) + RONDO_VERSION " (" + names + ")";
+        return std::string(kProduct) + programVersion() + " (" + names + ")";
     }();
     return text;
 }

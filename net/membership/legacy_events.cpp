@@ -1,5 +1,6 @@
 #include "net/membership/legacy_events.h"
 
+#include "engine/base/version.h"
 #include "engine/settings/capabilities.h"
 #include "engine/settings/run_spec_json.h"
 
@@ -20,7 +21,8 @@ void appendForLegacyViewer(const Event& event, std::vector<Event>& out) {
                                 .kind = Notice::Kind::Warning,
                                 .text = "This run uses " + std::string(used.front()->title) +
                                         ". This computer runs an older Rondo, so some of its settings and "
-                                        "metrics may be missing here. Update to Rondo " RONDO_VERSION "."});
+                                        "metrics may be missing here. Update to Rondo " +
+                                        programVersion() + "."});
     }
 }
 

@@ -58,7 +58,7 @@ class TestAnswerCommand : public QObject {
 
     void whatHasNoAnswer_isRefused() {
         for (const QStringList& arguments :
-             {QStringList{"run", RONDO_ROOT "/resources/jobs/busy-cluster.json", "--answer"},
+             {QStringList{"run", sourcePath("resources/jobs/busy-cluster.json"), "--answer"},
               QStringList{"run", "top-k", "--answer", "--sweep", "seed=1,2"},
               QStringList{"run", "top-k", "--answer", "--record", "never.rondo"}}) {
             const Outcome outcome = call(arguments);

@@ -101,7 +101,7 @@ class TestBench : public QObject {
         QVERIFY(QDir(build.path()).mkdir("app"));
         const QString cli = build.filePath("app/rondo-cli"), bench = build.filePath("app/rondo-bench");
         QVERIFY(QFile::copy(kCli, cli));
-        QVERIFY(QFile::copy(RONDO_BINARIES "/../CMakeCache.txt", build.filePath("CMakeCache.txt")));
+        QVERIFY(QFile::copy(buildPath("CMakeCache.txt"), build.filePath("CMakeCache.txt")));
         QFile notExecutable(bench);
         QVERIFY(notExecutable.open(QIODevice::WriteOnly));
         QProcess process;
@@ -109,7 +109,7 @@ class TestBench : public QObject {
         const Outcome outcome = outcomeOf(process);
         QCOMPARE(outcome.code, 1);
         QVERIFY2(outcome.err.contains(bench + ": Permission denied"), qPrintable(outcome.err));
-        QVERIFY2(outcome.err.endsWith(RONDO_ROOT "/app/prepare rondo-cli rondo-bench\n"),
+        QVERIFY2(outcome.err.endsWith(sourcePath("app/prepare rondo-cli rondo-bench\n")),
                  qPrintable(outcome.err));
     }
 

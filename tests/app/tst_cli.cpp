@@ -9,7 +9,7 @@
 #include <QTest>
 #include <QtEndian>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -39,7 +39,7 @@ class TestCli : public QObject {
     }
 
     void mnistFolder_reachesNinetyTwoPercent() {
-        const QString mnist = RONDO_ROOT "/../shared/data/mnist-10k";
+        const QString mnist = sourcePath("../shared/data/mnist-10k");
         if (!QFileInfo::exists(mnist)) QSKIP("no ../shared/data/mnist-10k here");
         const Outcome outcome = call({"run", kRuns + "mnist-folder.json", "--json", "--quiet", "--set",
                                       "data.path=" + mnist, "--set", "stop.accuracy=0.92"});

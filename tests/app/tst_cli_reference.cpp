@@ -13,8 +13,8 @@ using namespace rondo::test;
 
 namespace {
 
-const QString kPage = RONDO_ROOT "/resources/manual/reference-cli.md";
-const QString kDesktop = RONDO_BINARIES "/rondo";
+const QString kPage = sourcePath("resources/manual/reference-cli.md");
+const QString kDesktop = buildPath("app/rondo");
 
 constexpr const char* kIntroduction = R"(# Command-line reference
 

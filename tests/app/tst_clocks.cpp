@@ -29,7 +29,7 @@ class TestClocks : public QObject {
         QStringList joining = host.joining("desk-2");
         joining[2].replace("127.0.0.1", "[::ffff:127.0.0.1]");
         QProcessEnvironment ahead = QProcessEnvironment::systemEnvironment();
-        ahead.insert("LD_PRELOAD", RONDO_SHIFTED_CLOCK);
+        ahead.insert("LD_PRELOAD", buildPath("tests/libshifted_clock.so"));
         ahead.insert("RONDO_SHIFTED_SECONDS", QString::number(kAhead.count()));
         Program first(host.joining("desk-1")), second(joining, {}, ahead);
         QCOMPARE(host.code(), 0);

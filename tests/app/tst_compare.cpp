@@ -93,7 +93,7 @@ class TestCompare : public QObject {
     }
 
     void recordingOfTheFirstVersion_isRead() {
-        const QString old = RONDO_ROOT "/resources/recordings/welcome.rondo";
+        const QString old = sourcePath("resources/recordings/welcome.rondo");
         const Outcome outcome = call({"compare", old, at("a.rondo"), "--json"});
         QVERIFY2(outcome.code == 0, qPrintable(outcome.err));
         const QJsonObject json = outcome.json();

@@ -5,7 +5,7 @@
 #include <QTemporaryDir>
 #include <QTest>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/programs/chromium.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
@@ -14,7 +14,7 @@ namespace tst_export {
 
 using namespace rondo::test;
 
-const QString kWelcome = RONDO_ROOT "/resources/recordings/welcome.rondo";  // of format version 1
+const QString kWelcome = sourcePath("resources/recordings/welcome.rondo");  // of format version 1
 
 class TestExport : public QObject {
     Q_OBJECT
@@ -31,7 +31,7 @@ class TestExport : public QObject {
     /// What another program reads in a file; empty if this computer can't.
     QJsonObject readAs(const QString& kind, const QString& file) {
         QProcess python;
-        python.start("/usr/bin/python3", {RONDO_ROOT "/tests/app/read_export.py", kind, file});
+        python.start("/usr/bin/python3", {sourcePath("tests/app/read_export.py"), kind, file});
         const Outcome outcome = outcomeOf(python);
         if (outcome.code != 0 && outcome.code != 77) qWarning("%s", qPrintable(outcome.err));
         return outcome.json();

@@ -64,7 +64,7 @@ class TestExportModel final : public QObject {
             train(model, folder + "/model.onnx");
             train(model, folder + "/model.pt");
         }
-        const Outcome same = python(QStringList{RONDO_ROOT "/tests/app/exported_model.py"} + folders);
+        const Outcome same = python(QStringList{sourcePath("tests/app/exported_model.py")} + folders);
         QVERIFY2(same.code == 0, qPrintable(same.out + same.err.right(2000)));
     }
 
@@ -75,7 +75,7 @@ class TestExportModel final : public QObject {
             QSKIP("needs python3-opencv, python3-onnx and python3-torch");
         const QStringList cases{"ask_table",         "raw_table",      "images",   "resume",
                                 "reordered_columns", "private_ranges", "released", "avr"};
-        const Outcome checked = python(QStringList{RONDO_ROOT "/tests/app/saved_schema.py", kCli} + cases);
+        const Outcome checked = python(QStringList{sourcePath("tests/app/saved_schema.py"), kCli} + cases);
         QVERIFY2(checked.code == 0, qPrintable(checked.err.right(2000)));
     }
 

@@ -9,7 +9,7 @@ namespace tst_manual {
 
 using namespace rondo::test;
 
-const QDir kManual(RONDO_ROOT "/resources/manual");
+const QDir kManual(sourcePath("resources/manual"));
 
 QString textOf(const QString& path) {
     QFile file(path);
@@ -43,7 +43,7 @@ class TestManual : public QObject {
         const QTemporaryDir folder;
         auto environment = QProcessEnvironment::systemEnvironment();
         // Debian's Python is the one for which tests/run installs PyTorch.
-        environment.insert("PATH", RONDO_BINARIES ":/usr/bin:" + environment.value("PATH"));
+        environment.insert("PATH", QString(buildPath("app/")) + ":/usr/bin:" + environment.value("PATH"));
         QProcess shell;
         shell.setProcessEnvironment(environment);
         shell.setWorkingDirectory(folder.path());
@@ -53,9 +53,9 @@ class TestManual : public QObject {
     }
 
     void links_leadToFilesAndHeadings() {
-        QStringList documents{RONDO_ROOT "/README.md"}, broken;
+        QStringList documents{sourcePath("README.md")}, broken;
         for (const char* top : {"/app", "/engine", "/net", "/ui", "/resources", "/tests"})
-            for (QDirIterator file(QString(RONDO_ROOT) + top, {"*.md"}, QDir::Files,
+            for (QDirIterator file(QString(sourcePath()) + top, {"*.md"}, QDir::Files,
                                    QDirIterator::Subdirectories);
                  file.hasNext();)
                 documents << file.next();

@@ -129,7 +129,7 @@ class TestPlanCommand : public QObject {
     }
 
     void theManual_listsTheCurrentErrors() {
-        QFile page(RONDO_ROOT "/resources/manual/planner-accuracy.md");
+        QFile page(sourcePath("resources/manual/planner-accuracy.md"));
         QVERIFY(page.open(QIODevice::ReadOnly));
         const QString text = QString::fromUtf8(page.readAll()).remove('|').replace(u'−', '-').simplified();
         const QStringList rows = QString(call(words("plan --measurements")).out)

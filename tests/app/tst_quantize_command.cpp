@@ -88,7 +88,7 @@ class TestQuantizeCommand final : public QObject {
     void eightBits_keepAccuracyInAQuarterOfTheBytes() {
         SKIP_UNLESS_SAMPLED(3);
         QFETCH(QStringList, settings);
-        const QString mnist = RONDO_ROOT "/../shared/data/mnist-10k";
+        const QString mnist = sourcePath("../shared/data/mnist-10k");
         if (settings.contains("data.kind=idx") &&
             !(QFile::exists(mnist) && QFile::link(mnist, at("mnist-10k"))))
             QSKIP("needs ../shared/data/mnist-10k");

@@ -85,7 +85,7 @@ void measureLessons() {
     window->resize(1920, 1080);
     window->show();
     std::vector<double> all;
-    for (const LessonEntry& lesson : findLessons(QStringLiteral(RONDO_ROOT "/resources/lessons"))) {
+    for (const LessonEntry& lesson : findLessons(test::sourcePath("resources/lessons"))) {
         window->openLesson(lesson.file);
         const std::vector<double> times = controlTimes(window->lessons());
         std::printf("lesson %s\n", qPrintable(lesson.name));
@@ -133,7 +133,7 @@ void measureExamples() {
     };
     const RunStore& store = window->store();
     std::vector<double> times;
-    for (const Preset& example : findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"))) {
+    for (const Preset& example : findPresets(test::sourcePath("resources/runs"))) {
         if (example.featured == 0) continue;
         window->openFirst(example.file);
         window->startRun();

@@ -143,7 +143,7 @@ class TestAsk final : public QObject {
     }
 
     void recording_saysWhyItCantAnswer() {
-        window_->openFile(QStringLiteral(RONDO_ROOT "/resources/recordings/welcome.rondo"));
+        window_->openFile(test::sourcePath("resources/recordings/welcome.rondo"));
         QTest::keyClick(window_.get(), Qt::Key_0, Qt::ControlModifier);
         QTRY_VERIFY(window_->findChild<AskPanel*>()->words().startsWith("This is a recording"));
     }

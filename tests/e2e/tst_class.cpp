@@ -5,7 +5,7 @@
 #include <QSignalSpy>
 #include <QTest>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 #include "ui/run/sources/join_process.h"
@@ -143,7 +143,7 @@ class TestClass final : public QObject {
         QFETCH(QStringList, arguments);
         QFETCH(QString, reason);
         QProcess rondo;
-        rondo.start(QStringLiteral(RONDO_BINARIES "/rondo"), arguments);
+        rondo.start(buildPath("app/rondo"), arguments);
         QVERIFY(rondo.waitForFinished(kPatience));
         const QString errors = QString::fromUtf8(rondo.readAllStandardError());
         QCOMPARE(rondo.exitCode(), 2);
@@ -155,7 +155,7 @@ class TestClass final : public QObject {
         HostProgram host(kShort, {"--quiet"});
         QProcess rondo;
         rondo.setProcessEnvironment(headlessIn(folder));
-        rondo.start(QStringLiteral(RONDO_BINARIES "/rondo"),
+        rondo.start(buildPath("app/rondo"),
                     {"--join", host.url, "--watch", host.url, "--code", host.code6, "--name", "desk 7"});
         // Once its children are there, with arguments of their own.
         QTRY_COMPARE_WITH_TIMEOUT(seen(rondo.processId()).count("--leave-on-eof"), 2, kPatience);

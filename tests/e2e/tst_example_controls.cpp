@@ -86,7 +86,7 @@ class TestExampleControls final : public QObject {
 
     test::WindowFolder folder_{test::kEngine};
     std::unique_ptr<MainWindow> window_;
-    const std::vector<Preset> examples_ = findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"));
+    const std::vector<Preset> examples_ = findPresets(test::sourcePath("resources/runs"));
 
     const test::Part part_;
     const bool takesPictures_ = qEnvironmentVariableIsSet("RONDO_SCREENSHOTS");
@@ -102,7 +102,7 @@ class TestExampleControls final : public QObject {
     void cleanupTestCase() { window_.reset(); }
 
     void everyExample_asksAQuestionOfItsOwn() {
-        const auto lessons = findLessons(QStringLiteral(RONDO_ROOT "/resources/lessons"));
+        const auto lessons = findLessons(test::sourcePath("resources/lessons"));
         QSet<QString> questions;
         for (const Preset& example : examples_) {
             QVERIFY2(example.question.text.ends_with('?'), qPrintable(example.file));
@@ -130,7 +130,7 @@ class TestExampleControls final : public QObject {
         QVERIFY(window_->setup().showsQuestion());
         QCOMPARE(window_->setup().questionPage().editors().size(), example.question.controls.size());
         if (!document.resolved().data().shapeKnown) {
-            const QString mnist = QStringLiteral(RONDO_ROOT "/../shared/data/mnist-10k");
+            const QString mnist = test::sourcePath("../shared/data/mnist-10k");
             if (!QFileInfo::exists(mnist)) QSKIP("This example needs the MNIST files.");
             document.change("data.path", boost::json::value(mnist.toStdString()), false);
         }

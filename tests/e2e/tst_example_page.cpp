@@ -34,7 +34,7 @@ using namespace rondo::test;
 class TestExamplePage final : public QObject {
     Q_OBJECT
     void open(const QString& name) {
-        window_->openFirst(RONDO_ROOT "/resources/runs/" + name + ".json");
+        window_->openFirst(sourcePath("resources/runs/") + name + ".json");
         QCoreApplication::processEvents();
     }
     bool ends() const {
@@ -297,7 +297,7 @@ class TestExamplePage final : public QObject {
             window_->document().undoStack().undo();
             QVERIFY(!window_->store().hasRun());
         } else {
-            window_->openFile(RONDO_ROOT "/resources/traces/slow-data-loader");
+            window_->openFile(sourcePath("resources/traces/slow-data-loader"));
             QTRY_VERIFY_WITH_TIMEOUT(isOutside(window_->store().spec()) && window_->store().over(), 60'000);
         }
         QCoreApplication::processEvents();

@@ -165,7 +165,7 @@ class TestExamplesLegible final : public QObject {
     void examples_data() {
         QTest::addColumn<QString>("file");
         QTest::addColumn<int>("otherLook");
-        const std::vector<Preset> presets = findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"));
+        const std::vector<Preset> presets = findPresets(test::sourcePath("resources/runs"));
         QVERIFY(presets.size() > 40);
         for (int i = part_.index; i < std::ssize(presets); i += part_.count) {
             const QString& file = presets[static_cast<std::size_t>(i)].file;

@@ -121,7 +121,7 @@ class TestFromHome final : public QObject {
     }
 
     void exampleChosenDuringARealRun_offersToStopIt() {
-        window_->openFirst(RONDO_ROOT "/resources/runs/welcome.json");
+        window_->openFirst(test::sourcePath("resources/runs/welcome.json"));
         window_->document().change("stop.steps", 1'000'000, false);
         QVERIFY(test::clickOn(window_->topBar(), "Run") && runs());
         const QString running = window_->document().name();

@@ -9,7 +9,7 @@
 #include <QTemporaryDir>
 #include <QTest>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 
@@ -38,8 +38,8 @@ class TestInstalled final : public QObject {
 
   private Q_SLOTS:
     void initTestCase() {
-        const Outcome installed = start("cmake", {"--install", QDir::cleanPath(RONDO_BINARIES "/.."),
-                                                  "--strip", "--prefix", folder_.filePath("first")});
+        const Outcome installed =
+            start("cmake", {"--install", buildPath(), "--strip", "--prefix", folder_.filePath("first")});
         QVERIFY2(installed.code == 0, qPrintable(installed.err));
         QVERIFY(QDir().rename(folder_.filePath("first"), tree_));
     }
@@ -54,7 +54,7 @@ class TestInstalled final : public QObject {
             // A bare search would also find a clone in /rondo within "share/rondo" and the endpoint
             // "/rondo/1".
             const QRegularExpression sources(
-                "(?<![\\w.])" + QRegularExpression::escape(QString::fromLatin1(RONDO_ROOT)) + "(?!/1)");
+                "(?<![\\w.])" + QRegularExpression::escape(QString::fromLatin1(sourcePath())) + "(?!/1)");
             QVERIFY2(!QString::fromLatin1(file.readAll()).contains(sources), qPrintable(file.fileName()));
         }
         programs.sort();
@@ -156,7 +156,7 @@ class TestInstalled final : public QObject {
         const QString version = start("bin/rondo-cli", {"--version"}).out.trimmed().section(' ', 1);
         QVERIFY(
             read("metainfo/org.rondo.Rondo.metainfo.xml").contains("<release version=\"" + version + "\""));
-        QFile changelog(RONDO_ROOT "/resources/install/changelog");
+        QFile changelog(sourcePath("resources/install/changelog"));
         QVERIFY(changelog.open(QIODevice::ReadOnly));
         QVERIFY(changelog.readLine().startsWith("rondo (" + version.toUtf8() + ")"));
     }

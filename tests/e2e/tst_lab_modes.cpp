@@ -26,7 +26,7 @@ using namespace rondo;
 using namespace rondo::ui;
 using namespace rondo::test;
 
-const QString kRoot = RONDO_ROOT, kOldScript = kRoot + "/tests/outside/released/script.rondo",
+const QString kRoot = sourcePath(), kOldScript = kRoot + "/tests/outside/released/script.rondo",
               kTrace = kRoot + "/resources/traces/slow-data-loader",
               kWatched = kRoot + "/tests/outside/released/records-1",
               kWelcome = kRoot + "/resources/recordings/welcome.rondo";
@@ -50,7 +50,7 @@ class Lab {
         if (!window_->controller().simulating() || experiment.endsWith(".rondo")) stop();
         if (experiment.isEmpty()) return window_->findChild<SettingsFiles*>()->startNew();
         if (!experiment.startsWith('/'))
-            return window_->openFirst(RONDO_ROOT "/resources/runs/" + experiment + ".json");
+            return window_->openFirst(sourcePath("resources/runs/") + experiment + ".json");
         window_->openFile(experiment);
     }
 

@@ -105,9 +105,8 @@ class TestLessonPlayed final : public QObject {
     void lesson_isPlayedToItsEnd_data() {
         QTest::addColumn<QString>("file");
         QTest::addColumn<bool>("again");
-        QFileInfoList files =
-            QDir(QStringLiteral(RONDO_ROOT "/resources/lessons")).entryInfoList({"[0-9]*.md"});
-        files.prepend(QFileInfo(QStringLiteral(RONDO_ROOT "/tests/app/released/lesson.md")));
+        QFileInfoList files = QDir(test::sourcePath("resources/lessons")).entryInfoList({"[0-9]*.md"});
+        files.prepend(QFileInfo(test::sourcePath("tests/app/released/lesson.md")));
         const bool allAgain = test::exhaustive() || !qEnvironmentVariableIsEmpty("RONDO_SCREENSHOTS");
         for (int i = part_.index; i < files.size(); i += part_.count)
             QTest::newRow(qPrintable(files[i].fileName())) << files[i].filePath() << (allAgain || i % 3 == 0);

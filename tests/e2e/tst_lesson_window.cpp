@@ -281,7 +281,7 @@ class TestLessonWindow final : public QObject {
         QCOMPARE(QGuiApplication::clipboard()->text(), "dist.all_reduce(grad)  # sums over <all> ranks\n");
         QVERIFY(savedWorksheet().contains("Ada") && student().player().progress().student == "Ada");
         QVERIFY2(!student().click("nextLesson"), "this lesson is not part of the course");
-        const std::vector<LessonEntry> course = findLessons(RONDO_ROOT "/resources/lessons");
+        const std::vector<LessonEntry> course = findLessons(test::sourcePath("resources/lessons"));
         window_->openLesson(course[0].name);
         QCoreApplication::processEvents();
         QVERIFY(test::labelsOf(window_->topBar()).contains("Lesson 1 · "));

@@ -17,7 +17,7 @@ using namespace rondo::ui;
 using namespace rondo::test;
 
 QString verdictOnPage(const QString& recording) {
-    const QByteArray page = runPage(recording, {}, RONDO_ROOT "/resources"), lead = "type=\"text/plain\">";
+    const QByteArray page = runPage(recording, {}, sourcePath("resources")), lead = "type=\"text/plain\">";
     const qsizetype begin = page.indexOf(lead) + lead.size();
     // qUncompress() takes the first four bytes as a guess of the size.
     const QByteArray json =
@@ -87,9 +87,9 @@ class TestOneVerdict final : public QObject {
         row("straggler", "run server-or-ring-straggler --set stop.steps=5", "speed", "orker");
         row("serving", "run serve-queue", "speed", "replica");
         row("large-model", "run large-gpt3", "speed", "%");
-        row("trace", "trace " RONDO_ROOT "/resources/traces/slow-data-loader", "speed",
+        row("trace", QString("trace ") + sourcePath("resources/traces/slow-data-loader"), "speed",
             "Rank 1 is a straggler");
-        row("watched", "follow " RONDO_ROOT "/tests/outside/released/records-1", "mistake",
+        row("watched", QString("follow ") + sourcePath("tests/outside/released/records-1"), "mistake",
             "rank 0 calls barrier()");
         const std::string start =
             "import torch, torch.distributed as dist\ndist.init_process_group('gloo')\n";
@@ -134,7 +134,7 @@ class TestOneVerdict final : public QObject {
     void olderRecording_getsItsVerdictWhenItIsOpened() {
         QFETCH(QString, file);
         QFETCH(QString, kind);
-        const QString recording = RONDO_ROOT "/tests/" + file;
+        const QString recording = sourcePath("tests/") + file;
         const QJsonObject verdict = execute({"replay", recording, "--json"}).json()["verdict"].toObject();
         QCOMPARE(verdict["kind"].toString(), kind);
         compareViewsOf(recording, verdict);

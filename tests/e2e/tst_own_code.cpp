@@ -159,7 +159,7 @@ class TestOwnCode final : public QObject {
         const auto solveWith = [&](const QString& solution, const QString& grade) {
             editor().moveCursor(QTextCursor::End);
             editor().insertPlainText(
-                contentOf(RONDO_ROOT "/tests/outside/solutions/broadcast/" + solution + ".py"));
+                contentOf(sourcePath("tests/outside/solutions/broadcast/") + solution + ".py"));
             window_->startRun();
             QTRY_VERIFY_WITH_TIMEOUT(picture().isVisible() && picture().bannerText().startsWith(grade),
                                      120'000);
@@ -203,7 +203,7 @@ class TestOwnCode final : public QObject {
     }
 
     void aShippedScript_isSavedAsACopy() {
-        const QString shipped = RONDO_ROOT "/resources/scripts/neighbours.py", before = contentOf(shipped);
+        const QString shipped = sourcePath("resources/scripts/neighbours.py"), before = contentOf(shipped);
         const QByteArray home = qgetenv("HOME");
         qputenv("HOME", scripts_.path().toUtf8());
         const QString copy = ScriptOnDisk(shipped).save(before + "# changed").path;
@@ -214,7 +214,7 @@ class TestOwnCode final : public QObject {
     }
 
     void trace_namesItsStraggler_andShowsAnEstimateBesideIt() {
-        window_->openFile(RONDO_ROOT "/resources/traces/slow-data-loader");
+        window_->openFile(sourcePath("resources/traces/slow-data-loader"));
         QVERIFY(showsResult());
         QVERIFY(picture().bannerText().startsWith("Rank 1 is a straggler"));
         QVERIFY(comesToShow(*window_, "DDP (inferred)"));
@@ -270,7 +270,7 @@ class TestOwnCode final : public QObject {
         QList<QUrl> urls;
         for (const char* file :
              {"record.py", "slow-data-loader/rank1.json.gz", "slow-data-loader/rank2.json.gz"})
-            urls << QUrl::fromLocalFile(QString(RONDO_ROOT "/resources/traces/") + file);
+            urls << QUrl::fromLocalFile(QString(sourcePath("resources/traces/")) + file);
         QMimeData files;
         files.setUrls(urls);
         QDragEnterEvent enter({600, 300}, Qt::CopyAction, &files, Qt::LeftButton, {});
@@ -312,7 +312,7 @@ for step in range(12):
     }
 
     void aFolderOfRecords_showsItsHang_andGivesWayToTheForm() {
-        window_->openFile(RONDO_ROOT "/tests/outside/released/records-1");
+        window_->openFile(sourcePath("tests/outside/released/records-1"));
         QTRY_VERIFY_WITH_TIMEOUT(window_->store().over() && window_->findChild<SourceView*>()->isVisible(),
                                  60'000);
         QVERIFY(picture().bannerText().startsWith("Mismatch"));
@@ -329,7 +329,7 @@ for step in range(12):
             "import random, sys, watch_records as w; w.plant_delay(sys.argv[1], random.Random(1), "
             "w.Cause('periodic', 1, w.watch.LOAD, 0.6, 420, 2, False), 100, 50)";
         QProcess writer;
-        writer.setWorkingDirectory(RONDO_ROOT "/tests/outside");
+        writer.setWorkingDirectory(sourcePath("tests/outside"));
         writer.start("/usr/bin/python3", {"-B", "-c", plant, records});
         QVERIFY(writer.waitForFinished() && writer.exitCode() == 0);
         window_->openFile(records);

@@ -6,7 +6,7 @@
 #include <QTemporaryDir>
 #include <QTest>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/programs/programs.h"
 #include "tests/support/test_main.h"
 #include "ui/pages/session.h"
@@ -16,7 +16,7 @@ namespace tst_screenshot {
 using namespace rondo;
 
 namespace {
-const QString kRuns = QStringLiteral(RONDO_ROOT "/resources/runs/");
+const QString kRuns = test::sourcePath("resources/runs/");
 }
 
 class TestScreenshot final : public QObject {
@@ -44,7 +44,7 @@ class TestScreenshot final : public QObject {
         QTest::newRow("no file") << QStringList();
         QTest::newRow("settings") << QStringList(kRuns + "simulated-ring-8.json");
         QTest::newRow("recording") << QStringList(
-            QStringLiteral(RONDO_ROOT "/resources/recordings/welcome.rondo"));
+            QString(test::sourcePath("resources/recordings/welcome.rondo")));
     }
     void unsavedSettings_areKept_andDelayNothing() {
         QFETCH(QStringList, arguments);
@@ -92,7 +92,7 @@ class TestScreenshot final : public QObject {
     int start(const QStringList& arguments, const QProcessEnvironment& environment) {
         QProcess program;
         program.setProcessEnvironment(environment);
-        program.start(QStringLiteral(RONDO_BINARIES "/rondo"), arguments);
+        program.start(test::buildPath("app/rondo"), arguments);
         if (!program.waitForFinished(60'000)) program.kill();
         errors_ = program.readAllStandardError();
         return program.exitStatus() == QProcess::NormalExit ? program.exitCode() : -1;

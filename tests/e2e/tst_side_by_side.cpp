@@ -34,7 +34,7 @@ using namespace rondo::test;
 class TestSideBySide final : public QObject {
     Q_OBJECT
     void open(const QString& name) {
-        for (const Preset& preset : findPresets(RONDO_ROOT "/resources/runs"))
+        for (const Preset& preset : findPresets(sourcePath("resources/runs")))
             if (QFileInfo(preset.file).baseName() == name) window_->findChild<PresetGuide*>()->open(preset);
         window_->document().change("stop.steps", 4, false);
     }

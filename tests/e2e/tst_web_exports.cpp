@@ -64,7 +64,7 @@ class TestWebExports final : public QObject {
         player.explain("It stops there.");
         save("Bo");
         QProcess grade;
-        grade.start(RONDO_BINARIES "/rondo-cli", {"lesson", "grade", folder.path("in"), "--lesson", lesson});
+        grade.start(buildPath("app/rondo-cli"), {"lesson", "grade", folder.path("in"), "--lesson", lesson});
         const QStringList rows = outcomeOf(grade).out.split('\n');
         QCOMPARE(rows.value(1), QString("Ada,0,1,1,0,Ada.json,,,incomplete,1,4 steps,correct,,"));
         QCOMPARE(rows.value(2), QString("Bo,1,1,1,1,Bo.json,,,complete,1,4 steps,correct,It stops there.,"));

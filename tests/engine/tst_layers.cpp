@@ -3,7 +3,7 @@
 #include <QDirIterator>
 #include <QTest>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 
 namespace tst_layers {
@@ -52,7 +52,7 @@ class TestLayers : public QObject {
         QFETCH(QString, folder);
         QFETCH(QString, except);
         QFETCH(QString, forbidden);
-        const QDir root(RONDO_ROOT);
+        const QDir root(rondo::test::sourcePath());
         const QRegularExpression wrong(forbidden), allowed("^" + except);
         int looked = 0;
         for (QDirIterator files(root.filePath(folder), {"*.h", "*.cpp"}, QDir::Files,
@@ -73,7 +73,7 @@ class TestLayers : public QObject {
             R"re("/proc/|"/sys/|<linux/|<malloc\.h>|\b(prctl|signalfd|eventfd|timerfd_\w+|epoll_\w+|inotify_\w+|)re"
             R"re(pipe2|accept4|dup3|memfd_create|mallopt|sched_[gs]etaffinity|O_TMPFILE|SOCK_CLOEXEC|)re"
             R"re(SOCK_NONBLOCK|TCP_INFO|TCP_CONGESTION|SIOCOUTQ|CLOCK_BOOTTIME)\b)re");
-        const QDir root(RONDO_ROOT);
+        const QDir root(rondo::test::sourcePath());
         int inPlatform = 0;
         for (const char* folder : {"engine", "net", "ui", "app"})
             for (QDirIterator files(root.filePath(folder), {"*.h", "*.cpp"}, QDir::Files,

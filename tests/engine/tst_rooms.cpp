@@ -5,14 +5,14 @@
 #include <map>
 #include <regex>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 
 namespace tst_rooms {
 
 namespace fs = std::filesystem;
 
-const fs::path kRoot = RONDO_ROOT;
+const fs::path kRoot = rondo::test::sourcePath();
 
 std::vector<std::string> linesOf(const fs::path& file) {
     std::ifstream stream(file);

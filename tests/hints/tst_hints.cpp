@@ -146,7 +146,7 @@ class TestHints : public QObject {
     void cleanupTestCase() { preset_.reset(); }
 
     void everyHint_isFollowed() {
-        for (const ui::Preset& preset : ui::findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"))) {
+        for (const ui::Preset& preset : ui::findPresets(sourcePath("resources/runs"))) {
             const QByteArray slot = QFileInfo(preset.file).baseName().replace('-', '_').toLatin1() + "()";
             QVERIFY2(metaObject()->indexOfSlot(slot) >= 0, slot);
             QVERIFY2(!preset.hint.isEmpty() && preset.hint.split(' ').size() <= 30, slot);
@@ -167,7 +167,7 @@ class TestHints : public QObject {
 
     void welcome() {
         // The recording that the first start shows is a run of it (tst_resources).
-        const auto recording = readRecording(RONDO_ROOT "/resources/recordings/welcome.rondo");
+        const auto recording = readRecording(sourcePath("resources/recordings/welcome.rondo"));
         QVERIFY(recording.ok());
         std::set<std::pair<int, int>> links;
         double accuracy = 0;
@@ -191,7 +191,7 @@ class TestHints : public QObject {
     }
 
     void mnist_folder() {
-        const QString folder = QStringLiteral(RONDO_ROOT "/../shared/data/mnist-10k");
+        const QString folder = sourcePath("../shared/data/mnist-10k");
         if (!QDir(folder).exists()) QSKIP("../shared/data/mnist-10k isn't here");
         preset_->set("Folder", folder, "data");
         more(*reportOf(brief(preset_->spec(), 100)).testAccuracy, 0.8);

@@ -5,7 +5,7 @@
 #include <QToolButton>
 
 #include "engine/settings/run_spec_json.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"
@@ -37,7 +37,7 @@ struct Views {
     static constexpr double kPace = 0.002;
 
     explicit Views(std::vector<FaultSpec> faults = {}) {
-        RunSpec spec = *loadRunSpec(RONDO_ROOT "/resources/runs/first-run.json");
+        RunSpec spec = *loadRunSpec(test::sourcePath("resources/runs/first-run.json"));
         spec.stop = {.steps = 4};
         spec.faults = std::move(faults);
         RunControl control(4, true);

@@ -6,8 +6,8 @@
 #include "engine/events/event_blocks.h"
 #include "engine/events/recording.h"
 #include "engine/settings/run_spec_json.h"
-#include "tests/places.h"
 #include "tests/support/net/test_room.h"
+#include "tests/support/places.h"
 #include "tests/support/samples/made_events.h"
 #include "tests/support/test_main.h"
 
@@ -304,7 +304,7 @@ class TestViewers : public QObject {
         QProcess python;
         python.setProcessChannelMode(QProcess::MergedChannels);
         python.start("/usr/bin/python3",
-                     {RONDO_ROOT "/tests/net/foreign_viewer.py", QString::fromStdString(room.place.url),
+                     {test::sourcePath("tests/net/foreign_viewer.py"), QString::fromStdString(room.place.url),
                       QString::fromStdString(shown(room.place.code)), file});
         while (!python.canReadLine())
             QVERIFY2(python.waitForReadyRead(60'000), qPrintable(python.errorString()));
@@ -331,7 +331,7 @@ class TestViewers : public QObject {
     void foreignClientWithAWrongCode_isRefused() {
         TestRoom room(quickViewers());
         QProcess python;
-        python.start("/usr/bin/python3", {RONDO_ROOT "/tests/net/foreign_viewer.py",
+        python.start("/usr/bin/python3", {test::sourcePath("tests/net/foreign_viewer.py"),
                                           QString::fromStdString(room.place.url), "AAA-AAA", "/dev/null"});
         QVERIFY2(python.waitForFinished(60'000), qPrintable(python.errorString()));
         QCOMPARE(python.readAllStandardOutput(), QByteArray("wrong code\n"));

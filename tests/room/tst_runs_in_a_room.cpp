@@ -7,7 +7,7 @@
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "engine/training/serving_run/serving_run.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -185,7 +185,7 @@ class TestRunsInARoom : public QObject {
         WorldLog sink;
         RoomOfWorkers all(kWorkers, sink);
         std::uint32_t run = 0;
-        for (const QFileInfo& file : QDir(RONDO_ROOT "/resources/runs").entryInfoList({"*.json"})) {
+        for (const QFileInfo& file : QDir(sourcePath("resources/runs")).entryInfoList({"*.json"})) {
             if (file.baseName() == "presets") continue;
             const auto preset = loadRunSpec(file.filePath().toStdString());
             QVERIFY2(preset.ok(), qPrintable(file.baseName()));

@@ -1,4 +1,5 @@
 """tests/quick and the unity units in a small project of their own, with the real tools."""
+import os
 import shutil
 import subprocess
 import sys
@@ -15,13 +16,14 @@ PROJECT = {
         set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
         set(CMAKE_UNITY_BUILD ON)
         set(CMAKE_UNITY_BUILD_BATCH_SIZE 2)
+        include("{ROOT}/app/setup/ccache.cmake")
         include_directories(.)
         file(GLOB_RECURSE sources CONFIGURE_DEPENDS engine/*.cpp)
         add_library(engine STATIC ${{sources}})
-        target_precompile_headers(engine PRIVATE engine/common.h)
+        target_precompile_headers(engine PRIVATE <engine/common.h>)
         include("{ROOT}/app/setup/unity_units.cmake")
-        rondo_units_by_folder(engine)
         add_subdirectory(tests)
+        rondo_write_unity_units(${{PROJECT_SOURCE_DIR}})
     """,
     "engine/common.h": "#pragma once\nconstexpr int kLast = 1;\n",
     "engine/a/last.cpp": '#include "engine/common.h"\nint last(const int* values) { return values[kLast]; }\n',
@@ -41,6 +43,10 @@ PROJECT = {
 
 class Quick(unittest.TestCase):
     def setUp(self):
+        self.cache = self.enterContext(tempfile.TemporaryDirectory())
+        self.make_checkout()
+
+    def make_checkout(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
         for file, text in PROJECT.items():
             (self.root / file).parent.mkdir(parents=True, exist_ok=True)
@@ -53,7 +59,8 @@ class Quick(unittest.TestCase):
         self.call(0, "ninja", "-C", "build", "engine")
 
     def call(self, code, *command):
-        result = subprocess.run(command, cwd=self.root, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        result = subprocess.run(command, cwd=self.root, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                                env={**os.environ, "CCACHE_DIR": self.cache})
         self.assertEqual(result.returncode, code, result.stdout)
         return result.stdout
 
@@ -72,6 +79,14 @@ class Quick(unittest.TestCase):
         (self.root / "engine/a/added.cpp").write_text("int added() { return 0; }\n")
         self.assertIn("Sources checked: 1", self.quick(0))
         self.assertEqual(self.call(0, "ninja", "-C", "build", "engine").count("Building CXX"), 1)
+
+    def test_a_checkout_in_another_folder_compiles_nothing_again(self):
+        self.call(0, "ccache", "--zero-stats")
+        self.make_checkout()
+        counts = dict(line.split() for line in self.call(0, "ccache", "--print-stats").splitlines())
+        self.assertEqual((counts["direct_cache_hit"], counts["cache_miss"]), ("3", "0"))
+        self.edit_header("1", "0")
+        self.assertNotIn("error", self.quick(1, "tst_last"))
 
     def test_a_test_is_built_alone_against_current_libraries(self):
         self.quick(0, "tst_last")

@@ -17,6 +17,7 @@ FINDING = "inline int* {}() {{\n    return 0;\n}}\n"  # modernize-use-nullptr
 class Style(unittest.TestCase):
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        self.cache = self.enterContext(tempfile.TemporaryDirectory())
         for file in (".ci/style", ".clang-tidy", ".clang-format", ".flake8", ".gitignore"):
             self.write(file, (ROOT / file).read_text())
         source = self.root / "engine/core/old.cpp"
@@ -42,7 +43,7 @@ class Style(unittest.TestCase):
 
     def check(self, code, *arguments):
         result = subprocess.run([sys.executable, self.root / ".ci/style", *arguments], capture_output=True, text=True,
-                                env={**os.environ, "PATH": f"{self.root}/build/bin:{os.environ['PATH']}"})
+                                env={**os.environ, "PATH": f"{self.root}/build/bin:{os.environ['PATH']}", "XDG_CACHE_HOME": self.cache})
         self.assertEqual(result.returncode, code, result.stdout + result.stderr)
         return result.stdout
 
@@ -82,6 +83,43 @@ class Style(unittest.TestCase):
         output = self.check(1)
         for header in headers:
             self.assertIn(f"{header}:2:", output)
+
+    def tidies(self, version="14"):
+        """True if a clean check runs clang-tidy on any file."""
+        self.write("build/bin/clang-tidy", f'#!/bin/sh\n[ "$1" = --version ] && exec echo {version}\n'
+                                           f'touch build/tidied\nexec {shutil.which("clang-tidy")} "$@"\n')
+        (self.root / "build/bin/clang-tidy").chmod(0o755)
+        (self.root / "build/tidied").unlink(missing_ok=True)
+        self.check(0)
+        return (self.root / "build/tidied").exists()
+
+    def test_a_clean_result_holds_in_another_folder_until_the_tool_or_its_configuration_changes(self):
+        self.commit("engine/core/new.h", "int fine();\n")
+        self.assertTrue(self.tidies())
+        first, self.root = self.root, Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        shutil.copytree(first, self.root, dirs_exist_ok=True)
+        self.write("build/compile_commands.json", (first / "build/compile_commands.json").read_text().replace(str(first), str(self.root)))
+        self.assertFalse(self.tidies())
+        self.assertTrue(self.tidies(version="15"))
+        self.write(".clang-tidy", (ROOT / ".clang-tidy").read_text() + "# changed\n")
+        self.assertTrue(self.tidies())
+
+    def test_a_header_that_changes_is_checked_again_and_so_are_its_users(self):
+        self.write("engine/core/inner.h", "#pragma once\nusing Handle = int;\n")
+        self.write("engine/core/outer.h", '#include "engine/core/inner.h"\n')
+        self.write("engine/core/user.h", '#include "engine/core/outer.h"\ninline Handle none() {\n    return 0;\n}\n')
+        self.check(0)
+        self.write("engine/core/inner.h", "#pragma once\nusing Handle = int*;\n" + FINDING.format("planted"))
+        for _ in range(2):
+            output = self.check(1)
+            self.assertIn("inner.h:4:", output)
+            self.assertIn("user.h:3:", output)
+
+    def test_a_remembered_finding_counts_once_its_line_is_new(self):
+        self.commit("engine/core/new.h", FINDING.format("earlier"))
+        self.commit("engine/core/new.h", FINDING.format("earlier") + "int fine();\n")
+        self.check(0, self.root / "build", "HEAD^")
+        self.assertIn("new.h:2:", self.check(1))
 
     def test_a_source_that_does_not_compile_fails(self):
         self.commit("engine/core/new.h", '#include "missing.h"\n')

@@ -1,7 +1,7 @@
 // The figures of McMahan et al. on MNIST's real digits.
 #include <QTest>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -17,7 +17,7 @@ RunSpec mnist() {
     RunSpec spec;
     spec.workers = 2;
     spec.batch = 10;
-    spec.data = IdxData{RONDO_ROOT "/../shared/data/mnist-10k"};
+    spec.data = IdxData{sourcePath("../shared/data/mnist-10k")};
     spec.model = MlpModel{{200, 200}};
     spec.optimizer = SgdOptimizer{0.1, 0, 0};
     spec.algorithm = FederatedAlgorithm{.localEpochs = 5};
@@ -35,7 +35,7 @@ const Report& alike() {
 }
 
 #define NEEDS_MNIST() \
-    if (!QDir(RONDO_ROOT "/../shared/data/mnist-10k").exists()) QSKIP("../shared/data/mnist-10k isn't here")
+    if (!QDir(sourcePath("../shared/data/mnist-10k")).exists()) QSKIP("../shared/data/mnist-10k isn't here")
 
 }  // namespace
 

@@ -8,7 +8,7 @@
 
 #include "engine/algorithms/privacy/privacy_accountant.h"
 #include "engine/training/checkpoint/federated_state.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/test_main.h"
 
@@ -122,7 +122,7 @@ class TestFederatedCheckpoints : public QObject {
   private Q_SLOTS:
     void storedSample_resumes() {
         const auto sample = std::make_shared<const Checkpoint>(
-            readCheckpoint(RONDO_ROOT "/tests/training/federated-1.safetensors").value());
+            readCheckpoint(sourcePath("tests/training/federated-1.safetensors")).value());
         const RunSpec longer = upTo(sample->spec, 6);
         const Report resumed = run(longer, {.resume = sample}), whole = run(longer);
         QCOMPARE(resumed.seconds, whole.seconds);

@@ -7,8 +7,8 @@
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/checkpoint/server_restart.h"
 #include "engine/training/checkpoint/weights_file.h"
-#include "tests/places.h"
 #include "tests/support/exhaustive.h"
+#include "tests/support/places.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
@@ -376,8 +376,8 @@ class TestOverlappingCheckpoints : public QObject {
 
     void storedSample_resumesWithItsTiming_data() {
         QTest::addColumn<QString>("sample");
-        QTest::newRow("version 2") << RONDO_ROOT "/tests/training/format-2.safetensors";
-        QTest::newRow("version 3") << RONDO_ROOT "/tests/training/format-3.safetensors";
+        QTest::newRow("version 2") << sourcePath("tests/training/format-2.safetensors");
+        QTest::newRow("version 3") << sourcePath("tests/training/format-3.safetensors");
     }
     void storedSample_resumesWithItsTiming() {
         QFETCH(QString, sample);

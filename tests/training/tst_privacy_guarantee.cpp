@@ -12,8 +12,8 @@
 #include "engine/events/recording.h"
 #include "engine/results/stored_epsilon.h"
 #include "engine/training/branch/branch_plan.h"
-#include "tests/places.h"
 #include "tests/support/message_facts.h"
+#include "tests/support/places.h"
 #include "tests/support/runs/coordinated.h"
 #include "tests/support/test_main.h"
 
@@ -21,7 +21,7 @@ namespace tst_privacy_guarantee {
 
 using namespace rondo;
 
-const std::string kReleased = RONDO_ROOT "/tests/training/released/";
+const std::string kReleased = test::sourcePath("tests/training/released/");
 const QString kSites = QString(R"(data={"kind": "csv", "path": "%1sites.csv"})").arg(kReleased.c_str()),
               kByColumn = R"(split={"kind": "column", "column": "site"})",
               kMasks = "privacy.secure_aggregation=true", kDeadline = "algorithm.deadline_seconds=9";

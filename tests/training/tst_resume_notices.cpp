@@ -7,8 +7,8 @@
 
 #include "engine/base/sha256.h"
 #include "engine/training/checkpoint/weights_file.h"
-#include "tests/places.h"
 #include "tests/support/message_facts.h"
+#include "tests/support/places.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -63,7 +63,7 @@ class TestResumeNotices : public QObject {
     }
 
     static Saved released(const std::string& name) {
-        return checkpointIn(RONDO_ROOT "/tests/training/released/" + name + ".safetensors");
+        return checkpointIn(sourcePath("tests/training/released/") + name + ".safetensors");
     }
 
   private Q_SLOTS:
@@ -132,11 +132,11 @@ class TestResumeNotices : public QObject {
     }
 
     void checkpointWithoutFingerprint_resumesWithMovedData() {
-        const Saved saved = checkpointIn(RONDO_ROOT "/tests/app/released/checkpoint.safetensors");
+        const Saved saved = checkpointIn(sourcePath("tests/app/released/checkpoint.safetensors"));
         RunSpec spec = saved->spec;
         std::string& path = std::get<CsvData>(spec.data).path;
         path = folder_.filePath("moved.csv").toStdString();
-        std::filesystem::copy_file(RONDO_ROOT "/tests/app/released/plants.csv", path);
+        std::filesystem::copy_file(sourcePath("tests/app/released/plants.csv"), path);
         spec.stop = {.steps = saved->stepsDone + 2};
         const Report report = reportOf(spec, {.resume = saved});
         QCOMPARE(report.status, RunState::Finished);

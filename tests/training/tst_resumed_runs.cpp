@@ -8,8 +8,8 @@
 #include "engine/data/dataset.h"
 #include "engine/estimate/predict.h"
 #include "engine/training/checkpoint/checkpoint.h"
-#include "tests/places.h"
 #include "tests/support/exhaustive.h"
+#include "tests/support/places.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -342,7 +342,7 @@ class TestResumedRuns : public QObject {
     }
 
     void checkpointWrittenByVersion01_resumes() {
-        const auto checkpoint = readFrom(RONDO_ROOT "/tests/training/version-0.1.safetensors");
+        const auto checkpoint = readFrom(sourcePath("tests/training/version-0.1.safetensors"));
         QVERIFY(checkpoint);
         QCOMPARE(checkpoint->stepsDone, std::int64_t{7});
         const RunSpec spec = upTo(checkpoint->spec, 12);

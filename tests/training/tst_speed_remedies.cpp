@@ -9,7 +9,7 @@
 #include "engine/results/step_preview.h"
 #include "engine/results/verdict_remedies.h"
 #include "engine/settings/run_spec_json.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -27,7 +27,7 @@ RunSpec changed(const RunSpec& spec, const std::vector<std::string>& assignments
 /// `settings` is a preset's name, followed by assignments.
 RunSpec shortRun(const QString& settings) {
     QStringList words = settings.split(' ');
-    RunSpec spec = *loadRunSpec(RONDO_ROOT "/resources/runs/" + words.takeFirst().toStdString() + ".json");
+    RunSpec spec = *loadRunSpec(sourcePath("resources/runs/") + words.takeFirst().toStdString() + ".json");
     spec.stop = {.steps = spec.weights.modelled ? 1 : 3};
     std::vector<std::string> assignments;
     for (const QString& word : words) assignments.push_back(word.toStdString());
@@ -178,7 +178,7 @@ class TestSpeedRemedies : public QObject {
     }
 
     void aRunWithFaults_getsNoPromise() {
-        const RunSpec spec = *loadRunSpec(RONDO_ROOT "/resources/runs/straggler-strikes.json");
+        const RunSpec spec = *loadRunSpec(sourcePath("resources/runs/straggler-strikes.json"));
         QVERIFY(speedRemedies(resolveRun(spec)).empty());
     }
 };

@@ -7,7 +7,7 @@
 #include "engine/algorithms/doubts.h"
 #include "engine/algorithms/unused_settings.h"
 #include "engine/data/data_files.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -92,7 +92,7 @@ class TestUnusedSettings final : public QObject {
     }
 
     void presets_haveNoUnusedSettings() {
-        const QDir folder(RONDO_ROOT "/resources/runs");
+        const QDir folder(sourcePath("resources/runs"));
         std::string warnings;
         for (const QString& name : folder.entryList({"*.json"}))
             if (name != "presets.json")

@@ -11,8 +11,8 @@
 #include "engine/results/step_preview.h"
 #include "engine/results/verdict.h"
 #include "engine/settings/run_spec_json.h"
-#include "tests/places.h"
 #include "tests/support/message_facts.h"
+#include "tests/support/places.h"
 #include "tests/support/runs/small_runs.h"
 #include "tests/support/test_main.h"
 
@@ -22,7 +22,7 @@ using namespace rondo;
 using namespace rondo::test;
 
 RunSpec shortExample(const std::string& name) {
-    RunSpec spec = *loadRunSpec(RONDO_ROOT "/resources/runs/" + name + ".json");
+    RunSpec spec = *loadRunSpec(sourcePath("resources/runs/") + name + ".json");
     spec.stop = {.steps = std::min<std::int64_t>(4, *spec.stop.steps)};
     return spec;
 }

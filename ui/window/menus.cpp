@@ -7,6 +7,7 @@
 #include <QTextBrowser>
 #include <QVBoxLayout>
 
+#include "engine/base/version.h"
 #include "engine/lessons/lesson.h"
 #include "engine/settings/validate.h"
 #include "ui/kit/controls.h"
@@ -295,7 +296,7 @@ void showAbout(QWidget& window) {
            "model "
            "with LibTorch and exchanges real messages.</p><p>Free software under the GNU General Public "
            "License, version 3 or later.<br>Built with Qt %2, LibTorch and QCustomPlot.</p>")
-            .arg(QStringLiteral(RONDO_VERSION), QString::fromLatin1(qVersion())),
+            .arg(QString::fromStdString(rondo::programVersion()), QString::fromLatin1(qVersion())),
         QMessageBox::Close, &window);
     box.exec();
 }

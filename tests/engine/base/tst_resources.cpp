@@ -6,7 +6,7 @@
 #include "engine/events/recording.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 
 namespace tst_resources {
@@ -14,7 +14,7 @@ namespace tst_resources {
 using namespace rondo;
 
 namespace {
-const QString kResources = QStringLiteral(RONDO_ROOT "/resources/");
+const QString kResources = test::sourcePath("resources/");
 std::string path(const QString& name) {
     return (kResources + name).toStdString();
 }

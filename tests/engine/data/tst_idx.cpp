@@ -12,7 +12,7 @@
 #include "engine/data/dataset.h"
 #include "engine/data/idx.h"
 #include "engine/settings/validate.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 
 namespace tst_idx {
@@ -351,7 +351,7 @@ class TestIdx : public QObject {
     }
 
     void realMnist_isRead() {
-        const QString folder = RONDO_ROOT "/../shared/data/mnist-10k";
+        const QString folder = test::sourcePath("../shared/data/mnist-10k");
         if (!QFile::exists(folder)) QSKIP("../shared/data/mnist-10k is not here");
         const Dataset data = loadDataset(IdxData{folder.toStdString(), 0, 0}, 1);
         QVERIFY((data.train.shape == SampleShape{{1, 28, 28}, 10}));

@@ -6,7 +6,7 @@
 #include "engine/model/bucket_plan.h"
 #include "engine/model/cost_model.h"
 #include "engine/settings/run_spec_json.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 
 namespace tst_predict {
@@ -107,7 +107,7 @@ class TestPredict : public QObject {
             std::get<AllReduceAlgorithm>(spec.algorithm).collective = collective;
             return *predict(spec).collectiveSeconds;
         };
-        const std::string runs = RONDO_ROOT "/resources/runs/";
+        const std::string runs = test::sourcePath("resources/runs/");
         RunSpec small = *loadRunSpec(runs + "tree-or-ring.json"), large = small;
         QVERIFY(exchange(small, Collective::Tree) < exchange(small, Collective::Ring));
         large.model = MlpModel{{1000, 1000}};

@@ -12,7 +12,7 @@ namespace tst_course {
 
 using namespace rondo;
 
-const std::string kPresets = RONDO_ROOT "/resources/runs";
+const std::string kPresets = test::sourcePath("resources/runs");
 
 Lesson lessonOfRow() {
     QFETCH(QString, file);
@@ -43,7 +43,7 @@ class TestCourse final : public QObject {
     void everyNoteHasATarget_andEveryComparisonAClaim() {
         const Lesson lesson = lessonOfRow();
         QCOMPARE(lesson.format, kLessonFormat);
-        static const Glossary glossary = *Glossary::read(RONDO_ROOT "/resources/glossary.md");
+        static const Glossary glossary = *Glossary::read(test::sourcePath("resources/glossary.md"));
         QCOMPARE(textOf(checkStage(lesson, lesson.name, kPresets, glossary)), std::string());
         QCOMPARE(textOf(uncheckedComparisons(lesson, lesson.name)), std::string());
     }

@@ -3,8 +3,8 @@
 
 #include "engine/lessons/glossary.h"
 #include "engine/settings/released_names.h"
-#include "tests/places.h"
 #include "tests/support/every_setting.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 
 namespace tst_glossary {
@@ -15,7 +15,7 @@ class TestGlossary final : public QObject {
     Q_OBJECT
   private Q_SLOTS:
     void everySettingAndOption_isExplained() {
-        const auto glossary = Glossary::read(RONDO_ROOT "/resources/glossary.md");
+        const auto glossary = Glossary::read(test::sourcePath("resources/glossary.md"));
         QVERIFY2(glossary, glossary.ok() ? "" : glossary.error().c_str());
         const std::vector<SettingWords> settings = everySetting();
         QVERIFY(settings.size() > 150);
@@ -33,7 +33,7 @@ class TestGlossary final : public QObject {
     }
 
     void releasedNames_findTheEntryOfTheStandardName() {
-        const Glossary glossary = *Glossary::read(RONDO_ROOT "/resources/glossary.md");
+        const Glossary glossary = *Glossary::read(test::sourcePath("resources/glossary.md"));
         const auto entryOf = [&](std::string_view path) {
             return glossary.find(QString::fromUtf8(path).replace(".kind=", "=").toStdString());
         };
@@ -46,7 +46,7 @@ class TestGlossary final : public QObject {
     }
 
     void termsFromPyTorch_haveAnEntry() {
-        const Glossary glossary = *Glossary::read(RONDO_ROOT "/resources/glossary.md");
+        const Glossary glossary = *Glossary::read(test::sourcePath("resources/glossary.md"));
         for (const char* term :
              {"DDP", "FSDP", "World size", "All-gather", "Reduce-scatter", "Gradient accumulation",
               "Activation checkpointing", "Device mesh", "FedAvg", "Noise multiplier", "Throughput"})

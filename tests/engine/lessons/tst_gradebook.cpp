@@ -8,7 +8,7 @@
 #include "engine/lessons/answers/gradebook.h"
 #include "engine/lessons/verdict_table.h"
 #include "engine/outside/exercise/exercise_files.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 
 namespace tst_gradebook {
@@ -234,9 +234,9 @@ class TestGradebook : public QObject {
     }
 
     void fileOfVersion1_isRead() {
-        const auto files = handedInFiles(RONDO_ROOT "/tests/engine/lessons/answers-1");
-        const auto lesson =
-            readLesson(RONDO_ROOT "/resources/lessons/06-gossip.md", RONDO_ROOT "/resources/runs");
+        const auto files = handedInFiles(test::sourcePath("tests/engine/lessons/answers-1"));
+        const auto lesson = readLesson(test::sourcePath("resources/lessons/06-gossip.md"),
+                                       test::sourcePath("resources/runs"));
         QVERIFY(files && lesson && isAnswersTo(*files->front().answers, *lesson, true));
         QVERIFY(gradeAnswers(*files->front().answers, {*lesson, true}).complete());
     }

@@ -5,8 +5,8 @@
 #include "engine/lessons/lesson_check.h"
 #include "engine/lessons/lesson_settings.h"
 #include "engine/lessons/quoted_text.h"
-#include "tests/places.h"
 #include "tests/support/message_facts.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 
 namespace tst_lesson {
@@ -15,7 +15,7 @@ using namespace rondo;
 
 const std::string kHead = "# Two workers\nGroup: gradients\nMinutes: 5\nLearn: what two gain\n\n";
 
-const std::string kOpen = "```open\npreset: welcome\n```\n", kPresets = RONDO_ROOT "/resources/runs";
+const std::string kOpen = "```open\npreset: welcome\n```\n", kPresets = test::sourcePath("resources/runs");
 
 std::string errorOf(const std::string& page) {
     const auto lesson = parseLesson(kHead + page, "two.md");
@@ -118,7 +118,7 @@ class TestLesson final : public QObject {
 
     /// Teachers keep copies of released lessons, which name presets as they were called then.
     void releasedLesson_stillOpens() {
-        const auto lesson = readLesson(RONDO_ROOT "/tests/app/released/lesson.md", kPresets);
+        const auto lesson = readLesson(test::sourcePath("tests/app/released/lesson.md"), kPresets);
         QVERIFY2(lesson, lesson.ok() ? "" : lesson.error().c_str());
         QCOMPARE(lesson->runs.front().preset, std::string("virtual-ring-8"));
         const RunSpec spec = experimentOf(lesson->runs.front(), kPresets)->run().spec();
@@ -176,7 +176,7 @@ class TestLesson final : public QObject {
                                              page.toStdString()));
         file.close();
         const auto lesson = readLesson(file.fileName().toStdString(), kPresets);
-        static const Glossary glossary = *Glossary::read(RONDO_ROOT "/resources/glossary.md");
+        static const Glossary glossary = *Glossary::read(test::sourcePath("resources/glossary.md"));
         const std::string said =
             lesson ? textOf(checkStage(*lesson, "f", kPresets, glossary)) : lesson.error();
         VERIFY_FACTS(said, "…" + error.toStdString() + "…");

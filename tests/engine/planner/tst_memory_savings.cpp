@@ -7,6 +7,7 @@
 #include "engine/planner/plan_json.h"
 #include "engine/planner/recommendations.h"
 #include "engine/settings/run_spec_json.h"
+#include "tests/support/message_facts.h"
 #include "tests/support/test_main.h"
 
 namespace tst_memory_savings {

@@ -10,8 +10,8 @@
 #include "engine/planner/model_types.h"
 #include "engine/planner/plan_json.h"
 #include "engine/settings/run_spec_json.h"
-#include "tests/places.h"
 #include "tests/support/message_facts.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 
 namespace tst_model_config {
@@ -27,7 +27,7 @@ ImportedModel modelIn(const QString& config) {
 }
 
 QList<QJsonObject> transformersCounts() {
-    QFile file(RONDO_ROOT "/tests/engine/planner/transformers_counts.jsonl");
+    QFile file(test::sourcePath("tests/engine/planner/transformers_counts.jsonl"));
     if (!file.open(QIODevice::ReadOnly)) throw std::runtime_error("the counts cannot be read");
     QList<QJsonObject> counts;
     while (!file.atEnd()) counts << QJsonDocument::fromJson(file.readLine()).object();

@@ -5,7 +5,7 @@
 #include "engine/results/answer.h"
 #include "engine/results/example_question.h"
 #include "engine/settings/run_spec_json.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 
 namespace tst_answer {
@@ -89,7 +89,7 @@ class TestAnswer : public QObject {
     }
 
     void everyExample_hasAMeasure_andWordsForEachAlternative() {
-        const std::string folder = RONDO_ROOT "/resources/runs/";
+        const std::string folder = test::sourcePath("resources/runs/");
         const boost::json::value list = *loadJson(folder + "presets.json");
         for (const boost::json::value& entry : list.as_array()) {
             const std::string file(entry.at("file").as_string());

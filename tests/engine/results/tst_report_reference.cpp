@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "engine/results/verdict.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/samples/full_report.h"
 #include "tests/support/test_main.h"
 
@@ -604,7 +604,7 @@ class TestReportReference : public QObject {
 
     void page_isCurrent() {
         const QByteArray page = QByteArray::fromStdString(referencePage());
-        QFile file(RONDO_ROOT "/resources/manual/reference-report.md");
+        QFile file(test::sourcePath("resources/manual/reference-report.md"));
         if (qgetenv("RONDO_UPDATE_REFERENCES") == "1") {
             QVERIFY(file.open(QIODevice::WriteOnly));
             QCOMPARE(file.write(page), page.size());

@@ -1,6 +1,7 @@
 // What machines announce, and what follows from it for a run.
 #include <QTest>
 
+#include "engine/base/version.h"
 #include "engine/settings/capabilities.h"
 #include "tests/support/test_main.h"
 
@@ -21,7 +22,7 @@ class TestCapabilities : public QObject {
   private Q_SLOTS:
     void ownAnnouncement_coversEveryRun_andFitsIntoAMessage() {
         const Announcement own(Announcement::own());
-        QCOMPARE(own.version(), std::string(RONDO_VERSION));
+        QCOMPARE(own.version(), programVersion());
         QCOMPARE(capabilitiesOf(privateRun()).size(), std::size_t{2});
         QVERIFY(!own.whyUnfit(privateRun()));
         QVERIFY(Announcement::own().size() <= 1000);

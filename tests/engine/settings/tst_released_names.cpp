@@ -9,8 +9,8 @@
 #include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/setting_differences.h"
-#include "tests/places.h"
 #include "tests/support/every_setting.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 
 namespace tst_released_names {
@@ -136,7 +136,7 @@ class TestReleasedNames : public QObject {
 
     // The file has the settings of every preset as Rondo stored them before it had standard names.
     void storedSettings_areUnchangedToTheByte() {
-        std::ifstream file(RONDO_ROOT "/tests/support/samples/released_settings.jsonl");
+        std::ifstream file(test::sourcePath("tests/support/samples/released_settings.jsonl"));
         int count = 0;
         for (std::string line; std::getline(file, line); ++count) {
             const RunSpec spec = readSpec(json::parse(line));
@@ -201,10 +201,10 @@ class TestReleasedNames : public QObject {
 
     void teacherPath_isResolvedUnderEitherName() {
         for (const std::string key : {"teacher", "from"})
-            QCOMPARE(withPathsFrom(assigned("{}", {"distill." + key + "=LICENSE"}), RONDO_ROOT)
+            QCOMPARE(withPathsFrom(assigned("{}", {"distill." + key + "=LICENSE"}), test::sourcePath())
                          .at("distill")
                          .at(key),
-                     RONDO_ROOT "/LICENSE");
+                     test::sourcePath("LICENSE"));
     }
 
     void presets_haveStandardNames() {
@@ -213,8 +213,8 @@ class TestReleasedNames : public QObject {
         for (const char* released :
              {"liars", "masks", "private-clients", "curious-server", "virtual-ring-8", "serve-parts",
               "local-work", "gossip-own-digits", "pipeline-badly-cut", "phones-offline"})
-            QVERIFY2(std::filesystem::exists(RONDO_ROOT "/resources/runs/" + standardPresetName(released) +
-                                             ".json"),
+            QVERIFY2(std::filesystem::exists(test::sourcePath("resources/runs/") +
+                                             standardPresetName(released) + ".json"),
                      released);
     }
 };

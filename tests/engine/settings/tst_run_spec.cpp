@@ -7,8 +7,8 @@
 #include "engine/base/random.h"
 #include "engine/settings/form.h"
 #include "engine/settings/run_spec_json.h"
-#include "tests/places.h"
 #include "tests/support/message_facts.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 
 namespace tst_run_spec {
@@ -457,7 +457,7 @@ class TestRunSpec : public QObject {
     }
 
     void presets_areValid() {
-        const QDir folder(RONDO_ROOT "/resources/runs");
+        const QDir folder(test::sourcePath("resources/runs"));
         const auto files = folder.entryList({"*.json"});
         QVERIFY(files.size() >= 4);
         for (const QString& file : files) {

@@ -7,8 +7,8 @@
 #include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/shared_cluster/jobs_spec.h"
-#include "tests/places.h"
 #include "tests/support/every_setting.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 
 namespace tst_settings_reference {
@@ -120,7 +120,7 @@ class TestSettingsReference : public QObject {
     }
     void page_isCurrent() {
         QFETCH(QByteArray, page);
-        QFile file(QString(RONDO_ROOT "/resources/manual/") + QTest::currentDataTag());
+        QFile file(QString(test::sourcePath("resources/manual/")) + QTest::currentDataTag());
         if (qgetenv("RONDO_UPDATE_REFERENCES") == "1") {
             QVERIFY(file.open(QIODevice::WriteOnly));
             QCOMPARE(file.write(page), page.size());

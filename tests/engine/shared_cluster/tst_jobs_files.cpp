@@ -14,7 +14,7 @@
 #include "engine/shared_cluster/jobs_json.h"
 #include "engine/shared_cluster/report/jobs_recording.h"
 #include "engine/shared_cluster/report/jobs_report.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 
 namespace tst_jobs_files {
@@ -40,8 +40,8 @@ Result<JobsPlan> smallPlan(const Changes& changes) {
 }
 
 SimulatedJobs example(const std::string& name, const Changes& changes = {}) {
-    JobsPlan plan =
-        required(planOf(required(loadJobsJson(RONDO_ROOT "/resources/jobs/" + name + ".json")), changes));
+    JobsPlan plan = required(
+        planOf(required(loadJobsJson(test::sourcePath("resources/jobs/") + name + ".json")), changes));
     JobsOutcome outcome = required(simulateJobs(plan, {.history = true}));
     return {std::move(plan), std::move(outcome)};
 }
@@ -178,8 +178,9 @@ class TestJobsFiles : public QObject {
     }
 
     void everyExample_runsWithoutNotesAndSurvivesARecording() {
-        const std::vector<JobsExample> examples = jobsExamples(RONDO_ROOT "/resources");
-        QCOMPARE(std::ssize(examples) + 1, QDir(RONDO_ROOT "/resources/jobs").entryList({"*.json"}).size());
+        const std::vector<JobsExample> examples = jobsExamples(test::sourcePath("resources"));
+        QCOMPARE(std::ssize(examples) + 1,
+                 QDir(test::sourcePath("resources/jobs")).entryList({"*.json"}).size());
         const std::string file = folder_.filePath("example.rondo").toStdString();
         for (const JobsExample& one : examples) {
             const SimulatedJobs jobs = example(one.name);
@@ -255,7 +256,7 @@ class TestJobsFiles : public QObject {
     }
 
     void recordings_ofVersion1AreReadAndDamageIsReported() {
-        const std::string sample = RONDO_ROOT "/tests/engine/cluster-version-1.rondo";
+        const std::string sample = test::sourcePath("tests/engine/cluster-version-1.rondo");
         const SimulatedJobs jobs = required(readJobsRecording(sample));
         QVERIFY(jobs.plan.jobs[1].name == "Urgent" && jobs.completionSeconds(1) == 2 &&
                 jobs.outcome.jobs[0].trained->resumes == 3);
@@ -278,7 +279,7 @@ class TestJobsFiles : public QObject {
     /// Release 9b0e10b7 wrote both files. Its utilisation counted from 0, although the first job arrives
     /// later.
     void releasedFiles_openWholeAndGiveTheSameOutcome() {
-        const std::string sample = RONDO_ROOT "/tests/engine/cluster-9b0e10b7";
+        const std::string sample = test::sourcePath("tests/engine/cluster-9b0e10b7");
         const SimulatedJobs recorded = required(readJobsRecording(sample + ".rondo"));
         const JobsPlan plan = required(planOf(required(loadJobsJson(sample + ".json")), {}));
         const JobsOutcome again = required(simulateJobs(plan, {.history = true}));

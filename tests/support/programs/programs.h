@@ -13,12 +13,12 @@
 #include <QTemporaryDir>
 #include <QTest>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 
 namespace rondo::test {
 
-inline const QString kCli = RONDO_BINARIES "/rondo-cli";
-inline const QString kRuns = RONDO_ROOT "/resources/runs/";
+inline const QString kCli = buildPath("app/rondo-cli");
+inline const QString kRuns = sourcePath("resources/runs/");
 
 /// Has the process that QProcess starts next go on as rondo-trainer with these arguments. Set in test
 /// programs that are linked with its commands (forked_trainer.cpp).

@@ -29,7 +29,7 @@ class PresetWindow {
 
     /// By the name of its file, without suffix.
     void open(const QString& file) {
-        for (const ui::Preset& preset : ui::findPresets(QStringLiteral(RONDO_ROOT "/resources/runs")))
+        for (const ui::Preset& preset : ui::findPresets(sourcePath("resources/runs")))
             if (QFileInfo(preset.file).baseName() == file) return choose("E&xamples", {}, preset.title);
         fail("no preset " + file);
     }

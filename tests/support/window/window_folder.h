@@ -7,14 +7,14 @@
 #include <string>
 
 #include "engine/settings/run_spec_json.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/samples/made_events.h"
 #include "ui/pages/lab/example_runner.h"
 #include "ui/window/main_window.h"
 
 namespace rondo::test {
 
-inline const QString kEngine = QStringLiteral(RONDO_BINARIES "/rondo-cli");
+inline const QString kEngine = buildPath("app/rondo-cli");
 
 /// A window in a folder of its own: its settings, session and recordings. Its presets are those of the folder
 /// `resources` where the test made one, else Rondo's.
@@ -27,14 +27,14 @@ class WindowFolder {
         const bool first = session().firstLaunch();
         auto window = openAsInstalled(recording);
         window->findChild<ui::ExampleRunner*>()->setRunsBaselines(false);
-        if (first) window->document().replace(*loadRunSpec(RONDO_ROOT "/resources/runs/welcome.json"), {});
+        if (first) window->document().replace(*loadRunSpec(sourcePath("resources/runs/welcome.json")), {});
         return window;
     }
     std::unique_ptr<ui::MainWindow> openAsInstalled(bool recording = true) const {
         const QString own = path("resources");
         auto window = std::make_unique<ui::MainWindow>(
             ui::MainWindow::Places{.engine = {engine_.isEmpty() ? path("no-engine") : engine_},
-                                   .resources = QFileInfo::exists(own) ? own : RONDO_ROOT "/resources",
+                                   .resources = QFileInfo::exists(own) ? own : sourcePath("resources"),
                                    .recordings = path("recordings"),
                                    .sessionFile = path("session.ini")});
         window->resize(1366, 768);

@@ -2,7 +2,7 @@
 #include <QTest>
 #include <limits>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"
 #include "ui/kit/line_chart.h"
@@ -26,7 +26,7 @@ ChartSpec ringTraffic(double modelBytes) {
 }
 
 QString contentsOf(const QString& path) {
-    QFile file(RONDO_ROOT "/" + path);
+    QFile file(QString(rondo::test::sourcePath()) + "/" + path);
     return file.open(QIODevice::ReadOnly) ? QString::fromUtf8(file.readAll()) : QString();
 }
 

@@ -19,7 +19,7 @@
 #include <QWidget>
 #include <algorithm>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/samples/made_events.h"
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
@@ -41,7 +41,7 @@ using namespace rondo::ui;
 using rondo::test::RingRun;
 
 namespace {
-const QString kResources = QStringLiteral(RONDO_ROOT "/resources");
+const QString kResources = test::sourcePath("resources");
 }
 
 class TestMainWindow final : public QObject {

@@ -4,7 +4,7 @@
 #include <QTextBlock>
 #include <QTextBrowser>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "ui/window/manual_window.h"
 
@@ -15,7 +15,7 @@ using namespace rondo::ui;
 class TestManualWindow : public QObject {
     Q_OBJECT
     QWidget parent_;
-    ManualWindow* window_ = new ManualWindow(RONDO_ROOT "/resources/manual", &parent_);
+    ManualWindow* window_ = new ManualWindow(rondo::test::sourcePath("resources/manual"), &parent_);
 
     QStringList pagesFor(const QString& term) {
         window_->findChild<QLineEdit*>()->setText(term);
@@ -28,7 +28,8 @@ class TestManualWindow : public QObject {
 
   private Q_SLOTS:
     void everyPage_isListed() {
-        QCOMPARE(pagesFor({}).size(), QDir(RONDO_ROOT "/resources/manual").entryList({"*.md"}).size());
+        QCOMPARE(pagesFor({}).size(),
+                 QDir(rondo::test::sourcePath("resources/manual")).entryList({"*.md"}).size());
     }
     void pages_standUnderTheHeadingOfTheirReader() {
         const auto* list = window_->findChild<QListWidget*>();

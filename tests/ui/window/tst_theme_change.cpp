@@ -40,9 +40,9 @@ class TestThemeChange : public QObject {
 
     void openManual_looksLikeANewOne() {
         window_->setTheme(Theme::light());
-        const ManualWindow before(RONDO_ROOT "/resources/manual", window_.get());
+        const ManualWindow before(rondo::test::sourcePath("resources/manual"), window_.get());
         window_->setTheme(Theme::dark());
-        const ManualWindow after(RONDO_ROOT "/resources/manual", window_.get());
+        const ManualWindow after(rondo::test::sourcePath("resources/manual"), window_.get());
         QCOMPARE(before.findChild<QTextBrowser*>()->toHtml(), after.findChild<QTextBrowser*>()->toHtml());
     }
 

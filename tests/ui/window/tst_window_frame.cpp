@@ -195,7 +195,7 @@ class TestWindowFrame final : public QObject {
     void lesson_staysOpenInCourse_whileAnExampleIsInTheLab() {
         const RunSpec before = window_->document().validSpec();
         window_->showPlace(Place::Course);
-        QVERIFY(test::clickOn(*window_, findLessons(RONDO_ROOT "/resources/lessons").at(3).title));
+        QVERIFY(test::clickOn(*window_, findLessons(test::sourcePath("resources/lessons")).at(3).title));
         QVERIFY(window_->place() == Place::Course && child<LessonScreen>()->isVisible());
         QVERIFY(window_->document().validSpec() == before && !window_->topBar().search()->isVisible());
         window_->showPlace(Place::Home);

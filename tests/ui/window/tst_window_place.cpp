@@ -143,7 +143,7 @@ class tst_window_place final : public QObject {
         window->show();
         QVERIFY(QTest::qWaitForWindowActive(window.get()));
         int named = 0;
-        for (const Preset& preset : findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"))) {
+        for (const Preset& preset : findPresets(test::sourcePath("resources/runs"))) {
             if (preset.field.isEmpty()) continue;
             ++named;
             test::chooseExample(*window, preset.title);

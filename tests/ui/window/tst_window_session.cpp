@@ -142,7 +142,7 @@ class TestWindowSession final : public QObject {
         if (!file) window->document().load(RunSpec{.name = "Changed"});
         if (!file) window->document().change("batch", 16, false);
         const QString before = window->document().text();
-        window->openFirst(QStringLiteral(RONDO_ROOT "/resources/runs/gossip-ring.json"));
+        window->openFirst(test::sourcePath("resources/runs/gossip-ring.json"));
         // Saving asks for a name, instead of replacing the preset.
         QVERIFY(window->document().file().isEmpty() && !window->document().dirty());
         QVERIFY(std::holds_alternative<GossipAlgorithm>(window->document().validSpec().algorithm));

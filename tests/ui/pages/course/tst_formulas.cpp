@@ -3,7 +3,7 @@
 #include <QTextBrowser>
 
 #include "engine/lessons/glossary.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/keep_picture.h"
 #include "ui/pages/course/formula_parser.h"
@@ -38,7 +38,7 @@ QString structureOf(const FormulaRow& row) {
 
 class TestFormulas final : public QObject {
     Q_OBJECT
-    const Glossary glossary_ = *Glossary::read(RONDO_ROOT "/resources/glossary.md");
+    const Glossary glossary_ = *Glossary::read(test::sourcePath("resources/glossary.md"));
 
   private Q_SLOTS:
     void plainText_isReadWithTheUsualPrecedence_data() {

@@ -3,7 +3,7 @@
 #include <QTemporaryDir>
 #include <QTest>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "ui/pages/course/player/lesson_player.h"
 
@@ -16,21 +16,21 @@ using State = StageRun::State;
 
 /// Later versions must still play this file.
 QString lessonText() {
-    QFile file(RONDO_ROOT "/tests/ui/lesson-format-2.md");
+    QFile file(test::sourcePath("tests/ui/lesson-format-2.md"));
     return file.open(QIODevice::ReadOnly) ? QString::fromUtf8(file.readAll()) : QString();
 }
 
 struct Desk {
     QTemporaryDir folder;
     RunStore live;
-    RunController controller{live, {RONDO_BINARIES "/rondo-cli"}, folder.filePath("recordings")};
+    RunController controller{live, {test::buildPath("app/rondo-cli")}, folder.filePath("recordings")};
 
     std::unique_ptr<LessonPlayer> open(const QString& progress = {}, const QString& text = lessonText()) {
         QFile file(folder.filePath("rings.md"));
         if (file.open(QIODevice::WriteOnly)) file.write(text.toUtf8());
         file.close();
-        const LessonPlayer::Parts parts{controller, live, RONDO_BINARIES "/rondo-cli",
-                                        RONDO_ROOT "/resources/runs", folder.filePath("runs")};
+        const LessonPlayer::Parts parts{controller, live, test::buildPath("app/rondo-cli"),
+                                        test::sourcePath("resources/runs"), folder.filePath("runs")};
         return std::make_unique<LessonPlayer>(
             parts, *readLesson(file.fileName().toStdString(), parts.presets.toStdString()),
             LessonProgress::from(progress));

@@ -9,7 +9,7 @@
 #include <boost/json/object.hpp>
 
 #include "engine/settings/run_spec_json.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "ui/pages/course/player/probe_runner.h"
 
@@ -19,7 +19,7 @@ using namespace rondo;
 using namespace rondo::ui;
 
 constexpr int kPatience = 60'000;
-const QString kCli = RONDO_BINARIES "/rondo-cli";
+const QString kCli = test::buildPath("app/rondo-cli");
 
 RunSpec tinyRun() {
     return *parseRunSpec(R"({"run_on": "simulated", "workers": 1, "algorithm": {"kind": "single"},

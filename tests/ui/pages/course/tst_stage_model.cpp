@@ -6,7 +6,7 @@
 
 #include "engine/lessons/lesson_check.h"
 #include "engine/lessons/stored_run.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"
 #include "ui/pages/course/player/lesson_player.h"
@@ -18,7 +18,8 @@ using namespace rondo;
 using namespace rondo::ui;
 
 constexpr int kPatience = 120'000;
-constexpr const char *kCli = RONDO_BINARIES "/rondo-cli", *kPresets = RONDO_ROOT "/resources/runs";
+const char* const kCli = test::buildPath("app/rondo-cli");
+const char* const kPresets = test::sourcePath("resources/runs");
 constexpr const char* kLesson = R"(# Probes
 Format: 2
 Group: clients

@@ -6,7 +6,7 @@
 #include "engine/lessons/lesson_settings.h"
 #include "engine/lessons/run_metrics.h"
 #include "engine/lessons/view_kinds.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"
 #include "ui/kit/number_text.h"
@@ -23,7 +23,7 @@ ResolvedRun settingsFrom(const std::string& preset, const std::vector<std::strin
     LessonRun run;
     run.preset = preset;
     run.changes = changes;
-    const auto settings = experimentOf(run, RONDO_ROOT "/resources/runs");
+    const auto settings = experimentOf(run, test::sourcePath("resources/runs"));
     if (!settings) throw std::runtime_error(settings.error());
     return settings->run();
 }

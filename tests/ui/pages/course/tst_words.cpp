@@ -31,7 +31,7 @@ using namespace rondo::ui;
 
 class TestWords final : public QObject {
     Q_OBJECT
-    const Glossary glossary_ = *Glossary::read(RONDO_ROOT "/resources/glossary.md");
+    const Glossary glossary_ = *Glossary::read(test::sourcePath("resources/glossary.md"));
     QStringList missing_;
     void look(const QString& shown) {
         if (!shown.isEmpty() && !glossary_.find(shown.toStdString())) missing_ << shown;
@@ -83,7 +83,7 @@ class TestWords final : public QObject {
 
     void lessonsOfWords_areThere() {
         std::set<QString> lessons;
-        for (const LessonEntry& lesson : findLessons(QStringLiteral(RONDO_ROOT "/resources/lessons")))
+        for (const LessonEntry& lesson : findLessons(test::sourcePath("resources/lessons")))
             lessons.insert(lesson.name);
         for (const GlossaryEntry& entry : glossary_.entries())
             QVERIFY2(entry.lesson.empty() || lessons.contains(QString::fromStdString(entry.lesson)),
@@ -91,14 +91,14 @@ class TestWords final : public QObject {
     }
 
     void picturesOfWords_areDrawn() {
-        QVERIFY(QDir().mkpath(RONDO_BINARIES "/../tests/screenshots"));
+        QVERIFY(QDir().mkpath(test::buildPath("tests/screenshots")));
         int drawn = 0;
         for (const GlossaryEntry& entry : glossary_.entries()) {
             QCOMPARE(entry.picture.empty(), entry.caption.empty());
             if (entry.picture.empty()) continue;
             const QImage picture = wordPicture(QString::fromStdString(entry.picture), Theme::light(), 440);
             QVERIFY2(!picture.isNull() && !picture.allGray(), entry.name.c_str());
-            QVERIFY(picture.save(QString(RONDO_BINARIES "/../tests/screenshots/word-%1.png").arg(++drawn)));
+            QVERIFY(picture.save(QString(test::buildPath("tests/screenshots/word-%1.png")).arg(++drawn)));
         }
         QVERIFY(drawn > 0);
         for (const char* wrong :

@@ -4,7 +4,7 @@
 #include <QTemporaryDir>
 #include <QTest>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/worksheet_dialogs.h"
 #include "ui/pages/course/player/lesson_list.h"
@@ -23,7 +23,7 @@ using Kind = Worksheet::Item::Kind;
 
 namespace {
 
-const std::string kPresets = RONDO_ROOT "/resources/runs";
+const std::string kPresets = test::sourcePath("resources/runs");
 const QDate kDay(2026, 3, 9);
 
 const char* const kLesson = R"(# One & all
@@ -162,7 +162,7 @@ class TestWorksheet final : public QObject {
 
     void earlierEdition_keepsThePagesOfItsTenLessons() {
         QList<int> pages;
-        for (const LessonEntry& entry : findLessons(RONDO_ROOT "/resources/lessons/earlier")) {
+        for (const LessonEntry& entry : findLessons(test::sourcePath("resources/lessons/earlier"))) {
             const auto lesson = readLesson(entry.file.toStdString(), kPresets);
             QVERIFY2(lesson, lesson.ok() ? "" : lesson.error().c_str());
             pages << entry.pages;
@@ -177,7 +177,7 @@ class TestWorksheet final : public QObject {
         MessageBar messages(&window);
         const WorksheetSaver saver{window, session, messages};
         QMenu menu;
-        saver.addEarlierEdition(menu, RONDO_ROOT "/resources", folder.path());
+        saver.addEarlierEdition(menu, test::sourcePath("resources"), folder.path());
         QVERIFY(menu.isEmpty());
 
         session.keep(
@@ -187,7 +187,7 @@ class TestWorksheet final : public QObject {
             R"("settings":{}})");
         QVERIFY(QDir(folder.path()).mkdir("lesson-straggler"));
         QVERIFY(redPicture().save(folder.filePath("lesson-straggler/page-2.png")));
-        saver.addEarlierEdition(menu, RONDO_ROOT "/resources", folder.path());
+        saver.addEarlierEdition(menu, test::sourcePath("resources"), folder.path());
         const QList<QAction*> lessons = menu.actions().at(0)->menu()->actions();
         QCOMPARE(lessons.size(), 1);
         const test::WorksheetDialogs dialogs("Ada", folder.filePath("old.md"));

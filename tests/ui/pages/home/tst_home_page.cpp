@@ -7,7 +7,7 @@
 
 #include "engine/lessons/lesson.h"
 #include "engine/settings/run_spec_json.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"
 #include "ui/pages/home/card_contents.h"
@@ -19,7 +19,7 @@ namespace tst_home_page {
 using namespace rondo;
 using namespace rondo::ui;
 
-const QString kResources = QStringLiteral(RONDO_ROOT "/resources");
+const QString kResources = test::sourcePath("resources");
 
 class TestHomePage final : public QObject {
     Q_OBJECT

@@ -5,7 +5,7 @@
 #include <QTemporaryDir>
 #include <QTest>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "ui/kit/style_sheet.h"
 #include "ui/pages/home/card_contents.h"
@@ -15,7 +15,7 @@ namespace tst_thumbnails {
 using namespace rondo;
 using namespace rondo::ui;
 
-const QString kResources = QStringLiteral(RONDO_ROOT "/resources");
+const QString kResources = test::sourcePath("resources");
 
 /// The names of the pictures under `folder`, sorted.
 QStringList picturesIn(const QString& folder) {

@@ -374,7 +374,7 @@ class TestPlannerPage final : public QObject {
     }
 
     void topBar_hasRoomForAllPlaces() {
-        window_->openLesson(RONDO_ROOT "/resources/lessons/04-straggler.md");
+        window_->openLesson(test::sourcePath("resources/lessons/04-straggler.md"));
         for (const Theme& theme : {Theme::light(), Theme::projector()}) {
             window_->setTheme(theme);
             for (const Place place : {Place::Home, Place::Course, Place::Lab, Place::Cluster}) {

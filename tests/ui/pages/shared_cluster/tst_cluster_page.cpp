@@ -39,7 +39,7 @@ class TestClusterPage final : public QObject {
     ClusterPlace& cluster() const { return window_->cluster(); }
     ClusterPage& page() const { return cluster().page(); }
     void openExample(const QString& name) const {
-        window_->openFirst(RONDO_ROOT "/resources/jobs/" + name + ".json");
+        window_->openFirst(test::sourcePath("resources/jobs/") + name + ".json");
         QVERIFY(test::settles(cluster()));
     }
     const JobsOutcome& outcome() const {
@@ -323,7 +323,7 @@ class TestClusterPage final : public QObject {
         QStringList problems;
         for (const Theme* theme : {&Theme::light(), &Theme::dark(), &Theme::projector()}) {
             window_->setTheme(*theme);
-            for (const Preset& example : findClusterExamples(RONDO_ROOT "/resources")) {
+            for (const Preset& example : findClusterExamples(test::sourcePath("resources"))) {
                 cluster().files().openExample(example);
                 for (const QSize size : {QSize(1366, 768), QSize(1920, 1080)}) {
                     window_->resize(size);

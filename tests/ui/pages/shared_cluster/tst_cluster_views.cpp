@@ -6,7 +6,7 @@
 
 #include "engine/shared_cluster/jobs_examples.h"
 #include "engine/shared_cluster/jobs_json.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/text_audit.h"
 #include "ui/kit/svg_device.h"
@@ -28,7 +28,7 @@ using namespace rondo::ui;
 using Kind = ClusterFinding::Kind;
 
 JobsSpec example(const std::string& name) {
-    return *jobsSpecFrom(*loadJobsJson(RONDO_ROOT "/resources/jobs/" + name + ".json"));
+    return *jobsSpecFrom(*loadJobsJson(test::sourcePath("resources/jobs/") + name + ".json"));
 }
 
 std::shared_ptr<const ClusterIndex> indexed(const JobsSpec& spec) {
@@ -312,7 +312,7 @@ class TestClusterViews : public QObject {
 
     void text_isNeverClippedOrOverlapping_data() {
         QTest::addColumn<QString>("name");
-        for (const JobsExample& one : jobsExamples(RONDO_ROOT "/resources"))
+        for (const JobsExample& one : jobsExamples(test::sourcePath("resources")))
             QTest::newRow(one.name.c_str()) << QString::fromStdString(one.name);
         for (const char* machines : {"7", "24", "16384"}) QTest::newRow(machines) << machines;
     }

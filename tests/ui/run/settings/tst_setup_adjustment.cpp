@@ -7,7 +7,7 @@
 #include "engine/algorithms/unused_settings.h"
 #include "engine/model/named_models.h"
 #include "engine/settings/run_spec_json.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "ui/run/settings/presets.h"
 #include "ui/run/settings/setting_labels.h"
@@ -44,7 +44,7 @@ class TestSetupAdjustment final : public QObject {
     std::unique_ptr<SettingsDocument> document_;
     const RunSpec& spec() const { return document_->validSpec(); }
     void loadPreset(const QString& name) {
-        document_->load(*loadRunSpec(RONDO_ROOT "/resources/runs/" + name.toStdString() + ".json"));
+        document_->load(*loadRunSpec(test::sourcePath("resources/runs/") + name.toStdString() + ".json"));
     }
 
   private Q_SLOTS:
@@ -75,7 +75,7 @@ class TestSetupAdjustment final : public QObject {
 
     void everyPreset_acceptsEveryStrategyAndSize() {
         QStringList wrong;
-        for (const Preset& preset : findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"))) {
+        for (const Preset& preset : findPresets(test::sourcePath("resources/runs"))) {
             const RunSpec start = *loadRunSpec(preset.file.toStdString());
             const auto attempt = [&](const QString& what, const auto& edit) {
                 document_->replace(start, {});

@@ -7,7 +7,7 @@
 #include <QTest>
 
 #include "engine/settings/run_spec_json.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/form_input.h"
 #include "tests/support/window/text_audit.h"
@@ -135,7 +135,7 @@ class TestSetupFrontPage final : public QObject {
             document_->chooseStrategy(static_cast<Strategy>(i));
             check();
         }
-        for (const Preset& preset : findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"))) {
+        for (const Preset& preset : findPresets(test::sourcePath("resources/runs"))) {
             document_->load(*loadRunSpec(preset.file.toStdString()));
             check();
         }

@@ -3,7 +3,7 @@
 #include <QTest>
 
 #include "engine/settings/run_spec_json.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "ui/run/settings/number_edit.h"
 #include "ui/run/settings/presets.h"
@@ -168,7 +168,7 @@ class TestSetupHistory final : public QObject {
     }
 
     void everyPreset_isListedAndCanBeUsed() {
-        const auto presets = findPresets(QStringLiteral(RONDO_ROOT "/resources/runs"));
+        const auto presets = findPresets(test::sourcePath("resources/runs"));
         QVERIFY(presets.size() >= 4);
         for (const Preset& preset : presets) {
             QVERIFY2(!preset.title.isEmpty() && !preset.hint.isEmpty(), qPrintable(preset.file));

@@ -9,7 +9,7 @@
 #include "engine/data/data_files.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "ui/run/settings/topologies.h"
 #include "ui/window/main_window.h"
@@ -133,7 +133,7 @@ class TestTopologies final : public QObject {
     void twoClicks_changeTheAlgorithmAndOneUndoTakesItBack() {
         QTemporaryDir folder;
         MainWindow window({.engine = {folder.filePath("no-engine")},
-                           .resources = QStringLiteral(RONDO_ROOT "/resources"),
+                           .resources = test::sourcePath("resources"),
                            .recordings = folder.filePath("recordings"),
                            .sessionFile = folder.filePath("session.ini")});
         window.restoreSession(false);

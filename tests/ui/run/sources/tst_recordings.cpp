@@ -6,7 +6,7 @@
 #include <set>
 
 #include "engine/events/recording.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/samples/made_events.h"
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
@@ -81,7 +81,7 @@ class TestRecordings final : public QObject {
 
     void releasedPrivateRun_keepsItsDeadline() {
         RunStore store;
-        const auto end = readEvents(RONDO_ROOT "/tests/training/released/private-deadline.rondo",
+        const auto end = readEvents(test::sourcePath("tests/training/released/private-deadline.rondo"),
                                     [&](std::vector<Event> events) {
                                         store.apply(events);
                                         return true;

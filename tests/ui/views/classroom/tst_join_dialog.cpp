@@ -12,7 +12,7 @@
 #include <QTest>
 #include <QWidget>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/programs/fake_rondo_cli.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/keep_picture.h"
@@ -41,7 +41,7 @@ QLineEdit* edit(QWidget& dialog, const char* name) {
 std::unique_ptr<MainWindow> windowIn(const test::WindowFolder& folder) {
     auto window = std::make_unique<MainWindow>(
         MainWindow::Places{.engine = {QCoreApplication::applicationFilePath(), {"no-engine"}},
-                           .resources = QStringLiteral(RONDO_ROOT "/resources"),
+                           .resources = test::sourcePath("resources"),
                            .recordings = folder.path("recordings"),
                            .sessionFile = folder.path("session.ini")});
     window->resize(1366, 768);
@@ -119,10 +119,10 @@ class TestJoinDialog final : public QObject {
         QCOMPARE(judgeFingerprint(QString(64, 'a')).entry, Entry::Right);
         QCOMPARE(judgeFingerprint(QString(65, 'a')).entry, Entry::Wrong);
         QCOMPARE(judgeFingerprint("/no/such/file").entry, Entry::Wrong);
-        QCOMPARE(judgeFingerprint(QString(RONDO_ROOT) + "/README.md").entry, Entry::Right);
+        QCOMPARE(judgeFingerprint(QString(test::sourcePath()) + "/README.md").entry, Entry::Right);
         QCOMPARE(judgeFolder("").entry, Entry::Right);
         QCOMPARE(judgeFolder("/no/such/folder").entry, Entry::Wrong);
-        QCOMPARE(judgeFolder(QString(RONDO_ROOT)).entry, Entry::Right);
+        QCOMPARE(judgeFolder(QString(test::sourcePath())).entry, Entry::Right);
         QCOMPARE(judgeName("Büro 7").entry, Entry::Right);
         QCOMPARE(judgeName(QString(33, QChar(0xfc))).entry, Entry::Wrong);  // 66 bytes
     }

@@ -5,7 +5,7 @@
 #include "engine/data/data_files.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "ui/run/settings/derived_settings.h"
 #include "ui/views/curves/kept_runs.h"
@@ -20,7 +20,7 @@ class tst_baseline : public QObject {
   private Q_SLOTS:
     void everyPreset_hasABaselineThatRuns_data() {
         QTest::addColumn<QString>("file");
-        const QDir runs(RONDO_ROOT "/resources/runs");
+        const QDir runs(test::sourcePath("resources/runs"));
         for (const QString& file : runs.entryList({"*.json"}))
             if (file != "presets.json") QTest::newRow(qPrintable(file)) << runs.filePath(file);
     }

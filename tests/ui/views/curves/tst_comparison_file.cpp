@@ -9,7 +9,7 @@
 #include <QTest>
 #include <QUrl>
 
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/compared_run.h"
 #include "tests/support/window/window_folder.h"
@@ -80,7 +80,7 @@ class TestComparisonFile final : public QObject {
     }
 
     void fileOfTheFirstVersion_isRead() {
-        const auto runs = readComparison(QStringLiteral(RONDO_ROOT "/tests/ui/version-1.rondocmp"));
+        const auto runs = readComparison(test::sourcePath("tests/ui/version-1.rondocmp"));
         QVERIFY2(runs.ok(), runs.ok() ? "" : runs.error().c_str());
         QCOMPARE(runs->size(), std::size_t(2));
         const KeptRuns::Entry& second = (*runs)[1];
@@ -92,7 +92,7 @@ class TestComparisonFile final : public QObject {
 
     void storedRunsOfARelease_becomeAnEarlierExperiment() {
         QDir().mkpath(folder_->path("recordings"));
-        QVERIFY(QFile::copy(RONDO_ROOT "/tests/ui/version-1.rondocmp",
+        QVERIFY(QFile::copy(test::sourcePath("tests/ui/version-1.rondocmp"),
                             folder_->path("recordings/kept.rondocmp")));
         auto window = folder_->open(false);
         QVERIFY(window->kept().entries().empty());
@@ -102,7 +102,7 @@ class TestComparisonFile final : public QObject {
     }
 
     void fileWithExperiments_isRead() {
-        const auto runs = readComparison(QStringLiteral(RONDO_ROOT "/tests/ui/experiments.rondocmp"));
+        const auto runs = readComparison(test::sourcePath("tests/ui/experiments.rondocmp"));
         QVERIFY2(runs.ok(), runs.ok() ? "" : runs.error().c_str());
         KeptRuns restored, opened;
         restored.restore(*runs);
@@ -113,7 +113,7 @@ class TestComparisonFile final : public QObject {
     }
 
     void fileOfVersion2_isRead() {
-        const auto runs = readComparison(QStringLiteral(RONDO_ROOT "/tests/ui/version-2.rondocmp"));
+        const auto runs = readComparison(test::sourcePath("tests/ui/version-2.rondocmp"));
         QVERIFY2(runs.ok(), runs.ok() ? "" : runs.error().c_str());
         QCOMPARE(runs->size(), std::size_t{65});
     }

@@ -19,7 +19,7 @@ class TestInspector final : public QObject {
     std::unique_ptr<Lab> lab_;
 
     static RunSpec preset(const char* name) {
-        return *loadRunSpec(std::string(RONDO_ROOT "/resources/runs/") + name + ".json");
+        return *loadRunSpec(std::string(test::sourcePath("resources/runs/")) + name + ".json");
     }
     const GossipAlgorithm& graph() const { return std::get<GossipAlgorithm>(lab_->spec().algorithm); }
     void drag(QPoint from, QPoint to) {

@@ -1,7 +1,7 @@
 #include <QTest>
 
 #include "engine/data/data_files.h"
-#include "tests/places.h"
+#include "tests/support/places.h"
 #include "tests/support/samples/ring_run.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/compared_run.h"
@@ -119,7 +119,7 @@ class tst_metrics_card : public QObject {
         QFETCH(QString, name);
         RunStore store;
         MetricsCard card(store, focus_);
-        const auto spec = loadRunSpec(RONDO_ROOT "/resources/runs/" + example.toStdString() + ".json");
+        const auto spec = loadRunSpec(test::sourcePath("resources/runs/") + example.toStdString() + ".json");
         QVERIFY(spec.ok());
         card.setPreview(resolveRun(*spec));
         QVERIFY2(said(card).contains(name + ": "), qPrintable(said(card)));
