@@ -37,12 +37,15 @@ class TestExamplesLegible final : public QObject {
     bool reaches(State state) const {
         return QTest::qWaitFor([&] { return window_->controller().state() == state; }, 250'000);
     }
-    void audit(const QString& what) {
+    static void settleLayouts() {
         QCoreApplication::processEvents();
         // A new size reaches one more of the nested layouts with each pass.
         constexpr int kLayoutDepth = 8;
         for (int pass = 0; pass < kLayoutDepth; ++pass)
             QCoreApplication::sendPostedEvents(nullptr, QEvent::LayoutRequest);
+    }
+    void audit(const QString& what) {
+        settleLayouts();
         for (const QString& problem : test::textProblems(*window_)) problems_ << what + ": " + problem;
     }
     /// Every view that states a figure states the same one.
@@ -80,7 +83,9 @@ class TestExamplesLegible final : public QObject {
         for (const Panel* panel : window_->panels().featurable()) {
             if (panel->widget == front || tabs.indexOf(panel->widget) < 0) continue;
             tabs.bringToFront(panel->widget);
-            QCoreApplication::processEvents();
+            if (panel->name == std::string_view("mistakes") && window_->controller().canAsk())
+                QTRY_VERIFY_WITH_TIMEOUT(!window_->store().all<ModelExamined>().empty(), 60'000);
+            settleLayouts();
             for (const QString& problem : test::textProblems(tabs))
                 problems_ << what + ", tab " + panel->name + ": " + problem;
         }

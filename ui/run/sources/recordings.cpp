@@ -93,7 +93,7 @@ QStringList RecordingsFolder::newestFirst() const {
     QStringList files;
     const QDir folder(path_);
     for (const QFileInfo& file : folder.entryInfoList({QStringLiteral("*.rondo")}, QDir::Files, QDir::Time))
-        files << file.absoluteFilePath();
+        if (file.size() > 0) files << file.absoluteFilePath();
     return files;
 }
 
@@ -106,9 +106,13 @@ qint64 RecordingsFolder::bytes() const {
 
 QString RecordingsFolder::newFile(const QString& runName) const {
     if (!QDir().mkpath(path_)) return {};
-    return freeFile(
-        QDir(path_),
-        QDateTime::currentDateTime().toString(QStringLiteral("yyyy-MM-dd HH-mm-ss ")) + fileWords(runName));
+    const QString stem =
+        QDateTime::currentDateTime().toString(QStringLiteral("yyyy-MM-dd HH-mm-ss ")) + fileWords(runName);
+    for (;;) {
+        QFile file(freeFile(QDir(path_), stem));
+        if (file.open(QIODevice::NewOnly)) return file.fileName();
+        if (!file.exists()) return {};  // otherwise, another window has just taken the name
+    }
 }
 
 QString RecordingsFolder::nameOf(const QString& file, const QString& runName) {

@@ -18,9 +18,10 @@ class RecordingsFolder {
   public:
     explicit RecordingsFolder(QString path) : path_(std::move(path)) {}
     const QString& path() const { return path_; }
-    /// A free file name with date and run name; makes the folder. Empty when the folder can't be made.
+    /// Creates an empty file with the date and the run's name, so that no other run or window gets that name.
+    /// The caller removes it if its run never begins. Empty if the folder cannot be written.
     QString newFile(const QString& runName) const;
-    QStringList newestFirst() const;  ///< full paths
+    QStringList newestFirst() const;  ///< full paths, without files that are only reserved
     qint64 bytes() const;             ///< of all recordings
 
     /// What a recording is called: `runName`, the name in its settings, unless its file has another one.

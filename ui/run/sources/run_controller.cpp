@@ -100,7 +100,7 @@ void RunController::start(const RunSpec& spec, StartRun command) {
     file_ = folder_.newFile(QString::fromStdString(spec.name));
     if (file_.isEmpty())
         Q_EMIT message(Severity::Warning,
-                       tr("The recordings folder cannot be created, so this run is not recorded."));
+                       tr("The recordings folder cannot be written, so this run is not recorded."));
     store_.clear();
     setState(State::Preparing);
     command.spec = toText(spec);

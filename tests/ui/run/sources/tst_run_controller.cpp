@@ -385,6 +385,13 @@ class TestRunController final : public QObject {
         QCOMPARE(folder.newestFirst().size(), 25);
     }
 
+    void recordingsFolder_givesNoNameTwice() {
+        QSet<QString> names;
+        for (int window = 0; window < 20; ++window)
+            names << RecordingsFolder(folder_->path()).newFile("Ring");
+        QCOMPARE(names.size(), 20);
+    }
+
   private:
     QString write(const QString& name, const std::string& bytes) {
         QFile file(folder_->filePath(name));
