@@ -50,6 +50,7 @@ struct Summary {
         }
         read->signs.diverged |= signs.diverged;
         if (!read->signs.phones) read->signs.phones = signs.phones;
+        if (!read->signs.skew) read->signs.skew = signs.skew;
         return verdictOn(*read);
     }
     boost::json::object json(const std::string& file) const {

@@ -109,11 +109,12 @@ bool tellsOfDeparture(const std::string& logLine) {
 }  // namespace
 
 int hostCommand(const HostOptions& options) {
-    const RunSpec loaded = load(options.settings);
+    const auto [loaded, resumeNote] = loadToTrain(options.settings, options.checkpoints);
     const OnMachines hosted = options.phones ? OnMachines{specForPhones(loaded, 0), {}} : onMachines(loaded);
     const RunSpec& spec = hosted.spec;
     const net::Url listen = checked(options, spec);
-    const TrainingOptions training = trainingOptions(spec, options.checkpoints);
+    TrainingOptions training = trainingOptions(spec, options.checkpoints);
+    training.resumeNote = resumeNote;
     const KeptRoom kept(listen.host, listen.port);
     const KeptRoom::Kept own = codeOf(options, kept);
     for (const std::string& setting : hosted.leftOut)

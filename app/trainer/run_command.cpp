@@ -40,11 +40,12 @@ int runCommand(const RunOptions& options) {
         refuseOptionsOfOneRun(options, "--answer");
         return questionCommand(options);
     }
-    const RunSpec spec = load(options.settings);
+    const auto [spec, resumeNote] = loadToTrain(options.settings, options.checkpoints);
     const OutputOptions& output = options.output;
     const auto rank = glooRankOf(options.gloo, spec);
     if (rank && rank->rank > 0) return workAsRank(*rank, spec, output.quiet);
-    const TrainingOptions training = trainingOptions(spec, options.checkpoints);
+    TrainingOptions training = trainingOptions(spec, options.checkpoints);
+    training.resumeNote = resumeNote;
     requireWeights(spec, output);
 
     RunControl control(static_cast<int>(spec.workers), ranksAreFibers(spec));

@@ -12,6 +12,7 @@
 #include "engine/data/data_files.h"
 #include "engine/quantization/fused_layers.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/training/checkpoint/example_versions.h"
 #include "engine/training/checkpoint/model_data.h"
 
 namespace rondo::cli {
@@ -35,6 +36,16 @@ std::shared_ptr<const Checkpoint> checkpointIn(const std::string& file) {
     auto read = readCheckpoint(file);
     if (!read) throw BadInput(read.problems());
     return std::make_shared<const Checkpoint>(*std::move(read));
+}
+
+std::pair<RunSpec, std::string> loadToTrain(const SettingsOptions& settings,
+                                            const CheckpointOptions& checkpoints) {
+    if (!checkpoints.resume.empty())
+        if (const auto saved = readCheckpointSettings(checkpoints.resume))
+            if (const auto earlier =
+                    earlierExampleFor(*saved, settingsFile(settings.file), settings.assignments))
+                return {earlier->spec, earlier->note};
+    return {load(settings), {}};
 }
 
 TrainingOptions trainingOptions(const RunSpec& spec, const CheckpointOptions& options) {

@@ -11,6 +11,11 @@
 
 namespace rondo::cli {
 
+/// The settings of a run and a note on them. An example resumes with the version that wrote its checkpoint.
+/// Throws BadInput.
+std::pair<RunSpec, std::string> loadToTrain(const SettingsOptions& settings,
+                                            const CheckpointOptions& checkpoints);
+
 /// The checkpoint to resume from, which is read here, and the ones to write. Throws BadInput if it can't be
 /// read, or if this kind of run can't be saved.
 TrainingOptions trainingOptions(const RunSpec& spec, const CheckpointOptions& options);

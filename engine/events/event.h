@@ -635,6 +635,24 @@ struct PhonesChanged {
     bool operator==(const PhonesChanged&) const = default;
 };
 
+/// Images only, with an evaluation: the predicted classes of the first images of the DataPreview.
+struct PreviewClassified {
+    static constexpr EventFacts facts{.is = EventClass::Evaluation};
+    Stamp stamp;
+    std::int32_t step = 0;
+    std::vector<std::uint8_t> classes;
+    static void fields(auto& io, auto& e) { io(e.stamp, e.step, e.classes); }
+    bool operator==(const PreviewClassified&) const = default;
+};
+/// Once in a run whose workers or clients keep their own samples: how much these differ (data/data_skew.h).
+struct SkewMeasured {
+    static constexpr EventFacts facts{.is = EventClass::Transition};
+    Stamp stamp;
+    double labels = 0, labelsIfIid = 0, features = 0;
+    static void fields(auto& io, auto& e) { io(e.stamp, e.labels, e.labelsIfIid, e.features); }
+    bool operator==(const SkewMeasured&) const = default;
+};
+
 using AnyEvent =
     std::variant<RunStarted, RunStateChanged, RunEnded, Notice, Evaluated, DecisionBoundary, DataPreview,
                  Span, Message, StepCompleted, EventsDropped, Throughput, ConsensusMeasured, GradientApplied,
@@ -642,7 +660,7 @@ using AnyEvent =
                  ClientsDescribed, ClientReturned, ServingMeasured, ModelAnswered, ModelExamined,
                  LiarsDescribed, UpdatesJudged, TrustMeasured, PictureGuessed, RespondentsChanged, VoteCast,
                  WeightsProjected, BatchDivided, RunBranched, LabelDefined, SourceAttached, OutputWritten,
-                 ReportUpdated, PhonesChanged>;
+                 ReportUpdated, PhonesChanged, PreviewClassified, SkewMeasured>;
 inline constexpr std::size_t kEventTypes = std::variant_size_v<AnyEvent>;
 
 /// One event of any type. Copies, moves and comparisons are compiled once, in event.cpp, not in every source

@@ -154,6 +154,9 @@ void measureInto(Report& report, const FiguresOfRanks& ranks, int workers) {
     for (const auto& rank : ranks) {
         if (!rank) continue;
         if (rank->epsilon) report.epsilon = std::max(report.epsilon.value_or(0), *rank->epsilon);
+        if (rank->slowestStep && rank->slowestStep->count() > 0 && report.spec.runOn == RunOn::Virtual)
+            report.slowestStepSeconds =
+                std::max(report.slowestStepSeconds.value_or(0), secondsOf(*rank->slowestStep));
         report.secureRounds += rank->secureRounds;
         if (rank->machinePrivacy) report.machinePrivacy = rank->machinePrivacy;
         for (const FaultHappened& fault : rank->faults) recordFault(report.faults, fault);
@@ -195,6 +198,7 @@ void addFigures(RankFigures& sum, const RankFigures& more) {
     }
     sum.compressionErrorSum += more.compressionErrorSum;
     sum.compressionSteps += more.compressionSteps;
+    sum.slowestStep = std::max(sum.slowestStep, more.slowestStep);
     sum.residentBytes = std::max(sum.residentBytes, more.residentBytes);
     sum.peakActivations = std::max(sum.peakActivations, more.peakActivations);
     sum.weightVersions = std::max(sum.weightVersions, more.weightVersions);

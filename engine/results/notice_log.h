@@ -31,7 +31,9 @@ class NoticeLog final : public EventSink {
                            .text = why + ". The run continues without being recorded."});
         for (const Event& event : batch) {
             const auto* notice = std::get_if<Notice>(&event);
-            if (!notice && !std::holds_alternative<ClientsDescribed>(event)) continue;
+            if (!notice && !std::holds_alternative<ClientsDescribed>(event) &&
+                !std::holds_alternative<SkewMeasured>(event))
+                continue;
             if (notice && notice->kind != Notice::Kind::Information) keep(notice->text);
             const std::lock_guard lock(mutex_);
             signs_.take(event);

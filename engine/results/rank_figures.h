@@ -55,6 +55,9 @@ struct RankFigures {
     std::int64_t secureRounds = 0;
     std::optional<MachinePrivacy> machinePrivacy;  ///< never sent either
     std::vector<Rank> privateWorkers;              ///< those that train on their own data; never sent
+    /// The longest time from the end of one step to the end of the next. Only simulated workers measure it,
+    /// and not after a checkpoint that lacks it.
+    std::optional<Picoseconds> slowestStep;
     bool operator==(const RankFigures&) const = default;
 };
 

@@ -198,6 +198,7 @@ struct ReportFields {
         io("bottleneck", r.bottleneck);
         io.optional("diverged", r.signs.diverged);
         io.optional("deadlocked", r.deadlocked);
+        io.optional("data_skew", r.signs.skew);
         io.optional("phones", r.signs.phones);
         derived(io, "predicted", r.predicted);  // kept as JSON
         io("events_dropped", r.eventsDropped);

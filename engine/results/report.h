@@ -91,7 +91,7 @@ struct Report {
     std::int64_t steps = 0, rounds = 0, parameters = 0;
     std::optional<double> testAccuracy, testLoss, trainLoss;
     double seconds = 0, wallSeconds = 0, samplesPerSecond = 0;
-    std::optional<double> slowestStepSeconds;  ///< after the first step; only in simulated time
+    std::optional<double> slowestStepSeconds;  ///< only in simulated time
     std::string weightsSha256;
     std::optional<double> weightsL2, updateL2;
     std::vector<HistoryEntry> history;

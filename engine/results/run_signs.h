@@ -1,11 +1,11 @@
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
 
 #include "engine/base/text.h"
+#include "engine/data/data_skew.h"
 #include "engine/events/event.h"
 
 namespace rondo {
@@ -31,19 +31,9 @@ struct PhoneSeats {
 struct RunSigns {
     bool diverged = false;
     std::optional<PhoneSeats> phones;  ///< of the latest round that had any client
+    std::optional<DataSkew> skew;
 
-    void take(const Event& event) {
-        if (const auto* notice = std::get_if<Notice>(&event))
-            diverged = diverged || notice->kind == Notice::Kind::Divergence;
-        using Seat = ClientsDescribed::Seat;
-        const auto* clients = std::get_if<ClientsDescribed>(&event);
-        if (!clients || clients->devices.empty() || static_cast<Seat>(clients->devices.front()) < Seat::Empty)
-            return;
-        const PhoneSeats now{
-            std::ranges::count(clients->devices, static_cast<std::uint8_t>(Seat::Phone)),
-            std::ranges::count(clients->devices, static_cast<std::uint8_t>(Seat::Simulated))};
-        if (!phones || now != PhoneSeats{}) phones = now;
-    }
+    void take(const Event& event);
 };
 
 }  // namespace rondo

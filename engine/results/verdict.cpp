@@ -8,6 +8,7 @@
 #include "engine/algorithms/graph.h"
 #include "engine/algorithms/robustness/robust_aggregation.h"
 #include "engine/base/json/json_fields.h"
+#include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
 #include "engine/base/text.h"
 #include "engine/estimate/predict.h"
@@ -94,7 +95,7 @@ class VerdictRules {
         if (auto verdict = known_.state ? std::nullopt : memory()) return *verdict;
         for (const auto rule : {&Self::grade, &Self::mistake, &Self::failure, &Self::learning, &Self::memory,
                                 &Self::consensus, &Self::phones, &Self::subject, &Self::speed})
-            if (auto verdict = (this->*rule)()) return *std::move(verdict);
+            if (auto verdict = (this->*rule)()) return withDominantBottleneck(*std::move(verdict));
         if (known_.state == RunState::Finished || known_.state == RunState::Stopped)
             return makeVerdict(VerdictKind::None, false, "No measurement",
                                "The run ended before its bottleneck was measured.");
@@ -105,6 +106,30 @@ class VerdictRules {
   private:
     using Kind = VerdictKind;
     using Found = std::optional<Verdict>;
+
+    /// A fault or a slow worker is there to be watched, whereas some federated client is always the slowest.
+    bool hasCulprit() const { return blamesOneRank() && (!traits_.hasClients() || known_.hasFaults); }
+    bool blamesOneRank() const {
+        return known_.bottleneck.rank && known_.bottleneck.kind != BottleneckKind::Server;
+    }
+    bool bottleneckDominates() const {
+        constexpr double kMinFraction = 0.5;
+        return known_.bottleneck.kind != BottleneckKind::None && known_.bottleneck.fraction >= kMinFraction;
+    }
+
+    /// No verdict on the training hides what takes most of the time.
+    Verdict withDominantBottleneck(Verdict verdict) const {
+        if (verdict.kind < Kind::Attack || isAboutSpeed(verdict.kind) || !known_.state ||
+            !bottleneckDominates())
+            return verdict;
+        for (const std::string& sentence : {known_.bottleneck.cause, known_.bottleneck.cost}) {
+            if (sentence.empty()) continue;
+            verdict.details.push_back(sentence);
+            verdict.shorter.insert(verdict.shorter.begin(), verdict.text);
+            verdict.text = asParagraph({verdict.text, sentence});
+        }
+        return verdict;
+    }
 
     Found grade() const {
         if (!outside_ || !outside_->check) return {};
@@ -171,6 +196,16 @@ class VerdictRules {
         return defenceName() + " has caught " + groupedDigits(*tally.caught);
     }
 
+    /// False if the report shows that no Byzantine client took part.
+    bool mayHaveAttacked() const {
+        if (!known_.report || known_.report->liars.empty()) return true;
+        const auto& clients = known_.report->clients;
+        return std::ranges::any_of(known_.report->liars, [&](std::int64_t client) {
+            const auto index = static_cast<std::size_t>(client);
+            return index >= clients.size() || clients[index].rounds > 0;
+        });
+    }
+
     /// An attack, or a defence that harms honest participants.
     Found attack() const {
         if (!known_.attack) return {};
@@ -184,8 +219,11 @@ class VerdictRules {
             const std::string who =
                 (tally.byzantine > 0 ? groupedDigits(tally.byzantine) + " of " : "Some of the ") + all +
                 (tally.byzantine == 1 ? " is Byzantine" : " are Byzantine");
-            Verdict verdict =
-                makeVerdict(Kind::Attack, true, who, who + ", and " + defenceClause(tally) + '.');
+            const bool struck = mayHaveAttacked();
+            Verdict verdict = makeVerdict(
+                Kind::Attack, struck, who,
+                who + (struck ? ", and " + defenceClause(tally) : ", but no round selected an attacker") +
+                    '.');
             verdict.shorter = {who + '.'};
             return verdict;
         }
@@ -232,8 +270,15 @@ class VerdictRules {
     Found consensus() const {
         const auto* gossip = std::get_if<GossipAlgorithm>(&spec_.algorithm);
         if (!gossip || !traits_.trains || !centralBridge(*gossip, static_cast<int>(spec_.workers))) return {};
-        return makeVerdict(Kind::Consensus, true, "A single bridge limits mixing",
-                           "A single bridge limits how fast the workers reach consensus.");
+        // Workers that compute the same updates agree on any graph, up to rounding.
+        constexpr double kRoundingError = 1e-4;
+        const double distance = known_.consensusDistance.value_or(0);
+        const bool disagree = distance > kRoundingError;
+        if (hasCulprit() || (known_.state && !disagree)) return {};
+        return makeVerdict(
+            Kind::Consensus, true, "A single bridge limits mixing",
+            "A single bridge limits how fast the workers reach consensus.",
+            {disagree ? "Their consensus distance is " + roundedNumber(distance, 2) + '.' : ""});
     }
 
     Found phones() const {
@@ -272,11 +317,7 @@ class VerdictRules {
     /// What the run is about, if that is not its speed.
     Found subject() const {
         const Bottleneck& bottleneck = known_.bottleneck;
-        // A fault or a slow worker is there to be watched, whereas some federated client is always the
-        // slowest.
-        const bool hasCulprit = bottleneck.rank && bottleneck.kind != BottleneckKind::Server &&
-                                (!traits_.hasClients() || known_.hasFaults);
-        if (!traits_.trains || hasCulprit || bottleneck.cause.empty() || !noLearning_.empty()) return {};
+        if (!traits_.trains || hasCulprit() || bottleneck.cause.empty() || !noLearning_.empty()) return {};
         if (std::holds_alternative<DifferentialPrivacySpec>(spec_.privacy)) return differentialPrivacy();
         if (std::holds_alternative<SecureAggregationSpec>(spec_.privacy))
             return makeVerdict(Kind::Privacy, false, "The server sees only the sum",
@@ -289,11 +330,24 @@ class VerdictRules {
                                    (traits_.hasClients() ? "update " : "gradient ") + smaller + '.',
                                {bottleneck.cause});
         }
+        return nonIid();
+    }
+
+    Found nonIid() const {
         const bool drifts =
             traits_.trainsLocally() || traits_.layout == RankLayout::Neighbours || traits_.stepsPerRound > 1;
-        if (!drifts || std::holds_alternative<IidSplit>(spec_.split)) return {};
-        return makeVerdict(Kind::NonIid, false, "Non-IID data pulls the models apart",
-                           "The data is non-IID, so local training pulls the models apart.");
+        const auto& skew = known_.signs.skew;
+        if (!drifts || !skew || std::holds_alternative<IidSplit>(spec_.split)) return {};
+        if ((!skew->hasLabelSkew() && !skew->hasFeatureSkew()) || (blamesOneRank() && bottleneckDominates()))
+            return {};
+        const std::string measured =
+            skew->hasLabelSkew() ? "Its label skew is " + roundedNumber(skew->labels, 2) + ", against " +
+                                       roundedNumber(skew->labelsIfIid, 2) + " for an IID split."
+                                 : std::string("Differences between ") +
+                                       (traits_.hasClients() ? "clients" : "workers") + " explain at least " +
+                                       formatPercent(skew->features) + " of the variance within a class.";
+        return makeVerdict(Kind::NonIid, false, "The data is non-IID",
+                           "The data is non-IID, so local training can pull the models apart.", {measured});
     }
 
     std::string speedHeadline() const {
@@ -324,7 +378,10 @@ class VerdictRules {
     Found speed() const {
         const Bottleneck& found = known_.bottleneck;
         if (found.cause.empty()) return {};
-        const bool alert = found.kind != BottleneckKind::None || !noLearning_.empty();
+        // Every distributed run pays for communication, so a cost that all ranks share is not a fault.
+        const bool standsOut = found.rank || found.kind == BottleneckKind::Server ||
+                               found.kind == BottleneckKind::Data || serves(spec_);
+        const bool alert = (found.kind != BottleneckKind::None && standsOut) || !noLearning_.empty();
         if (!noLearning_.empty()) {
             Verdict verdict =
                 leadingWith(noLearning_, makeVerdict(Kind::Speed, alert, speedHeadline(), found.cause));
@@ -355,16 +412,18 @@ VerdictEvidence evidenceIn(const Report& report) {
             std::ranges::count_if(*report.leftOut, [&](std::int64_t one) { return byzantine.contains(one); });
         tally.accused = std::ssize(*report.leftOut) - *tally.caught;
     }
-    return {.state = report.status,
-            .report = &report,
-            .error = report.error,
-            .bottleneck = report.bottleneck,
-            .signs = report.signs,
-            .attack = tally,
-            .hasFaults = !report.faults.empty(),
-            .memoryShortfall = report.memory ? report.memory->shortfall : "",
-            .compressionRatio = report.compression ? report.compression->ratio() : std::nullopt,
-            .epsilon = report.epsilon};
+    return {
+        .state = report.status,
+        .report = &report,
+        .error = report.error,
+        .bottleneck = report.bottleneck,
+        .signs = report.signs,
+        .attack = tally,
+        .hasFaults = !report.faults.empty(),
+        .memoryShortfall = report.memory ? report.memory->shortfall : "",
+        .compressionRatio = report.compression ? report.compression->ratio() : std::nullopt,
+        .epsilon = report.epsilon,
+        .consensusDistance = report.history.empty() ? std::nullopt : report.history.back().consensusDistance};
 }
 
 VerdictEvidence evidenceIn(const Prediction& prediction, Bottleneck bottleneck) {

@@ -43,7 +43,7 @@ constexpr bool isAboutSpeed(VerdictKind kind) {
 /// What matters most about a run. The window, the terminal, the report and exported pages all show it.
 struct Verdict {
     VerdictKind kind = VerdictKind::None;
-    bool alert = false;    ///< something is wrong
+    bool alert = false;    ///< there is a fault, or a part that is worse than its peers
     std::string headline;  ///< a few words without a full stop: "Limited by worker 2"
     std::string cause;
     std::vector<std::string> details = {};
@@ -69,7 +69,7 @@ struct VerdictEvidence {
     std::optional<AttackTally> attack = {};  ///< empty to keep an attack secret
     bool hasFaults = false;
     std::string memoryShortfall = {};
-    std::optional<double> compressionRatio = {}, epsilon = {};
+    std::optional<double> compressionRatio = {}, epsilon = {}, consensusDistance = {};
 };
 /// It refers to the report.
 VerdictEvidence evidenceIn(const Report& report);

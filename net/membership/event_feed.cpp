@@ -87,10 +87,9 @@ void EventFeed::remember(const Event& event) {
         known_.clear();
         evaluations_ = 0;
     }
-    // Only the latest decision boundary is needed.
-    if (std::holds_alternative<DecisionBoundary>(event))
-        evaluations_ -= std::erase_if(
-            known_, [](const Event& one) { return std::holds_alternative<DecisionBoundary>(one); });
+    // Only the latest predictions are needed.
+    if (std::holds_alternative<DecisionBoundary>(event) || std::holds_alternative<PreviewClassified>(event))
+        evaluations_ -= std::erase_if(known_, [&](const Event& one) { return one.index() == event.index(); });
     known_.push_back(event);
     if (kind != EventClass::Evaluation || ++evaluations_ <= kMostEvaluations) return;
     // Of too many evaluations the older half is forgotten.

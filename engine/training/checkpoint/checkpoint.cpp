@@ -222,29 +222,44 @@ Problems inFile(Problems problems, const std::string& file) {
     return problems;
 }
 
-std::vector<std::byte> bytesOf(const std::string& file) {
-    std::error_code error;
-    if (!std::filesystem::is_regular_file(file, error)) damaged("no such file");
-    // The size of the opened file: another one may replace it by name at any time.
-    std::ifstream in(file, std::ios::binary | std::ios::ate);
-    const std::streamoff end = in ? std::streamoff(in.tellg()) : -1;
-    if (end < 0) damagedAt(0, "can't be read");
-    const auto size = static_cast<std::uint64_t>(end);
-    in.seekg(0);
-    const auto read = [&](std::vector<std::byte>& bytes, std::size_t upTo) {
-        const std::size_t have = bytes.size();
-        bytes.resize(upTo);
-        if (!in.read(reinterpret_cast<char*>(bytes.data() + have), static_cast<std::streamsize>(upTo - have)))
+/// Reads the header first, so that no memory is allocated for a large file that isn't a checkpoint.
+class CheckpointInput {
+  public:
+    explicit CheckpointInput(const std::string& file) {
+        std::error_code error;
+        if (!std::filesystem::is_regular_file(file, error)) damaged("no such file");
+        // The size of the opened file: another one may replace it by name at any time.
+        in_.open(file, std::ios::binary | std::ios::ate);
+        const std::streamoff end = in_ ? std::streamoff(in_.tellg()) : -1;
+        if (end < 0) damagedAt(0, "can't be read");
+        size_ = static_cast<std::size_t>(end);
+        in_.seekg(0);
+        readUpTo(std::min<std::size_t>(size_, 8));
+        readUpTo(8 + tensorHeaderLength(bytes_, size_));
+        plain_ = headerFrom(bytes_, size_).plain;
+    }
+    RunSpec settings() const {
+        return plainFromJson(parsedObject(plain_, "the checkpoint in the header")).spec;
+    }
+    Checkpoint whole() {
+        readUpTo(size_);
+        return decoded(bytes_);
+    }
+
+  private:
+    void readUpTo(std::size_t end) {
+        const std::size_t have = bytes_.size();
+        bytes_.resize(end);
+        if (!in_.read(reinterpret_cast<char*>(bytes_.data() + have),
+                      static_cast<std::streamsize>(end - have)))
             damagedAt(have, "can't be read");
-    };
-    // The header first, so that no memory is allocated for a large file that isn't a checkpoint.
-    std::vector<std::byte> bytes;
-    read(bytes, static_cast<std::size_t>(std::min<std::uint64_t>(size, 8)));
-    read(bytes, 8 + tensorHeaderLength(bytes, size));
-    headerFrom(bytes, size);
-    read(bytes, static_cast<std::size_t>(size));
-    return bytes;
-}
+    }
+
+    std::ifstream in_;
+    std::size_t size_ = 0;
+    std::vector<std::byte> bytes_;
+    std::string plain_;
+};
 
 }  // namespace
 
@@ -256,9 +271,17 @@ Result<Checkpoint> decodeCheckpoint(std::span<const std::byte> bytes) {
     }
 }
 
+Result<RunSpec> readCheckpointSettings(const std::string& file) {
+    try {
+        return CheckpointInput(file).settings();
+    } catch (const BadInput& problem) {
+        return inFile(problem.problems(), file);
+    }
+}
+
 Result<Checkpoint> readCheckpoint(const std::string& file) {
     try {
-        return decoded(bytesOf(file));
+        return CheckpointInput(file).whole();
     } catch (const BadInput& problem) {
         return inFile(problem.problems(), file);
     }

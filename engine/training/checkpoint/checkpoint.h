@@ -86,6 +86,8 @@ std::vector<std::byte> encodeCheckpoint(const Checkpoint& checkpoint);
 /// and figures for overflow in a report. Whether a state fits the model is checked when it is restored. NaN
 /// is a valid float.
 Result<Checkpoint> readCheckpoint(const std::string& file);
+/// Reads only the header, so it is quick but does not verify the checksum.
+Result<RunSpec> readCheckpointSettings(const std::string& file);
 Result<Checkpoint> decodeCheckpoint(std::span<const std::byte> bytes);
 
 }  // namespace rondo

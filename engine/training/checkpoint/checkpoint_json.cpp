@@ -140,7 +140,8 @@ struct CheckpointFormat : PlainJson {
     static void fields(auto& io, MaybeConst<RankFigures> auto& figures) {
         auto& [firstStepBegan, lastStepEnded, phaseSeconds, transferSeconds, sentTo, faults, compression,
                errorSum, errorSteps, residentBytes, peakActivations, weightVersions, weightDelay, staleness,
-               clockSpread, clients, judged, epsilon, secureRounds, machinePrivacy, privateWorkers] = figures;
+               clockSpread, clients, judged, epsilon, secureRounds, machinePrivacy, privateWorkers,
+               slowestStep] = figures;
         io("first_step_began_ps", firstStepBegan);
         io("last_step_ended_ps", lastStepEnded);
         io("phase_seconds", phaseSeconds);
@@ -156,6 +157,7 @@ struct CheckpointFormat : PlainJson {
         io("clock_spread", clockSpread);
         io("clients", clients);
         newer(io, "transfer_seconds", transferSeconds);
+        newer(io, "slowest_step_ps", slowestStep);
         newer(io, "judged", judged);
         newer(io, "epsilon", epsilon);
     }

@@ -345,6 +345,9 @@ RankFigures figuresBefore(const Checkpoint& checkpoint, int workers, int servers
     const StepTimes times = stepTimes(checkpoint.progress);
     before.firstStepBegan = times.began;
     before.lastStepEnded = times.ended;
+    if (!checkpoint.progress.worlds.empty())
+        for (const auto& other : checkpoint.progress.worlds.back().ranks)
+            if (other) before.slowestStep = std::max(before.slowestStep, other->slowestStep);
     return before;
 }
 

@@ -50,17 +50,10 @@ namespace rondo {
 
 namespace {
 
-/// The highest mean step time between two evaluations. Empty if they are too far apart to show a short fault.
-std::optional<double> slowestStepOf(const std::vector<HistoryEntry>& history) {
-    constexpr std::int64_t kMaxSteps = 5;
-    std::optional<double> slowest;
-    for (std::size_t i = 1; i < history.size(); ++i) {
-        const std::int64_t steps = history[i].step - history[i - 1].step;
-        if (steps < 1 || steps > kMaxSteps) return std::nullopt;
-        slowest = std::max(slowest.value_or(0),
-                           (history[i].seconds - history[i - 1].seconds) / static_cast<double>(steps));
-    }
-    return slowest;
+/// Under differential privacy, no statistic of the training data may reach the report.
+bool reportsSkew(const RunSpec& spec) {
+    return !std::holds_alternative<IidSplit>(spec.split) &&
+           !std::holds_alternative<DifferentialPrivacySpec>(spec.privacy);
 }
 
 /// Limits the size of the RunEnded event: a run in which each rank sends to each may have a million links.
@@ -295,6 +288,7 @@ void RunFrame::publishResumeNotices() {
     };
     const BranchStart* const branch = options_.branch.get();
     if (!branch) {
+        warn(options_.resumeNote);
         warn(changedSettingsNotice(*resumed_, spec_));
     } else if (!branch->report.changes.empty()) {
         // The user has chosen these changes, and the summary and the legend show them, so they are no
@@ -496,8 +490,7 @@ TrainingResult RunFrame::end() {
                           "gathered from the workers. Set evaluate_every or save checkpoints to keep one.");
     result_.report.notices = sink_.sentences();
     result_.report.signs = sink_.signs();
-    if (spec_.runOn == RunOn::Virtual)
-        result_.report.slowestStepSeconds = slowestStepOf(result_.report.history);
+    if (!reportsSkew(spec_)) result_.report.signs.skew.reset();
     result_.report.eventsDropped = sink_.dropped() - droppedBefore_;
     // The prediction describes only the steps that were made with the present settings.
     const bool forked = result_.report.branch || (resumed_ && forkOfResumed(*resumed_, spec_));
@@ -532,8 +525,7 @@ void RunFrame::publishStart() {
                                    std::chrono::system_clock::now().time_since_epoch())
                                    .count();
     sink_.publish(started);
-    // The samples of clients are private, so the preview shows the server's.
-    if (auto preview = previewOf(traits_.hasClients() ? data_->test : data_->train)) {
+    if (auto preview = previewOf(previewedSamples(*data_, traits_.hasClients()))) {
         preview->stamp = stamp();
         sink_.publish(*std::move(preview));
     }
@@ -546,6 +538,9 @@ void RunFrame::publishStart() {
             clients.devices.assign(seats.size(), static_cast<std::uint8_t>(ClientsDescribed::Seat::Empty));
         sink_.publish(clients);
     }
+    if (reportsSkew(spec_) && !options_.phones)
+        if (const auto skew = measureSkew(traits_.hasClients() ? split_ : own_, data_->train))
+            sink_.publish(SkewMeasured{stamp(), skew->labels, skew->labelsIfIid, skew->features});
     if (!std::holds_alternative<NoAttack>(spec_.attack)) {
         LiarsDescribed described;
         described.stamp = stamp();

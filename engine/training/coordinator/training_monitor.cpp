@@ -264,9 +264,12 @@ void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& work
                                    std::optional<double> distance) {
     Scores scores{kUnknown, kUnknown};
     HistoryEntry entry;
+    std::vector<std::uint8_t> predicted;
     const auto look = [&] {
         scores = rondo::evaluate(*replica, data_.test);
         entry.backdoorAccuracy = tryBackdoor(*replica);
+        if (sink_.wantsSamples())
+            predicted = classifyPreview(*replica, previewedSamples(data_, traits_.hasClients()));
         if (!live_) return;
         const auto weights = replica->weights();
         live_->put(Rank{kNone}, {static_cast<std::int32_t>(stepsDone), {weights.begin(), weights.end()}});
@@ -303,6 +306,7 @@ void TrainingMonitor::evaluateWith(const Replica* replica, MonitoredWorker& work
         sink_.publish(measured);
     }
     tellTrust(entry);
+    if (!predicted.empty()) sink_.publish(PreviewClassified{stamp(), event.step, std::move(predicted)});
     if (replica && data_.test.size() > 0)
         warnOfDivergence(stepsDone, divergence_.afterTest(stepsDone, scores.loss));
     if (auto boundary = replica ? decisionBoundary(*replica, data_.test) : std::nullopt) {

@@ -42,6 +42,7 @@ struct TrainingOptions {
     LiveModel* live = nullptr;  ///< receives weight snapshots for live inference; may be null
     std::shared_ptr<const BranchStart> branch = nullptr;  ///< needs `resume`
     RemoteClients* phones = nullptr;  ///< needs the settings of withPhones() (federated/phone_run.h)
+    std::string resumeNote = {};      ///< a notice about the settings that `resume` continues with
 };
 
 /// Throws BadInput if a run with these settings can't make the wanted checkpoints, can't continue from the

@@ -197,7 +197,9 @@ std::vector<float> TorchWorker::copyOfWeights() {
 void TorchWorker::reportStep(Step step) {
     stepsDone_ = std::int64_t{step.value} + 1;
     undo_.reset();
+    const Picoseconds began = std::max(firstStepBegan_, lastStepEnded_);
     lastStepEnded_ = shared_.runtime.now();
+    if (slowestStep_) slowestStep_ = std::max(*slowestStep_, lastStepEnded_ - began);
     const std::int64_t sent = shared_.runtime.meter(rank_, Lane::Compute).payloadBytes() +
                               shared_.runtime.meter(rank_, Lane::Communication).payloadBytes() +
                               compute_.receivedBytes() + communication_.receivedBytes();
@@ -274,6 +276,7 @@ void TorchWorker::goOn(const RankFigures& before) {
     began_ = before.lastStepEnded.count() > 0;
     firstStepBegan_ = before.firstStepBegan;
     lastStepEnded_ = before.lastStepEnded;
+    if (began_) slowestStep_ = before.slowestStep;
     faults_ = before.faults;
     killed_ = overlapsSteps(shared_.spec) && std::ranges::any_of(faults_, [](const FaultHappened& fault) {
                   return fault.kind == FaultKind::Kill;
@@ -307,6 +310,7 @@ RankFigures TorchWorker::figures() {
     figures.sentTo = before_.sentTo;
     figures.firstStepBegan = firstStepBegan_;
     figures.lastStepEnded = lastStepEnded_;
+    if (shared_.runtime.virtualTime()) figures.slowestStep = slowestStep_;
     figures.faults = faults_;
     figures.transferSeconds = compute_.transferSeconds();
     for (LaneRecorder* lane : {&compute_, &communication_}) {

@@ -151,6 +151,7 @@ class TorchWorker : public virtual Worker, public MonitoredWorker {
     double errorSum_ = 0;  ///< of the compression, over `errors_` steps
     std::int64_t errors_ = 0;
     Picoseconds firstStepBegan_{0}, lastStepEnded_{0};
+    std::optional<Picoseconds> slowestStep_ = Picoseconds{0};
     bool began_ = false;
     bool killed_ = false;  ///< before the checkpoint that the run resumes
 };

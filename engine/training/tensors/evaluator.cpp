@@ -16,6 +16,11 @@ constexpr int kBoundarySide = 96;
 constexpr float kLeastExtent = 1.25f;  // of generated points
 constexpr std::size_t kPreviewPoints = 1000, kPreviewPictures = 60, kPreviewBytes = 1'000'000;
 
+std::size_t previewedImages(const Samples& images) {
+    return std::min({kPreviewPictures, images.labels.size(),
+                     kPreviewBytes / static_cast<std::size_t>(images.shape.features())});
+}
+
 /// Half the side of a square around the origin that holds 98 % of the first points.
 float extentOf(const Samples& points) {
     std::vector<float> far;
@@ -84,6 +89,16 @@ std::optional<DecisionBoundary> decisionBoundary(const Replica& replica, const S
     return boundary;
 }
 
+std::vector<std::uint8_t> classifyPreview(const Replica& replica, const Samples& samples) {
+    if (samples.pixels.empty() || samples.shape.dims.size() != 3 || previewedImages(samples) == 0) return {};
+    const torch::NoGradGuard noGrad;
+    std::vector<std::int64_t> chosen(previewedImages(samples));
+    std::iota(chosen.begin(), chosen.end(), 0);
+    const torch::Tensor classes =
+        replica.forward(batchOf(samples, chosen).inputs).argmax(1).to(torch::kUInt8);
+    return {classes.data_ptr<std::uint8_t>(), classes.data_ptr<std::uint8_t>() + classes.numel()};
+}
+
 std::optional<DataPreview> previewOf(const Samples& samples) {
     DataPreview preview;
     const auto& dims = samples.shape.dims;
@@ -97,7 +112,7 @@ std::optional<DataPreview> previewOf(const Samples& samples) {
     }
     if (samples.pixels.empty() || dims.size() != 3) return std::nullopt;
     const auto size = static_cast<std::size_t>(samples.shape.features());
-    const std::size_t count = std::min({kPreviewPictures, samples.labels.size(), kPreviewBytes / size});
+    const std::size_t count = previewedImages(samples);
     if (count == 0) return std::nullopt;
     preview.height = static_cast<std::int32_t>(dims[1]);
     preview.width = static_cast<std::int32_t>(dims[2]);

@@ -19,6 +19,14 @@ Scores evaluate(const Replica& replica, const Samples& samples);
 /// for samples with two features and up to 16 classes.
 std::optional<DecisionBoundary> decisionBoundary(const Replica& replica, const Samples& samples);
 
+/// The samples of clients are private, so their preview shows the server's.
+inline const Samples& previewedSamples(const Dataset& data, bool hasClients) {
+    return hasClients ? data.test : data.train;
+}
+
+/// The predicted classes of the first images; empty for other data.
+std::vector<std::uint8_t> classifyPreview(const Replica& replica, const Samples& samples);
+
 /// A few training samples for display: points, or the first pictures.
 std::optional<DataPreview> previewOf(const Samples& samples);
 

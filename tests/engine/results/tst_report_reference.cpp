@@ -71,9 +71,9 @@ std::vector<Section> sections() {
               "evaluation. It is simulated time if `run_on` is `simulated`."},
              {"wall_seconds", "number", "s", "Wall-clock time of the whole run."},
              {"slowest_step_seconds", "number", "s",
-              "The highest mean step time between two evaluations. It shows a passing fault, which the mean "
-              "hides.",
-              "absent unless a simulated run evaluates at least every five steps"},
+              "The longest time that a worker took from the end of one step to the end of its next. It shows "
+              "a passing fault, which the mean hides.",
+              "only in a simulated run, unless it resumes a checkpoint without this figure"},
              {"samples_per_second", "number", "1/s",
               "Throughput of all workers together. It is 0 if no step was timed, or if secure mode withholds "
               "it."},
@@ -259,6 +259,15 @@ std::vector<Section> sections() {
               "absent if false"},
              {"deadlocked", "boolean", "", "The run failed because all ranks waited for each other.",
               "absent if false"},
+             {"data_skew", "object", "", "How much the samples of the workers or clients differ.",
+              "absent with an IID split or differential privacy"},
+             {"data_skew.labels", "number", "",
+              "The mean total variation distance between an owner's labels and all labels, from 0 to 1."},
+             {"data_skew.labels_if_iid", "number", "",
+              "Its expected value for a random split of the same sizes."},
+             {"data_skew.features", "number", "",
+              "The fraction of the inputs' variance within a class that their owner explains, beyond "
+              "chance."},
              {"phones", "object", "", "The clients of the latest round that had any.",
               "only in a run with the class's phones"},
              {"phones.real", "integer", "", "The real phones."},

@@ -137,7 +137,7 @@ inline Report fullReport() {
                   "Worker 1 has a slow link.",
                   "This costs 40% of the time.",
                   "The fault of worker 0 costs 5%."};
-    signs = {true, PhoneSeats{3, 2}};
+    signs = {true, PhoneSeats{3, 2}, DataSkew{0.5, 0.125, 0.25}};
     deadlocked = true;
     predicted = toJson(fullPrediction());
     eventsDropped = 3;

@@ -70,6 +70,7 @@ inline Checkpoint madeCheckpoint(int workers = 3) {
     figures.judged = {{7, 2}, {7, 0}};
     figures.epsilon = 1.25;
     figures.transferSeconds = 0.375;
+    figures.slowestStep = Picoseconds{1'234'567};
     made.progress.worlds = {{2, {figures, std::nullopt, RankFigures{}}}, {1, {RankFigures{}}}};
     return made;
 }

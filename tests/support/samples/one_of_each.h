@@ -79,6 +79,8 @@ inline std::vector<Event> oneOfEach() {
         OutputWritten{stamp(2, 25, 44), "loss 0.5\n"},
         ReportUpdated{stamp(0, 26, 45), R"({"status":"running"})"},
         PhonesChanged{stamp(-1, 0, 46), 31, 30, 1, 0.25},
+        PreviewClassified{stamp(-1, 27, 47), 2, {7, 0, 255}},
+        SkewMeasured{stamp(-1, 28, 0), 0.5, 0.125, 0.25},
         RunEnded{stamp(-1, 10, 14), RunState::Stopped, std::string(70000, 'r')},
     };
 }

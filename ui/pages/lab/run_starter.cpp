@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "engine/training/branch/branch.h"
+#include "engine/training/checkpoint/checkpoint.h"
+#include "engine/training/checkpoint/example_versions.h"
 #include "ui/pages/lab/training_place.h"
 #include "ui/run/settings/label_question.h"
 #include "ui/run/settings/setup_form.h"
@@ -70,7 +72,19 @@ void RunStarter::run() {
 }
 
 void RunStarter::runAsSet(const QString& checkpoint) {
-    choosePlace([this, checkpoint] { launch(checkpoint); });
+    std::optional<EarlierExample> earlier;
+    if (const auto saved = readCheckpointSettings(checkpoint.toStdString());
+        saved && document_.problems().empty())
+        earlier =
+            earlierEditedExampleFor(*saved, document_.loadedName().toStdString(), document_.validSpec());
+    if (earlier) {
+        earlier->spec.name = document_.validSpec().name;
+        document_.changeTo(earlier->spec, "data");
+    }
+    choosePlace([this, checkpoint, note = earlier ? earlier->note : std::string()] {
+        launch(checkpoint);
+        if (!note.empty()) messages_.show(Severity::Information, QString::fromStdString(note));
+    });
 }
 
 void RunStarter::launch(const QString& checkpoint) {

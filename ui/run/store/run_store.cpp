@@ -73,6 +73,7 @@ void RunStore::apply(std::span<const Event> batch) {
                     take(one, changes);
             },
             event);
+        run_.signs.take(event);
         run_.duration = std::max(run_.duration, secondsAt(stampOf(event)));
     }
     run_.eventsSeen += batch.size();

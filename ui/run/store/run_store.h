@@ -128,6 +128,7 @@ class RunStore final : public QObject {
     static constexpr std::int64_t kMostStaleness = 4095;
     /// Of a federated run; without clients in others.
     const ClientHistory& clients() const { return run_.clients; }
+    const RunSigns& signs() const { return run_.signs; }
     /// Who lies, and what became of each update. Empty where updates aren't compared.
     const TrustHistory& trust() const { return run_.trust; }
     /// Of a run that answers requests; empty in others.
@@ -187,6 +188,7 @@ class RunStore final : public QObject {
         ClientHistory clients;
         ServingHistory serving;
         TrustHistory trust;
+        RunSigns signs;
         StepHistory steps;
 
         RankPlaces places;

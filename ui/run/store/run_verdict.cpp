@@ -188,6 +188,7 @@ VerdictEvidence evidenceIn(const RunStore& store, const RunVerdict& measured) {
     evidence.epsilon = measured.epsilon;
     evidence.signs.diverged |= hasDiverged(store);
     if (!evidence.signs.phones && store.clients().hasSeats()) evidence.signs.phones = store.clients().seats();
+    if (!evidence.signs.skew) evidence.signs.skew = store.signs().skew;
     if (store.state() == RunState::Failed) evidence.state = RunState::Failed;
     if (evidence.error.empty()) evidence.error = store.stateDetail().toStdString();
     if (store.result()) return evidence;
@@ -196,13 +197,14 @@ VerdictEvidence evidenceIn(const RunStore& store, const RunVerdict& measured) {
     evidence.state = store.over() && store.state() != RunState::Failed ? RunState::Stopped : store.state();
     evidence.attack = {tally.liars(), std::nullopt, tally.accused};
     if (!store.trust().rounds().empty()) evidence.attack->caught = tally.found;
+    if (const auto& all = store.all<ConsensusMeasured>(); !all.empty())
+        evidence.consensusDistance = all.back().distance;
     evidence.hasFaults = !store.faults().empty();
     return evidence;
 }
 
 bool hasDiverged(const RunStore& store) {
-    return std::ranges::any_of(store.notices(),
-                               [](const Notice& notice) { return notice.kind == Notice::Kind::Divergence; });
+    return store.signs().diverged;
 }
 
 std::vector<std::int64_t> fatallyKilledWorkers(const RunStore& store) {
