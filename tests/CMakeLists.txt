@@ -3,6 +3,10 @@
 # for all of them; HEADERS_OF shares another target's. QUARTERED: tests that ctest runs in four parts side by side,
 # `tst_x 1/4` to `tst_x 4/4`.
 set(RONDO_TEST_DEFINITIONS QT_NO_KEYWORDS)
+# Absolute paths in a command keep ccache from reusing its result in another checkout. Qt Test adds two for QFINDTESTDATA.
+get_target_property(definitions Qt6::Test INTERFACE_COMPILE_DEFINITIONS)
+list(FILTER definitions EXCLUDE REGEX QT_TESTCASE_)
+set_property(TARGET Qt6::Test PROPERTY INTERFACE_COMPILE_DEFINITIONS ${definitions})
 add_library(test_places STATIC support/places.cpp)
 target_include_directories(test_places PUBLIC ${PROJECT_SOURCE_DIR})
 target_compile_definitions(test_places PRIVATE RONDO_SOURCE_FOLDER="${PROJECT_SOURCE_DIR}" RONDO_BUILD_FOLDER="${PROJECT_BINARY_DIR}")
@@ -85,6 +89,11 @@ if(RONDO_UI)
     # In .ci/nightly, each makes all runs of all lessons, or dozens of whole runs in the window.
     set_tests_properties(app/tst_lesson_claims e2e/tst_example_page PROPERTIES TIMEOUT 3600 COST 100)
     add_dependencies(e2e_tests rondo rondo-cli)
+    add_library(window_probe MODULE journeys/window_probe.cpp)
+    target_link_libraries(window_probe PRIVATE Qt6::Widgets)
+    foreach(journey GettingStarted FeaturedExamples)
+        rondo_test(journeys/${journey} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/journeys/test_first_minutes.py ${PROJECT_BINARY_DIR} ${journey})
+    endforeach()
     # Measures, judges nothing: built by name, run by hand.
     foreach(bench bench_timeline bench_window)
         add_executable(${bench} EXCLUDE_FROM_ALL bench/${bench}.cpp)

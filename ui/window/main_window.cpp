@@ -33,6 +33,7 @@
 #include "ui/run/sources/playback.h"
 #include "ui/views/classroom/class_panel.h"
 #include "ui/views/classroom/room_words.h"
+#include "ui/views/inference/prediction_strip.h"
 #include "ui/views/inspector/inspector.h"
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/metrics_card.h"
@@ -127,6 +128,7 @@ void MainWindow::makeFrame() {
     lab_ = new LabPage({.form = form_,
                         .hint = presets_->hint(),
                         .metrics = metrics_,
+                        .samples = new PredictionStrip(store_, focus_, classes_),
                         .panels = panels_,
                         .scrubber = scrubber_},
                        session_);

@@ -41,6 +41,7 @@ void PresetGuide::describe(LabLook& look) const {
     look.tabs.feature = example.picture;
     look.tabs.subject = example.show;
     look.cards.favoursCurves = traitsOf(document_.validSpec()).hasClients() || example.show.isEmpty();
+    look.cards.showsSamples = example.samples;
     look.cards.foldsTabs = example.show.isEmpty();
     look.cards.hasCurves =
         !example.question.measures(Metric::ReconstructionError) || controller_.store().hasRun();

@@ -106,7 +106,9 @@ std::vector<Preset> ownCodeExamples(const QString& resources) {
 }
 
 Card::Content exampleContent(const Preset& preset) {
-    return {preset.title, preset.subtitle, [preset] { return subjectOfExample(preset); }};
+    const QString question = QString::fromStdString(preset.question.text);
+    return {preset.title, question.isEmpty() ? preset.subtitle : question,
+            [preset] { return subjectOfExample(preset); }};
 }
 
 Card::Content briefLessonContent(const Course& course, std::size_t index) {

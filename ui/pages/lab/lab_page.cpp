@@ -65,11 +65,13 @@ void LabPage::makeCards() {
     centreCard_ = cardAround("centreCard", parts_.panels->centre());
     sideCard_ = cardAround("sideCard", parts_.panels->curves());
     metricsCard_ = cardAround("metricsCard", parts_.metrics);
+    samplesCard_ = cardAround("samplesCard", parts_.samples);
     bottomCard_ = cardAround("bottomCard", parts_.panels->tabs());
     rightColumn_ = new QWidget;
     QBoxLayout* right = gaplessBox(QBoxLayout::TopToBottom, rightColumn_, kCardGap);
     right->addWidget(sideCard_, 1);
     right->addWidget(metricsCard_);
+    right->addWidget(samplesCard_);
     columns_ = splitterOf(Qt::Horizontal, centreCard_, rightColumn_);
     rows_ = splitterOf(Qt::Vertical, columns_, bottomCard_);
     // Explicit minimum sizes keep a card's contents from moving its neighbours.
@@ -279,7 +281,8 @@ void LabPage::showCards() {
     rightColumn_->setVisible(allows(curvesInCentre ? Picture : Curves) &&
                              (enlarged_ || hasRoomForRightColumn()));
     metricsCard_->setVisible(!enlarged_ && metricsShown_.isChecked() && !arranged_.substitute &&
-                             !(compact_ && arranged_.favoursCurves));
+                             !(compact_ && (arranged_.favoursCurves || arranged_.showsSamples)));
+    samplesCard_->setVisible(!enlarged_ && compact_ && arranged_.showsSamples);
     columns_->setVisible(enlarged_ != PanelPlace::Lower);
     const bool folds = compact_ && arranged_.foldsTabs && !enlarged_;
     unfold_->setVisible(folds && !arranged_.cover);

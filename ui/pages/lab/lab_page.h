@@ -32,6 +32,7 @@ class LabPage final : public Themed<QWidget> {
         SetupForm* form;
         QWidget* hint;  ///< beside the switch of the main view
         MetricsCard* metrics;
+        QWidget* samples;  ///< some images with their predicted classes
         PanelTabs* panels;
         Scrubber* scrubber;
     };
@@ -68,6 +69,7 @@ class LabPage final : public Themed<QWidget> {
         bool hasCurves = true;
         bool favoursCurves = false;  ///< the metrics give way to the curves while the Lab is compact
         bool foldsTabs = false;      ///< and the bottom card gives way to the picture
+        bool showsSamples = false;   ///< the samples replace the metrics while the Lab is compact
         bool operator==(const Arrangement&) const = default;
     };
     void arrange(const Arrangement& next);
@@ -117,7 +119,7 @@ class LabPage final : public Themed<QWidget> {
     QToolButton* unfold_ = nullptr;
     QVBoxLayout* stage_ = nullptr;
     QWidget *formCard_ = nullptr, *strip_ = nullptr, *centreCard_ = nullptr, *rightColumn_ = nullptr;
-    QWidget *sideCard_ = nullptr, *metricsCard_ = nullptr, *bottomCard_ = nullptr;
+    QWidget *sideCard_ = nullptr, *metricsCard_ = nullptr, *samplesCard_ = nullptr, *bottomCard_ = nullptr;
     QSplitter *columns_ = nullptr, *rows_ = nullptr;
     Proportions usual_{0.335, 0.34}, projected_{0.34, 0.33}, question_{0.335, 0.31};
     std::optional<PanelPlace> enlarged_;

@@ -229,7 +229,7 @@ void OutsideLab::startJob(const QString& title, const QString& name, const QStri
     const QString file = parts_.controller.recordings().newFile(name);
     if (file.isEmpty())
         return onFailed(
-            tr("The recordings folder %1 cannot be created.").arg(parts_.controller.recordings().path()));
+            tr("The recordings folder %1 cannot be written.").arg(parts_.controller.recordings().path()));
     cover(job_);
     const bool streams = arguments.front() == u"follow" ||
                          (arguments.front() == u"launch" && !calibrating_ && card_->form().isReal());

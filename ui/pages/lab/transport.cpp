@@ -83,7 +83,20 @@ void Transport::setNextSpeed(double factor) {
     if (!speedInUse_) bar_->speedButton()->setSpeed(factor);
 }
 
+void Transport::speedUp() {
+    constexpr double kSecondsForTheRest = 10;
+    // The simulation runs one step ahead of the picture.
+    const auto& steps = store_.steps();
+    if (steps.size() < 2 || nextSpeed_ <= 0 || controller_.speed() != nextSpeed_ ||
+        !controller_.simulating() || !store_.hasRun() || store_.state() != RunState::Running)
+        return;
+    const auto stepsLeft = static_cast<double>(store_.started()->plannedSteps - steps.back().step - 1);
+    const double secondsLeft = stepsLeft * (steps.back().seconds - steps.back().begin);
+    bar_->speedButton()->setSpeed(std::max(nextSpeed_, secondsLeft / kSecondsForTheRest));
+}
+
 void Transport::onStore(const RunStore::Changes& changes) {
+    if (changes.has<StepCompleted>()) speedUp();
     if (changes.reset || changes.state)
         refresh();
     else if (changes.has<StepCompleted, ServingMeasured>())

@@ -26,7 +26,7 @@ class Transport final : public QObject {
     /// Whether the latest live run is a lesson's, which has its own name.
     void setLessonRun(bool on) { lessonRun_ = on; }
     /// Sets the speed now or, during a live run, as soon as that has ended. It applies to all further runs,
-    /// until the user chooses another.
+    /// until the user chooses another. Each of them speeds up once its first step has been shown.
     void setNextSpeed(double factor);
     /// Whether the run on the screen has other settings than the name beside its status.
     void setOutdated(bool on);
@@ -49,6 +49,7 @@ class Transport final : public QObject {
     void reset();
     void onSpeedChosen(double factor);
     void onStore(const RunStore::Changes& changes);
+    void speedUp();
     void refresh();
     void refreshSpeed();
     void refreshActions();

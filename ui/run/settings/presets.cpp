@@ -30,6 +30,7 @@ Preset presetFrom(const QJsonObject& entry, const QString& file) {
             .featured = entry[QLatin1String("featured")].toInt(),
             .picture = text("picture"),
             .speed = entry[QLatin1String("speed")].toDouble(),
+            .samples = entry[QLatin1String("samples")].toBool(),
             .question = ExampleQuestion::of(boost::json::parse(QJsonDocument(entry).toJson().toStdString())),
             .why = text("why"),
             .lesson = text("lesson")};

@@ -20,7 +20,8 @@ struct Preset {
     QStringList keywords = {};  ///< standard terms and synonyms, for the search
     int featured = 0;           ///< its place among the featured examples, from 1; 0 if it is not featured
     QString picture = {};       ///< the panel that shows the idea and is shown large; empty for the network
-    double speed = 0;           ///< simulated seconds per second to watch it at; 0 is as fast as possible
+    double speed = 0;           ///< simulated seconds per second of its first step; 0 is as fast as possible
+    bool samples = false;       ///< shows some images with their predicted classes
     ExampleQuestion question = {};
     QString why = {};     ///< explains the answer
     QString lesson = {};  ///< the name of the lesson that explains it; may be empty

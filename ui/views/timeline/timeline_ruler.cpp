@@ -68,10 +68,12 @@ std::span<const StepPoint> stepsToLabel(const TimelineScene& scene) {
 
 void labelSteps(RulerLabels& labels, const TimelineScene& scene, std::span<const StepPoint> steps) {
     const QString pattern = traitsOf(scene.store->spec()).hasClients() ? tr("Round %1") : tr("Step %1");
+    QString previous;
     for (const StepPoint& step : steps) {
         const QString name = pattern.arg(countText(stepNumber(step.step)));
-        labels.paint(step.begin, step.seconds,
-                     {tr("%1 · %2").arg(name, durationText(step.seconds - step.begin)), name},
+        const QString duration = durationText(step.seconds - step.begin);
+        const bool repeats = std::exchange(previous, duration) == duration;
+        labels.paint(step.begin, step.seconds, {repeats ? name : tr("%1 · %2").arg(name, duration), name},
                      scene.focus.step() == step.step ? scene.theme.accent : scene.theme.mutedText);
     }
     const StepPoint& last = scene.store->steps().back();

@@ -75,12 +75,11 @@ void paintNodeCard(QPainter& painter, const DiagramScene& scene, const QRectF& b
                     theme.lineWidth * (alert ? 1.3 : 0.85));
 }
 
-void paintBusyBar(QPainter& painter, const Theme& theme, const QRectF& bar, double busy, const QColor& fill,
-                  bool idleIsAlert) {
+void paintBusyBar(QPainter& painter, const Theme& theme, const QRectF& bar, double busy, const QColor& fill) {
     const double split = bar.left() + std::clamp(busy, 0.0, 1.0) * bar.width();
     const QRectF idle(QPointF(split, bar.top()), bar.bottomRight());
-    painter.fillRect(idle, idleIsAlert ? theme.faultSoft : theme.wait);
-    if (idle.width() >= 1) paintHatch(painter, idle, idleIsAlert ? theme.fault : theme.waitHatch, 5);
+    painter.fillRect(idle, theme.wait);
+    if (idle.width() >= 1) paintHatch(painter, idle, theme.waitHatch, 5);
     painter.fillRect(QRectF(bar.topLeft(), QPointF(split, bar.bottom())), fill);
 }
 

@@ -35,8 +35,7 @@ void paintRoundedBox(QPainter& painter, const QRectF& box, double radius, const 
 void paintNodeCard(QPainter& painter, const DiagramScene& scene, const QRectF& box, bool isGroup,
                    bool alert = false);
 /// A bar that is filled for the busy fraction of the time and hatched for the rest.
-void paintBusyBar(QPainter& painter, const Theme& theme, const QRectF& bar, double busy, const QColor& fill,
-                  bool idleIsAlert = false);
+void paintBusyBar(QPainter& painter, const Theme& theme, const QRectF& bar, double busy, const QColor& fill);
 /// "3", or "3–7" for a group.
 QString rangeLabel(const DiagramNode& node);
 /// Groups the indices 0 to `count` − 1 as groupRanks does.

@@ -284,7 +284,7 @@ void paintLinkCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScen
     else
         wordings = linkWordings(name, terms.bytesPerSecond, own);
     wordings.removeAll(QString());
-    labels.paintInCorner(painter, scene.theme, wordings, limits ? LabelTone::Alert : LabelTone::Muted);
+    labels.paintInCorner(painter, scene.theme, wordings, limits ? LabelTone::Pill : LabelTone::Muted);
 }
 
 }  // namespace rondo::ui

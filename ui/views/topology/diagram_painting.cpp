@@ -211,7 +211,7 @@ std::optional<double> utilisationOf(const DiagramScene& scene, const DiagramLink
 
 ArrowStyle arrowStyleOf(const DiagramScene& scene, const DiagramLink& link) {
     const FaultHappened* fault = scene.faultOf(link.link);
-    const bool limits = scene.isBottleneck(link.link);
+    const bool limits = scene.standsOut(link.link);
     const bool slow = scene.hasSlowNic(link.link.from) || scene.hasSlowNic(link.link.to);
     ArrowStyle style = arrowStyleFor(scene.theme, utilisationOf(scene, link), limits || slow || fault);
     // The bandwidth of real links is unknown, so they only show that they are in use.
@@ -221,9 +221,7 @@ ArrowStyle arrowStyleOf(const DiagramScene& scene, const DiagramLink& link) {
         style = arrowStyleFor(scene.theme, std::nullopt);
     style.cut = fault && fault->kind == FaultKind::CutLink;
     style.dashed = fault && !style.cut;
-    // If all links are to blame, a halo would single out none of them.
-    const bool singledOut = scene.bottleneck.rank || scene.crossesRacks(link.link);
-    style.halo = limits && singledOut && !style.cut;
+    style.halo = limits && !style.cut;
     return style;
 }
 

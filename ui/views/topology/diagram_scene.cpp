@@ -169,13 +169,24 @@ bool DiagramScene::isBottleneck(int rank) const {
     switch (bottleneck.kind) {
         case BottleneckKind::Worker:
             return bottleneck.rank ? bottleneck.rank == rank : rank < workers();
-        case BottleneckKind::Cpu:
-            return rank < workers();
         case BottleneckKind::Server:
             return rank >= workers() && rank < workers() + servers();
         default:
             return false;
     }
+}
+
+bool DiagramScene::isLimitedByUplinks() const {
+    const ClusterSpec& cluster = spec().cluster;
+    const bool slower = bottleneck.kind == BottleneckKind::Link
+                            ? cluster.groups.gbitPerS < cluster.link.gbitPerS
+                            : cluster.groups.latencyUs > cluster.link.latencyUs;
+    return slower && crossesRacks({0, workers() - 1});
+}
+
+bool DiagramScene::standsOut(LinkId link) const {
+    return isBottleneck(link) &&
+           (bottleneck.rank || bottleneck.kind == BottleneckKind::Server || isLimitedByUplinks());
 }
 
 bool DiagramScene::isBottleneck(LinkId link) const {
@@ -184,13 +195,7 @@ bool DiagramScene::isBottleneck(LinkId link) const {
     if (bottleneck.kind == BottleneckKind::Server)
         return ownLink && load.nicUtilisation(link.from).value_or(0) >= bottleneck.fraction / 2;
     if (bottleneck.kind != BottleneckKind::Link && bottleneck.kind != BottleneckKind::Latency) return false;
-    if (!bottleneck.rank) {
-        const ClusterSpec& cluster = spec().cluster;
-        const bool slowUplinks = bottleneck.kind == BottleneckKind::Link
-                                     ? cluster.groups.gbitPerS < cluster.link.gbitPerS
-                                     : cluster.groups.latencyUs > cluster.link.latencyUs;
-        return slowUplinks && crossesRacks({0, workers() - 1}) ? crossesRacks(link) : !ownLink;
-    }
+    if (!bottleneck.rank) return isLimitedByUplinks() ? crossesRacks(link) : !ownLink;
     const int rank = *bottleneck.rank;
     if (link.from != rank && link.to != rank) return false;
     bool hasLinkFault = false;

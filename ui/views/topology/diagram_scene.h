@@ -74,6 +74,9 @@ struct DiagramScene {
 
     bool isBottleneck(int rank) const;     ///< the rank itself limits the run, not its link
     bool isBottleneck(LinkId link) const;  ///< LinkId{server, server} is a server's own link
+    /// True if the link is the bottleneck and its peers are not, which earns it the fault colour.
+    bool standsOut(LinkId link) const;
+    bool isLimitedByUplinks() const;
     bool crossesRacks(LinkId link) const;
 };
 

@@ -180,10 +180,6 @@ class FederatedDiagram final : public Diagram {
         return client < history().count() ? history().samplesOf(client) : std::span<const std::int32_t>();
     }
     int attackers() const { return scene_.focus.liarsHidden() ? 0 : scene_.run().trust().tally().liars(); }
-    bool isLimitedByLinks() const {
-        const BottleneckKind kind = scene_.bottleneck.kind;
-        return !scene_.bottleneck.rank && (kind == BottleneckKind::Link || kind == BottleneckKind::Latency);
-    }
     std::optional<int> slowestClient() const {
         const std::optional<int> rank = scene_.bottleneck.rank;
         return scene_.names().clients && rank && *rank >= 0 && *rank < clients_ ? rank : std::nullopt;
@@ -216,12 +212,6 @@ class FederatedDiagram final : public Diagram {
         const auto stroke = [&](const std::set<int>& wires, const QPen& pen) {
             for (const int slot : wires) painter.strokePath(grid_.wire(slot, junction()), pen);
         };
-        // In an attack, the fault colour is left to the attackers.
-        if (isLimitedByLinks() && attackers() == 0) {
-            const QPen glow(mixed(theme.fault, theme.panel, 0.72), width + (honest.size() > 30 ? 2 : 5));
-            stroke(idle, glow);
-            stroke(honest, glow);
-        }
         stroke(idle, QPen(theme.line, scene_.onStage && idle.size() <= 30 ? width : 1));
         stroke(rejected, QPen(theme.line, 1, Qt::DashLine));
         stroke(honest, QPen(theme.communication, width));

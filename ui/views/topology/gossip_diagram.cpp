@@ -156,10 +156,6 @@ class GossipDiagram final : public Diagram {
         const std::optional<GossipEdge> bridge = graph_.bridge();
         for (const DiagramLink& link : layout().links) {
             ArrowStyle style = arrowStyleOf(scene_, link);
-            // A bridge would not stand out if all edges were marked for their bandwidth.
-            if (bridge && !scene_.bottleneck.rank && !scene_.faultOf(link.link) &&
-                scene_.isBottleneck(link.link))
-                style = arrowStyleFor(scene_.theme, std::nullopt);
             if (bridge && link.carries({bridge->a, bridge->b}) && !style.cut)
                 style = arrowStyleFor(scene_.theme, utilisationOf(scene_, link), true);
             style.dashed |= !link.twoWay;

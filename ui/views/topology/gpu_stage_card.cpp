@@ -115,7 +115,7 @@ void GpuStageCard::paintTimeSplit(QPainter& painter) const {
         bubble ? QStringList{tr("%1 idle").arg(percent), percent}
                : QStringList{tr("%1 compute").arg(percent), tr("%1 busy").arg(percent), percent};
     paintNodeText(painter, scene_, rows_.phase.adjusted(-3, 0, 3, 0), wordings, TextStyle::Caption,
-                  bubble || slow ? theme.faultText : theme.mutedText);
+                  slow ? theme.faultText : theme.mutedText);
 }
 
 void GpuStageCard::paintPhase(QPainter& painter) const {

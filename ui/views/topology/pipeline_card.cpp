@@ -141,7 +141,7 @@ void StageCard::paintPass(QPainter& painter) const {
     const bool bubble = scene_.bottleneck.kind == BottleneckKind::Bubble,
                slow = scene_.isBottleneck(node_.rank);
     if (known) {
-        paintBusyBar(painter, theme, bar_, shares.compute + shares.transfer, theme.communication, bubble);
+        paintBusyBar(painter, theme, bar_, shares.compute + shares.transfer, theme.communication);
         painter.fillRect(QRectF(bar_.topLeft(), QSizeF(shares.compute * bar_.width(), bar_.height())),
                          slow ? theme.fault : theme.forward);
     }
@@ -151,7 +151,7 @@ void StageCard::paintPass(QPainter& painter) const {
             shortPercentText(bubble ? idleFractionOf(scene_.spec(), shares) : shares.compute);
         return paintNodeText(painter, scene_, pass_.adjusted(-2, 0, 2, 0),
                              {(bubble ? tr("%1 idle") : tr("%1 busy")).arg(percent), percent},
-                             TextStyle::Caption, bubble || slow ? theme.faultText : theme.mutedText);
+                             TextStyle::Caption, slow ? theme.faultText : theme.mutedText);
     }
     const std::optional<LaneSpan> span = scene_.spanOf(node_.rank);
     if (!span || !isPass(span->phase)) {

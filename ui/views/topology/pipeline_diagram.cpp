@@ -250,7 +250,7 @@ class PipelineDiagram final : public Diagram {
             paintRoundedBox(on, boxAround(box.center(), box.width(), box.height() / 2), 2, theme.line);
         };
         const auto idle = [&](QPainter& on, const QRectF& box) {
-            paintBusyBar(on, theme, boxAround(box.center(), box.width(), box.height() / 2), 0, {}, bubble);
+            paintBusyBar(on, theme, boxAround(box.center(), box.width(), box.height() / 2), 0, {});
         };
         std::vector entries{arrowKey(tr("Forward"), {theme.forward, theme.lineWidth}),
                             arrowKey(tr("Backward"), {theme.backwardInput, theme.lineWidth})};

@@ -203,7 +203,7 @@ void RackDiagram::paintUplinkLabel(QPainter& painter, LabelPlacer& labels,
                  {wordings,
                   switch_.adjusted(-scene_.unit(), 0, scene_.unit(), 0),
                   {LabelSide::Right, LabelSide::Left, LabelSide::Below},
-                  scene_.isBottleneck(uplink->link) ? LabelTone::Alert : LabelTone::Pill});
+                  scene_.standsOut(uplink->link) ? LabelTone::Alert : LabelTone::Pill});
 }
 
 QStringList RackDiagram::legend() const {

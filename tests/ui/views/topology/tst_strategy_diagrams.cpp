@@ -96,6 +96,26 @@ class TestStrategyDiagrams final : public QObject {
         QVERIFY(colourOf(23, 0.5, 0.6).lightness() > classColour(3).lightness() + 20);
     }
 
+    void faultColour_isKeptForAPartThatIsWorseThanItsPeers() {
+        const auto hasFaultColour = [this] {
+            const QImage image = view_->grab().toImage();
+            for (int y = 0; y < image.height(); ++y)
+                for (int x = 0; x < image.width(); ++x)
+                    if (image.pixelColor(x, y) == Theme::light().fault ||
+                        image.pixelColor(x, y) == Theme::light().faultSoft)
+                        return true;
+            return false;
+        };
+        RunSpec spec = specOf(AllReduceAlgorithm{}, 4);
+        spec.cluster.link.gbitPerS = 0.1;
+        preview(spec);
+        QTRY_VERIFY_WITH_TIMEOUT(view_->bannerText().contains("bandwidth"), 60'000);
+        QVERIFY(!hasFaultColour());
+        spec.cluster.overrides = {{.worker = 2, .speed = 0.01}};
+        preview(spec);
+        QTRY_VERIFY(hasFaultColour());
+    }
+
     void federated_beforeARun_inventsNoLabels() {
         preview(specOf(FederatedAlgorithm{.clients = {.clients = 20, .fraction = 0.25}}, 2));
         QCOMPARE(view_->diagram().status().first(), QString("5 of 20 clients per round"));

@@ -1,0 +1,91 @@
+"""The real `rondo` on a display of its own, with an empty home folder and real mouse and keyboard events.
+
+window_probe.cpp says what is on the screen. Any warning or error message fails the journey.
+"""
+import contextlib
+import json
+import os
+import re
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+BUILD = Path(sys.argv.pop(1)).resolve()
+PATIENCE = 120
+
+
+class Journey(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.home, self.probe = self.folder / "home", self.folder / "probe.json"
+        self.home.mkdir()
+        display = self.spawn(["Xvfb", "-displayfd", "1", "-screen", "0", "1366x768x24", "-nolisten", "tcp", "-noreset"],
+                             stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        self.environment = {key: value for key, value in os.environ.items() if not key.startswith(("XDG_", "QT_", "WAYLAND_"))}
+        self.environment.update(HOME=str(self.home), XDG_RUNTIME_DIR=str(self.folder), DISPLAY=f":{int(display.stdout.readline())}")
+
+    def spawn(self, command, **options):
+        def end():
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGTERM)
+            process.communicate()
+        process = subprocess.Popen(command, start_new_session=True, **options)
+        self.addCleanup(end)
+        return process
+
+    def start(self):
+        probe = {"LD_PRELOAD": str(BUILD / "tests/libwindow_probe.so"), "RONDO_PROBE": str(self.probe)}
+        self.rondo = self.spawn([BUILD / "app/rondo"], cwd=self.home, env={**self.environment, **probe})
+        self.find("Run a first example")
+        self.focus("Rondo")
+
+    def focus(self, title):
+        """There is no window manager to do it."""
+        self.xdotool("search", "--sync", "--onlyvisible", "--name", title, "windowfocus")
+
+    def state(self):
+        self.assertIsNone(self.rondo.poll(), "the window has ended")
+        state = json.loads(self.probe.read_text()) if self.probe.exists() else {"frame": 0, "widgets": [], "problems": []}
+        self.assertEqual(state["problems"], [])
+        return state
+
+    def until(self, condition, what):
+        deadline = time.monotonic() + PATIENCE
+        while not (result := condition()):
+            if time.monotonic() > deadline:
+                self.fail(f"{what} did not happen; the screen has {[each['text'] for each in self.widgets('.+')]}")
+            time.sleep(0.03)
+        return result
+
+    def widgets(self, text=".*", path=""):
+        """Those whose text or accessible description matches, in a place whose classes and object names contain `path`."""
+        return [each for each in self.state()["widgets"] if re.search(path, each["path"])
+                and any(re.fullmatch(text, each.get(key, ""), re.DOTALL) for key in ("text", "accessibleDescription"))]
+
+    def find(self, text=".*", path=""):
+        return self.until(lambda: [each for each in self.widgets(text, path) if each["enabled"]], f"{path} {text}")[0]
+
+    def xdotool(self, *arguments):
+        """Returns once the window has had time to handle the events."""
+        subprocess.run(["xdotool", *map(str, arguments)], env=self.environment, check=True, timeout=PATIENCE)
+        frame = self.state()["frame"]
+        self.until(lambda: self.state()["frame"] >= frame + 2, "a new frame")
+
+    def point(self, widget, across=0.5):
+        x, y, width, height = widget["box"]
+        self.assertGreater(width * height, 0, f"{widget} is out of sight")
+        return "mousemove", round(x + across * width), y + height // 2
+
+    def click(self, text, path=""):
+        self.xdotool(*self.point(self.find(text, path)), "click", 1)
+
+    def recordings(self):
+        return sorted(self.home.rglob("*.rondo"))
+
+    def replay(self, recording):
+        return json.loads(subprocess.run([BUILD / "app/rondo-cli", "replay", recording, "--json"], check=True, capture_output=True).stdout)

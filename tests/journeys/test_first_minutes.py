@@ -1,0 +1,107 @@
+"""A newcomer's first minutes. Usage: test_first_minutes.py BUILD [CLASS]"""
+import json
+import re
+import unittest
+
+from journey import ROOT, Journey
+
+EXAMPLES = json.loads((ROOT / "resources/runs/presets.json").read_text())
+
+
+class InTheLab(Journey):
+    def await_end_of_run(self):
+        self.until(lambda: self.widgets("Run", "TopBar") and not self.widgets("Cancel", "questionPage"), "the end of the run")
+
+    def parts_of(self, label):
+        """The widgets of the example's control with this label."""
+        page = self.widgets(path="questionPage")
+        first = next(index for index, each in enumerate(page) if each.get("accessibleName") == label)
+        parts = []
+        for each in page[first + 1:]:
+            if not each["path"].startswith(page[first]["path"] + "/"):
+                break
+            parts.append(each)
+        return parts
+
+    def move(self, label):
+        """Chooses a neighbouring alternative."""
+        def choice():
+            return [(each.get("value"), each.get("checked"), each.get("currentIndex")) for each in self.parts_of(label)]
+        before, parts = choice(), self.parts_of(label)
+        if slider := next((each for each in parts if "maximum" in each), None):
+            def stop(value):
+                return self.point(slider, 0.04 + 0.92 * (value - slider["minimum"]) / (slider["maximum"] - slider["minimum"]))
+            now = slider["value"]
+            self.xdotool(*stop(now), "mousedown", 1, *stop(now - 1 if now > slider["minimum"] else now + 1), "mouseup", 1)
+        elif menu := next((each for each in parts if "currentIndex" in each), None):
+            self.xdotool(*self.point(menu), "click", 1)
+            self.xdotool("key", "Up" if menu["currentIndex"] else "Down", "Return")
+        else:
+            buttons = [each for each in parts if each.get("checkable")]
+            chosen = next((index for index, each in enumerate(buttons) if each["checked"]), 0)
+            self.xdotool(*self.point(buttons[(chosen + 1) % len(buttons)]), "click", 1)
+        self.until(lambda: choice() != before, f"a change of {label}")
+
+
+class GettingStarted(InTheLab):
+    def correct_predictions(self):
+        return int(self.find(r"\d+ of \d+ correct", "PredictionStrip")["accessibleDescription"].split()[0])
+
+    def test_the_steps_of_the_manual(self):
+        self.start()
+        self.click("Run a first example")
+        self.find("1/500×", "speedButton")
+        self.find(".*learns to read digits.*")
+        self.find("1/20×", "speedButton")
+        self.await_end_of_run()
+        self.assertGreaterEqual(self.correct_predictions(), 5)
+        kept = self.recordings()
+        self.assertEqual([self.replay(file)["steps"] for file in kept], [60, 60], "the run on the screen and the one for the chart")
+
+        self.move("Workers")
+        self.find(".*3 workers.*4 workers.*", "PresetHint")
+        self.move("Bandwidth")
+        self.find(".*200 Mbit/s.*", "PresetHint")
+
+        self.xdotool("key", "ctrl+k")
+        self.xdotool("type", "server or ring")
+        self.xdotool("key", "Return")
+        self.find(re.escape("Is a server or a ring faster?"), "exampleQuestion")
+        self.click("Ring", "questionPage")
+        self.find(".*ring.*server.*", "PresetHint")
+        self.find(".+", "exampleWhy")
+        height = self.find(path="exampleQuestion")["box"][3]
+        self.xdotool("key", "alt+v")
+        self.click("Projector.*", "QAction")
+        self.until(lambda: self.find(path="exampleQuestion")["box"][3] > height, "larger type")
+        self.await_end_of_run()
+        self.assertLessEqual(set(kept), set(self.recordings()))
+
+
+class FeaturedExamples(InTheLab):
+    def open_card(self, example):
+        def is_in_sight():
+            if self.find(re.escape(example["question"]), "/Card$")["box"][3] > 40:
+                return True
+            self.xdotool("mousemove", 680, 600, "click", "--repeat", 3, "--delay", 10, 5)
+        self.click("Home", "Tab$")
+        self.until(is_in_sight, "scrolling to the card")
+        self.click(re.escape(example["question"]), "/Card$")
+        self.find(re.escape(example["question"]), "exampleQuestion")
+
+    def test_each_control_moves_during_a_run_and_after_it(self):
+        self.start()
+        for example in sorted((each for each in EXAMPLES if "featured" in each), key=lambda each: each["featured"]):
+            print(example["title"], flush=True)
+            # The first control may choose a kind that the others do not apply to.
+            labels = [control["label"] for control in reversed(example["controls"])]
+            self.open_card(example)
+            for label in labels:
+                self.move(label)
+            self.await_end_of_run()
+            self.move(labels[-1])
+        self.await_end_of_run()
+
+
+if __name__ == "__main__":
+    unittest.main()

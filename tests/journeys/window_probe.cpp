@@ -1,0 +1,103 @@
+// Preloaded into the real program by the journeys. It only reads: ten times a second it lists the visible
+// widgets in the file RONDO_PROBE, together with every warning and error that has been shown.
+#include <QApplication>
+#include <QJsonArray>
+#include <QJsonDocument>
+#include <QJsonObject>
+#include <QMenu>
+#include <QMessageBox>
+#include <QTabBar>
+#include <QTableView>
+#include <QTimer>
+#include <filesystem>
+#include <fstream>
+
+namespace {
+
+QJsonArray boxOnScreen(const QWidget& widget, const QRect& box) {
+    const QPoint corner = widget.mapToGlobal(box.topLeft());
+    return {corner.x(), corner.y(), box.width(), box.height()};
+}
+
+/// Menu entries, tabs and cells are no widgets of their own.
+void listItems(const QWidget& widget, const QString& path, QJsonArray& list) {
+    const auto add = [&](const char* kind, QString text, const QRect& box, bool enabled) {
+        list.append(QJsonObject{{"path", path + kind},
+                                {"text", text.remove(u'&')},
+                                {"enabled", enabled},
+                                {"box", boxOnScreen(widget, box)}});
+    };
+    if (const auto* menu = qobject_cast<const QMenu*>(&widget))
+        for (QAction* action : menu->actions())
+            add("/QAction", action->text(), menu->actionGeometry(action), action->isEnabled());
+    if (const auto* bar = qobject_cast<const QTabBar*>(&widget))
+        for (int tab = 0; tab < bar->count(); ++tab) add("/Tab", bar->tabText(tab), bar->tabRect(tab), true);
+    constexpr int kMaxRows = 30;
+    const auto* table = qobject_cast<const QTableView*>(&widget);
+    const QAbstractItemModel* model = table ? table->model() : nullptr;
+    for (int row = 0; model && row < std::min(kMaxRows, model->rowCount()); ++row)
+        for (int column = 0; column < model->columnCount(); ++column) {
+            const QModelIndex cell = model->index(row, column);
+            add("/Cell", cell.data().toString(), table->visualRect(cell).translated(table->viewport()->pos()),
+                true);
+        }
+}
+
+void listWidgets(const QWidget& widget, QString path, QJsonArray& list) {
+    if (!widget.isVisible()) return;
+    path += u'/' + QString::fromLatin1(widget.metaObject()->className()).section(u':', -1);
+    if (!widget.objectName().isEmpty()) path += u'#' + widget.objectName();
+    QJsonObject entry{{"path", path},
+                      {"text", widget.property("text").toString().remove(u'&')},
+                      {"box", boxOnScreen(widget, widget.visibleRegion().boundingRect())}};
+    for (const char* name : {"enabled", "checkable", "checked", "value", "minimum", "maximum", "currentIndex",
+                             "accessibleName", "accessibleDescription"})
+        if (const QVariant value = widget.property(name); value.isValid())
+            entry[QLatin1String(name)] = value.toJsonValue();
+    list.append(entry);
+    listItems(widget, path, list);
+    for (const QWidget* child : widget.findChildren<QWidget*>(Qt::FindDirectChildrenOnly))
+        if (!child->isWindow()) listWidgets(*child, path, list);
+}
+
+class WindowProbe final : public QObject {
+  public:
+    WindowProbe() : QObject(qApp) {
+        qApp->installEventFilter(this);
+        startTimer(100);
+    }
+
+  private:
+    bool eventFilter(QObject* watched, QEvent* event) override {
+        if (event->type() != QEvent::Paint) return false;
+        if (watched->objectName() == u"messageBar" && watched->property("severity").toInt() > 0)
+            problems_ << watched->property("accessibleName").toString();
+        if (const auto* box = qobject_cast<QMessageBox*>(watched);
+            box && (box->icon() == QMessageBox::Warning || box->icon() == QMessageBox::Critical))
+            problems_ << box->text();
+        return false;
+    }
+
+    void timerEvent(QTimerEvent* /*event*/) override {
+        QJsonArray widgets;
+        for (const QWidget* window : QApplication::topLevelWidgets()) listWidgets(*window, {}, widgets);
+        problems_.removeDuplicates();
+        const QJsonObject state{
+            {"frame", ++frame_}, {"widgets", widgets}, {"problems", QJsonArray::fromStringList(problems_)}};
+        std::ofstream(file_ + ".part") << QJsonDocument(state).toJson(QJsonDocument::Compact).toStdString();
+        std::filesystem::rename(file_ + ".part", file_);
+    }
+
+    const std::string file_ = qgetenv("RONDO_PROBE").toStdString();
+    QStringList problems_;
+    int frame_ = 0;
+};
+
+void startProbe() {
+    qunsetenv("LD_PRELOAD");  // for the processes that the window starts
+    QTimer::singleShot(0, qApp, [] { new WindowProbe; });
+}
+
+}  // namespace
+
+Q_COREAPP_STARTUP_FUNCTION(startProbe)
