@@ -303,9 +303,9 @@ class TestViewers : public QObject {
         const QString file = directory.filePath("seen.rondo");
         QProcess python;
         python.setProcessChannelMode(QProcess::MergedChannels);
-        python.start("/usr/bin/python3",
-                     {test::sourcePath("tests/net/foreign_viewer.py"), QString::fromStdString(room.place.url),
-                      QString::fromStdString(shown(room.place.code)), file});
+        python.start("/usr/bin/python3", {rondo::test::sourcePath("tests/net/foreign_viewer.py"),
+                                          QString::fromStdString(room.place.url),
+                                          QString::fromStdString(shown(room.place.code)), file});
         while (!python.canReadLine())
             QVERIFY2(python.waitForReadyRead(60'000), qPrintable(python.errorString()));
         QCOMPARE(python.readLine(), QByteArray("joined\n"));
@@ -331,7 +331,7 @@ class TestViewers : public QObject {
     void foreignClientWithAWrongCode_isRefused() {
         TestRoom room(quickViewers());
         QProcess python;
-        python.start("/usr/bin/python3", {test::sourcePath("tests/net/foreign_viewer.py"),
+        python.start("/usr/bin/python3", {rondo::test::sourcePath("tests/net/foreign_viewer.py"),
                                           QString::fromStdString(room.place.url), "AAA-AAA", "/dev/null"});
         QVERIFY2(python.waitForFinished(60'000), qPrintable(python.errorString()));
         QCOMPARE(python.readAllStandardOutput(), QByteArray("wrong code\n"));
