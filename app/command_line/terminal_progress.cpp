@@ -11,6 +11,7 @@
 #include "engine/base/format_text.h"
 #include "engine/base/terminal.h"
 #include "engine/base/text.h"
+#include "engine/comm/control/progress_rule.h"
 #include "engine/data/data_files.h"
 #include "engine/model/layer_outline.h"
 #include "engine/settings/outside_settings.h"
@@ -148,6 +149,12 @@ void TerminalProgress::showMember(const MemberChanged& member) {
     std::string news =
         member.name + (member.state == State::Left ? " has " : " is ") + std::string(nameOf(member.state));
     if (!member.detail.empty()) news += ": " + member.detail;
+    if (member.detail.starts_with(kDownloadDetail)) {
+        Clock::time_point& shown = downloadShown_[member.member];
+        if (Clock::now() - shown < std::chrono::seconds(5)) return;
+        shown = Clock::now();
+        news = member.name + " is " + member.detail;
+    }
     const bool gone =
         member.state == State::Lost || member.state == State::Left || member.state == State::Removed;
     const auto before = std::exchange(members_[member.member], {member.state, news});
@@ -172,8 +179,10 @@ void TerminalProgress::redraw() {
                        : modelled_       ? std::string()
                                          : formatText("  loss %.4f", loss_);
     if (accuracy_ >= 0) text += formatText("  accuracy %.1f%%", 100 * accuracy_);
-    if (rate_ > 0) text += formatText("  %.0f samples/s", rate_);
-    if (planned_ > 0 && step_ > 0) {
+    if (rate_ > 0) text += formatText("  %.0f samples/s", *rate_);
+    if (rate_ == 0) {
+        text += "  waiting";
+    } else if (planned_ > 0 && step_ > 0) {
         const double passed = std::chrono::duration<double>(Clock::now() - began_).count();
         text += "  " + duration(passed / static_cast<double>(step_) * static_cast<double>(planned_ - step_)) +
                 " left";

@@ -57,7 +57,8 @@ struct HostWorkerPool::Server {
 };
 
 HostWorkerPool::HostWorkerPool(net::Host& host, WorkerInbox& inbox, EventSink& events,
-                               std::shared_ptr<const GlooStore> gloo, std::chrono::seconds returnWithin)
+                               std::shared_ptr<const GlooStore> gloo, std::chrono::seconds returnWithin,
+                               int quietReports)
     : host_(host),
       inbox_(inbox),
       events_(events),
@@ -65,7 +66,8 @@ HostWorkerPool::HostWorkerPool(net::Host& host, WorkerInbox& inbox, EventSink& e
       listener_(net::PeerListener::Options{.address = serverAddress(host), .secure = host.secure()}),
       store_(std::move(gloo)),
       returnWithin_(returnWithin),
-      samples_(host, [this](MemberId member, const std::string& detail) { setDetail(member, detail); }),
+      quietReports_(quietReports),
+      samples_(host, [this](MemberId member, std::optional<int> percent) { samplesSent(member, percent); }),
       mostBytes_(inbox.mostBytes()) {
     host_.limitMessages(mostBytes_);
 }
@@ -94,6 +96,8 @@ void HostWorkerPool::runBegins(std::uint32_t run) {
 void HostWorkerPool::runEnds() {
     {
         const std::lock_guard lock(mutex_);
+        while (!present_->downloads.empty()) endDownload(present_->downloads.begin()->first);
+        traffic_.clear();
         present_.reset();
     }
     samples_.withdraw();
@@ -154,8 +158,8 @@ void HostWorkerPool::applyToPeer(MemberId member, const FaultHappened& fault) {
         return;  // an event of an earlier world
     for (const auto& [other, rank] : present_->rankOf) {
         if (rank != fault.peer) continue;
-        if (const auto server = servers_.find(other); server != servers_.end())
-            server->second->rank.take(apply);
+        if (servers_.contains(other))
+            orderServer(other, apply);
         else
             host_.send(other, rankFrame(RankCommand(apply), present_->world));
     }
@@ -175,6 +179,11 @@ std::optional<std::string> HostWorkerPool::takeReport(MemberId member, std::uint
     MessageBounds bounds;
     {
         const std::lock_guard lock(mutex_);
+        if (world == kDownloadWorld) {
+            // A StateAtEnd answers the end of an earlier download.
+            const auto report = decodeRankReport(body);
+            if (!report || !std::holds_alternative<StateAtEnd>(*report)) endDownload(member);
+        }
         if (!present_ || world != present_->world) return {};
         const auto rank = present_->rankOf.find(member);
         if (rank == present_->rankOf.end()) return {};
@@ -211,8 +220,10 @@ void HostWorkerPool::gone(const net::MemberInfo& member) {
     const How how = member.state == net::MemberState::Removed ? How::Removed
                     : member.state == net::MemberState::Left  ? How::Left
                                                               : How::Lost;
-    if (present_)
-        inbox_.post({member.member, MemberLost{member.detail.empty() ? "disconnected" : member.detail, how}});
+    traffic_.erase(member.member);
+    if (!present_) return;
+    present_->downloads.erase(member.member);
+    inbox_.post({member.member, MemberLost{member.detail.empty() ? "disconnected" : member.detail, how}});
 }
 
 std::vector<std::string> HostWorkerPool::expect(const RunSpec& spec) {
@@ -260,21 +271,15 @@ std::optional<std::string> HostWorkerPool::explainRefusal(MemberId member, const
 std::optional<std::string> HostWorkerPool::ready(const net::MemberInfo& member) {
     if (auto why = leaveOutIfUnfit(member)) return why;
     const std::lock_guard lock(mutex_);
-    if (present_) inbox_.post({member.member, MemberJoined{}});
+    if (present_ && !beginDownload(member)) inbox_.post({member.member, MemberJoined{}});
     return std::nullopt;
-}
-
-void HostWorkerPool::setDetail(MemberId member, const std::string& detail) {
-    const std::lock_guard lock(mutex_);
-    if (!present_) return;
-    if (const auto rank = present_->rankOf.find(member); rank != present_->rankOf.end())
-        host_.setRank(member, rank->second, detail);
 }
 
 std::vector<MemberId> HostWorkerPool::workers() {
     std::vector<MemberId> ids;
     for (const net::MemberInfo& member : host_.roster())
         if (isReady(member) && isFit(member)) ids.push_back(member.member);
+    for (const MemberId member : downloading()) std::erase(ids, member);
     return ids;
 }
 
@@ -294,9 +299,14 @@ std::vector<MemberId> HostWorkerPool::servers(int count) {
             .hostNow = steadyNow,
             .connect =
                 [this, id](const BeginWorld& world, std::function<Nanoseconds()> now, std::stop_token stop) {
-                    return connectRank(
-                        {listener_, ownAddress_, host_.relayFor(id, world.rank), false, events_}, world,
-                        std::move(now), std::move(stop));
+                    const auto connected = [&](std::shared_ptr<net::LinkMonitor> links) {
+                        const std::lock_guard lock(mutex_);
+                        if (present_ && present_->world == world.generation)
+                            present_->serverLinks[world.rank] = std::move(links);
+                    };
+                    return connectRank({listener_, ownAddress_, host_.relayFor(id, world.rank), false,
+                                        events_, [this] { return progress(); }, connected},
+                                       world, std::move(now), std::move(stop));
                 },
             .data =
                 [this](const RunSpec& spec, const std::stop_token& stopped) {
@@ -307,6 +317,14 @@ std::vector<MemberId> HostWorkerPool::servers(int count) {
         servers_.emplace(id, std::move(server));
     }
     return ids;
+}
+
+std::vector<float> HostWorkerPool::weightsOf(MemberId server) {
+    return servers_.at(server)->rank.serverWeights();
+}
+
+void HostWorkerPool::orderServer(MemberId server, RankCommand command) {
+    servers_.at(server)->rank.take(std::move(command));
 }
 
 std::string HostWorkerPool::nameOf(MemberId member) {
@@ -342,6 +360,7 @@ void HostWorkerPool::arrange(std::span<const MemberId> members, std::span<BeginW
             }));
         if (store_) world[i].glooStore = ":" + std::to_string(store_->port());
     }
+    std::set<std::pair<MemberId, MemberId>> relayed;
     {
         const std::lock_guard lock(mutex_);
         if (!present_ || world.empty()) throw std::logic_error("arrange() without a run");
@@ -352,6 +371,9 @@ void HostWorkerPool::arrange(std::span<const MemberId> members, std::span<BeginW
         present.ranks = static_cast<int>(world.size());
         present.mostRanks = std::max(present.mostRanks, present.ranks);
         present.rankOf.clear();
+        present.serverLinks.clear();
+        present.stalls.emplace(quietReports_);
+        relayed = present.relayed;
         for (std::size_t i = 0; i < world.size(); ++i) {
             world[i].generation = present.world;
             present.rankOf[members[i]] = world[i].rank;
@@ -365,9 +387,10 @@ void HostWorkerPool::arrange(std::span<const MemberId> members, std::span<BeginW
     for (std::size_t a = 0; a < world.size(); ++a)
         for (std::size_t b = a + 1; b < world.size(); ++b) {
             const std::string key = freshKey();
+            const bool direct = !relayed.contains(std::minmax(members[a], members[b]));
             const auto addPeer = [&](std::size_t to, std::size_t of, bool dials) {
-                world[to].peers.push_back(
-                    {world[of].rank, places[of].addressFrom(places[to]), places[of].port, key, dials});
+                world[to].peers.push_back({world[of].rank, direct ? places[of].addressFrom(places[to]) : "",
+                                           places[of].port, key, dials});
             };
             addPeer(a, b, false);
             addPeer(b, a, true);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -8,11 +9,14 @@
 #include <thread>
 
 #include "app/room/sample_transfer.h"
+#include "app/room/stall_detector.h"
 #include "engine/base/platform/suspend_watch.h"
 #include "engine/comm/gloo/gloo_network.h"
 #include "engine/training/coordinator/worker_pool.h"
 #include "engine/training/ranks/remote_rank.h"
+#include "net/data/link_monitor.h"
 #include "net/membership/host.h"
+#include "net/membership/relay.h"
 #include "net/rendezvous/peer_listener.h"
 
 namespace rondo::cli {
@@ -28,7 +32,8 @@ class HostWorkerPool final : public WorkerPool {
     /// `gloo`: the store by which ranks connect; null: they connect over WebSockets. The host must outlive
     /// the pool.
     HostWorkerPool(net::Host& host, WorkerInbox& inbox, EventSink& events,
-                   std::shared_ptr<const GlooStore> gloo, std::chrono::seconds returnWithin = kReturnWithin);
+                   std::shared_ptr<const GlooStore> gloo, std::chrono::seconds returnWithin = kReturnWithin,
+                   int quietReports = StallDetector::kQuietReports);
     ~HostWorkerPool() override;
 
     /// Ends the servers' threads.
@@ -60,12 +65,18 @@ class HostWorkerPool final : public WorkerPool {
     std::optional<std::string> ready(const net::MemberInfo& member);
     void wanted(net::MemberId member, const net::Want& want) { samples_.wanted(member, want); }
     void drained(net::MemberId member) { samples_.drained(member); }
+    void progressed(net::MemberId member, const net::Progress& progress);
+    void beat(const net::Relay& relay);
 
     std::vector<MemberId> workers() override;
     std::vector<MemberId> servers(int count) override;
     std::string nameOf(MemberId member) override;
     void arrange(std::span<const MemberId> members, std::span<BeginWorld> world) override;
     std::string offer(std::shared_ptr<const Dataset> data) override;
+    void handOut(const RunSpec& spec, const std::string& sha256, std::span<const MemberId> members) override;
+    std::vector<MemberId> downloading() override;
+    std::int64_t progress() override { return progress_; }
+    std::vector<float> weightsOf(MemberId server) override;
     void order(MemberId member, RankCommand order) override;
     std::chrono::seconds replaceMember() override;
     std::chrono::seconds returnTimeout() override;
@@ -91,7 +102,17 @@ class HostWorkerPool final : public WorkerPool {
     /// If a member of Rondo 0.1 has failed because it lacks a capability, reports that as the reason for its
     /// loss and returns the sentence to remove it with.
     std::optional<std::string> explainRefusal(MemberId member, const RankFailed& failure);
-    void setDetail(MemberId member, const std::string& detail);
+    void samplesSent(MemberId member, std::optional<int> percent);
+
+    // With the mutex held.
+    /// False if the member needs no samples before it gets a rank.
+    bool beginDownload(const net::MemberInfo& member);
+    void endDownload(MemberId member);
+    void showDownload(MemberId member, std::optional<int> percent);
+    void noteProgress(MemberId member);
+    void findStalls(const net::Relay& relay);
+    void orderServer(MemberId server, RankCommand command);
+
     enum class Verdict { Take, Drop, NotItsOwn };
     Verdict judge(MemberId member, const Event& event);  // mutex held
     /// A fault of a link begins at one of its ranks; this applies it to the other.
@@ -106,6 +127,7 @@ class HostWorkerPool final : public WorkerPool {
     net::PeerListener listener_;
     const std::shared_ptr<const GlooStore> store_;
     const std::chrono::seconds returnWithin_;
+    const int quietReports_;
     std::function<void()> start_;
     std::map<MemberId, std::unique_ptr<Server>> servers_;
     SampleSender samples_;
@@ -115,6 +137,13 @@ class HostWorkerPool final : public WorkerPool {
     std::mutex mutex_;
     WorldNumbers numbers_;
     RunSpec expected_;
+    struct MemberTraffic {
+        std::int64_t seen = 0, reported = 0;  ///< bytes, as the host and the member count them
+        std::optional<int> shownPercent;
+    };
+    std::map<MemberId, MemberTraffic> traffic_;
+    std::atomic<std::int64_t> progress_ = 0;
+    std::int64_t announcedProgress_ = 0;
     /// The present run and its present world.
     struct Present {
         explicit Present(std::uint32_t number) : run(number) {}
@@ -125,6 +154,11 @@ class HostWorkerPool final : public WorkerPool {
         std::map<MemberId, Rank> rankOf;
         std::map<MemberId, std::set<Rank>> ranksInRun;  ///< with earlier worlds, whose events may come late
         std::map<MemberId, std::size_t> transitions;    ///< events of that class, which are kept
+        std::optional<BeginWorld> download;             ///< makes a member fetch the samples
+        std::map<MemberId, int> downloads;              ///< with the heartbeats since their last progress
+        std::optional<StallDetector> stalls;            ///< none once it has found a dead link in this world
+        std::map<Rank, std::shared_ptr<net::LinkMonitor>> serverLinks;
+        std::set<std::pair<MemberId, MemberId>> relayed;  ///< pairs whose link has died
     };
     std::optional<Present> present_;
 };

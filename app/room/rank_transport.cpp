@@ -64,7 +64,9 @@ std::unique_ptr<RankNetwork> connectRank(RankPlace place, const BeginWorld& worl
     if (spec->cluster.shaped) plan.shaped = spec->cluster;
     plan.stop = std::move(stop);
     plan.relay = std::move(place.relay);
+    plan.progress = std::move(place.progress);
     auto network = net::connectWorld(place.listener, plan);
+    place.connected(network->monitor());
     publishRoutes(*network, world, plan.now(), place.events);
     return network;
 }

@@ -14,6 +14,9 @@
 
 namespace rondo::cli {
 
+/// The generation of a world whose only purpose is that a worker downloads the samples.
+inline constexpr std::uint32_t kDownloadWorld = 0xFFFFFFFF;
+
 /// A rank message as a binary frame of the protocol. Header and body are encoded into one buffer.
 template <class Message>
 net::Outgoing rankFrame(const Message& message, std::uint32_t generation) {
@@ -35,6 +38,9 @@ struct RankPlace {
     std::optional<net::RelayAccess> relay;  ///< for peers that can't be connected to directly
     bool byRelayOnly = false;
     EventSink& events;  ///< gets RouteChosen for connections between machines and for relayed ones
+    std::function<std::int64_t()> progress;  ///< see WorldPlan::progress
+    /// Called once the rank is connected, unless that is over Gloo.
+    std::function<void(std::shared_ptr<net::LinkMonitor>)> connected;
 };
 
 /// Connects a rank with its peers: over WebSockets, or over Gloo if the world names a store. Throws

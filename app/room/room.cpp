@@ -61,6 +61,9 @@ Room::Room(Options options, EventSink& events) : options_(std::move(options)) {
             [this](const PhonesChanged& phones) {
                 if (options_.votes) options_.votes->publish(phones);
             },
+        .progressed = [this](MemberId member,
+                             const net::Progress& progress) { pool_->progressed(member, progress); },
+        .beat = [this] { pool_->beat(*relay_); },
     };
     host_ = std::make_unique<net::Host>(io_, options_.host, handlers);
     relay_.emplace(io_, net::Relay::Options{}, [host = host_.get()](Rank rank, const net::Relayed& relayed) {
@@ -70,7 +73,8 @@ Room::Room(Options options, EventSink& events) : options_(std::move(options)) {
     std::vector<EventSink*> sinks{&events};
     if (options_.viewers) sinks.push_back(&host_->viewers());
     events_.emplace(std::move(sinks));
-    pool_ = std::make_unique<HostWorkerPool>(*host_, inbox_, *events_, options_.gloo, options_.returnWithin);
+    pool_ = std::make_unique<HostWorkerPool>(*host_, inbox_, *events_, options_.gloo, options_.returnWithin,
+                                             options_.quietReports);
 }
 
 Room::~Room() {

@@ -26,6 +26,7 @@ class Room {
         /// have. May be null.
         EventSink* votes = nullptr;
         std::chrono::seconds returnWithin = HostWorkerPool::kReturnWithin;  ///< for workers that a run needs
+        int quietReports = StallDetector::kQuietReports;  ///< until a link counts as stalled
     };
     /// `events` gets the events of members and runs; it must outlive the room.
     Room(Options options, EventSink& events);

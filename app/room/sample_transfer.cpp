@@ -12,7 +12,7 @@ namespace rondo::cli {
 
 namespace {
 
-constexpr std::size_t kPiece = std::size_t{1} << 20;  ///< given by the protocol
+constexpr std::size_t kPiece = std::size_t{128} << 10;
 /// How much goes into an outbox at once: enough that the connection is never idle, and little enough that
 /// commands behind it don't wait long.
 constexpr std::size_t kAtATime = 4 * kPiece;
@@ -74,7 +74,7 @@ void SampleSender::drained(net::MemberId member) {
         static_cast<int>(100.0 * static_cast<double>(transfer.sent) / static_cast<double>(size));
     if (whole ? transfer.percentReported > 0 : percent > transfer.percentReported) {
         transfer.percentReported = percent;
-        onProgress_(member, whole ? std::string() : "downloading the data: " + std::to_string(percent) + "%");
+        onProgress_(member, whole ? std::nullopt : std::optional(percent));
     }
     if (whole || !sendMore(member, transfer)) transfers_.erase(found);
 }
@@ -135,6 +135,14 @@ std::optional<Samples> SampleReceiver::await(const std::stop_token& stop) {
     auto samples = unpackSamples(bytes);
     if (!samples) throw BadInput(samples.problems());
     return *std::move(samples);
+}
+
+std::optional<int> SampleReceiver::percent() {
+    const std::lock_guard lock(mutex_);
+    if (!asked_) return std::nullopt;
+    if (!coming_) return 0;
+    if (coming_->bytes > kMost || std::ssize(bytes_) == coming_->bytes) return std::nullopt;
+    return static_cast<int>(100 * std::ssize(bytes_) / coming_->bytes);
 }
 
 void SampleReceiver::refuse(const std::string& why) {

@@ -20,12 +20,12 @@
 namespace rondo::cli {
 
 /// Sends training samples of this computer to the members that ask for them (net/PROTOCOL.md, "Data sets"),
-/// in pieces of 1 MB. All members share one copy of the samples, and only a few pieces wait in each member's
+/// in pieces. All members share one copy of the samples, and only a few pieces wait in each member's
 /// outbox. Thread: any.
 class SampleSender {
   public:
-    /// `onProgress` gets a member and in words how much of the data it has; an empty text once it has all.
-    SampleSender(net::Host& host, std::function<void(net::MemberId, const std::string&)> onProgress)
+    /// `onProgress` gets a member and the percentage that was sent to it; none once that is all.
+    SampleSender(net::Host& host, std::function<void(net::MemberId, std::optional<int>)> onProgress)
         : host_(host), onProgress_(std::move(onProgress)) {}
 
     /// Members may ask for these samples from now on, by the SHA-256 that it returns. Computing that takes a
@@ -58,7 +58,7 @@ class SampleSender {
     bool sendMore(net::MemberId member, Transfer& transfer);  // mutex held
 
     net::Host& host_;
-    const std::function<void(net::MemberId, const std::string&)> onProgress_;
+    const std::function<void(net::MemberId, std::optional<int>)> onProgress_;
     mutable std::mutex mutex_;
     std::shared_ptr<const Offer> offer_;
     std::map<net::MemberId, Transfer> transfers_;
@@ -79,6 +79,9 @@ class SampleReceiver {
     /// have them or sends others, and CommError once `stop` is requested; what has come by then is kept for
     /// the next call.
     std::optional<Samples> await(const std::stop_token& stop);
+
+    /// How much has arrived; none if await() would not block, or nothing is expected.
+    std::optional<int> percent();
 
     void received(const net::ControlMessage& message);
     void received(const net::FrameHeader& header, std::span<const std::byte> piece);

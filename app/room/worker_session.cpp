@@ -14,7 +14,9 @@
 #include "engine/events/event.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/ranks/interrupted_state.h"
+#include "engine/training/ranks/step_reporter.h"
 #include "engine/training/tensors/machine.h"
+#include "net/data/link_monitor.h"
 
 namespace rondo::cli {
 
@@ -118,9 +120,7 @@ class WorkerSession::Session {
                  .hostNow = [this] { return hostNow(); },
                  .connect =
                      [this](const BeginWorld& world, std::function<Nanoseconds()> now, std::stop_token stop) {
-                         return connectRank(
-                             {listener_, options_.url.host, relay(), options_.byRelayOnly, events_}, world,
-                             std::move(now), std::move(stop));
+                         return connect(world, std::move(now), std::move(stop));
                      },
                  .data = [this](const RunSpec& spec,
                                 const std::stop_token& stop) { return dataFor(spec, stop); },
@@ -141,11 +141,14 @@ class WorkerSession::Session {
             .controlMessage =
                 [this](const net::ControlMessage& message) {
                     if (const auto* rename = std::get_if<net::Rename>(&message)) return renamed(rename->name);
+                    if (std::holds_alternative<net::KeepWaiting>(message)) ++hostProgress_;
                     samples_.received(message);
+                    confirmDownload();
                 },
             .closed = [this](const net::MemberEnd& end) { closed(end); },
             .awaitsSilentHost = [this](const std::string& why) { return awaitsSilentHost(why); },
             .hostIsBack = [this] { showHostIsBack(); },
+            .beat = [this](std::int64_t bytes) { sendProgress(bytes); },
         };
         member_.emplace(io, member, handlers);
         events_.setMember(&*member_);
@@ -174,12 +177,37 @@ class WorkerSession::Session {
     void leave() { member_->leave("left"); }
 
   private:
-    /// Leaves out what an older host would refuse.
+    std::unique_ptr<RankNetwork> connect(const BeginWorld& world, std::function<Nanoseconds()> now,
+                                         std::stop_token stop) {
+        const auto spec = parseSpecOfHost(world.spec, world.shape);
+        sendsWeights_ = !(hostHasServerCopy_ && spec && evaluatesServerCopy(*spec));
+        const auto connected = [&](std::shared_ptr<net::LinkMonitor> links) {
+            const std::lock_guard lock(mutex_);
+            links_ = std::move(links);
+            linksGeneration_ = world.generation;
+        };
+        return connectRank({listener_, options_.url.host, relay(), options_.byRelayOnly, events_,
+                            [this] { return hostProgress_.load(); }, connected},
+                           world, std::move(now), std::move(stop));
+    }
+    void sendProgress(std::int64_t controlBytes) {
+        if (!hostFollowsProgress_) return;
+        const std::lock_guard lock(mutex_);
+        net::Progress progress{controlBytes, samples_.percent(), linksGeneration_, {}};
+        if (links_) progress.links = links_->sample();
+        for (const net::LinkProgress& link : progress.links) progress.bytes += link.bytes;
+        if (steadyNow() - lastStepEnded_.load() < std::chrono::milliseconds(500)) progress.links.clear();
+        member_->send(progress);
+    }
+    /// Leaves out what an older host would refuse, and weights that the host has itself.
     void sendReport(RankReport& report, std::uint32_t generation) {
+        if (std::holds_alternative<StepEnded>(report)) lastStepEnded_ = steadyNow();
         if (auto* end = std::get_if<StateAtEnd>(&report); end && !hostUndoesSteps_)
             if (eraseEntry(end->state, kNotGathered)) end->state = {end->state.stepsDone - 1, {}, {}};
         std::visit(
             [&](auto& message) {
+                if constexpr (requires { message.weights; })
+                    if (!sendsWeights_) message.weights.clear();
                 if constexpr (requires { message.figures; }) {
                     if (!hostReadsTransferTime_) message.figures.transferSeconds.reset();
                     if (!hostReadsResidentMemory_) message.figures.residentBytes.reset();
@@ -241,6 +269,9 @@ class WorkerSession::Session {
         hostReadsTransferTime_ = Announcement(welcome.software).has(kTimeSplitCapability);
         hostReadsResidentMemory_ = Announcement(welcome.software).has(kResidentMemoryCapability);
         hostUndoesSteps_ = Announcement(welcome.software).has(kStepUndoCapability);
+        hostFollowsProgress_ = Announcement(welcome.software).has(kProgressCapability) &&
+                               Announcement(options_.software).has(kProgressCapability);
+        hostHasServerCopy_ = Announcement(welcome.software).has(kServerCopyCapability);
         {
             const std::lock_guard lock(mutex_);
             identity_.name = welcome.name;
@@ -267,7 +298,9 @@ class WorkerSession::Session {
         if (!identity_.gflops) identity_.gflops = coreGflops();
         std::unique_lock lock(mutex_);
         changed_.wait(lock, [&] { return joined_ || end_; });
-        const bool sameComputer = options_.url.host == "localhost" || options_.url.host.starts_with("127.");
+        // With a relay, a loopback address may be a tunnel to another computer.
+        const bool sameComputer = !options_.byRelayOnly &&
+                                  (options_.url.host == "localhost" || options_.url.host.starts_with("127."));
         while (!end_ && !sameComputer && !member_->clock())
             changed_.wait_for(lock, std::chrono::milliseconds(50), [&] { return end_.has_value(); });
         if (end_) return;
@@ -282,10 +315,14 @@ class WorkerSession::Session {
     }
 
     void received(const net::FrameHeader& header, std::span<const std::byte> body) {
-        if (header.kind == net::FrameHeader::Kind::Blob) return samples_.received(header, body);
+        if (header.kind == net::FrameHeader::Kind::Blob) {
+            samples_.received(header, body);
+            return confirmDownload();
+        }
         if (header.kind != net::FrameHeader::Kind::RankMessage) return;
         auto command = decodeRankCommand(body);
         if (!command) return member_->leave("the host sent a malformed command: " + command.error());
+        if (header.generation == kDownloadWorld && hostFollowsProgress_) return download(*command);
         if (answerForInterruptedWorld(*command)) return;
         if (const auto* world = std::get_if<BeginWorld>(&*command)) {
             events_.setWantsSamples(world->wantsSamples);
@@ -301,6 +338,25 @@ class WorkerSession::Session {
         }
         if (const auto* end = std::get_if<EndWorld>(&*command)) worldEnded(end->why);
         rank_.take(*std::move(command));
+    }
+    /// Fetches the samples without the rank, which keeps its state.
+    void download(const RankCommand& command) {
+        const auto* world = std::get_if<BeginWorld>(&command);
+        downloading_ = world != nullptr;
+        if (world && !keptData(world->dataSha256) && samples_.expect(world->dataSha256))
+            member_->send(net::Want{world->dataSha256});
+        confirmDownload();
+    }
+    void confirmDownload() {
+        if (!downloading_ || samples_.percent()) return;
+        downloading_ = false;
+        member_->send(rankFrame(RankReport(WaitingForStep{Step{0}}), kDownloadWorld));
+    }
+    /// Null unless the samples with this hash are here. Frees any others.
+    std::shared_ptr<const Dataset> keptData(const std::string& sha256) {
+        const std::lock_guard lock(mutex_);
+        if (identity_.data.first != sha256) identity_.data = {};
+        return identity_.data.second;
     }
     /// Stands in for the rank of the previous connection. True if the command needs nothing more.
     bool answerForInterruptedWorld(RankCommand& command) {
@@ -325,11 +381,14 @@ class WorkerSession::Session {
             const std::lock_guard lock(mutex_);
             return dataSha256_;
         }();
+        if (auto kept = keptData(sha256)) return kept;
         if (sha256.empty()) return loadData(spec, stop);
         if (samples_.expect(sha256)) member_->send(net::Want{sha256});
         std::optional<Samples> samples = samples_.await(stop);
         if (!samples) return readOwnCopy(spec, sha256, stop);
-        return std::make_shared<const Dataset>(Dataset{*std::move(samples), {}});
+        const std::lock_guard lock(mutex_);
+        identity_.data = {sha256, std::make_shared<const Dataset>(Dataset{*std::move(samples), {}})};
+        return identity_.data.second;
     }
     /// For peers that can't be connected to directly. None before the host has given a token.
     std::optional<net::RelayAccess> relay() {
@@ -352,7 +411,12 @@ class WorkerSession::Session {
     bool joined_ = false;
     std::atomic<bool> training_ = false;
     std::atomic<bool> hostReadsTransferTime_ = false, hostReadsResidentMemory_ = false;
-    std::atomic<bool> hostUndoesSteps_ = false;
+    std::atomic<bool> hostUndoesSteps_ = false, hostHasServerCopy_ = false, sendsWeights_ = true;
+    bool hostFollowsProgress_ = false, downloading_ = false;  ///< the io thread's
+    std::atomic<std::int64_t> hostProgress_ = 0;
+    std::atomic<Nanoseconds> lastStepEnded_{};
+    std::shared_ptr<net::LinkMonitor> links_;  ///< of the last world that was connected
+    std::uint32_t linksGeneration_ = 0;
     std::optional<JoinStatus> lastRank_;  ///< none before the first world; the io thread's
     std::optional<net::MemberEnd> end_;
     std::string dataSha256_;           ///< of the last world

@@ -48,6 +48,8 @@ class WorkerSession {
         std::optional<double> gflops;  ///< of a core, once measured
         /// The state in the world whose connection broke. A host that was suspended continues from it.
         std::optional<RemoteRank::FinalState> interrupted = {};
+        /// The host's samples with their hash, so that a broken connection costs no second download.
+        std::pair<std::string, std::shared_ptr<const Dataset>> data = {};
     };
     net::MemberEnd runOnce(net::IoThread& io, Identity& identity);
 

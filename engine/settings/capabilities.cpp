@@ -164,7 +164,8 @@ const std::string& Announcement::own() {
     static const std::string text = [] {
         std::string names;
         for (const Capability& capability : kCapabilities) names.append(capability.name).append(" ");
-        names.append(kStepUndoCapability).append(" ");
+        for (const std::string_view name : {kProgressCapability, kServerCopyCapability, kStepUndoCapability})
+            names.append(name).append(" ");
         names.append(kResidentMemoryCapability).append(" ").append(kTimeSplitCapability);
         return std::string(kProduct) + programVersion() + " (" + names + ")";
     }();

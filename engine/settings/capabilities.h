@@ -24,6 +24,10 @@ inline constexpr std::string_view kTimeSplitCapability = "time_split";
 inline constexpr std::string_view kResidentMemoryCapability = "resident_memory";
 /// Announced by programs that undo an interrupted step (net/PROTOCOL.md, "Interrupted steps").
 inline constexpr std::string_view kStepUndoCapability = "step_undo";
+/// Announced by programs that report and follow the progress of transfers (net/PROTOCOL.md, "Progress").
+inline constexpr std::string_view kProgressCapability = "progress";
+/// Announced by a host that evaluates its servers' own weights where that is possible.
+inline constexpr std::string_view kServerCopyCapability = "server_copy";
 /// Announced by a worker whose federated clients train on its machine's own data.
 inline constexpr std::string_view kLocalDataCapability = "local_data";
 

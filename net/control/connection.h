@@ -85,6 +85,8 @@ class Connection {
     virtual std::string_view endpoint() const = 0;  ///< the path of an accepted connection, once it is open
 
     virtual std::size_t waitingBytes() const = 0;  ///< in the outbox; any thread
+    /// Read and written so far, also of incomplete messages. Heartbeats are text, and do not count.
+    virtual std::int64_t binaryBytes() const = 0;
 };
 
 struct DialOptions {

@@ -191,6 +191,7 @@ void WsConnection::readOn() {
         end = progress.end;
         incoming_.add(progress.bytes);
         cost += progress.bytes;
+        if (!ws_.reader.text()) binaryBytes_ += static_cast<std::int64_t>(progress.bytes);
         if (progress.bytes > 0) silentFor_ = {};
         if (auto answer = ws_.reader.takeAnswer()) {
             if (answer->opcode == Opcode::Close)
@@ -343,6 +344,7 @@ void WsConnection::finishFrame() {
     }
     if (frame != Frame::Message) return;
     sent_ += part_;
+    if (!outgoing_->text()) binaryBytes_ += static_cast<std::int64_t>(part_);
     if (sent_ < outgoing_->bytes().size()) return;
     outgoing_.reset();
     outbox_.sent();

@@ -58,6 +58,7 @@ class WsConnection final : public Connection, public std::enable_shared_from_thi
     const std::string& userAgent() const override { return ws_.userAgent; }
     std::string_view endpoint() const override { return ws_.endpoint; }
     std::size_t waitingBytes() const override { return outbox_.bytes(); }
+    std::int64_t binaryBytes() const override { return binaryBytes_; }
 
   private:
     using Clock = std::chrono::steady_clock;
@@ -119,6 +120,7 @@ class WsConnection final : public Connection, public std::enable_shared_from_thi
     Duration interval_{}, silence_{}, silentFor_{};
     Clock::time_point lastTick_{}, lastSent_{};
     std::uint64_t received_ = 0;
+    std::int64_t binaryBytes_ = 0;
 
     bool open_ = false;     ///< the handshakes are over
     bool over_ = false;     ///< the owner has been told that it is closed

@@ -92,6 +92,10 @@ class PeerConnection {
     bool paused() const { return paused_; }
     /// Everything to be sent is in the kernel.
     bool idle() const { return queue_.empty(); }
+    /// As the kernel counts them, whether they have been read or not.
+    std::int64_t receivedBytes() const {
+        return static_cast<std::int64_t>(connection_->socket.receivedBytes().value_or(0));
+    }
     /// The kernel has sent everything, and the peer has confirmed it.
     bool drained() const;
     /// How many bytes travel for a body of this length, as sent by this side.

@@ -26,11 +26,15 @@ WsCommunicator::WsCommunicator(Options options)
       work_(asio::make_work_guard(context_)),
       peers_(static_cast<std::size_t>(options_.worldSize)),
       inbox_(options_.worldSize),
-      modelTimer_(context_) {
+      modelTimer_(context_),
+      monitorTimer_(context_) {
     if (options_.shaper) modelled_.emplace(options_.shaper);
+    monitorLinks();
 }
 
-WsCommunicator::~WsCommunicator() = default;
+WsCommunicator::~WsCommunicator() {
+    options_.monitor->close();
+}
 
 void WsCommunicator::add(const std::vector<Rank>& ranks, bool dialled,
                          std::unique_ptr<WebSocket> connection) {
@@ -124,6 +128,20 @@ void WsCommunicator::takeModelled(std::optional<Nanoseconds> alsoAt) {
     modelTimer_.async_wait([](const boost::system::error_code&) {});
 }
 
+void WsCommunicator::monitorLinks() {
+    for (Rank rank{0}; rank.value < options_.worldSize; ++rank.value) {
+        const PeerConnection* connection = peer(rank).connection;
+        if (!connection || !connection->open()) continue;
+        link(rank).bytes = connection->receivedBytes();
+        link(rank).reading = !connection->paused();
+        link(rank).writing = !connection->idle();
+    }
+    monitorTimer_.expires_after(std::chrono::milliseconds(200));
+    monitorTimer_.async_wait([this](const boost::system::error_code& error) {
+        if (!error) monitorLinks();
+    });
+}
+
 std::optional<WsCommunicator::Time> WsCommunicator::deadlineOfCall() const {
     if (!deadline_) return std::nullopt;
     return std::chrono::steady_clock::now() + *deadline_;
@@ -134,6 +152,7 @@ void WsCommunicator::cancel(const std::string& why) {
         const std::lock_guard lock(cancelMutex_);
         if (!cancelled()) cancelWhy_ = why;
     }
+    options_.monitor->close();
     cancelled_.store(true, std::memory_order_release);
     asio::post(context_, [] {});
 }
@@ -156,6 +175,7 @@ void WsCommunicator::withdrawAll() {
     for (PendingSend* message : std::exchange(sends_, {})) {
         using State = PendingSend::State;
         message->abandoned = true;
+        if (message->state == State::Writing) link(message->to).closed = true;
         if (message->state == State::Done || message->state == State::Failed)
             freeSends_.push_back(message);
         else
@@ -307,6 +327,7 @@ void WsCommunicator::settle() {
 }
 
 void WsCommunicator::released(PendingSend& message) {
+    if (message.state == PendingSend::State::Done) ++link(message.to).sent;
     if (transfers_.isOpen()) lastWritten_ = options_.now();
     if (message.abandoned) freeSends_.push_back(&message);
 }

@@ -17,6 +17,7 @@
 #include "engine/comm/in_pieces.h"
 #include "engine/comm/links.h"
 #include "engine/comm/transfer_log.h"
+#include "net/data/link_monitor.h"
 #include "net/data/peer_connection.h"
 #include "net/data/shaper.h"
 #include "net/data/ws_network.h"
@@ -40,6 +41,7 @@ class WsCommunicator final : public Communicator,
         DataLimits limits;
         std::function<Nanoseconds()> now;
         std::shared_ptr<Shaper> shaper;  ///< null: links are never slowed down or cut
+        std::shared_ptr<LinkMonitor> monitor = std::make_shared<LinkMonitor>(rank, worldSize);
     };
     explicit WsCommunicator(Options options);
     ~WsCommunicator() override;
@@ -111,6 +113,8 @@ class WsCommunicator final : public Communicator,
     /// Moves messages that have arrived by the model to the inbox, and sets the timer for the next one, or
     /// for `alsoAt`.
     void takeModelled(std::optional<Nanoseconds> alsoAt);
+    /// Updates the monitor a few times a second, but only while the lane's thread is waiting here.
+    void monitorLinks();
     std::optional<Time> deadlineOfCall() const;
     void throwIfCancelled();
     [[noreturn]] void throwAfterWithdrawal(CommError::Kind kind, const std::string& what);
@@ -144,6 +148,7 @@ class WsCommunicator final : public Communicator,
     }
     bool cancelled() const { return cancelled_.load(std::memory_order_acquire); }
     Peer& peer(Rank rank) { return peers_[rank.index()]; }
+    LinkMonitor::Link& link(Rank rank) const { return options_.monitor->link(rank, options_.lane); }
 
     const Options options_;
     asio::io_context context_{1};
@@ -152,7 +157,7 @@ class WsCommunicator final : public Communicator,
     std::vector<std::unique_ptr<PeerConnection>> connections_;
     Inbox inbox_;
     std::optional<ShapedArrivals> modelled_;
-    asio::steady_timer modelTimer_;
+    asio::steady_timer modelTimer_, monitorTimer_;
     BufferPool pool_;
 
     std::optional<Wanted> wanted_;
@@ -182,6 +187,7 @@ struct WsNetwork::Impl {
     std::array<std::unique_ptr<WsCommunicator>, 2> lanes;  ///< null: not connected
     std::map<Rank, PeerRoute> routes;
     std::shared_ptr<Shaper> shaper;  ///< the rank's network card, shared by its lanes
+    std::shared_ptr<LinkMonitor> monitor;
     bool sentEnd = false;
     WsCommunicator& at(Lane lane);
 };

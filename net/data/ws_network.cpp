@@ -49,6 +49,9 @@ void WsNetwork::cancel(const std::string& why) {
 const std::map<Rank, PeerRoute>& WsNetwork::routes() const {
     return impl_->routes;
 }
+std::shared_ptr<LinkMonitor> WsNetwork::monitor() const {
+    return impl_->monitor;
+}
 
 WsCommunicator& WsNetwork::Impl::at(Lane lane) {
     auto& end = lanes[static_cast<std::size_t>(lane)];

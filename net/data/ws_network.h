@@ -11,6 +11,8 @@
 
 namespace rondo::net {
 
+class LinkMonitor;
+
 /// The most that a rank accepts from its peers.
 struct DataLimits {
     std::int64_t longestMessage = std::int64_t{1}
@@ -59,6 +61,7 @@ class WsNetwork final : public RankNetwork {
 
     /// How each of the other ranks is reached.
     const std::map<Rank, PeerRoute>& routes() const;
+    std::shared_ptr<LinkMonitor> monitor() const;
 
   private:
     std::unique_ptr<Impl> impl_;

@@ -30,6 +30,7 @@ bool WsCommunicator::mayComeFrom(Rank from, const PeerConnection& by) const {
 void WsCommunicator::arrived(PeerConnection& by, ReceivedMessage message) {
     message.at = options_.now();
     message.turn = turn_;
+    ++link(Rank{message.header.from}).received;
     if (modelsLinks() && !message.header.control && !message.consumed) {
         const std::int64_t weight = message.weight();
         if (!modelled_->add(std::move(message))) by.madeRoom(weight);
@@ -42,13 +43,17 @@ void WsCommunicator::gone(Rank rank, const std::string& why) {
     Peer& left = peer(rank);
     if (std::exchange(left.gone, true)) return;
     left.why = why;
+    link(rank).closed = true;
     // Runs after the callbacks for messages that were sent to it before.
     asio::post(context_, [this, rank] { peer(rank).settled = true; });
 }
 
 void WsCommunicator::broken(PeerConnection& connection, const std::string& why) {
-    for (int rank = 0; rank < options_.worldSize; ++rank)
-        if (peer(Rank{rank}).connection == &connection) gone(Rank{rank}, why);
+    for (Rank rank{0}; rank.value < options_.worldSize; ++rank.value) {
+        if (peer(rank).connection != &connection) continue;
+        link(rank).broken = !link(rank).closed;
+        gone(rank, why);
+    }
 }
 
 // Whole messages.

@@ -28,7 +28,7 @@ struct Host::Impl : std::enable_shared_from_this<Impl> {
               WorkerSessions::Options{options.mostMembers, options.memberOutbox, options.heartbeat,
                                       options.silence, options.software},
               WorkerSessions::Handlers{handlers.memberChanged, handlers.memberGone, handlers.binaryMessage,
-                                       handlers.wanted, handlers.drained},
+                                       handlers.wanted, handlers.drained, handlers.progressed},
               directory, log)),
           viewers(
               ViewerSessions::make(io,
@@ -90,6 +90,7 @@ struct Host::Impl : std::enable_shared_from_this<Impl> {
         heartbeat.start(options.heartbeat, [self = shared_from_this()] {
             if (self->over) return;
             self->workers->beat();
+            if (self->handlers.beat) self->handlers.beat();
             self->nextBeat();
         });
     }
@@ -242,6 +243,11 @@ std::vector<MemberInfo> Host::roster() const {
     return impl_->directory.all();
 }
 
+std::int64_t Host::binaryBytes(MemberId member) const {
+    const auto connection = impl_->directory.connection(member);
+    return connection ? connection->binaryBytes() : 0;
+}
+
 HostFigures Host::figures() const {
     HostFigures figures;
     impl_->io.perform([&] {
@@ -285,6 +291,14 @@ void Host::setRank(MemberId member, std::optional<Rank> rank, std::string detail
             else if (info.state == MemberState::Training)
                 info.state = MemberState::Ready;
             info.detail = detail;
+        });
+    });
+}
+
+void Host::setDetail(MemberId member, std::string detail) {
+    impl_->io.post([in = impl_, member, detail = std::move(detail)] {
+        in->workers->change(member, [&](MemberInfo& info) {
+            if (info.present()) info.detail = detail;
         });
     });
 }

@@ -91,6 +91,8 @@ struct HostHandlers {
     std::function<void(int)> respondentsChanged;              ///< how many there are now, with browsers
     std::function<void(const Vote&)> voted;                   ///< a valid one for the present poll
     std::function<void(const PhonesChanged&)> phonesChanged;  ///< on any thread
+    std::function<void(MemberId, const Progress&)> progressed = {};
+    std::function<void()> beat = {};  ///< once per HostOptions::heartbeat
 };
 
 /// The host of a room: accepts members and viewers, keeps the roster, and sends and receives messages. Any
@@ -111,6 +113,8 @@ class Host {
 
     std::vector<MemberInfo> roster() const;  ///< by number, with those that are gone
     HostFigures figures() const;
+    /// Connection::binaryBytes() of the member, or 0 if it is gone. Only on the io thread.
+    std::int64_t binaryBytes(MemberId member) const;
 
     /// Full: the member doesn't read, and its connection ends.
     Connection::Sent send(MemberId member, Outgoing message);
@@ -123,6 +127,7 @@ class Host {
 
     /// The member trains as this rank; none: it is ready again. `detail` is for people.
     void setRank(MemberId member, std::optional<Rank> rank, std::string detail = {});
+    void setDetail(MemberId member, std::string detail);
     void rename(MemberId member, std::string name);
     void remove(MemberId member, std::string why);  ///< ends its connection; its token becomes invalid
 

@@ -89,6 +89,7 @@ struct Member::Impl : std::enable_shared_from_this<Impl> {
                        [&](const Relayed&) { pass(*message); },
                        [&](const BlobComes&) { pass(*message); },
                        [&](const NoBlob&) { pass(*message); },
+                       [&](const KeepWaiting&) { pass(*message); },
                        [&](const Poll&) { passToRespondent(*message); },
                        [&](const Vote&) { passToRespondent(*message); },
                        [&](const auto&) { close(CloseCode::OutOfTurn, outOfTurn(*message)); },
@@ -139,9 +140,18 @@ struct Member::Impl : std::enable_shared_from_this<Impl> {
         connection->keepAlive(options.heartbeat, options.silence);
         if (options.role == Role::Viewer && options.credit > 0) giveCredit(options.credit);
         if (handlers.joined && !over) handlers.joined(welcome);
+        if (handlers.beat && !over) nextBeat();
     }
 
     // Joined.
+
+    void nextBeat() {
+        if (!beatTimer) beatTimer.emplace(io);
+        beatTimer->start(options.heartbeat, [self = shared_from_this()] {
+            if (self->silences == 0) self->handlers.beat(self->connection->binaryBytes());
+            self->nextBeat();
+        });
+    }
 
     void receivedBinary(std::span<const std::byte> bytes) {
         heardHost();
@@ -230,6 +240,7 @@ struct Member::Impl : std::enable_shared_from_this<Impl> {
 
     void finish(const MemberEnd& end) {
         if (std::exchange(over, true)) return;
+        beatTimer.reset();
         if (connection) connection->setHandlers({});
         if (probe) probe->close(CloseCode::Normal, kProbeReason);
         if (!silent && handlers.closed)
@@ -265,6 +276,7 @@ struct Member::Impl : std::enable_shared_from_this<Impl> {
     mutable std::mutex mutex;  ///< for the pointer only
     std::shared_ptr<Connection> connection;
     DialOptions where;
+    std::optional<Timer> beatTimer;
     std::shared_ptr<Connection> probe;  ///< while it is being dialled
     int silences = 0;                   ///< periods of silence since the host's last message
     Bytes32 key{};

@@ -54,13 +54,15 @@ struct MemberHandlers {
     std::function<void(const Welcome&)> joined;
     /// Rank messages, events and blobs. The body is valid during the call.
     std::function<void(const FrameHeader&, std::span<const std::byte>)> binaryMessage;
-    /// Roster, Rename, Relayed, BlobComes, NoBlob; for a respondent Poll and Vote.
+    /// Roster, Rename, Relayed, BlobComes, NoBlob, KeepWaiting; for a respondent Poll and Vote.
     std::function<void(const ControlMessage&)> controlMessage;
     std::function<void(const MemberEnd&)> closed;  ///< once; no other handler after it
     /// The host has fallen silent. Returning true keeps the connection, in case the host is only suspended.
     /// It still ends if the host answers on a new connection but not on this one.
     std::function<bool(const std::string& why)> awaitsSilentHost;
     std::function<void()> hostIsBack;  ///< after such a wait
+    /// Once per heartbeat while the member has joined, with Connection::binaryBytes().
+    std::function<void(std::int64_t)> beat = {};
 };
 
 /// A worker's or viewer's connection to its host. To return after it has ended, make another with the token.

@@ -206,6 +206,13 @@ void Relay::memberGone(MemberId member) {
     impl_->io.post([in = impl_, member] { in->memberGone(member); });
 }
 
+std::int64_t Relay::bytesFrom(Rank rank, const RelayPart& part) const {
+    const auto [low, high] = std::minmax(rank.value, part.peer.value);
+    const auto link = impl_->links.find({part.generation, low, high, part.lane});
+    if (link == impl_->links.end() || !link->second->whole()) return 0;
+    return link->second->ends[rank.value == low ? 0 : 1]->connection->binaryBytes();
+}
+
 Relay::Figures Relay::figures() const {
     Figures figures;
     impl_->io.perform([&] {

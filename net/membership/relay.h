@@ -35,6 +35,10 @@ class Relay {
     /// To be called by HostHandlers::memberGone. What the member has sent still reaches the other rank.
     void memberGone(MemberId member);
 
+    /// Changes while bytes move on that relay connection of the rank; 0 if it has none. Only on the io
+    /// thread.
+    std::int64_t bytesFrom(Rank rank, const RelayPart& part) const;
+
     struct Figures {
         std::size_t waiting = 0;  ///< ranks whose partner hasn't come
         std::size_t pairs = 0;

@@ -87,6 +87,9 @@ void WorkerSessions::receivedText(MemberId member, std::string_view text) {
                    [&](const Want& want) {
                        if (handlers_.wanted) handlers_.wanted(member, want);
                    },
+                   [&](const Progress& progress) {
+                       if (handlers_.progressed) handlers_.progressed(member, progress);
+                   },
                    [&](const auto&) {
                        lose(member, MemberState::Lost, CloseCode::OutOfTurn,
                             "a worker may not send " + std::string(nameOf(*message)));

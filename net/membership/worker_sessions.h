@@ -36,6 +36,7 @@ class WorkerSessions : public std::enable_shared_from_this<WorkerSessions> {
         std::function<void(MemberId, const FrameHeader&, std::span<const std::byte>)> binary;
         std::function<void(MemberId, const Want&)> wanted;
         std::function<void(MemberId)> drained;
+        std::function<void(MemberId, const Progress&)> progressed;
     };
     static constexpr std::size_t kMostBody = std::size_t{1} << 30;  ///< of a message, in bytes
 

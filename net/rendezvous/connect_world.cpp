@@ -39,10 +39,11 @@ std::unique_ptr<WsNetwork> connectWorld(PeerListener& listener, const WorldPlan&
     impl->rank = plan.rank;
     impl->worldSize = plan.worldSize;
     impl->shaper = std::make_shared<Shaper>(plan.shaped, plan.worldSize, plan.seed, plan.rank);
+    impl->monitor = std::make_shared<LinkMonitor>(plan.rank, plan.worldSize);
     for (const Lane lane : plan.lanes)
-        impl->lanes[static_cast<std::size_t>(lane)] =
-            std::make_unique<WsCommunicator>(WsCommunicator::Options{
-                plan.rank, plan.worldSize, plan.generation, lane, plan.limits, plan.now, impl->shaper});
+        impl->lanes[static_cast<std::size_t>(lane)] = std::make_unique<WsCommunicator>(
+            WsCommunicator::Options{plan.rank, plan.worldSize, plan.generation, lane, plan.limits, plan.now,
+                                    impl->shaper, impl->monitor});
     for (Rendezvous::Connected& one : connections) {
         PeerRoute& route = impl->routes[one.peer];
         route = {one.dialled, one.address, one.relayed || route.relayed, one.sameComputer};

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "engine/base/clock.h"
+#include "engine/comm/control/progress_rule.h"
 #include "engine/events/event.h"
 #include "engine/spec/run_spec.h"
 #include "engine/training/messages/rank_messages.h"
@@ -31,7 +32,10 @@ struct WorldPlan {
     /// Slows the links down to this cluster's, with `seed` for their jitter; none: full speed.
     std::optional<ClusterSpec> shaped;
     std::uint64_t seed = 0;
-    std::chrono::milliseconds deadline{20'000};
+    /// The longest wait without progress.
+    std::chrono::milliseconds deadline = kMaxWaitWithoutProgress;
+    /// Changes while bytes move to or from any rank, which may be receiving its data or state.
+    std::function<std::int64_t()> progress = [] { return 0; };
     /// After this time the rank that should be dialled dials too: a firewall may allow one direction only.
     std::chrono::milliseconds reverseAfter{1'500};
     /// For ranks that aren't reached in either direction after `relayAfter`, or have no address; none: they

@@ -81,7 +81,7 @@ asio::awaitable<bool> Rendezvous::mayTry(const Pair& pair, Attempts& attempts, T
     attempts.pause = &pause;
     co_await expiry(pause);
     attempts.pause = nullptr;
-    co_return !over_ && !pair.connected && std::chrono::steady_clock::now() < deadline_;
+    co_return !over_ && !pair.connected;
 }
 
 asio::awaitable<std::vector<tcp::endpoint>> Rendezvous::lookUp(Attempts& attempts, const Url& place) {
@@ -95,13 +95,13 @@ asio::awaitable<std::vector<tcp::endpoint>> Rendezvous::lookUp(Attempts& attempt
 }
 
 void Rendezvous::closeAt(Timer& timer, WebSocket& connection, Time at) const {
-    timer.start(std::min(deadline_, at) - std::chrono::steady_clock::now(),
+    timer.start(std::min(deadline_.load(), at) - std::chrono::steady_clock::now(),
                 [&connection] { connection.socket.close(); });
 }
 
 void Rendezvous::failed(Attempts& attempts, const std::string& problem) {
     // An attempt that the deadline has cut short must not hide why the earlier ones failed.
-    if (!attempts.problem.empty() && std::chrono::steady_clock::now() >= deadline_) return;
+    if (!attempts.problem.empty() && std::chrono::steady_clock::now() >= deadline_.load()) return;
     attempts.problem = problem;
     const std::lock_guard lock(mutex_);
     missingWords_ = missingRanks();
@@ -136,7 +136,7 @@ asio::awaitable<void> Rendezvous::dialOnce(Pair& pair) {
     closeAt(limit, *connection, std::chrono::steady_clock::now() + kOneDial);
     co_await connection->socket.connect(endpoints);
     if (tls_) co_await encrypt(connection->socket, *tls_, TlsSession::Side::Client, place.host);
-    pair.answered = true;
+    pair.answered = pair.reachable = true;
     const PeerHello hello{plan_.generation, plan_.rank, pair.place.rank, pair.lane};
     co_await greetPeer(*connection, place, hello, pair.key);
     // The rank that should dial decides: another connection of this pair may have been chosen meanwhile. If
@@ -163,7 +163,9 @@ asio::awaitable<void> Rendezvous::relay(Pair& pair, Time from) {
         // The rank that should dial decides here too: while it is at the relay it accepts no other
         // connection.
         if (pair.place.dial) {
-            if (pair.answered && std::chrono::steady_clock::now() < from + kAnsweredFor) continue;
+            const Time now = std::chrono::steady_clock::now();
+            if (pair.answered && now < from + kAnsweredFor) continue;
+            if (pair.reachable && now < progressAt_.load() + plan_.relayAfter) continue;
             if (std::exchange(pair.reserved, true)) continue;
             if (pair.dialling.connection) pair.dialling.connection->socket.close();
         }
@@ -263,7 +265,16 @@ std::string Rendezvous::missingRanks() const {
 
 std::vector<Rendezvous::Connected> Rendezvous::await() {
     std::unique_lock lock(mutex_);
-    changed_.wait_until(lock, plan_.stop, deadline_, [&] { return missing_ == 0; });
+    for (std::int64_t seen = plan_.progress(); missing_ > 0 && !plan_.stop.stop_requested();) {
+        const Time now = std::chrono::steady_clock::now();
+        if (const std::int64_t progress = plan_.progress(); std::exchange(seen, progress) != progress) {
+            progressAt_ = now;
+            deadline_ = now + plan_.deadline;
+        }
+        if (now >= deadline_.load()) break;
+        changed_.wait_until(lock, plan_.stop, std::min(deadline_.load(), now + kPause),
+                            [&] { return missing_ == 0; });
+    }
     if (missing_ == 0) return std::move(connected_);
     if (plan_.stop.stop_requested())
         throw CommError(CommError::Kind::Cancelled, "cancelled while the ranks were being connected");

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <memory>
 #include <mutex>
@@ -60,6 +61,7 @@ class Rendezvous final : public ExpectedPeers, public std::enable_shared_from_th
         bool connected = false;
         bool answered =
             false;  ///< the peer's machine has accepted; the rank may not have begun this world yet
+        bool reachable = false;  ///< it has answered at least once
         Attempts dialling, relaying;
     };
 
@@ -81,7 +83,7 @@ class Rendezvous final : public ExpectedPeers, public std::enable_shared_from_th
     IoThread& io_;
     const WorldPlan plan_;
     TlsContext tls_;
-    const Time deadline_;
+    std::atomic<Time> deadline_, progressAt_{};
     std::vector<std::unique_ptr<Pair>> pairs_;
     bool over_ = false;
 

@@ -16,10 +16,10 @@ namespace {
 constexpr std::uint32_t kMostDepth = 8;
 
 // In the order of the variant.
-constexpr std::string_view kTypes[] = {"challenge",    "hello",  "welcome", "refused",    "ready",
-                                       "rename",       "leave",  "removed", "roster",     "clock",
-                                       "clock_answer", "credit", "want",    "blob_comes", "no_blob",
-                                       "relayed",      "poll",   "vote",    "phone"};
+constexpr std::string_view kTypes[] = {
+    "challenge", "hello",   "welcome", "refused",      "ready",  "rename",   "leave",
+    "removed",   "roster",  "clock",   "clock_answer", "credit", "want",     "blob_comes",
+    "no_blob",   "relayed", "poll",    "vote",         "phone",  "progress", "keep_waiting"};
 static_assert(std::size(kTypes) == std::variant_size_v<ControlMessage>);
 
 constexpr CloseCode kCodes[] = {
@@ -174,6 +174,22 @@ struct WireFormat : PlainJson {
         io("ready", m.ready);
         io("volunteers", m.volunteers);
     }
+    static void fields(auto& io, MaybeConst<LinkProgress> auto& m) {
+        io("peer", m.peer, 0);
+        io("lane", m.lane);
+        io("sent", m.sent, 0);
+        io("received", m.received, 0);
+        io("bytes", m.bytes, 0);
+        io("state", m.state);
+    }
+    static void fields(auto& io, MaybeConst<Progress> auto& m) {
+        io("bytes", m.bytes, 0);
+        if (hasPart(io, m.dataPercent, io.has("data_percent", true)))
+            io("data_percent", *m.dataPercent, 0, 100);
+        io("generation", m.generation);
+        io("links", m.links);
+    }
+    static void fields(auto&, MaybeConst<KeepWaiting> auto&) {}
 };
 
 }  // namespace

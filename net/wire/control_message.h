@@ -175,9 +175,34 @@ struct PhoneState {
     bool operator==(const PhoneState&) const = default;
 };
 
-using ControlMessage =
-    std::variant<Challenge, Hello, Welcome, Refused, Ready, Rename, Leave, Removed, Roster, ClockAsked,
-                 ClockAnswered, Credit, Want, BlobComes, NoBlob, Relayed, Poll, Vote, PhoneState>;
+// Progress. Sent only to programs that have announced that capability.
+
+/// One end of a connection between two ranks.
+struct LinkProgress {
+    Rank peer;
+    Lane lane = Lane::Compute;
+    std::int64_t sent = 0, received = 0;  ///< messages
+    std::int64_t bytes = 0;               ///< received
+    enum class State : std::uint8_t { Idle, Reading, Broken, Closed } state = State::Idle;
+    friend constexpr auto namesOf(State) { return nameList("idle", "reading", "broken", "closed"); }
+    bool operator==(const LinkProgress&) const = default;
+};
+/// From a worker, once a second.
+struct Progress {
+    std::int64_t bytes = 0;          ///< of binary messages; only a change matters
+    std::optional<int> dataPercent;  ///< while it downloads the samples
+    std::uint32_t generation = 0;
+    std::vector<LinkProgress> links;  ///< left out while its steps end in quick succession
+    bool operator==(const Progress&) const = default;
+};
+/// To a worker: bytes are still moving to or from a rank of its world.
+struct KeepWaiting {
+    bool operator==(const KeepWaiting&) const = default;
+};
+
+using ControlMessage = std::variant<Challenge, Hello, Welcome, Refused, Ready, Rename, Leave, Removed, Roster,
+                                    ClockAsked, ClockAnswered, Credit, Want, BlobComes, NoBlob, Relayed, Poll,
+                                    Vote, PhoneState, Progress, KeepWaiting>;
 
 /// The value of "type", such as "clock_answer".
 std::string_view nameOf(const ControlMessage& message);

@@ -424,6 +424,17 @@ class TestWsNetwork : public CommunicatorConformance {
                  error.what());
     }
 
+    void latePeer_isAwaitedWhileBytesMove() {
+        const auto listeners = listenersFor(2);
+        auto plan = planOf(1, listeners);
+        plan.deadline = std::chrono::milliseconds(300);
+        plan.progress = [] { return steadyNow().count(); };
+        auto early = std::async(std::launch::async, [&] { return net::connectWorld(*listeners[1], plan); });
+        QVERIFY(early.wait_for(3 * plan.deadline) == std::future_status::timeout);
+        const auto late = net::connectWorld(*listeners[0], planOf(0, listeners));
+        QCOMPARE(early.get()->routes().size(), 1u);
+    }
+
     void stop_endsConnecting() {
         const auto listeners = listenersFor(2);
         std::stop_source stop;

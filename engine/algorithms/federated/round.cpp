@@ -465,8 +465,9 @@ void RoundServer::endRound() {
     }
     for (const Rank worker : idle_) {
         ServerMessage over;
-        if (worker.value == 0) {  // evaluates the model
-            over.withModel = 1;
+        if (worker.value == 0) {
+            // It evaluates the model, unless a coordinator does that with the server's copy.
+            over.withModel = ranksAreProcesses(spec_) ? 0 : 1;
             over.samples = all_.samples;
             over.steps = all_.steps;
             over.lossSum = all_.lossSum;

@@ -43,7 +43,8 @@ class CoordinatedRun final : public TrainingFrame {
     void goOnFrom(const Checkpoint& checkpoint, WorldStart& start) const;
     /// Throws BadInput if a rank can't restore its state.
     void requireStates(const Checkpoint& checkpoint) const;
-    std::string offerData();
+    /// Returns the hash of the samples once the workers have them; empty if they need none.
+    std::string handOutData();
     std::vector<float> resumedWeights() const;
     void carryOut(RunContext& worlds);
     /// Sends the reason to members without a rank in this world.
@@ -74,7 +75,8 @@ WorldStart CoordinatedRun::firstWorld() {
     while (inbox_.take(std::chrono::milliseconds(0))) {
     }
     const Nanoseconds due = steadyNow() + pool_.returnTimeout();
-    while (pool_.workers().empty() && steadyNow() < due && !control_.stopToken().stop_requested())
+    while ((!pool_.downloading().empty() || steadyNow() < due) && pool_.workers().empty() &&
+           !control_.stopToken().stop_requested())
         inbox_.take(std::chrono::milliseconds(200));
     WorldStart start;
     start.workers = pool_.workers();
@@ -120,15 +122,32 @@ std::vector<float> CoordinatedRun::resumedWeights() const {
     return modelOf(*resumed_, result_.model.input).weights;
 }
 
-std::string CoordinatedRun::offerData() {
+std::string CoordinatedRun::handOutData() {
     // Members can generate built-in data themselves, but not the teacher's logits.
-    const bool needed = isFromFiles(spec_.data) || !spec_.distill.from.empty();
-    return needed ? pool_.offer(data_) : std::string();
+    if (!isFromFiles(spec_.data) && spec_.distill.from.empty()) return {};
+    std::string sha256 = pool_.offer(data_);
+    std::vector<MemberId> workers = pool_.workers();
+    workers.resize(std::min(workers.size(), static_cast<std::size_t>(ranks_)));
+    pool_.handOut(spec_, sha256, workers);
+    const Nanoseconds noticeable = steadyNow() + std::chrono::seconds(1);
+    for (std::size_t shown = 0;; inbox_.take(std::chrono::milliseconds(200))) {
+        std::vector<MemberId> waiting = pool_.downloading();
+        std::erase_if(waiting, [&](MemberId member) { return std::ranges::count(workers, member) == 0; });
+        if (waiting.empty()) return sha256;
+        if (control_.stopToken().stop_requested()) throw DataCancelled{};
+        if (steadyNow() < noticeable || std::exchange(shown, waiting.size()) == waiting.size()) continue;
+        RunStateChanged preparing;
+        preparing.stamp = sequence_.stampAfterLast();
+        preparing.detail =
+            "sending the data to " + (shown == 1 ? pool_.nameOf(waiting.front()) : counted(shown, "machine"));
+        sink_.publish(preparing);
+    }
 }
 
 void CoordinatedRun::runToEnd(std::int64_t) {
     const bool gathersClients = traits_.hasClients() && clientsRemember(spec_);
     inbox_.allow(mostBytesOfRank(result_.model.parameters()) + (gathersClients ? kMaxGatheredBytes : 0));
+    const std::string dataSha256 = handOutData();
     clock_.emplace(pool_, resumed_ ? nanosecondsOf(stepTimes(resumed_->progress).ended) : Nanoseconds{0});
     beginTraining(*clock_);
     if (resumed_) requireStates(*resumed_);
@@ -163,7 +182,7 @@ void CoordinatedRun::runToEnd(std::int64_t) {
                       sequence_,
                       injected,
                       run_,
-                      offerData(),
+                      dataSha256,
                       initialWeights_,
                       fromFile(),
                       files_ ? &*files_ : nullptr,

@@ -15,6 +15,7 @@
 #include <variant>
 #include <vector>
 
+#include "engine/comm/control/progress_rule.h"
 #include "engine/data/dataset.h"
 #include "engine/training/messages/rank_messages.h"
 
@@ -28,9 +29,14 @@ struct MemberLost {
     enum class How { Lost, Left, Removed } how = How::Lost;  ///< a member that was removed cannot return
 };
 struct MemberJoined {};
+/// The member's link to `peer` is dead, although both are still there. Later worlds relay their messages.
+struct LinkStalled {
+    MemberId peer = 0;
+    std::uint32_t generation = 0;
+};
 struct MemberMessage {
     MemberId member = 0;
-    std::variant<RankReport, MemberLost, MemberJoined> news;
+    std::variant<RankReport, MemberLost, MemberJoined, LinkStalled> news;
 };
 
 /// The longest message of a rank for a model with so many parameters: weights, the state of optimiser,
@@ -109,6 +115,17 @@ class WorkerPool {
     /// Offers the training samples to members that can't read them themselves. Returns their key
     /// (BeginWorld::dataSha256); empty if no member needs them.
     virtual std::string offer(std::shared_ptr<const Dataset> data) = 0;
+    /// Starts sending the offered samples to these members, and to all that join later. A member is not among
+    /// workers() until it has them, and is then announced by MemberJoined.
+    virtual void handOut(const RunSpec& /*spec*/, const std::string& /*sha256*/,
+                         std::span<const MemberId> /*members*/) {}
+    /// The members that are still receiving the samples.
+    virtual std::vector<MemberId> downloading() { return {}; }
+    /// Changes while bytes move to or from a rank.
+    virtual std::int64_t progress() { return 0; }
+    virtual std::chrono::seconds maxWaitWithoutProgress() { return kMaxWaitWithoutProgress; }
+    /// A server's shard of the weights, as it is now.
+    virtual std::vector<float> weightsOf(MemberId server) = 0;
     /// Sends a command. Never blocks; does nothing for a member that is gone.
     virtual void order(MemberId member, RankCommand order) = 0;
     /// Starts another member, if the pool can, to replace a lost one. Returns how long to wait for it.

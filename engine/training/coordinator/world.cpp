@@ -22,6 +22,7 @@ namespace {
 constexpr std::chrono::seconds kNewsWithin{6};
 /// After a worker has ended, others count as lost if they send nothing for so long.
 constexpr std::chrono::seconds kSilentFor{60};
+constexpr int kMaxStallsInARow = 3;
 
 }  // namespace
 
@@ -181,6 +182,10 @@ World::Outcome World::carryOut() {
         const auto all = [&](auto is) { return std::all_of(members_.begin(), members_.end(), is); };
         const auto any = [&](auto is) { return std::any_of(members_.begin(), members_.end(), is); };
         if (all([](const Member& m) { return m.ended; })) return Outcome::Ended;
+        if (stalled_) {
+            if (++run_.stallsInARow <= kMaxStallsInARow) return Outcome::Regroup;
+            throw CommError(CommError::Kind::PeerGone, why_ + ", and relaying through the host did not help");
+        }
         // Members lost after all workers have ended don't matter.
         if (any([](const Member& m) { return m.lost && !m.ended; }) && !workersEnded())
             return Outcome::Regroup;
@@ -217,7 +222,7 @@ void World::allowSteps() {
     for (int r = 0; r < static_cast<int>(remote_.size()); ++r) {
         const auto grant = grants_->next(Rank{r});
         if (!grant) continue;
-        run_.clock.resume();
+        if (!evaluating_) run_.clock.resume();
         sendTimeToServers();
         run_.pool.order(members_[static_cast<std::size_t>(r)].id,
                         AllowSteps{grant->upTo, grant->end, run_.clock.stoodStill()});
@@ -252,7 +257,7 @@ void World::loseSilentMembers() {
     if (std::none_of(members_.begin(), members_.end(), [](const Member& m) { return !m.server && m.ended; }))
         return;
     for (Member& member : members_)
-        if (!done(member) && awake_ - member.lastMessage > kSilentFor)
+        if (!done(member) && awake_ - std::max(member.lastMessage, progressAt_) > kSilentFor)
             lose(member, " has sent nothing for " + std::to_string(kSilentFor.count()) + " s");
 }
 

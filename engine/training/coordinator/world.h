@@ -91,6 +91,7 @@ struct RunContext {
     std::vector<MemberId> joined = {};              ///< members that wait for a place
     std::vector<MemberId> spares = {};              ///< members that the first world did not need
     LatestWeights latest = {};
+    int stallsInARow = 0;  ///< worlds that a dead link has ended since the last completed step
 };
 
 struct WorldStart {
@@ -174,8 +175,6 @@ class World {
     MonitoredWorker& first() { return *remote_.front(); }
 
   private:
-    /// A member that hasn't answered EndWorld by then is lost.
-    static constexpr std::chrono::seconds kAnswerWithin{20};
     struct Member {
         MemberId id = 0;
         bool server = false;
@@ -207,6 +206,7 @@ class World {
     void take(const MemberMessage& news);
     void takeJoined(MemberId joined, Rank rank);
     void takeLost(Member& member, const MemberLost& lost);
+    void takeStall(MemberId member, const LinkStalled& stall);
     void take(Member& member, Rank rank, RankReport report);
     // Reports of a worker. An impossible report makes it a lost member.
     void takeStep(Member& member, Rank rank, const StepEnded& step);
@@ -227,12 +227,21 @@ class World {
     /// Sends the length of all pauses to servers, which need it for their clocks. Before the workers
     /// continue.
     void sendTimeToServers();
+    /// Once all workers have ended the step before an evaluation, the time to send their weights is not
+    /// training.
+    void pauseForEvaluation(Step step);
+    /// Where servers have the model to evaluate, gives it to the worker that stands for the run.
+    void copyWeightsOfServers();
     void evaluateReady(std::int64_t stepsDone);
     void lose(Member& member, const std::string& why);
     void loseSilentMembers();
+    /// Publishes a throughput of 0 once a step is overdue and nothing moves, so that no view keeps an old
+    /// rate.
+    void reportStandstill();
     void addWhy(const std::string& text);
     bool mayGrow() const;
-    /// Ends all ranks and waits for their states. Members that don't answer in time are lost.
+    /// Ends all ranks and waits for their states. Those that have not answered are lost once nothing has
+    /// moved for `within`.
     void halt(const std::string& why, std::chrono::seconds within);
     void await(const std::vector<Rank>& from, std::chrono::seconds within);
     /// Asks a member that has answered EndWorld for its state with the floats. None if it is lost meanwhile.
@@ -292,6 +301,8 @@ class World {
     std::vector<std::int64_t> takeOverParts(std::vector<MemberId>& workers) const;
     /// Lets all connected members without a rank wait for a place.
     void enlistSpares();
+    /// False once `due` has passed or the run is stopped. Postpones `due` while a member downloads the data.
+    bool mayWaitForJoin(Nanoseconds& due);
     /// Waits until `missing` members have joined. False: too few did in time.
     bool awaitJoined(std::size_t missing);
     RunSpec settingsWithFaults();
@@ -321,12 +332,17 @@ class World {
     std::string why_;  ///< members lost or joined, in order
     /// Time since the world began, without suspensions of the host, so that those use up no timeout.
     Nanoseconds awake_{0}, lastAwake_ = steadyNow();
-    std::optional<Nanoseconds> failedAt_;  ///< by awake_
-    Step furthestAtHalt_{0};               ///< the last step that any rank was allowed to begin
-    Nanoseconds serversStoodStill_{0};     ///< last value sent to servers
-    bool begun_ = false;                   ///< the first steps are allowed
-    bool outage_ = false, lostPart_ = false;
-    bool over_ = false;  ///< EndWorld was sent to all
+    std::int64_t progress_ = 0;  ///< the pool's
+    Nanoseconds progressAt_{0};  ///< when that last changed, by awake_
+    Picoseconds stepEndedAt_ = run_.clock.now();
+    std::optional<Picoseconds> overdueAt_;  ///< for the next step; none before the first, and once reported
+    std::optional<Nanoseconds> failedAt_;   ///< by awake_
+    Step furthestAtHalt_{0};                ///< the last step that any rank was allowed to begin
+    Nanoseconds serversStoodStill_{0};      ///< last value sent to servers
+    bool begun_ = false;                    ///< the first steps are allowed
+    bool outage_ = false, lostPart_ = false, stalled_ = false;
+    bool evaluating_ = false;  ///< the clock is paused for an evaluation
+    bool over_ = false;        ///< EndWorld was sent to all
 };
 
 }  // namespace rondo

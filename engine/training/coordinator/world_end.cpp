@@ -13,19 +13,19 @@ namespace rondo {
 
 namespace {
 
-/// Shorter than World::kAnswerWithin: after a failure only figures for the report are missing.
+/// Shorter than kMaxWaitWithoutProgress: after a failure only figures for the report are missing.
 constexpr std::chrono::seconds kLastFiguresWithin{3};
 
 }  // namespace
 
 void World::await(const std::vector<Rank>& from, std::chrono::seconds within) {
-    const Nanoseconds due = awake_ + within;
+    const Nanoseconds asked = awake_;
     const auto missing = [&](Rank rank) {
         return !members_[rank.index()].endState && !members_[rank.index()].lost;
     };
     while (std::any_of(from.begin(), from.end(), missing)) {
         takeNext();
-        if (awake_ < due) continue;
+        if (awake_ < std::max(asked, progressAt_) + within) continue;
         for (const Rank rank : from)
             if (missing(rank)) lose(members_[rank.index()], " did not respond");
     }
@@ -49,7 +49,7 @@ std::optional<RankState> World::fetchState(Rank rank) {
     Member& source = members_[rank.index()];
     source.endState.reset();
     run_.pool.order(source.id, EndWorld{generation_, true, why_});
-    await({rank}, kAnswerWithin);
+    await({rank}, run_.pool.maxWaitWithoutProgress());
     if (!source.endState) return std::nullopt;
     RankState& state = source.endState->state;
     return std::exchange(state, RankState{state.stepsDone, {}, {}});
@@ -74,7 +74,7 @@ std::int64_t World::stepsDone() const {
 void World::interrupt(bool hasCheckpoint) {
     for (const Member& member : members_)
         if (member.killed) addWhy(run_.pool.nameOf(member.id) + " was killed");
-    halt(why_, kAnswerWithin);
+    halt(why_, run_.pool.maxWaitWithoutProgress());
     const std::chrono::seconds timeout = run_.pool.returnTimeout();
     const auto isLost = [](const Member& m) { return !m.server && m.lost; };
     const bool suspended = run_.pool.wasSuspended();
@@ -88,7 +88,7 @@ void World::interrupt(bool hasCheckpoint) {
     const bool fit = stages_ ? stagesFit() : !shards_ || joinRemainingShards();
     const bool allSurvived = std::ranges::all_of(members_, &Member::survived);
     // Ranks give up connecting to a server or relay while its host sleeps.
-    outage_ = outage_ || (allSurvived && run_.pool.wasSuspended());
+    outage_ = outage_ || (allSurvived && (stalled_ || run_.pool.wasSuspended()));
     // Otherwise the connections themselves have failed, which end() reports.
     lostPart_ = !fit && (outage_ || !allSurvived);
 }
@@ -289,12 +289,16 @@ void World::enlistSpares() {
             run_.joined.push_back(member);
 }
 
+bool World::mayWaitForJoin(Nanoseconds& due) {
+    if (!run_.pool.downloading().empty()) due = std::max<Nanoseconds>(due, awake_ + std::chrono::seconds(2));
+    return awake_ < due && !run_.control.stopToken().stop_requested();
+}
+
 bool World::awaitJoined(std::size_t missing) {
     enlistSpares();
     Nanoseconds due = awake_;
     for (std::size_t i = run_.joined.size(); i < missing; ++i) due = awake_ + run_.pool.replaceMember();
-    while (run_.joined.size() < missing && awake_ < due && !run_.control.stopToken().stop_requested())
-        takeNext();
+    while (run_.joined.size() < missing && mayWaitForJoin(due)) takeNext();
     return run_.joined.size() >= missing;
 }
 

@@ -10,11 +10,26 @@
 
 namespace rondo {
 
+namespace {
+
+constexpr std::chrono::seconds kStandstillAfter{3};
+
+}  // namespace
+
 void World::takeNext() {
     const auto news = run_.inbox.take(std::chrono::milliseconds(200));
     const Nanoseconds now = steadyNow();
     awake_ += std::min<Nanoseconds>(now - std::exchange(lastAwake_, now), std::chrono::seconds(1));
+    if (const std::int64_t progress = run_.pool.progress(); std::exchange(progress_, progress) != progress)
+        progressAt_ = awake_;
     if (news) take(*news);
+    reportStandstill();
+}
+
+void World::reportStandstill() {
+    if (!overdueAt_ || run_.clock.now() < *overdueAt_ || awake_ - progressAt_ < kStandstillAfter) return;
+    overdueAt_.reset();
+    run_.sink.publish(Throughput{run_.sequence.stamp(nanosecondsOf(run_.clock.now())), 0});
 }
 
 void World::take(const MemberMessage& news) {
@@ -30,6 +45,7 @@ void World::take(const MemberMessage& news) {
                        if (rank.value != kNone) takeLost(members_[rank.index()], lost);
                    },
                    [&](const MemberJoined&) { takeJoined(news.member, rank); },
+                   [&](const LinkStalled& stall) { takeStall(news.member, stall); },
                },
                news.news);
 }
@@ -43,7 +59,22 @@ void World::takeLost(Member& member, const MemberLost& lost) {
                                          : " was removed: " + lost.why);
 }
 
+void World::takeStall(MemberId member, const LinkStalled& stall) {
+    if (stall.generation != generation_ || (over_ && !stalled_)) return;
+    stalled_ = true;
+    const std::string link =
+        "link between " + run_.pool.nameOf(member) + " and " + run_.pool.nameOf(stall.peer);
+    addWhy("the " + link + " stalled");
+    run_.sink.publish(Notice{
+        .stamp = run_.sequence.stampAfterLast(),
+        .kind = Notice::Kind::Warning,
+        .text =
+            "The " + link +
+            " has stalled, although both still reach the host. Reconnecting them through the host's relay."});
+}
+
 void World::takeJoined(MemberId joined, Rank rank) {
+    if (std::ranges::count(run_.joined, joined) > 0) return;
     if (rank.value != kNone && !members_[rank.index()].lost) return;
     // A spare machine that merely reconnects, as all do after a suspension of the host, stays a spare.
     if (spec_.workers >= run_.spec.workers && std::ranges::count(run_.spares, joined) > 0)
@@ -103,10 +134,32 @@ void World::takeStep(Member& member, Rank rank, const StepEnded& step) {
     RemoteWorker& remote = *remote_[rank.index()];
     remote.setTimes(runBegan_.value_or(step.firstBegan), step.ended);
     grants_->report(rank, step.step, step.ended);
+    pauseForEvaluation(step.step);
     totals_->addLoss(rank, step.step, step.lossSum, step.samples);
     if (step.share && stages_) run_.bubbles.add(step.step.value, *step.share);
     if (const auto whole = totals_->endStep(rank, step.step, step.payloadBytes)) publishCompleted(*whole);
     run_.monitor.watch(remote, step.step);
+}
+
+void World::pauseForEvaluation(Step step) {
+    if (over_ || !times_->meetsAfter(std::int64_t{step.value} + 1)) return;
+    for (Rank rank{0}; rank.index() < remote_.size(); ++rank.value)
+        if (!members_[rank.index()].killed && grants_->lastReported(rank) < step) return;
+    evaluating_ = true;
+    run_.clock.pause();
+}
+
+void World::copyWeightsOfServers() {
+    if (!evaluatesServerCopy(spec_)) return;
+    std::vector<float> weights = frozenWeights();
+    for (const Member& server : std::span(members_).subspan(remote_.size()))
+        std::ranges::copy(run_.pool.weightsOf(server.id), std::back_inserter(weights));
+    // A worker that may run ahead can end its first steps before a server has started.
+    if (std::ssize(weights) != run_.model.parameters()) {
+        const std::span<const float> start = run_.latest.weights.empty() ? run_.initial : run_.latest.weights;
+        weights.assign(start.begin(), start.end());
+    }
+    remote_.front()->setWeights(std::move(weights));
 }
 
 void World::takeSkipped(Member& member, Rank rank, const StepsSkipped& steps) {
@@ -140,6 +193,7 @@ void World::takeReady(Member& member, Rank rank, ReadyForEvaluation ready) {
         return lose(member, std::string(": ") + wrong.what());
     }
     if (!times_->meetsAfter(ready.stepsDone)) {
+        copyWeightsOfServers();
         MonitoredWorker* const one[]{remote_[rank.index()].get()};
         return run_.monitor.evaluate(one, totals_->stepsCompleted());
     }
@@ -177,6 +231,9 @@ void World::takeFailed(Member& member, RankFailed failed) {
 }
 
 void World::publishCompleted(const StepTotals::Completed& completed) {
+    run_.stallsInARow = 0;
+    const Picoseconds now = run_.clock.now();
+    overdueAt_ = now + 2 * (now - std::exchange(stepEndedAt_, now)) + kStandstillAfter;
     if (!completed.newBatchSizes.empty())
         run_.sink.publish(divisionOf(completed, run_.sequence.stamp(nanosecondsOf(run_.clock.now()))));
     run_.sink.publish(eventOf(completed, epochOf(spec_, *batches_, completed.step),
@@ -184,7 +241,9 @@ void World::publishCompleted(const StepTotals::Completed& completed) {
 }
 
 void World::evaluateReady(std::int64_t stepsDone) {
+    evaluating_ = false;
     run_.clock.withStoppedClock([&] {
+        copyWeightsOfServers();
         std::vector<MonitoredWorker*> all;
         for (const auto& worker : remote_) all.push_back(worker.get());
         run_.monitor.evaluate(all, stepsDone);
@@ -271,7 +330,7 @@ std::optional<Checkpoint> World::atEnd() {
         const Rank rank{static_cast<std::int32_t>(r)};
         if (member.lost || (member.killed && !ownBorders)) return std::nullopt;
         run_.pool.order(member.id, EndWorld{generation_, true, "the run is over"});
-        await({rank}, kAnswerWithin);
+        await({rank}, run_.pool.maxWaitWithoutProgress());
         if (!member.endState || validator_->wrongWith(rank, member.endState->state)) return std::nullopt;
         const auto state = std::exchange(member.endState, std::nullopt);
         for (StateCollector::Whole& each : all.add(rank, {state->state, state->figures}))

@@ -41,7 +41,7 @@ void World::awaitReturn(std::chrono::seconds timeout) {
                !std::ranges::all_of(run_.pool.workers(), hadRank);
     };
     Nanoseconds due = awake_ + timeout;
-    while (awake_ < due && !run_.control.stopToken().stop_requested()) {
+    while (mayWaitForJoin(due)) {
         if (std::ranges::count_if(run_.joined, hadRank) >= lost) break;
         if (!stages_ && !shards_ && hasCandidate())
             due = std::min<Nanoseconds>(due, awake_ + kOthersReturnWithin);
@@ -75,7 +75,7 @@ void World::collectReturnedStates() {
         asked.push_back(rank);
         run_.pool.order(id, EndWorld{generation_, false, why_});
     }
-    await(asked, kAnswerWithin);
+    await(asked, run_.pool.maxWaitWithoutProgress());
     for (const Rank rank : asked) {
         Member& member = members_[rank.index()];
         // A worker that was restarted, or has an older version, answers with an empty state. It is a new one.

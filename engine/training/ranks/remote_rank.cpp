@@ -91,6 +91,11 @@ class RemoteRank::World {
 
     /// Any thread.
     void saveState(const SaveState& order);
+    /// Any thread.
+    std::vector<float> serverWeights() {
+        const std::lock_guard lock(mutex_);
+        return server_ ? server_->copyOfWeights() : std::vector<float>();
+    }
 
     /// Trains to the end of the run or of the world and reports the result, or an error, to the coordinator.
     void carryOut(const DataSource& data, std::shared_ptr<World> before);
@@ -271,10 +276,7 @@ void RemoteRank::World::carryOut(const DataSource& data, std::shared_ptr<World> 
         train();
         RankEnded ended{figures(), {}};
         if (worker_) ended.weights = reporter_->weightsFor(*worker_);
-        if (server_) {
-            const auto shard = server_->weights().floats();
-            ended.weights.assign(shard.begin(), shard.end());
-        }
+        if (server_) ended.weights = server_->copyOfWeights();
         gate_.tell(std::move(ended));
     } catch (const CommError& error) {
         // The coordinator knows of a world that it has cancelled.
@@ -388,6 +390,11 @@ void RemoteRank::close(const std::string& why) {
     }
     ordered_.notify_all();
     if (current) current->cancel(why);
+}
+
+std::vector<float> RemoteRank::serverWeights() {
+    const std::lock_guard lock(mutex_);
+    return current_ ? current_->serverWeights() : std::vector<float>();
 }
 
 std::optional<RankCommand> RemoteRank::nextOrder() {

@@ -46,6 +46,8 @@ class RemoteRank {
     /// The connection to the coordinator is closed: cancels the present world and lets run() return.
     void close(const std::string& why);
     void run();
+    /// The shard of the weights that this rank serves now; empty if it does not. Any thread.
+    std::vector<float> serverWeights();
     struct FinalState {
         StateAtEnd answer;              ///< to EndWorld, with its floats
         std::optional<RankState> kept;  ///< for a BeginWorld with `keepsState`

@@ -66,4 +66,11 @@ class EvaluationSchedule {
     bool held_;
 };
 
+/// True if a coordinator evaluates the weights of its own servers, so that no worker needs to send any.
+inline bool evaluatesServerCopy(const RunSpec& spec) {
+    const AlgorithmTraits traits = traitsOf(spec);
+    return traits.servers > 0 && !spec.weights.modelled &&
+           (traits.hasClients() || !traits.lockStep() || traits.skipsSteps());
+}
+
 }  // namespace rondo

@@ -66,6 +66,12 @@ Values TorchServer::weights() {
     return std::span(weights_.data_ptr<float>(), elements_);
 }
 
+std::vector<float> TorchServer::copyOfWeights() {
+    const std::lock_guard lock(weightsMutex_);
+    const auto shard = weights().floats();
+    return {shard.begin(), shard.end()};
+}
+
 RankState TorchServer::state(bool floats) const {
     RankState state;
     state.stepsDone = shared_.start.step.value + updates_;
@@ -186,6 +192,7 @@ void TorchServer::update(std::span<const float> gradient, std::int64_t step, dou
         // from_blob takes no constant memory; the optimiser only reads it.
         const torch::Tensor view = torch::from_blob(const_cast<float*>(gradient.data()),
                                                     {static_cast<std::int64_t>(gradient.size())});
+        const std::lock_guard lock(weightsMutex_);
         optimizer_->update(weights_, view, factor * shared_.rates.factor(step));
     };
     lane_.span(Phase::Update, [&] {
@@ -197,7 +204,10 @@ void TorchServer::update(std::span<const float> gradient, std::int64_t step, dou
 void TorchServer::change(FunctionRef<void(std::span<float>)> rule) {
     const auto guarded = guard();
     ++updates_;
-    lane_.span(Phase::Update, [&] { rule({weights_.data_ptr<float>(), elements_}); });
+    lane_.span(Phase::Update, [&] {
+        const std::lock_guard lock(weightsMutex_);
+        rule({weights_.data_ptr<float>(), elements_});
+    });
 }
 
 void TorchServer::noteStaleness(Rank worker, std::int64_t updates) {

@@ -50,6 +50,8 @@ class TorchServer final : public Server {
     void noteJudged(const GradientsJudged& judged) override;
     double heldOutLoss(std::span<const float> weights) override;
 
+    /// Thread: any. Never waits for the network.
+    std::vector<float> copyOfWeights();
     /// As of TorchWorker. Every update counts as a step, which is right for workers in lock-step.
     RankState state(bool floats) const;
     void restore(const RankState& state);
@@ -125,6 +127,7 @@ class TorchServer final : public Server {
     std::int64_t answered_ = 0;                       ///< the fewest answers to one worker
     std::vector<std::pair<Step, SendState>> wanted_;  ///< states of borders not yet reached
     mutable std::mutex mutex_;
+    std::mutex weightsMutex_;  ///< unlike mutex_, not held while an answer is sent
 };
 
 }  // namespace rondo

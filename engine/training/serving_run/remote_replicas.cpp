@@ -342,6 +342,11 @@ void RemoteReplicas::take(const MemberMessage& message) {
         if (++at(replicaOf(slot)).lostMembers <= kMaxRestarts)
             replacementDeadline_ = Wall::now() + pool_.replaceMember();
         fillSlots();
+    } else if (const auto* stall = std::get_if<LinkStalled>(&message.news)) {
+        take(slot, RankFailed{CommError::Kind::PeerGone,
+                              "the link between " + pool_.nameOf(message.member) + " and " +
+                                  pool_.nameOf(stall->peer) + " stalled",
+                              {}});
     } else {
         take(slot, std::get<RankReport>(message.news));
     }

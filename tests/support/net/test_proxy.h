@@ -50,6 +50,11 @@ class TestProxy {
     std::uint64_t called() const { return called_; }
     /// The present connections pass nothing on any more, but stay open. Later ones work.
     void cutSilently() { firstWorking_ = called_.load(); }
+    /// The same for all but the first, which is a worker's control connection.
+    void cutDataSilently() {
+        firstCut_ = 1;
+        cutSilently();
+    }
     /// All it has read, in both directions; of TLS that it opened, the plain text.
     std::string read() const {
         const std::lock_guard lock(mutex_);
@@ -99,7 +104,7 @@ class TestProxy {
             std::string room(256 * 1024, '\0');
             for (;;) {
                 const std::size_t got = co_await from.async_read_some(boost::asio::buffer(room), kUse);
-                if (call->number < firstWorking_) continue;
+                if (call->number >= firstCut_ && call->number < firstWorking_) continue;
                 {
                     const std::lock_guard lock(mutex_);
                     read_.append(room, 0, got);
@@ -126,7 +131,7 @@ class TestProxy {
                               clientTls_ = asioContext(clientContext());
     boost::asio::io_context context_{1};
     tcp::acceptor acceptor_{context_};
-    std::atomic<std::uint64_t> called_ = 0, firstWorking_ = 0;
+    std::atomic<std::uint64_t> called_ = 0, firstCut_ = 0, firstWorking_ = 0;
     mutable std::mutex mutex_;
     std::string read_;
     std::thread thread_;

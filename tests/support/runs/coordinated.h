@@ -171,6 +171,9 @@ class ThreadWorkerPool final : public WorkerPool {
         for (int i = 0; i < count; ++i) ids.push_back(start());
         return ids;
     }
+    std::vector<float> weightsOf(MemberId server) override {
+        return members_.at(server)->rank.serverWeights();
+    }
     std::string nameOf(MemberId member) override { return "member " + std::to_string(member); }
     void arrange(std::span<const MemberId>, std::span<BeginWorld> world) override {
         const std::lock_guard lock(mutex_);
@@ -198,7 +201,14 @@ class ThreadWorkerPool final : public WorkerPool {
         }
         members_.at(member)->rank.take(std::move(order));
     }
-    Nanoseconds now() const override { return std::chrono::steady_clock::now().time_since_epoch(); }
+    Nanoseconds now() const override {
+        return std::chrono::steady_clock::now().time_since_epoch() + skippedTime.load();
+    }
+    std::atomic<Nanoseconds> skippedTime{};
+    std::atomic<bool> bytesMove = false;
+    std::int64_t progress() override { return bytesMove ? now().count() : 0; }
+    std::chrono::seconds patience = kMaxWaitWithoutProgress;
+    std::chrono::seconds maxWaitWithoutProgress() override { return patience; }
 
   private:
     struct Member {

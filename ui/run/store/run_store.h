@@ -233,7 +233,6 @@ class RunStore final : public QObject {
     void take(const LiarsDescribed& event, Changes&) { run_.trust.take(event); }
     void take(const UpdatesJudged& event, Changes&) { run_.trust.take(event); }
     void take(const ServingMeasured& event, Changes&) { run_.serving.take(event); }
-    void take(const Throughput&, Changes&) {}
     void take(const MemberChanged&, Changes&) {}  // RoomStore has these two
     void take(const RoomChanged&, Changes&) {}
     void take(const PhonesChanged&, Changes&) {}  // RoomKeeper has these three

@@ -166,6 +166,11 @@ RunVerdict verdictAt(const RunStore& store, std::optional<double> cursor) {
         trust && !std::isnan(trust->epsilon))
         verdict.epsilon = trust->epsilon;
 
+    if (const auto& rates = store.all<Throughput>();
+        !rates.empty() && !steps.empty() && !cursor && !store.over())
+        verdict.stale = ranksAreProcesses(store.spec()) && rates.back().samplesPerSecond == 0 &&
+                        secondsOf(rates.back().stamp.at) > steps.back().seconds;
+
     const auto& report = store.result();
     const bool reported = verdict.ofWholeRun && reportOfOwnSteps(store);
     if (verdict.ofWholeRun && !reported && !steps.empty())

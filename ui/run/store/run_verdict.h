@@ -30,6 +30,7 @@ const Report* reportOfOwnSteps(const RunStore& store);
 struct RunVerdict : SpeedVerdict {
     RunInterval interval;
     bool ofWholeRun = false;            ///< for a branch, of all its own steps
+    bool stale = false;                 ///< a run on real machines has stood still since `interval`
     std::optional<int> step;            ///< at the cursor
     std::optional<double> stepSeconds;  ///< the mean, without evaluations
     std::optional<double> compressionRatio, epsilon;

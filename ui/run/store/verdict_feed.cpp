@@ -33,7 +33,7 @@ void VerdictFeed::onEvents(const RunStore::Changes& changes) {
     }
     const bool awaitedStep =
         changes.has<StepCompleted>() && (verdict_.interval.steps == 0 || store_.state() == RunState::Paused);
-    outdated_ = outdated_ || changes.has<StepCompleted, Span, Message, TrustMeasured>();
+    outdated_ = outdated_ || changes.has<StepCompleted, Span, Message, TrustMeasured, Throughput>();
     if (changes.state || awaitedStep || (outdated_ && !cooldown_.isActive())) measure();
 }
 

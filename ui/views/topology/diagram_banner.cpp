@@ -41,6 +41,9 @@ QStringList wordingsOf(const Verdict& verdict) {
 }  // namespace
 
 DiagramBanner DiagramBanner::of(const DiagramScene& scene, const RunVerdict& measured, bool predicting) {
+    if (scene.hasRun() && measured.stale)
+        return {{tr("Waiting: this step is taking unusually long, and no data is moving."),
+                 tr("No data is moving")}};
     VerdictEvidence evidence = scene.hasRun() ? evidenceIn(scene.run(), measured) : scene.predicted;
     evidence.bottleneck = scene.bottleneck;
     const bool hidesAttack = scene.focus.liarsHidden();

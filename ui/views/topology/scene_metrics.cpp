@@ -27,7 +27,8 @@ double steadyEndOf(const RunStore& predicted) {
 void showVerdict(DiagramScene& scene, const RunVerdict& verdict) {
     scene.bottleneck = verdict.bottleneck;
     scene.timeSplit = verdict.timeSplit;
-    scene.load = linkLoadIn(scene.run(), verdict.interval);
+    scene.load = {};
+    if (!verdict.stale) scene.load = linkLoadIn(scene.run(), verdict.interval);
 }
 
 void showPredictedStep(DiagramScene& scene, const RunStore& step, const SpeedVerdict& verdict) {

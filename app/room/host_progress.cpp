@@ -1,0 +1,152 @@
+// How HostWorkerPool follows the bytes that move: downloads of the data, long transfers and dead links.
+#include <algorithm>
+#include <boost/json/serialize.hpp>
+
+#include "app/room/host_worker_pool.h"
+#include "app/room/rank_transport.h"
+#include "engine/settings/run_spec_json.h"
+
+namespace rondo::cli {
+
+namespace {
+
+/// Heartbeats without progress after which a run no longer waits for a download. A dead machine is dropped
+/// much sooner; this is for a program that hangs.
+constexpr int kMaxQuietBeats = 60;
+
+bool reportsProgress(const net::MemberInfo& member) {
+    return Announcement(member.software).has(kProgressCapability);
+}
+
+/// A world of one worker with the run's data. Every released worker fetches and keeps the data for it.
+BeginWorld downloadWorld(const RunSpec& spec, const SampleShape& shape, const std::string& sha256) {
+    RunSpec alone;
+    alone.name = "the download of the data";
+    alone.runOn = RunOn::Lab;
+    alone.workers = alone.batch = 1;
+    alone.algorithm = SingleAlgorithm{};
+    alone.data = spec.data;
+    alone.model = spec.model;
+    alone.seed = spec.seed;
+    alone.stop = {.steps = 1};
+    BeginWorld world;
+    world.generation = kDownloadWorld;
+    world.rank = Rank{0};
+    world.spec = boost::json::serialize(toJson(alone));
+    world.runBegan = steadyNow();
+    world.plannedSteps = 1;
+    world.shape = shape;
+    world.dataSha256 = sha256;
+    return world;
+}
+
+}  // namespace
+
+void HostWorkerPool::handOut(const RunSpec& spec, const std::string& sha256,
+                             std::span<const MemberId> members) {
+    BeginWorld world = downloadWorld(spec, samples_.offered()->train.shape, sha256);
+    const std::lock_guard lock(mutex_);
+    present_->download = std::move(world);
+    for (const net::MemberInfo& member : host_.roster())
+        if (member.present() && std::ranges::count(members, member.member) > 0) beginDownload(member);
+}
+
+bool HostWorkerPool::beginDownload(const net::MemberInfo& member) {
+    if (!present_->download) return false;
+    if (traitsOf(expected_).hasClients() && !abilitiesOf(member.member).usesRunData) return false;
+    // In another world, an older worker would forget the state that it brings back.
+    if (!reportsProgress(member) && present_->ranksInRun.contains(member.member)) return false;
+    if (present_->downloads.try_emplace(member.member).second)
+        host_.send(member.member, rankFrame(RankCommand(*present_->download), kDownloadWorld));
+    return true;
+}
+
+void HostWorkerPool::endDownload(MemberId member) {
+    if (!present_ || present_->downloads.erase(member) == 0) return;
+    host_.send(member, rankFrame(RankCommand(EndWorld{kDownloadWorld, false, {}}), kDownloadWorld));
+    showDownload(member, std::nullopt);
+    inbox_.post({member, MemberJoined{}});
+}
+
+void HostWorkerPool::showDownload(MemberId member, std::optional<int> percent) {
+    if (!present_ || std::exchange(traffic_[member].shownPercent, percent) == percent) return;
+    host_.setDetail(member, percent ? kDownloadDetail + std::to_string(*percent) + "%" : "");
+}
+
+void HostWorkerPool::samplesSent(MemberId member, std::optional<int> percent) {
+    const auto roster = host_.roster();
+    const auto info = std::ranges::find(roster, member, &net::MemberInfo::member);
+    // Buffers on the way can hold megabytes, so the member's own figure is better.
+    if (info == roster.end() || reportsProgress(*info)) return;
+    const std::lock_guard lock(mutex_);
+    showDownload(member, percent);
+}
+
+std::vector<MemberId> HostWorkerPool::downloading() {
+    const std::lock_guard lock(mutex_);
+    std::vector<MemberId> members;
+    if (present_)
+        for (const auto& [member, quietBeats] : present_->downloads) members.push_back(member);
+    return members;
+}
+
+void HostWorkerPool::progressed(net::MemberId member, const net::Progress& progress) {
+    const std::lock_guard lock(mutex_);
+    if (!present_) return;
+    if (std::exchange(traffic_[member].reported, progress.bytes) != progress.bytes) noteProgress(member);
+    showDownload(member, progress.dataPercent);
+    const auto rank = present_->rankOf.find(member);
+    if (rank != present_->rankOf.end() && progress.generation == present_->world && present_->stalls)
+        present_->stalls->report(rank->second, progress.links);
+}
+
+void HostWorkerPool::noteProgress(MemberId member) {
+    const auto download = present_->downloads.find(member);
+    if (download != present_->downloads.end())
+        download->second = 0;
+    else if (present_->rankOf.contains(member))
+        ++progress_;
+}
+
+void HostWorkerPool::beat(const net::Relay& relay) {
+    const std::lock_guard lock(mutex_);
+    if (!present_) return;
+    findStalls(relay);
+    const auto roster = host_.roster();
+    for (const net::MemberInfo& member : roster) {
+        if (!member.present()) continue;
+        const std::int64_t bytes = host_.binaryBytes(member.member);
+        if (std::exchange(traffic_[member.member].seen, bytes) != bytes) noteProgress(member.member);
+        const auto download = present_->downloads.find(member.member);
+        if (download != present_->downloads.end() && ++download->second > kMaxQuietBeats)
+            endDownload(member.member);
+    }
+    if (std::exchange(announcedProgress_, progress_) == progress_) return;
+    for (const net::MemberInfo& member : roster)
+        if (present_->rankOf.contains(member.member) && reportsProgress(member))
+            host_.send(member.member, net::KeepWaiting{});
+}
+
+void HostWorkerPool::findStalls(const net::Relay& relay) {
+    Present& present = *present_;
+    if (!present.stalls) return;
+    for (const auto& [rank, monitor] : present.serverLinks) present.stalls->report(rank, monitor->sample());
+    const auto dead = present.stalls->check([&](Rank from, Rank to, Lane lane) {
+        return relay.bytesFrom(from, {present.world, to, lane});
+    });
+    if (dead.empty()) return;
+    present.stalls.reset();
+
+    std::map<Rank, MemberId> memberOf;
+    for (const auto& [member, rank] : present.rankOf) memberOf[rank] = member;
+    for (const auto& [lower, higher] : dead) {
+        const MemberId one = memberOf.at(lower), other = memberOf.at(higher);
+        present.relayed.insert(std::minmax(one, other));
+        inbox_.post({one, LinkStalled{other, numbers_.generationOf(present.world).value_or(0)}});
+    }
+    // The coordinator may be waiting for the state of a server that is blocked on the dead link.
+    for (const auto& [rank, monitor] : present.serverLinks)
+        orderServer(memberOf.at(rank), EndWorld{present.world, true, "a link has stalled"});
+}
+
+}  // namespace rondo::cli
