@@ -1,9 +1,14 @@
 # One block a program or library: all sources of its folder. rondo-cli needs no LibTorch, so it answers at once. For commands
 # that train, rondo-trainer takes its place; for benchmarks rondo-bench, which app/run doesn't build. These three share
 # main.cpp, and carry out different commands.
+file(GLOB sources CONFIGURE_DEPENDS ssh/*.cpp)
+add_library(rondo_ssh STATIC ${sources})
+target_link_libraries(rondo_ssh PUBLIC rondo_engine rondo_net)
+target_compile_options(rondo_ssh PRIVATE ${RONDO_COLD_CODE})
+
 file(GLOB sources CONFIGURE_DEPENDS command_line/*.cpp)
 add_library(rondo_command_line STATIC ${sources})
-target_link_libraries(rondo_command_line PUBLIC rondo_engine rondo_net CLI11::CLI11)
+target_link_libraries(rondo_command_line PUBLIC rondo_engine rondo_net rondo_ssh CLI11::CLI11)
 target_compile_options(rondo_command_line PRIVATE ${RONDO_COLD_CODE})
 
 file(GLOB sources CONFIGURE_DEPENDS cli/*.cpp)

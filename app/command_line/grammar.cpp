@@ -628,6 +628,13 @@ void addClasses(Grammar& cli) {
                "How long a round waits for a phone's update. Default: 3")
         ->check(CLI::Range(0.01, 600.0))
         ->needs(phones);
+    CLI::Option* hosts = cli.option("--hosts FILE", host.hosts,
+                                    "Start workers over SSH on the machines in this file: names, user@host, "
+                                    "ranges such as pc[01-20], and slots=N")
+                             ->excludes(phones);
+    cli.option("--ssh COMMAND", host.ssh, "The SSH command for --hosts, such as \"ssh -F config\"")
+        ->capture_default_str()
+        ->needs(hosts);
     addOutputs(cli, host.checkpoints, host.output);
 
     auto& worker = cli.command<WorkerOptions>("worker", "Join a class as a worker");
@@ -639,6 +646,16 @@ void addClasses(Grammar& cli) {
         "--relay", worker.relay,
         "Send all messages through the host, for networks that block direct connections between workers");
     cli.flag("--no-reconnect,--once", worker.once, "Exit instead of reconnecting if the connection is lost");
+    cli.flag("--wait", worker.wait,
+             "Wait for the host to start, and stay for later classes with the same code")
+        ->excludes("--no-reconnect");
+    cli.option("--port N", worker.port,
+               "The port on which other workers connect to this one, for a firewall. Default: any free port")
+        ->check(CLI::Range(0, 65535))
+        ->excludes("--relay");
+    cli.option("--give-up SECONDS", worker.giveUpSeconds,
+               "Exit once the host has been out of reach for this long")
+        ->check(CLI::Range(1, 1000000));
     cli.flag("--quiet", worker.quiet, "Do not print status messages");
 
     auto& watch = cli.command<WatchOptions>(
@@ -688,7 +705,11 @@ void addTools(Grammar& cli) {
         cli.json(bench.json);
     }
 
-    cli.section("");  // Rondo starts these two itself
+    cli.section("");  // Rondo starts these itself
+    auto& launcher =
+        cli.command<StartWorkersOptions>("start-workers", "Start workers over SSH for the desktop");
+    cli.option("--join URL", launcher.addresses, "An address of the host. Can be repeated")->required();
+    cli.option("--ssh COMMAND", launcher.ssh, "The SSH command");
     cli.command<ForkServerOptions>("fork-server", "Fork a worker for each name on standard input");
     cli.command<EngineOptions>("engine", "Train for the desktop: reads commands and writes events");
 }

@@ -106,6 +106,13 @@ struct HostOptions {
     bool phones = false, fill = false;
     std::optional<std::int64_t> minPhones;
     std::optional<double> roundSeconds, deadlineSeconds;
+    std::string hosts;  ///< file with the machines to start workers on
+    std::string ssh = "ssh";
+};
+/// Starts workers for the window (engine/training/messages/launch_status.h).
+struct StartWorkersOptions {
+    std::vector<std::string> addresses;  ///< of the host
+    std::string ssh = "ssh";
 };
 /// For the program that has started this one.
 struct ParentOptions {
@@ -118,6 +125,9 @@ struct WorkerOptions {
     bool relay = false;  ///< reach other workers through the host only
     bool once = false, quiet = false;
     ParentOptions parent = {};
+    bool wait = false;
+    int port = 0;  ///< for other ranks; 0: any free one
+    std::optional<int> giveUpSeconds = {};
 };
 /// Forks workers for the process that has started this one (app/room/fork_server.h).
 struct ForkServerOptions {};
@@ -223,11 +233,11 @@ struct BenchOptions {
 /// Trains for a window.
 struct EngineOptions {};
 
-using Command =
-    std::variant<RunOptions, BranchOptions, JobsOptions, HostOptions, WorkerOptions, ForkServerOptions,
-                 WatchOptions, AnswerOptions, ReplayOptions, CompareOptions, ExportOptions,
-                 ExportModelOptions, QuantizeOptions, InferOptions, ReconstructOptions, LessonOptions,
-                 PredictOptions, PlanOptions, ScheduleOptions, ProfileOptions, BenchOptions, EngineOptions,
-                 LaunchOptions, ExerciseOptions, ProfilerTraceOptions, LessonGradeOptions, FollowOptions>;
+using Command = std::variant<RunOptions, BranchOptions, JobsOptions, HostOptions, WorkerOptions,
+                             ForkServerOptions, WatchOptions, AnswerOptions, ReplayOptions, CompareOptions,
+                             ExportOptions, ExportModelOptions, QuantizeOptions, InferOptions,
+                             ReconstructOptions, LessonOptions, PredictOptions, PlanOptions, ScheduleOptions,
+                             ProfileOptions, BenchOptions, EngineOptions, LaunchOptions, ExerciseOptions,
+                             ProfilerTraceOptions, LessonGradeOptions, FollowOptions, StartWorkersOptions>;
 
 }  // namespace rondo::cli

@@ -97,7 +97,8 @@ int Room::readyNow() const {
     }));
 }
 
-bool Room::waitFor(int workers, const std::stop_token& stop, const std::function<void(int)>& onChange) {
+bool Room::waitFor(const std::function<int()>& workers, const std::stop_token& stop,
+                   const std::function<void(int)>& onChange) {
     const std::stop_callback wake(stop, [this] { changed_.notify_all(); });
     std::unique_lock lock(mutex_);
     for (int reported = -1; !stop.stop_requested();) {
@@ -108,10 +109,10 @@ bool Room::waitFor(int workers, const std::stop_token& stop, const std::function
             lock.lock();
             continue;
         }
-        if (ready >= workers) return true;
+        if (ready >= workers()) return true;
         changed_.wait_for(lock, std::chrono::milliseconds(100));
     }
-    return readyNow() >= workers;
+    return readyNow() >= workers();
 }
 
 bool Room::startLocal(int workers, const std::stop_token& stop) {

@@ -39,7 +39,12 @@ class Room {
     std::vector<std::string> expect(const RunSpec& spec) { return pool_->expect(spec); }
     /// Blocks until `workers` members are ready; false if `stop` was requested first. `onChange` gets the
     /// number of ready members, at once and whenever it changes.
-    bool waitFor(int workers, const std::stop_token& stop, const std::function<void(int)>& onChange = {});
+    bool waitFor(int workers, const std::stop_token& stop, const std::function<void(int)>& onChange = {}) {
+        return waitFor([workers] { return workers; }, stop, onChange);
+    }
+    /// The same for a number that may change meanwhile.
+    bool waitFor(const std::function<int()>& workers, const std::stop_token& stop,
+                 const std::function<void(int)>& onChange);
     /// Starts workers on this computer and waits until they have joined; false if `stop` was requested first.
     /// The run treats one that ends before it has joined like one that is lost later. Throws if all of them
     /// end.

@@ -107,8 +107,8 @@ class WorkerSession::Session {
     Session(net::IoThread& io, const WorkerSession::Options& options, WorkerSession::Identity& identity)
         : options_(options),
           identity_(identity),
-          listener_(
-              net::PeerListener::Options{.address = peerAddress(options.url), .secure = options.url.secure}),
+          listener_(net::PeerListener::Options{
+              .address = peerAddress(options.url), .port = options.peerPort, .secure = options.url.secure}),
           rank_({.tell =
                      [this](std::uint32_t generation, RankReport report) {
                          sendReport(report, generation);
@@ -134,6 +134,8 @@ class WorkerSession::Session {
         member.software = options.software;
         member.token = identity.token;
         member.joinWithin = options.joinWithin;
+        if (options.giveUpAfter)
+            member.maxSuspension = std::min<Nanoseconds>(member.maxSuspension, *options.giveUpAfter);
         const net::MemberHandlers handlers{
             .joined = [this](const net::Welcome& welcome) { joined(welcome); },
             .binaryMessage = [this](const net::FrameHeader& header,
@@ -248,6 +250,7 @@ class WorkerSession::Session {
     }
     /// A rank that keeps its connections continues exactly where it was once a suspended host wakes.
     bool awaitsSilentHost(const std::string& why) {
+        identity_.outOfReachSince = steadyNow() - net::MemberOptions().silence;
         if (!lastRank_ || !(options_.returns || options_.awaitsSilentHost)) return false;
         JoinStatus status = statusOf(JoinStatus::Kind::Lost);
         status.why = why;
@@ -255,6 +258,7 @@ class WorkerSession::Session {
         return true;
     }
     void showHostIsBack() {
+        identity_.outOfReachSince.reset();
         showName(identity_.name);
         if (training_) options_.onStatus(*lastRank_);
     }
@@ -266,6 +270,7 @@ class WorkerSession::Session {
         showName(name);
     }
     void joined(const net::Welcome& welcome) {
+        identity_.outOfReachSince.reset();
         hostReadsTransferTime_ = Announcement(welcome.software).has(kTimeSplitCapability);
         hostReadsResidentMemory_ = Announcement(welcome.software).has(kResidentMemoryCapability);
         hostUndoesSteps_ = Announcement(welcome.software).has(kStepUndoCapability);
@@ -450,13 +455,40 @@ void WorkerSession::leave() {
     changed_.notify_all();
 }
 
+bool WorkerSession::pause(std::chrono::seconds duration) {
+    std::unique_lock lock(mutex_);
+    return !changed_.wait_for(lock, duration, [this] { return leaving_; });
+}
+
 net::MemberEnd WorkerSession::run() {
+    const auto left = [] { return net::MemberEnd{net::CloseCode::Normal, "left", true, false}; };
     net::IoThread io;
     Identity identity{.name = options_.name, .token = {}, .gflops = {}};
     bool everJoined = false, hostFellSilent = false;
+    std::string waitsBecause;  // shown once, since a wait may last for weeks
     for (int tries = 0;;) {
-        options_.onStatus(statusOf(JoinStatus::Kind::Dialling));
+        if (waitsBecause.empty()) options_.onStatus(statusOf(JoinStatus::Kind::Dialling));
         net::MemberEnd end = runOnce(io, identity);
+        if (!pause({})) return left();
+        if (!identity.outOfReachSince) identity.outOfReachSince = steadyNow();
+        if (options_.giveUpAfter && steadyNow() - *identity.outOfReachSince >= *options_.giveUpAfter)
+            return {
+                end.code,
+                "the host has been out of reach for " + std::to_string(options_.giveUpAfter->count()) + " s",
+                false, true};
+        JoinStatus lost = statusOf(JoinStatus::Kind::Lost);
+        if (options_.waits && end.code != net::CloseCode::Removed) {
+            lost.why = end.why;
+            if (std::exchange(waitsBecause, end.why) != end.why || end.joined) options_.onStatus(lost);
+            if (!end.mayRetry)
+                identity = {.name = identity.name,
+                            .token = {},
+                            .gflops = identity.gflops,
+                            .outOfReachSince = identity.outOfReachSince};
+            // The host of another class takes each attempt for a guess at its code.
+            if (!pause(std::chrono::seconds(end.code == net::CloseCode::WrongProof ? 15 : 2))) return left();
+            continue;
+        }
         if (everJoined && !end.joined && end.code == net::CloseCode::WrongProof)
             end.why = "the host has restarted and now shows a different join code (" + end.why + ")";
         if (end.joined) tries = 0;
@@ -468,14 +500,11 @@ net::MemberEnd WorkerSession::run() {
         const int mostTries = hostFellSilent ? 5400 : everJoined ? 20 : 5;
         const bool returns = options_.returns || (hostFellSilent && options_.awaitsSilentHost);
         const bool again = end.mayRetry && (slow || (everJoined && returns)) && ++tries <= mostTries;
-        JoinStatus lost = statusOf(JoinStatus::Kind::Lost);
+        if (!again) return end;
         lost.why = end.why;
         lost.againIn = std::min(1 << std::min(std::max(tries - 1, 0), 3), 8);
-        if (again) options_.onStatus(lost);
-        std::unique_lock lock(mutex_);
-        if (again) changed_.wait_for(lock, std::chrono::seconds(lost.againIn), [this] { return leaving_; });
-        if (leaving_) return {net::CloseCode::Normal, "left", true, false};
-        if (!again) return end;
+        options_.onStatus(lost);
+        if (!pause(std::chrono::seconds(lost.againIn))) return left();
     }
 }
 

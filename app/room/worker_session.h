@@ -32,6 +32,9 @@ class WorkerSession {
         std::function<void(const JoinStatus&)> onStatus;  ///< any thread
         std::string software = Announcement::own();
         bool awaitsSilentHost = false;  ///< dials a suspended host again even if `returns` is false
+        bool waits = false;             ///< for a host that has not started yet, and for the next class
+        std::uint16_t peerPort = 0;     ///< where other ranks dial it; 0: any free port
+        std::optional<std::chrono::seconds> giveUpAfter = {};  ///< without contact to the host
     };
     explicit WorkerSession(Options options) : options_(std::move(options)) {}
     /// Blocks until the worker has left for good. Returns how that came about.
@@ -50,8 +53,11 @@ class WorkerSession {
         std::optional<RemoteRank::FinalState> interrupted = {};
         /// The host's samples with their hash, so that a broken connection costs no second download.
         std::pair<std::string, std::shared_ptr<const Dataset>> data = {};
+        std::optional<Nanoseconds> outOfReachSince = steadyNow();  ///< none while the host answers
     };
     net::MemberEnd runOnce(net::IoThread& io, Identity& identity);
+    /// False if the worker is to leave.
+    bool pause(std::chrono::seconds duration);
 
     const Options options_;
     std::mutex mutex_;

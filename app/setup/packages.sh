@@ -64,23 +64,35 @@ download_boost() {
     apt-get "$@" download -q libboost{,-container,-context,-json,-system}"$version"-dev
 }
 
-# Only one version of Boost's development packages can be installed at a time, and other software depends on a particular one: on
-# Debian 12, installing 1.81 would remove SciPy. So Boost is unpacked into the build folder instead, which needs no root.
-unpack_boost() {
-    local boost=$build/deps/boost work=$build/deps/download log=$build/boost.log package
-    if [ -d "$boost" ] || has_system_boost; then return 0; fi
-    echo "Unpacking Boost into $boost …"
+# unpack NAME DOWNLOAD: unpacks the packages that the function DOWNLOAD fetches into build/deps, which needs no root.
+unpack() {
+    local folder=$build/deps/${1,,} work=$build/deps/download log=$build/${1,,}.log package
+    [ ! -d "$folder" ] || return 0
+    echo "Unpacking $1 into $folder …"
     rm -rf "$work"
     mkdir -p "$work/lists/partial"
     # If the system's package lists are missing or outdated, private ones are fetched.
     local private=(-o "Dir::State::lists=$work/lists" -o "Dir::Cache=$work")
-    (cd "$work" && { download_boost || { apt-get "${private[@]}" update -q; download_boost "${private[@]}"; }; }) >"$log" 2>&1 ||
-        { tail -n 15 "$log" >&2; fail "Boost could not be downloaded; see $log"; }
-    for package in "$work"/libboost*.deb; do
-        dpkg-deb --extract "$package" "$work/boost"
+    (cd "$work" && { "$2" || { apt-get "${private[@]}" update -q; "$2" "${private[@]}"; }; }) >"$log" 2>&1 ||
+        { tail -n 15 "$log" >&2; fail "$1 could not be downloaded; see $log"; }
+    for package in "$work"/*.deb; do
+        dpkg-deb --extract "$package" "$work/files"
         # shellcheck disable=SC2016
-        dpkg-deb --show --showformat '${Package} ${Version} ${source:Package}\n' "$package" >>"$work/boost/packages"
+        dpkg-deb --show --showformat '${Package} ${Version} ${source:Package}\n' "$package" >>"$work/files/packages"
     done
-    mv "$work/boost" "$boost"
+    mv "$work/files" "$folder"
     rm -rf "$work"
+}
+
+# Only one version of Boost's development packages can be installed at a time, and other software depends on a particular one: on
+# Debian 12, installing 1.81 would remove SciPy.
+unpack_boost() {
+    has_system_boost || unpack Boost download_boost
+}
+
+# download_sshd [APT OPTION…]: with the libraries that the client does not bring.
+download_sshd() {
+    local libraries
+    mapfile -t libraries < <(apt-cache "$@" depends openssh-server | sed -n 's/.*Depends: \(libwrap0\|libwtmpdb0\)$/\1/p')
+    apt-get "$@" download -q openssh-server "${libraries[@]}"
 }

@@ -31,6 +31,7 @@ int rondo::cli::carryOut(const Command& command) {
             [](const JobsOptions& options) { return trainJobsCommand(options); },
             [](const BranchOptions& options) { return branchCommand(options); },
             [](const HostOptions& options) { return hostCommand(options); },
+            [](const StartWorkersOptions& options) { return startWorkersCommand(options); },
             [](const WorkerOptions& options) { return workerCommand(options); },
             [](const ForkServerOptions&) { return runForkServer(), kDone; },
             [](const ProfileOptions& options) { return profileCommand(options); },

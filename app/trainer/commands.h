@@ -11,6 +11,7 @@ int questionCommand(const RunOptions& options);    ///< run with --answer
 int trainJobsCommand(const JobsOptions& options);  ///< jobs, if some of them train
 int branchCommand(const BranchOptions& options);
 int hostCommand(const HostOptions& options);
+int startWorkersCommand(const StartWorkersOptions& options);
 int workerCommand(const WorkerOptions& options);
 int profileCommand(const ProfileOptions& options);
 int exportModelCommand(const ExportModelOptions& options);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/trainer/kept_room.h"
 #include "net/websocket/url.h"
 
 namespace rondo::cli {
@@ -76,9 +77,20 @@ void EngineRoom::openNow(const OpenRoom& command) {
         options.host.code = *std::move(code);
     }
     try {
+        const KeptRoom kept(listen->host, listen->port, true);
+        KeptRoom::Kept own;
+        if (command.keepsCode) {
+            own = kept.readOrMake(command.secure);
+            options.host.code = own.code = options.host.code.value_or(own.code);
+            options.host.identity = own.identity;
+        }
         events_.hold();
         auto opened = std::make_unique<Room>(std::move(options), events_);
         const net::HostPlace& place = opened->open();
+        if (command.keepsCode)
+            kept.keep(own);
+        else
+            kept.forget();
         code_ = shown(place.code);
         room_ = std::move(opened);
         viewers_.set(&room_->host().viewers());

@@ -9,6 +9,7 @@
 #include "app/room/room.h"
 #include "app/trainer/commands.h"
 #include "app/trainer/kept_room.h"
+#include "app/trainer/listed_workers.h"
 #include "app/trainer/run_files.h"
 #include "engine/algorithms/federated/phone_run.h"
 #include "engine/base/text.h"
@@ -35,17 +36,13 @@ void reportReady(int ready, std::int64_t workers, const char* noun, const Output
 /// The code given with --code; else that of a host which ended here before its class was over, since its
 /// machines still dial with it; else a new one. With --secure also a certificate.
 KeptRoom::Kept codeOf(const HostOptions& options, const KeptRoom& kept) {
-    KeptRoom::Kept own = kept.read().value_or(KeptRoom::Kept{net::makeJoinCode(), nullptr});
+    KeptRoom::Kept own = kept.readOrMake(options.secure);
     if (!options.code.empty()) {
         auto typed = net::readJoinCode(codeGiven(options.code));
         if (!typed) throw BadInput(Problem{"--code", typed.error()});
         own.code = *std::move(typed);
     }
     own.code.fingerprint.clear();  // follows from the certificate
-    if (!options.secure)
-        own.identity = nullptr;
-    else if (!own.identity)
-        own.identity = std::make_shared<const net::Identity>();
     return own;
 }
 
@@ -127,6 +124,7 @@ int hostCommand(const HostOptions& options) {
         for (const std::string& sentence : settingsIgnoredByPhones(loaded))
             std::fprintf(stderr, "note: %s\n", sentence.c_str());
 
+    ListedWorkers listed(options, static_cast<int>(spec.workers));  // its tunnels must outlive the room
     RunControl control(static_cast<int>(spec.workers), false);
     const Interrupt interrupt([&] {
         std::fputs("\nStopping at the next step (press Ctrl-C again to abort) …\n", stderr);
@@ -169,8 +167,10 @@ int hostCommand(const HostOptions& options) {
             const auto onChange = [&](int ready) {
                 reportReady(ready, spec.workers, "worker", options.output);
             };
-            if (!room.waitFor(static_cast<int>(spec.workers), control.stopToken(), onChange))
+            listed.start(place);
+            if (!room.waitFor([&] { return listed.expected(); }, control.stopToken(), onChange))
                 return kRunFailed;
+            listed.awaitSpares();
             result = room.train(spec, control, outputs.watching(training));
         }
         room.dismiss();

@@ -26,10 +26,11 @@ std::filesystem::path stateFolder() {
 
 }  // namespace
 
-KeptRoom::KeptRoom(const std::string& address, std::uint16_t port) {
+KeptRoom::KeptRoom(const std::string& address, std::uint16_t port, bool permanent) : permanent_(permanent) {
     const std::filesystem::path folder = stateFolder();
     if (port == 0 || folder.empty()) return;
-    std::string name = "host " + (address.empty() ? "everywhere" : address) + " " + std::to_string(port);
+    std::string name = (permanent ? "class " : "host ") + (address.empty() ? "everywhere" : address) + " " +
+                       std::to_string(port);
     for (char& c : name)
         if (c == '/') c = '_';
     file_ = folder / name;
@@ -46,7 +47,8 @@ std::optional<KeptRoom::Kept> KeptRoom::read() const {
     const ssize_t size = own ? ::read(file, text.data(), text.size()) : -1;
     ::close(file);
     // A file that others can read or write, or that another user owns, is treated as missing.
-    if (size <= 0 || std::time(nullptr) - status.st_mtime > kValidSeconds) return std::nullopt;
+    if (size <= 0 || (!permanent_ && std::time(nullptr) - status.st_mtime > kValidSeconds))
+        return std::nullopt;
     text.resize(static_cast<std::size_t>(size));
     const std::size_t end = text.find('\n');
     auto code = net::readJoinCode(text.substr(0, end));
@@ -59,6 +61,15 @@ std::optional<KeptRoom::Kept> KeptRoom::read() const {
         kept.identity = std::make_shared<const net::Identity>(std::move(identity).value());
     }
     return kept;
+}
+
+KeptRoom::Kept KeptRoom::readOrMake(bool secure) const {
+    Kept own = read().value_or(Kept{net::makeJoinCode(), nullptr});
+    if (!secure)
+        own.identity = nullptr;
+    else if (!own.identity)
+        own.identity = std::make_shared<const net::Identity>();
+    return own;
 }
 
 void KeptRoom::keep(const Kept& room) const {

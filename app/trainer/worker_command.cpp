@@ -38,7 +38,10 @@ int workerCommand(const WorkerOptions& options) {
                            .byRelayOnly = options.relay,
                            .returns = !options.once,
                            .ownData = ownData(options.data),
-                           .onStatus = onStatus});
+                           .onStatus = onStatus,
+                           .waits = options.wait,
+                           .peerPort = static_cast<std::uint16_t>(options.port),
+                           .giveUpAfter = std::optional<std::chrono::seconds>(options.giveUpSeconds)});
     std::optional<InputReader> parent;
     if (options.parent.leaveOnEof) parent.emplace([&] { session.leave(); });
     const net::MemberEnd end = session.run();

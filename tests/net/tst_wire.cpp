@@ -252,6 +252,7 @@ class TestWire : public QObject {
                 changed.remove(key);
                 const bool mayBeLeftOut =
                     (key == "token" && object["role"] != "relay" && (name == "hello" || name == "welcome")) ||
+                    (name == "progress" && key == "data_percent") ||
                     (name == "poll" && (key == "context" || key == "outcome" || key == "theory"));
                 const auto less = QJsonDocument(changed).toJson(QJsonDocument::Compact).toStdString();
                 QVERIFY2(readControlMessage(less).ok() == mayBeLeftOut,

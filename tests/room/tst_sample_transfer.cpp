@@ -184,6 +184,25 @@ class TestSampleTransfer : public QObject {
         QCOMPARE(report.steps, 0);
     }
 
+    void latecomer_joinsOnlyOnceItHasTheSamples() {
+        ScriptedHost host;
+        const cli::HostWorkerPool::Run run(*host.pool, 1);
+        host.pool->handOut(smallSpec(RunOn::Lab, 1, 8), host.pool->offer(manyPixels(1000)), {});
+        TestMember ann(host.room, "ann");
+        QVERIFY(ann.untilJoined());
+        const MemberId id = ann.welcome->member;
+        ann.member->send(net::Ready{1, 0, 0, Announcement::own()});
+        QTRY_COMPARE_WITH_TIMEOUT(host.pool->downloading(), std::vector{id}, 60'000);
+        QVERIFY(host.pool->workers().empty() && !host.inbox.take({}));
+        host.pool->progressed(id, {.bytes = 400, .dataPercent = 40});
+        QTRY_VERIFY_WITH_TIMEOUT(host.room.host->roster().front().detail == "downloading the data: 40%",
+                                 60'000);
+
+        sendAs(ann, cli::kDownloadWorld, WaitingForStep{Step{0}});
+        QVERIFY(std::holds_alternative<MemberJoined>(host.next().value().news));
+        QCOMPARE(host.pool->workers(), std::vector{id});
+    }
+
     void samplesOfAnEndedRun_areRefused() {
         ScriptedHost host;
         TestMember ann(host.room, "ann");

@@ -46,6 +46,28 @@ class TestSlowWorkers : public QObject {
         QVERIFY(report.seconds > 0 && report.seconds < 3600);
     }
 
+    void standstill_endsTheShownRate() {
+        Coordinated run(runOf(AllReduceAlgorithm{}, 2));
+        struct RateLog final : EventSink {
+            std::atomic<bool> standsStill = false, sawZero = false;
+            void publish(std::span<Event> batch) override {
+                for (const Event& event : batch)
+                    if (const auto* rate = std::get_if<Throughput>(&event); rate && standsStill)
+                        sawZero = sawZero || rate->samplesPerSecond == 0;
+            }
+        } rates;
+        run.pool.onReport = [&](MemberId member, RankReport& report) {
+            const auto* ended = std::get_if<StepEnded>(&report);
+            if (!ended || ended->step.value != 8 || member != 1) return true;
+            rates.standsStill = true;
+            for (int pauses = 0; !rates.sawZero && pauses < 600; ++pauses) std::this_thread::sleep_for(100ms);
+            rates.standsStill = false;
+            return true;
+        };
+        QCOMPARE(coordinateTraining(run.spec, run.control, rates, run.pool, run.inbox, {}).report.steps, 24);
+        QVERIFY(rates.sawZero);
+    }
+
     void linkThatStallsInEveryWorld_failsTheRun() {
         Coordinated run(runOf(AllReduceAlgorithm{}, 2));
         run.pool.onCommand = [&](MemberId member, const RankCommand& command) {

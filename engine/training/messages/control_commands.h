@@ -169,11 +169,13 @@ struct OpenRoom {
     bool secure = false;           ///< wss
     std::string code = {};         ///< empty: a new one. A restarted host passes its old code
     bool browsers = true;          ///< serve the voting page
+    bool keepsCode = false;  ///< use the code and certificate of the last class here, if that kept them too
     static void fields(auto& io, auto& c) {
         io.defaulted("listen", c.listen);
         io.optional("secure", c.secure);
         io.optional("code", c.code);
         io.defaulted("browsers", c.browsers);
+        io.optional("keep_code", c.keepsCode);
     }
     bool operator==(const OpenRoom&) const = default;
 };

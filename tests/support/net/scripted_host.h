@@ -23,7 +23,9 @@ struct ScriptedHost {
         : room(std::move(options),
                {.memberChanged =
                     [this](const net::MemberInfo& info) {
-                        if (info.state == net::MemberState::Ready) pool->ready(info);
+                        const auto before = std::exchange(states[info.member], info.state);
+                        if (info.state == net::MemberState::Ready && before == net::MemberState::Joining)
+                            pool->ready(info);
                     },
                 .memberGone = [this](const net::MemberInfo& info) { pool->gone(info); },
                 .binaryMessage =
@@ -53,6 +55,7 @@ struct ScriptedHost {
     /// The next report of a member, waited for up to a minute.
     std::optional<MemberMessage> next() { return inbox.take(std::chrono::seconds(60)); }
 
+    std::map<MemberId, net::MemberState> states;
     WorkerInbox inbox;
     EventLog events;
     std::unique_ptr<cli::HostWorkerPool> pool;

@@ -5,6 +5,7 @@
 #include "ui/kit/controls.h"
 #include "ui/kit/toast.h"
 #include "ui/kit/widgets.h"
+#include "ui/pages/classroom/start_workers_dialog.h"
 #include "ui/views/classroom/class_panel.h"
 #include "ui/views/classroom/room_words.h"
 
@@ -16,6 +17,8 @@ HostedClass::HostedClass(QWidget& window, RoomKeeper& keeper, ClassPanel& panel,
       room_(keeper.store()),
       document_(document),
       host_(windowAction(window, tr("&Host a class"), {}, tr("Open a class that other computers can join"))),
+      startWorkers_(
+          windowAction(window, tr("S&tart workers…"), {}, tr("Start workers on other machines over SSH"))),
       phones_(windowAction(window, tr("Train on &phones"), {},
                            tr("Invite the class's phones to draw digits and train one model"))),
       showCode_(windowAction(window, tr("&Show the code to the class"))),
@@ -26,7 +29,9 @@ HostedClass::HostedClass(QWidget& window, RoomKeeper& keeper, ClassPanel& panel,
     connect(roster_, &QPushButton::clicked, this, &HostedClass::panelWanted);
     connect(&room_, &RoomStore::changed, this, &HostedClass::refresh);
     panel.setListen(session.text("room/listen"), session.text("room/secure") == QStringLiteral("true"));
-    connect(&panel, &ClassPanel::hosted, this, [&session](const QString& listen, bool secure) {
+    panel.setKeepsCode(session.text("room/keep_code") == QStringLiteral("true"));
+    connect(&panel, &ClassPanel::hosted, this, [&session, &panel](const QString& listen, bool secure) {
+        session.keep("room/keep_code", panel.keepsCode());
         session.keep("room/listen", listen);
         session.keep("room/secure", secure);
     });
@@ -36,6 +41,16 @@ HostedClass::HostedClass(QWidget& window, RoomKeeper& keeper, ClassPanel& panel,
     connect(host_, &QAction::triggered, this, [this, &panel] {
         Q_EMIT panelWanted();
         if (room_.state() == RoomStore::State::Closed) panel.host();
+    });
+    connect(&panel, &ClassPanel::workersWanted, startWorkers_, &QAction::trigger);
+    connect(startWorkers_, &QAction::triggered, this, [this, &window, &session] {
+        if (!launcher_) {
+            launcher_ = new StartWorkersDialog(room_, session, &window);
+            connect(launcher_, &StartWorkersDialog::classWanted, host_, &QAction::trigger);
+        }
+        launcher_->show();
+        launcher_->raise();
+        launcher_->activateWindow();
     });
     connect(phones_, &QAction::triggered, this, [this, &keeper] {
         Q_EMIT phonesWanted();
@@ -55,7 +70,7 @@ HostedClass::HostedClass(QWidget& window, RoomKeeper& keeper, ClassPanel& panel,
 }
 
 void HostedClass::fillMenu(QMenu& menu) {
-    menu.addActions({host_, phones_, showCode_, copyLine_, close_});
+    menu.addActions({host_, startWorkers_, phones_, showCode_, copyLine_, close_});
 }
 
 void HostedClass::refresh() {

@@ -14,6 +14,7 @@ class QWidget;
 namespace rondo::ui {
 
 class ClassPanel;
+class StartWorkersDialog;
 
 /// The class that is open on this computer, as the menus, the menu bar and the Lab show it. Thread: GUI
 /// only.
@@ -40,8 +41,9 @@ class HostedClass final : public QObject {
 
     const RoomStore& room_;
     const SettingsDocument& document_;
-    QAction *host_, *phones_, *showCode_, *copyLine_, *close_;
+    QAction *host_, *startWorkers_, *phones_, *showCode_, *copyLine_, *close_;
     QPushButton* roster_;
+    StartWorkersDialog* launcher_ = nullptr;  ///< made on first use
 };
 
 }  // namespace rondo::ui

@@ -20,7 +20,8 @@ void EventPump::feed(std::span<const char> bytes) {
     std::copy_if(waiting_.begin() + before, waiting_.end(), std::back_inserter(room), [](const Event& event) {
         return std::holds_alternative<RoomChanged>(event) || std::holds_alternative<MemberChanged>(event) ||
                std::holds_alternative<RespondentsChanged>(event) || std::holds_alternative<VoteCast>(event) ||
-               std::holds_alternative<PhonesChanged>(event);
+               std::holds_alternative<PhonesChanged>(event) || std::holds_alternative<RouteChosen>(event) ||
+               std::holds_alternative<WorldChanged>(event);
     });
     wake();
     if (!room.empty()) Q_EMIT roomEvents(room);

@@ -67,6 +67,10 @@ QString ClassModel::textOf(const RoomStore::Member& member, int column) const {
         case Address:
             return QString::fromStdString(known.address);
         case Detail:
+            if (const QStringList& peers = member.relayedTo;
+                member.present() && known.detail.empty() && !peers.isEmpty())
+                return peers.size() == 1 ? tr("relayed to %1").arg(peers.first())
+                                         : tr("relayed to %1 peers").arg(peers.size());
             return member.awaited ? tr("the host restarted; this machine will reconnect automatically")
                                   : QString::fromStdString(known.detail);
         default:
@@ -148,7 +152,7 @@ QVariant ClassModel::headerData(int section, Qt::Orientation orientation, int ro
         case Address:
             return tr("Address");
         case Detail:
-            return tr("Reason");
+            return tr("Details");
         default:
             return {};
     }

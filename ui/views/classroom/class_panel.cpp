@@ -107,6 +107,11 @@ QWidget* ClassPanel::makeClosedPage() {
     secure_->setToolTip(
         tr("Encrypts all connections with TLS. The join code gets ten more characters, which identify this "
            "computer's certificate."));
+    keepCode_ = new QCheckBox(tr("&Keep the code for later classes"));
+    keepCode_->setObjectName(QStringLiteral("keepCode"));
+    keepCode_->setToolTip(
+        tr("Workers that were started with --wait then join every class on this port. Host once without it "
+           "to discard the code."));
     host_ = new QPushButton(tr("&Host"));
     host_->setObjectName(QStringLiteral("hostButton"));
     host_->setProperty("accent", "true");
@@ -130,7 +135,10 @@ QWidget* ClassPanel::makeClosedPage() {
     column->setContentsMargins(0, 4, 0, 0);
     column->setSpacing(16);
     column->addLayout(row);
-    column->addWidget(browserSwitch(keeper_, QStringLiteral("hostBrowsers")));
+    auto* switches = new QHBoxLayout;
+    switches->addWidget(browserSwitch(keeper_, QStringLiteral("hostBrowsers")));
+    switches->addWidget(keepCode_, 1);
+    column->addLayout(switches);
     column->addWidget(problem_);
     column->addLayout(hostingSteps());
     column->addStretch(1);
@@ -150,6 +158,9 @@ QLayout* ClassPanel::makeRoster() {
     bar->setSpacing(4);
     bar->addWidget(count_, 1);
     bar->addWidget(voterCount(keeper_));
+    QToolButton* start = framedButton(tr("Start workers…"), tr("Starts workers on other machines over SSH"));
+    connect(start, &QToolButton::clicked, this, &ClassPanel::workersWanted);
+    bar->addWidget(start);
     bar->addWidget(rename_);
     bar->addWidget(remove_);
 
@@ -161,8 +172,8 @@ QLayout* ClassPanel::makeRoster() {
     table_->viewport()->installEventFilter(this);
     table_->setContextMenuPolicy(Qt::CustomContextMenu);
     table_->installEventFilter(this);
-    empty_ = words(tr("To add a worker, run the command in a terminal, or choose Class → Join a class in "
-                      "Rondo. This computer can join too."),
+    empty_ = words(tr("To add machines, press Start workers…, run the command on them, or choose Class → "
+                      "Join a class there. This computer can join too."),
                    "muted");
     empty_->setAlignment(Qt::AlignCenter);
     empty_->setMargin(12);
@@ -233,10 +244,18 @@ bool ClassPanel::secure() const {
     return secure_->isChecked();
 }
 
+void ClassPanel::setKeepsCode(bool keeps) {
+    keepCode_->setChecked(keeps);
+}
+
+bool ClassPanel::keepsCode() const {
+    return keepCode_->isChecked();
+}
+
 void ClassPanel::host() {
     if (!host_->isEnabled()) return;
     Q_EMIT hosted(listen(), secure());
-    keeper_.open(listen(), secure());
+    keeper_.open(listen(), secure(), keepsCode());
 }
 
 void ClassPanel::closeRoom() {

@@ -37,6 +37,8 @@ class ClassPanel final : public Themed<QWidget> {
     void setListen(const QString& listen, bool secure);
     QString listen() const;
     bool secure() const;
+    void setKeepsCode(bool keeps);
+    bool keepsCode() const;
     /// Opens the class, like its button.
     void host();
     void closeRoom();  ///< asks first if machines are connected
@@ -48,6 +50,7 @@ class ClassPanel final : public Themed<QWidget> {
   Q_SIGNALS:
     /// The user opened a room with these options.
     void hosted(const QString& listen, bool secure);
+    void workersWanted();
 
   protected:
     void themeChanged() override;
@@ -70,7 +73,7 @@ class ClassPanel final : public Themed<QWidget> {
     ClassModel* model_;
     QStackedWidget* pages_;
     QLineEdit* listen_;
-    QCheckBox* secure_;
+    QCheckBox *secure_, *keepCode_;
     QPushButton* host_;
     QLabel* problem_;
     HostCard* card_;

@@ -28,10 +28,11 @@ RoomKeeper::RoomKeeper(EngineProcess& engine, QObject* parent) : QObject(parent)
     });
 }
 
-void RoomKeeper::open(const QString& listen, bool secure) {
+void RoomKeeper::open(const QString& listen, bool secure, bool keepsCode) {
     OpenRoom wanted;
     wanted.listen = listen.toStdString();
     wanted.secure = secure;
+    wanted.keepsCode = keepsCode;
     wanted.browsers = store_.browsersAllowed();
     // Machines of a lost room connect with its old code.
     if (store_.state() == RoomStore::State::Lost) wanted.code = store_.place().code;

@@ -17,7 +17,7 @@ class RoomKeeper final : public QObject {
     explicit RoomKeeper(EngineProcess& engine, QObject* parent = nullptr);
 
     /// `listen`: address:port, or :port on all addresses.
-    void open(const QString& listen, bool secure);
+    void open(const QString& listen, bool secure, bool keepsCode = false);
     void close();
     /// Turns the voting page on or off, in the open class and in later ones.
     void allowBrowsers(bool allowed);

@@ -20,6 +20,10 @@ void RoomStore::apply(std::span<const Event> events) {
             take(*room);
         else if (const auto* member = std::get_if<MemberChanged>(&event))
             take(*member);
+        else if (const auto* route = std::get_if<RouteChosen>(&event); route && route->relayed)
+            take(*route);
+        else if (std::holds_alternative<WorldChanged>(event))
+            forgetRoutes();
         else if (const auto* phones = std::get_if<PhonesChanged>(&event);
                  phones && phones->connected != phones_)
             phones_ = phones->connected;
@@ -130,7 +134,8 @@ void RoomStore::take(const MemberChanged& event) {
         return;
     }
     if (!isNew) {
-        members_[row] = {event, false};
+        members_[row].known = event;
+        members_[row].awaited = false;
         Q_EMIT memberChanged(static_cast<int>(row));
         return;
     }
@@ -142,6 +147,28 @@ void RoomStore::take(const MemberChanged& event) {
         }
     members_.push_back({event, false});
     Q_EMIT memberAdded(static_cast<int>(members_.size()) - 1);
+}
+
+void RoomStore::take(const RouteChosen& event) {
+    const auto withRank = [this](Rank rank) {
+        return std::ranges::find_if(
+            members_, [&](const Member& one) { return one.present() && one.known.rank == rank; });
+    };
+    for (const auto& [from, to] :
+         {std::pair(event.stamp.rank, event.peer), std::pair(event.peer, event.stamp.rank)}) {
+        const auto member = withRank(from), peer = withRank(to);
+        if (member == members_.end()) continue;
+        const QString name =
+            peer == members_.end() ? tr("the server") : QString::fromStdString(peer->known.name);
+        if (!member->relayedTo.contains(name)) member->relayedTo << name;
+        Q_EMIT memberChanged(static_cast<int>(member - members_.begin()));
+    }
+}
+
+void RoomStore::forgetRoutes() {
+    for (std::size_t row = 0; row < members_.size(); ++row)
+        if (!std::exchange(members_[row].relayedTo, {}).isEmpty())
+            Q_EMIT memberChanged(static_cast<int>(row));
 }
 
 void RoomStore::clearMembers() {

@@ -26,6 +26,7 @@ class RoomStore final : public QObject {
         MemberChanged known;  ///< the latest
         /// The host was started again, and no member of this name has returned yet. Its number is not valid.
         bool awaited = false;
+        QStringList relayedTo = {};  ///< the peers that it reached through the host in the latest run
         bool present() const;
         bool ready() const;  ///< ready to train
     };
@@ -73,6 +74,8 @@ class RoomStore final : public QObject {
   private:
     void take(const RoomChanged& event);
     void take(const MemberChanged& event);
+    void take(const RouteChosen& event);
+    void forgetRoutes();
     void showChosenAddress();
     void clearMembers();
     void removeRow(std::size_t row);

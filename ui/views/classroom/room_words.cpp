@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/comm/control/progress_rule.h"
 #include "engine/settings/validate.h"
 #include "ui/kit/number_text.h"
 #include "ui/tr.h"
@@ -35,6 +36,7 @@ QString machines(int count) {
 
 QString stateWords(const RoomStore::Member& member) {
     if (member.awaited) return tr("reconnecting");
+    if (member.present() && member.known.detail.starts_with(kDownloadDetail)) return tr("preparing");
     switch (member.known.state) {
         case MemberChanged::State::Joining:
             return tr("joining");

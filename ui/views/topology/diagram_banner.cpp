@@ -2,6 +2,7 @@
 
 #include <QTextBoundaryFinder>
 
+#include "engine/data/data_files.h"
 #include "ui/kit/outcome_words.h"
 #include "ui/tr.h"
 
@@ -20,7 +21,14 @@ QStringList progressWordings(const DiagramScene& scene, bool predicting) {
         if (predicting && scene.spec().runOn == RunOn::Virtual) return {tr("Predicting the bottleneck…")};
         return {tr("Not run yet. The bottleneck appears here once it has been measured."), tr("Not run yet")};
     }
-    if (scene.run().state() == RunState::Preparing) return {tr("Preparing the run…")};
+    if (scene.run().state() == RunState::Preparing) {
+        QStringList wordings{tr("Preparing the run…")};
+        if (scene.spec().runOn == RunOn::Lab && isFromFiles(scene.spec().data))
+            wordings =
+                QStringList{tr("Sending the data to the machines. The Class page shows their progress."),
+                            tr("Sending the data…")};
+        return wordings;
+    }
     if (serves(scene.spec()))
         return {tr("The bottleneck appears here when the run finishes."), tr("Measuring…")};
     return {traitsOf(scene.spec()).represented ? tr("Simulating the first step…")

@@ -1,0 +1,68 @@
+#include <condition_variable>
+#include <cstdio>
+#include <latch>
+
+#include "app/command_line/interrupt.h"
+#include "app/command_line/joining.h"
+#include "app/command_line/program.h"
+#include "app/ssh/worker_launcher.h"
+#include "app/trainer/commands.h"
+#include "engine/base/json/json_line.h"
+
+namespace rondo::cli {
+
+namespace {
+
+void printLaunchStatus(const LaunchStatus& status) {
+    std::printf("%s\n", jsonLineOf(status).c_str());
+    std::fflush(stdout);
+}
+
+/// Passes one question at a time to the window.
+class WindowQuestions {
+  public:
+    std::optional<std::string> ask(const std::string& question, bool secret, const std::stop_token& stop) {
+        std::unique_lock lock(mutex_);
+        printLaunchStatus(
+            {secret ? LaunchStatus::Kind::AsksSecret : LaunchStatus::Kind::AsksYesOrNo, {}, question});
+        if (!answered_.wait(lock, stop, [this] { return reply_.has_value(); })) return std::nullopt;
+        const LaunchRequest reply = *std::exchange(reply_, std::nullopt);
+        return reply.kind == LaunchRequest::Kind::Answer ? std::optional(reply.text) : std::nullopt;
+    }
+    void take(const LaunchRequest& reply) {
+        const std::lock_guard lock(mutex_);
+        reply_ = reply;
+        answered_.notify_all();
+    }
+
+  private:
+    std::mutex mutex_;
+    std::condition_variable_any answered_;
+    std::optional<LaunchRequest> reply_;
+};
+
+}  // namespace
+
+int startWorkersCommand(const StartWorkersOptions& options) {
+    const std::string code = codeGiven("-");
+    std::vector<net::Url> addresses;
+    addresses.reserve(options.addresses.size());
+    for (const std::string& address : options.addresses)
+        addresses.push_back(hostToJoin(address, code, {}).url);
+    WindowQuestions questions;
+    WorkerLauncher launcher({options.ssh, addresses, code, std::bind_front(&WindowQuestions::ask, &questions),
+                             printLaunchStatus});
+    const auto takeLine = [&](const std::string& line) {
+        const auto request = parseJsonLine<LaunchRequest>(line, "request");
+        if (!request) return;
+        if (request->kind != LaunchRequest::Kind::Start) return questions.take(*request);
+        if (const auto hosts = parseHostList(request->text, "request"))
+            for (const ListedHost& host : *hosts) launcher.start(host);
+    };
+    std::latch ended(1);
+    const InputReader input([&] { ended.count_down(); }, takeLine);
+    ended.wait();
+    return kDone;
+}
+
+}  // namespace rondo::cli

@@ -1,0 +1,101 @@
+"""Machines that are accounts of a real OpenSSH server on loopback, with its own keys and without root's rights."""
+import ctypes
+import os
+import shutil
+import socket
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+
+from journey import BUILD, PATIENCE
+
+PASSWORD = "two words $HOME 'x'"
+# The programs that an account finds first. Behind the "wall", only a tunnel reaches the host.
+PROGRAMS = {
+    "bare": {"rondo-cli": "echo rondo-cli 0.0.1"},
+    "installed": {"rondo-cli": 'exec {app}/rondo-cli "$@"'},
+    "other": {"rondo-cli": "exit 127", "uname": '[ "$1" = -s ] && echo Linux || echo riscv64'},
+    "wall": {"rondo-cli": 'case "$*" in *--relay*) ;; *--join*) shift 3; set -- worker --join ws://127.0.0.1:{closed} "$@";; esac\n'
+                          'exec {app}/rondo-cli "$@"'},
+}
+
+
+def free_port():
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return listener.getsockname()[1]
+
+
+def wait_until(condition):
+    deadline = time.monotonic() + PATIENCE
+    while not (result := condition()):
+        assert time.monotonic() < deadline, "it did not happen"
+        time.sleep(0.05)
+    return result
+
+
+class SshRoom:
+    """Any name is a machine with Rondo, and `off` refuses connections. `new*` have unknown host keys and need a password."""
+
+    def __init__(self, test):
+        self.folder = folder = Path(test.enterContext(tempfile.TemporaryDirectory()))
+        self.ssh = f"ssh -F {folder}/config"
+        closed = test.enterContext(socket.socket())
+        closed.bind(("127.0.0.1", 0))
+        self.port, self.closed = free_port(), closed.getsockname()[1]
+        self.user = os.geteuid() or 65534
+        self.group = os.getegid() if os.geteuid() else 65534
+        shutil.copytree(BUILD / "deps/openssh/usr", folder / "usr", symlinks=True)
+        shutil.copytree(BUILD / "app", folder / "app", ignore=shutil.ignore_patterns("CMakeFiles", "*.a", "rondo", "rondo-bench"))
+        self.write_accounts()
+        self.write_configurations()
+        subprocess.run(["chown", "-R", f"{self.user}:{self.group}", folder], check=True)
+        environment = {"LD_LIBRARY_PATH": ":".join(map(str, folder.glob("usr/lib/*-linux-*"))), "LD_PRELOAD": "libnss_wrapper.so",
+                       "NSS_WRAPPER_PASSWD": f"{folder}/passwd", "NSS_WRAPPER_GROUP": "/etc/group"}
+        server = subprocess.Popen([folder / "usr/sbin/sshd", "-D", "-f", folder / "sshd_config", "-E", folder / "log"],
+                                  env=environment, cwd=folder, user=self.user, group=self.group)
+        test.addCleanup(server.wait)
+        test.addCleanup(server.terminate)
+        wait_until(lambda: "listening" in self.log() or server.poll() is not None)
+        test.assertIsNone(server.poll(), self.log())
+
+    def write_accounts(self):
+        crypt = ctypes.CDLL("libcrypt.so.1").crypt
+        crypt.restype = ctypes.c_char_p
+        digest = crypt(PASSWORD.encode(), b"$6$room").decode()
+        (self.folder / "passwd").write_text("".join(
+            f"{name}:{digest}:{self.user}:{self.group}::{self.home(name)}:/bin/sh\n" for name in PROGRAMS))
+        for name, programs in PROGRAMS.items():
+            self.home(name).mkdir()
+            (self.folder / name).mkdir()
+            for program, text in programs.items():
+                (self.folder / name / program).write_text(f"#!/bin/sh\n{text.format(app=self.folder / 'app', closed=self.closed)}\n")
+                (self.folder / name / program).chmod(0o755)
+
+    def write_configurations(self):
+        folder = self.folder
+        for key in "host_key", "key":
+            subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", folder / key], check=True)
+        (folder / "log").touch()
+        (folder / "known").write_text(f"room {(folder / 'host_key.pub').read_text()}changed {(folder / 'key.pub').read_text()}")
+        # Newer versions consist of several programs, and block an address after failed logins.
+        newer = [f"Sshd{part}Path {file}" for part in ("Session", "Auth") for file in folder.glob(f"usr/**/sshd-{part.lower()}")]
+        (folder / "sshd_config").write_text("\n".join([
+            f"ListenAddress 127.0.0.1:{self.port}", f"HostKey {folder}/host_key", f"AuthorizedKeysFile {folder}/key.pub",
+            "PidFile none", "StrictModes no", "KbdInteractiveAuthentication no", *newer, "PerSourcePenalties no" if newer else "",
+            *(f"Match User {name}\nSetEnv PATH={folder}/{name}:/usr/bin:/bin" for name in PROGRAMS), ""]))
+        (folder / "config").write_text("\n".join([
+            f"Host off\nPort {self.closed}", "Host new*\nPubkeyAuthentication no",
+            *(f"Host {name}\nHostKeyAlias {name}" for name in ("changed", "new1", "new2", "new3")),
+            f"Host *\nHostName 127.0.0.1\nPort {self.port}\nUser installed\nHostKeyAlias room\nIdentityAgent none",
+            f"IdentityFile {folder}/key\nUserKnownHostsFile {folder}/known\nGlobalKnownHostsFile none\n"]))
+
+    def home(self, account):
+        return self.folder / f"home of {account}"
+
+    def log(self):
+        return (self.folder / "log").read_text()
+
+    def workers(self):
+        """The command lines of the workers that run on these machines."""
+        return subprocess.run(["pgrep", "-af", f"^{self.folder}/.* worker --join"], capture_output=True, text=True).stdout.splitlines()

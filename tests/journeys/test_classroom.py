@@ -1,0 +1,59 @@
+"""A teacher starts a room's workers from the window. Usage: test_classroom.py BUILD"""
+import unittest
+
+from journey import Journey
+from ssh_room import PASSWORD, SshRoom, free_port
+
+
+class Classroom(Journey):
+    def fill(self, path, text):
+        self.click(".*", path)
+        self.xdotool("key", "ctrl+a", "type", "--", text)
+
+    def test_start_workers_train_and_keep_the_code(self):
+        room = SshRoom(self)
+        self.start()
+        self.click("Class", "TopBar")
+        self.fill("listenAt", f"127.0.0.1:{free_port()}")
+        self.xdotool(*self.point(self.find(path="keepCode"), 0.05), "click", 1)
+        self.click("Host")
+        invitation = self.find("rondo-cli .*", "joinLine")["text"]
+        self.click("Start workers…")
+        self.focus("Start workers")
+        self.fill("sshCommand", room.ssh)
+        self.fill("machineList", "pc[2-1]")
+        self.click("Start")
+        self.find("Machines, line 1: .* invalid range.*")
+        self.fill("machineList", "pc[1-2] wall@pc3 new1")
+        self.click("Start")
+        self.click("Cancel", "sshQuestion")
+        self.find("you did not accept its host key")
+        self.find("Machines ready: 3 of 4")
+        self.find("through an SSH tunnel.*")
+        self.click("Retry")
+        self.click("Trust and connect")
+        self.find("Log in")
+        self.focus("SSH login")
+        self.fill("sshQuestion.*QLineEdit", PASSWORD)
+        self.click("Log in")
+        self.find("Machines ready: 4 of 4")
+        self.click("Close", "StartWorkersDialog")
+
+        self.click("Lab", "TopBar")
+        self.click("Run", "TopBar")
+        self.click(".*class.*", "QMessageBox.*QPushButton")
+        self.click("Class", "TopBar")
+        self.find("relayed to 3 peers")
+        self.find("relayed to pc3")
+        self.click("Close the class")
+        self.click("Close", "QMessageBox")
+        self.until(lambda: not room.workers(), "the end of the workers")
+        self.click("Host")
+        self.assertEqual(self.find("rondo-cli .*", "joinLine")["text"], invitation)
+        stored = b"".join(file.read_bytes() for file in self.home.rglob("*") if file.is_file())
+        self.assertIn(b"pc[1-2]", stored)
+        self.assertNotIn(PASSWORD[:9].encode(), stored)
+
+
+if __name__ == "__main__":
+    unittest.main()

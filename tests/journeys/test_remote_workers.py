@@ -1,0 +1,123 @@
+"""A teacher starts a room's workers from a terminal, with and without SSH. Usage: test_remote_workers.py BUILD"""
+import json
+import os
+import re
+import signal
+import socket
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from journey import BUILD, PATIENCE
+from ssh_room import PASSWORD, SshRoom, free_port, wait_until
+
+RUN = {"data": {"kind": "digits", "train": 200, "test": 50}, "model": {"kind": "logistic"}, "batch": 8, "stop": {"steps": 4}}
+
+
+class Terminal(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (self.folder / "run.json").write_text(json.dumps(RUN))
+        self.environment = {"PATH": os.environ["PATH"], "HOME": str(self.folder)}
+
+    def cli(self, *arguments):
+        log = self.enterContext(tempfile.NamedTemporaryFile())
+        process = subprocess.Popen([BUILD / "app/rondo-cli", *map(str, arguments)], cwd=self.folder, env=self.environment,
+                                   stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        process.text = Path(log.name).read_text
+        return process
+
+    def host(self, workers, *options, port=0):
+        return self.cli("host", "run.json", "--listen", f"127.0.0.1:{port}", "--set", f"workers={workers}", *options)
+
+    def output(self, process, code=0):
+        self.assertEqual(process.wait(PATIENCE), code, process.text())
+        return process.text()
+
+
+class OverSsh(Terminal):
+    def setUp(self):
+        super().setUp()
+        self.room = SshRoom(self)
+
+    def launch(self, machines, workers):
+        (self.folder / "hosts").write_text(machines, encoding="utf-8-sig", newline="\r\n")
+        return self.host(workers, "--hosts", "hosts", "--ssh", self.room.ssh)
+
+    def answer(self, *answers):
+        (self.folder / "answers").write_text("".join(f"{answer}\n" for answer in answers))
+        askpass = self.folder / "askpass"
+        askpass.write_text('#!/bin/sh\necho "ASKED $1" >> asked\nhead -n 1 answers | grep . && sed -i 1d answers\n')
+        askpass.chmod(0o755)
+        self.environment["SSH_ASKPASS"] = str(askpass)
+
+    def test_a_shared_home_gets_one_copy_which_later_classes_reuse(self):
+        self.assertEqual(self.output(self.launch("bare@pc[1-2]\nbare@pc3 slots=2\n", 4)).count("copying, 0%"), 1)
+        [copy] = (self.room.home("bare") / ".cache/rondo/workers").iterdir()
+        wait_until(lambda: not self.room.workers())
+        # As on a machine whose glibc cannot load the program.
+        program = copy / "rondo-trainer"
+        program.write_bytes(program.read_bytes().replace(b"/lib", b"/no/", 1))
+        self.assertRaises(OSError, subprocess.run, [program, "--version"])
+        self.assertNotIn("copying", self.output(self.launch("bare@pc1", 1)))
+        (copy / "glibc/loader").unlink()
+        self.assertIn("does not run there (glibc 2.", self.output(self.launch("bare@pc1", 1), 1))
+
+    def test_bad_machines_get_a_reason_and_the_others_train(self):
+        text = self.output(self.launch("off, changed, other@board, new1, wall@pc1, pc2", 6))
+        for line in ("off: failed: .*refused", "changed: failed: its host key has changed", "board: failed: .*riscv64",
+                     "new1: failed: its host key is unknown", "pc1: ready, through an SSH tunnel", "pc2: ready\n", "with 2 workers"):
+            self.assertRegex(text, line)
+
+    def test_keys_are_confirmed_and_a_mistyped_password_reaches_one_machine(self):
+        askpass = self.folder / "askpass"
+        self.answer("mistyped", PASSWORD)
+        askpass.write_text(askpass.read_text().replace("head", 'case $1 in *yes/no*) echo yes; exit;; esac\nhead'))
+        text = self.output(self.launch("new[1-3]", 3))
+        asked = (self.folder / "asked").read_text()
+        fingerprint = subprocess.check_output(["ssh-keygen", "-lf", self.room.folder / "host_key.pub"], text=True).split()[1]
+        self.assertEqual((asked.count(fingerprint), asked.count("password")), (3, 2))
+        self.assertEqual((self.room.log().count("Failed password"), self.room.log().count("Accepted password")), (1, 3))
+        self.assertNotIn(PASSWORD, text)
+
+    def test_a_declined_key_is_not_stored(self):
+        self.answer("no")
+        self.assertIn("you did not accept its host key", self.output(self.launch("new1", 1), 1))
+        self.assertNotIn("new1", (self.room.folder / "known").read_text())
+
+    def test_a_killed_host_takes_its_workers_along(self):
+        host = self.launch("pc1 slots=2", 3)
+        wait_until(lambda: "2 of 3" in host.text())
+        self.assertEqual(len(self.room.workers()), 2)
+        self.assertNotIn(re.search(r"--code (\S+)", host.text())[1], subprocess.check_output(["ps", "-eww", "-o", "args"], text=True))
+        host.kill()
+        wait_until(lambda: not self.room.workers())
+
+
+class WithoutSsh(Terminal):
+    def test_a_waiting_worker_serves_one_class_after_another_on_its_port(self):
+        port, own = free_port(), free_port()
+        worker = self.cli("worker", "--join", f"ws://127.0.0.1:{port}", "--code", "K7M-Q2X", "--wait", "--port", own)
+        wait_until(lambda: "waiting for the host" in worker.text())
+        for _ in range(2):
+            host = self.host(2, "--code", "K7M-Q2X", port=port)
+            wait_until(lambda host=host: "1 of 2" in host.text())
+            socket.create_connection(("127.0.0.1", own)).close()
+            self.cli("worker", "--join", f"ws://127.0.0.1:{port}", "--code", "K7M-Q2X")
+            self.assertNotIn("relayed", self.output(host))
+        self.assertIsNone(worker.poll())
+
+    def test_a_worker_gives_up_on_a_silent_host(self):
+        host = self.host(1, "--set", "stop.steps=100000000")
+        invitation = wait_until(lambda: re.search("worker --join .*", host.text()))[0]
+        worker = self.cli(*invitation.split(), "--give-up", 2)
+        wait_until(lambda: "training" in worker.text())
+        host.send_signal(signal.SIGSTOP)
+        self.assertIn("out of reach for 2 s", self.output(worker, 1))
+
+
+if __name__ == "__main__":
+    unittest.main()
