@@ -13,6 +13,7 @@
 #include "ui/pages/course/player/lesson_list.h"
 #include "ui/pages/lab/example_answers.h"
 #include "ui/views/panels/comparison_model.h"
+#include "ui/views/panels/message_bar.h"
 #include "ui/views/panels/preset_hint.h"
 
 namespace tst_example_controls {
