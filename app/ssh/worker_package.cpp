@@ -6,13 +6,12 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <cstdlib>
-#include <memory>
 #include <sstream>
 #include <stdexcept>
 
 #include "engine/base/plain_words.h"
 #include "engine/base/platform/process.h"
+#include "engine/base/scratch_folder.h"
 #include "engine/base/sha256.h"
 #include "engine/base/version.h"
 
@@ -65,13 +64,8 @@ std::string WorkerPackage::name(const std::stop_token& stop) {
 std::int64_t WorkerPackage::pack(const std::stop_token& stop) {
     const std::lock_guard lock(packMutex_);
     if (size_ > 0) return size_;
-    std::string folder = fs::temp_directory_path() / "rondo-worker-XXXXXX";
-    if (!::mkdtemp(folder.data())) throw std::system_error(errno, std::generic_category(), folder);
-    const auto removeFolder = [](const std::string* made) {
-        std::error_code ignored;
-        fs::remove_all(*made, ignored);
-    };
-    const std::unique_ptr<const std::string, decltype(removeFolder)> removal(&folder);
+    const ScratchFolder scratch("worker");
+    const std::string& folder = scratch.path();
     for (const auto& [place, file] : files_) {
         const fs::path link = fs::path(folder) / place;
         fs::create_directories(link.parent_path());
