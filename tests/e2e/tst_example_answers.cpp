@@ -98,6 +98,17 @@ class TestExampleAnswers final : public QObject {
                                   QString("The run completes 3 steps with a few, and 5 with some."), 60'000);
     }
 
+    void aChangeBeforeThePreviousExampleHasStopped_isComparedWithTheBaseline() {
+        QVERIFY(settles());
+        open("slow");
+        QTRY_COMPARE_WITH_TIMEOUT(window_->controller().state(), RunController::State::Running, 60'000);
+        open("few");
+        QVERIFY(window_->controller().busy());
+        QVERIFY(clickInForm(window_->setup(), "Few"));
+        QTRY_COMPARE_WITH_TIMEOUT(verdict(),
+                                  QString("The run completes 3 steps with a few, and 5 with some."), 60'000);
+    }
+
     void runAll_fillsTheBars_andNoAlternativeRunsTwice() {
         QVERIFY(settles());
         const QSignalSpy starts(window_->findChild<RunStarter*>(), &RunStarter::starting);

@@ -43,7 +43,7 @@ ExampleRunner::ExampleRunner(const Parts& parts, QObject* parent) : QObject(pare
     });
     connect(&parts_.hint, &PresetHint::noteChanged, this, &ExampleRunner::showCaption);
     connect(&parts_.hint, &PresetHint::changed, this, [this] {
-        wasSlow_ = pending_ = false;
+        wasSlow_ = pending_ = owesBaseline_ = false;
         parts_.answers.reset();
         showCaption();
     });
@@ -55,7 +55,9 @@ bool ExampleRunner::runsAtOnce() const {
 }
 
 void ExampleRunner::runBaseline() {
-    if (runsBaselines_ && !parts_.kept.question().text.empty()) bringUp();
+    if (!runsBaselines_ || parts_.kept.question().text.empty()) return;
+    bringUp();
+    owesBaseline_ = pending_;
 }
 
 bool ExampleRunner::isShown() const {
@@ -97,6 +99,11 @@ void ExampleRunner::bringUp() {
 
 void ExampleRunner::start() {
     const RunSpec& spec = parts_.document.validSpec();
+    if (const RunSpec& baseline = parts_.kept.question().baseline;
+        std::exchange(owesBaseline_, false) && !isSameRun(baseline, spec)) {
+        parts_.answers.visit(baseline);
+        parts_.answers.runInBackground(baseline);
+    }
     // An example in slow motion is there to be watched, so it runs again.
     const bool isPaced = parts_.controller.speed() > 0 && parts_.hint.example().speed > 0;
     if (const QString recording = recordingToRecall(); !recording.isEmpty() && !isPaced) {

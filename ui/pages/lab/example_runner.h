@@ -52,6 +52,7 @@ class ExampleRunner final : public QObject {
     const Parts parts_;
     double patience_ = 10;
     bool runsBaselines_ = true, wasSlow_ = false, wasPaced_ = false, pending_ = false;
+    bool owesBaseline_ = false;  ///< the baseline waits for the run of the previous experiment to stop
 };
 
 }  // namespace rondo::ui
