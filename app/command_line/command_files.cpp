@@ -151,6 +151,7 @@ CommandFiles filesOf(const ProfilerTraceOptions& options) {
 CommandFiles filesOf(const HostOptions& options) {
     CommandFiles files = filesOfTraining(options);
     files.outputs.push_back({"--fingerprint", options.fingerprint});
+    files.outputs.push_back({"--save-simulation", options.simulation});
     files.inputs.push_back({"--hosts", options.hosts});
     return files;
 }

@@ -635,6 +635,9 @@ void addClasses(Grammar& cli) {
     cli.option("--ssh COMMAND", host.ssh, "The SSH command for --hosts, such as \"ssh -F config\"")
         ->capture_default_str()
         ->needs(hosts);
+    cli.option("--save-simulation FILE", host.simulation,
+               "Write settings that simulate this run on the measured links and speeds")
+        ->excludes(phones);
     addOutputs(cli, host.checkpoints, host.output);
 
     auto& worker = cli.command<WorkerOptions>("worker", "Join a class as a worker");

@@ -106,7 +106,8 @@ struct HostOptions {
     bool phones = false, fill = false;
     std::optional<std::int64_t> minPhones;
     std::optional<double> roundSeconds, deadlineSeconds;
-    std::string hosts;  ///< file with the machines to start workers on
+    std::string simulation;  ///< file for settings that simulate the measured class
+    std::string hosts;       ///< file with the machines to start workers on
     std::string ssh = "ssh";
 };
 /// Starts workers for the window (engine/training/messages/launch_status.h).

@@ -134,7 +134,9 @@ std::string servingRows(const Report& report, const ServingFigures& predicted) {
 std::string timeText(const Report& report, const Prediction& prediction) {
     std::string text = withUnit(report.seconds, " s");
     if (const Figure seconds = predictedSeconds(prediction, report); seconds > 0)
-        text += predictedNote(withUnit(seconds, report.faults.empty() ? " s" : " s without faults") +
+        text += predictedNote(withUnit(seconds, report.faults.empty() || report.spec.runOn == RunOn::Lab
+                                                    ? " s"
+                                                    : " s without faults") +
                               formatText(", %+.2f%%", 100 * (report.seconds / *seconds - 1)));
     return text;
 }
@@ -200,6 +202,27 @@ std::string remedyRows(const std::vector<std::string>& remedies) {
     std::string text;
     for (const std::string& remedy : remedies)
         text += row(text.empty() ? "what would help" : "", withoutCommands(remedy));
+    return text;
+}
+
+std::string classRows(const MeasuredClass& measured) {
+    if (measured.machines.empty()) return {};
+    const OverheadBytes& sent = measured.overhead;
+    std::string parts;
+    for (const auto& [name, bytes] : {std::pair("data", sent.data),
+                                      {"evaluations", sent.evaluations},
+                                      {"relaying", sent.relaying},
+                                      {"states", sent.states},
+                                      {"events", sent.events},
+                                      {"probe", sent.probe}})
+        if (bytes > 0)
+            parts += formatText("%s%s %s", parts.empty() ? "" : ", ", name, memoryText(bytes).c_str());
+    std::string text = row("besides payload", parts) + row("host's link", measured.host.bandwidthText());
+    if (measured.mediumMbitPerS)
+        text += row("shared medium", formatBandwidth(*measured.mediumMbitPerS / 1e3));
+    for (const MeasuredMachine& machine : measured.machines)
+        text += row(&machine == measured.machines.data() ? "machines" : "",
+                    withoutCommands(machine.name) + ": " + machine.text());
     return text;
 }
 
@@ -279,7 +302,7 @@ std::string reportText(const Report& report) {
     std::string text = row("status", std::string(nameOf(report.status)) +
                                          (report.error.empty() ? "" : ": " + report.error)) +
                        verdictRows(verdictOn(report), report.steps > 0 ? report.bottleneck : Bottleneck{}) +
-                       schemaText(report.data);
+                       remedyRows(report.measuredClass.remedies) + schemaText(report.data);
     text += report.serving ? servingRows(report, predicted.serving.value_or(ServingFigures{}))
                            : row("steps", withUnit(static_cast<double>(report.steps)));
     if (const auto& branch = report.branch) {
@@ -302,6 +325,7 @@ std::string reportText(const Report& report) {
     text +=
         row("payload sent", printed("%.3f MB in ", static_cast<double>(report.traffic.payloadBytes) / 1e6) +
                                 countedInGroups(report.traffic.messages, "message"));
+    text += classRows(report.measuredClass);
     if (report.steps > 0) text += timeSplitRow(report);
     for (const Metric metric : metricsIn(kInTerminal))
         if (const MetricInfo& info = infoOf(metric); const Figure value = info.measured(report))

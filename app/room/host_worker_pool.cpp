@@ -85,10 +85,11 @@ void HostWorkerPool::endServers() {
 }
 
 void HostWorkerPool::runBegins(std::uint32_t run) {
+    const std::int64_t relayed = relayedBytes_();
     {
         const std::lock_guard lock(mutex_);
         numbers_.beginRun();
-        present_.emplace(run);
+        present_.emplace(run).relayedBefore = relayed;
     }
     inbox_.clear();
 }
@@ -121,6 +122,7 @@ std::optional<std::string> HostWorkerPool::takeEvents(MemberId member, std::span
     {
         const std::lock_guard lock(mutex_);
         if (!present_) return {};
+        present_->overhead.events += std::ssize(body);
         while (!body.empty()) {
             auto event = decode(body);
             if (!event) return "sent malformed events: " + event.error();
@@ -130,6 +132,7 @@ std::optional<std::string> HostWorkerPool::takeEvents(MemberId member, std::span
                 case Verdict::Drop:
                     continue;
                 case Verdict::Take:
+                    tally(member, *event);
                     events.push_back(*std::move(event));
             }
         }
@@ -199,6 +202,12 @@ std::optional<std::string> HostWorkerPool::takeReport(MemberId member, std::uint
     {
         const std::lock_guard lock(mutex_);
         if (!translate(world, *report)) return {};
+        OverheadBytes& bytes = present_->overhead;
+        const bool hasWeights =
+            std::holds_alternative<ReadyForEvaluation>(*report) || std::holds_alternative<RankEnded>(*report);
+        const bool hasState =
+            std::holds_alternative<StateSaved>(*report) || std::holds_alternative<StateAtEnd>(*report);
+        (hasWeights ? bytes.evaluations : hasState ? bytes.states : bytes.events) += std::ssize(body);
     }
     if (!inbox_.post({member, *std::move(report)}, body.size()))
         return "exceeded the limit of " + megabytes(most) + " of queued messages per machine";
@@ -334,7 +343,8 @@ std::string HostWorkerPool::nameOf(MemberId member) {
     return "a worker";
 }
 
-void HostWorkerPool::arrange(std::span<const MemberId> members, std::span<BeginWorld> world) {
+void HostWorkerPool::addPeers(std::span<const MemberId> members, std::span<BeginWorld> world,
+                              FunctionRef<bool(int, int)> connects) {
     struct Place {
         std::string address;
         std::uint16_t port = 0;
@@ -360,7 +370,25 @@ void HostWorkerPool::arrange(std::span<const MemberId> members, std::span<BeginW
             }));
         if (store_) world[i].glooStore = ":" + std::to_string(store_->port());
     }
-    std::set<std::pair<MemberId, MemberId>> relayed;
+    const auto relayed = [this] {
+        const std::lock_guard lock(mutex_);
+        return present_->relayed;
+    }();
+    for (std::size_t a = 0; a < world.size(); ++a)
+        for (std::size_t b = a + 1; b < world.size(); ++b) {
+            if (!connects(static_cast<int>(a), static_cast<int>(b))) continue;
+            const std::string key = freshKey();
+            const bool direct = !relayed.contains(std::minmax(members[a], members[b]));
+            const auto addPeer = [&](std::size_t to, std::size_t of, bool dials) {
+                world[to].peers.push_back({world[of].rank, direct ? places[of].addressFrom(places[to]) : "",
+                                           places[of].port, key, dials});
+            };
+            addPeer(a, b, false);
+            addPeer(b, a, true);
+        }
+}
+
+void HostWorkerPool::arrange(std::span<const MemberId> members, std::span<BeginWorld> world) {
     {
         const std::lock_guard lock(mutex_);
         if (!present_ || world.empty()) throw std::logic_error("arrange() without a run");
@@ -373,7 +401,7 @@ void HostWorkerPool::arrange(std::span<const MemberId> members, std::span<BeginW
         present.rankOf.clear();
         present.serverLinks.clear();
         present.stalls.emplace(quietReports_);
-        relayed = present.relayed;
+        present.tallies.clear();
         for (std::size_t i = 0; i < world.size(); ++i) {
             world[i].generation = present.world;
             present.rankOf[members[i]] = world[i].rank;
@@ -383,18 +411,7 @@ void HostWorkerPool::arrange(std::span<const MemberId> members, std::span<BeginW
     // Never less than before: late messages of an earlier, larger run are no reason to remove a member.
     mostBytes_ = std::max(mostBytes_, inbox_.mostBytes());
     host_.limitMessages(mostBytes_);
-    if (store_) return;
-    for (std::size_t a = 0; a < world.size(); ++a)
-        for (std::size_t b = a + 1; b < world.size(); ++b) {
-            const std::string key = freshKey();
-            const bool direct = !relayed.contains(std::minmax(members[a], members[b]));
-            const auto addPeer = [&](std::size_t to, std::size_t of, bool dials) {
-                world[to].peers.push_back({world[of].rank, direct ? places[of].addressFrom(places[to]) : "",
-                                           places[of].port, key, dials});
-            };
-            addPeer(a, b, false);
-            addPeer(b, a, true);
-        }
+    addPeers(members, world, [this](int, int) { return !store_; });
 }
 
 std::string HostWorkerPool::offer(std::shared_ptr<const Dataset> data) {
@@ -412,7 +429,12 @@ void HostWorkerPool::order(MemberId member, RankCommand order) {
     if (const auto server = servers_.find(member); server != servers_.end())
         return server->second->rank.take(std::move(order));
     if (const auto* begin = std::get_if<BeginWorld>(&order)) host_.setRank(member, begin->rank);
-    host_.send(member, rankFrame(order, world));
+    net::Outgoing frame = rankFrame(order, world);
+    if (std::holds_alternative<BeginWorld>(order)) {
+        const std::lock_guard lock(mutex_);
+        present_->overhead.states += std::ssize(frame.bytes());
+    }
+    host_.send(member, std::move(frame));
 }
 
 std::chrono::seconds HostWorkerPool::replaceMember() {

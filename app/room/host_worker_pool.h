@@ -12,6 +12,7 @@
 #include "app/room/stall_detector.h"
 #include "engine/base/platform/suspend_watch.h"
 #include "engine/comm/gloo/gloo_network.h"
+#include "engine/comm/probe/link_estimate.h"
 #include "engine/training/coordinator/worker_pool.h"
 #include "engine/training/ranks/remote_rank.h"
 #include "net/data/link_monitor.h"
@@ -75,6 +76,11 @@ class HostWorkerPool final : public WorkerPool {
     std::string offer(std::shared_ptr<const Dataset> data) override;
     void handOut(const RunSpec& spec, const std::string& sha256, std::span<const MemberId> members) override;
     std::vector<MemberId> downloading() override;
+    std::string probeLinks(std::span<const MemberId> workers, const std::stop_token& stop) override;
+    MeasuredClass describe(std::span<const MemberId> workers) override;
+    std::vector<ComputeTally> computeTallies(std::span<const MemberId> workers) override;
+    /// `total` gives the bytes that the relay has forwarded so far.
+    void countRelayedBytesBy(std::function<std::int64_t()> total) { relayedBytes_ = std::move(total); }
     std::int64_t progress() override { return progress_; }
     std::vector<float> weightsOf(MemberId server) override;
     void order(MemberId member, RankCommand order) override;
@@ -103,8 +109,14 @@ class HostWorkerPool final : public WorkerPool {
     /// loss and returns the sentence to remove it with.
     std::optional<std::string> explainRefusal(MemberId member, const RankFailed& failure);
     void samplesSent(MemberId member, std::optional<int> percent);
+    /// Tells each rank how many share its computer, and how it reaches those that it `connects` with.
+    void addPeers(std::span<const MemberId> members, std::span<BeginWorld> world,
+                  FunctionRef<bool(int, int)> connects);
+    void probe(std::vector<MemberId> members, std::span<const double> roundTrips,
+               const std::stop_token& stop);
 
     // With the mutex held.
+    void tally(MemberId member, const Event& event);
     /// False if the member needs no samples before it gets a rank.
     bool beginDownload(const net::MemberInfo& member);
     void endDownload(MemberId member);
@@ -129,6 +141,8 @@ class HostWorkerPool final : public WorkerPool {
     const std::chrono::seconds returnWithin_;
     const int quietReports_;
     std::function<void()> start_;
+    std::function<std::int64_t()> relayedBytes_ = [] { return 0; };
+    std::uint32_t probeGeneration_ = 0x7FFFFFFF;  ///< counts down, away from those of the worlds
     std::map<MemberId, std::unique_ptr<Server>> servers_;
     SampleSender samples_;
     std::size_t mostBytes_;  ///< of one message; as the largest run until now needs
@@ -159,6 +173,14 @@ class HostWorkerPool final : public WorkerPool {
         std::optional<StallDetector> stalls;            ///< none once it has found a dead link in this world
         std::map<Rank, std::shared_ptr<net::LinkMonitor>> serverLinks;
         std::set<std::pair<MemberId, MemberId>> relayed;  ///< pairs whose link has died
+
+        std::map<MemberId, LinkEstimate> links;  ///< the host's is that of its first server
+        std::optional<double> medium;
+        std::map<MemberId, double> roundTrips;
+        std::map<MemberId, ComputeTally> tallies;
+        std::set<std::pair<MemberId, MemberId>> relayedRoutes;  ///< between workers, for whatever reason
+        OverheadBytes overhead;
+        std::int64_t relayedBefore = 0;
     };
     std::optional<Present> present_;
 };

@@ -2,6 +2,7 @@
 
 #include "engine/comm/gloo/gloo_network.h"
 #include "engine/settings/run_spec_json.h"
+#include "engine/spec/spec_visitor.h"
 #include "net/rendezvous/connect_world.h"
 #include "net/websocket/url.h"
 
@@ -53,6 +54,7 @@ std::unique_ptr<RankNetwork> connectRank(RankPlace place, const BeginWorld& worl
     net::WorldPlan plan;
     plan.rank = world.rank;
     plan.worldSize = worldSize;
+    plan.servers = worldSize - static_cast<int>(spec->workers);
     plan.generation = world.generation;
     plan.peers = world.peers;
     if (place.byRelayOnly)
@@ -69,6 +71,42 @@ std::unique_ptr<RankNetwork> connectRank(RankPlace place, const BeginWorld& worl
     place.connected(network->monitor());
     publishRoutes(*network, world, plan.now(), place.events);
     return network;
+}
+
+void connectProbe(net::PeerListener& listener, std::optional<net::RelayAccess> relay, const BeginWorld& world,
+                  const std::stop_token& stop, FunctionRef<void(const ProbeRank&)> work) {
+    using std::chrono::milliseconds;
+    Rank host = world.rank;
+    std::set<int> peers;
+    for (const PeerPlace& peer : world.peers) {
+        host = std::max(host, peer.rank);
+        peers.insert(peer.rank.value);
+    }
+    if (world.rank.value < 0 || host.value > RunLimits::workers)
+        throw CommError(CommError::Kind::WrongPeer, "the probe has an invalid rank");
+    for (int rank = 0; rank <= host.value; ++rank)
+        if (areProbePartners(rank, world.rank.value, host.value + 1) && !peers.contains(rank))
+            throw CommError(CommError::Kind::WrongPeer, "the probe lacks rank " + std::to_string(rank));
+    const auto network = net::connectWorld(listener, {.rank = world.rank,
+                                                      .worldSize = host.value + 1,
+                                                      .generation = world.generation,
+                                                      .peers = world.peers,
+                                                      .now = [] { return Nanoseconds{0}; },
+                                                      .fullMesh = false,
+                                                      .deadline = milliseconds(5000),
+                                                      .reverseAfter = milliseconds(400),
+                                                      .relay = std::move(relay),
+                                                      .relayAfter = milliseconds(1200),
+                                                      .stop = stop});
+    const std::stop_callback cancel(stop, [&] { network->cancel("the probe has ended"); });
+    ProbeRank own{network->communicator(Lane::Compute),
+                  [began = steadyNow()] { return secondsOf(steadyNow() - began); }};
+    // The relay is on the host, so it is no detour on the way there.
+    for (const auto& [peer, route] : network->routes())
+        if (route.relayed ? peer != host && world.rank != host : route.sameComputer)
+            own.indirect.insert(peer.value);
+    work(own);
+    network->leave();
 }
 
 }  // namespace rondo::cli

@@ -4,6 +4,7 @@
 #include <memory>
 #include <stop_token>
 
+#include "engine/comm/probe/link_probe.h"
 #include "engine/comm/rank_network.h"
 #include "engine/events/event_sink.h"
 #include "engine/training/messages/rank_messages.h"
@@ -16,6 +17,8 @@ namespace rondo::cli {
 
 /// The generation of a world whose only purpose is that a worker downloads the samples.
 inline constexpr std::uint32_t kDownloadWorld = 0xFFFFFFFF;
+/// The generation in the header of the commands that begin and end a probe of the links.
+inline constexpr std::uint32_t kProbeWorld = 0xFFFFFFFE;
 
 /// A rank message as a binary frame of the protocol. Header and body are encoded into one buffer.
 template <class Message>
@@ -47,5 +50,9 @@ struct RankPlace {
 /// CommError.
 std::unique_ptr<RankNetwork> connectRank(RankPlace place, const BeginWorld& world,
                                          std::function<Nanoseconds()> now, std::stop_token stop);
+
+/// Connects a rank of the probe with its partners, and calls `work`. Throws CommError.
+void connectProbe(net::PeerListener& listener, std::optional<net::RelayAccess> relay, const BeginWorld& world,
+                  const std::stop_token& stop, FunctionRef<void(const ProbeRank&)> work);
 
 }  // namespace rondo::cli

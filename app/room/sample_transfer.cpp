@@ -40,6 +40,7 @@ void SampleSender::withdraw() {
         host_.send(member, net::NoBlob{transfer.offer->sha256, "the run is over"});
     transfers_.clear();
     offer_.reset();
+    bytesSent_ = 0;
 }
 
 std::shared_ptr<const Dataset> SampleSender::offered() const {
@@ -97,6 +98,7 @@ bool SampleSender::sendMore(net::MemberId member, Transfer& transfer) {
         packed.read(transfer.sent, std::span(bytes).subspan(net::FrameHeader::kBytes));
         if (host_.send(member, net::Outgoing(std::move(bytes))) != net::Connection::Sent::Yes) return false;
         transfer.sent += size;
+        bytesSent_ += static_cast<std::int64_t>(size);
         left -= size;
     }
     return true;

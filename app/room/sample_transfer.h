@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <cstdint>
 #include <functional>
@@ -34,6 +35,8 @@ class SampleSender {
     /// Ends the offer, also for members that have only a part of the samples.
     void withdraw();
     std::shared_ptr<const Dataset> offered() const;
+    /// Of the present offer, to all members together.
+    std::int64_t bytesSent() const { return bytesSent_; }
 
     // Called by the host's handlers, on its thread.
     void wanted(net::MemberId member, const net::Want& want);
@@ -58,6 +61,7 @@ class SampleSender {
     bool sendMore(net::MemberId member, Transfer& transfer);  // mutex held
 
     net::Host& host_;
+    std::atomic<std::int64_t> bytesSent_ = 0;
     const std::function<void(net::MemberId, std::optional<int>)> onProgress_;
     mutable std::mutex mutex_;
     std::shared_ptr<const Offer> offer_;

@@ -316,6 +316,8 @@ class WorkerSession::Session {
         ready.peerPort = options_.byRelayOnly ? 0 : listener_.port();
         ready.software =
             options_.ownData ? withCapability(options_.software, kLocalDataCapability) : options_.software;
+        if (options_.software == Announcement::own())
+            ready.software = withCapability(ready.software, kProbeCapability);
         member_->send(ready);
     }
 
@@ -328,6 +330,7 @@ class WorkerSession::Session {
         auto command = decodeRankCommand(body);
         if (!command) return member_->leave("the host sent a malformed command: " + command.error());
         if (header.generation == kDownloadWorld && hostFollowsProgress_) return download(*command);
+        if (header.generation == kProbeWorld) return probe(*command);
         if (answerForInterruptedWorld(*command)) return;
         if (const auto* world = std::get_if<BeginWorld>(&*command)) {
             events_.setWantsSamples(world->wantsSamples);
@@ -343,6 +346,21 @@ class WorkerSession::Session {
         }
         if (const auto* end = std::get_if<EndWorld>(&*command)) worldEnded(end->why);
         rank_.take(*std::move(command));
+    }
+    /// Any command ends the previous probe.
+    void probe(RankCommand& command) {
+        probe_ = {};
+        auto* world = std::get_if<BeginWorld>(&command);
+        if (!world) return;
+        if (options_.byRelayOnly)
+            for (PeerPlace& peer : world->peers) peer.host.clear();
+        probe_ = std::jthread([this, world = std::move(*world)](const std::stop_token& stop) {
+            try {
+                connectProbe(listener_, relay(), world, stop, [](const ProbeRank& own) { followProbe(own); });
+            } catch (
+                const std::exception&) {  // NOLINT(bugprone-empty-catch): the host notices and reports it
+            }
+        });
     }
     /// Fetches the samples without the rank, which keeps its state.
     void download(const RankCommand& command) {
@@ -430,6 +448,7 @@ class WorkerSession::Session {
     RankEvents events_;
     net::PeerListener listener_;
     RemoteRank rank_;
+    std::jthread probe_;
     std::optional<net::Member> member_;
 };
 

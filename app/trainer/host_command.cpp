@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <filesystem>
 #include <thread>
 
 #include "app/command_line/interrupt.h"
@@ -14,6 +15,8 @@
 #include "engine/algorithms/federated/phone_run.h"
 #include "engine/base/text.h"
 #include "engine/data/data_files.h"
+#include "engine/results/simulated_class.h"
+#include "engine/settings/run_spec_json.h"
 #include "engine/settings/validate.h"
 #include "net/browser/phone_class.h"
 #include "net/websocket/url.h"
@@ -53,6 +56,9 @@ net::Url checked(const HostOptions& options, const RunSpec& spec) {
     if (!options.fingerprint.empty() && !options.secure)
         throw BadInput(Problem{"--fingerprint", "there is no certificate to write to " + options.fingerprint +
                                                     " without --secure"});
+    if (!options.simulation.empty() && serves(spec))
+        throw BadInput(
+            Problem{"--save-simulation", "only a training run measures the class; omit this option"});
     requireWeights(spec, options.output);
     return *listen;
 }
@@ -101,6 +107,23 @@ bool tellsOfDeparture(const std::string& logLine) {
     return std::ranges::any_of(std::array{State::Lost, State::Left, State::Removed}, [&](State state) {
         return logLine.find(": " + std::string(nameOf(state)) + ", ") != std::string::npos;
     });
+}
+
+/// False if the file was not written.
+bool saveSimulation(const std::string& file, const Report& report) {
+    const auto refuse = [&](const std::string& why) {
+        std::fprintf(stderr, "rondo-cli: %s: not written, because %s\n", file.c_str(), why.c_str());
+        return false;
+    };
+    if (!report.measuredClass.hasLinks()) return refuse("the links were not measured");
+    const RunSpec spec = simulatedClass(report.spec, report.measuredClass);
+    if (const Problems problems = validate(spec); !problems.empty())
+        return refuse("the settings do not fit the remaining machines: " + textOf(problems));
+    if (const std::string assumed = assumptionsOfSimulation(report.spec, report.measuredClass);
+        !assumed.empty())
+        std::fprintf(stderr, "note: %s: %s\n", file.c_str(), assumed.c_str());
+    const std::string folder = std::filesystem::absolute(file).parent_path();
+    return writeFile(file, prettyPrint(withPathsFor(toStandardJson(spec), folder)) + "\n");
 }
 
 }  // namespace
@@ -176,7 +199,9 @@ int hostCommand(const HostOptions& options) {
         room.dismiss();
         kept.forget();
     }
-    return outputs.finish(result);
+    const bool saved = options.simulation.empty() || saveSimulation(options.simulation, result.report);
+    const int code = outputs.finish(result);
+    return saved ? code : kRunFailed;
 }
 
 }  // namespace rondo::cli

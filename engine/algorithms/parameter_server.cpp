@@ -158,6 +158,8 @@ void ParameterServer::serveByClock(Server& server) const {
                           .traffic = Traffic::Control});
                 reply(comm, server, clock, worker);
             }
+            // In the other modes, a worker with a slow link must not hold up the next update.
+            if (spec_.mode == ServerMode::Sync && spec_.backup == 0) comm.flushSends();
         });
     }
 }
@@ -165,9 +167,9 @@ void ParameterServer::serveByClock(Server& server) const {
 void ParameterServer::reply(Communicator& comm, Server& server, const ServerClock& clock, Rank worker) const {
     const bool hasPending = clock.clockOf(worker) > clock.version();
     if (!spec_.readMyWrites || !hasPending || server.replays() || server.weights().onlyCounted())
-        return send(comm, worker, pullFrom(server));
+        return comm.sendBuffered(worker, pullFrom(server));
     std::vector<float> weights = withOwnWrites(server, clock, worker);
-    send(comm, worker, parcelFrom(Values(weights), kPull));
+    comm.sendBuffered(worker, parcelFrom(Values(weights), kPull));
 }
 
 void ParameterServer::serveAsynchronously(Server& server) const {
@@ -198,7 +200,7 @@ void ParameterServer::serveAsynchronously(Server& server) const {
         spread.advance(from, ++pushes[from.index()]);
         spread.measure();
         server.noteClockSpread(spread.most());
-        server.answer([&](Communicator& comm) { send(comm, from, pullFrom(server)); });
+        server.answer([&](Communicator& comm) { comm.sendBuffered(from, pullFrom(server)); });
     }
 }
 

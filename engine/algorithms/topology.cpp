@@ -61,7 +61,7 @@ struct TopologyBuilder {
             case Collective::HalvingDoubling:
                 return "Halving-doubling all-reduce, " + workers;
             case Collective::Hierarchical:
-                return "Hierarchical all-reduce, " + workers + " in groups of " + std::to_string(groupSize);
+                return "Hierarchical all-reduce, " + workers + " in racks of " + std::to_string(groupSize);
             case Collective::SendFirst:
                 return "Ring all-reduce that sends before it receives, " + workers;
             case Collective::Auto:

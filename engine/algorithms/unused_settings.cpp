@@ -76,7 +76,8 @@ void addUnusedDevices(const RunSpec& spec, UnusedList& unused) {
     const AlgorithmTraits traits = traitsOf(spec);
     unused.add(times.ofStages() || (times.updateMs && traits.trains) || !times.layers.empty(),
                {"cluster.device_gflops"}, ", because cluster.times sets the compute times");
-    unused.add(!cluster.devices.empty() && traits.hasClients(), {"cluster.device_gflops", "cluster.link.*"},
+    unused.add(!cluster.devices.empty() && traits.hasClients(),
+               {"cluster.device_gflops", limitsFederatedServer(cluster) ? "" : "cluster.link.*"},
                ", because cluster.devices sets the clients' speeds and links");
     unused.add(
         !traits.trains,
@@ -90,7 +91,8 @@ void addUnusedLinks(const RunSpec& spec, UnusedList& unused) {
     const auto network = [&](bool condition, const std::string& reason) {
         unused.add(condition,
                    {"cluster.link.*", "cluster.groups.latency_us", "cluster.groups.gbit_per_s",
-                    "cluster.overrides.*.latency_us", "cluster.overrides.*.gbit_per_s"},
+                    "cluster.overrides.*.latency_us", "cluster.overrides.*gbit_per_s",
+                    "cluster.overrides.*.relayed", "cluster.server_link.*", "cluster.medium_gbit_per_s"},
                    reason, scope);
         unused.add(condition && !usesCollective(spec, Collective::Hierarchical), {"cluster.groups.size"},
                    reason);
@@ -114,10 +116,15 @@ void addUnusedLinks(const RunSpec& spec, UnusedList& unused) {
                " in federated learning, where each client has one link to the server");
     unused.add(cluster.groups.size == 0, {"cluster.groups.*"}, " while cluster.groups.size is 0");
     unused.add(cluster.groups.size >= ranks && !usesCollective(spec, Collective::Hierarchical),
-               {"cluster.groups.*"}, ", because all ranks are in the same group", Scope::ThisValue);
+               {"cluster.groups.*"}, ", because all ranks are in the same rack", Scope::ThisValue);
+
+    // A simulated class keeps its host's link under every strategy, and a fast link serves several peers at
+    // once.
+    if (cluster.link.sharing == LinkSharing::Fair) return;
+    unused.add(traits.servers == 0, {"cluster.server_link.*"}, ", because this strategy has no server");
 
     // A message is as slow as the slowest NIC or rack link on its way, so an advantage needs a partner.
-    const ClusterLinks links(cluster);
+    const ClusterLinks links = ClusterLinks::of(spec);
     std::vector<double> rates, latencies;
     for (int rank = 0; rank < ranks; ++rank) {
         rates.push_back(links.nic(rank).bytesPerSecond);
@@ -126,7 +133,7 @@ void addUnusedLinks(const RunSpec& spec, UnusedList& unused) {
     std::ranges::sort(rates, std::greater{});
     std::ranges::sort(latencies);
     if (ranks < 2) return;
-    const LinkTerms standard = links.nic(static_cast<int>(ranks));
+    const LinkTerms standard = links.nic(kNone);
     for (std::size_t i = 0; i < cluster.overrides.size(); ++i) {
         const LinkTerms own = links.nic(static_cast<int>(cluster.overrides[i].worker));
         if (own.bytesPerSecond > rates[1] && rates[1] <= standard.bytesPerSecond &&
@@ -202,7 +209,8 @@ void addUnusedOfLargeModels(const RunSpec& spec, UnusedList& unused) {
     unused.add(!onGpus, {"cluster.gpu.*"}, " unless algorithm.kind is large_model");
     unused.add(onGpus,
                {"cluster.device_gflops", "cluster.link.*", "cluster.groups.*",
-                "cluster.overrides.*.latency_us", "cluster.overrides.*.gbit_per_s"},
+                "cluster.overrides.*.latency_us", "cluster.overrides.*gbit_per_s",
+                "cluster.overrides.*.relayed", "cluster.server_link.*", "cluster.medium_gbit_per_s"},
                " with large_model, whose GPUs and network are set in cluster.gpu");
 }
 

@@ -4,43 +4,88 @@
 
 namespace rondo {
 
-ClusterLinks::ClusterLinks(const ClusterSpec& cluster) {
+ClusterLinks::ClusterLinks(const ClusterSpec& cluster, int firstServer)
+    : firstServer_(firstServer), sharesUplinks_(cluster.link.sharing == LinkSharing::Fair) {
     if (cluster.times.messageMs) {
-        default_.latency = *cluster.times.messageMs * 1e-3;
+        default_.out.latency = default_.in.latency = *cluster.times.messageMs * 1e-3;
         return;
     }
-    const auto terms = [](double latencyUs, double gbitPerS) {
+    const auto termsOf = [](double latencyUs, double gbitPerS) {
         return LinkTerms{latencyUs * 1e-6, gbitPerS * 1e9 / 8};
     };
-    const LinkSpec& link = cluster.link;
-    const double second = link.secondGbitPerS.value_or(0);
-    default_ = terms(link.latencyUs, link.gbitPerS + second);
+    const auto machineOf = [&, &link = cluster.link](const auto& own) {
+        const double latencyUs = own.latencyUs.value_or(link.latencyUs);
+        const double out = own.gbitPerS.value_or(link.gbitPerS), second = link.secondGbitPerS.value_or(0);
+        return Machine{termsOf(latencyUs, out + second),
+                       termsOf(latencyUs, own.downGbitPerS.value_or(out) + second)};
+    };
+    default_ = machineOf(WorkerOverride{});
+    if (cluster.serverLink.given()) server_ = machineOf(cluster.serverLink);
     for (const WorkerOverride& own : cluster.overrides) {
         const auto rank = static_cast<std::size_t>(own.worker);
-        if (rank >= nics_.size()) nics_.resize(rank + 1, default_);
-        nics_[rank] =
-            terms(own.latencyUs.value_or(link.latencyUs), own.gbitPerS.value_or(link.gbitPerS) + second);
+        if (rank >= workers_.size()) workers_.resize(rank + 1, default_);
+        workers_[rank] = machineOf(own);
+        workers_[rank].relayed = own.relayed;
     }
     rackSize_ = static_cast<int>(cluster.groups.size);
-    acrossRacks_ = terms(cluster.groups.latencyUs, cluster.groups.gbitPerS);
+    uplink_ = termsOf(cluster.groups.latencyUs, cluster.groups.gbitPerS);
+    if (cluster.mediumGbitPerS) medium_ = termsOf(0, *cluster.mediumGbitPerS);
 }
 
-LinkTerms ClusterLinks::nic(int rank) const {
-    return rank >= 0 && rank < std::ssize(nics_) ? nics_[static_cast<std::size_t>(rank)] : default_;
+const ClusterLinks::Machine& ClusterLinks::machine(int rank) const {
+    if (rank >= firstServer_) return server_ ? *server_ : default_;
+    return rank >= 0 && rank < std::ssize(workers_) ? workers_[static_cast<std::size_t>(rank)] : default_;
+}
+
+LinkTerms ClusterLinks::terms(LinkDirection direction) const {
+    const auto [kind, index] = direction.link;
+    if (kind == NetworkLink::Kind::Machine)
+        return direction.outgoing ? machine(index).out : machine(index).in;
+    return kind == NetworkLink::Kind::Uplink ? uplink_ : medium_.value_or(LinkTerms{});
 }
 
 LinkTerms ClusterLinks::between(int from, int to) const {
-    const LinkTerms link = LinkTerms::slower(nic(from), nic(to));
-    const bool crosses = rackSize_ > 0 && from / rackSize_ != to / rackSize_;
-    return crosses ? LinkTerms::slower(link, acrossRacks_) : link;
+    LinkTerms slowest = LinkTerms::slower(machine(from).out, machine(to).in);
+    if (rackOf(from) != rackOf(to)) slowest = LinkTerms::slower(slowest, uplink_);
+    return medium_ ? LinkTerms::slower(slowest, *medium_) : slowest;
+}
+
+NetworkLink ClusterLinks::narrowest(int from, int to) const {
+    Path links = path(from, to);
+    if (from >= firstServer_) std::swap(links[0], links[1]);
+    return std::ranges::min(links, {}, [this](LinkDirection one) { return terms(one).bytesPerSecond; }).link;
+}
+
+ClusterLinks::Path ClusterLinks::path(int from, int to) const {
+    using enum NetworkLink::Kind;
+    Path links{{{Machine, from}, true}, {{Machine, to}, false}};
+    if (rackOf(from) != rackOf(to)) {
+        if (rackOf(from) != kNone) links.push_back({{Uplink, sharesUplinks_ ? rackOf(from) : from}, true});
+        if (rackOf(to) != kNone) links.push_back({{Uplink, sharesUplinks_ ? rackOf(to) : to}, false});
+    }
+    if (medium_) links.push_back({{Medium, 0}, true});
+    return links;
+}
+
+std::optional<int> ClusterLinks::relayOf(int from, int to) const {
+    const bool betweenWorkers = from != to && std::max(from, to) < firstServer_;
+    return betweenWorkers && (machine(from).relayed || machine(to).relayed) ? std::optional(firstServer_)
+                                                                            : std::nullopt;
 }
 
 bool hasUnequalNics(const ClusterSpec& cluster) {
-    const LinkSpec& link = cluster.link;
-    return !cluster.times.messageMs && std::ranges::any_of(cluster.overrides, [&](const WorkerOverride& own) {
+    const auto differs = [&link = cluster.link](const auto& own) {
         return own.latencyUs.value_or(link.latencyUs) != link.latencyUs ||
-               own.gbitPerS.value_or(link.gbitPerS) != link.gbitPerS;
-    });
+               own.gbitPerS.value_or(link.gbitPerS) != link.gbitPerS ||
+               own.downGbitPerS.value_or(link.gbitPerS) != link.gbitPerS;
+    };
+    return !cluster.times.messageMs &&
+           (differs(cluster.serverLink) || std::ranges::any_of(cluster.overrides, differs));
+}
+
+bool limitsFederatedServer(const ClusterSpec& cluster) {
+    return cluster.serverLink.given() || cluster.link.sharing == LinkSharing::Fair ||
+           cluster.clientsOnWorkers;
 }
 
 }  // namespace rondo

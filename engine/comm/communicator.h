@@ -100,6 +100,12 @@ class Communicator {
     /// them before finishSend.
     virtual SendTicket beginSend(Rank to, const Parcel& parcel) = 0;
     virtual void finishSend(SendTicket ticket) = 0;
+    /// Like MPI_Bsend, for a rank that sends to several others. If the network's transfers can overlap, it
+    /// keeps a copy and returns at once; otherwise this is send(). The message only advances during calls of
+    /// this communicator, so call flushSends() before any long computation.
+    virtual void sendBuffered(Rank to, const Parcel& parcel) { finishSend(beginSend(to, parcel)); }
+    /// Waits until all buffered messages have left.
+    virtual void flushSends() {}
 
     /// Waits for the next message of that sender and tag and passes its bytes to `consume`. They may be the
     /// sender's own memory and are valid during the call only. Returns the payload size.

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/comm/cluster_links.h"
+
 namespace rondo {
 
 LinkTerms LinkTerms::slower(const LinkTerms& a, const LinkTerms& b) {
@@ -16,26 +18,11 @@ double NetworkTerms::busyToAll(double bytes) const {
 }
 
 NetworkTerms networkTermsOf(const ClusterSpec& cluster, int ranks) {
-    NetworkTerms terms;
-    terms.ranks = ranks;
-    if (cluster.times.messageMs) {
-        terms.link.latency = *cluster.times.messageMs * 1e-3;
-        return terms;
-    }
-    // The common link counts only if some rank has no exception for it.
-    std::int64_t usesLatency = ranks, usesBandwidth = ranks;
-    const double second = cluster.link.secondGbitPerS.value_or(0);
-    double latencyUs = 0, gbitPerS = std::numeric_limits<double>::infinity();
-    for (const WorkerOverride& exception : cluster.overrides) {
-        if (exception.latencyUs) --usesLatency, latencyUs = std::max(latencyUs, *exception.latencyUs);
-        if (exception.gbitPerS) --usesBandwidth, gbitPerS = std::min(gbitPerS, *exception.gbitPerS);
-    }
-    if (usesLatency > 0) latencyUs = std::max(latencyUs, cluster.link.latencyUs);
-    if (usesBandwidth > 0) gbitPerS = std::min(gbitPerS, cluster.link.gbitPerS);
-    terms.link = {latencyUs * 1e-6, (gbitPerS + second) * 1e9 / 8};
-    terms.groupSize = static_cast<int>(cluster.groups.size);
-    terms.between =
-        LinkTerms::slower(terms.link, {cluster.groups.latencyUs * 1e-6, cluster.groups.gbitPerS * 1e9 / 8});
+    const ClusterLinks links(cluster);
+    NetworkTerms terms{.ranks = ranks, .groupSize = links.rackSize()};
+    for (int rank = 0; rank < std::max(1, ranks); ++rank)
+        terms.link = LinkTerms::slower(terms.link, links.between(rank, rank));
+    terms.between = LinkTerms::slower(terms.link, links.terms({{NetworkLink::Kind::Uplink}}));
     return terms;
 }
 

@@ -23,6 +23,10 @@ class SubCommunicator final : public Communicator {
     int worldSize() const override { return static_cast<int>(members_.size()); }
     SendTicket beginSend(Rank to, const Parcel& parcel) override;
     void finishSend(SendTicket ticket) override { comm_.finishSend(ticket); }
+    void sendBuffered(Rank to, const Parcel& parcel) override {
+        comm_.sendBuffered(members_[to.index()], parcel);
+    }
+    void flushSends() override { comm_.flushSends(); }
     std::int64_t receive(Rank from, Tag tag, FunctionRef<void(ReceivedBytes)> consume) override;
     /// Call it only if no rank outside the group sends with that tag: a message from there throws WrongPeer.
     Rank receiveAny(Tag tag, FunctionRef<void(Rank, ReceivedBytes)> consume) override;

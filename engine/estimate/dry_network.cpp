@@ -22,6 +22,11 @@ class DryNetwork::Endpoint final : public Communicator, public RingShortcut, pub
         return comm_.beginSend(to, parcel);
     }
     void finishSend(SendTicket ticket) override { comm_.finishSend(ticket); }
+    void sendBuffered(Rank to, const Parcel& parcel) override {
+        network_.addCost(1);
+        comm_.sendBuffered(to, parcel);
+    }
+    void flushSends() override { comm_.flushSends(); }
     std::int64_t receive(Rank from, Tag tag, FunctionRef<void(ReceivedBytes)> consume) override {
         return comm_.receive(from, tag, consume);
     }

@@ -440,7 +440,8 @@ std::optional<DryTimes> runDryRanks(const RunSpec& spec, const ModelPlan& model,
     const int workers = static_cast<int>(spec.workers);
     RunControl control(workers, true);
     const auto runtime = makeVirtualRuntime(workers + traitsOf(spec).servers, spec.cluster,
-                                            static_cast<std::uint64_t>(spec.seed), control);
+                                            static_cast<std::uint64_t>(spec.seed), control, nullptr,
+                                            {.servers = traitsOf(spec).servers});
     DryRanks ranks(spec, model, algorithm, steps, *runtime, maxCost);
     try {
         runtime->run([&](Rank rank) { ranks.run(rank); });

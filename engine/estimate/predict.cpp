@@ -163,8 +163,9 @@ bool closedFormIsExact(const RunSpec& spec, std::span<const std::int64_t> amount
     const bool ring =
         traits.collective == Collective::Ring && std::holds_alternative<NoCompression>(spec.compression);
     const ClusterSpec& cluster = spec.cluster;
-    return traits.layout == RankLayout::Alone || (ring && amounts.empty() && cluster.overrides.empty() &&
-                                                  cluster.groups.size == 0 && cluster.link.jitterUs == 0);
+    return traits.layout == RankLayout::Alone ||
+           (ring && amounts.empty() && cluster.overrides.empty() && cluster.groups.size == 0 &&
+            cluster.link.jitterUs == 0 && !cluster.mediumGbitPerS);
 }
 
 /// The closed forms are not even an estimate if NICs differ, or if transfers divide a link's bandwidth.

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <functional>
+#include <memory>
 #include <numeric>
+#include <utility>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/base/plain_number.h"
@@ -52,14 +54,23 @@ std::int32_t busiestWorker(const RunSpec& spec, const DryRun::Estimate& estimate
 ClusterSpec withoutLatency(ClusterSpec cluster) {
     cluster.link.latencyUs = cluster.link.jitterUs = cluster.groups.latencyUs = 0;
     for (WorkerOverride& own : cluster.overrides) own.latencyUs.reset();
+    if (cluster.serverLink.latencyUs) cluster.serverLink.latencyUs = 0;
     if (cluster.times.messageMs) cluster.times.messageMs = 0;
     return cluster;
 }
 
 ClusterSpec withUnlimitedBandwidth(ClusterSpec cluster) {
     cluster.link.gbitPerS = cluster.groups.gbitPerS = kUnlimitedRate;
-    for (WorkerOverride& own : cluster.overrides) own.gbitPerS.reset();
+    for (WorkerOverride& own : cluster.overrides) own.gbitPerS = own.downGbitPerS = std::nullopt;
+    if (cluster.serverLink.given()) cluster.serverLink = {cluster.serverLink.latencyUs, kUnlimitedRate};
+    cluster.mediumGbitPerS.reset();
     return cluster;
+}
+
+/// Of an override or the server link, in Gbit/s.
+double slowerDirection(const auto& own, const ClusterSpec& cluster) {
+    const double up = own.gbitPerS.value_or(cluster.link.gbitPerS);
+    return std::min(up, own.downGbitPerS.value_or(up));
 }
 
 /// Compares the cluster with a repaired one, in which no worker is worse than a typical one. An outlier costs
@@ -68,28 +79,32 @@ ClusterSpec withUnlimitedBandwidth(ClusterSpec cluster) {
 class WhatIf {
   public:
     using MakeDryRun = std::function<DryRun(const RunSpec&)>;
+    using PredictRound = std::function<std::optional<double>(const RunSpec&)>;
 
-    WhatIf(const RunSpec& spec, const ModelPlan& model, MakeDryRun makeDryRun, bool unevenShards)
+    /// `predictRound` stands in for the dry run if the workers host federated clients.
+    WhatIf(const RunSpec& spec, const ModelPlan& model, MakeDryRun makeDryRun, PredictRound predictRound,
+           bool unevenShards, const RealMachines& real)
         : spec_(spec),
+          real_(real),
           modelBytes_(4 * static_cast<double>(model.trainedParameters())),
           makeDryRun_(std::move(makeDryRun)),
-          dryRun_(makeDryRun_(spec)),
-          unevenShards_(unevenShards),
+          predictRound_(std::move(predictRound)),
+          dryRun_(traits_.hasClients() ? nullptr : new DryRun(makeDryRun_(spec))),
+          unevenShards_(unevenShards && dryRun_),
           speed_(spec, 1, [](const WorkerOverride& own) { return own.speed; }),
-          bandwidth_(
-              spec, spec.cluster.link.gbitPerS,
-              [&](const WorkerOverride& own) { return own.gbitPerS.value_or(spec.cluster.link.gbitPerS); }),
+          bandwidth_(spec, spec.cluster.link.gbitPerS,
+                     [&](const WorkerOverride& own) { return slowerDirection(own, spec.cluster); }),
           latency_(spec, -spec.cluster.link.latencyUs, [&](const WorkerOverride& own) {
               return -own.latencyUs.value_or(spec.cluster.link.latencyUs);
           }) {}
 
     std::optional<Delay> longestDelay() {
-        auto actual = dryRun_.on(spec_.cluster);
+        auto actual = estimateOn(spec_.cluster);
         if (!actual) return std::nullopt;
         endsEarly_ = endsBeforeItsSlowestWorker(spec_, actual->seconds);
         if (endsEarly_) actual = estimateOn(spec_.cluster);
         if (!actual) return std::nullopt;
-        const bool stragglers = (speed_.hasOutliers() && !splitsBySpeed_) || unevenShards_;
+        const bool stragglers = (speed_.hasOutliers() && !keepsSpeeds_) || unevenShards_;
         const bool outliers = stragglers || bandwidth_.hasOutliers() || latency_.hasOutliers();
         const auto repaired = outliers ? estimateOn(repairedExcept(nullptr), true) : actual;
         if (!repaired) return std::nullopt;
@@ -115,23 +130,35 @@ class WhatIf {
   private:
     /// If the run ends before its slowest worker does, the seconds follow from the throughput of all workers.
     std::optional<DryRun::Estimate> estimateOn(const ClusterSpec& cluster, bool evenShards = false) {
-        auto estimate = dryRun_.on(cluster, evenShards);
+        if (!dryRun_) {
+            RunSpec changed = spec_;
+            changed.cluster = cluster;
+            const auto seconds = predictRound_(changed);
+            if (!seconds) return std::nullopt;
+            return DryRun::Estimate{*seconds, *seconds,
+                                    std::vector<double>(static_cast<std::size_t>(spec_.workers) + 1)};
+        }
+        auto estimate = dryRun_->on(cluster, evenShards);
         if (const auto step =
-                estimate && endsEarly_ ? dryRun_.asynchronousStepSeconds(evenShards) : std::nullopt)
-            estimate->seconds = *step * static_cast<double>(dryRun_.steps());
+                estimate && endsEarly_ ? dryRun_->asynchronousStepSeconds(evenShards) : std::nullopt)
+            estimate->seconds = *step * static_cast<double>(dryRun_->steps());
         return estimate;
     }
-    double perStep(double seconds) const { return seconds / static_cast<double>(dryRun_.steps()); }
+    double perStep(double seconds) const {
+        return dryRun_ ? seconds / static_cast<double>(dryRun_->steps()) : seconds;
+    }
     /// With the second NIC, if there is one.
     double nicRate(double gbitPerS) const { return gbitPerS + spec_.cluster.link.secondGbitPerS.value_or(0); }
     bool workersAreStages() const {
         return traits_.mesh.pipeline > 1 && traits_.mesh.pipeline == spec_.workers;
     }
     std::string workerName(std::int32_t rank) const {
+        if (!real_.names.empty()) return real_.names.at(static_cast<std::size_t>(rank));
         return (workersAreStages() ? "Stage " : "Worker ") + std::to_string(rank);
     }
     std::string stageName(std::int32_t rank) const {
         const std::string stage = "Stage " + std::to_string(placeOf(traits_.mesh, Rank{rank}).stage);
+        if (!real_.names.empty()) return stage + " (" + workerName(rank) + ")";
         return workersAreStages() ? stage : stage + " (worker " + std::to_string(rank) + ")";
     }
     std::int32_t firstServer() const { return static_cast<std::int32_t>(spec_.workers); }
@@ -142,10 +169,17 @@ class WhatIf {
         for (std::int64_t worker = 0; worker < spec_.workers; ++worker) {
             const auto value = [&](const WorkerProperty& property) {
                 // A slow worker with a smaller part of the batch holds up nobody.
-                const bool keeps = &property == kept || (&property == &speed_ && splitsBySpeed_);
+                const bool keeps = &property == kept || (&property == &speed_ && keepsSpeeds_);
                 return keeps ? property.of(worker) : property.repaired(worker);
             };
             cluster.overrides.push_back({worker, value(speed_), -value(latency_), value(bandwidth_)});
+        }
+        for (const WorkerOverride& own : spec_.cluster.overrides) {
+            WorkerOverride& repaired = cluster.overrides[static_cast<std::size_t>(own.worker)];
+            repaired.relayed = own.relayed;
+            if (!own.downGbitPerS) continue;
+            repaired.downGbitPerS = std::max(own.downGbitPerS, repaired.gbitPerS);
+            repaired.gbitPerS = std::max(own.gbitPerS.value_or(cluster.link.gbitPerS), *repaired.gbitPerS);
         }
         return cluster;
     }
@@ -155,9 +189,23 @@ class WhatIf {
         return estimate ? perStep(repairedSeconds_ - estimate->seconds) : 0;
     }
 
-    /// The same for an improved network, but no more than it gains while a straggler sets the pace.
+    /// Where transfers overlap, the others run while the one on a slow link does, so speeding them up gains
+    /// little.
+    double gainDespiteSlowLinks(ClusterSpec improved) {
+        if (spec_.cluster.link.sharing != LinkSharing::Fair || !bandwidth_.hasOutliers())
+            return perStep(actualSeconds_);
+        for (const WorkerOverride& own : spec_.cluster.overrides) {
+            if (bandwidth_.of(own.worker) >= bandwidth_.typical()) continue;
+            WorkerOverride& slow = improved.overrides[static_cast<std::size_t>(own.worker)];
+            slow.gbitPerS = own.gbitPerS;
+            slow.downGbitPerS = own.downGbitPerS;
+        }
+        return gain(improved) + slowLinkSeconds_;
+    }
+
+    /// The gain from an improved network, but no more than it gains while a straggler sets the pace.
     double saving(ClusterSpec improved) {
-        const double withoutStraggler = gain(improved);
+        const double withoutStraggler = std::min(gain(improved), gainDespiteSlowLinks(improved));
         if (stragglerSeconds_ == 0 || withoutStraggler <= stragglerSeconds_) return withoutStraggler;
         for (WorkerOverride& own : improved.overrides) own.speed = speed_.of(own.worker);
         const auto estimate = estimateOn(improved);
@@ -170,7 +218,7 @@ class WhatIf {
         if (!estimate) return {};
         std::int32_t rank = busiestWorker(spec_, *estimate);
         // In a pipeline, the busiest stage may be a normal worker with more layers.
-        if (!unevenShards_ && speed_.of(rank) >= speed_.typical()) rank = speed_.worst();
+        if (!dryRun_ || (!unevenShards_ && speed_.of(rank) >= speed_.typical())) rank = speed_.worst();
         const double slowdown = speed_.typical() / speed_.of(rank);
         const std::string reason = slowdown > 1 ? "computes " + roundedNumber(slowdown, 2) + "× slower than"
                                                 : "has more samples than";
@@ -191,7 +239,8 @@ class WhatIf {
     }
     Delay slowNic() {
         const std::int32_t rank = bandwidth_.worst();
-        return {DelayKind::Link, rank, -gain(repairedExcept(&bandwidth_)),
+        slowLinkSeconds_ = -gain(repairedExcept(&bandwidth_));
+        return {DelayKind::Link, rank, slowLinkSeconds_,
                 workerName(rank) + "'s " + formatBandwidth(nicRate(bandwidth_.of(rank))) +
                     " link is the bottleneck"};
     }
@@ -199,12 +248,21 @@ class WhatIf {
         const std::int32_t rank = latency_.worst();
         return {DelayKind::Latency, rank, -gain(repairedExcept(&latency_)),
                 workerName(rank) + "'s link is the bottleneck, with a latency of " +
-                    formatLatency(-latency_.of(rank) * 1e-6)};
+                    formatLatency(-latency_.of(rank) * 1e-6) + (real_.names.empty() ? "" : " each way")};
     }
 
     Delay bandwidth() {
         ClusterSpec cluster = repairedExcept(nullptr);
         const double all = saving(withUnlimitedBandwidth(cluster));
+        if (const auto relay = relaying(cluster); relay && relay->stepSeconds > all / 3) return *relay;
+        if (const auto medium = cluster.mediumGbitPerS) {
+            ClusterSpec fastLinks = withUnlimitedBandwidth(cluster);
+            fastLinks.mediumGbitPerS = medium;
+            if (saving(fastLinks) < all / 3)
+                return {DelayKind::Link, std::nullopt, all,
+                        "All machines compete for a shared medium of " + formatBandwidth(*medium) +
+                            ", as in Wi-Fi"};
+        }
         if (cluster.groups.size > 0) {
             cluster.groups.gbitPerS = kUnlimitedRate;
             if (const double racks = saving(cluster); racks > all / 2)
@@ -214,32 +272,52 @@ class WhatIf {
         }
         const int servers = traits_.servers;
         // A server has N/K times the traffic of a worker.
-        const double serverLoad = static_cast<double>(spec_.workers) / spec_.cluster.link.gbitPerS;
-        if (servers > 0 && servers < spec_.workers && serverLoad / servers > 1 / bandwidth_.typical())
+        const double serverLoad =
+            static_cast<double>(spec_.workers) / slowerDirection(cluster.serverLink, cluster);
+        const bool mayLimit =
+            (servers < spec_.workers || cluster.serverLink.given()) && !real_.serverLinkIsLowerBound;
+        if (servers > 0 && mayLimit && serverLoad / servers > 1 / bandwidth_.typical())
             return {DelayKind::Server, firstServer(), all, describeServerLinks()};
         if (traits_.star && spec_.workers > 2)
             return {DelayKind::Link, 0, all,
-                    "All traffic passes through worker 0, so its link is the largest overhead"};
+                    "All traffic passes through " + (real_.names.empty() ? "worker 0" : workerName(0)) +
+                        ", so its link is the largest overhead"};
+        if (real_.linksAreLowerBounds)
+            return {DelayKind::Link, std::nullopt, all, "The transfers are the largest overhead"};
         return {DelayKind::Link, std::nullopt, all,
                 "The " + formatBandwidth(nicRate(bandwidth_.typical())) + " links are the largest overhead"};
     }
 
+    std::optional<Delay> relaying(ClusterSpec cluster) {
+        std::vector<std::int32_t> relayed;
+        for (WorkerOverride& own : cluster.overrides)
+            if (std::exchange(own.relayed, false)) relayed.push_back(static_cast<std::int32_t>(own.worker));
+        if (relayed.empty()) return std::nullopt;
+        const bool one = relayed.size() == 1;
+        return Delay{DelayKind::Link, one ? std::optional(relayed.front()) : std::nullopt, saving(cluster),
+                     (one ? workerName(relayed.front()) + " reaches its"
+                          : groupedDigits(std::ssize(relayed)) + " machines reach their") +
+                         " peers only through the host's relay"};
+    }
+
     std::string describeServerLinks() const {
         constexpr double kSaturated = 0.85;
-        const double gbitPerS = nicRate(spec_.cluster.link.gbitPerS);
+        const double gbitPerS = nicRate(slowerDirection(spec_.cluster.serverLink, spec_.cluster));
         const double replying =
             static_cast<double>(spec_.workers) * modelBytes_ / traits_.servers / (gbitPerS * 1e9 / 8);
-        const std::string links = traits_.servers == 1
-                                      ? "The server's " + formatBandwidth(gbitPerS) + " link is"
-                                      : "The servers' " + formatBandwidth(gbitPerS) + " links are";
-        const std::string workers = groupedDigits(spec_.workers) + " workers";
+        const std::string links =
+            !real_.names.empty()   ? "The host's " + formatBandwidth(gbitPerS * traits_.servers) + " link is"
+            : traits_.servers == 1 ? "The server's " + formatBandwidth(gbitPerS) + " link is"
+                                   : "The servers' " + formatBandwidth(gbitPerS) + " links are";
+        const std::string workers =
+            groupedDigits(spec_.workers) + (spec_.workers == 1 ? " worker" : " workers");
         return links + (replying >= kSaturated * perStep(actualSeconds_)
                             ? " saturated by " + workers
                             : " the largest overhead, shared by " + workers);
     }
 
     void considerPipeline(LongestDelay& longest) {
-        const auto ideal = dryRun_.on(withoutLatency(withUnlimitedBandwidth(repairedExcept(nullptr))), true);
+        const auto ideal = dryRun_->on(withoutLatency(withUnlimitedBandwidth(repairedExcept(nullptr))), true);
         if (!ideal) return;
         const double mean = std::accumulate(ideal->computing.begin(), ideal->computing.end(), 0.0) /
                             static_cast<double>(spec_.workers);
@@ -260,7 +338,8 @@ class WhatIf {
         };
         if (!(workOf(busiest) > 1 + kNegligible)) return {};
         const std::string cause = stageName(busiest) + " is the bottleneck, with " +
-                                  roundedNumber(workOf(busiest), 2) + "× the average work";
+                                  roundedNumber(workOf(busiest), 2) +
+                                  (real_.names.empty() ? "× the average work" : "× the average compute time");
 
         ClusterSpec cluster = repairedExcept(nullptr);
         RunSpec balanced = spec_;
@@ -275,26 +354,32 @@ class WhatIf {
     }
 
     const RunSpec& spec_;
+    const RealMachines& real_;
     const AlgorithmTraits traits_ = traitsOf(spec_);
     const bool splitsBySpeed_ = spec_.batchSplit == BatchSplit::Speed;
+    /// A real stage's measured speed depends on its layers as much as on its machine.
+    const bool keepsSpeeds_ = splitsBySpeed_ || (!real_.names.empty() && traits_.mesh.pipeline > 1);
     const double modelBytes_;
     const MakeDryRun makeDryRun_;
-    DryRun dryRun_;
+    const PredictRound predictRound_;
+    const std::unique_ptr<DryRun> dryRun_;
     const bool unevenShards_;
     const WorkerProperty speed_, bandwidth_, latency_;  ///< latencies are negated
     bool endsEarly_ = false;
     double actualSeconds_ = 0, repairedSeconds_ = 0;
+    double slowLinkSeconds_ = 0;   ///< what the slow links add to a step
     double stragglerSeconds_ = 0;  ///< what a straggler adds to a step, if that matters
 };
 
 }  // namespace
 
 std::optional<Delay> predictDelay(const RunSpec& spec, const ModelPlan& model, std::int64_t trainSamples,
-                                  std::span<const std::int64_t> amounts, std::optional<std::int64_t> steps) {
+                                  std::span<const std::int64_t> amounts, std::optional<std::int64_t> steps,
+                                  const RealMachines& real) {
     constexpr std::int64_t kSimulatedSteps = 8;
     if (!traitsOf(spec).trains || (spec.runOn != RunOn::Virtual && !spec.cluster.shaped)) return std::nullopt;
     if (traitsOf(spec).represented) return predictLargeModelDelay(spec);
-    if (traitsOf(spec).hasClients()) {
+    if (traitsOf(spec).hasClients() && !spec.cluster.clientsOnWorkers) {
         const auto rounds = predictRounds(spec, model, trainSamples, amounts, steps);
         return rounds ? std::optional(rounds->delay) : std::nullopt;
     }
@@ -308,7 +393,17 @@ std::optional<Delay> predictDelay(const RunSpec& spec, const ModelPlan& model, s
         return DryRun(variant, model, trainSamples, amounts, steps, kSimulatedSteps);
     };
     const bool uneven = !amounts.empty() && std::ranges::max(amounts) > std::ranges::min(amounts) + 1;
-    return WhatIf(simulated, model, makeDryRun, uneven).longestDelay();
+    const auto predictRound = [&](const RunSpec& variant) {
+        const auto rounds = predictRounds(variant, model, trainSamples, amounts,
+                                          std::min(steps.value_or(kSimulatedSteps), kSimulatedSteps));
+        return rounds ? std::optional(rounds->roundSeconds) : std::nullopt;
+    };
+    auto delay = WhatIf(simulated, model, makeDryRun, predictRound, uneven, real).longestDelay();
+    // The ranks of a simulated federated run are its clients, which need not match the workers.
+    if (const ClientsSpec* clients = clientsOf(spec);
+        delay && clients && real.names.empty() && (clients->clients != spec.workers || clients->fraction < 1))
+        delay->rank.reset();
+    return delay;
 }
 
 }  // namespace rondo

@@ -5,6 +5,9 @@
 
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/algorithms/federated/federated.h"
+#include "engine/algorithms/updates/client_choice.h"
+#include "engine/base/quantity.h"
+#include "engine/base/text.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/estimate/longest_delay.h"
 
@@ -83,6 +86,22 @@ class RoundDelays {
     double latency_ = 0, transfer_ = 0;
 };
 
+Delay contentionAtServer(const RunSpec& spec, double seconds) {
+    const ClusterLinks links = ClusterLinks::of(spec);
+    const NetworkLink server{.index = static_cast<int>(spec.workers)};
+    const LinkTerms link = LinkTerms::slower(links.terms({server, true}), links.terms({server, false}));
+    if (2 * (link.latency - links.nic(kNone).latency) > seconds / 2)
+        return {BottleneckKind::Latency, std::nullopt, seconds,
+                "The latency of the server's link is the largest overhead"};
+    const double gbitPerS = link.bytesPerSecond * 8 / 1e9;
+    if (const auto medium = spec.cluster.mediumGbitPerS; medium && *medium <= gbitPerS)
+        return {BottleneckKind::Link, std::nullopt, seconds,
+                "All clients compete for a shared medium of " + formatBandwidth(*medium)};
+    return {BottleneckKind::Server, static_cast<std::int32_t>(clientsOf(spec)->clients), seconds,
+            "The server's " + formatBandwidth(gbitPerS) + " link is the largest overhead, shared by " +
+                counted(chosenPerRound(*clientsOf(spec)), "client")};
+}
+
 }  // namespace
 
 std::optional<RoundsEstimate> predictRounds(const RunSpec& spec, const ModelPlan& model,
@@ -101,7 +120,13 @@ std::optional<RoundsEstimate> predictRounds(const RunSpec& spec, const ModelPlan
     // The timeline looks at every client once a round, and with a buffer once for each update.
     constexpr std::int64_t kMaxClientVisits = 1'000'000, kRoundsIfUnknown = 100;
     const std::int64_t buffer = traitsOf(spec).updateBuffer;
-    const std::int64_t visits = (clients.clients + 50) * std::max<std::int64_t>(1, buffer);
+    const bool shares = limitsFederatedServer(spec.cluster);
+    const std::int64_t cohort = chosenPerRound(clients),
+                       flows = std::min<std::int64_t>(cohort, ClientNetwork::kMaxFlows);
+    const std::int64_t rateChanges = spec.cluster.clientsOnWorkers ? cohort * spec.workers
+                                     : shares                      ? 4 * flows * flows
+                                                                   : 0;
+    const std::int64_t visits = (clients.clients + 50) * std::max<std::int64_t>(1, buffer) + rateChanges;
     if (visits > 10 * kMaxClientVisits) return std::nullopt;
     const std::int64_t simulated =
         std::max<std::int64_t>(1, std::min(rounds.value_or(kRoundsIfUnknown), kMaxClientVisits / visits));
@@ -119,7 +144,19 @@ std::optional<RoundsEstimate> predictRounds(const RunSpec& spec, const ModelPlan
         return std::nullopt;
     }
     const auto count = static_cast<double>(simulated);
-    return RoundsEstimate{secondsOf(end) / count, delays.longest(secondsOf(end), count)};
+    RoundsEstimate estimate{secondsOf(end) / count, delays.longest(secondsOf(end), count)};
+    if (!shares || spec.cluster.clientsOnWorkers) return estimate;
+
+    RunSpec unlimited = spec;
+    unlimited.cluster.serverLink = {};
+    unlimited.cluster.link.sharing = LinkSharing::Fifo;
+    if (const auto alone = predictRounds(unlimited, model, trainSamples, amounts, simulated)) {
+        LongestDelay longest(estimate.roundSeconds);
+        longest.consider(alone->delay);
+        longest.consider(contentionAtServer(spec, estimate.roundSeconds - alone->roundSeconds));
+        estimate.delay = longest.delay();
+    }
+    return estimate;
 }
 
 }  // namespace rondo

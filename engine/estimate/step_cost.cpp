@@ -10,6 +10,7 @@
 #include "engine/algorithms/graph.h"
 #include "engine/algorithms/privacy/masks.h"
 #include "engine/algorithms/updates/client_choice.h"
+#include "engine/comm/cluster_links.h"
 #include "engine/comm/collectives/collective_cost.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/estimate/zero_cost.h"
@@ -156,15 +157,23 @@ struct FormulaBuilder {
     std::string operator()(const SingleAlgorithm&) const { return {}; }
 
     std::string operator()(const AllReduceAlgorithm& algorithm) const {
-        if (compressed) return compressedFormula(spec.compression);
+        const NetworkTerms network = networkTermsOf(spec.cluster, static_cast<int>(spec.workers));
+        const std::string slowest = " (both between racks)";
+        if (compressed) return (network.grouped() ? "at most " : "") + compressedFormula(spec.compression);
         const Collective collective = algorithm.collective;
-        // Between groups, the next chunk leaves while the previous one is still in flight.
-        if (collective == Collective::Ring &&
-            networkTermsOf(spec.cluster, static_cast<int>(spec.workers)).grouped())
-            return "between 2(N−1)·S/(Nβ) + α and 2(N−1)(α + S/(Nβ))" + legend + " (both between groups)";
+        if (network.grouped()) {
+            // Between racks, the next chunk leaves while the previous one is still in flight.
+            if (collective == Collective::Ring)
+                return "between 2(N−1)·S/(Nβ) + α and 2(N−1)(α + S/(Nβ))" + legend + slowest;
+            if (collective == Collective::Tree)
+                return formulaOfTreeAcrossRacks(network) + legend +
+                       "; α' and β' describe the links between racks";
+            if (collective == Collective::Naive || collective == Collective::HalvingDoubling)
+                return "at most " + std::string(formulaOf(collective)) + legend + slowest;
+        }
         return std::string(formulaOf(collective)) + legend +
                (collective == Collective::Hierarchical
-                    ? "; g workers per group; α' and β' describe the links between groups, over which each "
+                    ? "; g workers per rack; α' and β' describe the links between racks, over which each "
                       "worker all-reduces 1/g of the gradient"
                     : "");
     }
@@ -250,7 +259,9 @@ StepCost stepCostOf(const RunSpec& spec, std::span<const BucketRange> buckets, s
 }
 
 std::string communicationFormula(const RunSpec& spec) {
-    return serves(spec) ? std::string() : std::visit(FormulaBuilder{spec}, spec.algorithm);
+    const bool competes = spec.cluster.link.sharing == LinkSharing::Fair ||
+                          (serversOf(spec) > 0 && limitsFederatedServer(spec.cluster));
+    return serves(spec) || competes ? std::string() : std::visit(FormulaBuilder{spec}, spec.algorithm);
 }
 
 }  // namespace rondo

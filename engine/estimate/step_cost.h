@@ -28,7 +28,7 @@ struct StepCost {
 StepCost stepCostOf(const RunSpec& spec, std::span<const BucketRange> buckets, std::int64_t statistics);
 
 /// The communication time of a step as a formula, followed by its legend on a new line. Empty for a single
-/// worker, a graph without edges and serving. Reads no files.
+/// worker, a graph without edges, serving, fair sharing and a server link. Reads no files.
 std::string communicationFormula(const RunSpec& spec);
 
 }  // namespace rondo

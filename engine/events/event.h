@@ -653,6 +653,16 @@ struct SkewMeasured {
     bool operator==(const SkewMeasured&) const = default;
 };
 
+/// The links and speeds of a class's machines, and what their simulation predicts. It replaces the one
+/// before.
+struct ClassMeasured {
+    static constexpr EventFacts facts{.is = EventClass::Transition};
+    Stamp stamp;
+    std::string measured;  ///< JSON text (results/simulated_class.h)
+    static void fields(auto& io, auto& e) { io(e.stamp, e.measured); }
+    bool operator==(const ClassMeasured&) const = default;
+};
+
 using AnyEvent =
     std::variant<RunStarted, RunStateChanged, RunEnded, Notice, Evaluated, DecisionBoundary, DataPreview,
                  Span, Message, StepCompleted, EventsDropped, Throughput, ConsensusMeasured, GradientApplied,
@@ -660,7 +670,7 @@ using AnyEvent =
                  ClientsDescribed, ClientReturned, ServingMeasured, ModelAnswered, ModelExamined,
                  LiarsDescribed, UpdatesJudged, TrustMeasured, PictureGuessed, RespondentsChanged, VoteCast,
                  WeightsProjected, BatchDivided, RunBranched, LabelDefined, SourceAttached, OutputWritten,
-                 ReportUpdated, PhonesChanged, PreviewClassified, SkewMeasured>;
+                 ReportUpdated, PhonesChanged, PreviewClassified, SkewMeasured, ClassMeasured>;
 inline constexpr std::size_t kEventTypes = std::variant_size_v<AnyEvent>;
 
 /// One event of any type. Copies, moves and comparisons are compiled once, in event.cpp, not in every source

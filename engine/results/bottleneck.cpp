@@ -34,8 +34,7 @@ std::string othersWait(std::int64_t count) {
            " workers wait";
 }
 
-std::string overheadName(const MinorDelay& delay) {
-    const std::string worker = "worker " + std::to_string(delay.rank.value_or(0));
+std::string overheadName(const MinorDelay& delay, const std::string& worker) {
     switch (delay.kind) {
         case BottleneckKind::Worker:
             return "waiting for " + worker;
@@ -102,7 +101,11 @@ class TrainingDiagnosis {
 
     Bottleneck result() {
         double explained = considerFaults();
-        if (prediction_.delay) {
+        // The measured speeds of a class include the effect of its faults.
+        const bool repeatsFault =
+            simulatesClass() && explained > 0 && prediction_.delay->kind == BottleneckKind::Worker;
+        const bool outrunsSimulation = simulatesClass() && step_ < *predictedStep() / 2;
+        if (prediction_.delay && !repeatsFault && !outrunsSimulation) {
             longest_.consider(limitedToIdleTime(*prediction_.delay));
             explained += prediction_.delay->stepSeconds;
         }
@@ -113,6 +116,9 @@ class TrainingDiagnosis {
             longest_.consider({BottleneckKind::Cpu, std::nullopt, waits * std::max(0.0, step_ - explained),
                                counted(workers, "worker") + " share " + counted(*prediction_.cores, "core") +
                                    ", so they take turns on the CPU"});
+        } else if (simulatesClass() && !outrunsSimulation) {
+            if (traits_.mesh.pipeline == 1) considerStraggler();
+            considerUnexplained(explained);
         } else if (spec_.runOn != RunOn::Virtual || !prediction_.delay) {
             considerStraggler();
             considerWaiting(step_ - busiest_ - explained);
@@ -123,6 +129,9 @@ class TrainingDiagnosis {
         const double fraction = fractionOf(delay.kind, delay.stepSeconds);
         Bottleneck found{delay.kind, delay.rank, fraction, delay.cause + '.',
                          effectOf(delay, fraction) + '.'};
+        if (outrunsSimulation)
+            found.remark =
+                "The run is much faster than its simulation, so the measured links may be out of date.";
         if (const Delay& fault = longestFault_.delay(); longestFault_.found() && fault.cause != delay.cause)
             found.remark = "The fault of " + std::string(traits_.hasClients() ? "client " : "worker ") +
                            std::to_string(*fault.rank) + " costs " +
@@ -131,6 +140,28 @@ class TrainingDiagnosis {
     }
 
   private:
+    std::optional<double> predictedStep() const {
+        if (prediction_.stepSeconds || !prediction_.seconds || !(prediction_.steps > 0))
+            return prediction_.stepSeconds;
+        return *prediction_.seconds / static_cast<double>(*prediction_.steps);
+    }
+    bool simulatesClass() const { return spec_.runOn == RunOn::Lab && prediction_.delay && predictedStep(); }
+
+    std::string nameOfWorker(std::int32_t rank, const char* noun) const {
+        const bool isNamed = rank >= 0 && rank < std::ssize(prediction_.machines);
+        return isNamed ? prediction_.machines[static_cast<std::size_t>(rank)] : noun + std::to_string(rank);
+    }
+
+    /// A link may have changed since the probe, and the simulation leaves out the CPU time of messages.
+    void considerUnexplained(double explained) {
+        constexpr double kTolerance = 1.0 / 3;
+        const double rest = step_ - std::max(*predictedStep(), busiest_ + explained);
+        if (rest > kTolerance * step_ && spec_.workers + traits_.servers > 1)
+            longest_.consider(
+                {BottleneckKind::Link, std::nullopt, rest,
+                 "Communication takes longer than the links that were measured before the run explain"});
+    }
+
     double fractionOf(BottleneckKind kind, double seconds) const {
         return kind == BottleneckKind::Bubble && shares_.bubble ? *shares_.bubble
                                                                 : std::min(1.0, seconds / step_);
@@ -167,7 +198,8 @@ class TrainingDiagnosis {
         if (!minor) return {.cause = "Computation" + takes};
         const double fraction = fractionOf(minor->kind, minor->stepSeconds);
         return {.cause = "Computation" + takes,
-                .cost = "The largest overhead is " + overheadName(*minor) + ", at " +
+                .cost = "The largest overhead is " +
+                        overheadName(*minor, nameOfWorker(minor->rank.value_or(0), "worker ")) + ", at " +
                         formatPercent(fraction) + remainderClause(*shares_.compute, fraction) + "."};
     }
 
@@ -268,7 +300,8 @@ class TrainingDiagnosis {
             all += cost;
         }
         // In simulated time the run without faults is known, so faults can't cost more than the difference.
-        const double lost = std::max(0.0, step_ - prediction_.stepSeconds.value_or(0));
+        const double lost =
+            std::max(0.0, step_ - (simulatesClass() ? 0 : prediction_.stepSeconds.value_or(0)));
         for (auto& [key, delay] : delays) {
             delay.stepSeconds = std::min(delay.stepSeconds, lost);
             longest_.consider(delay);
@@ -292,7 +325,7 @@ class TrainingDiagnosis {
             static_cast<std::int32_t>(std::ranges::find(computing_, slowest) - computing_.begin());
         const std::string factor = roundedNumber(slowest / median, 2);
         longest_.consider({BottleneckKind::Worker, rank, slowest - median,
-                           "Worker " + std::to_string(rank) + " is a straggler that " +
+                           nameOfWorker(rank, "Worker ") + " is a straggler that " +
                                (spec_.batchSplit == BatchSplit::Speed
                                     ? "needs " + factor + "× as long as the others for its part of the batch"
                                     : "computes " + factor + "× slower than the others")});
@@ -305,6 +338,9 @@ class TrainingDiagnosis {
         if (workers + servers == 1 || (traits_.hasClients() && spec_.runOn == RunOn::Virtual)) return;
         if (traits_.mesh.pipeline > 1 && shares_.bubble.value_or(1) * step_ >= seconds / 2)
             considerBubble(seconds);
+        else if (servers > 0 && spec_.runOn == RunOn::Lab)
+            longest_.consider({BottleneckKind::Link, std::nullopt, seconds,
+                               "Communication with the server is the largest overhead"});
         else if (servers > 0)
             longest_.consider({BottleneckKind::Server, workers, seconds, "The workers wait for the server"});
         else if (spec_.runOn == RunOn::Threads)
@@ -380,7 +416,7 @@ class ServingDiagnosis {
 
     std::optional<Bottleneck> saturatedLink(std::span<const LinkReport> traffic) const {
         if (spec_.runOn != RunOn::Virtual) return std::nullopt;
-        const ClusterLinks links(spec_.cluster);
+        const ClusterLinks links = ClusterLinks::of(spec_);
         // A slow NIC also occupies its peer, so each transfer is charged to its slower end.
         std::map<Rank, double> sending;
         for (const LinkReport& link : traffic) {

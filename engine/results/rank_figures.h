@@ -55,6 +55,8 @@ struct RankFigures {
     std::int64_t secureRounds = 0;
     std::optional<MachinePrivacy> machinePrivacy;  ///< never sent either
     std::vector<Rank> privateWorkers;              ///< those that train on their own data; never sent
+    std::map<Rank, std::int64_t>
+        trainedSamples;  ///< by the worker of a class that hosted the clients; never sent
     /// The longest time from the end of one step to the end of the next. Only simulated workers measure it,
     /// and not after a checkpoint that lacks it.
     std::optional<Picoseconds> slowestStep;

@@ -16,6 +16,7 @@
 #include "engine/events/event.h"
 #include "engine/model/rank_memory.h"
 #include "engine/results/bottleneck.h"
+#include "engine/results/measured_class.h"
 #include "engine/results/rank_figures.h"
 #include "engine/results/run_signs.h"
 #include "engine/serving/serving_figures.h"
@@ -120,6 +121,7 @@ struct Report {
     std::optional<std::vector<std::int64_t>> leftOut;  ///< those whose updates were mostly rejected
     Bottleneck bottleneck;
     RunSigns signs;
+    MeasuredClass measuredClass;
     bool deadlocked = false;        ///< it failed because all ranks waited for each other
     boost::json::object predicted;  ///< see readPrediction()
     std::uint64_t eventsDropped = 0;

@@ -112,6 +112,11 @@ void addHardwareChanges(const RunSpec& spec, RemedyCandidates& all) {
             2 * gpuOf(cluster).machineBandwidth * 8 / 1e9);
     else
         add(kDoubleBandwidth, "cluster.link.gbit_per_s", 2 * cluster.link.gbitPerS);
+    if (cluster.serverLink.gbitPerS)
+        add("Double the server's bandwidth", "cluster.server_link.gbit_per_s",
+            2 * *cluster.serverLink.gbitPerS);
+    if (cluster.mediumGbitPerS)
+        add("Double the shared bandwidth", "cluster.medium_gbit_per_s", 2 * *cluster.mediumGbitPerS);
     if (cluster.groups.size > 0)
         add(kDoubleRackBandwidth, "cluster.groups.gbit_per_s", 2 * cluster.groups.gbitPerS);
     all.push_back({kEqualWorkers,

@@ -35,6 +35,7 @@ std::string equationOf(const RunSpec& spec, std::string symbols, std::string num
 /// The communication formula without its remarks; empty if it is not a single expression for this run.
 std::string communicationTerm(const RunSpec& spec) {
     std::string formula = communicationFormula(spec);
+    if (formula.starts_with("at most")) return {};
     for (const char* remark : {"\n", ", but", ", plus"})
         formula.resize(std::min(formula.size(), formula.find(remark)));
     if (const auto condition = formula.find(" if "); condition != std::string::npos)
@@ -71,7 +72,8 @@ std::optional<StepFormula> dataParallelFormula(const ResolvedRun& run, const Pre
     const RunSpec& spec = run.spec();
     const ClusterSpec& cluster = spec.cluster;
     if (!p.computeSeconds || !p.collectiveSeconds || !std::isfinite(*p.collectiveSeconds) ||
-        hasUnequalNics(cluster) || cluster.link.sharing == LinkSharing::Fair || cluster.times.messageMs)
+        hasUnequalNics(cluster) || cluster.serverLink.given() || cluster.link.sharing == LinkSharing::Fair ||
+        cluster.times.messageMs)
         return std::nullopt;
     const std::string term = communicationTerm(spec);
     const std::string symbols = "compute + " + (term.empty() ? "all-reduce" : term);

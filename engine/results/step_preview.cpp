@@ -135,7 +135,10 @@ void previewRounds(RunPreview& preview, const ResolvedRun& run) {
                                       std::min(preview.prediction.steps.value_or(100), affordable));
     if (!rounds) return;
     preview.prediction = predictQuickly(run, StepSeconds{rounds->roundSeconds, rounds->roundSeconds});
-    preview.prediction.delay = rounds->delay;
+    preview.prediction.delay =
+        spec.cluster.clientsOnWorkers
+            ? predictDelay(spec, run.model(), *run.data().trainSamples, {}, preview.prediction.steps)
+            : rounds->delay;
     preview.verdict.bottleneck =
         diagnose(spec, preview.prediction, {.seconds = rounds->roundSeconds, .steps = 1});
 }

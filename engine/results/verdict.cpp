@@ -108,7 +108,9 @@ class VerdictRules {
     using Found = std::optional<Verdict>;
 
     /// A fault or a slow worker is there to be watched, whereas some federated client is always the slowest.
-    bool hasCulprit() const { return blamesOneRank() && (!traits_.hasClients() || known_.hasFaults); }
+    bool hasCulprit() const {
+        return blamesOneRank() && (!traits_.hasClients() || known_.hasFaults || spec_.runOn == RunOn::Lab);
+    }
     bool blamesOneRank() const {
         return known_.bottleneck.rank && known_.bottleneck.kind != BottleneckKind::Server;
     }
@@ -358,7 +360,9 @@ class VerdictRules {
                            : traits_.hasClients()              ? "client "
                            : isStage                           ? "stage "
                                                                : "worker ";
-        const std::string who = noun + std::to_string(rank.value_or(0));
+        const bool isNamed = rank && *rank >= 0 && *rank < std::ssize(known_.machines);
+        const std::string who = isNamed ? known_.machines[static_cast<std::size_t>(*rank)]
+                                        : noun + std::to_string(rank.value_or(0));
         const std::array<std::string, namesOf(BottleneckKind{}).size()> limits{
             "",
             rank               ? who
@@ -412,6 +416,8 @@ VerdictEvidence evidenceIn(const Report& report) {
             std::ranges::count_if(*report.leftOut, [&](std::int64_t one) { return byzantine.contains(one); });
         tally.accused = std::ssize(*report.leftOut) - *tally.caught;
     }
+    // Otherwise the machines are those of the last generation, and the bottleneck is that of all.
+    const bool namesRanks = report.predicted.contains("delay");
     return {
         .state = report.status,
         .report = &report,
@@ -423,14 +429,16 @@ VerdictEvidence evidenceIn(const Report& report) {
         .memoryShortfall = report.memory ? report.memory->shortfall : "",
         .compressionRatio = report.compression ? report.compression->ratio() : std::nullopt,
         .epsilon = report.epsilon,
-        .consensusDistance = report.history.empty() ? std::nullopt : report.history.back().consensusDistance};
+        .consensusDistance = report.history.empty() ? std::nullopt : report.history.back().consensusDistance,
+        .machines = namesRanks ? report.measuredClass.names() : std::vector<std::string>()};
 }
 
 VerdictEvidence evidenceIn(const Prediction& prediction, Bottleneck bottleneck) {
     return {.bottleneck = std::move(bottleneck),
             .attack = AttackTally{},
             .memoryShortfall = prediction.memory ? prediction.memory->shortfall : "",
-            .compressionRatio = prediction.compressionRatio};
+            .compressionRatio = prediction.compressionRatio,
+            .machines = prediction.machines};
 }
 
 Verdict verdictOn(const RunSpec& spec, const VerdictEvidence& evidence) {

@@ -90,6 +90,7 @@ std::vector<std::string> knownRemedies(const Report& report, VerdictKind kind) {
         for (const WhatIfEstimate& estimate : outside->remedies) texts.push_back(estimate.title);
         return texts;
     }
+    if (isAboutSpeed(kind)) return report.measuredClass.remedies;
     if (kind == VerdictKind::Memory) return report.memory->remedies;
     for (const RunRemedy& remedy : learningRemedies(report.spec, kind)) texts.push_back(remedy.text());
     return texts;

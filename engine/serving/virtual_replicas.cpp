@@ -107,7 +107,7 @@ VirtualReplicas::VirtualReplicas(const ServingInputs& run, std::vector<float> ri
       shape_(costs_.shape()),
       dispatcher_{static_cast<std::int32_t>(run.spec.workers)},
       network_(run.spec.cluster, dispatcher_.value + 1, static_cast<std::uint64_t>(run.spec.seed),
-               &run.faults),
+               &run.faults, 1),
       stages_(static_cast<std::size_t>(shape_.replicas * shape_.stages)),
       figures_(static_cast<std::size_t>(dispatcher_.value) + 1),
       activity_(figures_.size()),

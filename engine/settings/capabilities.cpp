@@ -143,6 +143,13 @@ constexpr std::array kCapabilities{
                               return one.memoryGb.has_value();
                           });
                }},
+    Capability{"server_link", "server links and download bandwidths", "cluster",
+               [](const RunSpec& run) {
+                   return run.cluster.serverLink.given() ||
+                          std::ranges::any_of(run.cluster.overrides, [](const WorkerOverride& one) {
+                              return one.downGbitPerS.has_value();
+                          });
+               }},
 };
 
 constexpr std::string_view kProduct = "rondo/";

@@ -28,6 +28,8 @@ inline constexpr std::string_view kStepUndoCapability = "step_undo";
 inline constexpr std::string_view kProgressCapability = "progress";
 /// Announced by a host that evaluates its servers' own weights where that is possible.
 inline constexpr std::string_view kServerCopyCapability = "server_copy";
+/// Announced by a worker that takes part in measuring the links (net/PROTOCOL.md, "Probe").
+inline constexpr std::string_view kProbeCapability = "probe";
 /// Announced by a worker whose federated clients train on its machine's own data.
 inline constexpr std::string_view kLocalDataCapability = "local_data";
 

@@ -43,7 +43,10 @@ void checkClients(const ResolvedRun& run, RuleCheck& check) {
                   "of accept");
     check.require(simulated || spec.cluster.devices.empty(), "cluster.devices",
                   "client devices need run_on simulated");
-    check.require(spec.cluster.overrides.empty(), "cluster.overrides",
+    check.require(
+        !spec.cluster.clientsOnWorkers || (spec.cluster.devices.empty() && !clients.deadline && buffer == 0),
+        "cluster.clients_on_workers", "clients on workers have no devices, deadline or buffer; use false");
+    check.require(spec.cluster.overrides.empty() || spec.cluster.clientsOnWorkers, "cluster.overrides",
                   "overrides do not apply to clients; use cluster.devices");
     check.require(!spec.cluster.times.given(), "cluster.times",
                   "compute times do not apply to clients; use cluster.devices");

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <set>
 
 #include "engine/settings/rules.h"
@@ -34,11 +35,18 @@ void checkCluster(const RunSpec& spec, RuleCheck& check) {
         "per-layer times cannot be combined with forward_ms, backward_input_ms or backward_weight_ms");
     check.require(!times.given() || spec.runOn == RunOn::Virtual, "cluster.times",
                   "compute times need run_on simulated");
-    if (spec.cluster.link.sharing != LinkSharing::Fair) return;
     const char* const where = "cluster.link.sharing";
+    check.require(
+        !spec.cluster.clientsOnWorkers || (traitsOf(spec).hasClients() && spec.runOn == RunOn::Virtual),
+        "cluster.clients_on_workers", "it needs federated clients and run_on simulated");
+    if (spec.cluster.link.sharing != LinkSharing::Fair) {
+        check.require(!spec.cluster.mediumGbitPerS &&
+                          std::ranges::none_of(spec.cluster.overrides, &WorkerOverride::relayed),
+                      where, "a shared medium or a relayed worker needs fair instead of fifo");
+        return;
+    }
     check.require(spec.runOn == RunOn::Virtual, where, "fair needs run_on simulated");
-    check.require(traitsOf(spec).trains && !traitsOf(spec).hasClients(), where,
-                  "fair does not apply to federated clients or to serving; use fifo");
+    check.require(traitsOf(spec).trains, where, "fair does not apply to serving; use fifo");
     check.require(
         !times.messageMs, where,
         "fair cannot be combined with cluster.times.message_ms, because such messages use no bandwidth");

@@ -56,6 +56,7 @@ constexpr SettingAlias kSettingAliases[]{
     {"privacy.added_by", "at"},
     {"privacy.max_epsilon", "budget"},
     {"privacy.secure_mode", "secure"},
+    {.standard = "cluster.groups", .alias = "racks", .released = false},
     {"cluster.devices.fraction", "share"},
 };
 

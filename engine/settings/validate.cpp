@@ -78,8 +78,22 @@ Problems savingProblems(const RunSpec& spec) {
     return std::move(check.problems);
 }
 
+bool dropSharedNetwork(ClusterSpec& cluster) {
+    if (cluster.link.sharing != LinkSharing::Fair && !cluster.clientsOnWorkers) return false;
+    ClusterSpec kept{.memoryGb = cluster.memoryGb,
+                     .groups = {.size = cluster.groups.size},
+                     .devices = cluster.devices,
+                     .times = cluster.times};
+    for (const WorkerOverride& own : cluster.overrides)
+        if (own.memoryGb && !cluster.clientsOnWorkers)
+            kept.overrides.push_back({.worker = own.worker, .memoryGb = own.memoryGb});
+    cluster = std::move(kept);
+    return true;
+}
+
 OnMachines onMachines(RunSpec spec) {
     std::vector<std::string> leftOut;
+    if (dropSharedNetwork(spec.cluster)) leftOut.emplace_back("the cluster's network");
     const auto leaveOut = [&](bool given, auto& setting, const char* path) {
         if (!given) return;
         setting = {};

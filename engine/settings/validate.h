@@ -29,5 +29,8 @@ struct OnMachines {
 
 /// Throws BadInput for settings that real machines can't run.
 OnMachines onMachines(RunSpec spec);
+/// Removes the links and speeds of a cluster that only the simulator can provide, such as a simulated class.
+/// Returns false if it is not such a cluster.
+bool dropSharedNetwork(ClusterSpec& cluster);
 
 }  // namespace rondo

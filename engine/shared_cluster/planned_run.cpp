@@ -164,6 +164,8 @@ class RunPlanner {
         const bool oneMachine = spec.workers <= cluster.devicesPerMachine;
         spec.cluster.link = {.latencyUs = oneMachine ? 0 : cluster.latencyUs,
                              .gbitPerS = oneMachine ? cluster.internalGbitPerS : cluster.gbitPerS};
+        spec.cluster.serverLink = {};
+        spec.cluster.mediumGbitPerS.reset();
         spec.cluster.groups.latencyUs = spec.cluster.link.latencyUs;
         spec.cluster.groups.gbitPerS = spec.cluster.link.gbitPerS;
         spec.split = {};

@@ -20,10 +20,12 @@ constexpr RealLimits kMilliseconds{.low = 0, .high = 1e8};
 
 constexpr Field kDeviceSpeed{"device_gflops", "Device speed", "Compute throughput of each simulated worker",
                              "GFLOP/s"};
+constexpr Field kDownload{"down_gbit_per_s", "Download",
+                          "Incoming bandwidth, if it differs from the outgoing one", "Gbit/s"};
 constexpr Field kLink{"link", "Link", "The simulated network link of each worker"};
 
 void describeUnequalWorkers(ClusterSpec& cluster, SpecVisitor& v) {
-    v.group({"groups", "Groups", "Groups of workers, such as racks, with slower links between the groups"},
+    v.group({"groups", "Racks", "Racks of workers, each with an uplink to the other racks"},
             [&] { cluster.groups.describe(v); });
     describeList(
         v, {"overrides", "Worker overrides", "Workers whose speed or link differs from the rest", "Override"},
@@ -53,19 +55,28 @@ void LinkSpec::describe(SpecVisitor& v) {
             .label = "Link sharing",
             .help = "How concurrent transfers use a link. fifo sends one message at a time. fair divides the "
                     "bandwidth "
-                    "max-min fairly, and gives each group one uplink for all of its workers",
+                    "max-min fairly, and gives each rack one uplink for all of its workers",
             .newer = true,
             .unset = sharing == LinkSharing::Fifo},
            sharing);
 }
 
+void ServerLinkSpec::describe(SpecVisitor& v) {
+    v.optionalReal({"gbit_per_s", "Server bandwidth", "Bandwidth of each server's link (β)", "Gbit/s"},
+                   gbitPerS, kGbitPerS);
+    v.optionalReal({"latency_us", "Server latency", "Latency of each server's link (α)", "µs"}, latencyUs,
+                   kMicroseconds);
+    v.optionalReal(kDownload, downGbitPerS, kGbitPerS);
+}
+
 void GroupsSpec::describe(SpecVisitor& v) {
-    v.integer({"size", "Group size", "Workers per group, such as a rack; 0 means no groups", "workers"}, size,
+    v.integer({"size", "Rack size", "Workers per rack; 0 means no racks", "workers"}, size,
               {0, RunLimits::workers});
-    v.real({"latency_us", "Inter-group latency", "Latency between workers in different groups (α)", "µs"},
+    v.real({"latency_us", "Uplink latency", "Latency between workers in different racks (α)", "µs"},
            latencyUs, kMicroseconds);
-    v.real({"gbit_per_s", "Inter-group bandwidth",
-            "Bandwidth of each worker to other groups (β); with fair link sharing, of the whole group",
+    v.real({"gbit_per_s", "Uplink bandwidth",
+            "Bandwidth that a rack's workers share to other racks (β); with fifo link sharing, each worker "
+            "has all of it",
             "Gbit/s"},
            gbitPerS, kGbitPerS);
 }
@@ -130,6 +141,17 @@ void ClusterSpec::describe(SpecVisitor& v) {
              .unset = gpu == GpuSpec{}},
             [&] { gpu.describe(v); });
     v.group(kLink, [&] { link.describe(v); });
+    v.group({.key = "server_link",
+             .label = "Server link",
+             .help = "The link of each parameter server, federated server or dispatcher. If empty, it is "
+                     "like a worker's, "
+                     "but unlimited for a federated server with fifo link sharing",
+             .newer = true,
+             .unset = !serverLink.given()},
+            [&] { serverLink.describe(v); });
+    v.optionalReal({"medium_gbit_per_s", "Shared medium",
+                    "Bandwidth that all transfers share, as in Wi-Fi. It needs fair link sharing", "Gbit/s"},
+                   mediumGbitPerS, kGbitPerS);
     v.boolean(
         {"shaped", "Traffic shaping",
          "With run_on processes or class, slow the real links down to the latency and bandwidth set here"},
@@ -138,6 +160,14 @@ void ClusterSpec::describe(SpecVisitor& v) {
     describeList(
         v, {"devices", "Client devices", "The simulated devices on which federated clients train", "Device"},
         devices, 100);
+    v.boolean(
+        {.key = "clients_on_workers",
+         .label = "Clients on workers",
+         .help =
+             "Each worker trains one federated client at a time, with its own speed and link, as in a class",
+         .newer = true,
+         .unset = !clientsOnWorkers},
+        clientsOnWorkers);
     v.group(
         {"times", "Fixed times", "Times that replace the simulator's cost model for one batch on one worker"},
         [&] { times.describe(v); });
@@ -154,6 +184,14 @@ void WorkerOverride::describe(SpecVisitor& v) {
     v.optionalReal({"memory_gb", "Device memory",
                     "Memory capacity of this worker's device; if empty, the cluster's", "GB"},
                    memoryGb, kGigabytes);
+    v.optionalReal(kDownload, downGbitPerS, kGbitPerS);
+    v.boolean({.key = "relayed",
+               .label = "Relayed",
+               .help = "Its messages to and from other workers pass through the server link. It needs fair "
+                       "link sharing",
+               .newer = true,
+               .unset = !relayed},
+              relayed);
 }
 
 void LayerTimesSpec::describe(SpecVisitor& v) {

@@ -24,7 +24,14 @@ struct LinkSpec {
     void describe(SpecVisitor&);
     bool operator==(const LinkSpec&) const = default;
 };
-/// Groups of neighbouring ranks, such as the computers of one rack: links between groups are slower.
+/// The link of each server. Empty values are those of the cluster's link.
+struct ServerLinkSpec {
+    std::optional<double> latencyUs = {}, gbitPerS = {}, downGbitPerS = {};
+    bool given() const { return latencyUs || gbitPerS || downGbitPerS; }
+    void describe(SpecVisitor&);
+    bool operator==(const ServerLinkSpec&) const = default;
+};
+/// Racks of neighbouring ranks, and the uplink of each.
 struct GroupsSpec {
     std::int64_t size = 0;  ///< ranks in a group; 0: no groups
     double latencyUs = 500.0, gbitPerS = 0.1;
@@ -37,6 +44,8 @@ struct WorkerOverride {
     double speed = 1.0;  ///< factor on the device speed
     std::optional<double> latencyUs, gbitPerS;
     std::optional<double> memoryGb = {};
+    std::optional<double> downGbitPerS = {};  ///< if it differs from the upload's `gbitPerS`
+    bool relayed = false;                     ///< it reaches other workers through the server's link
     void describe(SpecVisitor&);
     bool operator==(const WorkerOverride&) const = default;
 };
@@ -114,6 +123,9 @@ struct ClusterSpec {
     std::vector<WorkerOverride> overrides;
     std::vector<DeviceSpec> devices;  ///< of clients; none: all are as the cluster is
     TimesSpec times;
+    ServerLinkSpec serverLink = {};
+    std::optional<double> mediumGbitPerS = {};  ///< for all transfers together
+    bool clientsOnWorkers = false;              ///< federated clients take turns on the workers' machines
     void describe(SpecVisitor&);
     /// Visits only the settings that apply to a script.
     void describeForScript(SpecVisitor&);

@@ -19,13 +19,14 @@ ClusterSpec withoutLimits() {
 
 }  // namespace
 
-Shaper::Shaper(const std::optional<ClusterSpec>& cluster, int ranks, std::uint64_t seed, Rank self)
+Shaper::Shaper(const std::optional<ClusterSpec>& cluster, int ranks, std::uint64_t seed, Rank self,
+               int servers)
     : self_(self),
       shapes_(cluster.has_value()),
-      sending_(cluster.value_or(withoutLimits()), ranks, seed, &faults_),
+      sending_(cluster.value_or(withoutLimits()), ranks, seed, &faults_, servers),
       // Each rank needs a sequence of random jitter of its own.
       receiving_(cluster.value_or(withoutLimits()), ranks,
-                 seedFor(seed, "shaper " + std::to_string(self.value)), &faults_) {}
+                 seedFor(seed, "shaper " + std::to_string(self.value)), &faults_, servers) {}
 
 Shaper::Departure Shaper::depart(Rank to, std::int64_t bytes, Nanoseconds now) {
     const std::lock_guard lock(mutex_);

@@ -21,7 +21,8 @@ namespace rondo::net {
 class Shaper {
   public:
     /// Without a cluster only faults slow the links down.
-    Shaper(const std::optional<ClusterSpec>& cluster, int ranks, std::uint64_t seed, Rank self);
+    Shaper(const std::optional<ClusterSpec>& cluster, int ranks, std::uint64_t seed, Rank self,
+           int servers = 0);
     /// The faults of the links; must exist as long as this object. To be set before the first message.
     void feel(const LinkState& links) { faults_.links = &links; }
 

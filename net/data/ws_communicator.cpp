@@ -182,6 +182,7 @@ void WsCommunicator::withdrawAll() {
             peer(message->to).connection->withdraw(*message);
     }
     held_.clear();
+    buffered_.clear();
 }
 
 // Sending.
@@ -313,6 +314,35 @@ void WsCommunicator::finishSend(SendTicket ticket) {
     }
     std::erase(sends_, &message);
     freeSends_.push_back(&message);
+}
+
+void WsCommunicator::sendBuffered(Rank to, const Parcel& parcel) {
+    constexpr std::size_t kMaxBufferedBytes = std::size_t{256} << 20;
+    std::size_t bytes = parcel.bytes.size();
+    for (std::size_t i = buffered_.size(); i-- > 0;) {
+        const PendingSend& earlier = *buffered_[i].message;
+        if (earlier.state == PendingSend::State::Done || earlier.state == PendingSend::State::Failed)
+            finishBuffered(i);
+        else
+            bytes += earlier.body.size();
+    }
+    if (modelsLinks() || bytes > kMaxBufferedBytes) return send(*this, to, parcel);
+    MessageBuffer copy = pool_.take(parcel.bytes.size());
+    std::ranges::copy(parcel.bytes, copy.bytes().begin());
+    Parcel copied = parcel;
+    copied.bytes = copy.bytes();
+    beginSend(to, copied);
+    buffered_.push_back({sends_.back(), std::move(copy)});
+}
+
+void WsCommunicator::finishBuffered(std::size_t index) {
+    finishSend({buffered_[index].message->id});
+    pool_.giveBack(std::move(buffered_[index].copy));
+    buffered_.erase(buffered_.begin() + static_cast<std::ptrdiff_t>(index));
+}
+
+void WsCommunicator::flushSends() {
+    while (!buffered_.empty()) finishBuffered(buffered_.size() - 1);
 }
 
 void WsCommunicator::settle() {

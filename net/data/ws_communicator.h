@@ -53,6 +53,8 @@ class WsCommunicator final : public Communicator,
     int worldSize() const override { return options_.worldSize; }
     SendTicket beginSend(Rank to, const Parcel& parcel) override;
     void finishSend(SendTicket ticket) override;
+    void sendBuffered(Rank to, const Parcel& parcel) override;
+    void flushSends() override;
     /// Waits until every message is in the kernel or has failed.
     void settle();
     std::int64_t receive(Rank from, Tag tag, FunctionRef<void(ReceivedBytes)> consume) override;
@@ -123,6 +125,7 @@ class WsCommunicator final : public Communicator,
     // Sending.
     FrameHeader headerFor(Rank to, const Parcel& parcel) const;
     PendingSend& newSend();
+    void finishBuffered(std::size_t index);
     void post(PendingSend& message);
     bool mustWaitForLink(Rank to, Nanoseconds begin) const;
     void sendToSelf(const FrameHeader& header, ReceivedBytes body);
@@ -169,6 +172,11 @@ class WsCommunicator final : public Communicator,
     std::deque<PendingSend> allSends_;
     std::vector<PendingSend*> freeSends_;
     std::vector<PendingSend*> sends_;  ///< begun and not finished
+    struct Buffered {
+        PendingSend* message;
+        MessageBuffer copy;
+    };
+    std::vector<Buffered> buffered_;  ///< those of sends_ that nobody has a ticket for
     struct Held {
         Nanoseconds until;
         PendingSend* message;

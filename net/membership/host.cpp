@@ -323,6 +323,10 @@ RelayAccess Host::relayFor(MemberId member, Rank rank) {
     return access;
 }
 
+void Host::setProbeRanks(std::vector<MemberId> members) {
+    impl_->directory.setProbeRanks(std::move(members));
+}
+
 bool Host::secure() const {
     return impl_->options.secure;
 }

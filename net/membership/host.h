@@ -134,6 +134,8 @@ class Host {
     /// How a rank of this process reaches the relay, once the host has started. `member`: a number that no
     /// worker has. Replaces the access that this number had before.
     RelayAccess relayFor(MemberId member, Rank rank);
+    /// Lets these members open relays outside a run, each with its index as its rank.
+    void setProbeRanks(std::vector<MemberId> members);
     bool secure() const;
     const std::string& listensAt() const;  ///< HostOptions::address
 

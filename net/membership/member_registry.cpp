@@ -214,10 +214,17 @@ Bytes16 MemberDirectory::addOwnRank(MemberId member, Rank rank) {
     return own.token;
 }
 
+void MemberDirectory::setProbeRanks(std::vector<MemberId> members) {
+    const std::lock_guard lock(mutex_);
+    probeRanks_ = std::move(members);
+}
+
 std::optional<MemberInfo> MemberDirectory::inRunByToken(const Bytes16& token) const {
     const std::lock_guard lock(mutex_);
     std::optional<MemberInfo> info;
     if (const auto id = registry_.ofToken(token)) info = *registry_.find(*id);
+    for (Rank rank{0}; info && rank.index() < probeRanks_.size(); ++rank.value)
+        if (probeRanks_[rank.index()] == info->member) info->rank = rank;
     for (const OwnRank& own : ownRanks_)
         if (same(own.token, token)) info = own.info;
     if (info && info->present() && info->rank.value >= 0) return info;

@@ -104,6 +104,8 @@ class MemberDirectory {
     /// Adds a rank of this process, under a number that no worker has. Returns its token, which replaces the
     /// one it had.
     Bytes16 addOwnRank(MemberId member, Rank rank);
+    /// See Host::setProbeRanks.
+    void setProbeRanks(std::vector<MemberId> members);
     /// The member with this token, or the rank of this process, if it takes part in a run: it may open
     /// relays.
     std::optional<MemberInfo> inRunByToken(const Bytes16& token) const;
@@ -117,6 +119,7 @@ class MemberDirectory {
     MemberRegistry registry_;
     std::map<MemberId, std::shared_ptr<Connection>> connections_;
     std::vector<OwnRank> ownRanks_;
+    std::vector<MemberId> probeRanks_;
 };
 
 }  // namespace rondo::net

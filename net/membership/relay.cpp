@@ -121,6 +121,7 @@ struct Relay::Impl : std::enable_shared_from_this<Impl> {
         End& to = *link->ends[1 - which];
         if (to.over) return;
         to.connection->send(Outgoing(std::vector<std::byte>(bytes.begin(), bytes.end())));
+        forwarded += std::ssize(bytes);
         maxQueue = std::max(maxQueue, to.connection->waitingBytes());
         if (to.connection->waitingBytes() > options.ahead) from.pause();
     }
@@ -188,6 +189,7 @@ struct Relay::Impl : std::enable_shared_from_this<Impl> {
     std::map<Key, LinkPtr> links;
     std::vector<std::weak_ptr<Link>> leaving;  ///< one end is closed, the other still gets messages
     std::size_t maxQueue = 0;
+    std::int64_t forwarded = 0;
     bool over = false;
 };
 
@@ -218,6 +220,7 @@ Relay::Figures Relay::figures() const {
     impl_->io.perform([&] {
         for (const auto& [key, link] : impl_->links) ++(link->whole() ? figures.pairs : figures.waiting);
         figures.mostWaitingBytes = impl_->maxQueue;
+        figures.bytes = impl_->forwarded;
     });
     return figures;
 }

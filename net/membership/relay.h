@@ -43,6 +43,7 @@ class Relay {
         std::size_t waiting = 0;  ///< ranks whose partner hasn't come
         std::size_t pairs = 0;
         std::size_t mostWaitingBytes = 0;  ///< for one rank, since the start
+        std::int64_t bytes = 0;            ///< forwarded since the start
     };
     Figures figures() const;
 

@@ -38,7 +38,7 @@ std::unique_ptr<WsNetwork> connectWorld(PeerListener& listener, const WorldPlan&
     auto impl = std::make_unique<WsNetwork::Impl>();
     impl->rank = plan.rank;
     impl->worldSize = plan.worldSize;
-    impl->shaper = std::make_shared<Shaper>(plan.shaped, plan.worldSize, plan.seed, plan.rank);
+    impl->shaper = std::make_shared<Shaper>(plan.shaped, plan.worldSize, plan.seed, plan.rank, plan.servers);
     impl->monitor = std::make_shared<LinkMonitor>(plan.rank, plan.worldSize);
     for (const Lane lane : plan.lanes)
         impl->lanes[static_cast<std::size_t>(lane)] = std::make_unique<WsCommunicator>(

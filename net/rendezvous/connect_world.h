@@ -32,6 +32,8 @@ struct WorldPlan {
     /// Slows the links down to this cluster's, with `seed` for their jitter; none: full speed.
     std::optional<ClusterSpec> shaped;
     std::uint64_t seed = 0;
+    int servers = 0;       ///< they are the last ranks
+    bool fullMesh = true;  ///< false: `peers` has only the ranks that this one exchanges messages with
     /// The longest wait without progress.
     std::chrono::milliseconds deadline = kMaxWaitWithoutProgress;
     /// Changes while bytes move to or from any rank, which may be receiving its data or state.

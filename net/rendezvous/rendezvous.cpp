@@ -39,7 +39,7 @@ Rendezvous::Rendezvous(IoThread& io, const WorldPlan& plan, bool secure)
             pairs_.push_back(std::make_unique<Pair>(Pair{place, lane, keyFrom(place.key)}));
     }
     for (int rank = 0; rank < plan.worldSize; ++rank)
-        if (rank != plan.rank.value && !known[static_cast<std::size_t>(rank)])
+        if (plan.fullMesh && rank != plan.rank.value && !known[static_cast<std::size_t>(rank)])
             throw std::invalid_argument("the plan lacks rank " + std::to_string(rank));
     missing_ = pairs_.size();
     missingWords_ = missingRanks();

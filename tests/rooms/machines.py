@@ -74,6 +74,25 @@ class Net:
             if limited.returncode != 0:
                 raise Skip(f"the kernel limits no bandwidth: {limited.stderr.strip()}")
 
+    def throttle(self, namespace, device, mbit):
+        burst = max(4000, round(mbit * 250))  # 2 ms
+        ip("netns", "exec", namespace, "tc", "qdisc", "replace", "dev", device, "root", "tbf", "rate", f"{mbit}mbit", "burst", str(burst),
+           "latency", "100ms")
+
+    def limit(self, number, mbit):
+        """Gives a machine's cable this rate in each direction, without a delay."""
+        self.throttle(f"{PREFIX}-{number}", "eth0", mbit)
+        self.throttle(LAN, f"port{number}", mbit)
+
+    def share_medium(self, numbers, mbit):
+        """From now on, everything that these machines send passes through one queue."""
+        ip("-n", LAN, "link", "add", "name", "air", "up", "type", "ifb")
+        self.throttle(LAN, "air", mbit)
+        for number in numbers:
+            ip("netns", "exec", LAN, "tc", "qdisc", "add", "dev", f"port{number}", "ingress")
+            ip("netns", "exec", LAN, "tc", "filter", "add", "dev", f"port{number}", "parent", "ffff:", "u32", "match", "u32", "0", "0",
+               "action", "mirred", "egress", "redirect", "dev", "air")
+
     def cable(self, number, plugged):
         # At the switch's end.
         ip("-n", LAN, "link", "set", f"port{number}", "up" if plugged else "down")

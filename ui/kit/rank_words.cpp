@@ -79,6 +79,22 @@ QString rankWord(int rank, const RankNames& names) {
     return withMachine(roleOfRank(rank, names).toLower(), rank, names);
 }
 
+QString linkName(NetworkLink link, const RunStore& store) {
+    if (link.kind == NetworkLink::Kind::Medium) return tr("Shared medium");
+    const RankNames names = RankNames::of(store);
+    if (link.kind == NetworkLink::Kind::Uplink)
+        return tr("%1's uplink")
+            .arg(store.capacities().takesTurns() ? rankName(link.index, names)
+                                                 : tr("Rack %1").arg(link.index));
+    const int servers = serversOf(store.spec());
+    if (link.index == store.workers() && (servers > 0 || store.places().joined() == 0) && !names.dispatcher) {
+        if (servers == 0 || store.capacities().machineOf(link.index)) return tr("Host's link");
+        if (servers == 1) return tr("Server's link");
+    }
+    const QString machine = names.machineOf(link.index);
+    return tr("%1's link").arg(machine.isEmpty() ? rankName(link.index, names) : machine);
+}
+
 QString layersText(const ModelPlan& model, const LayerRange& part) {
     const auto name = [&](int layer) {
         return QString::fromStdString(model.layers[static_cast<std::size_t>(layer)].name);

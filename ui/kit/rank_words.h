@@ -11,6 +11,7 @@
 
 namespace rondo {
 struct MemberChanged;
+struct NetworkLink;
 }  // namespace rondo
 
 namespace rondo::ui {
@@ -50,6 +51,8 @@ QString rankName(int rank, const RankNames& names);
 QString rankNumber(int rank, const RankNames& names);
 /// Within a sentence: "worker 3".
 QString rankWord(int rank, const RankNames& names);
+/// "Worker 3's link", "Host's link", "Rack 1's uplink" or "Shared medium".
+QString linkName(NetworkLink link, const RunStore& store);
 
 /// "fc3", "fc3, fc4"; for more layers "block2 … block5".
 QString layersText(const ModelPlan& model, const LayerRange& part);

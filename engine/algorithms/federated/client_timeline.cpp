@@ -43,6 +43,7 @@ ClientTimeline::ClientTimeline(const RunSpec& spec, std::vector<ClientLoad> load
       masks_(usesSecureAggregation(spec.privacy)),
       simulated_(spec.runOn == RunOn::Virtual),
       loads_(std::move(loads)) {
+    if (simulated_ && limitsFederatedServer(spec.cluster)) network_.emplace(spec);
     const auto devices = dealDevices(spec.cluster, clients_.clients, seed_);
     for (std::size_t i = 0; i < static_cast<std::size_t>(clients_.clients); ++i) {
         const DeviceProfile device = devices.empty()
@@ -179,6 +180,18 @@ void ClientTimeline::schedule(ClientTask& task) const {
     task.joules *= secondsOf(task.returned - task.begin) / secondsOf(ends.returned - task.begin);
 }
 
+void ClientTimeline::contend(std::span<ClientTask> begun) {
+    if (!network_) return;
+    std::vector<ClientNetwork::NewTask> tasks;
+    for (ClientTask& task : begun)
+        tasks.push_back({&task, &all_[static_cast<std::size_t>(task.client)].device, &loadOf(task.client)});
+    if (buffer_ > 0 || clients_.late != LateUpdates::Drop)
+        network_->queue(tasks, away_);
+    else
+        network_->share(tasks, faults_);
+    for (ClientTask& task : begun) schedule(task);
+}
+
 void ClientTimeline::finish(const ClientTask& task, RoundPlan& plan) {
     Client& client = all_[static_cast<std::size_t>(task.client)];
     client.busy = false;
@@ -216,6 +229,7 @@ RoundPlan ClientTimeline::nextRound() {
     else
         for (const std::int64_t client : chooseClients(awaitReady(), chosen_, seed_, round_))
             plan.begins.push_back(begin(client));
+    contend(plan.begins);
     plan.starts = plan.ends = now_;
     for (const ClientTask& task : plan.begins) plan.ends = std::max(plan.ends, task.returned);
     if (clients_.deadline) plan.ends = std::min(plan.ends, now_ + picosecondsOf(*clients_.deadline));
@@ -240,10 +254,12 @@ RoundPlan ClientTimeline::nextRound() {
 void ClientTimeline::fill(RoundPlan& plan) {
     const auto room = chosen_ - static_cast<std::int64_t>(away_.size());
     if (room <= 0) return;
-    for (const std::int64_t client : chooseClients(ready(), room, seed_, draws_)) {
-        plan.begins.push_back(begin(client));
-        away_.push_back(plan.begins.back());
-    }
+    std::vector<ClientTask> begun;
+    for (const std::int64_t client : chooseClients(ready(), room, seed_, draws_))
+        begun.push_back(begin(client));
+    contend(begun);
+    plan.begins.insert(plan.begins.end(), begun.begin(), begun.end());
+    away_.insert(away_.end(), begun.begin(), begun.end());
 }
 
 RoundPlan ClientTimeline::nextBuffer() {

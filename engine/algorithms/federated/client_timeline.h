@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "engine/algorithms/federated/client_availability.h"
 #include "engine/algorithms/federated/client_devices.h"
 #include "engine/algorithms/federated/client_faults.h"
+#include "engine/algorithms/federated/client_network.h"
 #include "engine/algorithms/federated/mask_talk.h"
 #include "engine/base/clock.h"
 #include "engine/base/random.h"
@@ -67,7 +69,7 @@ struct NoClientsLeft final : std::runtime_error {
 
 /// Simulates the clients of a federated run: which of them take part in each round, and when they answer. It
 /// follows from devices, links, batteries, faults and the seed alone, so it is known before any training. The
-/// network between server and clients is as fast as all their links together.
+/// server's link is unlimited, unless the settings give it one (client_network.h).
 ///
 /// A round begins for all chosen clients at the same time and ends with the last answer or at the deadline.
 /// Late answers are lost, or count in the round in which they arrive. With a buffer (Nguyen et al. 2022) the
@@ -110,6 +112,8 @@ class ClientTimeline {
     ClientTask begin(std::int64_t client);
     /// Sets the task's times and energy from its durations and its client's faults.
     void schedule(ClientTask& task) const;
+    /// Lets the tasks that have just begun compete for the server's link, with each other and with `away_`.
+    void contend(std::span<ClientTask> begun);
     void finish(const ClientTask& task, RoundPlan& plan);
     /// Begins the tasks of a round under differential privacy. Who takes part must not depend on the time,
     /// which depends on the clients' data, so the round waits for a paused client instead of passing it over.
@@ -127,6 +131,7 @@ class ClientTimeline {
     const std::vector<ClientLoad> loads_;
     std::vector<Client> all_;
     ClientFaults faults_;
+    std::optional<ClientNetwork> network_;
     std::vector<ClientTask> away_;  ///< tasks in progress
     Picoseconds now_{0};
     std::int64_t round_ = 0, draws_ = 0;

@@ -14,13 +14,6 @@ namespace rondo {
 
 namespace {
 
-double gflopPerSample(const ModelPlan& model) {
-    double flops = 0;
-    for (const LayerPlan& layer : model.layers)
-        flops += layer.forwardFlops() + layer.backwardInputFlops() + layer.backwardWeightFlops();
-    return flops / 1e9;
-}
-
 RoundTerms termsOfTask(const RunSpec& spec, const ServerMessage& order) {
     RoundTerms terms = order.terms();
     const auto* noise = std::get_if<DifferentialPrivacySpec>(&spec.privacy);
@@ -89,6 +82,13 @@ void Federated::serve(Server& server, ClientRoster& roster) const {
     for (const FaultSpec& fault : spec_.faults) timeline.faults().add(fault, timeline.now());
     for (const ClientFault& fault : roster.faults()) timeline.faults().resume(fault);
     rounds.run(timeline);
+}
+
+double gflopPerSample(const ModelPlan& model) {
+    double flops = 0;
+    for (const LayerPlan& layer : model.layers)
+        flops += layer.forwardFlops() + layer.backwardInputFlops() + layer.backwardWeightFlops();
+    return flops / 1e9;
 }
 
 std::vector<ClientLoad> clientLoads(const RunSpec& spec, const ModelPlan& model,

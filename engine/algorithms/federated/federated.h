@@ -56,4 +56,7 @@ double epochsPerRound(const RunSpec& spec, std::int64_t samples);
 /// The number of rounds in which the chosen clients process as many samples as `epochs` epochs of all have.
 std::int64_t roundsUntil(const RunSpec& spec, std::int64_t samples, std::int64_t epochs);
 
+/// Of the forward and the backward pass.
+double gflopPerSample(const ModelPlan& model);
+
 }  // namespace rondo

@@ -184,6 +184,7 @@ void RoundServer::keep(Rank worker, Tasks::iterator task, Answer answer) {
     refused_[worker.index()] = answer.refused ? 1 : 0;
     training_[worker.index()] = task->first % kTaskIdsPerRound;
     answer.returned = roster_.now();
+    server_.noteTrained(worker, answer.done.samples);
     answers_.emplace(task->first, std::move(answer));
     begun_.erase(task);
 }
@@ -224,8 +225,8 @@ void RoundServer::give(Rank worker, const ClientTask& task) {
     order.setTerms(terms_);
     server_.answer([&](Communicator& comm) {
         sendNote(comm, worker, kOrder, order);
-        send(comm, worker, parcelFrom(server_.weights(), kModel));
-        if (scaffold_) send(comm, worker, parcelOf(roster_.remembered("control"), kControl));
+        comm.sendBuffered(worker, parcelFrom(server_.weights(), kModel));
+        if (scaffold_) comm.sendBuffered(worker, parcelOf(roster_.remembered("control"), kControl));
     });
 }
 

@@ -61,6 +61,8 @@ class Server {
     virtual void noteAnswer(Rank worker, std::int64_t updates) = 0;
     /// Records by how many steps the fastest worker has been ahead of the slowest, at most.
     virtual void noteClockSpread(std::int64_t most) = 0;
+    /// Records that the worker has trained a federated client on this many samples.
+    virtual void noteTrained(Rank /*worker*/, std::int64_t /*samples*/) {}
     /// Records a judgement, and reports it.
     virtual void noteJudged(const GradientsJudged& judged) = 0;
     /// The mean loss of these weights on the server's held-out samples. Only for a server with the whole

@@ -66,14 +66,16 @@ std::int64_t hierarchicalElements(std::int64_t elements, int rank, int ranks, in
     throw std::logic_error("the collective `auto` must be resolved first");
 }
 
+bool treeLevelCrossesRacks(int reach, const NetworkTerms& network) {
+    for (int parent = 0; network.grouped() && parent + reach < network.ranks; parent += 2 * reach)
+        if (parent / network.groupSize != (parent + reach) / network.groupSize) return true;
+    return false;
+}
+
 double treeSeconds(double bytes, const NetworkTerms& network) {
     double levels = 0;
-    for (int reach = 1; reach < network.ranks; reach *= 2) {
-        LinkTerms slowest;
-        for (int parent = 0; parent + reach < network.ranks; parent += 2 * reach)
-            slowest = LinkTerms::slower(slowest, network.linkOf(parent, parent + reach));
-        levels += slowest.seconds(bytes);
-    }
+    for (int reach = 1; reach < network.ranks; reach *= 2)
+        levels += (treeLevelCrossesRacks(reach, network) ? network.between : network.link).seconds(bytes);
     return 2 * levels;
 }
 
@@ -265,6 +267,14 @@ std::vector<DirectedLink> linksOf(Collective collective, int ranks, int groupSiz
             break;
     }
     unresolved();
+}
+
+std::string formulaOfTreeAcrossRacks(const NetworkTerms& network) {
+    int within = 0, across = 0;
+    for (int reach = 1; reach < network.ranks; reach *= 2)
+        (treeLevelCrossesRacks(reach, network) ? across : within) += 2;
+    return (within > 0 ? std::to_string(within) + "(α + S/β) + " : "") + std::to_string(across) +
+           "(α' + S/β')";
 }
 
 std::string_view formulaOf(Collective collective) {

@@ -15,6 +15,7 @@ struct Tree {
     /// At this level positions come in pairs `reach` apart, the lower one nearer to the root.
     bool isChild(int reach) const { return position % (2 * reach) == reach; }
     bool isParent(int reach) const { return position % (2 * reach) == 0 && position + reach < ranks; }
+    bool childForwards(int reach) const { return reach > 1 && position + reach + 1 < ranks; }
 };
 
 }  // namespace
@@ -32,15 +33,23 @@ void reduce(Communicator& comm, Rank root, Values values, CollectiveTraits trait
 
 void broadcast(Communicator& comm, Rank root, Values values, CollectiveTraits traits) {
     const Tree tree(comm, root);
+    // A child that forwards should get the whole link. But a message that fits into a socket's buffer
+    // overlaps with the next one in any case.
+    constexpr std::int64_t kSocketBufferBytes = 4 << 20;
+    const Parcel parcel = parcelFrom(values, traits);
     int reach = 1;
     while (reach < tree.ranks) reach *= 2;
     for (reach /= 2; reach >= 1; reach /= 2) {
         if (tree.isChild(reach))
             comm.receive(tree.at(tree.position - reach), traits.tag,
                          [&](ReceivedBytes bytes) { copyFloats(values, bytes); });
+        else if (tree.isParent(reach) && tree.childForwards(reach) &&
+                 parcel.payloadBytes > kSocketBufferBytes)
+            send(comm, tree.at(tree.position + reach), parcel);
         else if (tree.isParent(reach))
-            send(comm, tree.at(tree.position + reach), parcelFrom(values, traits));
+            comm.sendBuffered(tree.at(tree.position + reach), parcel);
     }
+    comm.flushSends();
 }
 
 void treeAllReduce(Communicator& comm, Values values, CollectiveTraits traits) {

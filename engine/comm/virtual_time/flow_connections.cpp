@@ -5,34 +5,49 @@
 namespace rondo {
 
 void FlowConnections::send(Rank from, Rank to, std::int64_t bytes, std::uint32_t message) {
-    const auto [entry, added] = indices_.try_emplace(from.index() << 32 | to.index(),
-                                                     static_cast<std::uint32_t>(connections_.size()));
+    enqueue(from, to, {message, bytes});
+}
+
+void FlowConnections::enqueue(Rank from, Rank to, const Waiting& message) {
+    const auto [entry, added] =
+        indices_.try_emplace(from.index() << 32 | to.index() << 1 | (message.onward ? 1 : 0),
+                             static_cast<std::uint32_t>(connections_.size()));
     if (added) connections_.push_back({from, to});
     Connection& connection = connections_[entry->second];
-    connection.waiting.emplace_back(message, bytes);
+    connection.waiting.push_back(message);
     if (connection.waiting.size() == 1) happen(entry->second);
 }
 
 void FlowConnections::happen(std::uint32_t index) {
     Connection& connection = connections_[index];
     if (connection.waiting.empty()) return;
-    const FlowRoutes::Route route = routes_.between(connection.from, connection.to);
+    const Waiting& first = connection.waiting.front();
+    const FlowRoutes::Route route =
+        first.onward ? *first.onward : routes_.between(connection.from, connection.to);
     if (route.opens == LinkState::kNeverOpen) return;
     if (route.opens > scheduler_.now())
         return scheduler_.callAt(route.opens, connection.from.value, *this, index);
     connection.latency = route.latency;
-    const double bytes = static_cast<double>(connection.waiting.front().second) * route.slowness;
+    const double bytes = static_cast<double>(first.bytes) * route.slowness;
     connection.flow = routes_.links().start(route.path, bytes, *this, index);
 }
 
 void FlowConnections::flowEnded(std::uint32_t index, Picoseconds begin) {
     Connection& connection = connections_[index];
-    const std::uint32_t message = connection.waiting.front().first;
+    const Waiting ended = connection.waiting.front();
+    if (ended.onward) begin = ended.departed;
     connection.waiting.erase(connection.waiting.begin());
     connection.flow.reset();
     const Picoseconds now = scheduler_.now(), holds = now - begin;
     connection.lastArrival = std::max(connection.lastArrival, now + connection.latency);
-    onSent_(message, {begin, now, connection.lastArrival - holds, holds});
+    const NetworkModel::Departure departure{begin, now, connection.lastArrival - holds, holds};
+    if (!ended.onward) onSent_(ended.message, departure);
+    if (auto onward = ended.onward ? std::nullopt : routes_.afterRelay(connection.from, connection.to)) {
+        onward->latency += connection.latency;
+        enqueue(connection.from, connection.to, {ended.message, ended.bytes, onward, begin});
+    } else {
+        onLastHop_(ended.message, departure);
+    }
     happen(index);
 }
 

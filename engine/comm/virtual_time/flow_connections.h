@@ -14,23 +14,37 @@ namespace rondo {
 /// one message at a time, so messages keep their order. Thread: the scheduler's.
 class FlowConnections final : private SharedLinks::Sender, private Scheduler::Target {
   public:
-    /// Called when a message has left. It has arrived at `arrival + holds`.
-    using OnSent = std::function<void(std::uint32_t message, const NetworkModel::Departure&)>;
-    FlowConnections(Scheduler& scheduler, FlowRoutes& routes, OnSent onSent)
-        : scheduler_(scheduler), routes_(routes), onSent_(std::move(onSent)) {}
+    using OnMessage = std::function<void(std::uint32_t message, const NetworkModel::Departure&)>;
+    /// `onSent` is called when a message has left its sender, and `onLastHop` when it has also left the
+    /// relay, if there is one. It then arrives at `arrival + holds`.
+    FlowConnections(Scheduler& scheduler, FlowRoutes& routes, OnMessage onSent, OnMessage onLastHop)
+        : scheduler_(scheduler),
+          routes_(routes),
+          onSent_(std::move(onSent)),
+          onLastHop_(std::move(onLastHop)) {}
     virtual ~FlowConnections() = default;
 
     void send(Rank from, Rank to, std::int64_t bytes, std::uint32_t message);
+    bool overlapsSends() const { return routes_.overlapsSends(); }
     /// Drops all messages that have not left.
     void cancel();
 
   private:
+    struct Waiting {
+        std::uint32_t message;
+        std::int64_t bytes;
+        // For a message at the relay: its route from there, and when it began to leave its sender.
+        std::optional<FlowRoutes::Route> onward = {};
+        Picoseconds departed{0};
+    };
+    /// A relayed pair of ranks has one for each hop.
     struct Connection {
         Rank from, to;
-        std::vector<std::pair<std::uint32_t, std::int64_t>> waiting = {};  ///< messages and their bytes
+        std::vector<Waiting> waiting = {};
         std::optional<SharedLinks::FlowId> flow = {};
         Picoseconds latency{0}, lastArrival{0};
     };
+    void enqueue(Rank from, Rank to, const Waiting& message);
     /// Sends the connection's first message, or waits until its route opens.
     void happen(std::uint32_t connection) override;
     void flowEnded(std::uint32_t connection, Picoseconds begin) override;
@@ -38,9 +52,9 @@ class FlowConnections final : private SharedLinks::Sender, private Scheduler::Ta
 
     Scheduler& scheduler_;
     FlowRoutes& routes_;
-    const OnSent onSent_;
+    const OnMessage onSent_, onLastHop_;
     std::vector<Connection> connections_;
-    std::unordered_map<std::uint64_t, std::uint32_t> indices_;  ///< by both ranks
+    std::unordered_map<std::uint64_t, std::uint32_t> indices_;  ///< by both ranks and the hop
 };
 
 }  // namespace rondo

@@ -1,5 +1,7 @@
 #include "engine/comm/virtual_time/flow_routes.h"
 
+#include <array>
+
 #include "engine/base/random.h"
 #include "engine/comm/cluster_links.h"
 
@@ -7,47 +9,59 @@ namespace rondo {
 
 namespace {
 
-/// Links are numbered in pairs, outgoing and then incoming: first of the ranks, then of the groups.
+/// Links are numbered in pairs, outgoing and then incoming: those of the ranks, the relay, the racks and the
+/// shared medium.
 class FairRoutes final : public FlowRoutes {
   public:
     FairRoutes(Scheduler& scheduler, const ClusterSpec& cluster, int ranks, std::uint64_t seed,
-               const LinkState* faults)
+               const LinkState* faults, int servers)
         : scheduler_(scheduler),
           links_(scheduler, LinkSharing::Fair),
-          terms_(cluster),
+          cluster_(cluster, ranks - servers),
           faults_(faults),
-          ranks_(ranks),
-          groupSize_(static_cast<int>(cluster.groups.size)),
           jitter_(cluster.link.jitterUs * 1e-6),
           random_(seedFor(seed, "network")) {
-        for (int link = 0; link < 2 * ranks; ++link) links_.addLink(terms_.nic(link / 2).bytesPerSecond);
-        const int groups = groupSize_ > 0 ? (ranks + groupSize_ - 1) / groupSize_ : 0;
-        for (int link = 0; link < 2 * groups; ++link) links_.addLink(cluster.groups.gbitPerS * 1e9 / 8);
+        addLinks(NetworkLink::Kind::Machine, ranks + 1);
+        addLinks(NetworkLink::Kind::Uplink, cluster_.rackSize() > 0 ? ranks / cluster_.rackSize() + 1 : 0);
+        addLinks(NetworkLink::Kind::Medium, 1);
     }
 
     SharedLinks& links() override { return links_; }
+    bool overlapsSends() const override { return true; }
 
     Route between(Rank from, Rank to) override {
-        Route route{.path = {2 * from.value, 2 * to.value + 1}};
-        if (groupSize_ > 0 && from.value / groupSize_ != to.value / groupSize_) {
-            route.path.push_back(2 * (ranks_ + from.value / groupSize_));
-            route.path.push_back(2 * (ranks_ + to.value / groupSize_) + 1);
-        }
-        if (faults_) {
-            route.opens = faults_->openFrom(from, to, scheduler_.now());
-            route.slowness = faults_->slowness(from, to, scheduler_.now());
-        }
-        const double latency = terms_.between(from.value, to.value).latency * route.slowness;
-        route.latency = picosecondsOf(latency + jitter_ * random_.uniform());
+        const double slowness = faults_ ? faults_->slowness(from, to, scheduler_.now()) : 1;
+        Route route = direct(from.value, cluster_.relayOf(from.value, to.value).value_or(to.value), slowness);
+        if (faults_) route.opens = faults_->openFrom(from, to, scheduler_.now());
         return route;
     }
 
+    std::optional<Route> afterRelay(Rank from, Rank to) override {
+        const auto relay = cluster_.relayOf(from.value, to.value);
+        return relay ? std::optional(direct(*relay, to.value, 1)) : std::nullopt;
+    }
+
   private:
+    void addLinks(NetworkLink::Kind kind, int count) {
+        for (int i = 0; i < 2 * count; ++i)
+            first_[static_cast<std::size_t>(kind)] =
+                links_.addLink(cluster_.terms({{kind, i / 2}, i % 2 == 0}).bytesPerSecond) - i;
+    }
+
+    Route direct(int from, int to, double slowness) {
+        const double latency = cluster_.between(from, to).latency * slowness;
+        Route route{.latency = picosecondsOf(latency + jitter_ * random_.uniform()), .slowness = slowness};
+        for (const auto& [link, outgoing] : cluster_.path(from, to))
+            route.path.push_back(first_[static_cast<std::size_t>(link.kind)] + 2 * link.index +
+                                 (outgoing ? 0 : 1));
+        return route;
+    }
+
     Scheduler& scheduler_;
     SharedLinks links_;
-    const ClusterLinks terms_;
+    const ClusterLinks cluster_;
     const LinkState* const faults_;
-    const int ranks_, groupSize_;
+    std::array<int, 3> first_{};  ///< the number of the first link of each kind
     const double jitter_;
     Random random_;
 };
@@ -55,8 +69,8 @@ class FairRoutes final : public FlowRoutes {
 }  // namespace
 
 std::unique_ptr<FlowRoutes> makeFairRoutes(Scheduler& scheduler, const ClusterSpec& cluster, int ranks,
-                                           std::uint64_t seed, const LinkState* faults) {
-    return std::make_unique<FairRoutes>(scheduler, cluster, ranks, seed, faults);
+                                           std::uint64_t seed, const LinkState* faults, int servers) {
+    return std::make_unique<FairRoutes>(scheduler, cluster, ranks, seed, faults, servers);
 }
 
 }  // namespace rondo

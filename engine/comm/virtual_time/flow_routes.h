@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 
 #include "engine/comm/links.h"
 #include "engine/comm/virtual_time/shared_links.h"
@@ -20,13 +21,17 @@ class FlowRoutes {
     virtual SharedLinks& links() = 0;
     /// For a message that is ready to leave now.
     virtual Route between(Rank from, Rank to) = 0;
+    /// For messages that another machine receives whole and then forwards: the route on from there.
+    virtual std::optional<Route> afterRelay(Rank /*from*/, Rank /*to*/) { return std::nullopt; }
+    /// False if Communicator::sendBuffered waits for each message.
+    virtual bool overlapsSends() const { return false; }
     /// A message had this rate from `begin` until now.
     virtual void carried(Rank /*from*/, Rank /*to*/, Picoseconds /*begin*/, double /*bytesPerSecond*/) {}
 };
 
-/// The network of a single run with `cluster.link.sharing: fair`. Each rank has a full-duplex NIC, and the
-/// ranks of a group share one uplink to the other groups. `faults` may be null, and must outlive the routes.
+/// The network of a single run with `cluster.link.sharing: fair`. The last `servers` ranks are servers.
+/// `faults` may be null, and must outlive the routes.
 std::unique_ptr<FlowRoutes> makeFairRoutes(Scheduler& scheduler, const ClusterSpec& cluster, int ranks,
-                                           std::uint64_t seed, const LinkState* faults);
+                                           std::uint64_t seed, const LinkState* faults, int servers);
 
 }  // namespace rondo

@@ -5,6 +5,7 @@
 
 #include "engine/base/clock.h"
 #include "engine/base/random.h"
+#include "engine/comm/cluster_links.h"
 #include "engine/comm/communicator.h"
 #include "engine/comm/links.h"
 #include "engine/spec/run_spec.h"
@@ -24,10 +25,14 @@ struct CardTimes {
 /// message is split in their ratio R, R/(1+R) and 1/(1+R), so that both parts end at the same time. A message
 /// over a cut link leaves when the link is back and doesn't occupy the card meanwhile. On a degraded link
 /// latency and transmission are stretched by its factor.
+///
+/// A server with a link of its own is behind a buffering switch: a message occupies that link only for as
+/// long as the link itself needs, however slow the other end is.
 class NetworkModel {
   public:
-    /// `links`, if given, must outlive the model.
-    NetworkModel(const ClusterSpec& cluster, int ranks, std::uint64_t seed, const LinkState* links = nullptr);
+    /// `links`, if given, must outlive the model. The last `servers` ranks are servers.
+    NetworkModel(const ClusterSpec& cluster, int ranks, std::uint64_t seed, const LinkState* links = nullptr,
+                 int servers = 0);
 
     struct Departure {
         Picoseconds begin;    ///< first byte leaves
@@ -43,30 +48,16 @@ class NetworkModel {
     /// Reserves the receiver's card when the first byte arrives; returns when the last byte has. Call in
     /// order of time.
     Picoseconds arrive(Rank to, const Departure& departure);
-    Picoseconds sendFree(Rank from) const { return cards_[from.index()].sendFree; }
+    Picoseconds sendFree(Rank from) const { return cards_[from.index()].send; }
     /// Sets when a rank's card is free. Call it before the first message.
-    void startAt(Rank rank, const CardTimes& times) {
-        cards_[rank.index()].sendFree = times.send;
-        cards_[rank.index()].receiveFree = times.receive;
-    }
+    void startAt(Rank rank, const CardTimes& times) { cards_[rank.index()] = times; }
     /// Time of one message on an idle network.
     Picoseconds idleTime(Rank from, Rank to, std::int64_t bytes) const;
 
   private:
-    struct Card {
-        Picoseconds latency{0};
-        double bytesPerSecond = 0;
-        Picoseconds sendFree{0}, receiveFree{0};
-    };
-    bool crosses(Rank from, Rank to) const {
-        return groupSize_ > 0 && from.value / groupSize_ != to.value / groupSize_;
-    }
-    Picoseconds latency(Rank from, Rank to) const;
-    Picoseconds holding(Rank from, Rank to, std::int64_t bytes) const;
     const LinkState* links_;
-    std::vector<Card> cards_;
-    int groupSize_ = 0;
-    Card between_;
+    ClusterLinks cluster_;
+    std::vector<CardTimes> cards_;
     Picoseconds jitter_;
     std::optional<Picoseconds> pureDelay_;  // cluster.times.message_ms
     Random random_;

@@ -4,7 +4,9 @@
 #include <cstring>
 #include <deque>
 #include <numeric>
+#include <set>
 #include <unordered_map>
+#include <utility>
 
 #include "engine/comm/communicator.h"
 #include "engine/comm/transfer_log.h"
@@ -83,6 +85,7 @@ class VirtualCommunicator final : public Communicator,
         transfers_.sent(departure.begin, departure.begin + wireTimeOf(departure), to);
         const std::uint64_t ticket = flowTickets_.extract(id).mapped();
         flowing_.erase(ticket);
+        buffered_.erase(ticket);
         if (ticket == awaitedFlow_) network_.scheduler_.wakeAt(departure.freed, rank_.value, fiber_);
     }
 
@@ -93,10 +96,20 @@ class VirtualCommunicator final : public Communicator,
         if (freed > network_.scheduler_.now()) network_.scheduler_.sleepUntil(freed, rank_.value);
     }
 
+    void sendBuffered(Rank to, const Parcel& parcel) override {
+        if (!network_.flows_ || !network_.flows_->overlapsSends()) return send(*this, to, parcel);
+        if (std::exchange(hasRequest_, false)) awaitSpareBandwidth();
+        if (const SendTicket ticket = beginSend(to, parcel); ticket.id >= kFlow) buffered_.insert(ticket.id);
+    }
+    void flushSends() override {
+        while (!buffered_.empty()) finishFlow(*buffered_.begin());
+    }
+
     std::int64_t receive(Rank from, Tag tag, FunctionRef<void(ReceivedBytes)> consume) override {
         return take(from, tag, [&](Rank, ReceivedBytes bytes) { consume(bytes); }).second;
     }
     Rank receiveAny(Tag tag, FunctionRef<void(Rank, ReceivedBytes)> consume) override {
+        hasRequest_ = true;
         return take(Rank{kNone}, tag, consume).first;
     }
 
@@ -141,6 +154,24 @@ class VirtualCommunicator final : public Communicator,
         flowing_[ticket] = to;
         network_.flows_->send(rank_, to, bytes, id);
         return {ticket};
+    }
+    /// A reply waits if earlier ones already fill the link. Perfectly fair shares would keep the workers of
+    /// an asynchronous server in lockstep, whereas real connections drift apart.
+    void awaitSpareBandwidth() {
+        constexpr double kFull = 0.9;
+        const auto rateTo = [this](Rank to) {
+            constexpr std::int64_t kBytes = 1 << 20;
+            const NetworkModel& model = network_.model_;
+            return kBytes / secondsOf(model.idleTime(rank_, to, kBytes) - model.idleTime(rank_, to, 0));
+        };
+        const auto rateOf = [&](std::uint64_t ticket) { return rateTo(flowing_.at(ticket)); };
+        double demand = 0;
+        std::set<Rank> receivers;
+        for (const std::uint64_t ticket : buffered_) {
+            if (!receivers.insert(flowing_.at(ticket)).second) return;  // a stream, rather than replies
+            demand += rateOf(ticket);
+        }
+        if (demand > kFull * rateTo(rank_)) finishFlow(*std::ranges::max_element(buffered_, {}, rateOf));
     }
     /// Only a cut link keeps a flow from ending, so that is what a deadlock reports.
     void finishFlow(std::uint64_t ticket) {
@@ -255,7 +286,9 @@ class VirtualCommunicator final : public Communicator,
     // Of the flows that have not ended.
     std::unordered_map<std::uint32_t, std::uint64_t> flowTickets_;  ///< by message
     std::unordered_map<std::uint64_t, Rank> flowing_;               ///< receivers by ticket
+    std::set<std::uint64_t> buffered_;                              ///< tickets that nobody holds
     std::uint64_t flowsBegun_ = 0, awaitedFlow_ = 0;
+    bool hasRequest_ = false;  ///< receiveAny() was called after the last sendBuffered()
 };
 
 VirtualNetwork::VirtualNetwork(Scheduler& scheduler, NetworkModel model, int worldSize, FlowRoutes* routes)
@@ -265,10 +298,14 @@ VirtualNetwork::VirtualNetwork(Scheduler& scheduler, NetworkModel model, int wor
             ends_.push_back(std::make_unique<VirtualCommunicator>(*this, Rank{rank}, worldSize, lane));
     if (!routes) return;
     flows_ = std::make_unique<FlowConnections>(
-        scheduler, *routes, [this](std::uint32_t id, const NetworkModel::Departure& departure) {
+        scheduler, *routes,
+        [this](std::uint32_t id, const NetworkModel::Departure& departure) {
+            const InFlight& message = messages_[id];
+            endOf(message.from, message.lane).flowSent(id, message.to, departure);
+        },
+        [this](std::uint32_t id, const NetworkModel::Departure& departure) {
             InFlight& message = messages_[id];
             message.departure = departure;
-            endOf(message.from, message.lane).flowSent(id, message.to, departure);
             scheduler_.callAt(departure.arrival + departure.holds, message.from.value, *this, id);
         });
 }

@@ -84,9 +84,10 @@ class FiberRuntime final : public GuestRuntime {
           ownScheduler_(std::in_place, &control, start.now),
           scheduler_(*ownScheduler_),
           ownRoutes_(cluster.link.sharing == LinkSharing::Fair
-                         ? makeFairRoutes(scheduler_, cluster, worldSize, seed, links)
+                         ? makeFairRoutes(scheduler_, cluster, worldSize, seed, links, start.servers)
                          : nullptr),
-          network_(scheduler_, NetworkModel(cluster, worldSize, seed, links), worldSize, ownRoutes_.get()) {
+          network_(scheduler_, NetworkModel(cluster, worldSize, seed, links, start.servers), worldSize,
+                   ownRoutes_.get()) {
         scheduler_.hurryUntil(start.hurryUntil);
         network_.computeRingsWhile(start.mayComputeRings);
         for (std::size_t rank = 0; rank < start.cards.size(); ++rank)

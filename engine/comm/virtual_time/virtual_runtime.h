@@ -21,6 +21,7 @@ struct VirtualStart {
     /// none of their messages. All links must be equal, intact and without jitter, and carry nothing but such
     /// rings.
     std::function<bool()> mayComputeRings = {};
+    int servers = 0;  ///< they are the last ranks
 };
 
 class VirtualRuntime : public Runtime {

@@ -141,7 +141,7 @@ struct CheckpointFormat : PlainJson {
         auto& [firstStepBegan, lastStepEnded, phaseSeconds, transferSeconds, sentTo, faults, compression,
                errorSum, errorSteps, residentBytes, peakActivations, weightVersions, weightDelay, staleness,
                clockSpread, clients, judged, epsilon, secureRounds, machinePrivacy, privateWorkers,
-               slowestStep] = figures;
+               trainedSamples, slowestStep] = figures;
         io("first_step_began_ps", firstStepBegan);
         io("last_step_ended_ps", lastStepEnded);
         io("phase_seconds", phaseSeconds);

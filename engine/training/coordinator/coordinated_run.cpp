@@ -10,6 +10,7 @@
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/checkpoint/sharded_state.h"
 #include "engine/training/checkpoint/weights_file.h"
+#include "engine/training/coordinator/class_watch.h"
 #include "engine/training/coordinator/training_frame.h"
 #include "engine/training/coordinator/world.h"
 #include "engine/training/messages/control_commands.h"
@@ -45,6 +46,10 @@ class CoordinatedRun final : public TrainingFrame {
     void requireStates(const Checkpoint& checkpoint) const;
     /// Returns the hash of the samples once the workers have them; empty if they need none.
     std::string handOutData();
+    void probeLinks();
+    void tellPreparing(std::string what);
+    /// Starts the ranks, and tells the others.
+    std::unique_ptr<World> beginWorld(RunContext& worlds, const WorldStart& start);
     std::vector<float> resumedWeights() const;
     void carryOut(RunContext& worlds);
     /// Sends the reason to members without a rank in this world.
@@ -63,6 +68,7 @@ class CoordinatedRun final : public TrainingFrame {
     WorkerInbox& inbox_;
     std::vector<MemberId> serverMembers_;
     std::optional<CoordinatorClock> clock_;
+    std::optional<ClassWatch> class_;
     std::unique_ptr<World> world_;               ///< the present one
     static constexpr MemberId kGone = 1u << 30;  ///< first id for members that left before the run began
     static constexpr int kMostTimesBack = 3;
@@ -136,18 +142,36 @@ std::string CoordinatedRun::handOutData() {
         if (waiting.empty()) return sha256;
         if (control_.stopToken().stop_requested()) throw DataCancelled{};
         if (steadyNow() < noticeable || std::exchange(shown, waiting.size()) == waiting.size()) continue;
-        RunStateChanged preparing;
-        preparing.stamp = sequence_.stampAfterLast();
-        preparing.detail =
-            "sending the data to " + (shown == 1 ? pool_.nameOf(waiting.front()) : counted(shown, "machine"));
-        sink_.publish(preparing);
+        tellPreparing("sending the data to " +
+                      (shown == 1 ? pool_.nameOf(waiting.front()) : counted(shown, "machine")));
     }
+}
+
+void CoordinatedRun::tellPreparing(std::string what) {
+    sink_.publish(RunStateChanged{sequence_.stampAfterLast(), RunState::Preparing, std::move(what)});
+}
+
+void CoordinatedRun::probeLinks() {
+    if (spec_.runOn != RunOn::Lab || hasNothingToTrain()) return;
+    std::vector<MemberId> workers = pool_.workers();
+    workers.resize(std::min(workers.size(), static_cast<std::size_t>(ranks_)));
+    tellPreparing("measuring the links");
+    if (std::string why = pool_.probeLinks(workers, control_.stopToken()); !why.empty())
+        noticeFromOutside(Notice::Kind::Information, std::move(why));
+}
+
+std::unique_ptr<World> CoordinatedRun::beginWorld(RunContext& worlds, const WorldStart& start) {
+    auto world = std::make_unique<World>(worlds, start);
+    notifyOthers(start);
+    class_->beginWorld(start);
+    return world;
 }
 
 void CoordinatedRun::runToEnd(std::int64_t) {
     const bool gathersClients = traits_.hasClients() && clientsRemember(spec_);
     inbox_.allow(mostBytesOfRank(result_.model.parameters()) + (gathersClients ? kMaxGatheredBytes : 0));
     const std::string dataSha256 = handOutData();
+    probeLinks();
     clock_.emplace(pool_, resumed_ ? nanosecondsOf(stepTimes(resumed_->progress).ended) : Nanoseconds{0});
     beginTraining(*clock_);
     if (resumed_) requireStates(*resumed_);
@@ -190,7 +214,11 @@ void CoordinatedRun::runToEnd(std::int64_t) {
                       split_.amounts()};
     if (resumed_) shared.finishedWorlds = resumed_->progress.worlds;
     if (resumed_) shared.latest = {resumedWeights(), totalsBefore(*resumed_), resumed_->place};
-    const ScopeExit destroyWorld([this] { world_.reset(); });  // it uses `shared`
+    class_.emplace(shared, prediction_, traits_.hasClients() ? split_.amounts() : own_.amounts());
+    const ScopeExit destroyWorld([this] {  // both use `shared`
+        world_.reset();
+        class_.reset();
+    });
     const ScopeExit states = publishStates();
     std::exception_ptr failure;
     try {
@@ -211,6 +239,7 @@ void CoordinatedRun::runToEnd(std::int64_t) {
     Report& report = result_.report;
     report.steps = world_->totals().stepsCompleted();
     measure(std::move(shared.finishedWorlds), world_->figures(), world_->totals().samplesTrained());
+    prediction_ = class_->finish(report, world_->figures());
     if (!failure) {
         World::Weights weights = world_->takeWeights();
         result_.weights = std::move(weights.whole);
@@ -253,21 +282,20 @@ void CoordinatedRun::notifyOthers(const WorldStart& start) const {
 
 void CoordinatedRun::carryOut(RunContext& shared) {
     const WorldStart first = firstWorld();
-    world_ = std::make_unique<World>(shared, first);
-    notifyOthers(first);
+    world_ = beginWorld(shared, first);
     shared.spares = pool_.workers();
     std::erase_if(shared.spares,
                   [&](MemberId member) { return std::ranges::count(first.workers, member) > 0; });
     const auto hasCheckpoint = [this] { return resumed_ || (files_ && !files_->latest().empty()); };
-    while (world_->carryOut() != World::Outcome::Ended) {
+    const auto followClass = [this] { class_->follow(world_->totals().stepsCompleted()); };
+    while (world_->carryOut(followClass) != World::Outcome::Ended) {
         world_->interrupt(hasCheckpoint());
         if (world_->lostPart() && (hasCheckpoint() || !world_->hadOutage())) {
             goBack(shared);
             continue;
         }
         const WorldStart next = world_->end();
-        auto world = std::make_unique<World>(shared, next);
-        notifyOthers(next);
+        auto world = beginWorld(shared, next);
         shared.finishedWorlds.push_back({static_cast<int>(world_->workers()), world_->figures()});
         world_ = std::move(world);
     }
@@ -313,8 +341,7 @@ void CoordinatedRun::goBack(RunContext& shared) {
     shared.monitor.goOn(progress.history);
     shared.bubbles.goOn({progress.bubbleSum, progress.bubbleSteps});
     // The steps after the checkpoint are forgotten; only the time they took still counts.
-    auto world = std::make_unique<World>(shared, next);
-    notifyOthers(next);
+    auto world = beginWorld(shared, next);
     shared.finishedWorlds = progress.worlds;
     world_ = std::move(world);
 }

@@ -117,7 +117,7 @@ void LocalRun::makeRuntime(bool replays) {
                                     ranks_, from, clients_ ? clients_->clock : nullptr);
         return;
     }
-    VirtualStart start;
+    VirtualStart start{.servers = servers_};
     // A window or a recording shows every message.
     if (hasUniformRing(spec_) && !sink_.wantsSamples())
         start.mayComputeRings = [this] { return !faultInjected_ && !faults_->damaged(); };

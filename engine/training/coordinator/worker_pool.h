@@ -11,12 +11,14 @@
 #include <mutex>
 #include <optional>
 #include <span>
+#include <stop_token>
 #include <string>
 #include <variant>
 #include <vector>
 
 #include "engine/comm/control/progress_rule.h"
 #include "engine/data/dataset.h"
+#include "engine/results/measured_class.h"
 #include "engine/training/messages/rank_messages.h"
 
 namespace rondo {
@@ -99,6 +101,13 @@ struct MemberAbilities {
     bool usesRunData = true;  ///< its federated clients are known not to train on the machine's own data
 };
 
+/// How long a worker has computed in the present world, and for how much work.
+struct ComputeTally {
+    double seconds = 0;
+    std::int64_t steps = 0, samples = 0;
+    std::int32_t lastStep = kNone;
+};
+
 /// The members of a run, as its coordinator sees them. The application implements it over a network.
 /// Thread: the coordinator's.
 class WorkerPool {
@@ -121,6 +130,14 @@ class WorkerPool {
                          std::span<const MemberId> /*members*/) {}
     /// The members that are still receiving the samples.
     virtual std::vector<MemberId> downloading() { return {}; }
+    /// Measures these workers' links, which takes a few seconds. Returns a sentence if any stays unknown.
+    virtual std::string probeLinks(std::span<const MemberId> /*workers*/, const std::stop_token& /*stop*/) {
+        return {};
+    }
+    /// Everything that is known about these workers, except their speeds.
+    virtual MeasuredClass describe(std::span<const MemberId> /*workers*/) { return {}; }
+    /// From their spans, so it is empty for a run that nobody watches.
+    virtual std::vector<ComputeTally> computeTallies(std::span<const MemberId> /*workers*/) { return {}; }
     /// Changes while bytes move to or from a rank.
     virtual std::int64_t progress() { return 0; }
     virtual std::chrono::seconds maxWaitWithoutProgress() { return kMaxWaitWithoutProgress; }

@@ -173,11 +173,12 @@ bool World::mayGrow() const {
     return false;
 }
 
-World::Outcome World::carryOut() {
+World::Outcome World::carryOut(FunctionRef<void()> meanwhile) {
     for (;;) {
         takeNext();
         allowSteps();
         loseSilentMembers();
+        meanwhile();
 
         const auto all = [&](auto is) { return std::all_of(members_.begin(), members_.end(), is); };
         const auto any = [&](auto is) { return std::any_of(members_.begin(), members_.end(), is); };

@@ -128,8 +128,9 @@ class World {
 
     enum class Outcome { Ended, Regroup };
     /// Trains until the run has ended or another world should follow. Throws CommError if ranks of a model in
-    /// parts can't reach each other although no member is lost.
-    Outcome carryOut();
+    /// parts can't reach each other although no member is lost. It calls `meanwhile` at least five times a
+    /// second.
+    Outcome carryOut(FunctionRef<void()> meanwhile);
     /// Ends all ranks after Regroup. It waits for lost workers to reconnect if none is left, if the host was
     /// suspended, or if they hold a part of the model and the run has no checkpoint. Throws
     /// WorkersDidNotReturn if it then has no worker at all.

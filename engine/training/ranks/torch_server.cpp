@@ -235,6 +235,11 @@ void TorchServer::noteAnswer(Rank worker, std::int64_t updates) {
     if (answers.latest.size() > kMost) answers.latest.pop_front();
 }
 
+void TorchServer::noteTrained(Rank worker, std::int64_t samples) {
+    const auto guarded = guard();
+    if (shared_.spec.runOn == RunOn::Lab) trainedSamples_[worker] += samples;
+}
+
 void TorchServer::noteClockSpread(std::int64_t most) {
     const auto guarded = guard();
     clockSpread_ = most;
@@ -288,6 +293,7 @@ RankFigures TorchServer::figures() const {
         figures.judged[i].all += judged_[i].all;
         figures.judged[i].leftOut += judged_[i].leftOut;
     }
+    figures.trainedSamples = trainedSamples_;
     if (clients_) clients_->describe(figures);
     return figures;
 }

@@ -47,6 +47,7 @@ class TorchServer final : public Server {
     void noteStaleness(Rank worker, std::int64_t updates) override;
     void noteAnswer(Rank worker, std::int64_t updates) override;
     void noteClockSpread(std::int64_t most) override;
+    void noteTrained(Rank worker, std::int64_t samples) override;
     void noteJudged(const GradientsJudged& judged) override;
     double heldOutLoss(std::span<const float> weights) override;
 
@@ -100,6 +101,7 @@ class TorchServer final : public Server {
     std::int64_t updates_ = 0;
     std::vector<std::int64_t> staleness_;  ///< number of gradients by their age in updates
     std::int64_t clockSpread_ = 0;
+    std::map<Rank, std::int64_t> trainedSamples_;
     std::unique_ptr<HeldOutLoss> heldOut_;  ///< made when it is first asked for
     std::vector<JudgedUpdates> judged_;     ///< by worker; empty unless gradients are left out
     RankFigures before_;

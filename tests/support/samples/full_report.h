@@ -73,7 +73,7 @@ inline Report fullReport() {
            links, traffic, rankTraffic, phases, timeSplit, staleness, clockSpreadMax, stages, batchSizes,
            branch, memory, largeModel, outside, clients, compression, serving, faults, secondEigenvalue,
            backdoorAccuracy, epsilon, secureRounds, machinePrivacy, liars, leftOut, bottleneck, signs,
-           deadlocked, predicted, eventsDropped, notices] = report;
+           measuredClass, deadlocked, predicted, eventsDropped, notices] = report;
     notices = {"The optimiser's momentum was discarded."};
     status = RunState::Stopped;
     batchSizes = {8, 24};
@@ -138,6 +138,11 @@ inline Report fullReport() {
                   "This costs 40% of the time.",
                   "The fault of worker 0 costs 5%."};
     signs = {true, PhoneSeats{3, 2}, DataSkew{0.5, 0.125, 0.25}};
+    measuredClass = {{{"desk-1", 20, 50, false, 0.5, 12, true}, {"desk-2", 90, 90, true, 1.5, 8}},
+                     {"", 200, 200, true},
+                     400,
+                     {1, 2, 3, 4, 5, 6},
+                     {"Use a ring."}};
     deadlocked = true;
     predicted = toJson(fullPrediction());
     eventsDropped = 3;

@@ -81,6 +81,7 @@ inline std::vector<Event> oneOfEach() {
         PhonesChanged{stamp(-1, 0, 46), 31, 30, 1, 0.25},
         PreviewClassified{stamp(-1, 27, 47), 2, {7, 0, 255}},
         SkewMeasured{stamp(-1, 28, 0), 0.5, 0.125, 0.25},
+        ClassMeasured{stamp(-1, 29, 0), R"({"machines": []})"},
         RunEnded{stamp(-1, 10, 14), RunState::Stopped, std::string(70000, 'r')},
     };
 }

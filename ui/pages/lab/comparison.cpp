@@ -3,6 +3,7 @@
 #include <QAction>
 #include <algorithm>
 
+#include "engine/results/simulated_class.h"
 #include "engine/settings/validate.h"
 #include "ui/kit/controls.h"
 #include "ui/run/settings/derived_settings.h"
@@ -105,6 +106,19 @@ void Comparison::runRemedy(const RunRemedy& remedy, VerdictKind kind) {
     wantsPair_ = true;
     spec.name = document_.validSpec().name;
     document_.changeTo(spec, "algorithm");
+}
+
+void Comparison::simulateClass() {
+    const Report report = store_.result().value();
+    RunSpec spec = simulatedClass(report.spec, report.measuredClass);
+    spec.name = document_.validSpec().name;
+    document_.changeTo(spec, "run_on");
+    const QString assumed =
+        QString::fromStdString(assumptionsOfSimulation(report.spec, report.measuredClass));
+    messages_.show(Severity::Information,
+                   tr("The settings now simulate this class. Change them to see what would happen in it. %1")
+                       .arg(assumed)
+                       .trimmed());
 }
 
 /// Timelines explain a difference in speed. Runs that differ only in what they learn stay with their curves.

@@ -25,6 +25,8 @@ class Comparison final : public QObject {
     /// Keeps the run that is shown, and runs it again with the remedy. One for speed is then shown side by
     /// side.
     void runRemedy(const RunRemedy& remedy, VerdictKind kind);
+    /// Puts the measured cluster of the finished run into the form.
+    void simulateClass();
     /// Runs and keeps these variants of the form's settings. Invalid ones are left out, with a warning.
     void runSchedules(std::vector<RunSpec> runs);
     /// Call it when RunStarter::mayBegin() may have changed.

@@ -33,6 +33,7 @@ VerdictStrip::VerdictStrip(const Parts& parts)
     parts_.line.setButton(*button_);
     connect(&sideBySide_, &QAction::triggered, this, &VerdictStrip::showSideBySide);
     connect(button_, &RemedyButton::chosen, &parts_.comparison, &Comparison::runRemedy);
+    connect(button_, &RemedyButton::simulationWanted, &parts_.comparison, &Comparison::simulateClass);
     connect(&parts_.comparison, &Comparison::pairFinished, &parts_.pair, &RunPair::showKept);
     connect(&parts_.kept, &KeptRuns::listChanged, this, &VerdictStrip::compareRuns);
     connect(&parts_.answers, &ExampleAnswers::changed, this, &VerdictStrip::compareRuns);

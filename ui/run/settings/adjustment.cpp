@@ -119,6 +119,36 @@ void switchModelSize(const RunSpec& before, RunSpec& next) {
         enterLargeModel(next);
 }
 
+/// A simulated class keeps its machines when it turns to federated learning.
+void keepClassMachines(const RunSpec& before, RunSpec& next) {
+    const bool isClass =
+        before.cluster.link.sharing == LinkSharing::Fair && before.cluster.serverLink.latencyUs == 0;
+    if (!isClass || clientsOf(before) || !clientsOf(next)) return;
+    next.workers = before.workers;
+    next.cluster = before.cluster;
+    next.cluster.clientsOnWorkers = true;
+}
+
+/// With fifo, every worker has its rack's whole uplink, and a link that is faster than its peers' gains
+/// nothing.
+void shareLinksIfNeeded(const RunSpec& before, RunSpec& next, const std::string& path) {
+    ClusterSpec& cluster = next.cluster;
+    const AlgorithmTraits traits = traitsOf(next);
+    if (next.runOn != RunOn::Virtual || !traits.trains || traits.hasClients() || traits.represented ||
+        cluster.times.messageMs)
+        return;
+    const bool editsRacks = (isWithin(path, "cluster.groups") || path == "algorithm.collective") &&
+                            cluster.groups.size > 0 && cluster.groups != before.cluster.groups;
+    const auto isNewAndFaster = [&](const WorkerOverride& own) {
+        const auto old = std::ranges::find(before.cluster.overrides, own.worker, &WorkerOverride::worker);
+        return own.gbitPerS > cluster.link.gbitPerS &&
+               (old == before.cluster.overrides.end() || old->gbitPerS != own.gbitPerS);
+    };
+    if (editsRacks ||
+        (isWithin(path, "cluster.overrides") && std::ranges::any_of(cluster.overrides, isNewAndFaster)))
+        cluster.link.sharing = LinkSharing::Fair;
+}
+
 }  // namespace
 
 RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
@@ -127,6 +157,7 @@ RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
     continueGraph(before, next);
     continuePipeline(old, next);
     switchModelSize(before, next);
+    keepClassMachines(before, next);
     constexpr int kMaxRemedies = 24;  // remedies that undo each other must not loop
     CheckedSpec now(next);
     for (int applied = 0; applied < kMaxRemedies; ++applied) {
@@ -137,7 +168,9 @@ RunSpec adjusted(const RunSpec& before, RunSpec next, const std::string& path) {
         if (!better) break;
         now = std::move(*better);
     }
-    return now.run.spec();
+    next = now.run.spec();
+    shareLinksIfNeeded(before, next, path);
+    return next;
 }
 
 RunSpec withWorkerLast(RunSpec spec, int worker) {

@@ -62,9 +62,10 @@ const char* reasonToRefuse(const std::string& path, const RunSpec& spec, const A
     if (path == "algorithm.late_updates" && !clientsOf(spec)->deadline) return "Set a deadline first.";
     if (clients && (path == "model.weights" || path == "model.megabytes"))
         return "Clients need real weights.";
-    if (path == "cluster.devices" && !clients) return "Applies only to federated learning.";
-    if (clients &&
-        (path == "faults" || path == "cluster.overrides" || path == "cluster.shaped" || fixedTimes))
+    if ((path == "cluster.devices" || path == "cluster.clients_on_workers") && !clients)
+        return "Applies only to federated learning.";
+    if (clients && (path == "faults" || (path == "cluster.overrides" && !spec.cluster.clientsOnWorkers) ||
+                    path == "cluster.shaped" || fixedTimes))
         return "Clients get their speeds, links and dropouts from “Client devices” under Cluster.";
     if (path == "cluster.shaped" && spec.runOn != RunOn::Processes && spec.runOn != RunOn::Lab)
         return "Applies only to processes on this PC and to a class.";
@@ -91,6 +92,9 @@ bool isForOtherModelSize(const std::string& path, const RunSpec& spec) {
                                                      "model.megabytes",
                                                      "cluster.device_gflops",
                                                      "cluster.link",
+                                                     "cluster.server_link",
+                                                     "cluster.medium_gbit_per_s",
+                                                     "cluster.clients_on_workers",
                                                      "cluster.shaped",
                                                      "cluster.groups",
                                                      "cluster.devices",

@@ -21,6 +21,8 @@ QString overrideText(const WorkerOverride& one) {
     QStringList parts;
     if (one.speed != 1) parts << tr("%1 speed").arg(Scale::speed().format(one.speed));
     if (one.gbitPerS) parts << Scale::bandwidth().format(*one.gbitPerS);
+    if (one.downGbitPerS) parts << tr("%1 down").arg(Scale::bandwidth().format(*one.downGbitPerS));
+    if (one.relayed) parts << tr("relayed");
     if (one.latencyUs) parts << Scale::latency().format(*one.latencyUs);
     if (one.memoryGb) parts << gigabytesText(*one.memoryGb);
     return tr("Worker %1: %2")
@@ -58,6 +60,10 @@ QString clusterRemark(const RunSpec& spec) {
     if (!cluster.devices.empty()) return tr("The client devices set the bandwidth.");
     if (cluster.times.messageMs) return tr("Message times are fixed.");
     if (spec.workers + serversOf(spec) == 1) return tr("A single worker sends no messages.");
+    if (cluster.mediumGbitPerS)
+        return tr("All transfers share %1").arg(gigabitsText(*cluster.mediumGbitPerS));
+    if (cluster.serverLink.gbitPerS && serversOf(spec) > 0)
+        return tr("The server's link has %1").arg(gigabitsText(*cluster.serverLink.gbitPerS));
     if (cluster.groups.size > 0)
         return tr("Racks of %1, %2 between them")
             .arg(cluster.groups.size)

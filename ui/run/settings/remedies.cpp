@@ -68,6 +68,22 @@ constexpr Remedy simulate = runOn<RunOn::Virtual>, noCompression = reset<&RunSpe
                  noBuffer = choose<&FederatedAlgorithm::buffer, 0>,
                  noTargetAccuracy = clear<&RunSpec::stop, &StopSpec::accuracy>;
 
+// Network
+
+void fairLinks(RunSpec& spec, Facts) {
+    spec.cluster.link.sharing = LinkSharing::Fair;
+}
+
+void fifoLinks(RunSpec& spec, Facts) {
+    spec.cluster.link.sharing = LinkSharing::Fifo;
+    spec.cluster.mediumGbitPerS.reset();
+    for (WorkerOverride& own : spec.cluster.overrides) own.relayed = false;
+}
+
+void realLinks(RunSpec& spec, Facts) {
+    if (spec.runOn != RunOn::Virtual && spec.cluster.serverLink.given()) dropSharedNetwork(spec.cluster);
+}
+
 // Strategy
 
 void smallModel(RunSpec& spec, Facts) {
@@ -378,6 +394,11 @@ const std::map<std::string_view, std::vector<Remedy>>& table() {
         {"privacy.kind", {noPrivacy}},
         {"privacy.delta", {usualDelta}},
         {"cluster.groups.size", {racksOfEqualSize, ring}},
+        {"cluster.link.sharing",
+         {realLinks, fairLinks, fifoLinks, simulate, clear<cluster, &ClusterSpec::times>}},
+        {"cluster.clients_on_workers",
+         {realLinks, clear<cluster, &ClusterSpec::clientsOnWorkers>, simulate,
+          clear<cluster, &ClusterSpec::devices>}},
         {"cluster.gpu", {clear<cluster, &ClusterSpec::gpu>}},
         {"cluster.memory_gb", {clear<cluster, &ClusterSpec::memoryGb>}},
         {"cluster.overrides", {dropOverridesOfMissingWorkers, clear<cluster, &ClusterSpec::overrides>}},

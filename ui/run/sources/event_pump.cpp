@@ -21,7 +21,7 @@ void EventPump::feed(std::span<const char> bytes) {
         return std::holds_alternative<RoomChanged>(event) || std::holds_alternative<MemberChanged>(event) ||
                std::holds_alternative<RespondentsChanged>(event) || std::holds_alternative<VoteCast>(event) ||
                std::holds_alternative<PhonesChanged>(event) || std::holds_alternative<RouteChosen>(event) ||
-               std::holds_alternative<WorldChanged>(event);
+               std::holds_alternative<ClassMeasured>(event) || std::holds_alternative<WorldChanged>(event);
     });
     wake();
     if (!room.empty()) Q_EMIT roomEvents(room);

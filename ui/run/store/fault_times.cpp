@@ -45,4 +45,11 @@ bool isGone(std::span<const FaultHappened> faults, int rank, double seconds) {
     });
 }
 
+double slowdownAt(std::span<const FaultHappened> faults, LinkId link, double seconds) {
+    for (const FaultHappened& fault : faults)
+        if (fault.kind == FaultKind::DegradeLink && strikes(fault, link) && activeAt(fault, seconds))
+            return fault.factor;
+    return 1;
+}
+
 }  // namespace rondo::ui

@@ -28,4 +28,7 @@ bool strikes(const FaultHappened& fault, int rank);
 /// The worker had left the run by then.
 bool isGone(std::span<const FaultHappened> faults, int rank, double seconds);
 
+/// The factor by which a fault lengthens the transfers over a link at that time.
+double slowdownAt(std::span<const FaultHappened> faults, LinkId link, double seconds);
+
 }  // namespace rondo::ui

@@ -1,57 +1,74 @@
-
 #include "ui/run/store/links.h"
 
 #include <algorithm>
-#include <cmath>
+
+#include "engine/algorithms/updates/client_choice.h"
+#include "engine/results/simulated_class.h"
 
 namespace rondo::ui {
 
-LinkCapacities::LinkCapacities(const RunSpec& spec) {
-    const ClusterSpec& cluster = spec.cluster;
-    if (!cluster.devices.empty() || cluster.times.messageMs) return;
-    links_.emplace(traitsOf(spec).hasClients() ? ClusterSpec{.link = {.gbitPerS = cluster.link.gbitPerS}}
-                                               : cluster);
+bool hasKnownBandwidth(const RunSpec& spec) {
+    return (spec.runOn == RunOn::Virtual || spec.cluster.shaped) && spec.cluster.devices.empty() &&
+           !spec.cluster.times.messageMs && !traitsOf(spec).represented;
 }
 
-std::optional<double> LinkCapacities::of(LinkId link) const {
-    return links_ ? std::optional(links_->between(link.from, link.to).bytesPerSecond) : std::nullopt;
+int machineBehind(LinkId arrow, const ClusterLinks& links, int workers) {
+    const auto [from, to] = arrow;
+    if (std::max(from, to) >= workers) return std::min(from, to);
+    return links.terms({{.index = to}, false}).bytesPerSecond < links.nic(from).bytesPerSecond ? to : from;
 }
 
-std::optional<double> LinkCapacities::total(int ranks) const {
-    if (!links_) return std::nullopt;
-    double sum = 0;
-    for (int rank = 0; rank < ranks; ++rank) sum += links_->nic(rank).bytesPerSecond;
-    return sum;
+LinkCapacities::LinkCapacities(const RunSpec& spec, MeasuredClass measured)
+    : measured_(std::move(measured)),
+      workers_(static_cast<int>(watchedRanks(spec))),
+      servers_(serversOf(spec)),
+      known_(hasKnownBandwidth(spec)),
+      knowsServer_(known_) {
+    const bool simulatesClients = traitsOf(spec).hasClients() && spec.runOn == RunOn::Virtual;
+    if (simulatesClients) {
+        const ClusterSpec& given = spec.cluster;
+        cluster_ = {.link = {given.link.latencyUs, given.link.gbitPerS},
+                    .serverLink = given.serverLink,
+                    .mediumGbitPerS = given.mediumGbitPerS};
+        known_ = known_ && given.overrides.empty();  // a client has the link of whichever worker is free
+        knowsServer_ = limitsFederatedServer(given);
+    } else if (known_) {
+        cluster_ = spec.cluster;
+        takesTurns_ = cluster_.link.sharing == LinkSharing::Fifo;
+    } else if (measured_.hasLinks()) {
+        cluster_ = simulatedClass(spec, measured_).cluster;
+        cluster_.groups = {};
+        const auto isExact = [](const MeasuredMachine& machine) {
+            return machine.mbitPerS() && !machine.atLeast;
+        };
+        known_ = std::ranges::all_of(measured_.machines, isExact);
+    }
+    links_ = ClusterLinks(cluster_, workers_);
 }
 
-void RateHistory::add(double seconds, double amount) {
-    if (!(seconds >= 0)) return;
-    while (seconds >= binSeconds * kMostBins) {
-        for (std::size_t i = 0; i < bytes.size(); i += 2) {
-            bytes[i / 2] = bytes[i] + (i + 1 < bytes.size() ? bytes[i + 1] : 0);
+const MeasuredMachine* LinkCapacities::machineOf(int rank) const {
+    if (measured_.machines.empty() || rank < 0) return nullptr;
+    if (rank >= workers_ && rank < workers_ + servers_) return &measured_.host;
+    const auto index = static_cast<std::size_t>(rank < workers_ ? rank : rank - servers_);
+    if (index < measured_.machines.size()) return &measured_.machines[index];
+    return rank == workers_ ? &measured_.host : nullptr;  // as the relay
+}
+
+std::optional<double> LinkCapacities::of(LinkDirection direction) const {
+    if (const auto [kind, rank] = direction.link; kind == NetworkLink::Kind::Machine) {
+        if (const MeasuredMachine* machine = machineOf(rank)) {
+            const auto mbitPerS = direction.outgoing ? machine->upMbitPerS : machine->downMbitPerS;
+            return mbitPerS && !machine->atLeast ? std::optional(*mbitPerS * 1e6 / 8) : std::nullopt;
         }
-        bytes.resize((bytes.size() + 1) / 2);
-        binSeconds *= 2;
+        if (!measured_.machines.empty() || !(rank < workers_ ? known_ : knowsServer_)) return std::nullopt;
     }
-    const auto bin = std::min(static_cast<std::size_t>(seconds / binSeconds), kMostBins - 1);
-    if (bin >= bytes.size()) bytes.resize(bin + 1, 0);
-    bytes[bin] += amount;
+    return links_.terms(direction).bytesPerSecond;
 }
 
-void RateHistory::add(double begin, double end, double amount) {
-    begin = std::max(begin, 0.0);
-    if (!(begin < end)) return add(end, amount);
-    // Widens the bins until they reach the end. A transfer that ends on a boundary doesn't open the next bin.
-    add(std::nextafter(end, begin), 0);
-    double left = amount;
-    for (auto bin = std::min(static_cast<std::size_t>(begin / binSeconds), bytes.size() - 1);; ++bin) {
-        const double binEnd = static_cast<double>(bin + 1) * binSeconds;
-        const bool last = binEnd >= end || bin + 1 == bytes.size();
-        const double later = last ? 0 : amount * (end - binEnd) / (end - begin);
-        bytes[bin] += left - later;
-        if (last) return;
-        left = later;
-    }
+NetworkLink LinkCapacities::behind(LinkId arrow) const {
+    if (std::max(arrow.from, arrow.to) < workers_ && links_.rackOf(arrow.from) != links_.rackOf(arrow.to))
+        return {NetworkLink::Kind::Uplink, takesTurns_ ? arrow.from : links_.rackOf(arrow.from)};
+    return {.index = ownerOfLink(machineBehind(arrow, links_, workers_))};
 }
 
 }  // namespace rondo::ui

@@ -3,9 +3,9 @@
 #include <QtGlobal>
 #include <compare>
 #include <optional>
-#include <vector>
 
 #include "engine/comm/cluster_links.h"
+#include "engine/results/measured_class.h"
 
 namespace rondo::ui {
 
@@ -20,30 +20,43 @@ struct LinkCounter {
     qint64 payloadBytes = 0, messages = 0;
 };
 
-/// Bandwidths of a simulated cluster in bytes per second. Clients all have the default link.
+/// True if the cluster's bandwidths apply to the run's links.
+bool hasKnownBandwidth(const RunSpec& spec);
+
+/// The rank whose link an arrow of the picture stands for: the slower end, or else the sender. An arrow to a
+/// server is its worker's, because the server's link has an arrow of its own.
+int machineBehind(LinkId arrow, const ClusterLinks& links, int workers);
+
+/// The network of a run as the window shows it: that of the settings, or the one measured in a class. Ranks
+/// are numbered by RankPlaces.
 class LinkCapacities {
   public:
     LinkCapacities() = default;
-    explicit LinkCapacities(const RunSpec& spec);
-    /// Empty without a cluster, for clients with devices, and if messages are pure delay.
-    std::optional<double> of(LinkId link) const;
-    /// The sum over the NICs of that many ranks.
-    std::optional<double> total(int ranks) const;
+    explicit LinkCapacities(const RunSpec& spec, MeasuredClass measured = {});
+
+    /// True if cluster() and links() have the real bandwidths of most links.
+    bool known() const { return known_; }
+    const ClusterSpec& cluster() const { return cluster_; }
+    const ClusterLinks& links() const { return links_; }
+    /// True if each link carries one message at a time.
+    bool takesTurns() const { return takesTurns_; }
+    const MeasuredClass& measured() const { return measured_; }
+    /// The host for a server; null outside a class.
+    const MeasuredMachine* machineOf(int rank) const;
+
+    /// Bytes per second; empty if the link is unlimited, or if no more than a lower bound is known.
+    std::optional<double> of(LinkDirection direction) const;
+    /// What a click on an arrow means: a rack's shared uplink, or the link of machineBehind().
+    NetworkLink behind(LinkId arrow) const;
+    /// In a class, all servers share the host's link.
+    int ownerOfLink(int rank) const { return machineOf(rank) == &measured_.host ? workers_ : rank; }
 
   private:
-    std::optional<ClusterLinks> links_;
-};
-
-/// Bytes that arrived in each interval of run time. With more than 512 intervals their length doubles, so
-/// that drawing them always costs the same.
-struct RateHistory {
-    static constexpr std::size_t kMostBins = 512;
-    double binSeconds = 1e-3;
-    std::vector<double> bytes;
-
-    void add(double seconds, double amount);
-    /// Spreads the bytes of a transfer evenly over its time, so that a long message makes no spike.
-    void add(double begin, double end, double amount);
+    MeasuredClass measured_;
+    ClusterSpec cluster_;
+    ClusterLinks links_{cluster_};
+    int workers_ = 0, servers_ = 0;
+    bool known_ = false, knowsServer_ = false, takesTurns_ = false;
 };
 
 }  // namespace rondo::ui

@@ -8,10 +8,12 @@
 #include "engine/comm/control/recovery.h"
 #include "engine/data/data_files.h"
 #include "engine/results/outside_report.h"
+#include "engine/results/simulated_class.h"
 #include "engine/results/step_preview.h"
 #include "engine/settings/outside_settings.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/spec/origin_traits.h"
+#include "ui/run/store/fault_times.h"
 #include "ui/run/store/machine_names.h"
 #include "ui/run/store/span_lane.h"
 #include "ui/run/store/step_history.h"
@@ -107,7 +109,7 @@ void RunStore::take(const RunStarted& event, Changes& changes) {
     run_.started = event;
     auto parsed = parseRecordedSpec(event.spec);
     if (parsed) run_.resolved = resolveRun(std::move(*parsed));
-    if (event.virtualTime) run_.capacities = LinkCapacities(spec());
+    if (parsed && !isRealJob(spec().origin)) run_.capacities = LinkCapacities(spec());
     run_.places = RankPlaces(std::min(event.workers, kMostRanks), serversOf(spec()));
     // The run knows the size of its data, which the settings alone may not tell.
     const JsonText sent = readJson(event.prediction);
@@ -199,6 +201,10 @@ void RunStore::take(const RouteChosen& event, Changes&) {
     run_.relayed.insert({from, to});
 }
 
+void RunStore::take(const ClassMeasured& event, Changes&) {
+    run_.capacities = LinkCapacities(spec(), readClassEvent(event, run_.prediction));
+}
+
 bool RunStore::isRelayed(LinkId link) const {
     const auto [from, to] = std::minmax(link.from, link.to);
     return run_.relayed.contains({from, to});
@@ -256,14 +262,10 @@ void RunStore::take(const Message& event, Changes&) {
     if (id.from < 0 || id.to < 0 || id.from >= kMostRanks || id.to >= kMostRanks) return;
     keepAtMost(most_.events, event, listOf<Message>());
     ++run_.messagesEver;
-    const double begin = secondsOf(event.begin), arrival = secondsAt(event.stamp);
     LinkCounter& link = run_.links[id];
     link.payloadBytes += event.payloadBytes;
     ++link.messages;
-    // A simulated message arrives at the link's full rate, after its latency and any wait in a queue.
-    const auto bytes = static_cast<double>(event.payloadBytes);
-    const auto capacity = run_.capacities.of(id);
-    run_.totalRate.add(capacity ? std::max(begin, arrival - bytes / *capacity) : begin, arrival, bytes);
+    run_.linkHistory.add(event, run_.capacities, slowdownAt(faults(), id, secondsOf(event.begin)));
 }
 
 void RunStore::take(const StepCompleted& event, Changes&) {

@@ -19,7 +19,7 @@
 #include "engine/model/resolved_run.h"
 #include "engine/results/report.h"
 #include "ui/run/store/client_history.h"
-#include "ui/run/store/links.h"
+#include "ui/run/store/link_history.h"
 #include "ui/run/store/rank_places.h"
 #include "ui/run/store/serving_history.h"
 #include "ui/run/store/span_lane.h"
@@ -141,7 +141,7 @@ class RunStore final : public QObject {
     /// The two ends can't reach each other, and the host passes their messages on.
     bool isRelayed(LinkId link) const;
     const LinkCapacities& capacities() const { return run_.capacities; }
-    const RateHistory& totalRate() const { return run_.totalRate; }
+    const LinkHistory& linkHistory() const { return run_.linkHistory; }
 
     /// Some span of this run was in this phase.
     bool hadPhase(Phase phase) const { return run_.phases >> static_cast<int>(phase) & 1u; }
@@ -201,7 +201,7 @@ class RunStore final : public QObject {
         std::map<LinkId, LinkCounter> links;
         std::set<LinkId> relayed;  ///< of the present world, from the lower rank to the higher
         LinkCapacities capacities;
-        RateHistory totalRate;
+        LinkHistory linkHistory;
 
         double duration = 0;
         double openStepEnd = 0;  ///< latest end of the spans of the step that is not finished
@@ -228,6 +228,7 @@ class RunStore final : public QObject {
     void take(const FaultHappened& event, Changes& changes);
     void take(const WorldChanged& event, Changes& changes);
     void take(const RouteChosen& event, Changes& changes);
+    void take(const ClassMeasured& event, Changes& changes);
     void take(const ClientsDescribed& event, Changes& changes);
     void take(const ClientReturned& event, Changes& changes);
     void take(const LiarsDescribed& event, Changes&) { run_.trust.take(event); }

@@ -33,7 +33,8 @@ void VerdictFeed::onEvents(const RunStore::Changes& changes) {
     }
     const bool awaitedStep =
         changes.has<StepCompleted>() && (verdict_.interval.steps == 0 || store_.state() == RunState::Paused);
-    outdated_ = outdated_ || changes.has<StepCompleted, Span, Message, TrustMeasured, Throughput>();
+    outdated_ =
+        outdated_ || changes.has<StepCompleted, Span, Message, TrustMeasured, Throughput, ClassMeasured>();
     if (changes.state || awaitedStep || (outdated_ && !cooldown_.isActive())) measure();
 }
 

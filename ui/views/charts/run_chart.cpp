@@ -49,31 +49,30 @@ RunChartSpec stepTimeChart(const RunStore& store) {
 }
 
 RunChartSpec bandwidthChart(const RunStore& store) {
-    constexpr std::size_t kMaxPoints = 128;  // more would show single messages
-    const RateHistory& history = store.totalRate();
-    const std::size_t bins = history.bytes.size(), perPoint = bins / kMaxPoints + 1;
-    const double interval = static_cast<double>(perPoint) * history.binSeconds;
+    constexpr int kPoints = 128;
     const auto gigabits = [](double bytes) { return bytes * 8 / 1e9; };
     RunChartSpec made{{{tr("Time"), durationText},
                        {tr("Bandwidth (Gbit/s)"), gigabitsText},
                        {},
                        {},
                        tr("Traffic appears once the first message has arrived.")}};
-    std::vector<double> rates;
-    for (std::size_t first = 0; first < bins; first += perPoint) {
-        const auto bytes = std::span(history.bytes).subspan(first, std::min(perPoint, bins - first));
-        const double begin = static_cast<double>(first) * history.binSeconds;
-        const double length = std::min(interval, store.duration() - begin);
-        if (length <= 0) break;
-        made.ends.push_back(begin + length);
-        rates.push_back(gigabits(std::accumulate(bytes.begin(), bytes.end(), 0.0) / length));
-    }
+    const auto link = store.linkHistory().busiest(store.capacities());
+    if (!link) return made;
+    for (int point = 1; point <= kPoints; ++point) made.ends.push_back(store.duration() * point / kPoints);
     made.chart.xs = made.ends;
-    made.chart.series = {{tr("Throughput of all links"), rates}};
-    const auto capacity = store.capacities().total(store.workers() + serversOf(store.spec()));
-    if (capacity && !rates.empty() && gigabits(*capacity) < 4 * std::ranges::max(rates))
+    const auto addDirection = [&](const QString& name, bool outgoing) {
+        const LinkDirection direction{*link, outgoing};
+        std::vector<double> rates = store.linkHistory().rates(direction, 0, store.duration(), kPoints,
+                                                              store.capacities().of(direction));
+        std::ranges::transform(rates, rates.begin(), gigabits);
+        made.chart.series.push_back({name, std::move(rates)});
+    };
+    const bool duplex = link->kind != NetworkLink::Kind::Medium;
+    addDirection((duplex ? tr("%1: out") : tr("%1")).arg(linkName(*link, store)), true);
+    if (duplex) addDirection(tr("In"), false);
+    if (const auto capacity = store.capacities().of({*link}))
         made.chart.series.push_back(
-            {tr("Capacity of all NICs"), std::vector(rates.size(), gigabits(*capacity)), true});
+            {tr("Capacity"), std::vector(made.ends.size(), gigabits(*capacity)), true});
     return made;
 }
 

@@ -13,7 +13,7 @@ struct RunChartSpec {
 
 /// The time of each step beside its prediction. In a long run, a point is the mean of several steps.
 RunChartSpec stepTimeChart(const RunStore& store);
-/// The throughput of all links, beside the capacity of all NICs if it comes near that.
+/// The traffic of the busiest link, beside its capacity.
 RunChartSpec bandwidthChart(const RunStore& store);
 
 /// A LineChart that follows a run, marks its faults, and shares the time cursor. Thread: GUI only.

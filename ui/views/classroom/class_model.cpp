@@ -60,6 +60,8 @@ QString ClassModel::textOf(const RoomStore::Member& member, int column) const {
             return known.cores > 0 ? QString::number(known.cores) : QStringLiteral("–");
         case Speed:
             return speedWords(known);
+        case Bandwidth:
+            return member.bandwidth.isEmpty() ? QStringLiteral("–") : member.bandwidth;
         case RoundTrip:
             return roundTripWords(known);
         case Clock:
@@ -121,6 +123,8 @@ QVariant ClassModel::headerData(int section, Qt::Orientation orientation, int ro
                 return tr("The machine's rank in the current run");
             case Speed:
                 return tr("Matrix multiplication speed of one core, measured when the machine joined");
+            case Bandwidth:
+                return tr("The slower direction of the machine's link, measured at the start of each run");
             case RoundTrip:
                 return tr("The shortest recent round-trip time to the machine");
             case Clock:
@@ -145,6 +149,8 @@ QVariant ClassModel::headerData(int section, Qt::Orientation orientation, int ro
             return tr("Cores");
         case Speed:
             return tr("Speed per core");
+        case Bandwidth:
+            return tr("Bandwidth");
         case RoundTrip:
             return tr("Round trip");
         case Clock:

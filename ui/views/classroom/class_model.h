@@ -13,7 +13,19 @@ class ClassModel final : public Themed<QAbstractTableModel> {
     Q_OBJECT
   public:
     /// The most important columns come first, because the last ones may have to be scrolled to.
-    enum Column { Name, State, Detail, RankColumn, Cores, Speed, RoundTrip, Clock, Address, kColumns };
+    enum Column {
+        Name,
+        State,
+        Detail,
+        RankColumn,
+        Cores,
+        Speed,
+        Bandwidth,
+        RoundTrip,
+        Clock,
+        Address,
+        kColumns
+    };
     explicit ClassModel(RoomKeeper& keeper, QObject* parent = nullptr);
 
     int rowCount(const QModelIndex& parent = {}) const override;

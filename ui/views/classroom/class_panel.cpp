@@ -223,7 +223,7 @@ void ClassPanel::mirror(const ClassPanel&) {
     fitCard();
     layout()->activate();
     using enum ClassModel::Column;
-    leaveOut(*table_, {Address, Clock, RoundTrip, Cores, RankColumn, Speed, Detail});
+    leaveOut(*table_, {Address, Clock, RoundTrip, Cores, RankColumn, Speed, Bandwidth, Detail});
 }
 
 QSize ClassPanel::pictureSize() const {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/results/simulated_class.h"
+
 namespace rondo::ui {
 
 bool RoomStore::Member::present() const {
@@ -22,6 +24,8 @@ void RoomStore::apply(std::span<const Event> events) {
             take(*member);
         else if (const auto* route = std::get_if<RouteChosen>(&event); route && route->relayed)
             take(*route);
+        else if (const auto* measured = std::get_if<ClassMeasured>(&event))
+            take(*measured);
         else if (std::holds_alternative<WorldChanged>(event))
             forgetRoutes();
         else if (const auto* phones = std::get_if<PhonesChanged>(&event);
@@ -162,6 +166,18 @@ void RoomStore::take(const RouteChosen& event) {
             peer == members_.end() ? tr("the server") : QString::fromStdString(peer->known.name);
         if (!member->relayedTo.contains(name)) member->relayedTo << name;
         Q_EMIT memberChanged(static_cast<int>(member - members_.begin()));
+    }
+}
+
+void RoomStore::take(const ClassMeasured& event) {
+    Prediction unused;
+    const MeasuredClass measured = readClassEvent(event, unused);
+    for (std::size_t row = 0; row < members_.size(); ++row) {
+        const auto machine =
+            std::ranges::find(measured.machines, members_[row].known.name, &MeasuredMachine::name);
+        if (machine == measured.machines.end()) continue;
+        members_[row].bandwidth = QString::fromStdString(machine->bandwidthText());
+        Q_EMIT memberChanged(static_cast<int>(row));
     }
 }
 

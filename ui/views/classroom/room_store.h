@@ -27,6 +27,7 @@ class RoomStore final : public QObject {
         /// The host was started again, and no member of this name has returned yet. Its number is not valid.
         bool awaited = false;
         QStringList relayedTo = {};  ///< the peers that it reached through the host in the latest run
+        QString bandwidth = {};      ///< as the latest run with this machine measured it
         bool present() const;
         bool ready() const;  ///< ready to train
     };
@@ -75,6 +76,7 @@ class RoomStore final : public QObject {
     void take(const RoomChanged& event);
     void take(const MemberChanged& event);
     void take(const RouteChosen& event);
+    void take(const ClassMeasured& event);
     void forgetRoutes();
     void showChosenAddress();
     void clearMembers();

@@ -92,10 +92,10 @@ RoundWords halvingWords(const ChunkMessage& message, const RoundPhase& phase, st
 RoundWords hierarchicalWords(const ChunkMessage& message, const RoundPhase& phase) {
     const QString count = chunkCount(message.count);
     if (phase.between)
-        return {phase.added ? tr("Reduce-scatter between groups") : tr("All-gather between groups"),
-                tr("Each worker sends %1 to the next group, over the slower link.").arg(count)};
-    return {phase.added ? tr("Reduce-scatter inside groups") : tr("All-gather inside groups"),
-            tr("Each worker sends %1 to the next worker in its group.").arg(count)};
+        return {phase.added ? tr("Reduce-scatter between racks") : tr("All-gather between racks"),
+                tr("Each worker sends %1 to the next rack, over the slower link.").arg(count)};
+    return {phase.added ? tr("Reduce-scatter inside racks") : tr("All-gather inside racks"),
+            tr("Each worker sends %1 to the next worker in its rack.").arg(count)};
 }
 
 RoundWords wordsOf(const ChunkRound& round, const RoundPhase& phase, Collective collective) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/results/simulated_class.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
 
@@ -35,9 +36,14 @@ void RemedyButton::search() {
                              store_.all<RunBranched>().empty() && !isOutside(store_.spec());
     const auto& report = store_.result();
     if (!report || store_.state() == RunState::Failed || !predictable || kind_ == VerdictKind::None) return;
+    const bool onClass =
+        isAboutSpeed(kind_) && !report->measuredClass.remedies.empty() && report->measuredClass.hasLinks();
     job_.start(
-        [run = store_.resolved(), kind = kind_, cause = namedCause(report->bottleneck, store_.prediction())](
-            const std::stop_token& stop) { return remediesFor(run, kind, cause, stop); },
+        [run = store_.resolved(), kind = kind_, cause = namedCause(report->bottleneck, store_.prediction()),
+         onClass, measured = report->measuredClass](const std::stop_token& stop) {
+            return onClass ? remediesOnClass(run, measured, cause, stop)
+                           : remediesFor(run, kind, cause, stop);
+        },
         [this](const std::vector<RunRemedy>& remedies) { offer(remedies); });
 }
 
@@ -74,6 +80,11 @@ void RemedyButton::present() {
     if (sideBySide_.isEnabled())
         offers.insert(offers.begin(),
                       {sideBySide_.text(), sideBySide_.toolTip(), [this] { sideBySide_.trigger(); }, true});
+    if (store_.result() && store_.result()->measuredClass.hasLinks())
+        offers.insert(offers.begin(),
+                      {tr("Simulate this class"),
+                       tr("Puts the measured links and speeds into the settings, as a simulated cluster."),
+                       [this] { Q_EMIT simulationWanted(); }, true});
     setEnabled(!offers.empty());
     if (parentWidget()) setVisible(!offers.empty());
     if (offers.empty()) return;

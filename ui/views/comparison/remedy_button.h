@@ -11,8 +11,8 @@
 
 namespace rondo::ui {
 
-/// The one button beside a verdict. It offers the first of these that applies, and its menu has the rest: two
-/// runs side by side, and a remedy for the finished run in the store. Among
+/// The one button beside a verdict. It offers the first of these that applies, and its menu has the rest: the
+/// simulation of a class, two runs side by side, and a remedy for the finished run in the store. Among
 /// remedies it prefers the best that costs nothing. It is hidden while there is no offer. Thread: GUI only.
 class RemedyButton final : public QToolButton {
     Q_OBJECT
@@ -25,6 +25,7 @@ class RemedyButton final : public QToolButton {
     void offerWhatIfs(const OutsideReport& trace);
 
   Q_SIGNALS:
+    void simulationWanted();
     void whatIfChosen(const rondo::WhatIfEstimate& estimate);
     void chosen(const rondo::RunRemedy& remedy, rondo::VerdictKind kind);
 

@@ -145,15 +145,18 @@ QString settingKeywords(const RunSpec& spec, const FormRow& row, const boost::js
 QStringList describeDifferences(const RunSpec& spec, const RunSpec& other, decltype(settingPhrase) describe) {
     QStringList said;
     std::string replaced;  // an object of another kind: its kind describes it
+    // The cluster's settings do not describe a class.
+    const bool leavesClass = (spec.runOn == RunOn::Lab) != (other.runOn == RunOn::Lab);
     for (const SettingDifference& one : settingDifferences(other, spec)) {
         const std::string& path = one.row.path;
         if (!one.b || path.starts_with("cluster.overrides") || path.starts_with("faults")) continue;
+        if (leavesClass && path.starts_with("cluster.")) continue;
         if (!replaced.empty() && path.starts_with(replaced)) continue;
         const bool isKind = one.row.editor == FormRow::Editor::Kind;
         if (isKind) replaced = path.substr(0, path.rfind('.') + 1);
         said << describe(spec, one.row, *one.b);
     }
-    if (spec.cluster.overrides != other.cluster.overrides)
+    if (!leavesClass && spec.cluster.overrides != other.cluster.overrides)
         said << overridesWords(spec.cluster, other.cluster);
     if (spec.faults.size() != other.faults.size())
         said << (spec.faults.empty() ? tr("no faults")

@@ -94,8 +94,19 @@ void Inspector::connectStructureEdits() {
 }
 
 Part Inspector::inspectedPart() const {
-    const RunSpec& shown = picture_.showsRun() ? context_.store.spec() : context_.document.validSpec();
-    return inspectedLink_ ? Part::ofLink(shown, *inspectedLink_) : Part::ofRank(shown, *inspectedRank_);
+    RunSpec shown = picture_.showsRun() ? context_.store.spec() : context_.document.validSpec();
+    const LinkCapacities& network = context_.store.capacities();
+    const bool isMeasured = picture_.showsRun() && network.measured().hasLinks();
+    if (isMeasured) shown.cluster = network.cluster();
+    Part part = inspectedLink_ ? Part::ofLink(shown, *inspectedLink_) : Part::ofRank(shown, *inspectedRank_);
+    const int rank = inspectedRank_.value_or(part.worker);
+    if (const MeasuredMachine* machine = isMeasured ? network.machineOf(rank) : nullptr;
+        machine && part.kind != Part::Kind::Uplink) {
+        part.measured = *machine;
+        if (part.kind != Part::Kind::Worker)
+            part.title = linkName({.index = network.ownerOfLink(rank)}, context_.store);
+    }
+    return part;
 }
 
 void Inspector::open() {

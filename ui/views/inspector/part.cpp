@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/algorithms/updates/client_choice.h"
 #include "engine/comm/cluster_links.h"
 #include "engine/estimate/memory/memory_ledger.h"
 #include "ui/kit/rank_words.h"
@@ -88,14 +89,16 @@ bool linksAreModelled(const RunSpec& spec) {
 QString linkAdjustmentIn(const RunSpec& spec) {
     if (linksAreModelled(spec)) return {};
     if (spec.cluster.times.messageMs) return tr("Changing a link replaces the fixed message time.");
-    return canShapeLinks(spec) ? tr("Changing a link turns on traffic shaping.")
-                               : tr("Changing a link switches to a simulated cluster.");
+    return canShapeLinks(spec)
+               ? tr("Real links run at their own speed. Changing a link turns on traffic shaping.")
+               : tr("Changing a link switches to a simulated cluster.");
 }
 
 Part Part::ofRank(const RunSpec& shown, int rank) {
     const RankNames names = RankNames::of(shown);
     if (names.clients && !names.isServer(rank))
         return {.kind = Kind::Clients, .worker = rank, .title = rankName(rank, names)};
+    if (names.clients) return {.kind = Kind::ServerLink, .worker = rank, .title = tr("Link of the server")};
     if (clientsOf(shown))
         return {.kind = Kind::Clients, .worker = kNone, .title = tr("Links of all clients")};
     if (rank >= shown.workers && rank < shown.workers + serversOf(shown)) return ofLink(shown, {rank, rank});
@@ -110,19 +113,17 @@ Part Part::ofLink(const RunSpec& shown, LinkId link) {
     // Workers that joined during the run come after the servers.
     if (const auto joined = shown.workers + serversOf(shown); low >= shown.workers && high >= joined)
         return {Kind::WorkerLink, high, link, titleOf(high)};
-    if (low >= shown.workers) return {Kind::ServerLink, 0, link, titleOf(low)};
+    if (low >= shown.workers) return {Kind::ServerLink, low, link, titleOf(low)};
     if (high >= shown.workers) return {Kind::WorkerLink, low, link, titleOf(low)};
-    if (const std::int64_t rack = shown.cluster.groups.size; rack > 0 && low / rack != high / rack)
-        return {Kind::Uplink, 0, link, tr("Uplink between racks")};
-    // The slower end limits the link.
-    const ClusterLinks links(shown.cluster);
-    const int owner =
-        links.nic(link.to).bytesPerSecond < links.nic(link.from).bytesPerSecond ? link.to : link.from;
+    const ClusterLinks links = ClusterLinks::of(shown);
+    if (links.rackOf(low) != links.rackOf(high)) return {Kind::Uplink, 0, link, tr("Uplink between racks")};
+    const int owner = machineBehind(link, links, static_cast<int>(shown.workers));
     return {Kind::WorkerLink, owner, link, titleOf(owner)};
 }
 
 QString Part::whyFixed(const RunSpec& spec) const {
-    if ((kind == Kind::Clients) != (clientsOf(spec) != nullptr))
+    if (kind == Kind::ServerLink ? serversOf(spec) == 0
+                                 : (kind == Kind::Clients) != (clientsOf(spec) != nullptr))
         return tr("The current settings use another strategy than this run.");
     if (kind == Kind::Clients && !spec.cluster.devices.empty())
         return tr("Each client has the speed and link of its device type.");
@@ -139,6 +140,14 @@ double Part::valueIn(const RunSpec& spec, PartSetting quantity) const {
         return overrideOfWorker(spec, worker).memoryGb.value_or(usualMemoryGb(spec));
     if (kind == Kind::Uplink) return valueOfLink(spec.cluster.groups, quantity);
     const double standard = valueOfLink(spec.cluster.link, quantity);
+    if (kind == Kind::ServerLink) {
+        // An unlimited link is as good as those of all clients of a round together.
+        const bool unlimited =
+            clientsOf(spec) && !limitsFederatedServer(spec.cluster) && quantity == PartSetting::Bandwidth;
+        return valueOfLink(spec.cluster.serverLink, quantity)
+            .value_or(unlimited ? standard * static_cast<double>(chosenPerRound(*clientsOf(spec)))
+                                : standard);
+    }
     const WorkerOverride own = overrideOfWorker(spec, worker);
     return hasOwner() ? valueOfLink(own, quantity).value_or(standard) : standard;
 }
@@ -149,10 +158,15 @@ void Part::setIn(RunSpec& spec, PartSetting quantity, double value) const {
     makeLinksModelled(spec);
     if (kind == Kind::Uplink) {
         valueOfLink(spec.cluster.groups, quantity) = value;
+    } else if (kind == Kind::ServerLink) {
+        if (clientsOf(spec)) spec.cluster.serverLink.gbitPerS = valueIn(spec, PartSetting::Bandwidth);
+        valueOfLink(spec.cluster.serverLink, quantity) = value;
+        if (quantity == PartSetting::Bandwidth) spec.cluster.serverLink.downGbitPerS.reset();
     } else if (hasOwner()) {
         WorkerOverride own = overrideOfWorker(spec, worker);
         const bool isStandard = value == valueOfLink(spec.cluster.link, quantity);
         valueOfLink(own, quantity) = isStandard ? std::nullopt : std::optional(value);
+        if (quantity == PartSetting::Bandwidth) own.downGbitPerS.reset();
         storeOverride(spec, own);
     } else {
         valueOfLink(spec.cluster.link, quantity) = value;
@@ -162,7 +176,9 @@ void Part::setIn(RunSpec& spec, PartSetting quantity, double value) const {
 std::string Part::pathIn(const RunSpec& spec, PartSetting quantity) const {
     if (quantity == PartSetting::Speed && spec.runOn != RunOn::Virtual) return "faults";
     if (hasOwner()) return "cluster.overrides";
-    return std::string(kind == Kind::Uplink ? "cluster.groups." : "cluster.link.") +
+    return std::string(kind == Kind::Uplink       ? "cluster.groups."
+                       : kind == Kind::ServerLink ? "cluster.server_link."
+                                                  : "cluster.link.") +
            (quantity == PartSetting::Bandwidth ? "gbit_per_s" : "latency_us");
 }
 
@@ -176,11 +192,13 @@ bool Part::isStruckBy(const FaultSpec& fault) const {
 
 void Part::resetIn(RunSpec& spec) const {
     std::erase_if(spec.faults, [this](const FaultSpec& fault) { return isStruckBy(fault); });
+    if (kind == Kind::ServerLink) spec.cluster.serverLink = {};
     if (!hasOwner()) return;
     // A link's reset leaves the device as it is.
     WorkerOverride own =
         kind == Kind::Worker ? WorkerOverride{.worker = worker} : overrideOfWorker(spec, worker);
-    own.latencyUs = own.gbitPerS = std::nullopt;
+    own.latencyUs = own.gbitPerS = own.downGbitPerS = std::nullopt;
+    own.relayed = false;
     storeOverride(spec, own);
 }
 

@@ -19,7 +19,7 @@ struct Part {
     enum class Kind {
         Worker,
         WorkerLink,  ///< the settings describe a link by the NIC of one of its workers
-        ServerLink,  ///< servers have the cluster's default link
+        ServerLink,  ///< of every server
         Uplink,      ///< between racks
         Clients      ///< the settings describe all clients together
     };
@@ -27,6 +27,7 @@ struct Part {
     int worker = 0;                   ///< the owner of a Worker's or WorkerLink's settings
     std::optional<LinkId> link = {};  ///< as selected
     QString title = {};
+    std::optional<MeasuredMachine> measured = {};  ///< in a class
 
     /// `shown` has the settings of the picture in which the rank or link was selected.
     static Part ofRank(const RunSpec& shown, int rank);

@@ -3,6 +3,7 @@
 #include <QLineEdit>
 #include <QPushButton>
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "engine/estimate/memory/memory_ledger.h"
@@ -51,13 +52,17 @@ QString scopeOfPart(const Part& part, const RunSpec& spec) {
     if (traitsOf(spec).represented)
         return part.link ? tr("The network's bandwidth is in the GPU settings.")
                          : tr("Applies to all GPUs of this stage.");
-    if (part.kind == Part::Kind::ServerLink) return tr("Workers without their own values also use these.");
-    if (part.kind == Part::Kind::Uplink) return tr("Applies to all links between racks.");
+    if (part.kind == Part::Kind::ServerLink)
+        return clientsOf(spec) && !limitsFederatedServer(spec.cluster)
+                   ? tr("This link is unlimited until you change it.")
+               : serversOf(spec) > 1 ? tr("Applies to the link of each server.")
+                                     : tr("All traffic of the server shares this link.");
+    if (part.kind == Part::Kind::Uplink) return tr("Applies to the uplink of every rack.");
     if (part.kind == Part::Kind::Clients) return tr("The link settings apply to all clients.");
     const bool betweenWorkers = part.link && std::max(part.link->from, part.link->to) < spec.workers;
-    return betweenWorkers
-               ? tr("Applies to all traffic of %1.").arg(rankWord(part.worker, RankNames::of(spec)))
-               : QString();
+    return betweenWorkers ? tr("Applies to all traffic of %1, in and out.")
+                                .arg(rankWord(part.worker, RankNames::of(spec)))
+                          : QString();
 }
 
 }  // namespace
@@ -101,6 +106,11 @@ double PartEditor::nominalInRun(PartSetting quantity) const {
 }
 
 double PartEditor::valueOf(PartSetting quantity) const {
+    if (const auto& machine = part_->measured; machine && !linksAreModelled(context_.document.validSpec())) {
+        if (quantity == PartSetting::Bandwidth && machine->mbitPerS())
+            return QString::number(*machine->mbitPerS() / 1e3, 'g', 3).toDouble();
+        if (quantity == PartSetting::Latency) return std::round(machine->roundTripMs.value_or(0) * 500);
+    }
     const double planned = part_->valueIn(context_.document.validSpec(), quantity);
     const auto target = liveTarget(quantity);
     if (!target) return planned;
@@ -150,7 +160,10 @@ void PartEditor::refresh() {
     popover_.setTitle(part_->title);
     for (const PartSetting quantity : Popover::kQuantities) showSlider(quantity);
     showActions();
-    popover_.setNote(noteText());
+    const QString measured = part_->measured
+                                 ? tr("Measured: %1. ").arg(QString::fromStdString(part_->measured->text()))
+                                 : QString();
+    popover_.setNote((measured + noteText()).trimmed());
     Q_EMIT refreshed();
 }
 

@@ -172,7 +172,10 @@ HeadlineMetric stepTimeMetric(const RunSpec& spec, const MetricNumbers& measured
             u' ' + tr("Asynchronous workers keep their own pace, and the fastest one counts the steps.");
     }
     HeadlineMetric metric = choice.made();
-    if (metric.measured && theory.stepSeconds && choice.unit.isEmpty() && !spec.faults.empty()) {
+    if (metric.measured && theory.stepSeconds && spec.runOn == RunOn::Lab) {
+        metric.notes.prepend(tr("simulated %1").arg(durationText(*theory.stepSeconds)));
+        metric.tip += u' ' + tr("The simulation uses the measured links and speeds of the class.");
+    } else if (metric.measured && theory.stepSeconds && choice.unit.isEmpty() && !spec.faults.empty()) {
         const QString predicted = durationText(*theory.stepSeconds);
         metric.notes = {tr("%1 without faults").arg(predicted), tr("no faults: %1").arg(predicted),
                         tr("measured")};

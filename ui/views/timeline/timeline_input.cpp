@@ -66,7 +66,8 @@ void TimelineView::mouseMoveEvent(QMouseEvent* event) {
 void TimelineView::hoverAt(QPoint point) {
     const bool onControl = head_.link().contains(point) || head_.overview().contains(point);
     setCursor(onControl ? Qt::PointingHandCursor : Qt::ArrowCursor);
-    const bool inTime = scene_.lanes().contains(point) || scene_.ruler().contains(point);
+    const bool inTime =
+        scene_.lanes().contains(point) || scene_.links().contains(point) || scene_.ruler().contains(point);
     if (inTime && run_.hasRun() && !scene_.predicted)
         focus_.setCursor(std::clamp(scene_.secondsAt(point.x()), 0.0, scene_.end()));
     else
@@ -103,6 +104,10 @@ void TimelineView::clickAt(QPoint point) {
         return;
     }
     if (point.y() < scene_.lanes().top()) return;
+    if (const auto link = scene_.trackAt(point.y()); link && point.x() < scene_.gutter) {
+        std::erase(addedLinks_, *link);
+        return layoutLanes();
+    }
     const LaneRow* row = scene_.rowAt(point.y());
     const LaneSpan* span = spanAtPoint(scene_, point);
     if (span) return select({row->rank, row->lane, *span});
@@ -317,6 +322,7 @@ bool TimelineView::event(QEvent* event) {
 }
 
 QString TimelineView::tipAt(QPoint point) const {
+    if (const auto link = scene_.trackAt(point.y())) return linkTrackTipAt(scene_, *link, point.x());
     return point.y() < scene_.lanes().top() ? head_.tipAt(point) : timelineTipAt(scene_, stages_, point);
 }
 

@@ -53,8 +53,10 @@ int rankNamesWidth(const TimelineScene& scene, const TimelineStages& stages) {
         widest = std::max(widest, metrics.horizontalAdvance(rankName(rank, names)));
     for (const MemberChanged& machine : scene.store->all<MemberChanged>())
         widest = std::max(widest, metrics.horizontalAdvance(rankName(machine.rank.value, names)));
-    return scene.theme.space(2) + std::max(widest + scene.theme.space(6), stages.detailsWidth()) +
-           cpuLaneNamesWidth(scene);
+    const int ofRanks = scene.theme.space(2) +
+                        std::max(widest + scene.theme.space(6), stages.detailsWidth()) +
+                        cpuLaneNamesWidth(scene);
+    return std::max(ofRanks, linkNamesWidth(scene));
 }
 
 void paintRankNames(QPainter& painter, const TimelineScene& scene, const TimelineStages& stages) {

@@ -82,6 +82,12 @@ class TimelineLanes {
 void paintRankNames(QPainter& painter, const TimelineScene& scene, const TimelineStages& stages);
 int rankNamesWidth(const TimelineScene& scene, const TimelineStages& stages);
 
+// Each of the scene's tracks (timeline_links.cpp) shows a link's outgoing traffic above its axis, and the
+// incoming traffic below. The height stands for the capacity or, if that is unknown, for the visible peak.
+void paintLinkTracks(QPainter& painter, const TimelineScene& scene);
+int linkNamesWidth(const TimelineScene& scene);
+QString linkTrackTipAt(const TimelineScene& scene, NetworkLink link, int x);
+
 /// The row below the lanes: the number and duration of each step if a few are visible, else a time axis. It
 /// also shows the time of the cursor.
 void paintRuler(QPainter& painter, const TimelineScene& scene);

@@ -28,14 +28,27 @@ QRect TimelineScene::head() const {
 }
 
 QRect TimelineScene::lanes() const {
-    const int top = head().height() * (1 + legendLines), bottom = widget.height() - rulerHeightOf(*this) - 3;
+    const int top = head().height() * (1 + legendLines),
+              bottom =
+                  widget.height() - rulerHeightOf(*this) - 3 - trackHeight * static_cast<int>(tracks.size());
     return {gutter, top, std::max(1, widget.width() - theme.space(2) - gutter), std::max(1, bottom - top)};
 }
 
-QRect TimelineScene::ruler() const {
+QRect TimelineScene::links() const {
     const QRect area = lanes();
-    return {area.left(), area.top() + std::min(area.height(), layout.contentHeight) + 2, area.width(),
-            rulerHeightOf(*this)};
+    return {area.left(), area.top() + std::min(area.height(), layout.contentHeight), area.width(),
+            trackHeight * static_cast<int>(tracks.size())};
+}
+
+std::optional<NetworkLink> TimelineScene::trackAt(int y) const {
+    const QRect area = links();
+    if (y < area.top() || y > area.bottom()) return std::nullopt;
+    return tracks[static_cast<std::size_t>((y - area.top()) / trackHeight)];
+}
+
+QRect TimelineScene::ruler() const {
+    const QRect area = links();
+    return {area.left(), area.top() + area.height() + 2, area.width(), rulerHeightOf(*this)};
 }
 
 std::vector<std::int64_t> TimelineScene::columns() const {

@@ -17,7 +17,7 @@
 namespace rondo::ui {
 
 /// What all parts of the timeline are drawn from: the run, its visible part, and the areas of the widget.
-/// From top to bottom these are the head with the legend, the lanes and the ruler.
+/// From top to bottom these are the head with the legend, the lanes, the links' traffic and the ruler.
 struct TimelineScene {
     const QWidget& widget;
     const Focus& focus;
@@ -33,6 +33,8 @@ struct TimelineScene {
     Theme theme = Theme::light();
     TimeWindow window{0, 1};
     LaneLayout layout;
+    std::vector<NetworkLink> tracks;  ///< the links whose traffic is shown
+    int trackHeight = 0;
     std::bitset<kPhases> phases;  ///< that the legend lists
     int gutter = 0;               ///< width of the names at the left
     int legendLines = 0;          ///< below the head, in a narrow image
@@ -40,6 +42,8 @@ struct TimelineScene {
 
     QRect head() const;
     QRect lanes() const;  ///< without the gutter
+    QRect links() const;  ///< likewise
+    std::optional<NetworkLink> trackAt(int y) const;
     /// A low timeline on a projector has no ruler, and gives its height to the lanes.
     bool hasRuler() const { return !theme.sparse || exported || widget.height() >= 12 * theme.fontPixels; }
     QRect ruler() const;

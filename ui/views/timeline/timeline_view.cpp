@@ -17,6 +17,15 @@
 
 namespace rondo::ui {
 
+namespace {
+
+/// Thin lanes without names are better than a sample of the ranks, except on a projector.
+int minPitchIn(const Theme& theme) {
+    return theme.sparse ? 2 * LaneLayout::kMinPitch - 2 : LaneLayout::kMinPitch;
+}
+
+}  // namespace
+
 TimelineView::TimelineView(const RunStore& store, Focus& focus, QWidget* parent)
     : Themed(parent),
       run_(store),
@@ -42,6 +51,7 @@ TimelineView::TimelineView(const RunStore& store, Focus& focus, QWidget* parent)
     connect(verdicts_.get(), &VerdictFeed::changed, this, &TimelineView::onVerdict);
     connect(&shown_, &ShownRun::changed, this, &TimelineView::onShownChanged);
     connect(&focus_, &Focus::instantChanged, this, &TimelineView::onCursor);
+    connect(&focus_, &Focus::selectionChanged, this, &TimelineView::addSelectedLink);
     connect(&focus_, &Focus::selectionChanged, this, &TimelineView::layoutLanes);
     showStore(run_);
 }
@@ -69,6 +79,8 @@ void TimelineView::mirror(const TimelineView& shown) {
     setShowsPredictions(shown.showsPredictions_);
     shown_.mirror(shown.shown_);
     if (predictionStale_) predictStep();
+    addedLinks_ = shown.addedLinks_;
+    if (!shown.predictionStale_) busiestLink_ = shown.busiestLink_;
     layoutLanes();
     if (shown.predictionStale_) return;
     setWindow(shown.scene_.window);
@@ -110,6 +122,10 @@ void TimelineView::showStore(const RunStore& store) {
     area_.select({});
     chosen_.choose({});
     stages_.reset();
+    busiestLink_.reset();
+    addedLinks_.clear();
+    findBusiestLink();
+    addSelectedLink();
     layoutLanes();
     follow();
     showBottleneckFault();
@@ -127,13 +143,63 @@ std::vector<int> TimelineView::ranksToShow() const {
             active.insert(std::ranges::lower_bound(active, *selected), *selected);
         if (!active.empty()) ranks = std::move(active);
     }
-    // Thin lanes without names are better than a sample, except on a projector.
-    const int minPitch = scene_.theme.sparse ? 2 * LaneLayout::kMinPitch - 2 : LaneLayout::kMinPitch;
-    if (ranks.size() <= static_cast<std::size_t>(height / minPitch)) return ranks;
+    if (ranks.size() <= static_cast<std::size_t>(height / minPitchIn(scene_.theme))) return ranks;
     return sampleOfRanks(ranks, notableRanks(store, focus_.rank(), scene_.verdict.bottleneck.rank), named);
 }
 
+bool TimelineView::findBusiestLink() {
+    const RunStore& store = *scene_.store;
+    // The messages of such runs take no bandwidth.
+    if (store.spec().cluster.times.messageMs || traitsOf(store.spec()).represented) return false;
+    const auto before =
+        std::exchange(busiestLink_, store.linkHistory().busiest(store.capacities(), busiestLink_));
+    return before != busiestLink_;
+}
+
+void TimelineView::addSelectedLink() {
+    std::optional<LinkId> arrow = focus_.link();
+    // The picture of a federated run has devices to click instead of arrows.
+    if (const auto rank = focus_.rank(); rank && clientsOf(scene_.store->spec()) && !hasFocus())
+        arrow = {*rank, *rank};
+    // The selection may be left over from another strategy.
+    const int ranks =
+        scene_.store->workers() + serversOf(scene_.store->spec()) + scene_.store->places().joined();
+    if (!arrow || !busiestLink_ || std::max(arrow->from, arrow->to) >= ranks) return;
+    const NetworkLink link = scene_.store->capacities().behind(*arrow);
+    std::erase(addedLinks_, link);
+    addedLinks_.push_back(link);
+}
+
+/// Links that the user has added take the room that they need. The busiest one displaces ranks only if
+/// bandwidth limits the run.
+void TimelineView::layoutTracks() {
+    constexpr int kMaxTracks = 6;
+    std::vector<NetworkLink>& tracks = scene_.tracks;
+    tracks.clear();
+    if (!busiestLink_) return;
+    const int height = scene_.lanes().height(), line = scene_.theme.fontPixels;
+    const int lowest = 2 * QFontMetrics(captionFont(scene_.theme)).height() + scene_.theme.space(1);
+    const auto ranks = static_cast<int>(ranksWithSpans(*scene_.store).size());
+    const BottleneckKind limit = scene_.verdict.bottleneck.kind;
+    const int forAll = ranks * (stages().any() ? line + 3 : minPitchIn(scene_.theme));
+    const bool keepsAll =
+        forAll <= height && limit != BottleneckKind::Link && limit != BottleneckKind::Server;
+    const int forLanes = std::max(std::min(ranks, addedLinks_.empty() ? 3 : 2) * (line + 1),
+                                  addedLinks_.empty() && keepsAll ? forAll : 0);
+    const int room = std::clamp((height - forLanes) / lowest, addedLinks_.empty() ? 0 : 1, kMaxTracks);
+    tracks.assign(addedLinks_.end() - std::min<std::ptrdiff_t>(room, std::ssize(addedLinks_)),
+                  addedLinks_.end());
+    if (std::ranges::count(tracks, *busiestLink_) == 0 && room > (tracks.empty() ? 0 : 1)) {
+        if (std::ssize(tracks) == room) tracks.erase(tracks.begin());
+        tracks.insert(tracks.begin(), *busiestLink_);
+    }
+    const int count = std::max(1, static_cast<int>(tracks.size()));
+    scene_.trackHeight =
+        std::clamp(std::min(height / (4 + count), (height - forLanes) / count), lowest, 3 * lowest);
+}
+
 void TimelineView::layoutLanes() {
+    layoutTracks();
     scene_.gutter = rankNamesWidth(scene_, stages_);
     if (partner_) {
         scene_.gutter = std::max(scene_.gutter, rankNamesWidth(partner_->scene_, partner_->stages_));
@@ -158,6 +224,9 @@ void TimelineView::onChanged(const RunStore::Changes& changes) {
     if (changes.reset) return showStore(run_);
     if (changes.has<MemberChanged>() && rankNamesWidth(scene_, stages_) != scene_.gutter) layoutLanes();
     if (changes.has<MemberChanged>()) update();
+    if ((changes.has<Message, ClassMeasured>() && findBusiestLink()) || changes.has<ClassMeasured>())
+        layoutLanes();
+    if (changes.has<Message>()) update(0, scene_.links().top(), width(), scene_.links().height());
     const bool more = changes.has<Span, StepCompleted>(), faults = changes.has<FaultHappened>();
     if (!more && !faults && !changes.state) return;
     if (stages_.follow()) scene_.lanesChanged = true;
@@ -176,7 +245,8 @@ void TimelineView::onChanged(const RunStore::Changes& changes) {
 
 void TimelineView::onVerdict() {
     if (scene_.predicted) return;
-    scene_.verdict = verdicts_->verdict();
+    const SpeedVerdict before = std::exchange(scene_.verdict, verdicts_->verdict());
+    if (before.bottleneck.kind != scene_.verdict.bottleneck.kind) layoutLanes();
     update();
 }
 
@@ -266,6 +336,7 @@ void TimelineView::paintEvent(QPaintEvent* event) {
     } else {
         lanes_.paint(painter);
         head_.paint(painter, chosen_.wordings());
+        paintLinkTracks(painter, scene_);
         paintRuler(painter, scene_);
         paintSelection(painter);
         paintCursor(painter);

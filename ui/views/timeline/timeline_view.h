@@ -17,7 +17,8 @@ namespace rondo::ui {
 /// instead. If not all ranks fit, a sample of them is shown, which includes the selected rank and the
 /// bottleneck. The view follows the latest steps until the user zooms or pans. If a run ends with a fault
 /// as its bottleneck, the view moves to where the fault began. Before a run it shows one
-/// predicted step. Drawing costs in proportion to pixels, not to spans.
+/// predicted step. Below the lanes is the traffic of the busiest link, and of those that the user has
+/// selected. Drawing costs in proportion to pixels, not to spans.
 ///
 /// Mouse: the wheel zooms at the pointer, dragging pans, Shift and dragging selects an interval and sums it
 /// up, a click selects a span. Keys: F shows the interval, then all; W/S zoom and A/D pan (by their place on
@@ -58,6 +59,8 @@ class TimelineView final : public Themed<QWidget> {
     QRectF placeOf(const PlacedSpan& span, RowPart part = RowPart::Lane) const {
         return scene_.placeOf(span, part);
     }
+    const std::vector<NetworkLink>& tracks() const { return scene_.tracks; }
+    QRect links() const { return scene_.links(); }
     QRect ruler() const { return scene_.ruler(); }
     QString tipAt(QPoint point) const;
     QSize sizeHint() const override { return {1050, 195}; }
@@ -95,6 +98,10 @@ class TimelineView final : public Themed<QWidget> {
     void showStore(const RunStore& store);
     std::vector<int> ranksToShow() const;
     void layoutLanes();
+    /// True if it has changed.
+    bool findBusiestLink();
+    void addSelectedLink();
+    void layoutTracks();
 
     // What is visible.
     double axisEnd() const;
@@ -135,6 +142,8 @@ class TimelineView final : public Themed<QWidget> {
     TimelineHead head_;
     TimelineArea area_;
     ChosenSpan chosen_;
+    std::optional<NetworkLink> busiestLink_;
+    std::vector<NetworkLink> addedLinks_;  ///< the latest is last
     std::size_t lanesLaidOut_ = 0;
     bool invites_ = true;
     bool tipShown_ = false;

@@ -57,6 +57,8 @@ class Diagram {
     virtual QStringList legend() const { return {}; }
     /// True if the nodes are drawn by paintWorker. The view then adds the key to their rings' colours.
     virtual bool showsTimeSplit() const { return false; }
+    /// True if it draws the racks itself. Otherwise the view outlines them.
+    virtual bool showsRacks() const { return false; }
 
     /// The tooltip at `point`. If it is empty, the view describes the node or link there.
     virtual QString tipAt(QPointF) const { return {}; }

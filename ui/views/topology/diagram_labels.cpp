@@ -89,10 +89,18 @@ QStringList workerAlertWordings(const DiagramScene& scene, int rank, const QStri
             QString(parts.front()).replace(QLatin1Char(' '), QLatin1Char('\n'))};
 }
 
-QStringList slowLinkWordings(const DiagramScene& scene, const DiagramLink& link) {
-    if (!hasKnownBandwidth(scene.spec())) return {};
-    const LinkTerms terms = ClusterLinks(scene.spec().cluster).between(link.link.from, link.link.to);
-    if (terms.bytesPerSecond < scene.spec().cluster.link.gbitPerS * 1e9 / 8)
+/// The tooltip has all three.
+QString decisiveMeasurement(const MeasuredMachine& machine, BottleneckKind limit) {
+    if (limit == BottleneckKind::Latency && machine.roundTripMs)
+        return tr("%1 round trip").arg(latencyText(*machine.roundTripMs / 1e3));
+    if (limit == BottleneckKind::Worker && machine.gflops)
+        return tr("%1 GFLOP/s").arg(significantText(*machine.gflops));
+    return QString::fromStdString(machine.bandwidthText());
+}
+
+QStringList slowLinkWordings(const DiagramScene& scene, const DiagramLink& link, int owner) {
+    const LinkTerms terms = scene.links().between(owner, owner);
+    if (terms.bytesPerSecond < scene.links().between(kNone, kNone).bytesPerSecond)
         return linkWordings({}, terms.bytesPerSecond, utilisationOf(scene, link));
     const QString latency = latencyText(terms.latency);
     return {tr("%1 latency per message").arg(latency), tr("%1 latency").arg(latency), latency};
@@ -128,7 +136,7 @@ void paintLinkAlerts(QPainter& painter, LabelPlacer& labels, const DiagramScene&
         const int slow = scene.hasSlowNic(link.link.from) ? link.link.from
                          : scene.hasSlowNic(link.link.to) ? link.link.to
                                                           : kNone;
-        if (slow != kNone && !namedNics.contains(slow) && label(slowLinkWordings(scene, link)))
+        if (slow != kNone && !namedNics.contains(slow) && label(slowLinkWordings(scene, link, slow)))
             namedNics.insert(slow);
     }
 }
@@ -211,12 +219,23 @@ void paintWorkerCaption(QPainter& painter, LabelPlacer& labels, const DiagramSce
     if (!name.isEmpty()) {
         wordings = wordings.mid(0, 1);
         for (QString& text : wordings) text = text.isEmpty() ? name : tr("%1\n%2").arg(name, text);
+        if (const MeasuredMachine* machine = scene.machineOf(node.rank); machine && machine->mbitPerS()) {
+            const QString measured = decisiveMeasurement(*machine, scene.bottleneck.kind);
+            wordings = QStringList{tr("%1\n%2").arg(name, measured), tr("%1 · %2").arg(name, measured)};
+        }
         wordings << name;
     }
     const double stack = node.count > 1 ? kStackDepth * node.box.width() : 0;
     labels.paint(painter, scene.theme,
                  {wordings, node.box.adjusted(-1, -1 - stack, 1 + stack, 1), std::move(sides),
                   LabelTone::Muted, maxWidth});
+}
+
+void paintMachineCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
+                          const DiagramLayout& layout) {
+    for (const DiagramNode& node : layout.nodes)
+        if (node.count == 1 && scene.machineOf(node.rank))
+            paintWorkerCaption(painter, labels, scene, node, DiagramLabel{}.sides, DiagramLabel{}.maxWidth);
 }
 
 std::vector<int> paintCommonCaption(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
@@ -255,9 +274,10 @@ void paintLinkCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScen
     if (scene.onStage) return;
     const DiagramLink* busiest = nullptr;
     bool hasOthers = false;
+    const ClusterLinks links = scene.links();
     for (const DiagramLink& link : layout.links) {
         const LinkId id = link.link;
-        if (scene.run().isRelayed(id))
+        if (scene.run().isRelayed(id) || (!scene.machineOf(0) && links.relayOf(id.from, id.to)))
             labels.paintBeside(painter, scene.theme, link, {tr("relayed")}, LabelTone::Pill);
         if (id.from == id.to || scene.crossesRacks(id) || scene.hasSlowNic(id.from) ||
             scene.hasSlowNic(id.to) || scene.faultOf(id))
@@ -265,15 +285,22 @@ void paintLinkCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScen
         else if (!busiest || scene.load.bytesPerSecond(id) > scene.load.bytesPerSecond(busiest->link))
             busiest = &link;
     }
-    if (!busiest) return;
+    if (const auto medium = scene.cluster().mediumGbitPerS) {
+        labels.paintInCorner(painter, scene.theme, {tr("Shared medium:\n%1").arg(gigabitsText(*medium))},
+                             LabelTone::Pill);
+        return;
+    }
+    // Measured links have their own captions.
+    if (!busiest || (!scene.knowsBandwidth() && scene.machineOf(0) && scene.machineOf(0)->mbitPerS())) return;
     const bool limits = !scene.bottleneck.rank && scene.isBottleneck(busiest->link);
     const QString name = hasOthers ? tr("Other links:") : tr("Links:");
     const double rate = scene.load.bytesPerSecond(busiest->link);
-    const LinkTerms terms = ClusterLinks(scene.spec().cluster).between(busiest->link.from, busiest->link.to);
+    const LinkTerms terms = scene.links().between(
+        busiest->link.from, busiest->link.to < scene.workers() ? busiest->link.to : busiest->link.from);
     constexpr double kSharedMargin = 1.1;
     const double shared = busiestNicUtilisation(scene, layout);
     QStringList wordings;
-    if (!hasKnownBandwidth(scene.spec()))
+    if (!scene.knowsBandwidth())
         wordings << (rate > 0 && scene.hasRun() ? tr("Busiest link:\n%1").arg(bandwidthText(rate))
                                                 : QString());
     else if (limits && scene.bottleneck.kind == BottleneckKind::Latency)

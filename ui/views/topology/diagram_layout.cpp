@@ -9,14 +9,6 @@ namespace rondo::ui {
 
 namespace {
 
-double distanceToSegment(QPointF point, QPointF from, QPointF to) {
-    const QPointF way = to - from;
-    const double square = QPointF::dotProduct(way, way);
-    const double along =
-        square > 0 ? std::clamp(QPointF::dotProduct(point - from, way) / square, 0.0, 1.0) : 0;
-    return distanceBetween(point, from + way * along);
-}
-
 template <class Item, class Test>
 const Item* firstMatching(const std::vector<Item>& items, Test test) {
     const auto found = std::find_if(items.begin(), items.end(), test);
@@ -27,6 +19,14 @@ const Item* firstMatching(const std::vector<Item>& items, Test test) {
 
 double distanceBetween(QPointF a, QPointF b) {
     return std::hypot(a.x() - b.x(), a.y() - b.y());
+}
+
+double distanceToSegment(QPointF point, QPointF from, QPointF to) {
+    const QPointF way = to - from;
+    const double square = QPointF::dotProduct(way, way);
+    const double along =
+        square > 0 ? std::clamp(QPointF::dotProduct(point - from, way) / square, 0.0, 1.0) : 0;
+    return distanceBetween(point, from + way * along);
 }
 
 QPointF pointAlong(const QPolygonF& path, double progress) {

@@ -206,6 +206,11 @@ ArrowStyle arrowStyleFor(const Theme& theme, std::optional<double> utilisation, 
 
 std::optional<double> utilisationOf(const DiagramScene& scene, const DiagramLink& link) {
     if (link.link.from == link.link.to) return scene.load.nicUtilisation(link.link.from);
+    if (scene.cluster().link.sharing == LinkSharing::Fair && scene.crossesRacks(link.link) &&
+        std::max(link.link.from, link.link.to) < scene.workers())
+        if (const NetworkLink limit = scene.links().narrowest(link.link.from, link.link.to);
+            limit.kind == NetworkLink::Kind::Uplink)
+            return scene.load.uplinkUtilisation(limit.index);
     return link.twoWay ? scene.load.pairUtilisation(link.link) : scene.load.utilisation(link.link);
 }
 
@@ -215,7 +220,7 @@ ArrowStyle arrowStyleOf(const DiagramScene& scene, const DiagramLink& link) {
     const bool slow = scene.hasSlowNic(link.link.from) || scene.hasSlowNic(link.link.to);
     ArrowStyle style = arrowStyleFor(scene.theme, utilisationOf(scene, link), limits || slow || fault);
     // The bandwidth of real links is unknown, so they only show that they are in use.
-    if (!style.halo && !hasKnownBandwidth(scene.spec()) && scene.load.bytesPerSecond(link.link) > 0)
+    if (!style.halo && !scene.knowsBandwidth() && scene.load.bytesPerSecond(link.link) > 0)
         style = arrowStyleFor(scene.theme, 0.25);
     if (!fault && (scene.isBlocked(link.link.from) || scene.isBlocked(link.link.to)))
         style = arrowStyleFor(scene.theme, std::nullopt);

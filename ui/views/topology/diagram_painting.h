@@ -75,4 +75,13 @@ std::optional<double> bytesSentByEachWorker(const DiagramScene& scene, const Dia
 QStringList linkWordings(const QString& name, double bytesPerSecond, std::optional<double> utilisation,
                          bool perWorker = false);
 
+/// The names and measured links of a class's machines, for a diagram whose nodes have no captions otherwise.
+void paintMachineCaptions(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
+                          const DiagramLayout& layout);
+/// An outline around the nodes of each rack.
+void paintRacks(QPainter& painter, const DiagramScene& scene, const DiagramLayout& layout);
+/// With the bandwidth of their uplinks.
+void paintRackNames(QPainter& painter, LabelPlacer& labels, const DiagramScene& scene,
+                    const DiagramLayout& layout);
+
 }  // namespace rondo::ui

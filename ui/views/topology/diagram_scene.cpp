@@ -11,13 +11,14 @@ namespace rondo::ui {
 
 namespace {
 
-const WorkerOverride* clusterOverrideFor(const RunSpec& spec, int rank) {
-    const auto found = std::ranges::find(spec.cluster.overrides, rank, &WorkerOverride::worker);
-    return found == spec.cluster.overrides.end() ? nullptr : &*found;
+const WorkerOverride* clusterOverrideFor(const ClusterSpec& cluster, int rank) {
+    const auto found = std::ranges::find(cluster.overrides, rank, &WorkerOverride::worker);
+    return found == cluster.overrides.end() ? nullptr : &*found;
 }
 
 bool slowsDownNic(const WorkerOverride& own, const LinkSpec& usual) {
     return own.gbitPerS.value_or(usual.gbitPerS) < usual.gbitPerS ||
+           own.downGbitPerS.value_or(usual.gbitPerS) < usual.gbitPerS ||
            own.latencyUs.value_or(usual.latencyUs) > usual.latencyUs;
 }
 
@@ -48,6 +49,10 @@ bool endedInHang(const RunStore& run) {
 const RunStore& DiagramScene::run() const {
     static const RunStore none;
     return shownRun ? *shownRun : none;
+}
+
+const ClusterSpec& DiagramScene::cluster() const {
+    return run().capacities().measured().hasLinks() ? run().capacities().cluster() : spec().cluster;
 }
 
 int DiagramScene::workers() const {
@@ -136,13 +141,14 @@ const FaultHappened* DiagramScene::faultOf(LinkId link) const {
 }
 
 double DiagramScene::speedOf(int rank) const {
-    const WorkerOverride* own = clusterOverrideFor(spec(), rank);
-    return own && spec().runOn == RunOn::Virtual ? own->speed : 1;
+    const WorkerOverride* own = clusterOverrideFor(cluster(), rank);
+    return own && spec().runOn == RunOn::Virtual && !clientsOf(spec()) ? own->speed : 1;
 }
 
 bool DiagramScene::hasSlowNic(int rank) const {
-    const WorkerOverride* own = clusterOverrideFor(spec(), rank);
-    return own && hasKnownBandwidth(spec()) && slowsDownNic(*own, spec().cluster.link);
+    const WorkerOverride* own = clusterOverrideFor(cluster(), rank);
+    return own && (hasKnownBandwidth(spec()) || run().capacities().measured().hasLinks()) &&
+           slowsDownNic(*own, cluster().link);
 }
 
 std::vector<int> DiagramScene::outliers() const {
@@ -153,8 +159,8 @@ std::vector<int> DiagramScene::outliers() const {
             ranks.push_back(static_cast<int>(rank));
     };
     if (bottleneck.kind != BottleneckKind::Server) add(bottleneck.rank.value_or(kNone));
-    for (const WorkerOverride& own : spec().cluster.overrides)
-        if (own.speed != 1 || slowsDownNic(own, spec().cluster.link)) add(own.worker);
+    for (const WorkerOverride& own : cluster().overrides)
+        if (own.speed != 1 || slowsDownNic(own, cluster().link)) add(own.worker);
     for (const FaultHappened& fault : run().faults()) {
         add(fault.stamp.rank.value);
         add(fault.peer.value);
@@ -179,7 +185,8 @@ bool DiagramScene::isBottleneck(int rank) const {
 bool DiagramScene::isLimitedByUplinks() const {
     const ClusterSpec& cluster = spec().cluster;
     const bool slower = bottleneck.kind == BottleneckKind::Link
-                            ? cluster.groups.gbitPerS < cluster.link.gbitPerS
+                            ? cluster.groups.gbitPerS < cluster.link.gbitPerS ||
+                                  load.uplinkUtilisation(0) > 1.5 * load.sharedUtilisation(0).value_or(1)
                             : cluster.groups.latencyUs > cluster.link.latencyUs;
     return slower && crossesRacks({0, workers() - 1});
 }
@@ -209,8 +216,9 @@ bool DiagramScene::isBottleneck(LinkId link) const {
 }
 
 bool DiagramScene::crossesRacks(LinkId link) const {
-    const std::int64_t size = hasKnownBandwidth(spec()) ? spec().cluster.groups.size : 0;
-    return size > 0 && link.from / size != link.to / size;
+    if (cluster().groups.size == 0 || !hasKnownBandwidth(spec()) || clientsOf(spec())) return false;
+    const ClusterLinks all = links();
+    return all.rackOf(link.from) != all.rackOf(link.to);
 }
 
 }  // namespace rondo::ui

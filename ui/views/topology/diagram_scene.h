@@ -41,6 +41,12 @@ struct DiagramScene {
     const RunStore& events() const { return !shownRun && predictedStep ? *predictedStep : run(); }
     const ResolvedRun& resolved() const { return shownRun ? shownRun->resolved() : preview; }
     const RunSpec& spec() const { return resolved().spec(); }
+    /// That of the settings, or the one that was measured in a class.
+    const ClusterSpec& cluster() const;
+    ClusterLinks links() const { return ClusterLinks(cluster(), workers()); }
+    bool knowsBandwidth() const { return hasKnownBandwidth(spec()) || run().capacities().known(); }
+    /// Null outside a class.
+    const MeasuredMachine* machineOf(int rank) const { return run().capacities().machineOf(rank); }
     int workers() const;  ///< at the start; for federated runs, the clients that have ranks
     int servers() const { return serversOf(spec()); }
     /// The ranks of all workers, including those that joined later.

@@ -1,6 +1,7 @@
 #include "ui/views/topology/diagram_tips.h"
 
 #include <QStringList>
+#include <set>
 
 #include "ui/kit/faults.h"
 #include "ui/kit/number_text.h"
@@ -36,6 +37,8 @@ QString describeNode(const DiagramScene& scene, const DiagramNode& node, const Q
     QStringList lines{heading.isEmpty() ? nodeTipTitle(scene, node) : heading};
     if (node.count == 1) {
         if (!scene.isPresent(node.rank)) lines << tr("Not in the run at this time");
+        if (const MeasuredMachine* machine = scene.machineOf(node.rank))
+            lines << QString::fromStdString(machine->text());
         if (scene.isByzantine(node.rank)) lines << tr("Byzantine");
         if (const double speed = scene.speedOf(node.rank); speed != 1) lines << tr("%1× speed").arg(speed);
         if (const QString samples = BatchParts(scene).textOf(node.rank); !samples.isEmpty())
@@ -62,8 +65,12 @@ QString describeLink(const DiagramScene& scene, const DiagramLink& link) {
     lines << faultTipLines(scene, scene.faultOf(link.link));
     if (scene.run().isRelayed(link.link))
         lines << tr("Relayed through the host, because they cannot connect directly");
-    if (hasKnownBandwidth(scene.spec())) {
-        const ClusterLinks cluster(scene.spec().cluster);
+    if (scene.machineOf(from) && scene.machineOf(to)) {
+        for (const int rank : std::set{from, to})
+            lines << tr("%1: %2").arg(scene.nameOf(rank),
+                                      QString::fromStdString(scene.machineOf(rank)->text()));
+    } else if (scene.knowsBandwidth()) {
+        const ClusterLinks cluster = scene.links();
         const LinkTerms terms = own ? cluster.nic(from) : cluster.between(from, to);
         lines << tr("%1, %2 latency").arg(bandwidthText(terms.bytesPerSecond), latencyText(terms.latency));
     }

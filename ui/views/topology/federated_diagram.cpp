@@ -292,9 +292,15 @@ class FederatedDiagram final : public Diagram {
 
     void paintServerLabels(QPainter& painter, LabelPlacer& labels, const FederatedRound& round) const {
         const QString rule = aggregationName(scene_.spec());
-        labels.paint(
-            painter, scene_.theme,
-            {{tr("Server · %1").arg(rule), rule}, serverLine(0), {LabelSide::Right}, LabelTone::Strong});
+        QStringList names{tr("Server · %1").arg(rule), rule};
+        const MeasuredMachine* host = scene_.machineOf(scene_.workers());
+        if (limitsFederatedServer(scene_.cluster()) &&
+            (host ? host->mbitPerS().has_value() : scene_.spec().runOn == RunOn::Virtual)) {
+            const QString link = host ? QString::fromStdString(host->bandwidthText())
+                                      : bandwidthText(scene_.links().nic(scene_.workers()).bytesPerSecond);
+            names = QStringList{tr("%1 · %2").arg(names.first(), link), tr("Server · %1").arg(link)} + names;
+        }
+        labels.paint(painter, scene_.theme, {names, serverLine(0), {LabelSide::Right}, LabelTone::Strong});
         if (round.results.empty()) return;
         const QString used = countText(round.count(UpdateFate::Aggregated)),
                       all = countText(std::ssize(round.results));
@@ -320,13 +326,36 @@ class FederatedDiagram final : public Diagram {
             notes.emplace_back(privacyWordings(), LabelTone::Pill);
         if (const std::optional<int> client = slowestClient())
             notes.push_back({{tr("Slowest: client %1").arg(*client)}, LabelTone::Alert});
-        if (scene_.spec().runOn == RunOn::Virtual) notes.emplace_back(clientLinkWordings(), LabelTone::Pill);
+        if (const auto rank = scene_.bottleneck.rank;
+            rank && *rank < scene_.workers() && scene_.machineOf(*rank))
+            notes.push_back({{tr("Slowest: %1").arg(scene_.nameOf(*rank))}, LabelTone::Alert});
+        if (scene_.cluster().clientsOnWorkers)
+            notes.emplace_back(machineLinkWordings(), LabelTone::Pill);
+        else if (scene_.spec().runOn == RunOn::Virtual)
+            notes.emplace_back(clientLinkWordings(), LabelTone::Pill);
         for (int line = 0; line < std::min<int>(2, std::ssize(notes)); ++line) {
             const auto& [wordings, tone] = notes[static_cast<std::size_t>(line)];
             // Plates are higher than a line, so the second one moves down a little.
             const QRectF anchor = serverLine(line).translated(0, (0.1 + 0.25 * line) * scene_.unit());
             labels.paint(painter, scene_.theme, {wordings, anchor, {LabelSide::Left}, tone});
         }
+    }
+
+    QStringList machineLinkWordings() const {
+        const ClusterLinks links(scene_.cluster());
+        std::set<double> rates;
+        for (int rank = 0; rank < scene_.spec().workers; ++rank)
+            rates.insert(links.between(rank, rank).bytesPerSecond);
+        const QString lowest = bandwidthText(*rates.begin());
+        const QString range = !scene_.knowsBandwidth() ? tr("at least %1").arg(lowest)
+                              : rates.size() == 1
+                                  ? lowest
+                                  : tr("%1 to %2").arg(lowest, bandwidthText(*rates.rbegin()));
+        if (const auto medium = scene_.cluster().mediumGbitPerS)
+            return {tr("Shared medium: %1").arg(gigabitsText(*medium))};
+        return {
+            tr("%1: %2").arg(countedText(scene_.spec().workers, tr("1 machine"), tr("%1 machines")), range),
+            range};
     }
 
     QStringList clientLinkWordings() const {

@@ -49,6 +49,7 @@ class GossipDiagram final : public Diagram {
         }
         if (weights) paintColourKey(painter, labels);
         paintAlerts(painter, labels, scene_, layout());
+        paintMachineCaptions(painter, labels, scene_, layout());
         paintBridgeLabel(painter, labels);
         if (!isCrowded()) paintLinkCaptions(painter, labels, scene_, layout());
     }

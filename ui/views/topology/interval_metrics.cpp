@@ -34,15 +34,15 @@ LinkLoad linkLoadIn(const RunStore& store, const RunInterval& interval) {
             return activeAt(fault, step->begin) != activeAt(fault, interval.end);
         };
         if (step && std::ranges::none_of(store.faults(), hasChanged))
-            return {store.spec(), messages, step->begin, step->seconds, store.faults()};
-        return store.result() ? LinkLoad(*store.result()) : LinkLoad();
+            return {store.capacities(), messages, step->begin, step->seconds, store.faults()};
+        return store.result() ? LinkLoad(store.capacities(), *store.result()) : LinkLoad();
     }
     const bool forgot = store.messagesEver() > messages.size();
     const double begin =
         forgot ? std::max(interval.begin, secondsOf(messages.front().stamp.at)) : interval.begin;
-    LinkLoad load(store.spec(), messages, begin, interval.end, store.faults());
+    LinkLoad load(store.capacities(), messages, begin, interval.end, store.faults());
     const bool unknown = messages.empty() || begin >= interval.end;
-    return unknown && store.result() ? LinkLoad(*store.result()) : load;
+    return unknown && store.result() ? LinkLoad(store.capacities(), *store.result()) : load;
 }
 
 }  // namespace rondo::ui

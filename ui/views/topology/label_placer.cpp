@@ -113,18 +113,24 @@ std::optional<QRectF> LabelPlacer::paintBeside(QPainter& painter, const Theme& t
     if (bounds_.isEmpty() || length == 0) return std::nullopt;
     QPointF normal = QPointF(link.to.y() - link.from.y(), link.from.x() - link.to.x()) / length;
     if (QPointF::dotProduct(normal, link.at(0.5) - bounds_.center()) < 0) normal = -normal;  // outwards first
-    // A plate may cover other lines, but only if no wording fits without doing so.
+    const auto isNearest = [&](const QRectF& box, double offset) {
+        return std::ranges::none_of(lines_, [&](const QLineF& line) {
+            return distanceToSegment(box.center(), line.p1(), line.p2()) < 0.85 * std::abs(offset);
+        });
+    };
+    // Where a label beside the link would be nearer to another one, a plate goes onto the link itself.
     for (const bool coversLines : {false, true}) {
         for (const QString& text : wordings) {
             const QSizeF size = sizeOf(theme, text, tone);
             const double away =
                 2 * kLabelGap +
                 (std::abs(normal.x()) * size.width() + std::abs(normal.y()) * size.height()) / 2;
-            for (const double offset : {away, -away, 1.6 * away, -1.6 * away})
+            for (const double offset : {coversLines ? 0 : away, away, -away, 1.6 * away, -1.6 * away})
                 for (const double along : {0.5, 0.35, 0.65, 0.2, 0.8}) {
                     const QRectF box =
                         boxAround(link.at(along) + normal * offset, size.width(), size.height());
-                    if (isFree(box, coversLines)) return paintAt(painter, theme, box, text, tone);
+                    if (isFree(box, coversLines) && isNearest(box, offset))
+                        return paintAt(painter, theme, box, text, tone);
                 }
         }
         if (!standsOnPlate(tone)) break;

@@ -41,27 +41,17 @@ LinkId unorderedPair(LinkId link) {
     return {std::min(link.from, link.to), std::max(link.from, link.to)};
 }
 
-double slowdownAt(std::span<const FaultHappened> degradations, LinkId link, double seconds) {
-    for (const FaultHappened& fault : degradations)
-        if (strikes(fault, link) && activeAt(fault, seconds)) return fault.factor;
-    return 1;
-}
-
 }  // namespace
 
-bool hasKnownBandwidth(const RunSpec& spec) {
-    return (spec.runOn == RunOn::Virtual || spec.cluster.shaped) && spec.cluster.devices.empty() &&
-           !spec.cluster.times.messageMs && !traitsOf(spec).represented;
-}
-
-LinkLoad::LinkLoad(const RunSpec& spec, std::span<const Message> messages, double begin, double end,
-                   std::span<const FaultHappened> faults)
-    : knowsBandwidth_(hasKnownBandwidth(spec)) {
+LinkLoad::LinkLoad(const LinkCapacities& capacities, std::span<const Message> messages, double begin,
+                   double end, std::span<const FaultHappened> faults)
+    : knowsBandwidth_(capacities.known()) {
     if (!(end > begin)) return;
     std::vector<FaultHappened> degradations;
     std::ranges::copy_if(faults, std::back_inserter(degradations),
                          [](const FaultHappened& fault) { return fault.kind == FaultKind::DegradeLink; });
-    const ClusterLinks cluster(spec.cluster);
+    const ClusterLinks& cluster = capacities.links();
+    std::map<LinkId, double> atFullRate;
     BusyIntervals directed(begin, end), pairs(begin, end), nics(begin, end);
     for (const Message& message : messages) {
         const double sent = secondsOf(message.begin), arrived = secondsOf(message.stamp.at);
@@ -74,19 +64,25 @@ LinkLoad::LinkLoad(const RunSpec& spec, std::span<const Message> messages, doubl
             bytes / cluster.between(link.from, link.to).bytesPerSecond * slowdownAt(degradations, link, sent);
         directed.add(link, arrived - seconds, arrived);
         pairs.add(unorderedPair(link), arrived - seconds, arrived);
-        nics.add({link.from, link.from}, sent, sent + bytes / cluster.nic(link.from).bytesPerSecond);
-        nics.add({link.to, link.to}, arrived - bytes / cluster.nic(link.to).bytesPerSecond, arrived);
+        for (const auto& [rank, outgoing] : {std::pair(link.from, true), {link.to, false}}) {
+            const double alone = bytes / cluster.terms({{.index = rank}, outgoing}).bytesPerSecond;
+            const double holds = capacities.takesTurns() ? alone : arrived - sent;
+            nics.add({rank, rank}, outgoing ? sent : arrived - holds, outgoing ? sent + holds : arrived);
+            atFullRate[{rank, rank}] += alone / (end - begin);
+        }
     }
     directed_ = directed.fractions();
     pairs_ = pairs.fractions();
     nics_ = nics.fractions();
-    sumRatesByNic(spec.cluster);
+    for (auto& [nic, busy] : nics_) busy = std::min(busy, atFullRate[nic]);
+    sumRates(cluster);
 }
 
 // Totals don't say whether the two directions overlap, so the busier one stands for both.
-LinkLoad::LinkLoad(const Report& report) : knowsBandwidth_(hasKnownBandwidth(report.spec)) {
+LinkLoad::LinkLoad(const LinkCapacities& capacities, const Report& report)
+    : knowsBandwidth_(capacities.known()) {
     if (!(report.seconds > 0)) return;
-    const ClusterLinks cluster(report.spec.cluster);
+    const ClusterLinks& cluster = capacities.links();
     for (const LinkReport& entry : report.links) {
         const LinkId link{entry.from.value, entry.to.value};
         const double rate = static_cast<double>(entry.traffic.payloadBytes) / report.seconds;
@@ -95,19 +91,24 @@ LinkLoad::LinkLoad(const Report& report) : knowsBandwidth_(hasKnownBandwidth(rep
         double& pair = pairs_[unorderedPair(link)];
         pair = std::max(pair, directed_[link]);
     }
-    sumRatesByNic(report.spec.cluster);
+    sumRates(cluster);
     nics_ = shared_;
 }
 
-void LinkLoad::sumRatesByNic(const ClusterSpec& cluster) {
-    const ClusterLinks links(cluster);
-    std::map<int, std::pair<double, double>> sentAndReceived;
-    for (const auto& [link, rate] : rates_) {
-        sentAndReceived[link.from].first += rate;
-        sentAndReceived[link.to].second += rate;
+void LinkLoad::sumRates(const ClusterLinks& links) {
+    std::map<LinkDirection, double> sums;
+    for (const auto& [link, rate] : rates_)
+        for (const LinkDirection direction : links.path(link.from, link.to)) sums[direction] += rate;
+    for (const auto& [direction, rate] : sums) {
+        const auto [kind, index] = direction.link;
+        if (kind == NetworkLink::Kind::Medium) continue;
+        double& busier = (kind == NetworkLink::Kind::Uplink ? uplinks_ : shared_)[{index, index}];
+        busier = std::max(busier, rate / links.terms(direction).bytesPerSecond);
     }
-    for (const auto& [rank, rates] : sentAndReceived)
-        shared_[{rank, rank}] = std::max(rates.first, rates.second) / links.nic(rank).bytesPerSecond;
+}
+
+std::optional<double> LinkLoad::uplinkUtilisation(int rack) const {
+    return lookUp(uplinks_, {rack, rack});
 }
 
 std::optional<double> LinkLoad::lookUp(const std::map<LinkId, double>& busy, LinkId key) const {

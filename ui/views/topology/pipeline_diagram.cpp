@@ -39,6 +39,7 @@ class PipelineDiagram final : public Diagram {
             for (const DiagramHandle& handle : layout().handles) paintHandle(painter, handle.box);
         paintStageKey(painter, labels);
         paintAlerts(painter, labels, scene_, layout());
+        paintMachineCaptions(painter, labels, scene_, layout());
         for (const DiagramNode& node : layout().nodes)
             if (scene_.bottleneck.rank && scene_.isBottleneck(node.rank))
                 labels.paint(painter, scene_.theme,
@@ -94,7 +95,8 @@ class PipelineDiagram final : public Diagram {
         const double unit = scene_.unit();
         QRectF area = whole;
         keyRow_ = scene_.theme.sparse && !scene_.onStage ? QRectF() : takeKeyRow(area, scene_);
-        const bool labelsAbove = wraps() || placedFreely() || !scene_.theme.sparse;
+        const bool labelsAbove = wraps() || placedFreely() || !scene_.theme.sparse ||
+                                 scene_.spec().runOn == RunOn::Lab || scene_.links().rackSize() > 0;
         area.adjust(0.6 * unit, (labelsAbove ? 1.7 : 0.35) * unit, -0.6 * unit, 0);
         if (formsV()) area.adjust(0, 0, -kTurnUnits * unit, 0);
         DiagramLayout layout;

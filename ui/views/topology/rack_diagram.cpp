@@ -143,8 +143,8 @@ std::optional<QPointF> RackDiagram::pointOn(LinkId link, double progress) const 
 
 void RackDiagram::paintStatic(QPainter& painter, LabelPlacer& labels) const {
     const Theme& theme = scene_.theme;
-    const bool known = hasKnownBandwidth(scene_.spec());
-    const QString bandwidth = bandwidthText(ClusterLinks(scene_.spec().cluster).nic(kNone).bytesPerSecond);
+    const bool known = scene_.knowsBandwidth();
+    const QString bandwidth = bandwidthText(scene_.links().nic(kNone).bytesPerSecond);
     for (const Rack& rack : racks_) {
         const DiagramNode& racks = rack.racks;
         painter.setPen(QPen(theme.border, 1.2));
@@ -179,8 +179,8 @@ void RackDiagram::paintLive(QPainter& painter, LabelPlacer& labels) const {
     paintWorkers(painter, labels);
     for (const DiagramNode& node : layout().nodes) {
         const Rack* rack = rackOf(node.rank);
-        if (rack &&
-            (rack->racks.count > 1 || scene_.showsMoment() || !scene_.focus.machineOf(node.rank).isEmpty()))
+        if (rack && (rack->racks.count > 1 || (scene_.showsMoment() && !scene_.theme.sparse) ||
+                     !scene_.focus.machineOf(node.rank).isEmpty()))
             paintWorkerCaption(painter, labels, scene_, node, {LabelSide::Below, LabelSide::Above},
                                rack->racks.box.width());
     }
@@ -193,17 +193,24 @@ void RackDiagram::paintUplinkLabel(QPainter& painter, LabelPlacer& labels,
         return !scene_.hasSlowNic(one.link.from) && !scene_.hasSlowNic(one.link.to);
     });
     if (uplink == uplinks.links.end() || !hasKnownBandwidth(scene_.spec())) return;
-    const LinkTerms terms = ClusterLinks(scene_.spec().cluster).between(uplink->link.from, uplink->link.to);
-    // The simulated uplink is not shared: every worker has this bandwidth to the other racks.
+    const ClusterLinks links = scene_.links();
+    const bool shared = scene_.cluster().link.sharing == LinkSharing::Fair;
+    const LinkTerms terms = shared ? links.terms({{NetworkLink::Kind::Uplink}})
+                                   : links.between(uplink->link.from, uplink->link.to);
+    const auto utilisation = shared ? scene_.load.uplinkUtilisation(links.rackOf(uplink->link.from))
+                                    : utilisationOf(scene_, *uplink);
     const QStringList wordings =
         scene_.bottleneck.kind == BottleneckKind::Latency && scene_.isBottleneck(uplink->link)
             ? QStringList{tr("uplink %1 latency").arg(latencyText(terms.latency))}
-            : linkWordings(tr("uplink"), terms.bytesPerSecond, utilisationOf(scene_, *uplink), true);
-    labels.paint(painter, scene_.theme,
-                 {wordings,
-                  switch_.adjusted(-scene_.unit(), 0, scene_.unit(), 0),
-                  {LabelSide::Right, LabelSide::Left, LabelSide::Below},
-                  scene_.standsOut(uplink->link) ? LabelTone::Alert : LabelTone::Pill});
+            : linkWordings(tr("uplink"), terms.bytesPerSecond, utilisation, !shared);
+    // Below the switch, the label may hide the uplinks.
+    for (const LabelSide side : {LabelSide::Right, LabelSide::Left, LabelSide::Below})
+        if (labels.paint(painter, scene_.theme,
+                         {wordings,
+                          switch_.adjusted(-scene_.unit(), 0, scene_.unit(), 0),
+                          {side},
+                          scene_.standsOut(uplink->link) ? LabelTone::Alert : LabelTone::Pill}))
+            return;
 }
 
 QStringList RackDiagram::legend() const {

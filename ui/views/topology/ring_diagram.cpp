@@ -187,6 +187,13 @@ void RingDiagram::paintLive(QPainter& painter, LabelPlacer& labels) const {
         const LabelSide vertical = outward.y() > 0 ? LabelSide::Above : LabelSide::Below;
         const LabelSide inner = outward.x() > 0 ? LabelSide::Left : LabelSide::Right;
         const LabelSide outer = outward.x() > 0 ? LabelSide::Right : LabelSide::Left;
+        if (scene_.machineOf(node.rank) && !bars_.empty()) {
+            // The machines' captions would crowd the ring's centre.
+            DiagramNode withBars = node;
+            withBars.box |= bars_.at(static_cast<std::size_t>(&node - layout().nodes.data()));
+            paintWorkerCaption(painter, labels, scene_, withBars, {outer, inner, vertical});
+            continue;
+        }
         paintWorkerCaption(
             painter, labels, scene_, node,
             std::abs(outward.x()) < 0.3

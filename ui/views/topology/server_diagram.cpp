@@ -61,7 +61,8 @@ DiagramLayout ServerDiagram::arrange(const QRectF& area) {
     const double hubPitch = std::min(area.width() / static_cast<double>(hubs.size()), 6.5 * unit);
     const double x = area.center().x(),
                  hubBottom = area.top() + (scene_.onStage ? 3.3 : 1.5) * text + hubHeight;
-    const double rowTop = area.bottom() - (pitch_ < 5.2 * unit ? 2.4 : 1.7) * text - size;
+    const double captionLines = scene_.spec().runOn == RunOn::Lab ? 2.7 : pitch_ < 5.2 * unit ? 2.4 : 1.7;
+    const double rowTop = area.bottom() - captionLines * text - size;
     placeInRow(workers, {x, rowTop + size / 2}, pitch_, {size, size});
     placeInRow(hubs, {x, hubBottom - hubHeight / 2}, hubPitch,
                {(traits_.servers > 0 ? 1.25 : 1) * hubHeight, hubHeight});
@@ -179,17 +180,24 @@ void ServerDiagram::paintLive(QPainter& painter, LabelPlacer& labels) const {
 void ServerDiagram::paintHubLabels(QPainter& painter, LabelPlacer& labels) const {
     const DiagramLink& trunk = layout().links.back();
     const int hub = trunk.link.from;
-    if (hasKnownBandwidth(scene_.spec())) {
+    if (const MeasuredMachine* host = scene_.machineOf(hub); host && host->mbitPerS()) {
+        const QString bandwidth = QString::fromStdString(host->bandwidthText());
+        labels.paint(painter, scene_.theme,
+                     {{tr("%1: %2").arg(linkName({.index = firstHub_}, scene_.run()), bandwidth), bandwidth},
+                      boxAround(trunk.at(0.5), scene_.unit(), 0),
+                      {LabelSide::Right},
+                      scene_.isBottleneck(trunk.link) ? LabelTone::Alert : LabelTone::Muted});
+    } else if (scene_.knowsBandwidth()) {
         const QString name = scene_.onStage         ? QString()
                              : traits_.servers == 0 ? tr("driver's link")
                              : hubs_ == 1           ? tr("server link")
                                                     : tr("link");
-        labels.paint(painter, scene_.theme,
-                     {linkWordings(name, ClusterLinks(scene_.spec().cluster).nic(hub).bytesPerSecond,
-                                   utilisationOf(scene_, trunk)),
-                      boxAround(trunk.at(0.5), (scene_.onStage ? 2 : 1) * scene_.unit(), 0),
-                      {LabelSide::Right},
-                      scene_.isBottleneck(trunk.link) ? LabelTone::Alert : LabelTone::Muted});
+        labels.paint(
+            painter, scene_.theme,
+            {linkWordings(name, scene_.links().nic(hub).bytesPerSecond, utilisationOf(scene_, trunk)),
+             boxAround(trunk.at(0.5), (scene_.onStage ? 2 : 1) * scene_.unit(), 0),
+             {LabelSide::Right},
+             scene_.isBottleneck(trunk.link) ? LabelTone::Alert : LabelTone::Muted});
     }
     const QString progress = progressText();
     labels.paint(painter, scene_.theme,

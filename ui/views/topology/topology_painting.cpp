@@ -47,6 +47,7 @@ void TopologyView::paintEvent(QPaintEvent*) {
     }
     painter.save();
     diagram_->paintLive(painter, labels);
+    if (!diagram_->showsRacks()) paintRackNames(painter, labels, scene(), shapes());
     painter.restore();
     paintSelection(painter);
     paintMessages(painter, labels);
@@ -63,6 +64,7 @@ LabelPlacer TopologyView::paintBackground(QPainter& painter) const {
     for (const DiagramNode& node : shapes().nodes) labels.reserve(node.box);
     painter.save();
     diagram_->paintStatic(painter, labels);
+    if (!diagram_->showsRacks()) paintRacks(painter, scene(), shapes());
     painter.restore();
     return labels;
 }
@@ -71,11 +73,23 @@ void TopologyView::paintSelection(QPainter& painter) const {
     const Theme& theme = scene().theme;
     if (const DiagramNode* node = focus_.rank() ? shapes().nodeOf(*focus_.rank()) : nullptr)
         outlineNode(painter, *node, theme);
-    if (const DiagramLink* link = focus_.link() ? shapes().linkOf(*focus_.link()) : nullptr) {
-        // Translucent, so that the link keeps the colour of its load or fault.
-        painter.setPen(QPen(faded(theme.accent, 85), theme.space(3), Qt::SolidLine, Qt::RoundCap));
-        painter.setBrush(Qt::NoBrush);
-        painter.drawPolyline(link->polyline());
+    const auto selected = focus_.link();
+    if (!selected || !shapes().linkOf(*selected)) return;
+    // An edit changes a machine's link or the uplinks, and with them every arrow that uses those. A fault
+    // during a run concerns the one arrow.
+    const bool ofUplinks =
+        scene().crossesRacks(*selected) && std::max(selected->from, selected->to) < scene().workers();
+    const int owner = machineBehind(*selected, scene().links(), scene().workers());
+    const bool marksAll = scene().editable && selected->from != selected->to;
+    if (const DiagramNode* node = marksAll && !ofUplinks ? shapes().nodeOf(owner) : nullptr)
+        outlineNode(painter, *node, theme);
+    // Translucent, so that the links keep the colour of their load or fault.
+    painter.setPen(QPen(faded(theme.accent, 85), theme.space(3), Qt::SolidLine, Qt::RoundCap));
+    painter.setBrush(Qt::NoBrush);
+    for (const DiagramLink& arrow : shapes().links) {
+        const bool changes =
+            ofUplinks ? scene().crossesRacks(arrow.link) : arrow.link.from == owner || arrow.link.to == owner;
+        if (arrow.carries(*selected) || (marksAll && changes)) painter.drawPolyline(arrow.polyline());
     }
 }
 

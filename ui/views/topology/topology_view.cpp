@@ -255,7 +255,7 @@ void TopologyView::describeForScreenReaders() {
 
 void TopologyView::onChanged(const RunStore::Changes& changes) {
     if (!scene().hasRun()) return;
-    if (diagram_->follow(changes) || diagram_->isOutdated()) relayout();
+    if (diagram_->follow(changes) || diagram_->isOutdated() || changes.has<ClassMeasured>()) relayout();
     if (changes.state || changes.has<FaultHappened, WorldChanged, LiarsDescribed>()) refresh();
     update();
 }

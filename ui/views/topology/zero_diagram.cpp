@@ -35,6 +35,7 @@ class ZeroDiagram final : public Diagram {
         for (const Row& row : rows_)
             for (const DiagramNode& node : row.cards) paintCard(painter, node, row.groups.count > 1);
         paintAlerts(painter, labels, scene_, layout());
+        paintMachineCaptions(painter, labels, scene_, layout());
         paintLinkCaptions(painter, labels, scene_, layout());
     }
 

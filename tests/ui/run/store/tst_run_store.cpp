@@ -41,7 +41,8 @@ class tst_run_store : public QObject {
         QCOMPARE(static_cast<int>(store.links().size()), workers > 1 ? workers : 0);
         const qint64 perLink = qint64{steps} * 2 * 2 * (workers - 1);
         double binned = 0;
-        for (const double bytes : store.totalRate().bytes) binned += bytes;
+        for (int rank = 0; rank < workers; ++rank)
+            binned += store.linkHistory().rates({{.index = rank}}, -1, 1023, 1, {}).front() * 1024;
         for (const auto& [link, counter] : store.links()) {
             QCOMPARE(link.to, (link.from + 1) % workers);
             QCOMPARE(counter.messages, perLink);
@@ -226,21 +227,19 @@ class tst_run_store : public QObject {
         QCOMPARE(spy.count(), 1);
     }
 
-    void rateHistory_keepsEveryByteWhenBinsGrow() {
-        RateHistory history;
-        double sum = 0;
-        for (int i = 0; i < 10'000; ++i) {
-            history.add(i * 0.01, i);
-            sum += i;
-        }
-        QVERIFY(history.bytes.size() <= RateHistory::kMostBins);
-        double kept = 0;
-        for (const double bytes : history.bytes) kept += bytes;
-        QCOMPARE(kept, sum);
-        QVERIFY(static_cast<double>(history.bytes.size()) * history.binSeconds >= 99.99);
-        history.add(std::nan(""), 5);
-        history.add(-1, 5);
-        QVERIFY(history.bytes.size() <= RateHistory::kMostBins);
+    void byteCurve_sumsTransfersInAnyOrder_andKeepsTheirBytesWhenItThins() {
+        ByteCurve curve;
+        curve.add(2, 4, 200, 256);
+        QCOMPARE(curve.bytesBy(3), 100.0);
+        curve.add(1, 3, 20, 256);
+        curve.add(std::nan(""), 5, 7, 256);
+        for (const auto& [seconds, bytes] : {std::pair(1.0, 0.0), {2, 10}, {2.5, 65}, {3.5, 170}, {9, 220}})
+            QCOMPARE(curve.bytesBy(seconds), bytes);
+        for (int second = 10; second < 100'000; ++second) curve.add(second, second + 0.5, 8, 256);
+        QVERIFY(curve.points() <= 256);
+        QCOMPARE(curve.bytesBy(1e6), 220 + 8 * 99'990.0);
+        QVERIFY(std::abs(curve.bytesBy(50'010) - 400'220) < 8);
+        QCOMPARE(curve.bytesBy(99'999.25) - curve.bytesBy(99'998.5), 4.0);
     }
 
     void rates_stayWithinTheCapacityOfASlowLink() {
@@ -260,9 +259,10 @@ class tst_run_store : public QObject {
         }
         RunStore store;
         store.apply(events);
-        QCOMPARE(store.capacities().of({0, 1}), std::optional(kCapacity));
-        const RateHistory& history = store.totalRate();
-        const double peak = std::ranges::max(history.bytes) / history.binSeconds;
+        QVERIFY(store.linkHistory().busiest(store.capacities()) == NetworkLink{.index = 1});
+        const LinkDirection incoming{{.index = 1}, false};
+        QCOMPARE(store.capacities().of(incoming), std::optional(kCapacity));
+        const double peak = std::ranges::max(store.linkHistory().rates(incoming, 0, 1, 1000, {}));
         QVERIFY2(std::abs(peak / kCapacity - 1) < 1e-6, qPrintable(QString::number(peak)));
     }
 

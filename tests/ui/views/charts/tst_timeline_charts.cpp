@@ -64,7 +64,7 @@ class tst_timeline_charts : public QObject {
         for (const double seconds : chart.series[0].values) QVERIFY(std::abs(seconds - 0.012) < 1e-3);
     }
 
-    void bandwidth_integratesToTheBitsThatWereSent() {
+    void bandwidth_integratesToTheBitsThatTheBusiestLinkSent() {
         RunStore store;
         store.apply(RingRun{}.all());
         const auto [chart, ends] = bandwidthChart(store);
@@ -72,7 +72,7 @@ class tst_timeline_charts : public QObject {
         for (std::size_t i = 0; i < ends.size(); ++i)
             shown += chart.series[0].values[i] * 1e9 * (ends[i] - (i > 0 ? ends[i - 1] : 0));
         for (const auto& [link, counter] : store.links())
-            sent += 8 * static_cast<double>(counter.payloadBytes);
+            if (link.from == 0) sent += 8 * static_cast<double>(counter.payloadBytes);
         QVERIFY(std::abs(shown / sent - 1) < 1e-6);
     }
 

@@ -142,10 +142,10 @@ class tst_chunk_picture : public QObject {
 
     void hierarchicalPhases_distinguishInsideFromBetweenGroups() {
         const QString phases[] = {
-            "Reduce-scatter inside groups, round 1 of 1",  "Reduce-scatter between groups, round 1 of 3",
-            "Reduce-scatter between groups, round 2 of 3", "Reduce-scatter between groups, round 3 of 3",
-            "All-gather between groups, round 1 of 3",     "All-gather between groups, round 2 of 3",
-            "All-gather between groups, round 3 of 3",     "All-gather inside groups, round 1 of 1"};
+            "Reduce-scatter inside racks, round 1 of 1",  "Reduce-scatter between racks, round 1 of 3",
+            "Reduce-scatter between racks, round 2 of 3", "Reduce-scatter between racks, round 3 of 3",
+            "All-gather between racks, round 1 of 3",     "All-gather between racks, round 2 of 3",
+            "All-gather between racks, round 3 of 3",     "All-gather inside racks, round 1 of 1"};
         for (std::size_t i = 0; i < std::size(phases); ++i)
             QCOMPARE(wordsOf(Collective::Hierarchical, 8, i + 1).phase, phases[i]);
     }

@@ -154,12 +154,14 @@ class TestInspector final : public QObject {
     void serverLinkAndUplink_changeTheirOwnSettings() {
         lab_->click(LinkId{6, 6});
         lab_->type(PartSetting::Bandwidth, "10");
-        QCOMPARE(lab_->spec().cluster.link.gbitPerS, 10.0);
+        QCOMPARE(lab_->spec().cluster.serverLink.gbitPerS, 10.0);
+        QVERIFY(lab_->spec().cluster.link.gbitPerS < 10);
         lab_->load(preset("two-racks"));
         QVERIFY(lab_->popover.isHidden());
         lab_->click(LinkId{0, 4});
         lab_->type(PartSetting::Bandwidth, "5");
         QCOMPARE(lab_->spec().cluster.groups.gbitPerS, 5.0);
+        QCOMPARE(lab_->spec().cluster.link.sharing, LinkSharing::Fair);
         QVERIFY(lab_->spec().cluster.overrides.empty());
     }
 

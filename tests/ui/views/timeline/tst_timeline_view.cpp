@@ -191,7 +191,7 @@ class tst_timeline_view : public QObject {
              {std::pair(&Theme::light(), QSize(1062, 182)), {&Theme::projector(), QSize(1342, 165)}}) {
             setTheme(*view_, *theme);
             view_->resize(size);
-            QCOMPARE(texts().filter("Worker").size(), 8);
+            QCOMPARE(texts().filter(QRegularExpression("^Worker \\d$")).size(), 8);
             QVERIFY(view_->placeOf(7, Lane::Communication).bottom() <= size.height());
         }
     }

@@ -237,12 +237,12 @@ class tst_topology_diagrams : public QObject {
         const std::vector messages{transfer(0, 1, 0, 1, 125'000), transfer(1, 0, 0.5, 1.5, 125'000),
                                    transfer(2, 1, 3, 4, 125'000)};
         RunSpec spec = clusterOf("ring", 3);
-        const LinkLoad load(spec, messages, 0, 0.01);
+        const LinkLoad load(LinkCapacities{spec}, messages, 0, 0.01);
         QCOMPARE(*load.utilisation({0, 1}), 0.1);
         QCOMPARE(*load.pairUtilisation({0, 1}), 0.15);
         QCOMPARE(*load.nicUtilisation(1), 0.25);
         spec.runOn = RunOn::Threads;
-        const LinkLoad real(spec, messages, 0, 0.01);
+        const LinkLoad real(LinkCapacities{spec}, messages, 0, 0.01);
         QVERIFY(!real.utilisation({0, 1}));
         QCOMPARE(real.bytesPerSecond({0, 1}), 12.5e6);
     }

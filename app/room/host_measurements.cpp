@@ -1,0 +1,145 @@
+// How HostWorkerPool measures its machines: their links by a probe, and their speeds from their spans.
+#include <algorithm>
+
+#include "app/room/host_worker_pool.h"
+#include "app/room/rank_transport.h"
+#include "engine/base/scope_exit.h"
+#include "engine/results/bottleneck.h"
+
+namespace rondo::cli {
+
+namespace {
+
+double megabitsOf(double bytesPerSecond) {
+    return std::clamp(bytesPerSecond * 8 / 1e6, 1e-3, 1e9);
+}
+
+void setLink(MeasuredMachine& machine, const LinkEstimate& link) {
+    if (link.up <= 0 || link.down <= 0) return;
+    machine.upMbitPerS = megabitsOf(link.up);
+    machine.downMbitPerS = megabitsOf(link.down);
+    machine.atLeast = link.atLeast;
+}
+
+/// The shortest of the recent ones, which has not waited behind other messages.
+double roundTripSeconds(const net::MemberInfo& member) {
+    return 2 * secondsOf(member.clockUncertainty);
+}
+
+}  // namespace
+
+std::string HostWorkerPool::probeLinks(std::span<const MemberId> workers, const std::stop_token& stop) {
+    std::vector<MemberId> members;
+    std::vector<double> roundTrips;
+    std::string older;
+    for (const net::MemberInfo& member : host_.roster()) {
+        if (!member.present() || std::ranges::count(workers, member.member) == 0) continue;
+        if (!Announcement(member.software).has(kProbeCapability)) {
+            older += (older.empty() ? "" : ", ") + member.name;
+            continue;
+        }
+        members.push_back(member.member);
+        roundTrips.push_back(roundTripSeconds(member));
+    }
+    try {
+        if (!members.empty()) probe(members, roundTrips, stop);
+    } catch (const CommError& error) {
+        if (stop.stop_requested()) return {};
+        std::vector<MemberId> remaining;
+        for (const net::MemberInfo& member : host_.roster())
+            if (member.present() && std::ranges::count(workers, member.member) > 0)
+                remaining.push_back(member.member);
+        if (remaining.size() < workers.size()) return probeLinks(remaining, stop);
+        return std::string("The links could not be measured, because a machine ") +
+               (error.kind() == CommError::Kind::WrongSize ? "sent an invalid message."
+                                                           : "did not respond in time.");
+    }
+    return older.empty() ? "" : "An older Rondo cannot measure its link: " + older + ".";
+}
+
+void HostWorkerPool::probe(std::vector<MemberId> members, std::span<const double> roundTrips,
+                           const std::stop_token& stop) {
+    const std::vector<MemberId> workers = members;
+    members.push_back(kFirstServer);
+    const auto ranks = static_cast<int>(members.size());
+    std::vector<BeginWorld> world(members.size());
+    --probeGeneration_;
+    for (Rank rank{0}; rank.value < ranks; ++rank.value)
+        world[rank.index()] = {.generation = probeGeneration_, .rank = rank, .shape = {{1}, 1}};
+    addPeers(members, world, [ranks](int a, int b) { return areProbePartners(a, b, ranks); });
+
+    host_.setProbeRanks(workers);
+    const ScopeExit end([&] {
+        host_.setProbeRanks({});
+        for (const MemberId worker : workers)
+            host_.send(worker, rankFrame(RankCommand(EndWorld{}), kProbeWorld));
+    });
+    for (std::size_t rank = 0; rank < workers.size(); ++rank)
+        host_.send(workers[rank], rankFrame(RankCommand(world[rank]), kProbeWorld));
+    ProbeResult result;
+    connectProbe(listener_, host_.relayFor(kFirstServer, world.back().rank), world.back(), stop,
+                 [&](const ProbeRank& host) { result = leadProbe(host, roundTrips); });
+
+    const std::int64_t relayed = relayedBytes_();
+    const std::lock_guard lock(mutex_);
+    for (std::size_t rank = 0; rank < members.size(); ++rank)
+        present_->links[members[rank]] = result.network.machines[rank];
+    present_->medium = result.network.medium;
+    present_->overhead.probe = result.bytes;
+    present_->relayedBefore = relayed;
+}
+
+void HostWorkerPool::tally(MemberId member, const Event& event) {
+    Present& present = *present_;
+    if (const auto* route = std::get_if<RouteChosen>(&event); route && route->relayed)
+        for (const auto& [other, rank] : present.rankOf)
+            if (rank == route->peer && other < kFirstServer) present.relayedRoutes.emplace(member, other);
+    const auto* span = std::get_if<Span>(&event);
+    // The first step includes LibTorch's warm-up.
+    if (!span || !computesIn(span->phase) || span->step <= present.first.value) return;
+    ComputeTally& tally = present.tallies[member];
+    tally.seconds += secondsOf(span->stamp.at - span->begin);
+    if (span->step > tally.lastStep) ++tally.steps;
+    tally.lastStep = std::max(tally.lastStep, span->step);
+    if (span->phase == Phase::Forward) tally.samples += expected_.batch / expected_.accumulation;
+}
+
+std::vector<ComputeTally> HostWorkerPool::computeTallies(std::span<const MemberId> workers) {
+    const std::lock_guard lock(mutex_);
+    std::vector<ComputeTally> tallies;
+    for (const MemberId worker : workers) tallies.push_back(present_->tallies[worker]);
+    return tallies;
+}
+
+MeasuredClass HostWorkerPool::describe(std::span<const MemberId> workers) {
+    std::map<MemberId, net::MemberInfo> roster;
+    for (net::MemberInfo& member : host_.roster()) roster[member.member] = std::move(member);
+    const std::int64_t relayed = relayedBytes_(), data = samples_.bytesSent();
+    const std::lock_guard lock(mutex_);
+    Present& present = *present_;
+    // A machine that accepts no connections is the cause of its relays. Otherwise, either end may be.
+    std::set<MemberId> behindRelay;
+    for (const auto& [one, other] : present.relayedRoutes)
+        if (roster[one].peerPort != 0 && roster[other].peerPort != 0) behindRelay.insert({one, other});
+
+    MeasuredClass measured{.overhead = present.overhead};
+    measured.overhead.relaying = relayed - present.relayedBefore;
+    measured.overhead.data = data;
+    setLink(measured.host, present.links[kFirstServer]);
+    if (present.medium) measured.mediumMbitPerS = megabitsOf(*present.medium);
+    for (const MemberId worker : workers) {
+        const net::MemberInfo& member = roster[worker];
+        MeasuredMachine machine{.name = member.name,
+                                .relayed = member.peerPort == 0 || behindRelay.contains(worker)};
+        setLink(machine, present.links[worker]);
+        if (member.clockKnown) {
+            double& shortest = present.roundTrips.try_emplace(worker, roundTripSeconds(member)).first->second;
+            shortest = std::min(shortest, roundTripSeconds(member));
+            machine.roundTripMs = 1e3 * shortest;
+        }
+        measured.machines.push_back(std::move(machine));
+    }
+    return measured;
+}
+
+}  // namespace rondo::cli

@@ -1,0 +1,219 @@
+#include "engine/algorithms/federated/client_network.h"
+
+#include <algorithm>
+#include <cmath>
+#include <deque>
+#include <tuple>
+
+#include "engine/algorithms/federated/client_timeline.h"
+#include "engine/algorithms/updates/client_choice.h"
+#include "engine/comm/virtual_time/shared_links.h"
+
+namespace rondo {
+
+namespace {
+
+/// A download or an upload. That of a client that drops out may be incomplete or empty.
+struct ClientTransfer {
+    double bytes = 0;
+    Picoseconds delay{0};  ///< the time that does not depend on the bandwidth
+
+    ClientTransfer(const ClientNetwork::NewTask& own, bool upload, double latency) {
+        const double alone = secondsOf(upload ? own.task->durations.upload : own.task->durations.download);
+        if (alone == 0) return;
+        const double rate = upload ? own.device->upPerSecond : own.device->downPerSecond;
+        bytes = std::min(upload ? own.load->bytesUp : own.load->bytesDown, alone * rate);
+        delay = picosecondsOf(std::max(0.0, alone - bytes / rate + latency - own.device->latency));
+    }
+};
+
+}  // namespace
+
+/// Plays one round, with a fiber for each device.
+class ClientNetwork::Round final : private SharedLinks::Sender {
+  public:
+    Round(const ClientNetwork& network, std::span<const NewTask> tasks, const ClientFaults& faults)
+        : network_(network),
+          faults_(faults),
+          tasks_(tasks.begin(), tasks.end()),
+          scheduler_(nullptr, tasks.front().task->begin),
+          server_(deviceOfRank(network.server_)) {
+        const double medium = network.links_.terms({{NetworkLink::Kind::Medium}}).bytesPerSecond;
+        if (std::isfinite(medium)) medium_ = links_.addLink(medium);
+    }
+    virtual ~Round() = default;
+
+    void playOnOwnDevices() {
+        const auto linkOf = [](const NewTask& own) {
+            return std::tuple(own.device->downPerSecond, own.device->upPerSecond, own.task->answers());
+        };
+        std::ranges::stable_sort(
+            tasks_, {}, [&](const NewTask& own) { return std::pair(linkOf(own), trainingOf(*own.task)); });
+        const std::size_t maxSize = (tasks_.size() + kMaxFlows - 1) / kMaxFlows;
+        for (std::span<const NewTask> rest = tasks_; !rest.empty();) {
+            std::size_t size = 1;
+            while (size < std::min(maxSize, rest.size()) && linkOf(rest[size]) == linkOf(rest[0])) ++size;
+            scheduler_.spawn([this, alike = rest.first(size)] { playTogether(alike); }, "clients");
+            rest = rest.subspan(size);
+        }
+        scheduler_.run();
+    }
+
+    void playOnWorkers() {
+        const auto workers = static_cast<int>(network_.speeds_.size());
+        std::vector<std::deque<NewTask>> queues(network_.clientsStay_ ? network_.speeds_.size() : 1);
+        for (const NewTask& own : tasks_)
+            queues[static_cast<std::size_t>(homeOf(own.task->client, workers)) % queues.size()].push_back(
+                own);
+        for (Rank worker{0}; worker.value < workers; ++worker.value)
+            scheduler_.spawn([&, worker] { work(worker, queues[worker.index() % queues.size()]); }, "worker");
+        scheduler_.run();
+    }
+
+  private:
+    struct Device {
+        int out, in;  ///< among links_
+        double latency;
+    };
+
+    Device deviceOfRank(int rank) {
+        const LinkTerms out = network_.links_.nic(rank), in = network_.links_.terms({{.index = rank}, false});
+        return {links_.addLink(out.bytesPerSecond), links_.addLink(in.bytesPerSecond), out.latency};
+    }
+    Picoseconds trainingOf(const ClientTask& task) const {
+        const Picoseconds now = scheduler_.now();
+        return faults_.endsOf(task.client, now, {.training = task.durations.training}).trained - now;
+    }
+    void sleep(Picoseconds time) { scheduler_.sleepUntil(scheduler_.now() + time, 0); }
+    void suspend() {
+        scheduler_.suspend([] { return std::string("the server"); });
+    }
+
+    /// Returns the time that it took.
+    Picoseconds transfer(std::span<const NewTask> alike, const Device& device, bool upload) {
+        const Picoseconds begin = scheduler_.now();
+        const double latency = std::max(device.latency, server_.latency);
+        double bytes = 0;
+        for (const NewTask& own : alike) bytes += ClientTransfer(own, upload, latency).bytes;
+        SharedLinks::Path path{upload ? device.out : server_.out, upload ? server_.in : device.in};
+        if (medium_) path.push_back(*medium_);
+        links_.start(path, bytes, *this, scheduler_.current());
+        suspend();
+        sleep(ClientTransfer(alike.front(), upload, latency).delay);
+        return scheduler_.now() - begin;
+    }
+    void flowEnded(std::uint32_t fiber, Picoseconds /*begin*/) override {
+        scheduler_.wakeAt(scheduler_.now(), 0, fiber);
+    }
+    void flowCarried(std::uint32_t /*fiber*/, Picoseconds /*begin*/, double /*bytesPerSecond*/) override {}
+
+    void playTogether(std::span<const NewTask> alike) {
+        const DeviceProfile& each = *alike.front().device;
+        const auto count = static_cast<double>(alike.size());
+        const Device device{links_.addLink(count * each.upPerSecond),
+                            links_.addLink(count * each.downPerSecond), each.latency};
+        const Picoseconds download = transfer(alike, device, false);
+        std::vector<Picoseconds> training;
+        for (const NewTask& own : alike) training.push_back(trainingOf(*own.task));
+        sleep(training.front());
+        const Picoseconds returned = training.front() + transfer(alike, device, true);
+        for (std::size_t i = 0; i < alike.size(); ++i) {
+            TaskDurations& durations = alike[i].task->durations;
+            durations.download = std::max(durations.download, download);
+            if (durations.upload.count() > 0)
+                durations.upload = std::max(durations.upload, returned - training[i]);
+        }
+    }
+
+    /// Follows RoundServer: a worker hears that the last round is over and asks for work, and the server
+    /// reads the updates in the order in which they began.
+    void work(Rank worker, std::deque<NewTask>& waiting) {
+        const Device device = deviceOfRank(worker.value);
+        double roundTrip = 0;
+        for (int rank = 0; rank <= network_.server_; ++rank)
+            roundTrip = std::max(roundTrip, 2 * network_.links_.nic(rank).latency);
+        sleep(picosecondsOf(roundTrip));
+        while (!waiting.empty()) {
+            const NewTask own = waiting.front();
+            waiting.pop_front();
+            TaskDurations& durations = own.task->durations;
+            own.task->begin = scheduler_.now();
+            durations.download = transfer({&own, 1}, device, false);
+            durations.training =
+                picosecondsOf(secondsOf(durations.training) / network_.speeds_[worker.index()]);
+            sleep(trainingOf(*own.task));
+            Upload& upload = uploads_.emplace_back(Upload{scheduler_.current()});
+            durations.upload = transfer({&own, 1}, device, true);
+            upload.arrived = true;
+            for (; !uploads_.empty() && uploads_.front().arrived; uploads_.pop_front())
+                scheduler_.wakeAt(scheduler_.now(), 0, uploads_.front().fiber);
+            suspend();
+        }
+    }
+
+    struct Upload {
+        FiberId fiber;
+        bool arrived = false;
+    };
+    const ClientNetwork& network_;
+    const ClientFaults& faults_;
+    std::vector<NewTask> tasks_;
+    Scheduler scheduler_;
+    SharedLinks links_{scheduler_, LinkSharing::Fair};
+    const Device server_;
+    std::optional<int> medium_;
+    std::deque<Upload> uploads_;
+};
+
+ClientNetwork::ClientNetwork(const RunSpec& spec)
+    : links_(ClusterLinks::of(spec)),
+      server_(static_cast<int>(spec.workers)),
+      clientsStay_(clientsRemember(spec) || usesSecureAggregation(spec.privacy)) {
+    if (!spec.cluster.clientsOnWorkers) return;
+    speeds_.assign(static_cast<std::size_t>(spec.workers), 1);
+    for (const WorkerOverride& own : spec.cluster.overrides)
+        speeds_.at(static_cast<std::size_t>(own.worker)) = own.speed;
+}
+
+void ClientNetwork::share(std::span<const NewTask> tasks, const ClientFaults& faults) const {
+    if (tasks.empty()) return;
+    Round round(*this, tasks, faults);
+    speeds_.empty() ? round.playOnOwnDevices() : round.playOnWorkers();
+}
+
+// A message holds the server's link during the last S/β of its transfer, so the tasks' own times say when the
+// link is taken.
+void ClientNetwork::queue(std::span<const NewTask> tasks, std::span<const ClientTask> running) const {
+    for (const bool upload : {false, true}) {
+        const LinkTerms link = LinkTerms::slower(links_.terms({{.index = server_}, !upload}),
+                                                 links_.terms({{NetworkLink::Kind::Medium}}));
+        const auto endOf = [upload](const ClientTask& task) {
+            const TaskDurations& times = task.durations;
+            return task.begin + times.download + (upload ? times.training + times.upload : Picoseconds{0});
+        };
+        std::vector<Picoseconds> taken;
+        for (const ClientTask& task : running)
+            if (!upload || task.answers()) taken.push_back(endOf(task));
+        std::ranges::sort(taken);
+        std::vector<NewTask> ordered(tasks.begin(), tasks.end());
+        std::ranges::stable_sort(ordered, {}, [&](const NewTask& own) { return endOf(*own.task); });
+
+        auto next = taken.begin();
+        Picoseconds free{0};
+        for (const NewTask& own : ordered) {
+            const ClientTransfer transfer(own, upload, std::max(own.device->latency, link.latency));
+            if (transfer.bytes == 0) continue;
+            Picoseconds& duration = upload ? own.task->durations.upload : own.task->durations.download;
+            const double ownRate = upload ? own.device->upPerSecond : own.device->downPerSecond;
+            const Picoseconds begin = endOf(*own.task) - duration,
+                              holds = picosecondsOf(transfer.bytes / link.bytesPerSecond);
+            free = std::max(free + holds, begin + transfer.delay +
+                                              std::max(holds, picosecondsOf(transfer.bytes / ownRate)));
+            for (; next != taken.end() && *next - holds < free; ++next) free = std::max(free, *next + holds);
+            free = std::min(free, kLongestRun);
+            duration = std::max(duration, free - begin);
+        }
+    }
+}
+
+}  // namespace rondo

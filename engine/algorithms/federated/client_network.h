@@ -1,0 +1,45 @@
+#pragma once
+
+#include <span>
+
+#include "engine/algorithms/federated/client_devices.h"
+#include "engine/comm/cluster_links.h"
+
+namespace rondo {
+
+class ClientFaults;
+struct ClientLoad;
+struct ClientTask;
+
+/// Lengthens the transfers of simulated clients that compete for their server's link.
+class ClientNetwork {
+  public:
+    /// A task that begins now, with the durations that it would have alone.
+    struct NewTask {
+        ClientTask* task;
+        const DeviceProfile* device;
+        const ClientLoad* load;
+    };
+    /// In a larger round, similar clients are combined into about this many flows.
+    static constexpr std::size_t kMaxFlows = 48;
+
+    explicit ClientNetwork(const RunSpec& spec);
+
+    /// For a round that overlaps with no other: its transfers get max-min fair shares. With
+    /// `cluster.clients_on_workers`, a task also waits for a free worker, and has that worker's speed and
+    /// link.
+    void share(std::span<const NewTask> tasks, const ClientFaults& faults) const;
+    /// For overlapping rounds, in which the times of `running` tasks are already fixed: the server's link
+    /// carries one message at a time, at its full rate.
+    void queue(std::span<const NewTask> tasks, std::span<const ClientTask> running) const;
+
+  private:
+    class Round;
+
+    ClusterLinks links_;
+    int server_;
+    std::vector<double> speeds_;  ///< of the workers, if they host the clients
+    bool clientsStay_;            ///< on one worker, which has their memory
+};
+
+}  // namespace rondo

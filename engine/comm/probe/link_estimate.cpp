@@ -1,0 +1,102 @@
+#include "engine/comm/probe/link_estimate.h"
+
+#include <algorithm>
+#include <numeric>
+
+namespace rondo {
+
+namespace {
+
+/// A link is full above this fraction of its capacity.
+constexpr double kFullLink = 0.8;
+
+// Each machine has two ports.
+std::size_t sendingPort(const ProbeFlow& flow) {
+    return 2 * static_cast<std::size_t>(flow.from);
+}
+std::size_t receivingPort(const ProbeFlow& flow) {
+    return 2 * static_cast<std::size_t>(flow.to) + 1;
+}
+
+std::vector<double> loadByPort(const ProbeRound& round, std::size_t ports) {
+    std::vector<double> load(ports);
+    for (const ProbeFlow& flow : round.flows) {
+        load[sendingPort(flow)] += flow.bytesPerSecond;
+        load[receivingPort(flow)] += flow.bytesPerSecond;
+    }
+    return load;
+}
+
+double totalGoodput(const ProbeRound& round) {
+    return std::accumulate(round.flows.begin(), round.flows.end(), 0.0,
+                           [](double sum, const ProbeFlow& flow) { return sum + flow.bytesPerSecond; });
+}
+
+std::optional<double> sharedMediumIn(std::span<const ProbeRound> rounds,
+                                     const std::vector<double>& capacity) {
+    constexpr double kShortfall = 0.65;  // acknowledgements alone cost a full-duplex link up to a quarter
+    const auto round = std::ranges::find(rounds, true, &ProbeRound::disjoint);
+    if (round == rounds.end() || round->flows.size() < 2) return std::nullopt;
+    double expected = 0, highest = 0;
+    for (const ProbeFlow& flow : round->flows)
+        expected += flow.saturated ? std::min(capacity[sendingPort(flow)], capacity[receivingPort(flow)])
+                                   : flow.bytesPerSecond;
+    for (const ProbeRound& other : rounds) highest = std::max(highest, totalGoodput(other));
+    // In Wi-Fi, a message between two stations crosses the air twice, and one from a wired host only once.
+    const double together = totalGoodput(*round);
+    if (together >= kShortfall * expected || together < 0.4 * highest) return std::nullopt;
+    std::vector<double> totals;
+    for (const ProbeRound& other : rounds)
+        if (totalGoodput(other) >= together) totals.push_back(totalGoodput(other));
+    std::ranges::sort(totals);
+    return totals[totals.size() / 2];
+}
+
+/// What a port carried in the rounds in which it was the limit.
+struct PortSamples {
+    double highest = 0;
+    std::vector<double> full = {};
+    bool isExact() const { return !full.empty(); }
+    double capacity() const {
+        return isExact() ? std::accumulate(full.begin(), full.end(), 0.0) / static_cast<double>(full.size())
+                         : highest;
+    }
+};
+
+LinkEstimate joinDirections(const PortSamples& up, const PortSamples& down) {
+    constexpr double kAsymmetric = 1.5;
+    const auto& [slower, faster] = std::ranges::minmax(up, down, {}, &PortSamples::capacity);
+    if (!slower.isExact()) return {faster.capacity(), faster.capacity(), !faster.isExact()};
+    if (faster.capacity() > kAsymmetric * slower.capacity()) return {up.capacity(), down.capacity(), false};
+    const double both = std::midpoint(up.capacity(), down.capacity());
+    return {both, both, false};
+}
+
+}  // namespace
+
+NetworkEstimate estimateLinks(int machines, std::span<const ProbeRound> rounds) {
+    const std::size_t ports = 2 * static_cast<std::size_t>(machines);
+    std::vector<double> capacity(ports);
+    for (const ProbeRound& round : rounds)
+        std::ranges::transform(capacity, loadByPort(round, ports), capacity.begin(), std::ranges::max);
+    NetworkEstimate estimate{{}, sharedMediumIn(rounds, capacity)};
+
+    std::vector<PortSamples> samples;
+    samples.reserve(ports);
+    for (const double highest : capacity) samples.push_back({highest});
+    for (const ProbeRound& round : rounds) {
+        if (round.disjoint || (estimate.medium && totalGoodput(round) > *estimate.medium / 2)) continue;
+        const std::vector<double> load = loadByPort(round, ports);
+        const auto isFull = [&](std::size_t port) { return load[port] >= kFullLink * capacity[port]; };
+        for (const ProbeFlow& flow : round.flows) {
+            if (!flow.saturated || isFull(sendingPort(flow)) == isFull(receivingPort(flow))) continue;
+            const std::size_t limit = isFull(sendingPort(flow)) ? sendingPort(flow) : receivingPort(flow);
+            samples[limit].full.push_back(load[limit]);
+        }
+    }
+    for (std::size_t port = 0; port < ports; port += 2)
+        estimate.machines.push_back(joinDirections(samples[port], samples[port + 1]));
+    return estimate;
+}
+
+}  // namespace rondo

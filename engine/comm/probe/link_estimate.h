@@ -1,0 +1,36 @@
+#pragma once
+
+#include <optional>
+#include <span>
+#include <vector>
+
+namespace rondo {
+
+/// The goodput from one machine to another during one round of the probe.
+struct ProbeFlow {
+    int from = 0, to = 0;
+    double bytesPerSecond = 0;
+    bool saturated = false;  ///< the network limited it, rather than a CPU or TCP's slow start
+};
+/// Flows that ran at the same time.
+struct ProbeRound {
+    std::vector<ProbeFlow> flows;
+    bool disjoint = false;  ///< on a switch, no two of them would share a link
+};
+
+/// The capacity of a machine's link, in bytes per second. Both directions are 0 if no flow used it.
+struct LinkEstimate {
+    double up = 0, down = 0;
+    bool atLeast = true;  ///< something else limited all of its flows
+};
+struct NetworkEstimate {
+    std::vector<LinkEstimate> machines;
+    std::optional<double> medium;  ///< bytes per second that all flows share
+};
+
+/// A link's capacity is the most that it carried in a round. That is only a lower bound, unless one of its
+/// peers in such a round had capacity to spare. Directions that differ by less than 1.5× are taken to be
+/// equal. There is a shared medium if disjoint flows together fall well short of their links.
+NetworkEstimate estimateLinks(int machines, std::span<const ProbeRound> rounds);
+
+}  // namespace rondo

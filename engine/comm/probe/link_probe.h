@@ -1,0 +1,40 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <set>
+#include <span>
+
+#include "engine/comm/communicator.h"
+#include "engine/comm/probe/link_estimate.h"
+
+namespace rondo {
+
+// Measures the links of a class in at most 11 short rounds, however many machines it has. The host is the
+// last rank. It sends to all workers, they all send to it, and then every machine sends to the next. Finally,
+// within groups of three, each worker in turn sends to the others and receives from them. net/PROTOCOL.md has
+// the messages.
+
+/// True if these two of `ranks` ranks need a connection for the probe.
+bool areProbePartners(int a, int b, int ranks);
+
+/// One rank's part in the probe.
+struct ProbeRank {
+    Communicator& comm;
+    std::function<double()> now;  ///< in seconds, by this machine's own clock
+    /// The partners whose connection does not simply cross the two links: they are on this computer, or the
+    /// host relays between them.
+    std::set<int> indirect = {};
+};
+
+struct ProbeResult {
+    NetworkEstimate network;
+    std::int64_t bytes = 0;  ///< that all ranks sent
+};
+
+// Both throw CommError, also for an invalid message.
+/// `roundTrips` are the seconds between the host and each worker.
+ProbeResult leadProbe(const ProbeRank& host, std::span<const double> roundTrips);
+void followProbe(const ProbeRank& worker);
+
+}  // namespace rondo

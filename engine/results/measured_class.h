@@ -1,0 +1,77 @@
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <type_traits>
+#include <vector>
+
+namespace rondo {
+
+/// A machine of a class. What was not measured is empty.
+struct MeasuredMachine {
+    std::string name;
+    std::optional<double> upMbitPerS = {}, downMbitPerS = {};
+    bool atLeast = false;  ///< the link may be faster
+    std::optional<double> roundTripMs = {};
+    std::optional<double> gflops = {};  ///< what it achieved on this run's model
+    bool relayed = false;
+
+    /// The slower direction.
+    std::optional<double> mbitPerS() const { return std::min(upMbitPerS, downMbitPerS); }
+    /// "94 Mbit/s" or "at least 57 Mbit/s"; empty if it is unknown.
+    std::string bandwidthText() const;
+    /// "94 Mbit/s, 0.3 ms round trip, 12 GFLOP/s, relayed"
+    std::string text() const;
+
+    static void linkFields(auto& io, auto& machine) {
+        if constexpr (!std::remove_reference_t<decltype(io)>::reads) io("mbit_per_s", machine.mbitPerS());
+        io("at_least", machine.atLeast);
+        io("up_mbit_per_s", machine.upMbitPerS, 1e-3, 1e9);
+        io("down_mbit_per_s", machine.downMbitPerS, 1e-3, 1e9);
+    }
+};
+
+/// The bytes that a run sent besides its payload.
+struct OverheadBytes {
+    std::int64_t data = 0, evaluations = 0, relaying = 0, states = 0, events = 0, probe = 0;
+};
+
+/// The machines on which a run trains now, or trained last.
+struct MeasuredClass {
+    std::vector<MeasuredMachine> machines;  ///< by rank; empty outside a class
+    MeasuredMachine host;                   ///< only its link
+    std::optional<double> mediumMbitPerS;   ///< that all machines share
+    OverheadBytes overhead;
+    std::vector<std::string> remedies;  ///< that a simulation of the class found for the run's bottleneck
+
+    std::vector<std::string> names() const;
+    bool hasLinks() const { return !machines.empty() && host.mbitPerS(); }
+
+    /// The report's keys (base/json/json_fields.h).
+    static void fields(auto& io, auto& all) {
+        io.objects("machines", all.machines, [&](auto& item, auto& machine) {
+            item("name", machine.name);
+            if constexpr (!std::remove_reference_t<decltype(item)>::reads)
+                item("rank", &machine - all.machines.data());
+            MeasuredMachine::linkFields(item, machine);
+            item("round_trip_ms", machine.roundTripMs, 0.0, 1e6);
+            item("gflops", machine.gflops, 1e-3, 1e9);
+            item("relayed", machine.relayed);
+        });
+        io.object("host_link", [&](auto& link) { MeasuredMachine::linkFields(link, all.host); });
+        io("medium_mbit_per_s", all.mediumMbitPerS, 1e-3, 1e9);
+        io.object("overhead_bytes", [&](auto& bytes) {
+            bytes("data", all.overhead.data);
+            bytes("evaluations", all.overhead.evaluations);
+            bytes("relaying", all.overhead.relaying);
+            bytes("states", all.overhead.states);
+            bytes("events", all.overhead.events);
+            bytes("probe", all.overhead.probe);
+        });
+        io("class_remedies", all.remedies);
+    }
+};
+
+}  // namespace rondo

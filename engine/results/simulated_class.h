@@ -1,0 +1,38 @@
+#pragma once
+
+#include <span>
+#include <stop_token>
+
+#include "engine/estimate/predict.h"
+#include "engine/results/measured_class.h"
+#include "engine/results/run_remedy.h"
+
+namespace rondo {
+
+struct Bottleneck;
+struct ClassMeasured;
+
+// Turns the measured links and speeds of a class into a simulated cluster. The measured step plays no part.
+// All of these need MeasuredClass::hasLinks().
+
+/// Settings that simulate `real` on these machines, without its faults. The cluster has the values of the
+/// median machine, so added workers are like it. Machines within the noise of the measurement get no
+/// override.
+RunSpec simulatedClass(const RunSpec& real, const MeasuredClass& measured);
+/// Sentences about the values that simulatedClass() had to assume; empty if there are none.
+std::string assumptionsOfSimulation(const RunSpec& real, const MeasuredClass& measured);
+
+/// `real` with the times and the delay of the simulated class. `amounts` are those of predict().
+Prediction predictOnClass(Prediction real, const ResolvedRun& run, const MeasuredClass& measured,
+                          std::span<const std::int64_t> amounts);
+/// True if the simulation of the class has found this bottleneck, so that it can also find remedies.
+bool isPredictedCause(const Bottleneck& bottleneck, const Prediction& prediction);
+/// speedRemedies() for the real run, without those that need other hardware.
+std::vector<RunRemedy> remediesOnClass(const ResolvedRun& run, const MeasuredClass& measured,
+                                       const MinorDelay& cause, const std::stop_token& stop = {});
+
+/// The content of a ClassMeasured event.
+std::string classEventText(const MeasuredClass& measured, const Prediction& prediction);
+MeasuredClass readClassEvent(const ClassMeasured& event, Prediction& prediction);
+
+}  // namespace rondo

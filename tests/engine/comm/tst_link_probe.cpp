@@ -1,0 +1,163 @@
+// The probe on simulated networks, whose capacities it is not told. tests/rooms/links tries it on the
+// kernel's.
+#include <QTest>
+#include <array>
+
+#include "engine/base/random.h"
+#include "engine/comm/probe/link_probe.h"
+#include "engine/comm/virtual_time/virtual_runtime.h"
+#include "tests/support/test_main.h"
+
+namespace tst_link_probe {
+
+using namespace rondo;
+
+using Rates = std::vector<double>;
+
+/// `workers` and `host` are in Mbit/s.
+ClusterSpec room(const Rates& workers, double host, double latencyUs = 200) {
+    ClusterSpec cluster{.link = {.latencyUs = latencyUs, .sharing = LinkSharing::Fair}};
+    cluster.serverLink.gbitPerS = host / 1e3;
+    for (const double rate : workers)
+        cluster.overrides.push_back({.worker = std::ssize(cluster.overrides), .gbitPerS = rate / 1e3});
+    return cluster;
+}
+
+struct Probed {
+    NetworkEstimate network;
+    double seconds = 0;
+};
+
+Probed probe(const ClusterSpec& cluster, const std::function<void(const ProbeRank&)>& follow = followProbe) {
+    const auto workers = static_cast<int>(cluster.overrides.size());
+    RunControl control(workers, true);
+    const auto runtime = makeVirtualRuntime(workers + 1, cluster, 1, control, nullptr, {.servers = 1});
+    Probed probed;
+    runtime->run([&](Rank rank) {
+        // No two clocks agree.
+        const ProbeRank own{runtime->communicator(rank, Lane::Compute),
+                            [&] { return secondsOf(runtime->now()) + 1000.0 * (workers - rank.value); }};
+        if (rank.value < workers) {
+            follow(own);
+            return;
+        }
+        probed.network = leadProbe(own, Rates(workers, 2e-6 * cluster.link.latencyUs)).network;
+        probed.seconds = own.now();
+    });
+    return probed;
+}
+
+bool isNear(double bytesPerSecond, double mbitPerS) {
+    if (std::abs(bytesPerSecond * 8e-6 / mbitPerS - 1) <= 0.1) return true;
+    qWarning() << bytesPerSecond * 8e-6 << "Mbit/s instead of" << mbitPerS;
+    return false;
+}
+
+class TestLinkProbe : public QObject {
+    Q_OBJECT
+  private Q_SLOTS:
+    void switchedLinks_areMeasured_data() {
+        QTest::addColumn<Rates>("workers");
+        QTest::addColumn<double>("host");
+        QTest::addColumn<double>("latencyUs");
+        QTest::newRow("equal") << Rates{20, 20, 20} << 20.0 << 200.0;
+        QTest::newRow("one slow link") << Rates{50, 5, 50} << 50.0 << 200.0;
+        QTest::newRow("a slow link in the first group") << Rates{50, 50, 5, 50} << 50.0 << 200.0;
+        QTest::newRow("four") << Rates(4, 20) << 20.0 << 200.0;
+        QTest::newRow("slow host") << Rates{50, 50, 50} << 10.0 << 200.0;
+        QTest::newRow("two workers") << Rates{100, 100} << 100.0 << 200.0;
+        QTest::newRow("distant") << Rates{20, 20, 20} << 20.0 << 20'000.0;
+        Rates many(20, 30);
+        many[19] = 3;
+        QTest::newRow("twenty") << many << 100.0 << 200.0;
+    }
+    void switchedLinks_areMeasured() {
+        QFETCH(Rates, workers);
+        QFETCH(double, host);
+        QFETCH(double, latencyUs);
+        const Probed probed = probe(room(workers, host, latencyUs));
+        QVERIFY(!probed.network.medium);
+        QVERIFY2(probed.seconds < 5.5, qPrintable(QString::number(probed.seconds)));
+        workers.push_back(host);
+        for (std::size_t rank = 0; rank < workers.size(); ++rank) {
+            const LinkEstimate& link = probed.network.machines.at(rank);
+            QVERIFY(isNear(link.up, workers[rank]) && isNear(link.down, workers[rank]));
+        }
+        // A machine's partners may be busy or slow, but the slowest link is always known exactly.
+        QVERIFY(!probed.network.machines[std::ranges::min_element(workers) - workers.begin()].atLeast);
+        const auto bounds = std::ranges::count(probed.network.machines, true, &LinkEstimate::atLeast);
+        const int withoutATurn = latencyUs > 1000 ? 1 : 0;  // longer rounds use up the time
+        QVERIFY2(bounds <= std::ssize(workers) / 10 + withoutATurn, qPrintable(QString::number(bounds)));
+    }
+
+    void linkThatNobodyCanFill_isALowerBound() {
+        const auto machines = probe(room({20, 20, 20}, 200)).network.machines;
+        QVERIFY(machines.back().atLeast && isNear(machines.back().up, 60));
+        QVERIFY(!machines.front().atLeast && isNear(machines.front().up, 20));
+        for (const LinkEstimate& link : probe(room({10}, 100)).network.machines)
+            QVERIFY(link.atLeast && isNear(link.up, 10));
+    }
+
+    void slowStart_isNotTakenForACapacity() {
+        for (const double latencyUs : {5e3, 20e3, 50e3, 150e3})
+            for (const double rate : {10, 50, 200, 1000})
+                for (const LinkEstimate& link : probe(room(Rates(3, rate), rate, latencyUs)).network.machines)
+                    QVERIFY2(link.atLeast || isNear(link.up, rate), qPrintable(QString::number(latencyUs)));
+    }
+
+    void slowUpload_isToldFromTheDownload() {
+        ClusterSpec cluster = room({50, 5, 50}, 50);
+        cluster.overrides[1].downGbitPerS = 0.04;
+        const LinkEstimate link = probe(cluster).network.machines[1];
+        QVERIFY(isNear(link.up, 5) && isNear(link.down, 40));
+    }
+
+    void sharedMedium_isNotBlamedOnALink() {
+        ClusterSpec cluster = room(Rates(5, 300), 300);
+        cluster.mediumGbitPerS = 0.04;
+        const NetworkEstimate network = probe(cluster).network;
+        QVERIFY(isNear(network.medium.value_or(0), 40));
+        QVERIFY(std::ranges::all_of(network.machines, &LinkEstimate::atLeast));
+    }
+
+    void randomRooms_getNoWrongCapacity() {
+        constexpr std::array kRates{2.0, 5.0, 10.0, 20.0, 20.0, 20.0, 50.0};
+        Random random(5);
+        for (int trial = 0; trial < 60; ++trial) {
+            Rates rates(3 + random.below(7));
+            for (double& rate : rates) rate = kRates.at(random.below(kRates.size()));
+            const NetworkEstimate network =
+                probe(room({rates.begin(), rates.end() - 1}, rates.back())).network;
+            QString where;
+            QDebug(&where) << rates;
+            QVERIFY2(!network.medium, qPrintable(where));
+            for (std::size_t rank = 0; rank < rates.size(); ++rank) {
+                const LinkEstimate& link = network.machines[rank];
+                const double slower = std::min(link.up, link.down);
+                QVERIFY2(link.atLeast ? slower * 8e-6 < 1.1 * rates[rank] : isNear(slower, rates[rank]),
+                         qPrintable(where));
+            }
+        }
+    }
+
+    void invalidMessage_endsTheProbe() {
+        for (const std::int64_t size : {0, 31, 32}) {
+            const std::vector bytes(size, std::byte{0xff});
+            const auto sendGarbage = [&](const ProbeRank& own) {
+                send(own.comm, Rank{1}, {.bytes = bytes, .payloadBytes = size});
+            };
+            try {
+                probe(room({20}, 20), sendGarbage);
+                QFAIL("the probe accepted it");
+            } catch (const CommError& error) {
+                QCOMPARE(error.kind(), CommError::Kind::WrongSize);
+            }
+        }
+    }
+};
+
+RONDO_TEST(TestLinkProbe)
+
+}  // namespace tst_link_probe
+
+#include "tst_link_probe.moc"

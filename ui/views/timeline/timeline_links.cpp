@@ -1,0 +1,138 @@
+#include <QFontMetrics>
+#include <algorithm>
+#include <cmath>
+
+#include "ui/kit/number_text.h"
+#include "ui/tr.h"
+#include "ui/views/timeline/timeline_parts.h"
+
+namespace rondo::ui {
+
+namespace {
+
+bool isDuplex(NetworkLink link) {
+    return link.kind != NetworkLink::Kind::Medium;
+}
+
+QFont linkNameFont(const Theme& theme) {
+    QFont font = captionFont(theme);
+    font.setWeight(QFont::DemiBold);
+    return font;
+}
+
+/// Empty if it is unknown.
+QString capacityText(const LinkCapacities& capacities, NetworkLink link) {
+    const MeasuredMachine* machine =
+        link.kind == NetworkLink::Kind::Machine ? capacities.machineOf(link.index) : nullptr;
+    if (machine) return QString::fromStdString(machine->bandwidthText());
+    const auto capacity = std::min(capacities.of({link, true}), capacities.of({link, false}));
+    return capacity ? bandwidthText(*capacity) : QString();
+}
+
+/// One value for each pixel.
+std::vector<double> visibleRates(const TimelineScene& scene, LinkDirection direction) {
+    return scene.store->linkHistory().rates(direction, scene.window.begin, scene.window.end,
+                                            scene.lanes().width(), scene.store->capacities().of(direction));
+}
+
+/// `reach` is the height of `full`, negative for bars that go up from `origin`.
+void paintRateBars(QPainter& painter, std::span<const double> rates, double full, QPoint origin, int reach,
+                   const QColor& colour) {
+    const auto heightOf = [&](double rate) {
+        constexpr double kRoundingError = 1e-6;
+        return rate <= kRoundingError * full ? 0 : std::max(1, qRound(rate / full * std::abs(reach)));
+    };
+    for (std::size_t first = 0, end = 0; first < rates.size(); first = end) {
+        const int height = heightOf(rates[first]);
+        while (end < rates.size() && heightOf(rates[end]) == height) ++end;
+        if (height > 0)
+            painter.fillRect(origin.x() + static_cast<int>(first), origin.y() - (reach < 0 ? height : 0),
+                             static_cast<int>(end - first), height, colour);
+    }
+}
+
+bool limitsRun(const TimelineScene& scene, NetworkLink link) {
+    const Bottleneck& found = scene.verdict.bottleneck;
+    return link.kind == NetworkLink::Kind::Machine && found.rank == link.index &&
+           found.kind == BottleneckKind::Link;
+}
+
+void paintLinkTrack(QPainter& painter, const TimelineScene& scene, NetworkLink link, const QRect& box) {
+    const Theme& theme = scene.theme;
+    const LinkCapacities& capacities = scene.store->capacities();
+    const std::vector<double> out = visibleRates(scene, {link, true}),
+                              in = visibleRates(scene, {link, false});
+    const double peak = std::max(std::ranges::max(out), std::ranges::max(in));
+    const int reach = isDuplex(link) ? (box.height() - 1) / 2 : box.height() - 1, axis = box.top() + reach;
+    const QColor colour = limitsRun(scene, link) ? theme.fault : theme.communication;
+    const auto outward = capacities.of({link, true}), inward = capacities.of({link, false});
+    paintRateBars(painter, out, outward.value_or(peak), {box.left(), axis}, -reach, colour);
+    paintRateBars(painter, in, inward.value_or(peak), {box.left(), axis + 1}, reach,
+                  mixed(theme.panel, colour, 0.5));
+    painter.fillRect(box.left(), axis, box.width(), 1, theme.line);
+    painter.setPen(QPen(theme.mutedText, 1, Qt::DashLine));
+    if (outward) painter.drawLine(box.left(), box.top(), box.right(), box.top());
+    if (inward && isDuplex(link)) painter.drawLine(box.left(), axis + reach, box.right(), axis + reach);
+
+    const int left = theme.space(2), line = QFontMetrics(captionFont(theme)).height();
+    const QRect upper(left, box.center().y() - line + 1, box.left() - left - theme.space(1), line),
+        lower = upper.translated(0, line);
+    QString capacity = capacityText(capacities, link);
+    if (capacity.isEmpty() && peak > 0) capacity = tr("peak %1").arg(bandwidthText(peak));
+    painter.setFont(captionFont(theme));
+    painter.setPen(theme.mutedText);
+    painter.drawText(lower, Qt::AlignLeft | Qt::AlignVCenter, capacity);
+    if (isDuplex(link)) {
+        painter.drawText(upper, Qt::AlignRight | Qt::AlignVCenter, tr("out"));
+        painter.drawText(lower, Qt::AlignRight | Qt::AlignVCenter, tr("in"));
+    }
+    painter.setFont(linkNameFont(theme));
+    painter.setPen(limitsRun(scene, link) ? theme.faultText : theme.text);
+    painter.drawText(upper, Qt::AlignLeft | Qt::AlignVCenter, linkName(link, *scene.store));
+}
+
+}  // namespace
+
+int linkNamesWidth(const TimelineScene& scene) {
+    const QFontMetrics plain(captionFont(scene.theme)), strong(linkNameFont(scene.theme));
+    int widest = 0;
+    for (const NetworkLink link : scene.tracks) {
+        const QString capacity = capacityText(scene.store->capacities(), link);
+        widest = std::max(
+            {widest,
+             strong.horizontalAdvance(linkName(link, *scene.store)) + plain.horizontalAdvance(tr("out")),
+             plain.horizontalAdvance((capacity.isEmpty() ? tr("peak 44.4 Mbit/s") : capacity) + tr("in"))});
+    }
+    return widest + scene.theme.space(5);
+}
+
+void paintLinkTracks(QPainter& painter, const TimelineScene& scene) {
+    QRect row = scene.links();
+    row.setHeight(scene.trackHeight);
+    for (const NetworkLink link : scene.tracks) {
+        paintLinkTrack(painter, scene, link, row.adjusted(0, scene.theme.space(1), 0, 0));
+        row.translate(0, scene.trackHeight);
+    }
+}
+
+QString linkTrackTipAt(const TimelineScene& scene, NetworkLink link, int x) {
+    const RunStore& store = *scene.store;
+    if (x < scene.lanes().left())
+        return tr("%1: outgoing traffic goes up, incoming traffic goes down, and dashed lines mark a known "
+                  "capacity.\n"
+                  "Click a link in the picture to add it, and its name here to remove it.")
+            .arg(linkName(link, store));
+    const auto rateText = [&](bool outgoing) {
+        const auto capacity = store.capacities().of({link, outgoing});
+        const double rate =
+            visibleRates(scene, {link, outgoing})
+                .at(static_cast<std::size_t>(std::min(x, scene.lanes().right()) - scene.lanes().left()));
+        if (rate < 1) return tr("idle");
+        return capacity ? tr("%1 of %2").arg(bandwidthText(rate), bandwidthText(*capacity))
+                        : bandwidthText(rate);
+    };
+    return linkName(link, store) + u'\n' +
+           (isDuplex(link) ? tr("Out: %1\nIn: %2").arg(rateText(true), rateText(false)) : rateText(true));
+}
+
+}  // namespace rondo::ui
