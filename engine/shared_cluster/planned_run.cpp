@@ -103,6 +103,8 @@ class RunPlanner {
             replaced.append(replaced.empty() ? "" : ", ").append(path);
         };
         clear("cluster.link", json::object());
+        clear("cluster.server_link", json::object());
+        clear("cluster.medium_gbit_per_s", nullptr);
         clear("cluster.shaped", false);
         clear("cluster.overrides", json::array());
         clear("cluster.times.message_ms", nullptr);
@@ -164,8 +166,6 @@ class RunPlanner {
         const bool oneMachine = spec.workers <= cluster.devicesPerMachine;
         spec.cluster.link = {.latencyUs = oneMachine ? 0 : cluster.latencyUs,
                              .gbitPerS = oneMachine ? cluster.internalGbitPerS : cluster.gbitPerS};
-        spec.cluster.serverLink = {};
-        spec.cluster.mediumGbitPerS.reset();
         spec.cluster.groups.latencyUs = spec.cluster.link.latencyUs;
         spec.cluster.groups.gbitPerS = spec.cluster.link.gbitPerS;
         spec.split = {};

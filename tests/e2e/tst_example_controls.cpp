@@ -145,9 +145,11 @@ class TestExampleControls final : public QObject {
         bool isFirstChange = true;
         for (const ExampleControl& control : example.question.controls) {
             if (takesPictures_ && !isFirstChange) break;
+            // The form's rows also have the defaults that the JSON leaves out.
+            const std::vector<FormRow> rows = document.rows();
+            const auto row = std::ranges::find(rows, control.path, &FormRow::path);
             const boost::json::value stated = valueAt(document.json(), control.path);
-            const QString own =
-                stated.is_null() && control.path == "defence.kind" ? "none" : fieldText(stated);
+            const QString own = fieldText(stated.is_null() && row != rows.end() ? row->value : stated);
             QVERIFY2(control.values.empty() || std::ranges::count(control.values, own, fieldText) == 1,
                      control.path.c_str());
             for (const boost::json::value& value : alternativesToTry(control, own, index)) {

@@ -90,6 +90,10 @@ void RunAttempt::record(Rank rank, StepActivity::Kind kind, Picoseconds begin) {
         latest);
 }
 
+bool RunAttempt::overlapsSends() const {
+    return shared_.plan.spec.cluster.sharing == LinkSharing::Fair;
+}
+
 void RunAttempt::carried(Rank from, Rank to, Picoseconds begin, double bytesPerSecond) {
     shared_.network.recordRate(index_, endpointOf(from).machine, endpointOf(to).machine, begin,
                                bytesPerSecond);

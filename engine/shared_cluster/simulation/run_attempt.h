@@ -49,6 +49,7 @@ class RunAttempt final : private DryHost, private FlowRoutes {
     Route between(Rank from, Rank to) override {
         return shared_.network.between(endpointOf(from), endpointOf(to));
     }
+    bool overlapsSends() const override;
     void carried(Rank from, Rank to, Picoseconds begin, double bytesPerSecond) override;
 
     ClusterEndpoint endpointOf(Rank rank) const;

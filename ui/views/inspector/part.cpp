@@ -176,9 +176,8 @@ void Part::setIn(RunSpec& spec, PartSetting quantity, double value) const {
 std::string Part::pathIn(const RunSpec& spec, PartSetting quantity) const {
     if (quantity == PartSetting::Speed && spec.runOn != RunOn::Virtual) return "faults";
     if (hasOwner()) return "cluster.overrides";
-    return std::string(kind == Kind::Uplink       ? "cluster.groups."
-                       : kind == Kind::ServerLink ? "cluster.server_link."
-                                                  : "cluster.link.") +
+    if (kind == Kind::Uplink) return "cluster.groups";
+    return std::string(kind == Kind::ServerLink ? "cluster.server_link." : "cluster.link.") +
            (quantity == PartSetting::Bandwidth ? "gbit_per_s" : "latency_us");
 }
 

@@ -185,13 +185,26 @@ class tst_timeline_view : public QObject {
         QTRY_VERIFY(!QToolTip::isVisible());
     }
 
-    void eightWorkers_areAllNamedInTheBottomCard() {
+    void limitingLink_displacesWorkersOnlyOnAProjector() {
         store_->apply(RingRun{.workers = 8, .steps = 4}.all());
+        view_->resize(1062, 182);
+        QCOMPARE(view_->tracks().size(), 1U);
+        QCOMPARE(texts().filter(QRegularExpression("^Worker \\d$")).size(), 8);
+        setTheme(*view_, Theme::projector());
+        view_->resize(1342, 165);
+        QCOMPARE(view_->tracks().size(), 1U);
+        QCOMPARE(texts().filter("of 8 ranks").size(), 1);
+    }
+
+    void eightWorkers_areAllNamedInTheBottomCard() {
+        std::vector<Event> events = RingRun{.workers = 8, .steps = 4}.all();
+        std::erase_if(events, [](const Event& event) { return std::holds_alternative<Message>(event); });
+        store_->apply(events);
         for (const auto& [theme, size] :
              {std::pair(&Theme::light(), QSize(1062, 182)), {&Theme::projector(), QSize(1342, 165)}}) {
             setTheme(*view_, *theme);
             view_->resize(size);
-            QCOMPARE(texts().filter(QRegularExpression("^Worker \\d$")).size(), 8);
+            QCOMPARE(texts().filter("Worker").size(), 8);
             QVERIFY(view_->placeOf(7, Lane::Communication).bottom() <= size.height());
         }
     }
