@@ -30,7 +30,7 @@ class FlowConnections final : private SharedLinks::Sender, private Scheduler::Ta
     void cancel();
 
   private:
-    struct Waiting {
+    struct Waiting {  // NOLINT(bugprone-exception-escape): paths have equal capacities, so moving one fits
         std::uint32_t message;
         std::int64_t bytes;
         // For a message at the relay: its route from there, and when it began to leave its sender.
