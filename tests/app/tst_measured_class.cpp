@@ -29,7 +29,8 @@ class TestMeasuredClass : public QObject {
             const QJsonValue machine = machines[rank];
             QCOMPARE(machine["rank"].toInt(), rank);
             QCOMPARE(machine["relayed"].toBool(), machine["name"] == "hidden");
-            QVERIFY(machine["at_least"].toBool());
+            // Behind a relay, the host cannot tell that a worker is on its own computer.
+            QVERIFY(machine["at_least"].toBool() || machine["relayed"].toBool());
             for (const char* key : {"mbit_per_s", "round_trip_ms", "gflops"})
                 QVERIFY2(machine[key].toDouble() > 0, key);
         }

@@ -47,8 +47,9 @@ class Classroom(Journey):
         self.find("relayed to pc3")
         self.find("at least .*bit/s")
         self.click("Lab", "TopBar")
-        self.find(r".*step [1-9]\d.*", "TopBar")
-        self.click("Stop", "TopBar")
+        # The run may have finished by now, which disables Stop.
+        self.find(r".*step [1-9]\d.*|Finished.*", "TopBar")
+        self.xdotool(*self.point(self.widgets("Stop", "TopBar")[0]), "click", 1)
         self.click("Simulate this class")
         self.find("The settings now simulate this class.* may be faster.*")
         self.assertTrue(self.find("Simulated")["checked"])
