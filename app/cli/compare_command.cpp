@@ -51,21 +51,51 @@ std::string wrapped(const std::string& text, const std::string& indent = "") {
     return lines + '\n';
 }
 
-void addSettings(std::vector<Line>& lines, const std::vector<SettingDifference>& settings) {
+/// Of the first run with each of the others.
+using Comparisons = std::vector<RunComparison>;
+
+/// "A" to "Z", and then "AA", like the columns of a spreadsheet.
+std::string letterOf(std::size_t run) {
+    constexpr std::size_t kLetters = 26;
+    return (run < kLetters ? "" : letterOf(run / kLetters - 1)) + static_cast<char>('A' + run % kLetters);
+}
+
+void addSettings(std::vector<Line>& lines, const Comparisons& all) {
     constexpr std::size_t kMost = 60;
-    if (settings.empty())
-        lines.push_back({"Settings", "equal", "", ""});
-    else
-        lines.push_back({"Settings that differ", "", "", ""});
-    for (std::size_t i = 0; i < std::min(settings.size(), kMost); ++i) {
-        const SettingDifference& one = settings[i];
-        const auto words = [&](const std::optional<json::value>& value) {
-            return value ? shortened(settingWords(one.row, *value), kMostInCell) : "-";
-        };
-        lines.push_back({"  " + one.row.label, words(one.a), words(one.b), one.row.path});
+    std::vector<Line> rows;
+    for (std::size_t i = 0; i < all.size(); ++i)
+        for (const SettingDifference& one : all[i].settings) {
+            const auto words = [&](const std::optional<json::value>& value) {
+                return value ? shortened(settingWords(one.row, *value), kMostInCell) : "-";
+            };
+            auto row = std::ranges::find(rows, one.row.path, [](const Line& line) { return line.back(); });
+            if (row == rows.end()) {
+                row = rows.emplace(row, lines.front().size(), words(one.a));
+                row->front() = "  " + one.row.label;
+                row->back() = one.row.path;
+            }
+            (*row)[i + 2] = words(one.b);
+        }
+    lines.push_back(rows.empty() ? Line{"Settings", "equal"} : Line{"Settings that differ"});
+    std::copy_n(rows.begin(), std::min(rows.size(), kMost), std::back_inserter(lines));
+    if (rows.size() > kMost)
+        lines.push_back({"  " + std::to_string(rows.size() - kMost) + " more (see --json)"});
+}
+
+/// Each figure that any run has, with the values of the first run in `a`, and a list of the others' in `b`.
+std::vector<FigurePair> mergedFigures(const Comparisons& all, std::vector<FigurePair> RunComparison::*list) {
+    std::vector<FigurePair> rows;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        auto next = rows.begin();
+        for (const FigurePair& pair : all[i].*list) {
+            auto row = std::ranges::find(rows, pair.name, &FigurePair::name);
+            if (row == rows.end())
+                row = rows.insert(next, {pair.name, pair.a, json::array(all.size()), pair.metric});
+            row->b.get_array()[i] = pair.b;
+            next = row + 1;
+        }
     }
-    if (settings.size() > kMost)
-        lines.push_back({"  " + std::to_string(settings.size() - kMost) + " more (see --json)", "", "", ""});
+    return rows;
 }
 
 std::string differenceOf(const FigurePair& pair, bool percent) {
@@ -77,19 +107,23 @@ std::string differenceOf(const FigurePair& pair, bool percent) {
     return a == 0 ? "" : (b / a < 1 ? "" : "+") + roundedNumber(100 * (b / a - 1), 3) + "%";
 }
 
-/// `factor` converts its numbers to `unit`. Times on different clocks have no difference.
+/// Takes a row of mergedFigures(). `factor` converts its numbers to `unit`. Times on different clocks have no
+/// difference.
 void addFigure(std::vector<Line>& lines, const FigurePair& pair, const std::string& label, bool sameClock,
                MetricUnit unit, double factor = 1) {
     constexpr std::size_t kMaxText = 13;
-    if (pair.a.is_null() && pair.b.is_null()) return;
+    const json::array& others = pair.b.get_array();
+    if (pair.a.is_null() && others == json::array(others.size())) return;
     const auto cell = [&](const json::value& value) -> std::string {
         if (value.is_null()) return "-";
         if (value.is_string()) return shortened(std::string(value.get_string()), kMaxText);
         return preciseText(factor * value.to_number<double>(), unit);
     };
     const bool compares = sameClock || (unit != MetricUnit::Seconds && unit != MetricUnit::Milliseconds);
-    lines.push_back({"  " + label, cell(pair.a), cell(pair.b),
-                     compares ? differenceOf(pair, unit == MetricUnit::Fraction) : ""});
+    Line& line = lines.emplace_back(Line{"  " + label, cell(pair.a)});
+    for (const json::value& other : others) line.push_back(cell(other));
+    if (compares && others.size() == 1)
+        line.push_back(differenceOf({pair.name, pair.a, others.front()}, unit == MetricUnit::Fraction));
 }
 
 /// Names the differing settings that may explain a different loss.
@@ -130,7 +164,7 @@ std::string weightsText(const WeightsComparison& weights, const std::vector<Sett
            causeOfDifference(settings);
 }
 
-std::string timesText(const TimesComparison& times) {
+std::string timesText(const TimesComparison& times, const std::string& letter) {
     if (!times.sameClock)
         return "Times: one run is simulated and the other is measured, so their times are not comparable.";
     if (!times.compared)
@@ -138,40 +172,62 @@ std::string timesText(const TimesComparison& times) {
                "means above.";
     if (!times.firstDifferent)
         return "Times: all steps that both runs recorded are identical to the nanosecond.";
-    const auto end = [](const char* run, const std::optional<Span>& span) {
+    const auto end = [](const std::string& run, const std::optional<Span>& span) {
         return run +
                (span ? formatText(" it ends at %.9f s", secondsOf(span->stamp.at)) : " it does not occur");
     };
     const Span& span = times.firstDifferent->either();
     return "Times: the first difference is in the " + phaseWords(nameOf(span.phase)) + " phase of rank " +
            std::to_string(span.stamp.rank.value) + " at step " + std::to_string(span.step + 1) + ". " +
-           end("In A", times.firstDifferent->a) + "; " + end("in B", times.firstDifferent->b) + ".";
+           end("In A", times.firstDifferent->a) + "; " + end("in " + letter, times.firstDifferent->b) + ".";
 }
 
-std::string textOf(const RunComparison& comparison) {
-    std::vector<Line> lines{{"", "A", "B", ""}};
-    addSettings(lines, comparison.settings);
-    lines.push_back({"Metrics", "", "", ""});
-    const bool sameClock = comparison.times.sameClock;
-    for (const FigurePair& pair : comparison.figures) {
+std::string textOf(const Comparisons& all) {
+    std::vector<Line> lines{Line(all.size() + 3)};
+    for (std::size_t run = 0; run <= all.size(); ++run) lines.front()[run + 1] = letterOf(run);
+    addSettings(lines, all);
+    lines.push_back({"Metrics"});
+    const bool sameClock = all.front().times.sameClock;
+    for (const FigurePair& pair : mergedFigures(all, &RunComparison::figures)) {
         if (pair.metric)
             addFigure(lines, pair, infoOf(*pair.metric).lowerLabel(), sameClock, infoOf(*pair.metric).unit);
         else if (pair.name != "error")  // it is above the table
             addFigure(lines, pair, pair.name == "status" ? "status" : "final weights", true,
                       MetricUnit::Number);
     }
-    if (!comparison.times.compared || comparison.times.firstDifferent) {
-        lines.push_back({"Mean time per worker and step", "", "", ""});
-        for (const FigurePair& pair : comparison.phases)
+    if (std::ranges::any_of(
+            all, [](const auto& one) { return !one.times.compared || one.times.firstDifferent; })) {
+        lines.push_back({"Mean time per worker and step"});
+        for (const FigurePair& pair : mergedFigures(all, &RunComparison::phases))
             addFigure(lines, pair, phaseWords(pair.name), sameClock, MetricUnit::Milliseconds, 1000);
     }
-    return inColumns(lines, lines.front().size()) + '\n' +
-           wrapped(weightsText(comparison.weights, comparison.settings)) +
-           wrapped(timesText(comparison.times));
+    for (Line& line : lines) line.resize(lines.front().size());
+    std::string text = inColumns(lines, lines.front().size());
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        text += all.size() > 1 ? "\nA and " + letterOf(i + 1) + '\n' : "\n";
+        text += wrapped(weightsText(all[i].weights, all[i].settings));
+        text += wrapped(timesText(all[i].times, letterOf(i + 1)));
+    }
+    return text;
 }
 
-std::string headOf(const char* letter, const RecordedRun& run) {
-    std::string text = std::string(letter) + "  " + run.file + ": " + run.spec.name + '\n';
+/// Two runs have the keys of their comparison. With more, `comparisons` also has one for each further run.
+json::object jsonOf(const Comparisons& all, const std::vector<std::string>& files) {
+    json::object out = toJson(all.front());
+    if (all.size() == 1) return out;
+    json::array list;
+    for (const RunComparison& one : all) {
+        json::object pair = toJson(one);
+        pair["a"] = files.front();
+        pair["b"] = files[list.size() + 1];
+        list.emplace_back(std::move(pair));
+    }
+    out["comparisons"] = std::move(list);
+    return out;
+}
+
+std::string headOf(const std::string& letter, const RecordedRun& run) {
+    std::string text = letter + "  " + run.file + ": " + run.spec.name + '\n';
     if (!run.report.error.empty()) text += wrapped(run.report.error, "   ");
     for (const std::string& note : run.notes) text += wrapped(note, "   ");
     return text;
@@ -186,16 +242,27 @@ RecordedRun readRun(const std::string& file) {
 }  // namespace
 
 int compareCommand(const CompareOptions& options) {
-    const RecordedRun a = readRun(options.a), b = readRun(options.b);
-    const RunComparison comparison = compareRuns(a, b);
+    std::vector<std::string> files{options.a, options.b};
+    files.insert(files.end(), options.more.begin(), options.more.end());
+    Comparisons all;
+    std::string heads;
+    json::array notes;
+    const auto introduce = [&](const RecordedRun& run) {
+        heads += headOf(letterOf(all.size()), run);
+        for (const std::string& note : run.notes) notes.emplace_back(run.file + ": " + note);
+    };
+    const RecordedRun first = readRun(files.front());
+    introduce(first);
+    for (std::size_t i = 1; i < files.size(); ++i) {
+        const RecordedRun other = readRun(files[i]);
+        all.push_back(compareRuns(first, other));
+        introduce(other);
+    }
     if (!options.json) {
-        print(withoutCommands(headOf("A", a) + headOf("B", b) + '\n' + textOf(comparison), '\n'));
+        print(withoutCommands(heads + '\n' + textOf(all), '\n'));
         return kDone;
     }
-    json::object out = toJson(comparison);
-    json::array notes;
-    for (const RecordedRun* run : {&a, &b})
-        for (const std::string& note : run->notes) notes.emplace_back(run->file + ": " + note);
+    json::object out = jsonOf(all, files);
     out["notes"] = std::move(notes);
     print(prettyPrint(out) + "\n");
     return kDone;

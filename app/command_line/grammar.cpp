@@ -124,7 +124,8 @@ void addRun(Grammar& cli) {
                "Run once for each value of a setting, as in batch=16,32 or seed=1..5. Repeat the option for "
                "a grid search");
     cli.flag("--answer", run.answer,
-             "Answer an example's question: run each alternative of its first control, and compare them");
+             "Answer the question of an example or demo: run each alternative of its first control, and "
+             "compare them");
     cli.option("--csv FILE", run.csv, "Write the results of a sweep to a CSV file");
     addOutputs(cli, run.checkpoints, run.output);
     cli.current().option_defaults()->group("Running as one rank of a Gloo job (run_on=gloo)");
@@ -571,11 +572,12 @@ void addModelsAndRecordings(Grammar& cli) {
     cli.option("recording FILE", replay.file, "A .rondo file, as written by run --record or jobs --record");
     cli.flag("--json", replay.json, "Print the run's final report as JSON");
 
-    auto& compare = cli.command<CompareOptions>(
-        "compare",
-        "Compare the settings and metrics of two runs, and find the first step at which they diverge");
+    auto& compare = cli.command<CompareOptions>("compare",
+                                                "Compare the settings and metrics of two or more runs, and "
+                                                "find the first step at which they diverge");
     cli.option("a FILE", compare.a, "The first run: a .rondo recording or a JSON report");
     cli.option("b FILE", compare.b, "The second run");
+    cli.option("more FILE", compare.more, "Further runs")->required(false)->allow_extra_args();
     cli.json(compare.json);
 }
 

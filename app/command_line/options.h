@@ -149,6 +149,7 @@ struct ReplayOptions {
 };
 struct CompareOptions {
     std::string a, b;  ///< recordings or reports
+    std::vector<std::string> more;
     bool json = false;
 };
 /// Writes a recording for other programs.

@@ -29,6 +29,19 @@ class TestCompare : public QObject {
         record("link.rondo", {"--set", "cluster.link.gbit_per_s=0.5"});
     }
 
+    void moreRuns_getAColumnEach() {
+        const QStringList command{"compare", at("a.rondo"), at("rate.rondo"), at("link.rondo.json"),
+                                  at("again.rondo")};
+        const QString text = call(command).out;
+        for (const char* row : {R"(A +B +C +D\s)", R"(Learning rate +(\S+) +0.05 +\1 +\1 )",
+                                R"(Bandwidth +(\S+) +\1 +0.5 +\1 )"})
+            QVERIFY2(text.contains(QRegularExpression(row)), qPrintable(text));
+        const QJsonArray all = call(command + QStringList{"--json"}).json()["comparisons"].toArray();
+        QCOMPARE(all.size(), 3);
+        QCOMPARE(all[1]["figures"],
+                 call({"compare", command[1], command[3], "--json"}).json().value("figures"));
+    }
+
     void sameRunTwice_isEqual() {
         for (const char* other : {"a.rondo", "again.rondo"}) {
             const Outcome outcome = call({"compare", at("a.rondo"), at(other), "--json"});
