@@ -22,7 +22,12 @@ namespace {
 
 constexpr std::size_t kMaxLessonBytes = 1'000'000;
 
+bool namesSettingsFile(const std::string& preset) {
+    return sameName(std::filesystem::path(preset).extension().string(), ".json");
+}
+
 Result<boost::json::value> lessonPreset(const std::string& name, const std::string& presets) {
+    if (namesSettingsFile(name)) return loadJson(name);
     std::error_code error;
     std::string file;
     std::vector<std::string> names;
@@ -33,7 +38,9 @@ Result<boost::json::value> lessonPreset(const std::string& name, const std::stri
             file = entry.path().string();
     }
     std::ranges::sort(names);
-    if (file.empty()) return Problem{"preset", "\"" + name + "\", expected one of " + listed(names)};
+    if (file.empty())
+        return Problem{"preset", "\"" + name + "\", expected one of " + listed(names) +
+                                     ", or a .json file beside the lesson"};
     return loadJson(file);
 }
 
@@ -144,7 +151,10 @@ Result<Lesson> readLesson(const std::string& file, const std::string& presets) {
     if (!lesson) return lesson;
     LineProblems problems;
     std::set<std::string> paths;
-    for (const LessonRun& run : lesson->runs) {
+    for (LessonRun& run : lesson.value().runs) {
+        if (!run.isCluster && namesSettingsFile(run.preset))
+            run.preset =
+                (std::filesystem::absolute(file).parent_path() / run.preset).lexically_normal().string();
         const auto settings = experimentOf(run, presets);
         if (settings)
             for (const FormRow& row : formRows(settings->run().spec())) paths.insert(row.path);
