@@ -19,8 +19,9 @@ set_target_properties(rondo_ui PROPERTIES AUTORCC ON UNITY_BUILD_BATCH_SIZE 80)
 # A frame's time goes to Qt's painter, not to this code.
 target_compile_options(rondo_ui PRIVATE ${RONDO_COLD_CODE})
 find_library(QRENCODE_LIBRARY qrencode REQUIRED)
+find_library(GIF_LIBRARY gif REQUIRED)
 target_link_libraries(rondo_ui PUBLIC rondo_engine Qt6::Widgets Qt6::Svg QCustomPlotQt6::QCustomPlotQt6
-    PRIVATE ${QRENCODE_LIBRARY})
+    PRIVATE ${GIF_LIBRARY} ${QRENCODE_LIBRARY})
 # LibTorch and Qt's lower-case macros can't share a file; nothing here includes Torch, and no file relies on the macros.
 target_compile_definitions(rondo_ui PUBLIC QT_NO_KEYWORDS)
 # What nearly every source includes, and no more: templates of unused headers would be instantiated in each.

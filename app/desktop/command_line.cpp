@@ -26,6 +26,7 @@
 #include "ui/run/settings/presets.h"
 #include "ui/run/sources/recordings.h"
 #include "ui/views/curves/comparison_file.h"
+#include "ui/window/settings_files.h"
 
 namespace rondo::desktop {
 
@@ -88,7 +89,7 @@ struct ClassArguments {
     bool secure() const { return join.starts_with("wss://") || watch.starts_with("wss://"); }
 };
 struct Arguments {
-    std::string file, screenshots, theme, size, html, course;
+    std::string file, screenshots, theme, size, html, animation, course;
     std::vector<std::string> lessons;
     ClassArguments otherClass;
 };
@@ -159,36 +160,50 @@ void addExportOptions(CLI::App& app, Arguments& arguments, ui::RunPageOptions& p
     CLI::Option* html = add("--export-html", "FILE", arguments.html,
                             "Write the recording as one web page, then quit. It needs no display");
     html->excludes("--lesson");
-    app.add_option("--step", page.step, "With --export-html, the step to replay. Default: a typical one")
-        ->needs(html)
+    CLI::Option* animation = add("--export-animation", "FILE", arguments.animation,
+                                 "Write one narrated step of the recording as slides (.pdf) or as a loop "
+                                 "(.gif), then quit. It needs no display");
+    animation->excludes("--lesson")->excludes(html);
+    app.add_option("--step", page.step,
+                   "With an export of a recording, the step to show. Default: a typical one")
         ->check(CLI::Range(1, std::numeric_limits<int>::max()).description({}));
     app.add_flag("--with-source", page.withSource, "With --export-html, include a script's source code")
         ->needs(html);
-    app.add_flag("--hide-attackers", page.hideAttackers, "With --export-html, do not show who is Byzantine")
-        ->needs(html);
+    app.add_flag("--hide-attackers", page.hideAttackers,
+                 "With an export of a recording, do not show who is Byzantine");
     add("--export-course", "FOLDER", arguments.course,
         "Write all built-in lessons as web pages, or those that you name with one or more --lesson, then "
         "quit. It "
         "needs no display")
-        ->excludes(html);
+        ->excludes(html)
+        ->excludes(animation);
 }
 
 /// Empty if the arguments name what an export needs.
-std::string problemOfExport(const Arguments& arguments) {
+std::string problemOfExport(const Arguments& arguments, const ui::RunPageOptions& page) {
     if (arguments.course.empty() && arguments.lessons.size() > 1)
         return "--lesson: the window opens one lesson; only --export-course takes several";
     if (!arguments.course.empty() && !arguments.file.empty())
         return arguments.file + ": --export-course takes its lessons with --lesson";
-    if (arguments.html.empty()) return {};
-    const QString file = QString::fromStdString(arguments.file);
+    if (arguments.html.empty() && arguments.animation.empty())
+        return page.step || page.hideAttackers ? std::string(page.step ? "--step" : "--hide-attackers") +
+                                                     " requires --export-html or --export-animation"
+                                               : "";
+    const bool isPage = !arguments.html.empty();
+    const std::string option = isPage ? "--export-html" : "--export-animation";
+    const QString file = QString::fromStdString(arguments.file),
+                  suffix = QFileInfo(QString::fromStdString(arguments.animation)).suffix().toLower();
+    if (!isPage && suffix != u"pdf" && suffix != u"gif")
+        return option + ": " + arguments.animation + ", expected a name that ends in .pdf or .gif";
     if (file.isEmpty())
-        return "--export-html: name a recording, as in rondo run.rondo --export-html run.html";
+        return option + ": name a recording, as in rondo run.rondo " + option +
+               (isPage ? " run.html" : " step.pdf");
     if (isJobsRecording(arguments.file))
-        return arguments.file + ": a shared cluster has no web page; use rondo-cli export --to svg";
+        return arguments.file + ": a shared cluster has no " + (isPage ? "web page" : "animation") +
+               "; use rondo-cli export --to svg";
     if (ui::looksLikeRecording(file) || file.endsWith(QStringLiteral(".rondo"))) return problemOf(file);
-    return arguments.file +
-           ": --export-html needs a recording; make one with the option --record of rondo-cli run, launch or "
-           "trace";
+    return arguments.file + ": " + option +
+           " needs a recording; make one with the option --record of rondo-cli run, launch or trace";
 }
 
 void addOptions(CLI::App& app, Arguments& arguments, Request& request) {
@@ -199,7 +214,8 @@ void addOptions(CLI::App& app, Arguments& arguments, Request& request) {
     };
     add("file", kPresetOrFile, arguments.file,
         "What to open: an example such as welcome or busy-cluster, settings or jobs (.json), a job trace, a "
-        "recording (.rondo), a comparison (.rondocmp), a dataset, a PyTorch or mpi4py script (.py, .ipynb), "
+        "recording (.rondo), a comparison (.rondocmp), a lesson (.md), a dataset, a PyTorch or mpi4py script "
+        "(.py, .ipynb), "
         "or a profiler trace or a folder of them");
     app.add_option("--lesson", arguments.lessons, "Open a built-in lesson such as ring, or your own file")
         ->type_name("NAME|FILE")
@@ -238,8 +254,9 @@ std::string take(const Arguments& arguments, const QString& resources, Request& 
     if (!given.join.empty()) request.join = placeOf(given, given.join);
     if (!given.watch.empty()) request.watch = placeOf(given, given.watch);
     if (request.watch) request.watch->name.clear();
-    if (std::string problem = problemOfExport(arguments); !problem.empty()) return problem;
+    if (std::string problem = problemOfExport(arguments, request.runPage); !problem.empty()) return problem;
     request.html = QString::fromStdString(arguments.html);
+    request.animation = QString::fromStdString(arguments.animation);
     request.course = QString::fromStdString(arguments.course);
     for (const std::string& name : arguments.lessons) {
         const auto lesson = lessonNamed(name, resources);
@@ -257,6 +274,10 @@ std::string take(const Arguments& arguments, const QString& resources, Request& 
     request.screenshots = QString::fromStdString(arguments.screenshots);
     request.theme = QString::fromStdString(arguments.theme);
     request.start = request.start || (!arguments.screenshots.empty() && !request.watch);
+    if (ui::isLessonFile(request.file) && QFileInfo(request.file).isFile()) {
+        const auto lesson = lessonNamed(arguments.file, resources);
+        return lesson ? std::string() : lesson.error();
+    }
     return request.file.isEmpty() ? std::string() : problemOf(request.file);
 }
 

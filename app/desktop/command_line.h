@@ -21,12 +21,12 @@ struct Request {
     QSize size;           ///< invalid: the one of last time
     bool startupTime = false, onlyTryDisplay = false;
     std::optional<ui::JoinPlace> join, watch;  ///< the class of another computer
-    QString html, course;                      ///< the file or folder to export, instead of opening a window
+    QString html, animation, course;           ///< the file or folder to export, instead of opening a window
     ui::RunPageOptions runPage;
     /// In a process that an export has started, the index of its lesson. `course` is then a file.
     std::optional<std::size_t> onlyLesson;
 
-    bool exports() const { return !html.isEmpty() || !course.isEmpty(); }
+    bool exports() const { return !html.isEmpty() || !animation.isEmpty() || !course.isEmpty(); }
 };
 
 /// The request, or the exit code to leave with: 0 after --help, 2 for arguments that can't be used; the

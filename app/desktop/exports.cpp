@@ -14,6 +14,7 @@
 #include "engine/base/terminal.h"
 #include "engine/base/text.h"
 #include "ui/html/course_site.h"
+#include "ui/html/run_slides.h"
 #include "ui/kit/save_file.h"
 #include "ui/pages/course/player/lesson_list.h"
 
@@ -23,14 +24,24 @@ namespace {
 
 volatile std::sig_atomic_t exportInterrupted = 0;
 
-void exportRunPage(const Request& request, const QString& resources) {
-    const OutputFile outputs[]{{"--export-html", request.html.toStdString()}};
+QByteArray animationOf(const Request& request) {
+    const ui::RunSlides slides = ui::runSlides(request.file, request.runPage,
+                                               request.animation.endsWith(u".gif", Qt::CaseInsensitive));
+    if (!slides.warning.isEmpty()) std::cerr << slides.warning.toStdString() << '\n';
+    return slides.bytes;
+}
+
+void exportRecording(const Request& request, const QString& resources) {
+    const bool isPage = !request.html.isEmpty();
+    const QString& file = isPage ? request.html : request.animation;
+    const std::array outputs{OutputFile{isPage ? "--export-html" : "--export-animation", file.toStdString()}};
     const InputFile inputs[]{{"the recording", request.file.toStdString()}};
     if (Problems problems = checkOutputs(outputs, inputs); !problems.empty())
         throw BadInput(std::move(problems));
-    const QString problem = ui::saveFile(request.html, ui::runPage(request.file, request.runPage, resources));
+    const QString problem = ui::saveFile(
+        file, isPage ? ui::runPage(request.file, request.runPage, resources) : animationOf(request));
     if (!problem.isEmpty()) throw std::runtime_error(problem.toStdString());
-    std::cerr << "Wrote " << request.html.toStdString() << ".\n";
+    std::cerr << "Wrote " << file.toStdString() << ".\n";
 }
 
 /// A terminal gets one line that changes. The window reads these lines from standard output.
@@ -93,7 +104,8 @@ int exportPages(const Request& request, const QString& resources) {
         if (type != QtWarningMsg) std::cerr << text.toStdString() << '\n';
     });
     try {
-        request.html.isEmpty() ? exportCoursePages(request, resources) : exportRunPage(request, resources);
+        request.course.isEmpty() ? exportRecording(request, resources)
+                                 : exportCoursePages(request, resources);
         return finishStandardOutput("rondo", 0);
     } catch (const BadInput& bad) {
         std::cerr << bad.what() << '\n';

@@ -8,7 +8,7 @@
 #include "engine/base/text_columns.h"
 #include "engine/data/data_files.h"
 #include "engine/results/answer.h"
-#include "engine/results/example_question.h"
+#include "engine/results/demo_file.h"
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/gradient_inversion/invert_update.h"
 #include "engine/training/tensors/machine.h"
@@ -40,7 +40,10 @@ std::vector<RunOutcome> trainEach(const std::vector<RunSpec>& specs, const Examp
                                   bool quiet) {
     std::vector<RunOutcome> outcomes;
     runSweep(
-        specs, [&](std::size_t run) { return control.label + ": " + control.nameOf(control.values[run]); },
+        specs,
+        [&](std::size_t run) {
+            return withoutCommands(control.label + ": " + control.nameOf(control.values[run]));
+        },
         quiet,
         [&](std::size_t run, const Report& report) {
             if (report.status != RunState::Stopped && run == outcomes.size())
@@ -89,14 +92,14 @@ boost::json::object answerJson(const ExampleQuestion& question, const std::vecto
 }  // namespace
 
 int questionCommand(const RunOptions& options) {
-    const ExampleQuestion question =
-        valueOrThrow(ExampleQuestion::ofFile(settingsFile(options.settings.file)));
+    const ExampleQuestion question = valueOrThrow(loadQuestion(settingsFile(options.settings.file)));
     const ExampleControl& control = question.controls.front();
     const RunSpec settings = load(options.settings);
-    requireFiles(settings.data);
     std::vector<RunSpec> specs;
-    for (const boost::json::value& value : control.values)
+    for (const boost::json::value& value : control.values) {
         specs.push_back(valueOrThrow(question.with(settings, control, value)));
+        requireFiles(specs.back().data);
+    }
 
     std::vector<NamedOutcome> runs;
     for (RunOutcome& outcome : question.measures(Metric::ReconstructionError)
@@ -110,8 +113,10 @@ int questionCommand(const RunOptions& options) {
                            : wordings.front();
     const std::string json = prettyPrint(answerJson(question, runs, answer)) + '\n';
     const bool written = options.output.report.empty() || writeFile(options.output.report, json);
-    print(options.output.json ? json
-                              : question.text + "\n\n" + answerTable(question, runs) + '\n' + answer + '\n');
+    print(options.output.json
+              ? json
+              : withoutCommands(question.text + "\n\n" + answerTable(question, runs) + '\n' + answer + '\n',
+                                '\n'));
     // An alternative that fails can be the answer.
     const bool anyRan = std::ranges::any_of(
         runs, [](const NamedOutcome& run) { return run.outcome.ending.state != RunState::Failed; });

@@ -1,7 +1,6 @@
 #include "engine/results/example_question.h"
 
 #include <algorithm>
-#include <filesystem>
 
 #include "engine/base/plain_number.h"
 #include "engine/settings/form.h"
@@ -24,6 +23,7 @@ std::string presetText(const boost::json::value& entry, std::string_view key) {
 
 boost::json::array presetList(const boost::json::value& entry, std::string_view key) {
     const boost::json::value list = presetMember(entry, key);
+    if (key == "measure" && list.is_string()) return boost::json::array(1, list);
     return list.is_array() ? list.get_array() : boost::json::array();
 }
 
@@ -48,7 +48,8 @@ Result<RunSpec> withValidValue(const boost::json::value& settings, const std::st
     if (spec || dot == std::string::npos || !value.is_string()) return spec;
     boost::json::value* group = findSetting(*changed, path.substr(0, dot));
     for (const Problem& problem : spec.problems())
-        if (group && problem.where != path && problem.where.starts_with(path.substr(0, dot + 1)))
+        if (group && group->is_object() && problem.where != path &&
+            problem.where.starts_with(path.substr(0, dot + 1)))
             group->as_object().erase(problem.where.substr(dot + 1));
     return runSpecFrom(*changed);
 }
@@ -62,7 +63,10 @@ bool isSameRun(RunSpec a, const RunSpec& b) {
 
 bool ExampleControl::isSlider() const {
     constexpr std::size_t kMinStops = 4;
-    return values.size() >= kMinStops && values.front().is_number() && names.empty();
+    return values.size() >= kMinStops && names.empty() &&
+           std::ranges::all_of(values, [](const auto& value) { return value.is_number(); }) &&
+           std::ranges::is_sorted(values, {},
+                                  [](const boost::json::value& value) { return value.to_number<double>(); });
 }
 
 boost::json::value ExampleControl::valueIn(const RunSpec& spec) const {
@@ -107,27 +111,10 @@ ExampleQuestion ExampleQuestion::of(const boost::json::value& entry) {
     for (const boost::json::value& control : presetList(entry, "controls"))
         question.controls.push_back({presetText(control, "path"), presetText(control, "label"),
                                      presetList(control, "values"), presetTexts(control, "names"),
-                                     presetTexts(control, "phrases")});
+                                     presetTexts(control, "phrases"), presetMember(control, "settings")});
     for (const std::string& key : presetTexts(entry, "measure"))
         if (const auto metric = metricWithKey(key)) question.measure.push_back(*metric);
     return question;
-}
-
-Result<ExampleQuestion> ExampleQuestion::ofFile(const std::string& file) {
-    const std::filesystem::path path(file);
-    const auto list = loadJson((path.parent_path() / "presets.json").string());
-    for (const boost::json::value& entry :
-         list && list->is_array() ? list->get_array() : boost::json::array()) {
-        ExampleQuestion question = of(entry);
-        if (presetText(entry, "file") != path.filename() || question.measure.empty() ||
-            question.controls.empty() || question.controls.front().values.empty())
-            continue;
-        const auto baseline = loadRunSpec(file);
-        if (!baseline) return baseline.problems();
-        question.baseline = *baseline;
-        return question;
-    }
-    return Problem{file, "this is not an example with a question; name one such as server-or-ring"};
 }
 
 bool ExampleQuestion::measures(Metric metric) const {
@@ -142,23 +129,34 @@ bool ExampleQuestion::isAboutSpeed() const {
     });
 }
 
+boost::json::value ExampleQuestion::droppedFrom(const RunSpec& spec, const ExampleControl& control) const {
+    const boost::json::value present = control.valueIn(spec);
+    if (!present.is_string()) return {};
+    const std::string group = control.path.substr(0, control.path.rfind('.'));
+    boost::json::value own = toStandardJson(baseline), saved = control.settings;
+    if (const boost::json::value* savedGroup = findSetting(saved, group);
+        savedGroup && savedGroup->is_object()) {
+        const boost::json::value* savedValue = findSetting(saved, control.path);
+        return savedValue && *savedValue != present ? saved : boost::json::value();
+    }
+    const boost::json::value* ownGroup = findSetting(own, group);
+    if (!ownGroup || present == control.valueIn(baseline)) return {};
+    const auto plain = withValue(own, control.path, present);
+    if (!control.path.ends_with(".kind") && plain && runSpecFrom(*plain)) return {};
+    return withValue({}, group, *ownGroup).value();
+}
+
 Result<RunSpec> ExampleQuestion::with(const RunSpec& spec, const ExampleControl& control,
                                       const boost::json::value& value) const {
-    const boost::json::value present = control.valueIn(spec);
-    if (isSameSetting(present, value)) return spec;
-    boost::json::value settings = toStandardJson(spec), own = toStandardJson(baseline);
+    if (isSameSetting(control.valueIn(spec), value)) return spec;
+    boost::json::value settings = toStandardJson(spec), dropped = droppedFrom(spec, control);
     const std::string group = control.path.substr(0, control.path.rfind('.'));
-    const auto droppedSettings = [&] {
-        const auto plain = withValue(own, control.path, present);
-        return present.is_string() && (control.path.ends_with(".kind") || !plain || !runSpecFrom(*plain));
-    };
-    const boost::json::value* ownGroup = findSetting(own, group);
-    if (ownGroup && !isSameSetting(present, control.valueIn(baseline)) && droppedSettings()) {
+    if (const boost::json::value* ownGroup = findSetting(dropped, group)) {
         settings = withValue(settings, group, *ownGroup).value();
         for (const ExampleControl& other : controls)
             if (const boost::json::value kept = other.valueIn(spec);
                 other.path != control.path && other.path.starts_with(group + '.') && !kept.is_null())
-                settings = withValue(settings, other.path, kept).value();
+                if (auto changed = withValue(settings, other.path, kept)) settings = std::move(*changed);
     }
     return withValidValue(settings, control.path, value);
 }

@@ -19,6 +19,9 @@ struct ExampleControl {
     /// What follows "with" in a sentence: one for each alternative, or a single pattern such as
     /// "{} micro-batch{es}", where {} stands for the name, and letters in braces are the plural ending.
     std::vector<std::string> phrases = {};
+    /// The settings that one alternative needs and the others rule out, such as {"compression": {"kind":
+    /// "top_k", "density": 0.001}}. Null if the baseline has them.
+    boost::json::value settings = {};
 
     bool isSlider() const;
     /// Null if these settings do not have it.
@@ -36,10 +39,9 @@ struct ExampleQuestion {
     std::vector<Metric> measure = {};  ///< one metric, or two for a trade-off
     RunSpec baseline = {};             ///< the example's own settings
 
-    /// From an entry of presets.json, without the baseline. Whatever is malformed is left out.
+    /// From a `demo` object as it is written, without the baseline. Whatever is malformed is left out; see
+    /// readDemo().
     static ExampleQuestion of(const boost::json::value& entry);
-    /// From the presets.json beside an example's settings file.
-    static Result<ExampleQuestion> ofFile(const std::string& file);
 
     bool measures(Metric metric) const;
     /// True if a bottleneck bears on the answer.
@@ -48,6 +50,9 @@ struct ExampleQuestion {
     /// it needs come back from the baseline.
     Result<RunSpec> with(const RunSpec& spec, const ExampleControl& control,
                          const boost::json::value& value) const;
+    /// What with() has to bring back, in the form of ExampleControl::settings; null if `spec` has lost
+    /// nothing.
+    boost::json::value droppedFrom(const RunSpec& spec, const ExampleControl& control) const;
     /// What sets `spec` apart from `other`, to follow "with": "the median". Empty unless these controls alone
     /// do, and have words for it.
     std::string phraseFor(const RunSpec& spec, RunSpec other) const;

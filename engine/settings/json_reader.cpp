@@ -357,6 +357,12 @@ class Reader final : public JsonValueVisitor {
 }  // namespace
 
 void readInto(RunSpec& spec, const json::object& object, Problems& problems) {
+    if (object.contains("demo")) {  // it is about the run, but no setting of it (results/demo_file.h)
+        json::object settings;
+        for (const auto& member : object)
+            if (member.key() != "demo") settings.insert(member);
+        return readInto(spec, settings, problems);
+    }
     Reader::read([&](SpecVisitor& v) { spec.describe(v); }, object, problems, aliasOf);
     spec.data = dataOf(spec);
 }

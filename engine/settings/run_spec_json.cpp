@@ -38,14 +38,35 @@ Result<json::value> parsed(std::string_view text) {
                            (told ? fault.what : read.error.message())};
 }
 
+/// The values that the controls of a demo have for a setting.
+std::vector<json::value*> demoValuesOf(json::value& settings, std::string_view setting) {
+    std::vector<json::value*> found;
+    json::value* controls = findSetting(settings, "demo.controls");
+    if (!controls || !controls->is_array()) return found;
+    for (json::value& control : controls->get_array()) {
+        json::value *path = findSetting(control, "path"), *values = findSetting(control, "values");
+        if (json::value* own = findSetting(control, "settings")) found.push_back(findSetting(*own, setting));
+        if (path && *path == json::value(setting) && values && values->is_array())
+            for (json::value& value : values->get_array()) found.push_back(&value);
+    }
+    return found;
+}
+
 /// Applies `change` to each file path that the settings contain.
 template <class Change>
 json::value withPaths(json::value settings, const Change& change) {
-    for (const char* setting :
-         {"data.path", "data.test_path", "model.start_from", "distill.teacher", "requests.path"})
-        if (json::value* path = findSetting(settings, setting);
-            path && path->is_string() && !path->as_string().empty())
+    const auto apply = [&change](json::value* path) {
+        if (path && path->is_string() && !path->as_string().empty())
             *path = json::value(change(std::string(path->as_string())));
+    };
+    for (const char* setting :
+         {"data.path", "data.test_path", "model.start_from", "distill.teacher", "requests.path"}) {
+        apply(findSetting(settings, setting));
+        for (json::value* path : demoValuesOf(settings, setting)) apply(path);
+    }
+    if (json::value* lesson = findSetting(settings, "demo.lesson");
+        lesson && lesson->is_string() && lesson->get_string().ends_with(".md"))
+        apply(lesson);
     return settings;
 }
 

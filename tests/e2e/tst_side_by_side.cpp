@@ -23,7 +23,6 @@
 #include "ui/views/panels/message_bar.h"
 #include "ui/views/timeline/timeline_view.h"
 #include "ui/views/topology/topology_view.h"
-#include "ui/window/preset_guide.h"
 
 namespace tst_side_by_side {
 
@@ -35,7 +34,8 @@ class TestSideBySide final : public QObject {
     Q_OBJECT
     void open(const QString& name) {
         for (const Preset& preset : findPresets(sourcePath("resources/runs")))
-            if (QFileInfo(preset.file).baseName() == name) window_->findChild<PresetGuide*>()->open(preset);
+            if (QFileInfo(preset.file).baseName() == name)
+                window_->findChild<SettingsFiles*>()->openTemplate(preset.file);
         window_->document().change("stop.steps", 4, false);
     }
     ChartSpec sweep(const QString& example, const QString& setting) {

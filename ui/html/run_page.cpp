@@ -29,32 +29,6 @@ namespace {
 
 constexpr int kRunPageFrames = 84, kPhoneWidth = 356;
 
-/// Returns what is missing from the recording, if anything.
-QString loadRecording(const QString& file, RunStore& store) {
-    std::shared_ptr<Recording> recording;
-    QString problem;
-    QEventLoop reading;
-    RecordingLoader loader;
-    QObject::connect(&loader, &RecordingLoader::loaded, &reading,
-                     [&](const QString&, const std::shared_ptr<Recording>& read) {
-                         recording = read;
-                         reading.quit();
-                     });
-    QObject::connect(&loader, &RecordingLoader::failed, &reading, [&](const QString&, const QString& why) {
-        problem = why;
-        reading.quit();
-    });
-    loader.load(file);
-    reading.exec();
-    if (!recording) throw BadInput(Problem{{}, problem.toStdString()});
-    store.apply(recording->events);
-    if (!store.hasRun())
-        throw BadInput(
-            recording->cut.value_or(Problem{file.toStdString(), "this recording contains no run"}));
-    if (!store.over()) store.interrupt();
-    return recording->cut ? tr("The recording ends early, so only its first part is shown.") : QString();
-}
-
 struct ReplayedStretch {
     TimeWindow window;
     QString name;
@@ -86,19 +60,7 @@ ReplayedStretch stretchToReplay(const RunStore& store, std::optional<int> chosen
     const bool hasSteps = !steps.empty() && !serves(store.spec());
     if (!chosen && (!hasSteps || store.state() == RunState::Failed))
         return {latestSteps(store, {}), tr("The end of the run")};
-    const auto index = chosen && hasSteps ? indexOfStep(steps, *chosen - 1) : std::nullopt;
-    const bool isInRun =
-        chosen && hasSteps && *chosen > steps.front().step && *chosen <= steps.back().step + 1;
-    if (isInRun && (!index || !wasTimed(store, steps[*index])))
-        throw BadInput(
-            Problem{"--step " + std::to_string(*chosen), "this step was not timed; choose another, such as " +
-                                                             std::to_string(stepToReplay(store).step + 1)});
-    if (chosen && !index)
-        throw BadInput(Problem{"--step " + std::to_string(*chosen),
-                               hasSteps ? "expected a step from " + std::to_string(steps.front().step + 1) +
-                                              " to " + std::to_string(steps.back().step + 1)
-                                        : "this run has no steps"});
-    const StepPoint& step = index ? steps[*index] : stepToReplay(store);
+    const StepPoint& step = chosen ? numberedStep(store, *chosen) : stepToReplay(store);
     // Where workers do not move in lock step, it takes several steps to see each of them work.
     const RunInterval around = intervalToMeasure(store, std::midpoint(step.begin, step.seconds));
     const QString name = stepTitle(store.spec(), step.step);
@@ -270,6 +232,47 @@ class RunPageWriter {
 };
 
 }  // namespace
+
+QString loadRecording(const QString& file, RunStore& store) {
+    std::shared_ptr<Recording> recording;
+    QString problem;
+    QEventLoop reading;
+    RecordingLoader loader;
+    QObject::connect(&loader, &RecordingLoader::loaded, &reading,
+                     [&](const QString&, const std::shared_ptr<Recording>& read) {
+                         recording = read;
+                         reading.quit();
+                     });
+    QObject::connect(&loader, &RecordingLoader::failed, &reading, [&](const QString&, const QString& why) {
+        problem = why;
+        reading.quit();
+    });
+    loader.load(file);
+    reading.exec();
+    if (!recording) throw BadInput(Problem{{}, problem.toStdString()});
+    store.apply(recording->events);
+    if (!store.hasRun())
+        throw BadInput(
+            recording->cut.value_or(Problem{file.toStdString(), "this recording contains no run"}));
+    if (!store.over()) store.interrupt();
+    return recording->cut ? tr("The recording ends early, so only its first part is shown.") : QString();
+}
+
+const StepPoint& numberedStep(const RunStore& store, int number) {
+    const std::span<const StepPoint> steps = ownSteps(store);
+    const auto refuse = [number](const std::string& why) {
+        return BadInput(Problem{"--step " + std::to_string(number), why});
+    };
+    if (steps.empty() || serves(store.spec())) throw refuse("this run has no steps");
+    if (number <= steps.front().step || number > steps.back().step + 1)
+        throw refuse("expected a step from " + std::to_string(steps.front().step + 1) + " to " +
+                     std::to_string(steps.back().step + 1));
+    const auto index = indexOfStep(steps, number - 1);
+    if (!index || !wasTimed(store, steps[*index]))
+        throw refuse("this step was not timed; choose another, such as " +
+                     std::to_string(stepToReplay(store).step + 1));
+    return steps[*index];
+}
 
 QByteArray runPage(const QString& recording, const RunPageOptions& options, const QString& resources) {
     RunStore store;

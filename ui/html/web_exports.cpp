@@ -25,16 +25,21 @@ WebExports::WebExports(const Parts& parts) : QObject(&parts.window), parts_(part
 }
 
 void WebExports::addRunEntry(QMenu& menu) {
-    QAction* action = menu.addAction(tr("Export run as a we&b page…"), this, &WebExports::exportRun);
-    const auto refresh = [this, action] {
-        action->setEnabled(!parts_.controller.recordingFile().isEmpty() && !parts_.controller.recording());
-        action->setToolTip(action->isEnabled()
-                               ? tr("Write one HTML file that replays this run in any browser")
-                               : tr("Finish a run or open a recording first"));
+    const auto add = [&](const QString& text, const QString& tip, void (WebExports::*act)()) {
+        QAction* action = menu.addAction(text, this, act);
+        const auto refresh = [this, action, tip] {
+            action->setEnabled(!parts_.controller.recordingFile().isEmpty() &&
+                               !parts_.controller.recording());
+            action->setToolTip(action->isEnabled() ? tip : tr("Finish a run or open a recording first"));
+        };
+        connect(&menu, &QMenu::aboutToShow, action, refresh);
+        connect(&parts_.controller, &RunController::stateChanged, action, refresh);
+        refresh();
     };
-    connect(&menu, &QMenu::aboutToShow, action, refresh);
-    connect(&parts_.controller, &RunController::stateChanged, action, refresh);
-    refresh();
+    add(tr("Export run as a we&b page…"), tr("Write one HTML file that replays this run in any browser"),
+        &WebExports::exportRun);
+    add(tr("Export step as s&lides or GIF…"), tr("Write the narration of one step as a PDF or an animation"),
+        &WebExports::exportSlides);
 }
 
 void WebExports::addCourseEntries(QMenu& menu) {
@@ -101,6 +106,23 @@ void WebExports::exportRun() {
           file);
 }
 
+void WebExports::exportSlides() {
+    const RunStore& store = parts_.controller.store();
+    QStringList arguments{QFileInfo(parts_.controller.recordingFile()).absoluteFilePath()};
+    if (parts_.focus.liarsHidden()) arguments << QStringLiteral("--hide-attackers");
+    if (const auto cursor = parts_.focus.cursor())
+        if (const auto index = stepIndexAt(store.steps(), *cursor))
+            arguments << QStringLiteral("--step") << QString::number(store.steps()[*index].step + 1);
+    const QString name = fileNameFor(QString::fromStdString(store.spec().name), tr("step"));
+    const QString file =
+        askWhereToSave(&parts_.window, tr("Export step as slides or GIF"),
+                       QDir(parts_.session.folder()).filePath(name + QStringLiteral(".pdf")),
+                       {{tr("Slides"), QStringLiteral("pdf")}, {tr("Animation"), QStringLiteral("gif")}});
+    if (file.isEmpty()) return;
+    parts_.session.keepFolderOf(file);
+    start(tr("Exporting the step"), arguments << QStringLiteral("--export-animation") << file, file);
+}
+
 void WebExports::exportLessons(const QStringList& files) {
     const QString folder = QFileDialog::getExistingDirectory(
         &parts_.window, tr("Choose a folder for the pages"), parts_.session.folder());
@@ -141,7 +163,7 @@ void WebExports::onFinished(const ChildProcess::Exit& exit) {
     delete progress_;
     if (exit.succeeded())
         return parts_.messages.offer(
-            tr("Exported %1.").arg(page_), tr("Open in browser"),
+            tr("Exported %1.").arg(page_), page_.endsWith(u".html") ? tr("Open in browser") : tr("Open"),
             [page = page_] { QDesktopServices::openUrl(QUrl::fromLocalFile(page)); }, Severity::Information);
     const bool explained =
         exit.kind == ChildProcess::Exit::Kind::Exited && !process_.lastErrorLine().isEmpty();

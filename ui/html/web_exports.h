@@ -15,8 +15,8 @@ namespace rondo::ui {
 
 class MessageBar;
 
-/// The menu entries that export a run or a course as web pages. They run `rondo` as a child process, so the
-/// window stays responsive and its own run is left alone. Thread: GUI only.
+/// The menu entries that export a run or a course as web pages, or a step as slides. They run `rondo` as a
+/// child process, so the window stays responsive and its own run is left alone. Thread: GUI only.
 class WebExports final : public QObject {
     Q_OBJECT
   public:
@@ -34,6 +34,7 @@ class WebExports final : public QObject {
 
   private:
     void exportRun();
+    void exportSlides();
     std::optional<QStringList> askForRunOptions();
     void exportLessons(const QStringList& files);
     /// `page` is the file to offer when the export has finished.

@@ -6,8 +6,8 @@
 #include "ui/pages/lab/comparison.h"
 #include "ui/pages/lab/example_answers.h"
 #include "ui/pages/lab/example_runner.h"
+#include "ui/pages/lab/step_pair_view.h"
 #include "ui/run/settings/setup_form.h"
-#include "ui/run/sources/playback.h"
 #include "ui/run/store/outside_facts.h"
 #include "ui/views/comparison/remedy_button.h"
 #include "ui/views/inference/curious_panel.h"
@@ -31,15 +31,15 @@ LabModes::LabModes(Parts parts)
       answers_(new ExampleAnswers({parts_.form.questionPage(), parts_.document, parts_.controller,
                                    parts_.starter, parts_.kept, parts_.program},
                                   this)),
-      strip_(new VerdictStrip({parts_.lab, *parts_.example.hint(), parts_.panels.get<TopologyView>(),
-                               parts_.comparison, *pair_, parts_.kept, *answers_, parts_.document,
-                               parts_.store, parts_.focus})),
-      modes_{&parts_.example, outside_, pair_} {
-    auto* runner = new ExampleRunner({parts_.form.questionPage(), *parts_.example.hint(), parts_.document,
-                                      parts_.controller, parts_.starter, parts_.series, parts_.leftover,
-                                      parts_.kept, *answers_, parts_.panels.get<CuriousPanel>()},
-                                     this);
-    connect(&parts_.example, &PresetGuide::baselineWanted, runner, &ExampleRunner::runBaseline);
+      strip_(new VerdictStrip({parts_.lab, parts_.hint, parts_.panels.get<TopologyView>(), parts_.comparison,
+                               *pair_, parts_.kept, *answers_, parts_.document, parts_.store, parts_.focus})),
+      runner_(new ExampleRunner(
+          {parts_.form.questionPage(), parts_.hint, parts_.document, parts_.controller, parts_.starter,
+           parts_.series, parts_.leftover, parts_.kept, *answers_, parts_.panels.get<CuriousPanel>()},
+          this)),
+      modes_{outside_, pair_} {
+    connect(&parts_.files, &SettingsFiles::baselineWanted, runner_, &ExampleRunner::runBaseline);
+    connect(&parts_.panels.get<StepPairView>(), &StepPairView::pairCompleted, this, &LabModes::offerStepPair);
     connect(answers_, &ExampleAnswers::failed, this,
             [this](const QString& why) { parts_.messages.show(Severity::Error, why); });
     connect(strip_, &VerdictStrip::outdatedChanged, &parts_.panels, &PanelTabs::setOutdated);
@@ -62,7 +62,7 @@ void LabModes::connectTransitions() {
         parts_.messages.dismissAll();
         parts_.transport.setNextSpeed(0);
     });
-    connect(&parts_.example, &PresetGuide::opened, this, &LabModes::onExampleOpened);
+    connect(&parts_.document, &SettingsDocument::exampleChanged, this, &LabModes::showDemo);
     connect(outside_, &OutsideLab::opening, this, &LabModes::beginExperiment);
     // Whatever concerns the form's settings brings it back.
     connect(&parts_.form, &SetupForm::settingWanted, this, &LabModes::returnToForm);
@@ -95,7 +95,7 @@ void LabModes::returnToForm() {
 void LabModes::beginExperiment(const QString& name) {
     parts_.frame.showPlace(Place::Lab);
     pair_->leave();
-    parts_.example.leave();
+    runner_->reset();
     parts_.transport.setNextSpeed(0);
     parts_.series.cancel();
     parts_.kept.startExperiment(name);
@@ -111,6 +111,13 @@ void LabModes::onReplaced() {
         parts_.leftover.leave(parts_.liveRunName());
     beginExperiment(parts_.document.name());
     resetPanels();
+    const Preset& demo = parts_.document.example();
+    if (!demo.isDemo()) return;
+    parts_.transport.setNextSpeed(demo.speed);
+    parts_.panels.feature(demo.picture);
+    parts_.panels.show(demo.show);
+    parts_.lab.foldTabs();
+    if (!demo.field.isEmpty() && parts_.lab.showsForm()) parts_.form.pointOut(demo.field);
 }
 
 void LabModes::resetPanels() {
@@ -119,18 +126,29 @@ void LabModes::resetPanels() {
     if (parts_.document.resolved().data().shape.isInPlane()) parts_.panels.feature(QStringLiteral("data"));
 }
 
-void LabModes::onExampleOpened(const Preset& preset) {
-    parts_.transport.setNextSpeed(preset.speed);
-    parts_.panels.feature(preset.picture);
-    parts_.panels.show(preset.show);
-    parts_.lab.foldTabs();
-    if (!preset.field.isEmpty() && parts_.lab.showsForm()) parts_.form.pointOut(preset.field);
+void LabModes::showDemo(bool isReplaced) {
+    hidesDemo_ = outside_->isActive();
+    const Preset demo = hidesDemo_ ? Preset() : parts_.document.example();
+    parts_.kept.setQuestion(demo.problems.empty() ? demo.question : ExampleQuestion());
+    parts_.form.setExample(demo, isReplaced);
+    parts_.hint.set(demo);
+    if (!isReplaced) return;
+    hasOfferedStepPair_ = false;
+    runner_->reset();
+}
+
+/// Only once, so that a user who goes back to the timeline can stay there.
+void LabModes::offerStepPair() {
+    LowerTabs& tabs = *parts_.panels.tabs();
+    QWidget* view = &parts_.panels.get<StepPairView>();
+    if (parts_.lab.isCompact() && parts_.kept.question().isAboutSpeed() && tabs.currentIndex() == 0 &&
+        tabs.indexOf(view) >= 0 && !std::exchange(hasOfferedStepPair_, true))
+        tabs.bringToFront(view);
 }
 
 void LabModes::onOutsideShown() {
     const OutsideReport& details = *outsideReportOf(parts_.store);
     strip_->button().offerWhatIfs(outside_->canReplay() ? details : OutsideReport());
-    if (parts_.store.spec().origin == RunOrigin::Script && !details.problem) parts_.playback.playThrough();
     if (parts_.frame.place() != Place::Lab) return;
     const bool hasTraceback = details.problem && details.problem->kind == MistakeKind::Exception;
     parts_.panels.show({hasTraceback ? "output" : "timeline"});
@@ -138,19 +156,30 @@ void LabModes::onOutsideShown() {
 }
 
 void LabModes::describeForm(LabLook& look) const {
+    const Preset& demo = parts_.hint.example();
     // The class matters more than an example's hint only if the run needs its machines.
-    const bool classFirst = parts_.document.validSpec().runOn == RunOn::Lab || !parts_.example.isActive();
+    const bool classFirst = parts_.document.validSpec().runOn == RunOn::Lab || !demo.isDemo();
     look.note = (parts_.starter.note() + ' ' + (classFirst ? parts_.hosted.note() : QString())).trimmed();
+    if (!demo.isDemo()) return;
+    // A user's demo rarely lists panels, and one about speed needs the timeline.
+    const bool hasTabs = !demo.show.isEmpty() || (demo.question.isAboutSpeed() &&
+                                                  (demo.picture.isEmpty() || demo.picture == u"topology"));
+    look.tabs.feature = demo.picture;
+    look.tabs.subject = demo.show;
+    look.cards.favoursCurves = traitsOf(parts_.document.validSpec()).hasClients() || !hasTabs;
+    look.cards.showsSamples = demo.samples;
+    look.cards.foldsTabs = !hasTabs;
+    look.cards.hasCurves = !demo.question.measures(Metric::ReconstructionError) || parts_.store.hasRun();
 }
 
 void LabModes::refresh() {
-    if (outside_->isActive() && parts_.example.isActive()) parts_.example.leave();
+    if (hidesDemo_ != outside_->isActive()) showDemo(true);
     LabLook look;
     describeForm(look);
     for (const LabMode* mode : modes_)
         if (mode->isActive()) mode->describe(look);
     parts_.files.setOtherTitle(look.title);
-    parts_.example.hint()->setNote(look.note);
+    parts_.hint.setNote(look.note);
     parts_.panels.choose(look.tabs);
     parts_.lab.arrange(look.cards);
     parts_.transport.setOutside(look.transport);

@@ -9,15 +9,16 @@
 #include "ui/pages/lab/run_pair.h"
 #include "ui/pages/lab/run_starter.h"
 #include "ui/pages/lab/verdict_strip.h"
-#include "ui/window/preset_guide.h"
 
 namespace rondo::ui {
 
+class ExampleRunner;
 class Frame;
 class HostedClass;
-class Playback;
+class RunSeries;
+class SettingsFiles;
 
-/// The one owner of what the Lab shows. The form is always at the bottom. An example or else a script or
+/// The one owner of what the Lab shows. The form with its demo is always at the bottom. A script or
 /// trace lies on it, and a pair of runs on top of all. Only this class ends a mode for the sake of another,
 /// and only it applies their look. Thread: GUI only.
 class LabModes final : public QObject {
@@ -34,13 +35,12 @@ class LabModes final : public QObject {
         RunController& controller;
         RunStore& store;
         Focus& focus;
-        Playback& playback;
         RunStarter& starter;
         RunSeries& series;
         Comparison& comparison;
         KeptRuns& kept;
         LeftoverRun& leftover;
-        PresetGuide& example;
+        PresetHint& hint;
         const HostedClass& hosted;
         MessageBar& messages;
         QString program;                       ///< rondo-cli
@@ -49,6 +49,7 @@ class LabModes final : public QObject {
     explicit LabModes(Parts parts);
 
     OutsideLab& outside() { return *outside_; }
+    ExampleAnswers& answers() { return *answers_; }
     RunPair& pair() { return *pair_; }
     /// A function that opens a script or trace as soon as a simulated run has stopped.
     template <class What>
@@ -65,7 +66,8 @@ class LabModes final : public QObject {
     void returnToForm();
     void beginExperiment(const QString& name);
     void onReplaced();
-    void onExampleOpened(const Preset& preset);
+    void showDemo(bool isReplaced);
+    void offerStepPair();
     void onOutsideShown();
     void resetPanels();
     void describeForm(LabLook& look) const;
@@ -75,8 +77,10 @@ class LabModes final : public QObject {
     OutsideLab* const outside_;
     ExampleAnswers* const answers_;
     VerdictStrip* const strip_;
-    const std::array<LabMode*, 3> modes_;  ///< above the form, the lowest first
-    bool nextServes_ = false;              ///< the task in the form, as it was shown last
+    ExampleRunner* const runner_;
+    const std::array<LabMode*, 2> modes_;  ///< above the form, the lowest first
+    bool hidesDemo_ = false, hasOfferedStepPair_ = false;
+    bool nextServes_ = false;  ///< the task in the form, as it was shown last
 };
 
 }  // namespace rondo::ui

@@ -23,6 +23,7 @@
 #include "ui/pages/lab/comparison_files.h"
 #include "ui/pages/lab/last_recording.h"
 #include "ui/pages/lab/leftover_run.h"
+#include "ui/pages/lab/narration_bar.h"
 #include "ui/pages/lab/picture_menu.h"
 #include "ui/pages/lab/run_notices.h"
 #include "ui/pages/lab/training_place.h"
@@ -44,6 +45,7 @@
 #include "ui/window/lab_modes.h"
 #include "ui/window/menus.h"
 #include "ui/window/page_switcher.h"
+#include "ui/window/presentation.h"
 #include "ui/window/status_figures.h"
 #include "ui/window/transport_keys.h"
 #include "ui/window/window_geometry.h"
@@ -102,7 +104,6 @@ void MainWindow::makeParts() {
     recordedRuns_ = new RecordedRuns(*this, controller_, kept_, room_.store(), session_, *messages_);
     recording_ = new LastRecording(controller_, store_, session_, this);
     leftover_ = new LeftoverRun(controller_, *messages_, this);
-    presets_ = new PresetGuide(*files_, document_, controller_, *starter_, kept_, *form_, this);
     const Comparison::Actions& compare = comparison_->actions();
     panels_ = new PanelTabs(
         panelTable(store_, focus_, kept_, classes_, room_, {*compare.keep, *compare.baseline, *compare.knee}),
@@ -125,12 +126,14 @@ void MainWindow::makeFrame() {
     metrics_ = new MetricsCard(store_, focus_);
     scrubber_ = new Scrubber(store_, focus_);
     panels_->tabs()->addControls(scrubber_);
+    hint_ = new PresetHint;
     lab_ = new LabPage({.form = form_,
-                        .hint = presets_->hint(),
+                        .hint = hint_,
                         .metrics = metrics_,
                         .samples = new PredictionStrip(store_, focus_, classes_),
                         .panels = panels_,
-                        .scrubber = scrubber_},
+                        .scrubber = scrubber_,
+                        .makeNarration = [this] { return new NarrationBar(store_, focus_, *panels_); }},
                        session_);
     auto* phones = new PhonesBar(room_, controller_, document_, this);
     connect(phones, &PhonesBar::startWanted, starter_, &RunStarter::runWithPhones);
@@ -142,8 +145,8 @@ void MainWindow::makeFrame() {
                         .strip = phones});
     setCentralWidget(frame_);
     topBar().setLessonHeader(lessons_->header());
-    frame_->notices().setRow(presets_->hint()->textArea());
-    connect(&frame_->notices(), &NoticeOverlay::rowCovered, presets_->hint(), &PresetHint::setCovered);
+    frame_->notices().setRow(hint_->textArea());
+    connect(&frame_->notices(), &NoticeOverlay::rowCovered, hint_, &PresetHint::setCovered);
     // The status bar only holds and times the message that the toast shows.
     statusBar()->hide();
     connect(statusBar(), &QStatusBar::messageChanged, &frame_->notices(), &NoticeOverlay::showToast);
@@ -152,10 +155,25 @@ void MainWindow::makeFrame() {
         return lessons_->isRunning() ? lessons_->player()->running().first
                                      : QString::fromStdString(starter_->latest().name);
     };
-    modes_ = new LabModes({*frame_,    *lab_,     *panels_,    *form_,       *transport_,
-                           *files_,    document_, controller_, store_,       focus_,
-                           *playback_, *starter_, *series_,    *comparison_, kept_,
-                           *leftover_, *presets_, *hosted_,    *messages_,   places_.engine.file,
+    modes_ = new LabModes({*frame_,
+                           *lab_,
+                           *panels_,
+                           *form_,
+                           *transport_,
+                           *files_,
+                           document_,
+                           controller_,
+                           store_,
+                           focus_,
+                           *starter_,
+                           *series_,
+                           *comparison_,
+                           kept_,
+                           *leftover_,
+                           *hint_,
+                           *hosted_,
+                           *messages_,
+                           places_.engine.file,
                            liveRunName});
     brancher_ =
         new Brancher({*this, *lab_, *panels_, *starter_, controller_, focus_, kept_, document_, *messages_});
@@ -222,12 +240,13 @@ void MainWindow::openFirst(const QString& file, bool play) {
     if (isScriptOrTrace(file)) return files_->open(file);
     if (isClusterFile(file)) return cluster().openFirst(file, play);
     for (const Preset& preset : findPresets(places_.resources + QStringLiteral("/runs")))
-        if (QFileInfo(preset.file) == QFileInfo(file)) return presets_->openFirst(preset, play);
+        if (QFileInfo(preset.file) == QFileInfo(file)) return files_->openFirstTemplate(preset.file, play);
     files_->openFirst(file, play);
 }
 
 void MainWindow::closeEvent(QCloseEvent* event) {
     // Nothing is asked: unsaved settings are kept in the session and come back next time.
+    presentation_->end();
     session_.keep("geometry", saveGeometry());
     files_->keep();
     modes_->outside().keepEdits();

@@ -44,7 +44,8 @@ class Scrubber;
 class PageSwitcher;
 class PictureMenu;
 class PlannerPlace;
-class PresetGuide;
+class Presentation;
+class PresetHint;
 class PresetsMenu;
 class RecordedRuns;
 class RunNotices;
@@ -164,7 +165,6 @@ class MainWindow final : public QMainWindow {
     RecordedRuns* recordedRuns_ = nullptr;
     LastRecording* recording_ = nullptr;
     LeftoverRun* leftover_ = nullptr;
-    PresetGuide* presets_ = nullptr;
     PanelTabs* panels_ = nullptr;
     std::unique_ptr<LessonGuide> lessons_;
     PictureMenu* pictures_ = nullptr;
@@ -178,6 +178,7 @@ class MainWindow final : public QMainWindow {
     Transport* transport_ = nullptr;
     MetricsCard* metrics_ = nullptr;
     Scrubber* scrubber_ = nullptr;
+    PresetHint* hint_ = nullptr;
     LabPage* lab_ = nullptr;
     Playback* playback_ = nullptr;
     Frame* frame_ = nullptr;
@@ -186,6 +187,7 @@ class MainWindow final : public QMainWindow {
     HomePlaces* home_ = nullptr;
     StatusFigures* figures_ = nullptr;
     Inspector* inspector_ = nullptr;
+    Presentation* presentation_ = nullptr;
     ViewMenu* view_ = nullptr;
     std::unique_ptr<TransportKeys> keys_;
     std::unique_ptr<PageSwitcher> pages_;

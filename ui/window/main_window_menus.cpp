@@ -15,12 +15,14 @@
 #include "ui/pages/lab/picture_menu.h"
 #include "ui/pages/runs/recorded_runs.h"
 #include "ui/pages/speed_button.h"
+#include "ui/run/settings/setup_form.h"
 #include "ui/views/timeline/scrubber.h"
 #include "ui/window/frame.h"
 #include "ui/window/home_places.h"
 #include "ui/window/main_window.h"
 #include "ui/window/manual_window.h"
 #include "ui/window/menus.h"
+#include "ui/window/presentation.h"
 #include "ui/window/status_figures.h"
 
 namespace rondo::ui {
@@ -38,7 +40,10 @@ void MainWindow::makeMenus() {
                                 QFileInfo(places_.engine.file).dir().filePath(QStringLiteral("rondo"))});
     web->addRunEntry(*file);
     addQuitEntry(*file, *this);
-    menuBar()->addMenu(new EditMenu(document_.undoStack(), this));
+    auto* edit = new EditMenu(document_.undoStack(), this);
+    edit->addSeparator();
+    edit->addAction(tr("Make or edit a &demo"), form_, [this] { form_->editDemo(true); });
+    menuBar()->addMenu(edit);
     QMenu* run = menuBar()->addMenu(tr("&Run"));
     run->setToolTipsVisible(true);
     const auto& [go, step, stop, reset, replay] = transport_->actions();
@@ -75,6 +80,8 @@ void MainWindow::makeMenus() {
     view->addSeparator();
     view_ = new ViewMenu(*this, session_, focus_);
     view_->fill(*view);
+    presentation_ = new Presentation(*this, *lab_);
+    view->addAction(&presentation_->action());
     learn_ = new LearnMenu(*lessons_, glossary_, places_.resources + QStringLiteral("/lessons"), this);
     learn_->addSeparator();
     web->addCourseEntries(*learn_);

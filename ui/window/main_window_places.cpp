@@ -11,7 +11,6 @@
 #include "ui/window/home_places.h"
 #include "ui/window/main_window.h"
 #include "ui/window/page_switcher.h"
-#include "ui/window/preset_guide.h"
 
 namespace rondo::ui {
 
@@ -26,8 +25,8 @@ void MainWindow::makePlaces() {
         connect(page, &RunsPage::dialogWanted, files_, &SettingsFiles::openByDialog);
         return page;
     });
-    pages_ = std::make_unique<PageSwitcher>(PageSwitcher::Parts{
-        *this, *frame_, topBar(), *keys_, *files_, *transport_->actions().run, *presets_->hint()});
+    pages_ = std::make_unique<PageSwitcher>(
+        PageSwitcher::Parts{*this, *frame_, topBar(), *keys_, *files_, *transport_->actions().run, *hint_});
     pages_->add(Place::Planner, [this] { return makePlanner(); });
     pages_->add(Place::Cluster, [this] { return makeCluster(); });
 }

@@ -13,6 +13,7 @@
 #include "ui/pages/lab/brancher.h"
 #include "ui/pages/lab/comparison.h"
 #include "ui/pages/lab/comparison_files.h"
+#include "ui/pages/lab/experiment_runs.h"
 #include "ui/pages/lab/last_recording.h"
 #include "ui/pages/lab/leftover_run.h"
 #include "ui/pages/lab/model_questions.h"
@@ -26,6 +27,7 @@
 #include "ui/run/settings/setup_form.h"
 #include "ui/run/sources/playback.h"
 #include "ui/run/store/machine_names.h"
+#include "ui/run/store/outside_facts.h"
 #include "ui/views/classroom/join_card.h"
 #include "ui/views/comparison/sweep_panel.h"
 #include "ui/views/inference/ask_panel.h"
@@ -43,6 +45,7 @@
 #include "ui/window/lab_modes.h"
 #include "ui/window/main_window.h"
 #include "ui/window/menus.h"
+#include "ui/window/presentation.h"
 #include "ui/window/status_figures.h"
 
 namespace rondo::ui {
@@ -63,7 +66,11 @@ void MainWindow::connectRuns() {
     connect(&document_, &SettingsDocument::changed, this,
             [this] { metrics_->setPreview(document_.resolved()); });
     connect(series_, &RunSeries::ended, statusBar(), &QStatusBar::clearMessage);
-    connect(&modes_->outside(), &OutsideLab::shown, statusBar(), &QStatusBar::clearMessage);
+    connect(&modes_->outside(), &OutsideLab::shown, this, [this] {
+        statusBar()->clearMessage();
+        if (store_.spec().origin == RunOrigin::Script && !outsideReportOf(store_)->problem)
+            playback_->playThrough();
+    });
     connect(lab_, &LabPage::compactChanged, this, [this] { notices_->setBesideVerdict(lab_->isCompact()); });
     connect(notices_, &RunNotices::warningsChanged, &form_->questionPage(), &QuestionPage::setWarnings);
     connect(&document_, &SettingsDocument::settingsAdjusted, this,
@@ -117,20 +124,28 @@ void MainWindow::connectFiles() {
             [this] { panels_->show({QStringLiteral("compare")}); });
     connect(recordedRuns_, &RecordedRuns::chosen, this, open);
     connect(recordedRuns_, &RecordedRuns::listWanted, this, [this] { showPlace(Place::Runs); });
-    connect(recordedRuns_, &RecordedRuns::pairChosen, this, [this](const QString& a, const QString& b) {
-        modes_->pair().showFiles(a, b);
-        showPlace(Place::Lab);
+    auto* runs =
+        new ExperimentRuns({document_, controller_, kept_, modes_->answers(), session_, *messages_}, this);
+    connect(recordedRuns_, &RecordedRuns::comparisonWanted, this, [this, runs](const QStringList& files) {
+        if (files.size() == 2) {
+            modes_->pair().showFiles(files[0], files[1]);
+            return showPlace(Place::Lab);
+        }
+        runs->compare(files);
+        panels_->feature(QStringLiteral("curves"));
+        panels_->show({QStringLiteral("compare")});
     });
-    connect(presetsMenu_, &PresetsMenu::chosen, presets_, &PresetGuide::open);
+    connect(presetsMenu_, &PresetsMenu::chosen, this,
+            [this](const Preset& preset) { files_->openTemplate(preset.file); });
     connect(home_, &HomePlaces::fileChosen, this, open);
     connect(home_, &HomePlaces::newExperimentWanted, files_, &SettingsFiles::startNew);
     connect(home_, &HomePlaces::presetChosen, this, [this](const Preset& preset) {
         if (preset.topic == kOwnCodeTopic) return modes_->opener(&OutsideLab::openExample)(preset.file);
         if (preset.topic == kClusterTopic) return cluster().files().openExample(preset);
-        presets_->open(preset);
+        files_->openTemplate(preset.file);
     });
     connect(home_, &HomePlaces::firstRunWanted, this, [this](const Preset& preset) {
-        if (!presets_->open(preset)) return;
+        if (!files_->openTemplate(preset.file)) return;
         leftover_->afterSimulation([this] {
             if (starter_->mayBegin()) startRun();
         });
@@ -141,6 +156,7 @@ void MainWindow::connectLessons() {
     const auto showUsualCards = [this] {
         if (!frame_->hasSidePane()) lab_->showUsualCards();
     };
+    connect(files_, &SettingsFiles::lessonChosen, this, &MainWindow::openLesson);
     connect(home_, &HomePlaces::lessonChosen, this, &MainWindow::openLesson);
     connect(&form_->questionPage(), &QuestionPage::lessonWanted, this, &MainWindow::openLesson);
     connect(home_, &HomePlaces::termChosen, learn_, &LearnMenu::showTerm);
@@ -192,7 +208,7 @@ void MainWindow::connectClass() {
     connect(hosted_, &HostedClass::phonesWanted, this, [this] {
         if (starter_->hasPhonesExample()) return;
         for (const Preset& preset : findPresets(places_.resources + QStringLiteral("/runs")))
-            if (preset.file.endsWith(u"/phones.json")) presets_->prepare(preset);
+            if (preset.file.endsWith(u"/phones.json")) files_->openTemplate(preset.file, false);
     });
     connect(joined_, &JoinedClass::cardsWanted, this, showClass);
     connect(questions_, &ClassQuestions::presented, joined_, &JoinedClass::showPoll);
@@ -211,8 +227,12 @@ void MainWindow::connectWindow() {
     connect(this, &MainWindow::firstFramePainted, recordedRuns_, &RecordedRuns::checkSpace);
     connect(this, &MainWindow::firstFramePainted, &controller_, &RunController::warmUp);
     connect(frame_, &Frame::placeChanged, this, [this](Place now) {
+        presentation_->end();
+        presentation_->action().setEnabled(now == Place::Lab);
         if (now == Place::Lab && focusWidget() != topBar().placeTabs()) topBar().runButton()->setFocus();
     });
+    connect(&form_->questionPage(), &QuestionPage::presentationWanted, &presentation_->action(),
+            &QAction::trigger);
     connect(panels_, &PanelTabs::placeWanted, frame_, &Frame::showPlace);
     connect(form_, &SetupForm::settingWanted, this, [this] {
         showPlace(Place::Lab);
@@ -238,6 +258,13 @@ void MainWindow::connectPanels() {
     connect(&panels_->get<MemoryView>(), &MemoryView::remedyChosen, this, [this](const RunSpec& next) {
         const auto differences = settingDifferences(document_.validSpec(), next);
         document_.changeTo(next, differences.empty() ? "cluster.overrides" : differences.front().row.path);
+    });
+    form_->questionPage().setPictures([this] {
+        DemoEditor::Pictures::result_type pictures;
+        for (const Panel* panel : panels_->featurable())
+            pictures.emplace_back(panel->place == PanelPlace::Curves ? "curves" : panel->name,
+                                  panelTitle(*panel));
+        return pictures;
     });
     panels_->get<TopologyView>().setShowsFormula(true);
     panels_->get<SweepPanel>().setEngine(places_.engine.file);

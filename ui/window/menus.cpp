@@ -268,6 +268,7 @@ void showShortcuts(QWidget& window) {
         {tr("Lesson: Ctrl+L, Return"), tr("Focus the lesson; predict, run or continue")},
         {tr("Lesson: ←, →, Page Up, Page Down"), tr("Go back or continue, as with a presenter's remote")},
         {tr("F1"), tr("Look up the focused setting or panel in the glossary")},
+        {tr("F5, then Page Down, Page Up"), tr("Present the Lab, and step through the algorithm")},
         {tr("F11"), tr("Full screen")},
     };
     QString table = QStringLiteral("<table cellspacing='6'>");

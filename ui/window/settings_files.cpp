@@ -139,6 +139,10 @@ void SettingsFiles::open(const QString& file, bool play) {
         session_.addRecent(QFileInfo(file).absoluteFilePath());
         return Q_EMIT outsideChosen(file);
     }
+    if (isLessonFile(file)) {
+        session_.keepFolderOf(file);
+        return Q_EMIT lessonChosen(file);
+    }
     if (isComparison(file)) return Q_EMIT comparisonChosen(file);
     if (isClusterFile(file)) return Q_EMIT clusterChosen(file);
     Q_EMIT opening();
@@ -170,7 +174,7 @@ QString SettingsFiles::takeSettings(const QString& settings) {
                            .arg(QString::fromStdString(spec.error())));
         return {};
     }
-    if (isOutside(*spec) || toStandardJson(*spec) == document_.json()) return {};
+    if (isOutside(*spec) || toStandardJson(*spec) == withoutValue(document_.json(), "demo")) return {};
     // Undo ends with the window, the settings that are set aside don't.
     if (document_.dirty()) {
         session_.setAside(present());
@@ -182,18 +186,17 @@ QString SettingsFiles::takeSettings(const QString& settings) {
 }
 
 void SettingsFiles::openFirst(const QString& file, bool play) {
-    if (isRecording(file) || isComparison(file)) return open(file, play);
+    if (isRecording(file) || isComparison(file) || isLessonFile(file)) return open(file, play);
     const Session::Settings before = present();
     Q_EMIT opening();
     openSettings(file);
     setAside(before, play);
 }
 
-bool SettingsFiles::openFirstTemplate(const QString& file, bool play) {
+void SettingsFiles::openFirstTemplate(const QString& file, bool play) {
     const Session::Settings before = present();
-    const bool loaded = loadTemplate(file);
+    loadTemplate(file);
     setAside(before, play);
-    return loaded;
 }
 
 /// Keeps changes that were not saved and that others have replaced without a question.
@@ -228,7 +231,16 @@ bool SettingsFiles::openSettings(const QString& file) {
     }
     session_.keepFolderOf(file);
     Q_EMIT replaced();
+    Q_EMIT baselineWanted();
+    warnOfDemoProblems();
     return forData.has_value();
+}
+
+void SettingsFiles::warnOfDemoProblems() {
+    if (const Problems& problems = document_.example().problems; !problems.empty())
+        messages_.show(Severity::Warning, tr("The demo in %1 needs a correction.\n%2")
+                                              .arg(QFileInfo(document_.file()).fileName(),
+                                                   QString::fromStdString(problems.front().text())));
 }
 
 bool SettingsFiles::load(const QString& file) {
@@ -241,8 +253,8 @@ bool SettingsFiles::load(const QString& file) {
     return spec.ok();
 }
 
-bool SettingsFiles::openTemplate(const QString& file) {
-    return mayReplace() && loadTemplate(file);
+bool SettingsFiles::openTemplate(const QString& file, bool runsBaseline) {
+    return mayReplace() && loadTemplate(file, runsBaseline);
 }
 
 void SettingsFiles::openTemplate(const RunSpec& spec) {
@@ -254,14 +266,14 @@ void SettingsFiles::openTemplate(const RunSpec& spec) {
     if (before.file.isEmpty()) setAside(before, false);
 }
 
-bool SettingsFiles::loadTemplate(const QString& file) {
-    const auto spec = loadRunSpec(file.toStdString());
+bool SettingsFiles::loadTemplate(const QString& file, bool runsBaseline) {
+    const auto spec = document_.open(file, true);
     if (!spec) {
         messages_.show(Severity::Error, QString::fromStdString(spec.error()));
         return false;
     }
-    document_.load(*spec);
     Q_EMIT replaced();
+    if (runsBaseline) Q_EMIT baselineWanted();
     return true;
 }
 
@@ -290,9 +302,10 @@ void SettingsFiles::openByDialog() {
     const QString own = QStringLiteral("*.json *.rondo *.%1").arg(kComparisonSuffix);
     const QString datasets = QStringLiteral("*.csv *.tsv *.arff *.npz *.npy *.zip");
     const QStringList files = QFileDialog::getOpenFileNames(
-        &window_, tr("Open settings, a recording, a comparison, a dataset, a script or traces"),
+        &window_, tr("Open settings, a recording, a comparison, a lesson, a dataset, a script or traces"),
         session_.folder(),
-        tr("Supported files (%1 %2 *.py *.ipynb *.gz);;Settings, recordings, comparisons (%1);;Datasets "
+        tr("Supported files (%1 %2 *.md *.py *.ipynb *.gz);;Settings, recordings, comparisons (%1);;Lessons "
+           "(*.md);;Datasets "
            "(%2);;Scripts and profiler traces (*.py *.ipynb *.json *.gz);;All files (*)")
             .arg(own, datasets),
         nullptr, QFileDialog::HideNameFilterDetails);
@@ -322,6 +335,7 @@ bool SettingsFiles::saveTo(const QString& file) {
     }
     seen_[document_.file()] = fingerprintOf(document_.file());
     showToast(*this, tr("Saved %1.").arg(QFileInfo(file).fileName()));
+    warnOfDemoProblems();
     keepSoon_.start();
     return true;
 }
@@ -330,7 +344,12 @@ bool SettingsFiles::saveAs() {
     commitTypedText();
     QString start = document_.file();
     if (start.isEmpty()) {
-        QString name = document_.name();
+        // Students may keep a demo on a file system that does not allow these characters.
+        QString name = QString::fromStdString(document_.example().question.text)
+                           .remove(QRegularExpression(QStringLiteral(R"([?:*"<>|\\])")))
+                           .left(60)
+                           .trimmed();
+        if (name.isEmpty() || !document_.example().subtitle.isEmpty()) name = document_.name();
         name.replace(QRegularExpression(QStringLiteral("[/\\x00-\\x1f]")), QStringLiteral("_"));
         if (name.isEmpty()) name = tr("Run");
         start = session_.folder() + '/' + name + QStringLiteral(".json");
@@ -344,7 +363,11 @@ bool SettingsFiles::saveAs() {
 }
 
 /// Doesn't ask about settings without a file, which are a preset or changes of one: undo restores them.
+/// A demo with a question of the user's own is set aside as well, because undo ends with the window.
 bool SettingsFiles::mayReplace() {
+    if (const Preset& demo = document_.example(); document_.file().isEmpty() && document_.dirty() &&
+                                                  !demo.question.text.empty() && demo.subtitle.isEmpty())
+        session_.setAside(present());
     if (!document_.dirty() || document_.file().isEmpty()) return true;
     return askToSaveFirst(window_, QFileInfo(document_.file()).fileName(), [this] { return save(); });
 }

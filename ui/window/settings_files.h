@@ -13,6 +13,10 @@ namespace rondo::ui {
 
 class MessageBar;
 
+inline bool isLessonFile(const QString& file) {
+    return file.endsWith(u".md", Qt::CaseInsensitive) || file.endsWith(u".markdown", Qt::CaseInsensitive);
+}
+
 /// Opens and saves settings, and opens recordings and comparisons, also files that are dropped onto the
 /// window. A recording that the user opens brings its settings, so that Run repeats it; undo brings the
 /// former ones back, and if they were not saved, they are set aside as well. The settings in the form are
@@ -37,11 +41,11 @@ class SettingsFiles final : public QObject {
     void openByDialog();
     /// Loads settings as a template: saving them asks for a file name. False when the user cancels or they
     /// can't be read.
-    bool openTemplate(const QString& file);
+    bool openTemplate(const QString& file, bool runsBaseline = true);
     /// The same for settings without a file.
     void openTemplate(const RunSpec& spec);
     /// The same for a preset from the command line: without a question, as openFirst().
-    bool openFirstTemplate(const QString& file, bool play = false);
+    void openFirstTemplate(const QString& file, bool play = false);
     /// Shows the message about settings that were set aside if it is still waiting: with `play` it is shown
     /// only after the run has started, because starting clears all messages.
     void showAside();
@@ -65,6 +69,7 @@ class SettingsFiles final : public QObject {
     void outsideChosen(const QString& path);
     /// Several profiler traces of one job.
     void tracesChosen(const QStringList& files);
+    void lessonChosen(const QString& file);
     void comparisonChosen(const QString& file);
     /// A jobs file, a table of jobs or the recording of a shared cluster.
     void clusterChosen(const QString& file);
@@ -73,6 +78,8 @@ class SettingsFiles final : public QObject {
     void takenFromRun();
     /// All settings have been replaced.
     void replaced();
+    /// After replaced(), if a demo may show its first result.
+    void baselineWanted();
     /// A dataset was opened or dropped, and the form now holds settings that train on it.
     void dataOpened();
 
@@ -84,7 +91,8 @@ class SettingsFiles final : public QObject {
     void onRecordingOpened(const QString& file, const QString& settings);
     QString takeSettings(const QString& settings);
     bool load(const QString& file);
-    bool loadTemplate(const QString& file);
+    bool loadTemplate(const QString& file, bool runsBaseline = true);
+    void warnOfDemoProblems();
     void setAside(const Session::Settings& before, bool play);
     void openAside(const Session::Settings& settings);
     bool save();

@@ -3,6 +3,7 @@
 #include <boost/json/parse.hpp>
 
 #include "engine/results/answer.h"
+#include "engine/results/demo_file.h"
 #include "engine/results/example_question.h"
 #include "engine/settings/run_spec_json.h"
 #include "tests/support/places.h"
@@ -81,7 +82,7 @@ class TestAnswer : public QObject {
     }
 
     void aMalformedEntry_isLeftOut() {
-        for (const char* text : {"7", R"({"question": 1, "measure": "steps", "controls": {}})",
+        for (const char* text : {"7", R"({"question": 1, "measure": 5, "controls": {}})",
                                  R"({"measure": [1, "no such metric"]})"})
             QVERIFY(ExampleQuestion::of(boost::json::parse(text)).measure.empty());
         for (const char* pattern : {"{", "}{", "{{}"})
@@ -93,7 +94,7 @@ class TestAnswer : public QObject {
         const boost::json::value list = *loadJson(folder + "presets.json");
         for (const boost::json::value& entry : list.as_array()) {
             const std::string file(entry.at("file").as_string());
-            const auto question = ExampleQuestion::ofFile(folder + file);
+            const auto question = loadQuestion(folder + file);
             QVERIFY2(question, file.c_str());
             QCOMPARE(question->measure.size(), entry.at("measure").as_array().size());
             QVERIFY2(question->measure.size() <= 2, file.c_str());

@@ -5,9 +5,12 @@
 #include <QFileInfo>
 #include <QKeyEvent>
 
+#include "engine/results/example_question.h"
+#include "engine/settings/run_spec_json.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/widgets.h"
 #include "ui/pages/home/ring_illustration.h"
+#include "ui/run/settings/json_paths.h"
 
 namespace rondo::ui {
 
@@ -70,12 +73,28 @@ QWidget* Hero::makeRecentRow() {
     return recentRow_;
 }
 
+/// Demos come first, under their questions.
 void Hero::setRecent(const QStringList& files) {
-    constexpr int kMaxLetters = 22;
+    constexpr qint64 kMaxDemoBytes = 1 << 17;
+    constexpr qsizetype kMaxName = 22, kMaxRow = 3 * kMaxName;
+    QHash<QString, QString> questions;
+    for (const QString& file : files) {
+        const QFileInfo info(file);
+        if (!info.isFile() || info.suffix() != u"json" || info.size() > kMaxDemoBytes) continue;
+        if (const auto settings = loadJson(file.toStdString()))
+            questions[file] =
+                QString::fromStdString(ExampleQuestion::of(valueAt(*settings, "demo")).text).simplified();
+    }
     recentFiles_ = files;
-    for (qsizetype i = 0; QPushButton * link : recentLinks_) {
-        const QString file = files.value(i++), name = QFileInfo(file).completeBaseName();
-        QString shown = name.size() > kMaxLetters ? name.left(kMaxLetters - 1) + QStringLiteral("…") : name;
+    std::ranges::stable_partition(recentFiles_,
+                                  [&](const QString& file) { return !questions[file].isEmpty(); });
+    for (qsizetype i = 0, room = kMaxRow; QPushButton * link : recentLinks_) {
+        const QString file = room < kMaxName ? QString() : recentFiles_.value(i++),
+                      question = questions[file];
+        const QString name = question.isEmpty() ? QFileInfo(file).completeBaseName() : question;
+        const qsizetype letters = question.isEmpty() ? kMaxName : std::min(room, 2 * kMaxName);
+        QString shown = name.size() > letters ? name.left(letters - 1) + QStringLiteral("…") : name;
+        room -= shown.size();
         link->setText(shown.replace('&', QLatin1String("&&")));
         link->setAccessibleName(tr("Open the recent file %1").arg(name));
         link->setToolTip(plainTip(QDir::toNativeSeparators(file)));

@@ -12,6 +12,14 @@
 
 namespace rondo::ui {
 
+namespace {
+
+bool leftItsSettings(const RunStore& store) {
+    return store.faults().size() > store.spec().faults.size() || isBranch(store);
+}
+
+}  // namespace
+
 ExampleAnswers::ExampleAnswers(Parts parts, QObject* parent)
     : QObject(parent), parts_(std::move(parts)), trainer_(new SweepTrainer(parts_.program, this)) {
     connect(&parts_.page, &QuestionPage::runAllClicked, this, &ExampleAnswers::toggleRunAll);
@@ -24,8 +32,9 @@ ExampleAnswers::ExampleAnswers(Parts parts, QObject* parent)
         visit(parts_.starter.latest());
     });
     connect(trainer_, &SweepTrainer::finished, this, [this](const RunOutcome& outcome) {
-        add({outcome, std::exchange(trainingFile_, {})});
-        Q_EMIT addedInBackground();
+        const QString recording = std::exchange(trainingFile_, {});
+        add({outcome, recording});
+        Q_EMIT addedInBackground(recording);
     });
     connect(trainer_, &SweepTrainer::failed, this, [this](const QString& why) {
         queue_.clear();
@@ -84,17 +93,21 @@ std::optional<RunSpec> ExampleAnswers::shownSpec() const {
 }
 
 bool ExampleAnswers::isDisturbed() const {
-    const RunStore& store = parts_.controller.store();
-    return store.faults().size() > store.spec().faults.size() || isBranch(store);
+    return leftItsSettings(parts_.controller.store());
+}
+
+std::optional<RunOutcome> ExampleAnswers::outcomeIn(const RunStore& store) const {
+    const std::optional<Report>& report = store.result();
+    if (!report || !store.hasRun() || store.state() == RunState::Stopped || report->signs.phones ||
+        leftItsSettings(store) || question().measures(Metric::ReconstructionError))
+        return std::nullopt;
+    return RunOutcome::of(*report);
 }
 
 void ExampleAnswers::onRunEnded() {
     const RunStore& store = parts_.controller.store();
-    const bool counts = !question().measure.empty() && !question().measures(Metric::ReconstructionError) &&
-                        store.hasRun() && store.result() && store.state() != RunState::Stopped &&
-                        store.spec() == parts_.starter.latest() && !isDisturbed() &&
-                        !store.result()->signs.phones;
-    if (counts) return add({RunOutcome::of(*store.result()), parts_.controller.recordingFile()});
+    if (const auto outcome = outcomeIn(store); outcome && visited_ && store.spec() == parts_.starter.latest())
+        return add({*outcome, parts_.controller.recordingFile()});
     runNext();
 }
 
@@ -118,7 +131,7 @@ void ExampleAnswers::toggleRunAll() {
         return refresh();
     }
     for (const auto& spec : parts_.page.alternatives())
-        if (spec) queue_.push_back(*spec);
+        if (spec && spec->runOn != RunOn::Lab) queue_.push_back(*spec);
     visited_ = parts_.document.validSpec();
     reference_.reset();
     runNext();
@@ -169,7 +182,7 @@ void ExampleAnswers::refresh() {
         const bool running =
             spec && (runsOnScreen(*spec) || (trainer_->running() && isSameRun(training_, *spec)));
         entries.push_back({result ? std::optional(result->outcome) : std::nullopt, running});
-        anyIsMissing |= spec && !result;
+        anyIsMissing |= spec && !result && spec->runOn != RunOn::Lab;
     }
     using RunAll = QuestionPage::RunAll;
     const bool canRun = anyIsMissing && parts_.document.problems().empty() &&
@@ -186,7 +199,7 @@ void ExampleAnswers::wordAnswer() {
     answer_ = {};
     compares_ = false;
     const Result* now = current();
-    if (!now || !visited_ || !isSameRun(*visited_, now->outcome.spec)) return;
+    if (!now || question().controls.empty() || !visited_ || !isSameRun(*visited_, now->outcome.spec)) return;
     if (const Result* before = reference())
         answer_ = ChangeOutcome::of(now->outcome, before->outcome, question(), hidesAttack_);
     compares_ = !answer_.wordings.isEmpty();

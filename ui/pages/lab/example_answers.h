@@ -38,6 +38,8 @@ class ExampleAnswers final : public QObject {
     /// Null if these settings have not run to their end.
     const Result* resultOf(const RunSpec& spec) const;
     std::size_t count() const { return results_.size(); }
+    /// Empty unless the run has ended by itself, as its settings describe it.
+    std::optional<RunOutcome> outcomeIn(const RunStore& store) const;
     void add(Result result);
     /// The user has turned to these settings, so they are compared with those before them.
     void visit(const RunSpec& spec);
@@ -60,7 +62,7 @@ class ExampleAnswers final : public QObject {
 
   Q_SIGNALS:
     void changed();
-    void addedInBackground();
+    void addedInBackground(const QString& recording);
     void failed(const QString& why);
 
   private:

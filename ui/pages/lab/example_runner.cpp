@@ -42,11 +42,35 @@ ExampleRunner::ExampleRunner(const Parts& parts, QObject* parent) : QObject(pare
                      (controller.speed() > 0 || controller.state() == RunController::State::Paused);
     });
     connect(&parts_.hint, &PresetHint::noteChanged, this, &ExampleRunner::showCaption);
-    connect(&parts_.hint, &PresetHint::changed, this, [this] {
-        wasSlow_ = pending_ = owesBaseline_ = false;
-        parts_.answers.reset();
-        showCaption();
-    });
+    connect(&parts_.starter, &RunStarter::starting, this, [this] { hasStartedRun_ = true; });
+    connect(&controller, &RunController::stateChanged, this, &ExampleRunner::showNextStep);
+    connect(&parts_.document, &SettingsDocument::changed, this, &ExampleRunner::showNextStep);
+    showNextStep();
+}
+
+void ExampleRunner::reset() {
+    wasSlow_ = pending_ = owesBaseline_ = hasStartedRun_ = false;
+    parts_.answers.reset();
+    showNextStep();
+}
+
+void ExampleRunner::showNextStep() {
+    using Source = RunController::Source;
+    const RunController& controller = parts_.controller;
+    // A simulated run of the earlier settings is about to be cleared, and a lesson starts its runs itself.
+    const bool isLeftOver = !hasStartedRun_ && !controller.simulating();
+    const bool isOfLesson =
+        controller.store().hasRun() && controller.store().spec().name != parts_.starter.latest().name;
+    parts_.hint.setForNextRun(controller.watching() ||
+                              (controller.source() == Source::Live && (isLeftOver || isOfLesson)));
+    if (controller.source() == Source::Replay)
+        parts_.hint.setFallback(tr("This is a recording. Press P to replay it, or Run to start a new run."));
+    else if (controller.source() == Source::Live)
+        parts_.hint.setFallback(tr("Change a setting and run again to compare the two runs."));
+    else if (parts_.document.validSpec().runOn == RunOn::Virtual)
+        parts_.hint.setFallback(tr("Until you press Run, all numbers are predictions."));
+    else
+        parts_.hint.setFallback(tr("Press Run to start the run with these settings."));
 }
 
 bool ExampleRunner::runsAtOnce() const {

@@ -23,7 +23,7 @@ class ExampleRunner final : public QObject {
   public:
     struct Parts {
         QuestionPage& page;
-        const PresetHint& hint;
+        PresetHint& hint;
         SettingsDocument& document;
         RunController& controller;
         RunStarter& starter;
@@ -34,6 +34,8 @@ class ExampleRunner final : public QObject {
         CuriousPanel& inversion;
     };
     ExampleRunner(const Parts& parts, QObject* parent);
+    /// Forgets the results and pending runs, for another experiment.
+    void reset();
     /// Call it when an example has been opened.
     void runBaseline();
     void setRunsBaselines(bool on) { runsBaselines_ = on; }
@@ -48,11 +50,13 @@ class ExampleRunner final : public QObject {
     void start();
     void onRunEnded();
     void showCaption();
+    void showNextStep();
 
     const Parts parts_;
     double patience_ = 10;
     bool runsBaselines_ = true, wasSlow_ = false, wasPaced_ = false, pending_ = false;
-    bool owesBaseline_ = false;  ///< the baseline waits for the run of the previous experiment to stop
+    bool hasStartedRun_ = false;  ///< since the settings were last replaced
+    bool owesBaseline_ = false;   ///< the baseline waits for the run of the previous experiment to stop
 };
 
 }  // namespace rondo::ui

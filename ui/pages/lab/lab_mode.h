@@ -19,7 +19,7 @@ struct LabLook {
     std::optional<Transport::Outside> transport;
 };
 
-/// One thing that the Lab can show: the form, an example, a script or trace, or a pair of runs.
+/// One thing that the Lab can show in the place of its form: a script or trace, or a pair of runs.
 class LabMode : public QObject {
     Q_OBJECT
   public:

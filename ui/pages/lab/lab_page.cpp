@@ -271,12 +271,15 @@ void LabPage::fillCards(bool curvesInCentre) {
 void LabPage::showCards() {
     using enum PanelPlace;
     const bool curvesInCentre = parts_.panels->featured().place == Curves;
+    if (presents_) enlarged_ = curvesInCentre ? Curves : Picture;
     const auto allows = [this](PanelPlace place) { return enlarged_.value_or(place) == place; };
     updateCompactness();
     fillCards(curvesInCentre);
     strip_->setVisible(!arranged_.cover);
     rows_->setVisible(!arranged_.cover);
-    formCard_->setVisible((arranged_.cover ? arranged_.staysBesideCover : !enlarged_) && leftCardWidth() > 0);
+    formCard_->setVisible((arranged_.cover ? arranged_.staysBesideCover
+                                           : !enlarged_ || (presents_ && parts_.form->hasQuestion())) &&
+                          leftCardWidth() > 0);
     centreCard_->setVisible(allows(curvesInCentre ? Curves : Picture));
     rightColumn_->setVisible(allows(curvesInCentre ? Picture : Curves) &&
                              (enlarged_ || hasRoomForRightColumn()));
@@ -288,7 +291,26 @@ void LabPage::showCards() {
     unfold_->setVisible(folds && !arranged_.cover);
     unfold_->setIcon(icon(QLatin1String(unfold_->isChecked() ? "down" : "right"), theme().accent));
     bottomCard_->setVisible(allows(PanelPlace::Lower) && (!folds || unfold_->isChecked()));
+    showNarration(!arranged_.cover &&
+                  (presents_ || (enlarged_ == Picture && parts_.panels->featured().place == Picture)));
     sizeCards();
+}
+
+void LabPage::showNarration(bool on) {
+    if (on && !narrationCard_) {
+        narrationCard_ = cardAround("narrationCard", parts_.makeNarration());
+        stage_->addWidget(narrationCard_);
+    }
+    if (narrationCard_) narrationCard_->setVisible(on);
+}
+
+void LabPage::setPresenting(bool on) {
+    presents_ = on;
+    if (on && parts_.form->hasQuestion()) {
+        parts_.form->editDemo(false);
+        showForm(true);
+    }
+    enlarge({});
 }
 
 bool LabPage::eventFilter(QObject* watched, QEvent* event) {

@@ -2,6 +2,7 @@
 
 #include <QAction>
 #include <QWidget>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -35,6 +36,7 @@ class LabPage final : public Themed<QWidget> {
         QWidget* samples;  ///< some images with their predicted classes
         PanelTabs* panels;
         Scrubber* scrubber;
+        std::function<QWidget*()> makeNarration;  ///< for a picture that fills the Lab
     };
     LabPage(const Parts& parts, Session& session);
     /// Adds the entries that show or hide the form and the metrics.
@@ -59,6 +61,8 @@ class LabPage final : public Themed<QWidget> {
     /// topology or the curves does the same.
     void enlarge(std::optional<PanelPlace> place);
     bool enlarged() const { return enlarged_.has_value(); }
+    /// Leaves only the question, the main view and the narration.
+    void setPresenting(bool on);
     /// What the Lab's mode changes about the cards. The page adopts both widgets.
     struct Arrangement {
         QWidget* cover = nullptr;  ///< stands in for all cards
@@ -105,6 +109,7 @@ class LabPage final : public Themed<QWidget> {
     void watchDoubleClicks();
     void fillCards(bool curvesInCentre);
     void showCards();
+    void showNarration(bool on);
     void updateCompactness();
     void sizeCards();
     /// 0 while it is left out.
@@ -120,12 +125,13 @@ class LabPage final : public Themed<QWidget> {
     QVBoxLayout* stage_ = nullptr;
     QWidget *formCard_ = nullptr, *strip_ = nullptr, *centreCard_ = nullptr, *rightColumn_ = nullptr;
     QWidget *sideCard_ = nullptr, *metricsCard_ = nullptr, *samplesCard_ = nullptr, *bottomCard_ = nullptr;
+    QWidget* narrationCard_ = nullptr;
     QSplitter *columns_ = nullptr, *rows_ = nullptr;
     Proportions usual_{0.335, 0.34}, projected_{0.34, 0.33}, question_{0.335, 0.31};
     std::optional<PanelPlace> enlarged_;
     Arrangement arranged_;
     bool tallBottom_ = false, compact_ = false, showsOtherRun_ = false, hadQuestion_ = false,
-         predicts_ = true;
+         predicts_ = true, presents_ = false;
     QAction formShown_, metricsShown_;
 };
 

@@ -7,6 +7,7 @@
 #include "ui/pages/course/views/client/updates_view.h"
 #include "ui/pages/course/views/client/worker_paths_view.h"
 #include "ui/pages/lab/run_picture.h"
+#include "ui/pages/lab/step_pair_view.h"
 #include "ui/pages/planner/step_parts_view.h"
 #include "ui/tr.h"
 #include "ui/views/charts/boundary_view.h"
@@ -129,10 +130,13 @@ std::vector<Panel> makePanels(std::string_view only, const RunStore& store, Focu
         pictureOf<SentValuesView>(store, kept, tr("What is sent of a gradient")), CompressionPanel::concerns);
     add("trigger", tr("Trigger"), Lower, pictureOf<TriggerView>(store, kept, tr("What the trigger does")),
         [](const RunSpec& spec) { return std::holds_alternative<BackdoorAttack>(spec.attack); });
+    add("stepPair", tr("Both runs"), Lower,
+        [&store, &kept](Focus& of) { return new StepPairView(store, kept, of); });
     add("sweep", tr("Sweep"), Lower, [](Focus&) { return new SweepPanel; });
     add("class", tr("Class"), Class, classes);
-    const QStringList ofRuns{"consensus", "staleness",     "updates",      "results",    "ask",    "mistakes",
-                             "curious",   "updateVectors", "workerModels", "sentValues", "trigger"};
+    const QStringList ofRuns{"consensus",    "staleness",  "updates", "results",
+                             "ask",          "mistakes",   "curious", "updateVectors",
+                             "workerModels", "sentValues", "trigger", "stepPair"};
     const QStringList ofSettings{"topology", "stepParts", "timeline", "schedules", "compare",
                                  "memory",   "data",      "curious",  "sweep",     "class"};
     const QStringList ofOutside{"topology", "curves", "timeline", "operations", "output", "compare", "class"};

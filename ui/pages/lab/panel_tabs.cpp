@@ -23,7 +23,7 @@ constexpr std::array kPanelShortcuts{"timeline",   "compare",    "",        "com
                                      "mistakes",   "serving",    "updates", "curious",       "bandwidth",
                                      "stepTime",   "why",        "results", "data",          "memory",
                                      "sweep",      "operations", "output",  "updateVectors", "workerModels",
-                                     "sentValues", "trigger"};
+                                     "sentValues", "trigger",    "stepPair"};
 
 /// The first of the panels that has a tab, apart from `except`.
 QWidget* firstTabAmong(const std::vector<const Panel*>& panels, const LowerTabs& tabs,

@@ -93,7 +93,7 @@ void VerdictStrip::compareRuns() {
                    ? ChangeOutcome::of(runs->second.run->outcome(), runs->first.run->outcome(),
                                        parts_.kept.question(), parts_.focus.liarsHidden())
                    : ChangeOutcome();
-    outdated_ = isCompact ? outdatedWordings() : QStringList();
+    outdated_ = outdatedWordings();
     refresh();
 }
 
@@ -110,7 +110,7 @@ void VerdictStrip::showAnswer(const DiagramBanner& verdict) {
         (isAboutStep && parts_.focus.cursor())) {
         const bool bears = isAboutStep || isAboutHarm(verdict.kind) ||
                            verdict.kind == VerdictKind::Deadlock || verdict.kind == VerdictKind::Failure ||
-                           verdict.kind == VerdictKind::Phones || parts_.kept.question().measure.empty();
+                           verdict.kind == VerdictKind::Phones || parts_.line.example().subtitle.isEmpty();
         return bears ? parts_.line.setVerdict(verdict.wordings, verdict.alert ? Tone::Alert : Tone::Plain)
                      : parts_.line.setVerdict({parts_.line.example().subtitle}, Tone::Plain);
     }
@@ -126,7 +126,8 @@ void VerdictStrip::refresh() {
     const ExampleAnswers& answers = parts_.answers;
     // A worker that the user has slowed down becomes the subject.
     const bool showsRun = parts_.picture.showsRun(), asks = parts_.lab.isCompact() && !answers.isDisturbed();
-    const bool isOutdated = asks && !outdated_.isEmpty() && !answers.comparesRuns();
+    const bool faded = !outdated_.isEmpty() && (asks || (!showsRun && parts_.store.over()));
+    const bool isOutdated = faded && (asks ? !answers.comparesRuns() : parts_.line.note().isEmpty());
     // The grade of an exercise matters more than its speed.
     const bool compares = showsRun && !outcome_.wordings.isEmpty() && verdict.kind != VerdictKind::Grade;
     sideBySide_.setEnabled(asks ? answers.comparesRuns() && canStandSideBySide(answers.reference()) &&
@@ -149,8 +150,7 @@ void VerdictStrip::refresh() {
         parts_.line.setVerdict(verdict.wordings, verdict.alert ? Tone::Alert : Tone::Plain);
     else
         parts_.line.setVerdict({}, Tone::Plain);
-    if (const bool faded = asks && !outdated_.isEmpty(); std::exchange(wasOutdated_, faded) != faded)
-        Q_EMIT outdatedChanged(faded);
+    if (std::exchange(wasOutdated_, faded) != faded) Q_EMIT outdatedChanged(faded);
 }
 
 }  // namespace rondo::ui

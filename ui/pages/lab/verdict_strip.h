@@ -42,7 +42,7 @@ class VerdictStrip final : public QObject {
     void setStandsInForPicture(bool on);
 
   Q_SIGNALS:
-    /// Whether the results beside an example's question belong to other settings than its controls show.
+    /// Whether the results on the screen belong to other settings than the form shows.
     void outdatedChanged(bool outdated);
 
   private:

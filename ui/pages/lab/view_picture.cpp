@@ -16,6 +16,7 @@
 #include "ui/kit/svg_device.h"
 #include "ui/kit/widgets.h"
 #include "ui/pages/lab/panel_table.h"
+#include "ui/views/topology/topology_view.h"
 
 namespace rondo::ui {
 
@@ -58,9 +59,9 @@ struct ViewPicture::Paper {
 ViewPicture::ViewPicture(const Panel& panel, const Focus& focus, PictureUse use, QString title)
     : paper_([use]() -> const Paper& {
           constexpr double kWide = 9.0 / 16;
-          static const std::array papers{Paper{Theme::projector(), 1280, 1920, 338.67, kWide, kWide},
-                                         Paper{Theme::light(), 800, 2400, 170, 0.5, 1.3},
-                                         Paper{Theme::light(), 400, 1200, 85, 0.7, 2}};
+          static const std::array papers{
+              Paper{Theme::projector(), 1280, 1920, kSlideMillimetres, kWide, kWide},
+              Paper{Theme::light(), 800, 2400, 170, 0.5, 1.3}, Paper{Theme::light(), 400, 1200, 85, 0.7, 2}};
           return papers[static_cast<std::size_t>(use)];
       }()),
       title_(std::move(title)) {
@@ -100,6 +101,8 @@ QRect ViewPicture::makeSlideFrame() {
     const int margin = inner.width() / 40;
     int top = margin;
     if (!title_.isEmpty()) {
+        if (auto* network = qobject_cast<TopologyView*>(view_))
+            network->setTitleWidget(*new QWidget(network));
         heading_ = styledLabel({}, TextStyle::Heading, &stage_);
         const QFont font = fontOf(paper_.theme, TextStyle::Heading);
         heading_->setFont(font);
@@ -156,7 +159,8 @@ QImage ViewPicture::image() const {
 QByteArray ViewPicture::file(PictureFormat format) const {
     return format == PictureFormat::Png   ? pngOf(image(), title_)
            : format == PictureFormat::Svg ? svg()
-                                          : pdf();
+                                          : pdfOf(stage_.size(), paper_.millimetres, title_, 1,
+                                                  [this](QPainter& painter, int) { paint(painter); });
 }
 
 QByteArray pngOf(QImage image, const QString& title) {
@@ -175,18 +179,23 @@ QByteArray ViewPicture::svg() const {
     return device.svg();
 }
 
-QByteArray ViewPicture::pdf() const {
+QByteArray pdfOf(QSize size, double millimetresWide, const QString& title, int pages,
+                 const std::function<void(QPainter&, int)>& paint) {
     QBuffer buffer;
     buffer.open(QIODevice::WriteOnly);
     QPdfWriter writer(&buffer);
-    writer.setTitle(title_);
+    writer.setTitle(title);
     writer.setCreator(QStringLiteral("Rondo"));
-    writer.setPageSize(QPageSize(millimetres(), QPageSize::Millimeter, {}, QPageSize::ExactMatch));
+    writer.setPageSize(QPageSize(QSizeF(size) * millimetresWide / size.width(), QPageSize::Millimeter, {},
+                                 QPageSize::ExactMatch));
     writer.setPageMargins({});
     QPainter painter(&writer);
-    const double scale = static_cast<double>(writer.width()) / stage_.width();
+    const double scale = static_cast<double>(writer.width()) / size.width();
     painter.scale(scale, scale);
-    paint(painter);
+    for (int page = 0; page < pages; ++page) {
+        if (page > 0) writer.newPage();
+        paint(painter, page);
+    }
     painter.end();
     return buffer.data();
 }

@@ -3,6 +3,7 @@
 #include <QImage>
 #include <QLabel>
 #include <QWidget>
+#include <functional>
 
 #include "ui/kit/theme.h"
 #include "ui/run/store/focus.h"
@@ -17,6 +18,7 @@ enum class PictureUse {
     Page,   ///< as wide as the text of a page, as high as needed
     Column  ///< half as wide
 };
+inline constexpr double kSlideMillimetres = 338.67;
 enum class PictureFormat { Png, Svg, Pdf };
 
 /// A panel of the window as a picture, in light colours whatever the window's are. It is drawn by a second
@@ -41,7 +43,6 @@ class ViewPicture {
     QRect makeSlideFrame();
     void paint(QPainter& painter) const;
     QByteArray svg() const;
-    QByteArray pdf() const;
 
     struct Paper;
     const Paper& paper_;
@@ -54,6 +55,10 @@ class ViewPicture {
 
 /// The contents of a PNG file. Cost: a tenth of a second for a slide. Thread: any.
 QByteArray pngOf(QImage image, const QString& title);
+/// The contents of a PDF file. `paint` gets a painter that is scaled to `size`, and the number of a page from
+/// 0.
+QByteArray pdfOf(QSize size, double millimetresWide, const QString& title, int pages,
+                 const std::function<void(QPainter&, int)>& paint);
 /// "png"
 QString suffixOf(PictureFormat format);
 /// The format of the file's suffix, which the user may have typed; otherwise `chosen`.

@@ -62,7 +62,7 @@ RunList& RecordedRuns::list() {
     list_ = new RunList(controller_, kept_, limit(), &window_);
     applyTheme(*list_);
     connect(list_, &RunList::chosen, this, &RecordedRuns::chosen);
-    connect(list_, &RunList::pairChosen, this, &RecordedRuns::pairChosen);
+    connect(list_, &RunList::comparisonWanted, this, &RecordedRuns::comparisonWanted);
     connect(list_, &RunList::limitChanged, this, [this](int gigabytes) {
         session_.keep("recordingsLimit", gigabytes);
         toldSpace_ = false;

@@ -36,7 +36,7 @@ class RecordedRuns final : public QObject {
   Q_SIGNALS:
     void listWanted();
     void chosen(const QString& file);
-    void pairChosen(const QString& older, const QString& newer);
+    void comparisonWanted(const QStringList& files);  ///< two or more, oldest first
 
   private:
     void refresh();

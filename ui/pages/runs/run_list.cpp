@@ -66,8 +66,9 @@ RunList::RunList(RunController& controller, const KeptRuns& kept, int gigabytes,
       empty_(plainLabel(this)),
       limit_(new QSpinBox(this)),
       open_(runButton(this, tr("&Open"), tr("Opens the run and its settings in the Lab (Return)"))),
-      compare_(runButton(this, tr("Co&mpare"),
-                         tr("Shows two selected runs side by side (Ctrl+click selects a second one)"))),
+      compare_(runButton(
+          this, tr("Co&mpare"),
+          tr("Shows two selected runs side by side, or more in one table (Ctrl+click selects several)"))),
       rename_(runButton(this, tr("&Rename"), tr("Renames the run and its file (F2)"))),
       delete_(runButton(this, tr("&Delete…"), tr("Moves the selected runs to the trash (Delete)"))),
       putBack_(runButton(this, tr("&Undo delete"), tr("Restores the runs that were deleted last"))),
@@ -126,8 +127,8 @@ void RunList::connectParts() {
     connect(open_, &QPushButton::clicked, this, &RunList::openCurrent);
     connect(compare_, &QPushButton::clicked, this, [this] {
         QStringList files = selected();
-        if (model_->find(files[1])->when() < model_->find(files[0])->when()) files.swapItemsAt(0, 1);
-        Q_EMIT pairChosen(files[0], files[1]);
+        std::ranges::sort(files, {}, [this](const QString& file) { return model_->find(file)->when(); });
+        Q_EMIT comparisonWanted(files);
     });
     connect(rename_, &QPushButton::clicked, this, &RunList::renameCurrent);
     connect(delete_, &QPushButton::clicked, this, &RunList::deleteSelected);
@@ -212,7 +213,7 @@ void RunList::refreshButtons() {
         return isOwnLive(file) || (run && model_->isLive(*run));
     });
     open_->setEnabled(files.size() == 1 && !isOwnLive(files.front()));
-    compare_->setEnabled(files.size() == 2 && !live);
+    compare_->setEnabled(files.size() >= 2 && !live);
     rename_->setEnabled(files.size() == 1 && !live);
     delete_->setEnabled(!files.isEmpty() && !live);
     putBack_->setEnabled(deleted_.canPutBack());

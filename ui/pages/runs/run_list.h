@@ -31,7 +31,7 @@ class RunList final : public Themed<QWidget> {
 
   Q_SIGNALS:
     void chosen(const QString& file);
-    void pairChosen(const QString& older, const QString& newer);
+    void comparisonWanted(const QStringList& files);  ///< two or more, oldest first
     void limitChanged(int gigabytes);
 
   protected:

@@ -164,7 +164,7 @@ void ClusterPage::sizeCards() {
 
 void ClusterPage::onReplaced() {
     const Preset& example = parts_.document.example();
-    hint_->set(example, {});
+    hint_->set(example);
     form_->openSection({});
     tabs_->showTab(example.show.value(0));
     const bool compares = example.show.contains(u"policies") || example.show.contains(u"checkpoints");

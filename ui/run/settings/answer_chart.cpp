@@ -9,6 +9,7 @@
 #include <numeric>
 
 #include "ui/kit/cards.h"
+#include "ui/kit/controls.h"
 #include "ui/kit/jumping_slider.h"
 #include "ui/kit/widgets.h"
 #include "ui/tr.h"
@@ -52,14 +53,20 @@ class AlternativeRow final : public Themed<QAbstractButton> {
         if (!hasBars) line = inside;
         painter.setFont(isChecked() ? titleFont(theme()) : bodyFont(theme()));
         painter.setPen(theme().text);
-        painter.drawText(line, Qt::AlignVCenter | Qt::TextDontClip, text());
+        const QString result = hasColumns() ? chart_.note(entry_) : chart_.summary(entry_);
+        // A user's own name may have any length. The tooltip has all of it.
+        const int room =
+            static_cast<int>(line.width()) -
+            QFontMetrics(hasBars && !hasFlaw(chart_, entry_) ? painter.font() : captionFont(theme()))
+                .horizontalAdvance(result);
+        painter.drawText(line, Qt::AlignVCenter | Qt::TextDontClip,
+                         painter.fontMetrics().elidedText(text(), Qt::ElideMiddle, room));
         const bool isValue = hasBars && !hasColumns() && !hasFlaw(chart_, entry_);
         if (!isValue) painter.setFont(captionFont(theme()));
         painter.setPen(isValue                   ? theme().text
                        : hasFlaw(chart_, entry_) ? theme().faultText
                                                  : theme().mutedText);
-        painter.drawText(line, Qt::AlignVCenter | Qt::AlignRight | Qt::TextDontClip,
-                         hasColumns() ? chart_.note(entry_) : chart_.summary(entry_));
+        painter.drawText(line, Qt::AlignVCenter | Qt::AlignRight | Qt::TextDontClip, result);
         const double gap = theme().space(2),
                      width = (inside.width() + gap) / static_cast<double>(chart_.measure.size()) - gap;
         QRectF column(inside.left(), line.bottom(), width, inside.bottom() - line.bottom());
@@ -107,6 +114,7 @@ double AnswerChart::length(Metric metric, double value) const {
 
 QString AnswerChart::note(std::size_t entry) const {
     const auto& [outcome, running] = entries[entry];
+    if (outcome && !hasFlaw(*this, entry) && !value(entry, measure.front())) return tr("not measured");
     if (outcome) return QString::fromStdString(labelOf(outcome->flawFor(measure)));
     return running ? tr("Running…") : tr("Not run yet");
 }
@@ -139,6 +147,8 @@ AlternativeBars::AlternativeBars(const FormRow& row, const ExampleControl& contr
     for (std::size_t entry = 0; entry < control.values.size(); ++entry) {
         auto* button = new AlternativeRow(chart, entry, this);
         button->setText(QString::fromStdString(control.nameOf(control.values[entry])));
+        button->setShortcut({});  // an ampersand is text
+        button->setToolTip(plainTip(button->text()));
         button->setAccessibleName(label + QStringLiteral(": ") + button->text());
         rows_->addButton(button, static_cast<int>(entry));
         column->addWidget(button);

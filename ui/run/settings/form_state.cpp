@@ -6,6 +6,7 @@
 #include "engine/algorithms/doubts.h"
 #include "engine/algorithms/unused_settings.h"
 #include "engine/model/large/gpu.h"
+#include "engine/settings/setting_words.h"
 #include "ui/run/settings/form_sections.h"
 #include "ui/run/settings/large_models.h"
 #include "ui/run/settings/setting_labels.h"

@@ -19,7 +19,7 @@ FrontPage::FrontPage(SettingsDocument& document, QWidget* parent)
       upper_(new QVBoxLayout),
       tiles_(new StrategyTiles(this)),
       caption_(styledLabel({}, TextStyle::Caption, this)),
-      question_(styledButton(tr("‹ Question"), ButtonStyle::Link, this)),
+      question_(styledButton({}, ButtonStyle::Link, this)),
       overrides_(new OverridesLine(this)) {
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins(0, 0, 0, 0);
@@ -38,9 +38,8 @@ FrontPage::FrontPage(SettingsDocument& document, QWidget* parent)
         connect(row, &SummaryRow::clicked, this, [this, section] { Q_EMIT sectionChosen(section); });
     }
     column->addStretch();
-    question_->setAccessibleName(tr("Back to the example's question"));
     question_->setFocusPolicy(Qt::TabFocus);
-    question_->hide();
+    offerQuestion(false);
     connect(question_, &QPushButton::clicked, this, &FrontPage::questionWanted);
     connect(tiles_, &StrategyTiles::chosen, &document, &SettingsDocument::chooseStrategy);
     connect(&overrides_->resetButton(), &QPushButton::clicked, &document,
@@ -64,7 +63,9 @@ void FrontPage::addHeading(Section section) {
 }
 
 void FrontPage::offerQuestion(bool on) {
-    question_->setVisible(on);
+    question_->setText(on ? tr("‹ Question") : tr("Make a demo"));
+    question_->setAccessibleName(on ? tr("Back to the example's question") : question_->text());
+    question_->setToolTip(on ? QString() : tr("Ask a question, and pin the settings that answer it"));
 }
 
 QVBoxLayout* FrontPage::addControlArea() {
@@ -177,7 +178,7 @@ std::vector<QWidget*> FrontPage::tabOrder() const {
                 std::ranges::copy(one->tabOrder(), std::back_inserter(order));
     };
     order.insert(order.begin(), links_.at(Section::Strategy));
-    if (!question_->isHidden()) order.insert(order.begin(), question_);
+    order.insert(order.begin(), question_);
     addControlsOf(strategyArea_);
     order.push_back(links_.at(Section::Cluster));
     addControlsOf(clusterArea_);

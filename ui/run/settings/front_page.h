@@ -27,7 +27,7 @@ class FrontPage final : public FormPage {
     std::vector<QWidget*> tabOrder() const override;
     /// From the next present() on, highlights the way to a section.
     void suggest(std::optional<Section> section) { suggested_ = section; }
-    /// Whether a link leads back to the question of an example.
+    /// Whether the link leads back to the question of a demo, or offers to make one.
     void offerQuestion(bool on);
     /// The row or link that opens a section.
     QWidget& entryTo(Section section) const;

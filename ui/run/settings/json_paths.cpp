@@ -54,14 +54,4 @@ bool isWithin(std::string_view path, std::string_view group) {
     return path.starts_with(group) && (path.size() == group.size() || path[group.size()] == '.');
 }
 
-std::string genericPath(std::string_view path) {
-    std::string generic;
-    while (!path.empty()) {
-        const std::string_view key = takeFirstKey(path);
-        if (!generic.empty()) generic += '.';
-        generic += key.find_first_not_of("0123456789") == std::string_view::npos ? "*" : key;
-    }
-    return generic;
-}
-
 }  // namespace rondo::ui

@@ -16,7 +16,5 @@ boost::json::value withoutValue(boost::json::value json, std::string_view path);
 std::string_view parentPath(std::string_view path);
 /// True if `path` is `group` or lies below it.
 bool isWithin(std::string_view path, std::string_view group);
-/// The path with `*` for each list index: "faults.*.kind".
-std::string genericPath(std::string_view path);
 
 }  // namespace rondo::ui

@@ -206,7 +206,8 @@ class SliderEditor final : public SettingEditor {
 class CheckEditor final : public SettingEditor {
   public:
     CheckEditor(const FormRow& row, const QString& label, QWidget* parent)
-        : SettingEditor(row, Bare{}, parent), box_(new QCheckBox(label, this)) {
+        : SettingEditor(row, Bare{}, parent),
+          box_(new QCheckBox(QString(label).replace(u'&', QStringLiteral("&&")), this)) {
         box_->setAccessibleName(label);
         rowWithoutMargins(this)->addWidget(box_);
         connect(box_, &QCheckBox::clicked, this, [this](bool on) { Q_EMIT edited(path(), on, false); });
@@ -321,7 +322,8 @@ class AlternativesEditor final : public SettingEditor {
             Q_EMIT edited(path(), values_.at(static_cast<std::size_t>(index)), false);
         };
         if (std::ranges::max(names, {}, &QString::size).size() * names.size() <= kMaxLetters) {
-            column->addWidget(segments_ = new SegmentedControl(label, names, this));
+            column->addWidget(segments_ =
+                                  new SegmentedControl(label, names.replaceInStrings(u"&", u"&&"), this));
             connect(segments_, &SegmentedControl::chosen, this, choose);
             return;
         }

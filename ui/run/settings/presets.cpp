@@ -8,7 +8,10 @@
 #include <QMap>
 #include <QSet>
 #include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 
+#include "engine/lessons/lesson.h"
+#include "engine/results/demo_file.h"
 #include "engine/shared_cluster/jobs_examples.h"
 
 namespace rondo::ui {
@@ -37,6 +40,18 @@ Preset presetFrom(const QJsonObject& entry, const QString& file) {
 }
 
 }  // namespace
+
+Preset presetOfDemo(const boost::json::value& demo, const RunSpec& settings) {
+    if (demo.is_null()) return {};
+    Preset preset = presetFrom(QJsonDocument::fromJson(boost::json::serialize(demo).c_str()).object(), {});
+    preset.question = readDemo(demo, settings, preset.problems);
+    if (preset.title.isEmpty()) preset.title = QString::fromStdString(settings.name);
+    for (const QString& name : preset.show + QStringList{preset.picture})
+        if (!name.isEmpty() && std::ranges::count(kPanelNames, name.toStdString()) == 0)
+            preset.problems.push_back({name == preset.picture ? "demo.picture" : "demo.show",
+                                       "there is no panel \"" + name.toStdString() + '"'});
+    return preset;
+}
 
 std::vector<Topic> presetTopics() {
     return {

@@ -8,7 +8,7 @@
 
 namespace rondo::ui {
 
-/// An example: a settings file and its entry in presets.json.
+/// The `demo` object of a settings file, or the entry of an example in presets.json.
 struct Preset {
     QString file, title;
     QString hint;           ///< sets the scene, without the result
@@ -25,7 +25,13 @@ struct Preset {
     ExampleQuestion question = {};
     QString why = {};     ///< explains the answer
     QString lesson = {};  ///< the name of the lesson that explains it; may be empty
+    Problems problems = {};
+
+    bool isDemo() const { return !question.text.empty() || !problems.empty(); }
 };
+
+/// Reads and checks the `demo` object of these settings, which is null if they have none.
+Preset presetOfDemo(const boost::json::value& demo, const RunSpec& settings);
 
 /// The topic of the examples that are shared clusters. Their files are jobs files.
 inline const QString kClusterTopic = QStringLiteral("cluster");

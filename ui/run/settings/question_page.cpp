@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "ui/kit/controls.h"
+#include "ui/kit/tab_stops.h"
 #include "ui/kit/widgets.h"
 #include "ui/run/settings/key_editors.h"
 #include "ui/run/settings/settings_document.h"
@@ -14,22 +15,26 @@ namespace rondo::ui {
 
 QuestionPage::QuestionPage(SettingsDocument& document, QWidget* parent)
     : FormPage(document, parent),
-      upper_(new QVBoxLayout),
+      upper_(new QVBoxLayout(new QWidget(this))),
       controls_(new QVBoxLayout),
-      links_(new QVBoxLayout),
       question_(styledLabel({}, TextStyle::Heading, this)),
       hint_(styledLabel({}, TextStyle::Body, this)),
       caption_(styledLabel({}, TextStyle::Caption, this)),
       warnings_(styledLabel({}, TextStyle::Caption, this)),
       why_(styledLabel({}, TextStyle::Body, this)),
       whyBox_(surfaceFrame(Surface::Well, this)),
-      runAll_(styledButton(tr("Run all"), ButtonStyle::Link, this)),
+      runAll_(styledButton(tr("Run all"), ButtonStyle::Link, upper_->parentWidget())),
+      edit_(new SummaryRow(tr("Edit the demo"), this)),
+      present_(new SummaryRow(tr("Present"), this)),
       lesson_(new SummaryRow(tr("Open the lesson"), this)),
       all_(new SummaryRow(tr("All settings"), this)) {
     setObjectName(QStringLiteral("questionPage"));
     question_->setObjectName(QStringLiteral("exampleQuestion"));
     hint_->setProperty("muted", true);
-    for (QLabel* label : {question_, hint_, caption_, warnings_, why_}) label->setWordWrap(true);
+    for (QLabel* label : {question_, hint_, caption_, warnings_, why_}) {
+        label->setWordWrap(true);
+        label->setMinimumWidth(1);  // a long word must not widen the form
+    }
     controls_->addStretch();
     upper_->addWidget(question_);
     upper_->addWidget(hint_);
@@ -49,12 +54,17 @@ QuestionPage::QuestionPage(SettingsDocument& document, QWidget* parent)
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins({});
     column->setSpacing(0);
-    column->addLayout(upper_);
+    column->addWidget(upper_->parentWidget());
     column->addStretch(1);
-    column->addLayout(links_);
-    links_->setSpacing(0);
-    links_->addWidget(lesson_, 6);
-    links_->addWidget(all_, 5);
+    for (const auto& [left, right] : {std::pair(edit_, present_), {lesson_, all_}}) {
+        auto* links = new QHBoxLayout;
+        links->addWidget(left, 6);
+        links->addWidget(right, 5);
+        column->addLayout(links);
+    }
+    present_->setToolTip(tr("Show the demo in full screen, and step through it with Page Down (F5)"));
+    connect(edit_, &SummaryRow::clicked, this, [this] { Q_EMIT editingWanted(true); });
+    connect(present_, &SummaryRow::clicked, this, &QuestionPage::presentationWanted);
     connect(runAll_, &QPushButton::clicked, this, &QuestionPage::runAllClicked);
     connect(lesson_, &SummaryRow::clicked, this, [this] { Q_EMIT lessonWanted(example_.lesson); });
     connect(all_, &SummaryRow::clicked, this, &QuestionPage::allSettingsWanted);
@@ -64,16 +74,18 @@ void QuestionPage::themeChanged() {
     const int margin = theme().space(3);
     upper_->setContentsMargins(margin, margin, margin, theme().space(1));
     upper_->setSpacing(theme().space(2));
-    links_->setDirection(theme().sparse ? QBoxLayout::LeftToRight : QBoxLayout::TopToBottom);
     controls_->setContentsMargins({});
     controls_->setSpacing(theme().space(theme().sparse ? 1 : 2));
     whyBox_->layout()->setContentsMargins(theme().space(2), theme().space(1), theme().space(2),
                                           theme().space(2));
-    for (SummaryRow* row : {lesson_, all_}) row->setRowHeight(theme().space(theme().sparse ? 7 : 9));
+    for (SummaryRow* row : {edit_, present_, lesson_, all_})
+        row->setRowHeight(theme().space(theme().sparse ? 7 : 9));
     showTexts();
 }
 
-void QuestionPage::setExample(const Preset& example) {
+void QuestionPage::setExample(const Preset& example, bool isReplaced) {
+    if (isReplaced || !example.isDemo()) explains_ = isEditing_ = false;
+    isEditing_ |= !example.problems.empty();
     example_ = example;
     const ExampleQuestion& question = example.question;
     question_->setText(QString::fromStdString(question.text));
@@ -87,7 +99,6 @@ void QuestionPage::setExample(const Preset& example) {
     for (const Metric metric : question.measure)
         chart_.titles << QString::fromStdString(measureTitle(metric, question.baseline));
     if (!question.controls.empty()) chart_.entries.resize(question.controls.front().values.size());
-    explains_ = false;
     showTexts();
 }
 
@@ -98,7 +109,8 @@ void QuestionPage::explain() {
 /// A projector has room for the hint or the explanation.
 void QuestionPage::showTexts() {
     whyBox_->setVisible(explains_ && !example_.why.isEmpty());
-    hint_->setVisible(whyBox_->isHidden() || !theme().sparse);
+    hint_->setVisible(!example_.hint.isEmpty() && (whyBox_->isHidden() || !theme().sparse));
+    for (SummaryRow* row : {edit_, present_}) row->setVisible(!isEditing_ && !theme().sparse);
     restyle(*why_, "textStyle", theme().sparse ? "caption" : "body");
 }
 
@@ -150,8 +162,9 @@ SettingEditor* QuestionPage::makeEditor(const FormRow& row, ExampleControl contr
                          !chart_.measure.empty();
     SettingEditor* made =
         adopt(isChart && !control.isSlider()
-                  ? new AlternativeBars(row, control, chart_, this)
-                  : makeExampleEditor(row, control, isChart ? new AlternativePoints(chart_) : nullptr, this));
+                  ? new AlternativeBars(row, control, chart_, upper_->parentWidget())
+                  : makeExampleEditor(row, control, isChart ? new AlternativePoints(chart_) : nullptr,
+                                      upper_->parentWidget()));
     made->setAccessibleName(QString::fromStdString(control.label));
     disconnect(made, &SettingEditor::edited, &document(), nullptr);
     connect(made, &SettingEditor::edited, &document(), std::bind_front(&QuestionPage::apply, this));
@@ -178,7 +191,28 @@ void QuestionPage::apply(const std::string& path, const boost::json::value& valu
     if (!typing) Q_EMIT controlReleased();
 }
 
+void QuestionPage::presentEditor(const FormState& state) {
+    if (isEditing_ && !editor_) {
+        editor_ = new DemoEditor(document(), pictures_, this);
+        editor_->hide();
+        static_cast<QVBoxLayout*>(layout())->insertWidget(0, editor_);
+        connect(editor_, &DemoEditor::finished, this, [this] {
+            Q_EMIT editingWanted(false);
+            Q_EMIT controlReleased();
+        });
+    }
+    if (!editor_) return;
+    const bool opens = isEditing_ && editor_->isHidden();
+    upper_->parentWidget()->setVisible(!isEditing_);
+    editor_->setVisible(isEditing_);
+    if (opens) editor_->focusQuestion();
+    if (isEditing_) editor_->present(state);
+    showTexts();
+}
+
 void QuestionPage::present(const FormState& state) {
+    presentEditor(state);
+    if (isEditing_) return setEditors({});
     const std::vector<ExampleControl>& controls = example_.question.controls;
     std::vector<SettingEditor*> shown;
     for (const ExampleControl& control : controls) {
@@ -211,7 +245,8 @@ std::vector<QWidget*> QuestionPage::tabOrder() const {
         std::ranges::copy(one->tabOrder(), std::back_inserter(order));
         if (one == editors().front()) order.push_back(runAll_);
     }
-    order.insert(order.end(), {lesson_, all_});
+    if (isEditing_ && editor_) addTabStops(editor_, order);
+    order.insert(order.end(), {edit_, present_, lesson_, all_});
     return order;
 }
 

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "ui/run/settings/answer_chart.h"
+#include "ui/run/settings/demo_editor.h"
 #include "ui/run/settings/form_page.h"
 #include "ui/run/settings/presets.h"
 
@@ -14,14 +15,18 @@ namespace rondo::ui {
 
 class SummaryRow;
 
-/// The front page of an example: its question and hint, the controls that answer the question, the
+/// The front page of a demo: its question and hint, the controls that answer the question, the
 /// explanation, and the ways to its lesson and to all settings. The first control is the chart of the answer.
+/// While the demo is edited or has a problem, its fields stand in for all this.
 class QuestionPage final : public FormPage {
     Q_OBJECT
   public:
     QuestionPage(SettingsDocument& document, QWidget* parent);
     /// The document must hold the example's settings. It takes effect at the next present().
-    void setExample(const Preset& example);
+    void setExample(const Preset& example, bool isReplaced);
+    /// It takes effect at the next present().
+    void setEditing(bool on) { isEditing_ = on || !example_.problems.empty(); }
+    void setPictures(DemoEditor::Pictures pictures) { pictures_ = std::move(pictures); }
     /// The settings of each alternative of the first control, with all others as they are now; empty where
     /// they are invalid. Choosing an alternative does not change them.
     const std::vector<std::optional<RunSpec>>& alternatives() const;
@@ -48,6 +53,8 @@ class QuestionPage final : public FormPage {
     void sweepWanted(const rondo::ui::SweepAxis& axis);
     void lessonWanted(const QString& lesson);
     void allSettingsWanted();
+    void editingWanted(bool on);
+    void presentationWanted();
 
   private:
     void themeChanged() override;
@@ -55,19 +62,22 @@ class QuestionPage final : public FormPage {
     void apply(const std::string& path, const boost::json::value& value, bool typing);
     void showCaption();
     void showTexts();
+    void presentEditor(const FormState& state);
 
     Preset example_;
     AnswerChart chart_;
     mutable std::vector<std::optional<RunSpec>> alternatives_;
     mutable std::optional<RunSpec> alternativesOf_;
-    bool explains_ = false;
+    bool explains_ = false, isEditing_ = false;
+    DemoEditor::Pictures pictures_ = [] { return DemoEditor::Pictures::result_type(); };
+    DemoEditor* editor_ = nullptr;  ///< made when it is first needed
     QString captionText_;
     std::function<bool(const std::string&)> isIdle_;
-    QVBoxLayout *upper_, *controls_, *links_;
+    QVBoxLayout *upper_, *controls_;
     QLabel *question_, *hint_, *caption_, *warnings_, *why_;
     QFrame* whyBox_;
     QPushButton* runAll_;
-    SummaryRow *lesson_, *all_;
+    SummaryRow *edit_, *present_, *lesson_, *all_;
 };
 
 }  // namespace rondo::ui

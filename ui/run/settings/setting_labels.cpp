@@ -9,6 +9,7 @@
 
 #include "engine/algorithms/unused_settings.h"
 #include "engine/settings/form.h"
+#include "engine/settings/setting_words.h"
 #include "ui/run/settings/json_paths.h"
 #include "ui/run/settings/option_labels.h"
 #include "ui/tr.h"

@@ -7,6 +7,7 @@
 #include "engine/base/json/read_json.h"
 #include "engine/data/data_files.h"
 #include "engine/model/named_models.h"
+#include "engine/results/demo_file.h"
 #include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
 #include "ui/kit/save_file.h"
@@ -53,6 +54,14 @@ json::value withDifferences(json::value settings, const RunSpec& was, const RunS
     return settings;
 }
 
+json::value withDemo(json::value settings, const json::value& demo) {
+    if (demo.is_null())
+        settings.as_object().erase("demo");
+    else
+        settings.as_object()["demo"] = demo;
+    return settings;
+}
+
 NameSource sourceOfName(const RunSpec& spec, const QString& file) {
     if (spec.name == automaticName(spec).toStdString()) return NameSource::Automatic;
     return file.isEmpty() ? NameSource::Example : NameSource::File;
@@ -62,21 +71,53 @@ NameSource sourceOfName(const RunSpec& spec, const QString& file) {
 
 SettingsDocument::SettingsDocument(QObject* parent)
     : QObject(parent),
-      history_(std::bind_front(&SettingsDocument::set, this),
-               std::bind_front(&SettingsDocument::replay, this)) {
+      history_([this](const State& state) { set(state); }, std::bind_front(&SettingsDocument::replay, this)) {
     readable_ = valid_ = valid_.with({.stop = {.steps = 300}});
     saved_ = state_.json = toStandardJson(validSpec());
 }
 
-void SettingsDocument::set(const State& state) {
-    const bool wasDirty = dirty();
+void SettingsDocument::set(const State& state, bool isReplaced) {
+    const bool wasDirty = dirty(), hasOtherDemo = valueAt(state.json, "demo") != demo();
     state_ = state;
     auto run = resolvedRunFrom(withPathsFrom(json(), folderOf(file_)));
     problems_ = run ? Problems{} : run.problems();
     readable_ = run ? std::move(*run) : resolveRun(ReadSettings(json(), file_).spec);
     if (run) valid_ = readable_;
+    if (isReplaced || hasOtherDemo) beforeDropping_.clear();
+    if (isReplaced || hasOtherDemo || !example_.problems.empty()) readExample(isReplaced);
+    for (const ExampleControl& control : example_.question.controls)
+        if (example_.question.droppedFrom(validSpec(), control).is_null())
+            beforeDropping_[control.path] = validSpec();
     Q_EMIT changed();
     if (dirty() != wasDirty) Q_EMIT titleChanged();
+}
+
+void SettingsDocument::readExample(bool isReplaced) {
+    example_ = presetOfDemo(withDroppedSettings(demo()), validSpec());
+    Q_EMIT exampleChanged(isReplaced);
+}
+
+/// The present settings are about to become the baseline, so each control keeps what they have lost.
+json::value SettingsDocument::withDroppedSettings(json::value demo) const {
+    json::value* controls = findSetting(demo, "controls");
+    if (!controls || !controls->is_array()) return demo;
+    for (json::value& control : controls->get_array())
+        for (const auto& [path, before] : beforeDropping_) {
+            if (valueAt(control, "path") != json::value(path)) continue;
+            const json::value dropped = ExampleQuestion{.baseline = before}.droppedFrom(validSpec(), {path});
+            control.get_object().erase("settings");
+            if (!dropped.is_null()) control.get_object()["settings"] = dropped;
+        }
+    return demo;
+}
+
+void SettingsDocument::setDemo(json::value demo, const std::string& field) {
+    State after = state_;
+    after.json = withDemo(std::move(after.json), withDroppedSettings(std::move(demo)));
+    gesture_.reset();
+    if (after != state_)
+        history_.push(state_, std::move(after),
+                      {.text = tr("change of the demo"), .path = "demo." + field, .merges = !field.empty()});
 }
 
 void SettingsDocument::replay(const State& state, const std::string& path) {
@@ -222,7 +263,7 @@ void SettingsDocument::reset(const State& state, const QString& file, bool dirty
     file_ = file;
     saved_ = dirty ? json::value() : state.json;
     loadedName_ = QString::fromStdString(ReadSettings(state.json, file).spec.name);
-    set(state);
+    set(state, true);
     announce({});
     Q_EMIT titleChanged();
 }
@@ -231,16 +272,16 @@ void SettingsDocument::replace(const RunSpec& spec, const QString& file) {
     reset({toStandardJson(spec), sourceOfName(spec, file)}, file, false);
 }
 
-void SettingsDocument::load(const RunSpec& spec, const QString& file) {
+void SettingsDocument::load(const RunSpec& spec, const QString& file, const json::value& demo) {
     // The captures hold what the next undo or redo brings back, because save() changes it without a step.
-    const State loaded{toStandardJson(spec), sourceOfName(spec, file)};
+    const State loaded{withDemo(toStandardJson(spec), demo), sourceOfName(spec, file)};
     auto swap = [this, state = loaded, saved = loaded.json, otherFile = file,
                  otherName = QString::fromStdString(spec.name)]() mutable {
         std::swap(saved_, saved);
         std::swap(file_, otherFile);
         std::swap(loadedName_, otherName);
         endTyping();
-        set(std::exchange(state, state_));
+        set(std::exchange(state, state_), true);
         announce({});
         Q_EMIT titleChanged();
     };
@@ -260,22 +301,26 @@ bool SettingsDocument::restore(const QString& text, const QString& file, bool di
     return true;
 }
 
-Result<RunSpec> SettingsDocument::open(const QString& file) {
+Result<RunSpec> SettingsDocument::open(const QString& file, bool asTemplate) {
     auto spec = loadRunSpec(file.toStdString());
-    if (spec) load(*spec, QFileInfo(file).absoluteFilePath());
+    if (!spec) return spec;
+    const auto written = asTemplate ? loadDemoJson(file.toStdString()) : loadJson(file.toStdString());
+    load(*spec, asTemplate ? QString() : QFileInfo(file).absoluteFilePath(),
+         written ? valueAt(*written, "demo") : json::value());
     return spec;
 }
 
 QString SettingsDocument::save(const QString& file) {
     // Paths in the file are relative to its folder where they lie below it, else absolute: the data is found
     // wherever the settings are saved.
-    const json::value placed = withPathsFrom(json(), folderOf(file_));
+    const json::value placed = withPathsFrom(withDemo(json(), withDroppedSettings(demo())), folderOf(file_));
     const std::string written = prettyPrint(withPathsFor(placed, folderOf(file))) + '\n';
     QString problem = saveFile(file, QByteArray::fromStdString(written));
     if (!problem.isEmpty()) return problem;
     file_ = QFileInfo(file).absoluteFilePath();
     endTyping();
-    if (placed != json()) set({placed, state_.nameSource, state_.own});
+    if (placed == json() && example_.isDemo()) readExample(false);
+    if (placed != json() || example_.isDemo()) set({placed, state_.nameSource, state_.own});
     saved_ = json();
     Q_EMIT titleChanged();
     return {};

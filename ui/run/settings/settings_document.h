@@ -3,6 +3,7 @@
 #include <QObject>
 #include <boost/json/value.hpp>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string_view>
 
@@ -12,6 +13,7 @@
 #include "ui/kit/undo_history.h"
 #include "ui/run/settings/json_paths.h"
 #include "ui/run/settings/own_settings.h"
+#include "ui/run/settings/presets.h"
 #include "ui/run/settings/run_name.h"
 #include "ui/run/settings/strategies.h"
 
@@ -57,16 +59,25 @@ class SettingsDocument final : public QObject {
     void chooseStrategy(Strategy strategy);
     void chooseAlgorithm(const AlgorithmSpec& algorithm);
 
+    /// The `demo` object as it is written; null if the experiment has none.
+    boost::json::value demo() const { return valueAt(json(), "demo"); }
+    /// The same as it is shown. Its baseline are the settings when the demo was last loaded, edited or saved.
+    const Preset& example() const { return example_; }
+    /// Null removes it. Calls with the same `field` are one undo step until endTyping(), unless that is
+    /// empty.
+    void setDemo(boost::json::value demo, const std::string& field = {});
+
     /// Replaces everything with a new experiment, as one undo step.
     void startNew();
     /// Replaces everything and forgets undo. `file` is empty for settings that come from no file of the user.
     void replace(const RunSpec& spec, const QString& file);
     /// Replaces everything, the file too, as one undo step.
-    void load(const RunSpec& spec, const QString& file = {});
+    void load(const RunSpec& spec, const QString& file = {}, const boost::json::value& demo = {});
     /// Replaces everything with an earlier text() and forgets undo. It may have problems: a session can end
     /// while a value is typed.
     bool restore(const QString& text, const QString& file, bool dirty);
-    Result<RunSpec> open(const QString& file);  ///< calls load()
+    /// Calls load(). A template, such as a built-in example, does not become the document's file.
+    Result<RunSpec> open(const QString& file, bool asTemplate = false);
     /// Empty, or why it could not be written. Settings with problems are kept as they are typed.
     QString save(const QString& file);
 
@@ -87,6 +98,8 @@ class SettingsDocument final : public QObject {
     void changed();                       ///< after every change, undo and redo included
     void changedAt(const QString& path);  ///< undo or redo changed this place
     void titleChanged();                  ///< file() or dirty()
+    /// Before changed(). `isReplaced` is true if the document now holds another experiment.
+    void exampleChanged(bool isReplaced);
     /// After changed(): a sentence about the other settings that an edit adjusted. An empty one withdraws it.
     void settingsAdjusted(const QString& sentence);
 
@@ -104,7 +117,9 @@ class SettingsDocument final : public QObject {
     };
     void commit(const State& start, boost::json::value requested, const std::string& path, bool typing,
                 bool withDefaults = false);
-    void set(const State& state);
+    void set(const State& state, bool isReplaced = false);
+    void readExample(bool isReplaced);
+    boost::json::value withDroppedSettings(boost::json::value demo) const;
     void replay(const State& state, const std::string& path);
     void reset(const State& state, const QString& file, bool dirty);
     void announce(const QString& sentence);
@@ -116,6 +131,9 @@ class SettingsDocument final : public QObject {
     UndoHistory<State> history_;
     QString file_, loadedName_, adjustment_;
     std::optional<Gesture> gesture_;
+    Preset example_;
+    /// By the path of a control, the latest settings from which it had not dropped anything.
+    std::map<std::string, RunSpec> beforeDropping_;
 };
 
 }  // namespace rondo::ui

@@ -4,18 +4,21 @@
 #include <QCursor>
 #include <QKeyEvent>
 #include <QLineEdit>
+#include <QMenu>
 #include <QScrollBar>
 #include <QToolButton>
 #include <QVBoxLayout>
 #include <algorithm>
 #include <utility>
 
+#include "ui/run/settings/demo_edits.h"
 #include "ui/run/settings/front_page.h"
 #include "ui/run/settings/layer_list.h"
 #include "ui/run/settings/page_header.h"
 #include "ui/run/settings/question_page.h"
 #include "ui/run/settings/setting_labels.h"
 #include "ui/run/settings/settings_page.h"
+#include "ui/run/settings/strategy_tiles.h"
 
 namespace rondo::ui {
 
@@ -61,7 +64,9 @@ SetupForm::SetupForm(SettingsDocument& document, QWidget* parent)
 
     connect(front_, &FrontPage::sweepWanted, this, &SetupForm::sweepWanted);
     connect(front_, &FrontPage::sectionChosen, this, &SetupForm::enter);
-    connect(front_, &FrontPage::questionWanted, this, [this] { showQuestion(true); });
+    connect(front_, &FrontPage::questionWanted, this,
+            [this] { hasQuestion_ ? showQuestion(true) : editDemo(true); });
+    connect(question_, &QuestionPage::editingWanted, this, &SetupForm::editDemo);
     connect(question_, &QuestionPage::sweepWanted, this, &SetupForm::sweepWanted);
     connect(question_, &QuestionPage::allSettingsWanted, this, [this] { showQuestion(false); });
     connect(&header_->backButton(), &QToolButton::clicked, this, &SetupForm::goBack);
@@ -157,14 +162,46 @@ SettingEditor* SetupForm::editor(const std::string& path) {
     return shown ? page(homeOf(*shown)).editor(path) : nullptr;
 }
 
-void SetupForm::setExample(const Preset& example) {
-    hasQuestion_ = !example.question.text.empty();
-    question_->setExample(example);
+void SetupForm::setExample(const Preset& example, bool isReplaced) {
+    const bool hadQuestion = std::exchange(hasQuestion_, example.isDemo());
+    question_->setExample(example, isReplaced);
     front_->offerQuestion(hasQuestion_);
+    state_ = FormState(document_, hiddenGroup_, failure_);
     upToDate_.clear();
-    turnTo(hasQuestion_ ? std::nullopt : section_, hasQuestion_);
+    if (isReplaced || hadQuestion != hasQuestion_)
+        turnTo(hasQuestion_ ? std::nullopt : section_, hasQuestion_);
     updateTabOrder();
     Q_EMIT pageChanged();
+}
+
+void SetupForm::editDemo(bool on) {
+    Q_EMIT settingWanted();
+    if (document_.demo().is_null()) setDemoKey(document_, "question", "");
+    showQuestion(true);
+    question_->setEditing(on);
+    refresh();
+    if (auto* fields = question_->findChild<DemoEditor*>(); fields && on) fields->focusQuestion();
+}
+
+void SetupForm::contextMenuEvent(QContextMenuEvent* event) {
+    const ShownRow* shown = nullptr;
+    for (QWidget* part = childAt(mapFromGlobal(event->globalPos())); part && !shown;
+         part = part->parentWidget()) {
+        if (const auto* one = qobject_cast<SettingEditor*>(part)) shown = state_.find(one->path());
+        if (qobject_cast<StrategyTiles*>(part)) shown = state_.find("algorithm.kind");
+    }
+    if (!shown || !canBePinned(shown->row) || !shown->inactiveReason.isEmpty()) return;
+    const std::vector<ExampleControl>& controls = document_.example().question.controls;
+    const bool pins = controls.size() < kMaxDemoControls &&
+                      std::ranges::count(controls, shown->row.path, &ExampleControl::path) == 0;
+    auto* menu = new QMenu(this);
+    menu->setAttribute(Qt::WA_DeleteOnClose);
+    menu->addAction(pins ? tr("Pin as a control of the demo") : tr("Edit the demo's controls"), this,
+                    [this, pins, row = shown->row] {
+                        if (pins) pinControl(document_, row);
+                        editDemo(true);
+                    });
+    menu->popup(event->globalPos());
 }
 
 void SetupForm::showQuestion(bool on) {

@@ -41,7 +41,9 @@ class SetupForm final : public Themed<QScrollArea> {
 
     /// Shows the question of the example that the document holds. Without a question, there is only the front
     /// page.
-    void setExample(const Preset& example);
+    void setExample(const Preset& example, bool isReplaced);
+    /// Shows the fields of the demo, which is added if there is none, or returns from them to its question.
+    void editDemo(bool on);
     /// Switches between the example's question and the front page.
     void showQuestion(bool on);
     bool hasQuestion() const { return hasQuestion_; }
@@ -80,6 +82,7 @@ class SetupForm final : public Themed<QScrollArea> {
     void resizeEvent(QResizeEvent* event) override;
     void leaveEvent(QEvent* event) override;
     void keyPressEvent(QKeyEvent* event) override;
+    void contextMenuEvent(QContextMenuEvent* event) override;
 
   private:
     void connectAttachments();

@@ -42,7 +42,15 @@ std::vector<Metric> comparableMetrics(const RunOutcome& a, const RunOutcome& b) 
 std::vector<Metric> measureBetween(const RunOutcome& a, const RunOutcome& b) {
     const std::vector<Metric> comparable = comparableMetrics(a, b);
     std::vector<Metric> measure;
+    // Whoever tries another strategy wants to know whether it is faster, even if it is not.
+    const bool otherStrategy = a.spec.algorithm.index() != b.spec.algorithm.index() ||
+                               traitsOf(a.spec).collective != traitsOf(b.spec).collective ||
+                               traitsOf(a.spec).synchrony != traitsOf(b.spec).synchrony;
+    const auto speed = std::ranges::find_first_of(
+        comparable, std::array{Metric::SecondsToTarget, Metric::SamplesPerSecond, Metric::StepSeconds});
+    if (otherStrategy && speed != comparable.end()) measure = {*speed};
     for (const Metric metric : comparable) {
+        if (measure == std::vector{metric}) continue;
         // That both runs fail to learn matters more than any difference between them.
         const bool learnsNothing =
             metric == Metric::TestAccuracy && a.ending.learntNothing && b.ending.learntNothing;

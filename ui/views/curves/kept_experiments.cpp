@@ -22,6 +22,7 @@ void KeptRuns::startExperiment(const QString& name) {
     archive();
     experiment_ = name.simplified();
     remembers_ = true;
+    history_.clear();
     if (hadRuns) regroup();
     forgetPrevious();
 }
@@ -97,10 +98,39 @@ void KeptRuns::follow(const RunStore& store) {
 void KeptRuns::remember(const RunStore& store) {
     auto run = KeptRun::of(store);
     if (!run) return;
+    KeptRun plain = *run;
     run->excerpt = excerptOf(store, false);
     run->servingPoints = store.serving().points();
     if (latest_ && !latest_->isIn(store)) beforeLatest_ = latest_;
     latest_ = std::make_shared<const KeptRun>(std::move(*run));
+    record(std::move(plain));
+}
+
+void KeptRuns::record(KeptRun run) {
+    const auto isRepeated = [&run](const auto& other) {
+        return isSameRun(other->spec, run.spec) &&
+               std::ranges::all_of(
+                   std::array{Metric::Seconds, Metric::Steps, Metric::TrainLoss},
+                   [&](Metric metric) { return other->metrics[metric] == run.metrics[metric]; });
+    };
+    if (std::ranges::count(history_, run.begun, &KeptRun::begun) > 0) return;
+    if (const auto twin = std::ranges::find_if(history_, isRepeated); twin != history_.end()) {
+        if ((*twin)->begun > run.begun) return drop(run.begun);
+        drop((*twin)->begun);
+    }
+    const auto later = std::ranges::upper_bound(history_, run.begun, {}, &KeptRun::begun);
+    history_.insert(later, std::make_shared<const KeptRun>(std::move(run)));
+    if (history_.size() > kMost) drop(history_.front()->begun);
+    relist();
+}
+
+void KeptRuns::drop(qint64 begun) {
+    std::erase_if(history_, [begun](const auto& run) { return run->begun == begun; });
+    Q_EMIT dropped(begun);
+}
+
+void KeptRuns::clearHistory() {
+    if (!std::exchange(history_, {}).empty()) relist();
 }
 
 std::shared_ptr<const KeptRun> KeptRuns::previous(const RunStore& store) const {
@@ -121,20 +151,45 @@ QStringList KeptRuns::previousNames(const RunStore& store, bool hideAttack) cons
 
 void KeptRuns::relist() {
     constexpr int kCurrentId = std::numeric_limits<int>::max();
-    listed_ = entries_;
-    const auto add = [this](int id, int slot, const std::shared_ptr<const KeptRun>& run, const RunSpec& other,
-                            const QString& plain) {
+    std::vector<Entry> pair;
+    const auto add = [&](int id, int slot, const std::shared_ptr<const KeptRun>& run, const RunSpec& other,
+                         const QString& plain) {
         const QString label = differenceLabel(run->spec, other, hidesAttack_, question_);
         if (!has(*run))
-            listed_.push_back({id, slot, label.isEmpty() ? plain : tr("%1 (%2)").arg(label, plain.toLower()),
-                               true, false, run});
+            pair.push_back({id, slot, label.isEmpty() ? plain : tr("%1 (%2)").arg(label, plain.toLower()),
+                            true, false, run});
     };
     if (const auto before = followed_ && followed_->hasRun() ? previous(*followed_) : nullptr) {
         add(kCurrentId - 1, RunStyle::kPreviousSlot, before, followed_->spec(), tr("Previous run"));
         if (latest_ && latest_->isIn(*followed_) && followed_->over())
             add(kCurrentId, RunStyle::kCurrentSlot, latest_, before->spec, tr("This run"));
     }
+    listed_ = entries_;
+    listHistory(pair);
+    listed_.insert(listed_.end(), pair.begin(), pair.end());
     Q_EMIT listChanged();
+}
+
+/// Each run is named by what sets it apart from the latest run that has other settings.
+void KeptRuns::listHistory(const std::vector<Entry>& pair) {
+    constexpr int kFirstId = std::numeric_limits<int>::max() - 2 * static_cast<int>(kMost);
+    for (std::size_t i = history_.size(); i-- > 0 && listed_.size() + pair.size() < kMost;) {
+        const KeptRun& run = *history_[i];
+        const bool isShown = followed_ && run.isIn(*followed_);
+        const bool isInPair =
+            std::ranges::any_of(pair, [&](const Entry& one) { return one.run->begun == run.begun; });
+        if (has(run) || isInPair || (isShown && history_.size() == 1)) continue;
+        const auto other = std::find_if(history_.rbegin(), history_.rend(),
+                                        [&](const auto& one) { return !isSameRun(one->spec, run.spec); });
+        const QString label =
+            other == history_.rend() ? QString() : differenceLabel(run.spec, (*other)->spec, hidesAttack_);
+        const QString plain = isShown ? tr("This run") : tr("Run %1").arg(i + 1);
+        listed_.insert(
+            listed_.begin() + std::ssize(entries_),
+            {kFirstId + static_cast<int>(i), isShown ? RunStyle::kCurrentSlot : RunStyle::kPreviousSlot,
+             label.isEmpty() ? plain : tr("%1 (%2)").arg(label, plain.toLower()), isShown, false,
+             history_[i]});
+    }
 }
 
 int KeptRuns::keepListed(int id) {

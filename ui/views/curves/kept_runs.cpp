@@ -149,12 +149,14 @@ std::optional<std::size_t> KeptRuns::add(std::vector<Entry> runs) {
 }
 
 void KeptRuns::remove(std::span<const int> ids) {
-    for (const Entry& entry : std::vector(listed_))
-        if (std::ranges::count(ids, entry.id) > 0 && (entry.run == latest_ || entry.run == beforeLatest_) &&
-            entry.slot < 0) {
-            (entry.run == latest_ ? latest_ : beforeLatest_) = nullptr;
-            regroup();
-        }
+    for (const Entry& entry : std::vector(listed_)) {
+        if (std::ranges::count(ids, entry.id) == 0) continue;
+        drop(entry.run->begun);
+        if (entry.slot >= 0) continue;
+        for (auto* run : {&latest_, &beforeLatest_})
+            if (*run == entry.run) *run = nullptr;
+        regroup();
+    }
     std::vector<Entry> gone, left;
     for (Entry& entry : entries_) {
         const bool named = std::find(ids.begin(), ids.end(), entry.id) != ids.end();
@@ -179,7 +181,9 @@ void KeptRuns::putBack() {
 }
 
 void KeptRuns::setShown(int id, bool shown) {
-    if (!shown) id = keepListed(id);
+    if (const auto one = std::ranges::find(listed_, id, &Entry::id);
+        one != listed_.end() && one->shown != shown)
+        id = keepListed(id);
     for (Entry& entry : entries_) {
         if (entry.id != id || entry.shown == shown) continue;
         entry.shown = shown;

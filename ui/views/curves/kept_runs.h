@@ -141,6 +141,12 @@ class KeptRuns final : public QObject {
     /// The latest completed run of this experiment other than the one in the store; null if there is none.
     std::shared_ptr<const KeptRun> previous(const RunStore& store) const;
 
+    /// The latest kMost runs of this experiment that are over, oldest first.
+    const std::vector<std::shared_ptr<const KeptRun>>& history() const { return history_; }
+    /// Adds a run to it. Of two with the same settings and results, the later one stays.
+    void record(KeptRun run);
+    void clearHistory();
+
     /// The names of previous() for a legend, longest first.
     QStringList previousNames(const RunStore& store, bool hideAttack) const;
     /// The question of the example that is this experiment. Its controls have the words for the runs.
@@ -157,8 +163,8 @@ class KeptRuns final : public QObject {
     void setHidesAttack(bool on);
 
     const std::vector<Entry>& entries() const { return entries_; }
-    /// entries(), followed by the previous and the current run unless they are kept. Renaming or hiding one
-    /// of these two keeps it.
+    /// entries(), followed by the other runs of history(), of which only the previous and the current one are
+    /// drawn. Renaming, showing or hiding one of these keeps it.
     const std::vector<Entry>& listed() const { return listed_; }
     /// The entries of listed() for the previous run and for the current one, once that is over.
     std::optional<std::pair<Entry, Entry>> latestPair() const;
@@ -169,10 +175,14 @@ class KeptRuns final : public QObject {
     void listChanged();  ///< listed(); also after changed()
     /// previous() has been forgotten. It also changes when the store is reset.
     void previousForgotten();
+    /// A run has left history(), other than by clearHistory().
+    void dropped(qint64 begun);
 
   private:
     void regroup();  ///< after each change of the entries
     void relist();
+    void listHistory(const std::vector<Entry>& pair);
+    void drop(qint64 begun);
     /// Keeps a run that is only listed, and returns its new ID. Any other ID is returned as it is.
     int keepListed(int id);
     void archive();
@@ -191,6 +201,7 @@ class KeptRuns final : public QObject {
     ExampleQuestion question_;
     std::vector<Experiment> earlier_;
     std::shared_ptr<const KeptRun> latest_, beforeLatest_;
+    std::vector<std::shared_ptr<const KeptRun>> history_;
     bool storeIsForeign_ = false;  ///< the followed store's run began in an earlier experiment
 };
 

@@ -1,13 +1,12 @@
 // How the settings of two runs differ, in words.
 #include <QRegularExpression>
 #include <algorithm>
-#include <string_view>
 
 #include "engine/settings/form.h"
 #include "engine/settings/setting_differences.h"
+#include "engine/settings/setting_words.h"
 #include "engine/spec/origin_traits.h"
 #include "ui/kit/number_text.h"
-#include "ui/run/settings/field_text.h"
 #include "ui/run/settings/option_labels.h"
 #include "ui/tr.h"
 #include "ui/views/curves/kept_runs.h"
@@ -62,87 +61,16 @@ QString kindWords(const RunSpec& spec, const FormRow& row, const boost::json::va
     return group == u"algorithm" ? kind + firstChoice(spec) : kind;
 }
 
-struct SettingPhrase {
-    std::string_view path, value;
-    const char* phrase;  ///< without a `value`, %1 stands for any
-};
-
-constexpr SettingPhrase kSettingPhrases[]{{"defence.kind", "none", "the average"},
-                                          {"defence.kind", "median", "the median"},
-                                          {"defence.kind", "trimmed_mean", "the trimmed mean"},
-                                          {"defence.kind", "geometric_median", "the geometric median"},
-                                          {"algorithm.kind", "parameter_server", "the parameter server"},
-                                          {"algorithm.kind", "federated", "FedAvg"},
-                                          {"algorithm.collective", "ring", "the ring"},
-                                          {"algorithm.collective", "tree", "the tree"},
-                                          {"algorithm.collective", "", "%1 all-reduce"},
-                                          {"algorithm.mode", "sync", "synchronous updates"},
-                                          {"algorithm.mode", "async", "asynchronous updates"},
-                                          {"algorithm.mode", "stale", "bounded staleness"},
-                                          {"algorithm.divide_by", "nothing", "an unscaled learning rate"},
-                                          {"algorithm.divide_by", "", "the learning rate divided by %1"},
-                                          {"algorithm.graph", "edges", "custom edges"},
-                                          {"algorithm.graph", "", "a %1"},
-                                          {"algorithm.reduce", "", "a %1"},
-                                          {"algorithm.partition", "manual", "a manual partition"},
-                                          {"algorithm.partition", "", "a partition by %1"},
-                                          {"algorithm.stage", "", "ZeRO stage %1"},
-                                          {"algorithm.zero", "", "ZeRO stage %1"},
-                                          {"algorithm.average", "true", "averaged gradients"},
-                                          {"algorithm.average", "false", "summed gradients"},
-                                          {"algorithm.recompute", "true", "recomputation"},
-                                          {"algorithm.recompute", "false", "no recomputation"},
-                                          {"algorithm.recompute", "none", "no recomputation"},
-                                          {"algorithm.recompute", "", "%1 recomputation"},
-                                          {"batch_split", "equal", "an equal split"},
-                                          {"batch_split", "speed", "a split by speed"},
-                                          {"split.kind", "iid", "IID data"},
-                                          {"serving.kind", "pipeline", "a pipeline"},
-                                          {"serving.autoscaling.min_replicas", "0", "no autoscaling"},
-                                          {"serving.autoscaling.min_replicas", "", "autoscaling down to %1"},
-                                          {"algorithm.shard_group", "0", "sharding over all workers"},
-                                          {"cluster.groups.size", "0", "no racks"},
-                                          {"run_on", "simulated", "the simulated cluster"},
-                                          {"run_on", "class", "the class's machines"},
-                                          {"run_on", "threads", "threads"},
-                                          {"run_on", "processes", "processes"},
-                                          {"run_on", "gloo", "Gloo"}};
-
-/// Acronyms and names keep their capitals.
-QString asCommonNoun(const QString& label) {
-    const QString first = label.section(u' ', 0, 0), rest = first.mid(1);
-    const QStringList names{"Krum", "Adam", "Nesterov", "Gaussian", "Dirichlet", "Poisson", "Top-k"};
-    return rest != rest.toLower() || names.contains(first) ? label : label.left(1).toLower() + label.mid(1);
-}
-
-QString settingPhrase(const RunSpec& spec, const FormRow& row, const boost::json::value& value) {
-    if (const auto* ring = std::get_if<AllReduceAlgorithm>(&spec.algorithm);
-        row.path == "algorithm.kind" && ring && ring->collective == Collective::Ring)
-        return tr("the ring");
-    const std::string text = fieldText(value).toStdString();
-    QString shown = asCommonNoun(valueLabel(row, value));
-    for (const auto& [path, option, phrase] : kSettingPhrases)
-        if (path == row.path && (option.empty() || option == text)) return tr(phrase).replace("%1", shown);
-    QString label = asCommonNoun(QString::fromStdString(row.label));
-    if (value == "none" || value == false || value.is_null()) return tr("no %1").arg(label);
-    if (value.is_bool()) return label;
-    if (!row.choices.empty()) return shown;
-    if (row.editor == FormRow::Editor::Pairs)
-        return countedText(std::ssize(value.as_array()), tr("1 edge"), tr("%1 edges"));
-    if (row.editor == FormRow::Editor::Integer && label.endsWith(u's'))
-        return tr("%1 %2").arg(fieldText(value), value == 1 ? singularOf(label) : label);
-    if (row.unit == "×") shown = fieldText(value);
-    if (row.unit == "Gbit/s") shown = gigabitsText(value.to_number<double>());
-    if (label.endsWith(u's')) return tr("%1 of %2").arg(label, shown);
-    return (QStringLiteral("aeio").contains(label.front()) ? tr("an %1 of %2") : tr("a %1 of %2"))
-        .arg(label, shown);
+QString settingInSentence(const RunSpec& spec, const FormRow& row, const boost::json::value& value) {
+    return QString::fromStdString(settingPhrase(spec, row, value));
 }
 
 QString settingKeywords(const RunSpec& spec, const FormRow& row, const boost::json::value& value) {
     return row.editor == FormRow::Editor::Kind ? kindWords(spec, row, value) : valueWords(row, value);
 }
 
-QStringList describeDifferences(const RunSpec& spec, const RunSpec& other, decltype(settingPhrase) describe) {
+QStringList describeDifferences(const RunSpec& spec, const RunSpec& other,
+                                decltype(settingKeywords) describe) {
     QStringList said;
     std::string replaced;  // an object of another kind: its kind describes it
     // The cluster's settings do not describe a class.
@@ -183,7 +111,7 @@ QString differencePhrase(RunSpec spec, const RunSpec& other, bool hideAttack,
     }
     if (const std::string words = question.phraseFor(spec, other); !words.empty())
         return QString::fromStdString(words);
-    const QStringList phrases = describeDifferences(spec, other, settingPhrase);
+    const QStringList phrases = describeDifferences(spec, other, settingInSentence);
     return phrases.size() > 2 ? tr("%1 and other settings").arg(phrases.first()) : phrases.join(tr(" and "));
 }
 

@@ -206,9 +206,11 @@ void ComparisonPanel::refresh() {
     fitColumns();
 }
 
-/// The two selected runs, or else the only two that there are; otherwise empty.
+/// The two selected runs, or else the latest or only two that there are; otherwise empty.
 std::vector<int> ComparisonPanel::pair() const {
     std::vector<int> ids = selected();
+    if (const auto latest = kept_.latestPair(); latest && ids.empty() && kept_.entries().empty())
+        ids = {latest->first.id, latest->second.id};
     if (kept_.listed().size() == 2) ids = {kept_.listed()[0].id, kept_.listed()[1].id};
     std::ranges::sort(ids);
     return ids.size() == 2 ? ids : std::vector<int>();

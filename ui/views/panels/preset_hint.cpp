@@ -50,19 +50,8 @@ QString PresetHint::note() const {
     return forNextRun_ && note_.isEmpty() ? tr("The run on the screen is not from this example.") : note_;
 }
 
-void PresetHint::set(const Preset& preset, const QString& name) {
+void PresetHint::set(const Preset& preset) {
     preset_ = preset;
-    presetName_ = name_ = name;
-    refresh();
-    Q_EMIT changed();
-}
-
-void PresetHint::clear() {
-    set({}, {});
-}
-
-void PresetHint::showFor(const QString& name) {
-    if (std::exchange(name_, name) == name) return;
     refresh();
     Q_EMIT changed();
 }
@@ -87,11 +76,6 @@ void PresetHint::setFallback(const QString& text) {
 void PresetHint::setCovered(int pixels) {
     words_->setHidden(pixels > 0 && pixels + 2 * more_->sizeHint().width() > textArea_->width());
     textArea_->layout()->setContentsMargins(0, 0, words_->isHidden() ? 0 : pixels, 0);
-}
-
-const Preset& PresetHint::example() const {
-    static const Preset none;
-    return name_ == presetName_ ? preset_ : none;
 }
 
 QString PresetHint::text() const {

@@ -26,11 +26,7 @@ class PresetHint final : public QFrame {
     QString verdict() const { return verdict_.value(0); }
     /// The note, or that the run on the screen is not the example's; empty if neither applies.
     QString note() const;
-    /// `name` is the example's name for its run.
-    void set(const Preset& preset, const QString& name);
-    void clear();
-    /// The settings now have this name. The hint is hidden unless it is the example's, as after an undo.
-    void showFor(const QString& name);
+    void set(const Preset& preset);
     /// While another run is on screen, the hint says that it is about the next run.
     void setForNextRun(bool on);
     bool isForNextRun() const { return forNextRun_; }
@@ -43,12 +39,12 @@ class PresetHint final : public QFrame {
     /// Leaves the right end of the text area empty while a message lies over it.
     void setCovered(int pixels);
     /// The open example; empty if the settings are not an example's.
-    const Preset& example() const;
+    const Preset& example() const { return preset_; }
     /// The example's hint; empty if the settings are not an example's.
     QString text() const;
 
   Q_SIGNALS:
-    /// The example, or whether it matches the settings, has changed.
+    /// The example has changed.
     void changed();
     void noteChanged();
 
@@ -59,7 +55,7 @@ class PresetHint final : public QFrame {
     void showFullText();
 
     Preset preset_;
-    QString presetName_, name_, note_, fallback_;
+    QString note_, fallback_;
     QStringList verdict_;
     Tone tone_ = Tone::Plain;
     bool forNextRun_ = false;

@@ -51,6 +51,14 @@ void considerPhases(NearestStop& nearest, std::span<const LaneSpan> spans, std::
     }
 }
 
+/// An all-reduce has its result when the last message of the step has arrived.
+void considerResults(NearestStop& nearest, const RunStore& store) {
+    std::map<int, std::int64_t> arrivals;
+    for (const Message& message : store.messages())
+        arrivals[message.step] = std::max<std::int64_t>(arrivals[message.step], message.stamp.at.count());
+    for (const auto& [step, arrival] : arrivals) nearest.consider(arrival, arrival);
+}
+
 /// A phase that takes less than a thousandth of its step is too short to see.
 std::int64_t minPhaseDuration(const RunStore& store, double seconds) {
     const auto index = stepIndexAt(store.steps(), seconds);
@@ -67,6 +75,7 @@ std::optional<double> nextPlayheadStop(const RunStore& store, double seconds, Pl
             for (const Message& message : store.messages())
                 if (!rank || message.from.value == rank || message.to.value == rank)
                     nearest.consider(message.begin.count(), message.stamp.at.count());
+            if (traitsOf(store.spec()).collective) considerResults(nearest, store);
             break;
         case PlayheadUnit::Phase:
             for (const SpanLane& lane : store.lanes())

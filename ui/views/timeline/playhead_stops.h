@@ -6,7 +6,8 @@
 
 namespace rondo::ui {
 
-/// What the playhead steps by. It stops halfway through a message or a phase, or where a step begins.
+/// What the playhead steps by. It stops halfway through a message or a phase, at the result of an all-reduce,
+/// or where a step begins.
 enum class PlayheadUnit { Message, Phase, Step };
 
 /// The nearest stop after or before `seconds` of the run; empty if there is none. With a `rank`, only its

@@ -71,7 +71,7 @@ void Scrubber::takeKeyboard() {
 
 void Scrubber::setCompact(bool on) {
     compact_ = on;
-    for (QToolButton* button : {back_, unit_, forward_}) button->setVisible(!on);
+    unit_->setVisible(!on);
     QSizePolicy keepsPlace = release_->sizePolicy();
     keepsPlace.setRetainSizeWhenHidden(true);
     release_->setSizePolicy(keepsPlace);
@@ -129,6 +129,7 @@ bool Scrubber::actOnKey(int key) {
 }
 
 void Scrubber::step(PlayheadUnit by, bool forwards) {
+    if (stepper_) return stepper_(forwards);
     // Without a playhead, both directions lead into the latest step, which the timeline shows.
     const double latestBegin = store_.steps().empty() ? 0 : store_.steps().back().begin;
     const double from = focus_.playhead() ? focus_.playhead()->seconds : forwards ? latestBegin : end();

@@ -2,6 +2,7 @@
 
 #include <QActionGroup>
 #include <QWidget>
+#include <functional>
 
 #include "ui/kit/themed.h"
 #include "ui/run/store/focus.h"
@@ -21,8 +22,10 @@ class Scrubber final : public Themed<QWidget> {
   public:
     Scrubber(const RunStore& store, Focus& focus, QWidget* parent = nullptr);
     void takeKeyboard();
-    /// Leaves out the buttons that step, whose keys still work.
+    /// Leaves out the choice of what it steps by, whose keys still work.
     void setCompact(bool on);
+    /// Its buttons and keys call this instead of stepping by a unit.
+    void setStepper(std::function<void(bool forwards)> stepper) { stepper_ = std::move(stepper); }
 
   protected:
     void themeChanged() override;
@@ -48,6 +51,7 @@ class Scrubber final : public Themed<QWidget> {
     QToolButton *back_ = nullptr, *unit_ = nullptr, *forward_ = nullptr, *release_ = nullptr,
                 *pause_ = nullptr;
     bool compact_ = false, replaying_ = false;
+    std::function<void(bool)> stepper_;
     QSlider* slider_ = nullptr;
 };
 

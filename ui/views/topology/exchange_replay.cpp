@@ -36,21 +36,26 @@ void ExchangeReplay::load(int step, const ExchangePlan& plan) {
     step_ = step;
     messagesSeen_ = scene_.events().messagesEver();
     settled_ = !scene_.events().steps().empty() && step < scene_.events().steps().back().step;
-    transfers_.clear();
+    transfers_ = transfersOfStep(scene_.events(), step, plan);
+}
+
+std::vector<ExchangeFrame::Transfer> transfersOfStep(const RunStore& run, int step,
+                                                     const ExchangePlan& plan) {
     // A message's round follows from how many came before it, so a step with gaps cannot be shown.
-    const RunStore& events = scene_.events();
-    if (const auto index = indexOfStep(events.steps(), step); index && events.eventsDropped() > 0) {
-        const StepPoint& point = events.steps()[*index];
-        if (latestStepWithAllMessages(events, point.seconds) != &point) return;
+    if (const auto index = indexOfStep(run.steps(), step); index && run.eventsDropped() > 0) {
+        const StepPoint& point = run.steps()[*index];
+        if (latestStepWithAllMessages(run, point.seconds) != &point) return {};
     }
-    for (const Message& message : events.messages())
-        if (message.step == step) transfers_.push_back({message});
-    std::ranges::stable_sort(transfers_, {}, [](const auto& transfer) { return transfer.message.begin; });
+    std::vector<ExchangeFrame::Transfer> transfers;
+    for (const Message& message : run.messages())
+        if (message.step == step) transfers.push_back({message});
+    std::ranges::stable_sort(transfers, {}, [](const auto& transfer) { return transfer.message.begin; });
     std::map<std::pair<LinkId, int>, int> sentBefore;
-    for (ExchangeFrame::Transfer& transfer : transfers_) {
+    for (ExchangeFrame::Transfer& transfer : transfers) {
         const LinkId link{transfer.message.from.value, transfer.message.to.value};
         transfer.round = plan.roundOf(link, sentBefore[{link, transfer.message.bucket}]++);
     }
+    return transfers;
 }
 
 ExchangeFrame ExchangeReplay::frameAtTime(double seconds) const {

@@ -20,6 +20,9 @@ struct ExchangeFrame {
     bool complete = false;            ///< all messages of the step have arrived
 };
 
+/// The messages of a step with their rounds, in the order of sending. Empty if some are missing.
+std::vector<ExchangeFrame::Transfer> transfersOfStep(const RunStore& run, int step, const ExchangePlan& plan);
+
 /// A collective at the scene's moment. A scene without one, such as a finished run or a preview, gets a
 /// snapshot from the middle of a round.
 class ExchangeReplay {

@@ -234,7 +234,7 @@ class FederatedDiagram final : public Diagram {
         };
         for (const double along :
              {1 - progress(result.begin, result.received), progress(result.trained, result.stamp.at)})
-            if (along > 0 && along < 1)
+            if (along > 0 && along < 0.999)
                 paintMessageDot(painter, grid_.wire(slotOf(result.client), junction()).pointAtPercent(along),
                                 scene_.theme.communication, scene_.theme);
     }
@@ -304,11 +304,17 @@ class FederatedDiagram final : public Diagram {
         if (round.results.empty()) return;
         const QString used = countText(round.count(UpdateFate::Aggregated)),
                       all = countText(std::ssize(round.results));
-        labels.paint(
-            painter, scene_.theme,
-            {{tr("%1 of %2 updates aggregated").arg(used, all), tr("%1 of %2 aggregated").arg(used, all)},
-             serverLine(1),
-             {LabelSide::Right}});
+        QStringList wordings{tr("%1 of %2 updates aggregated").arg(used, all),
+                             tr("%1 of %2 aggregated").arg(used, all)};
+        // A playhead that the user holds within the round is before the aggregation.
+        const auto received = std::ranges::count_if(round.results, [this](const ClientReturned& result) {
+            return fateOf(result) <= UpdateFate::Rejected &&
+                   secondsOf(result.stamp.at) <= scene_.moment() + 2e-9;
+        });
+        if (scene_.focus.playhead() == Playhead{scene_.moment(), Playhead::Mode::Held} &&
+            received < round.count(UpdateFate::Aggregated) + round.count(UpdateFate::Rejected))
+            wordings = QStringList{tr("%1 of %2 updates received").arg(countText(received), all)};
+        labels.paint(painter, scene_.theme, {wordings, serverLine(1), {LabelSide::Right}});
     }
 
     /// The two most important facts about attackers, privacy and the links, left of the server.

@@ -41,6 +41,16 @@ QPointF outwardAt(QPointF point, QSizeF radii) {
     return normal / std::max(1e-12, distanceBetween(normal, {}));
 }
 
+bool anyLinkTouches(const DiagramLayout& layout, const std::vector<QRectF>& boxes, double margin) {
+    constexpr int kSamples = 40;
+    for (const QRectF& box : boxes)
+        for (const DiagramLink& link : layout.links)
+            for (int i = 0; i <= kSamples; ++i)
+                if (box.adjusted(-margin, -margin, margin, margin).contains(link.at(1.0 * i / kSamples)))
+                    return true;
+    return false;
+}
+
 }  // namespace
 
 int RingDiagram::chunks() const {
@@ -82,13 +92,18 @@ DiagramLayout RingDiagram::arrange(const QRectF& area) {
     const std::vector<QPointF> points = evenlyOnEllipse(count, radii_);
     for (std::size_t i = 0; i < points.size(); ++i)
         layout.nodes[i].box = boxAround(centre_ + points[i], size, size);
-    connectNeighbours(layout);
     bars_.clear();
     if (hasBars && !grouped) placeBars(layout, bars);
+    // On a flat ring, full arcs would run through the bars.
+    for (const double roundness : {1.0, 0.85, 0.7, 0.55, 0.4, 0.2, 0.0}) {
+        layout.links.clear();
+        connectNeighbours(layout, roundness);
+        if (!anyLinkTouches(layout, bars_, 0.35 * unit)) break;
+    }
     return layout;
 }
 
-void RingDiagram::connectNeighbours(DiagramLayout& layout) const {
+void RingDiagram::connectNeighbours(DiagramLayout& layout, double roundness) const {
     std::vector<const DiagramNode*> present;
     for (const DiagramNode& node : layout.nodes)
         if (scene_.isPresent(node.rank)) present.push_back(&node);
@@ -100,7 +115,7 @@ void RingDiagram::connectNeighbours(DiagramLayout& layout) const {
             std::min(0.25, 0.4 * std::tan(std::numbers::pi / 2 / static_cast<double>(layout.nodes.size())));
         const LinkId link{from.rank + from.count - 1, to.rank};
         layout.links.push_back(
-            DiagramLink::between(link, from, to, false, QPointF(way.y(), -way.x()) * bulge));
+            DiagramLink::between(link, from, to, false, QPointF(way.y(), -way.x()) * bulge * roundness));
     }
 }
 

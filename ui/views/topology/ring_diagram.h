@@ -22,7 +22,7 @@ class RingDiagram final : public CollectiveDiagram {
     DiagramLayout arrange(const QRectF& area) override;
     QColor colourOf(const Message& message) const override;
     int chunks() const;
-    void connectNeighbours(DiagramLayout& layout) const;
+    void connectNeighbours(DiagramLayout& layout, double roundness) const;
     void placeBars(const DiagramLayout& layout, QSizeF size);
     void paintBars(QPainter& painter, LabelPlacer& labels) const;
     void paintShortcuts(QPainter& painter) const;

@@ -70,30 +70,6 @@ void fillTimelineRows(TimelineRun& shown, const StageRun& run, const StageScene&
     }
 }
 
-/// Names the phases that can be seen, or the usual ones while there is no run.
-std::vector<StageLegendEntry> timelineLegendOf(const TimelinePicture& picture, const Theme& theme) {
-    constexpr double kVisibleFraction = 0.001;
-    std::set<Phase> phases;
-    bool serverUpdates = false;
-    for (const TimelineRun& run : picture.runs)
-        for (const TimelineRun::Row& row : run.rows) {
-            serverUpdates |= !row.lane.applied.empty();
-            if (!row.lane.hidden.empty()) phases.insert(Phase::Synchronise);
-            for (const SliceBlock& block : row.lane.blocks)
-                if (!block.outage && block.end - block.begin > kVisibleFraction * run.seconds)
-                    phases.insert(block.phase);
-        }
-    if (phases.empty()) phases = {Phase::Forward, Phase::BackwardInput, Phase::Synchronise, Phase::Wait};
-    std::vector<StageLegendEntry> legend;
-    legend.reserve(phases.size());
-    for (const Phase phase : phases)
-        legend.push_back(
-            {phaseName(phase, !phases.contains(Phase::BackwardWeight)), theme.colourOf(phase),
-             phase == Phase::Wait ? StageLegendEntry::Mark::Waiting : StageLegendEntry::Mark::Box});
-    if (serverUpdates) legend.push_back(serverUpdateLegendEntry(theme));
-    return legend;
-}
-
 /// Places the rows from top to bottom, and gives them the height that the text leaves.
 class TimelineLayout {
   public:
@@ -181,6 +157,29 @@ class TimelineLayout {
 };
 
 }  // namespace
+
+std::vector<StageLegendEntry> timelineLegendOf(const TimelinePicture& picture, const Theme& theme) {
+    constexpr double kVisibleFraction = 0.001;
+    std::set<Phase> phases;
+    bool serverUpdates = false;
+    for (const TimelineRun& run : picture.runs)
+        for (const TimelineRun::Row& row : run.rows) {
+            serverUpdates |= !row.lane.applied.empty();
+            if (!row.lane.hidden.empty()) phases.insert(Phase::Synchronise);
+            for (const SliceBlock& block : row.lane.blocks)
+                if (!block.outage && block.end - block.begin > kVisibleFraction * run.seconds)
+                    phases.insert(block.phase);
+        }
+    if (phases.empty()) phases = {Phase::Forward, Phase::BackwardInput, Phase::Synchronise, Phase::Wait};
+    std::vector<StageLegendEntry> legend;
+    legend.reserve(phases.size());
+    for (const Phase phase : phases)
+        legend.push_back(
+            {phaseName(phase, !phases.contains(Phase::BackwardWeight)), theme.colourOf(phase),
+             phase == Phase::Wait ? StageLegendEntry::Mark::Waiting : StageLegendEntry::Mark::Box});
+    if (serverUpdates) legend.push_back(serverUpdateLegendEntry(theme));
+    return legend;
+}
 
 TimelinePicture timelinePictureOf(const StageScene& scene, const QRectF& area, const Theme& theme) {
     TimelinePicture picture{.options = timelineOptionsOf(scene.view).value_or(TimelineOptions{})};

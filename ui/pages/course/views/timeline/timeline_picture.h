@@ -58,6 +58,8 @@ TimelinePicture timelinePictureOf(const StageScene& scene, const QRectF& area, c
 void paintTimelinePicture(QPainter& painter, const TimelinePicture& picture, const StageScene& scene,
                           double replay, const Theme& theme);
 
+/// Names the phases that can be seen, or the usual ones while there is no run.
+std::vector<StageLegendEntry> timelineLegendOf(const TimelinePicture& picture, const Theme& theme);
 QString timelineMemoryTitle();
 /// The mark for the moment at which an asynchronous server applies a gradient.
 StageLegendEntry serverUpdateLegendEntry(const Theme& theme);

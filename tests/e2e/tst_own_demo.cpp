@@ -1,0 +1,194 @@
+// A user's own experiment in the window: its demo, its runs and its lesson.
+#include <QTableView>
+#include <QTest>
+
+#include "tests/support/test_main.h"
+#include "tests/support/window/form_input.h"
+#include "tests/support/window/window_folder.h"
+#include "ui/pages/lab/example_answers.h"
+#include "ui/pages/lab/experiment_runs.h"
+#include "ui/pages/lab/lab_page.h"
+#include "ui/pages/lab/narration_bar.h"
+#include "ui/pages/lab/step_pair_view.h"
+#include "ui/pages/runs/run_list.h"
+#include "ui/run/settings/question_page.h"
+#include "ui/views/curves/curve_plot.h"
+#include "ui/views/panels/message_bar.h"
+#include "ui/views/panels/preset_hint.h"
+#include "ui/views/topology/topology_view.h"
+
+namespace tst_own_demo {
+
+using namespace rondo;
+using namespace rondo::ui;
+using namespace rondo::test;
+
+class TestOwnDemo final : public QObject {
+    Q_OBJECT
+    bool settles() const {
+        QCoreApplication::processEvents();
+        return QTest::qWaitFor(
+            [this] {
+                return !window_->controller().busy() && !window_->findChild<ExampleAnswers*>()->isRunning() &&
+                       !window_->findChild<ExperimentRuns*>()->isReading();
+            },
+            60'000);
+    }
+    bool run() const {
+        window_->startRun();
+        return settles();
+    }
+    QString write(const std::string& more, const std::string& runOn = "simulated") const {
+        const QString settings =
+            R"({"workers": 2, "data": {"kind": "moons"}, "stop": {"steps": 4}, "run_on": "%1" %2})";
+        return folder_->write("mine.json", settings.arg(runOn.c_str(), more.c_str()).toStdString());
+    }
+    void restart() {
+        if (window_) window_->close();
+        window_.reset();
+        window_ = folder_->openAsInstalled(false);
+        window_->show();
+        QVERIFY(QTest::qWaitForWindowExposed(window_.get()));
+    }
+    QList<qint64> listedWorkers() const {
+        QList<qint64> workers;
+        for (const KeptRuns::Entry& entry : window_->kept().listed()) workers << entry.run->spec.workers;
+        return workers;
+    }
+    QString verdict() const { return window_->findChild<PresetHint*>()->verdict(); }
+
+    const std::string demo_ =
+        R"(, "demo": {"question": "<b>How many?</b>", "hint": "<img src=x>", "measure": ["step_seconds"],
+        "controls": [{"path": "workers", "label": "<i>N", "values": [2, 3, 4]}]})";
+    std::unique_ptr<WindowFolder> folder_;
+    std::unique_ptr<MainWindow> window_;
+
+  private Q_SLOTS:
+    void init() {
+        folder_ = std::make_unique<WindowFolder>(kEngine);
+        restart();
+    }
+    void cleanup() { window_.reset(); }
+
+    void opening_startsNoRealWorkers_andTextStaysText() {
+        for (const char* runOn : {"threads", "processes", "gloo", "class"}) {
+            window_->openFile(write(demo_, runOn));
+            QCoreApplication::processEvents();
+            QVERIFY(window_->setup().showsQuestion());
+            QVERIFY(!window_->controller().busy() && !window_->findChild<ExampleAnswers*>()->isRunning());
+        }
+        QCOMPARE(window_->findChild<QLabel*>("exampleQuestion")->text(), "<b>How many?</b>");
+        for (const QLabel* label : window_->setup().questionPage().findChildren<QLabel*>())
+            QCOMPARE(label->textFormat(), Qt::PlainText);
+    }
+
+    void aFaultyDemo_opensForCorrection_andLosesNothing() {
+        const QString file = write(
+            R"(, "demo": {"question": "Why?", "measure": "steps", "controls": [{"path": "wrokers", "values": [2, 3]}]})");
+        window_->openFile(file);
+        QCOMPARE(window_->messages().count(), 1);
+        QVERIFY(window_->findChild<DemoEditor*>()->isVisible() && !window_->controller().busy());
+        QVERIFY(run() && window_->store().state() == RunState::Finished);
+        window_->document().save(file);
+        QVERIFY(folder_->read("mine.json").contains("wrokers"));
+        QVERIFY(clickInForm(window_->setup(), "Remove the demo") && !window_->setup().hasQuestion());
+    }
+
+    void anUnsavedDemo_isSetAside() {
+        window_->setup().editDemo(true);
+        QTest::keyClicks(window_->findChild<QWidget*>("question"), "Mine?");
+        window_->openFile(write({}));
+        QVERIFY(window_->session().aside().at(0).text.contains("Mine?"));
+    }
+
+    void aLesson_startsFromAFileBesideIt() {
+        write(demo_);
+        window_->openFile(folder_->write("lesson.md",
+                                         "# Mine\nFormat: 2\nGroup: gradients\nMinutes: 1\nLearn: it\n\n## "
+                                         "The run\nWatch.\n\n```open mine\npreset: "
+                                         "mine.json\n```\n```run\n```\n"));
+        QCOMPARE(window_->messages().count(), 0);
+        QVERIFY(window_->inLesson() && window_->place() == Place::Course);
+    }
+
+    void anExperiment_keepsItsRuns_asLongAsTheirRecordings() {
+        window_->openFile(write({}));
+        for (const int workers : {2, 3, 4}) {
+            window_->document().setWorkers(workers);
+            QCOMPARE(window_->panels().get<CurvePlot>().graphicsEffect() != nullptr, workers > 2);
+            QVERIFY(run() && !window_->panels().get<CurvePlot>().graphicsEffect());
+        }
+        QCOMPARE(listedWorkers(), QList<qint64>({2, 3, 4}));
+        const QString last = window_->controller().recordingFile(), file = folder_->path("other name.json");
+        const auto stepSeconds = window_->kept().listed().front().run->metrics[Metric::StepSeconds];
+        window_->document().save(file);
+        window_->findChild<SettingsFiles*>()->startNew();
+        restart();
+        QVERIFY(settles() && listedWorkers().isEmpty());
+        window_->openFile(file);
+        QVERIFY(settles());
+        QCOMPARE(listedWorkers(), QList<qint64>({2, 3, 4}));
+        QCOMPARE(window_->kept().listed().front().run->metrics[Metric::StepSeconds], stepSeconds);
+
+        window_->kept().remove(std::array{window_->kept().listed().front().id});
+        QVERIFY(QFile::remove(last));
+        restart();
+        QVERIFY(settles());
+        QCOMPARE(listedWorkers(), QList<qint64>({3}));
+        window_->kept().setShown(window_->kept().listed().front().id, true);
+        QCOMPARE(window_->kept().entries().size(), 1U);
+    }
+
+    void runsInTheBackground_areKeptToo_andRunsComparesThemAll() {
+        const QString file = write(demo_);
+        window_->openFile(file);
+        QVERIFY(settles() && clickInForm(window_->setup(), "Run all") && settles());
+        QCOMPARE(listedWorkers(), QList<qint64>({2, 3, 4}));
+        restart();
+        QVERIFY(settles() && window_->setup().showsQuestion());
+        QCOMPARE(window_->findChild<ExampleAnswers*>()->count(), 3U);
+
+        window_->findChild<SettingsFiles*>()->startNew();
+        window_->showPlace(Place::Runs);
+        auto* list = window_->findChild<RunList*>();
+        QTRY_COMPARE(list->table().model()->rowCount(), 3);
+        list->table().selectAll();
+        QVERIFY(clickInForm(*list, "Co&mpare") && settles());
+        QCOMPARE(window_->kept().entries().size(), 3U);
+        QCOMPARE(window_->place(), Place::Lab);
+    }
+
+    void anotherStrategy_isJudgedBySpeed_withBothStepsOnOneScale() {
+        window_->openFile(write(R"(, "cluster": {"device_gflops": 0.001})"));
+        QVERIFY(run());
+        window_->document().chooseStrategy(Strategy::Zero);
+        QVERIFY(run());
+        QVERIFY2(verdict().startsWith("A step takes"), qPrintable(verdict()));
+        const double slow = window_->store().result()->seconds / 4;
+        window_->document().change("cluster.device_gflops", 0.1, false);
+        QVERIFY(run());
+        const TimelinePicture picture = window_->panels().get<StepPairView>().picture();
+        const auto widthOf = [&](std::size_t run) {
+            return picture.runs.at(run).xOf(picture.runs[run].rows[0].lane.blocks.back().end) -
+                   picture.runs[run].xOf(0);
+        };
+        QVERIFY(std::abs(widthOf(1) / widthOf(0) * slow / (window_->store().result()->seconds / 4) - 1) <
+                0.02);
+    }
+
+    void aMaximisedPicture_isNarratedUpToItsResult() {
+        window_->openFile(write(demo_));
+        QVERIFY(settles());
+        window_->findChild<LabPage*>()->enlarge(PanelPlace::Picture);
+        for (int press = 0; press < 20; ++press) window_->findChild<NarrationBar*>()->step(true);
+        QCOMPARE(window_->findChild<QLabel*>("narration")->text(), "Every worker has the sum");
+        QCOMPARE(window_->panels().get<TopologyView>().diagram().status().first(),
+                 "Every worker has the sum");
+    }
+};
+
+RONDO_TEST(TestOwnDemo)
+
+}  // namespace tst_own_demo
+
+#include "tst_own_demo.moc"

@@ -1,0 +1,83 @@
+"""A lecturer makes a demo, and presents it on another machine. Usage: test_own_demo.py BUILD"""
+import json
+import re
+import subprocess
+import unittest
+
+from journey import BUILD, Journey
+
+QUESTION = "Does a second server help?"
+
+
+class OwnDemo(Journey):
+    clicks = 0
+
+    def xdotool(self, *arguments):
+        self.clicks += arguments.count("click")
+        super().xdotool(*arguments)
+
+    def choose_file(self, keys, dialog, file):
+        self.xdotool("key", keys)
+        self.focus(dialog)
+        self.xdotool("key", "ctrl+a")
+        self.xdotool("type", "--delay", 2, file)
+        self.xdotool("key", "Return")
+        self.focus("Rondo")
+
+    def make_demo(self, file):
+        self.start()
+        self.click("New experiment")
+        self.click(r"Param\. server")
+        self.xdotool(*self.point(self.find("Servers", "FrontPage"), 0.1), "click", 3)
+        self.click("Pin as a control.*", "QAction")
+        self.click("Done")
+        self.find(r"A demo needs a question\.")
+        self.click(".*", "DemoEditor/QPlainTextEdit")
+        self.xdotool("type", QUESTION)
+        self.find("1, 2, 4", "DemoEditor")
+        self.click("Done")
+        self.find("With 1 server, a step takes.*", "PresetHint")
+        self.choose_file("ctrl+s", "Save settings", file)
+        self.until(file.exists, "saving")
+        self.assertLessEqual(self.clicks, 15)
+        self.rondo.terminate()
+        self.rondo.wait()
+        self.probe.unlink()
+
+    def test_from_a_new_experiment_to_the_lecture(self):
+        self.make_demo(self.home / "demo.json")
+        file = self.home.rename(self.folder / "stick") / "demo.json"
+        self.home.mkdir()
+        self.start()
+        self.choose_file("ctrl+o", "Open settings", file)
+        self.find(re.escape(QUESTION), "exampleQuestion")
+        self.find("With 1 server, a step takes.*", "PresetHint")
+        self.click("2", "AlternativeBars")
+        answer = self.find(".* with 2 servers.* with 1 server.*", "PresetHint")["text"]
+        printed = subprocess.run([BUILD / "app/rondo-cli", "run", file, "--answer", "--json"], check=True, capture_output=True).stdout
+        two, one = (float(number) / 1000 for number in re.findall(r"([\d.]+)\sms", answer))
+        for shown, alternative in zip((one, two), json.loads(printed)["alternatives"], strict=False):
+            self.assertAlmostEqual(shown / alternative["values"][0], 1, delta=0.006)
+        self.find(path="StepPairView")
+
+        self.xdotool("key", "F5")
+        self.find("Press Page Down.*", "narration")
+        self.assertEqual(self.widgets(path="TopBar"), [])
+        self.find(re.escape(QUESTION), "exampleQuestion")
+        said = []
+        while "Every worker has the new parameters" not in said:
+            self.xdotool("key", "Next")
+            said.append(self.find(".+", "#narration$")["text"])
+            self.assertLess(len(said), 20, said)
+        self.assertEqual(list(dict.fromkeys(line.split(":")[0] for line in said[:-1])),
+                         ["Forward pass", "Backward pass", "Push", "Update", "Pull"])
+        self.xdotool("key", "Next", "Prior")
+        self.find(re.escape(said[-2]), "narration")
+        self.xdotool("key", "Escape")
+        self.find("Run", "TopBar")
+        self.xdotool("key", "alt+1")
+        self.find(re.escape(QUESTION), "Hero")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,164 @@
+#include "ui/pages/lab/experiment_runs.h"
+
+#include <QCryptographicHash>
+#include <QFileInfo>
+
+#include "engine/base/version.h"
+#include "engine/events/recording_ends.h"
+#include "engine/settings/run_inputs.h"
+#include "ui/pages/lab/example_answers.h"
+#include "ui/pages/session.h"
+#include "ui/run/settings/settings_document.h"
+#include "ui/run/sources/run_controller.h"
+#include "ui/views/panels/message_bar.h"
+
+namespace rondo::ui {
+
+namespace {
+
+QByteArray runsKeyOf(const QString& file) {
+    return "runsOfFile/" + QCryptographicHash::hash(file.toUtf8(), QCryptographicHash::Sha1).toHex();
+}
+
+QString runMarkOf(const RunStore& store) {
+    return QString::fromStdString(std::to_string(store.started()->unixMilliseconds) + ' ' + programVersion());
+}
+
+qint64 startOfMark(const QString& mark) {
+    return mark.section(u' ', 0, 0).toLongLong();
+}
+
+/// Spans and messages are nearly all of a recording, and curves need neither.
+std::vector<Event> eventsOfCurves(const QString& file, const std::stop_token& stop) {
+    std::vector<Event> events;
+    const auto end = readEvents(file.toStdString(), [&](std::vector<Event>& batch) {
+        for (Event& event : batch)
+            if (!std::holds_alternative<Span>(event) && !std::holds_alternative<Message>(event))
+                events.push_back(std::move(event));
+        return !stop.stop_requested() && events.size() < kMostEventsInMemory;
+    });
+    if (end) sortByTime(events);
+    return events;
+}
+
+}  // namespace
+
+ExperimentRuns::ExperimentRuns(const Parts& parts, QObject* parent) : QObject(parent), parts_(parts) {
+    connect(&parts_.document, &SettingsDocument::exampleChanged, this, [this](bool isReplaced) {
+        if (isReplaced) reopen();
+    });
+    connect(&parts_.document, &SettingsDocument::titleChanged, this, &ExperimentRuns::save);
+    // KeptRuns has connected to the store earlier, so it has the run by then.
+    connect(&parts_.controller.store(), &RunStore::changed, this, [this](const RunStore::Changes& changes) {
+        if (changes.state && parts_.controller.source() == RunController::Source::Live)
+            note(parts_.controller.store());
+    });
+    connect(&parts_.kept, &KeptRuns::dropped, this, [this](qint64 begun) {
+        runs_.removeIf([begun](const QString& mark) { return startOfMark(mark) == begun; });
+        save();
+    });
+    connect(&parts_.answers, &ExampleAnswers::addedInBackground, this, [this](const QString& recording) {
+        read({recording}, [this](const QString&, const RunStore& store) {
+            if (auto run = KeptRun::of(store)) parts_.kept.record(std::move(*run));
+            note(store);
+        });
+    });
+}
+
+void ExperimentRuns::note(const RunStore& store) {
+    const auto isIt = [&store](const auto& run) { return run->isIn(store); };
+    if (isOutside(store.spec()) || std::ranges::none_of(parts_.kept.history(), isIt)) return;
+    if (!runs_.contains(runMarkOf(store))) runs_ << runMarkOf(store);
+    if (std::cmp_greater(runs_.size(), KeptRuns::kMost)) runs_.removeFirst();
+    save();
+}
+
+void ExperimentRuns::save() {
+    const QString file = parts_.document.file();
+    if (!file.isEmpty() && parts_.session.texts(runsKeyOf(file)) != runs_)
+        parts_.session.keep(runsKeyOf(file), runs_);
+}
+
+void ExperimentRuns::reopen() {
+    search_.cancel();
+    reader_.cancel();
+    queue_.clear();
+    parts_.kept.clearHistory();
+    runs_ = parts_.session.texts(runsKeyOf(parts_.document.file()));
+    if (runs_.isEmpty()) return;
+    search_.start(
+        [marks = runs_, folder = parts_.controller.recordings()](const std::stop_token& stop) {
+            QStringList found;
+            for (const QString& file : folder.newestFirst()) {
+                if (stop.stop_requested() || found.size() == marks.size()) break;
+                const auto ends = readEnds(file.toStdString());
+                const std::optional<RunStarted> started = ends ? ends->started : std::nullopt;
+                if (started && std::ranges::count(marks, started->unixMilliseconds, startOfMark) > 0)
+                    found << file;
+            }
+            return found;
+        },
+        [this](const QStringList& files) {
+            read(files, std::bind_front(&ExperimentRuns::takeEarlier, this));
+        });
+}
+
+/// An earlier result answers the question only if running again would give the same one.
+void ExperimentRuns::takeEarlier(const QString& file, const RunStore& store) {
+    auto run = KeptRun::of(store);
+    if (!run) return;
+    parts_.kept.record(std::move(*run));
+    const RunSpec& spec = store.spec();
+    const bool isRepeatable =
+        runs_.contains(runMarkOf(store)) && spec.runOn == RunOn::Virtual && !isFromFiles(spec.data) &&
+        std::ranges::all_of(inputsOf(spec), [](const InputFile& input) { return input.path.empty(); });
+    if (const auto outcome = parts_.answers.outcomeIn(store);
+        outcome && isRepeatable && !parts_.answers.resultOf(spec))
+        parts_.answers.add({*outcome, file});
+}
+
+void ExperimentRuns::compare(const QStringList& files) {
+    KeptRuns& kept = parts_.kept;
+    if (std::cmp_greater(files.size(), kept.room()))
+        return parts_.messages.show(Severity::Warning,
+                                    tr("You selected %1 runs, but the Compare tab has room for only %2 more.")
+                                        .arg(files.size())
+                                        .arg(kept.room()));
+    for (const KeptRuns::Entry& entry : kept.entries()) kept.setShown(entry.id, false);
+    read(files, [this, &kept](const QString& file, const RunStore& store) {
+        if (!KeptRun::canBeKept(store))
+            return parts_.messages.show(
+                Severity::Warning,
+                tr("%1 has no completed step to compare.").arg(QFileInfo(file).fileName()));
+        const QString own = QString::fromStdString(store.spec().name),
+                      name = RecordingsFolder::nameOf(file, own);
+        const bool isNew = kept.keep(store) == KeptRuns::Answer::Kept;
+        for (const KeptRuns::Entry& entry : kept.entries()) {
+            if (!entry.run->isIn(store)) continue;
+            kept.setShown(entry.id, true);
+            if (isNew && name != own) kept.rename(entry.id, name);
+        }
+    });
+}
+
+void ExperimentRuns::read(const QStringList& files, const Take& take) {
+    for (const QString& file : files) queue_.emplace_back(file, take);
+    readNext();
+}
+
+void ExperimentRuns::readNext() {
+    if (queue_.empty() || reader_.pending()) return;
+    reader_.start(
+        [file = queue_.front().first](const std::stop_token& stop) { return eventsOfCurves(file, stop); },
+        [this](const std::vector<Event>& events) {
+            const auto [file, take] = queue_.front();
+            queue_.erase(queue_.begin());
+            RunStore store;
+            store.apply(events);
+            if (store.hasRun() && !store.over()) store.interrupt();
+            take(file, store);
+            readNext();
+        });
+}
+
+}  // namespace rondo::ui
