@@ -129,6 +129,10 @@ class TrainingDiagnosis {
         const double fraction = fractionOf(delay.kind, delay.stepSeconds);
         Bottleneck found{delay.kind, delay.rank, fraction, delay.cause + '.',
                          effectOf(delay, fraction) + '.'};
+        if (delay.kind == BottleneckKind::Worker && !traits_.lockStep() && !traits_.hasClients() &&
+            !spec_.stop.accuracy && !spec_.stop.seconds && measured_.faults.empty())
+            found.remark =
+                "Nobody waits for it, but every worker has the same number of steps, so it finishes alone.";
         if (outrunsSimulation)
             found.remark =
                 "The run is much faster than its simulation, so the measured links may be out of date.";

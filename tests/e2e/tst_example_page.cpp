@@ -12,6 +12,7 @@
 #include "tests/support/window/window_folder.h"
 #include "ui/kit/line_chart.h"
 #include "ui/kit/segmented_control.h"
+#include "ui/pages/course/views/client/round_updates.h"
 #include "ui/pages/lab/example_runner.h"
 #include "ui/pages/run_name.h"
 #include "ui/run/settings/question_page.h"
@@ -250,6 +251,7 @@ class TestExamplePage final : public QObject {
 
     void theLastStep_isReplayed_whileItIsVisibleAndNotPaused() {
         open("two-racks");
+        window_->document().change("cluster.link.sharing", "fifo", false);  // shared uplinks have no formula
         window_->document().change("stop.steps", 20, false);
         QVERIFY(run());
         QTRY_VERIFY(pictureShows("eplay"));
@@ -282,6 +284,37 @@ class TestExamplePage final : public QObject {
                     .headerOf(curves().charts.front())
                     .titles.front()
                     .contains("local"));
+    }
+
+    void privacyNoise_isDrawnApartFromTheMeanThatItHides() {
+        open("differential-privacy");
+        window_->document().change("stop.rounds", 1, false);
+        std::vector<RoundUpdates> rounds;
+        for (const int noise : {0, 2}) {
+            window_->document().change("privacy.noise_multiplier", noise, false);
+            QVERIFY(run());
+            rounds.push_back(roundUpdatesOf(window_->store(), 0));
+        }
+        const double mean = rounds[0].aggregateNorm.value_or(0);
+        QVERIFY(rounds[1].noiseNorm > 2 * mean);
+        QVERIFY(std::abs(rounds[1].aggregateNorm.value_or(0) / mean - 1) < 0.15);
+        keepPicture(*window_, "privacy-noise");
+    }
+
+    void scaffold_isDrawnInARoundThatItChanges() {
+        open("federated");
+        window_->document().change("stop.rounds", 6, false);
+        for (const char* correction : {"none", "scaffold"}) {
+            window_->document().change("algorithm.correction", correction, false);
+            QVERIFY(run());
+        }
+        keepPicture(*window_, "scaffold");
+        QSet<QString> texts;
+        for (const PaintedText& painted :
+             TextRecorder::record(*window_->panels().featured().widget->findChild<QWidget*>()))
+            texts << painted.text;
+        QVERIFY2(texts.contains("The updates of round 6"), qPrintable(texts.values().join('|')));
+        QCOMPARE(texts.values().filter(QRegularExpression("^norm ")).size(), 2);
     }
 
     void nothingOfAnExample_outlivesIt_data() {

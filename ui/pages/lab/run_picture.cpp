@@ -1,11 +1,32 @@
 #include "ui/pages/lab/run_picture.h"
 
 #include "ui/kit/cards.h"
+#include "ui/pages/course/views/client/updates_view.h"
 #include "ui/pages/course/views/stage_view.h"
 #include "ui/run/store/run_excerpt.h"
+#include "ui/tr.h"
 #include "ui/views/curves/kept_runs.h"
 
 namespace rondo::ui {
+
+namespace {
+
+/// SCAFFOLD's control variates are zero in round 1, so only a later round shows what it does.
+void showLastRoundOfScaffold(StageScene& scene) {
+    const auto lastRoundOf = [](const StageRun& run) {
+        const auto& updates = run.store->all<ClientReturned>();
+        return updates.empty() ? 1 : updates.back().round + 1;
+    };
+    const auto correctionOf = [](const StageRun& run) { return traitsOf(run.settings.spec()).correction; };
+    const int round = lastRoundOf(scene.runs.front());
+    if (round != lastRoundOf(scene.runs.back()) ||
+        std::ranges::count(scene.runs, ClientCorrection::Scaffold, correctionOf) == 0)
+        return;
+    scene.view.options.push_back({.key = "round", .value = std::to_string(round)});
+    scene.title = tr("The updates of round %1").arg(round);
+}
+
+}  // namespace
 
 RunPicture::RunPicture(StageView* view, QString title, const RunStore& store, const KeptRuns& kept,
                        const Focus& focus)
@@ -46,6 +67,7 @@ void RunPicture::refresh() {
         if (label.isEmpty()) label = tr("This run");
     }
     add({std::shared_ptr<void>(), &store_}, label);  // the window owns the store
+    if (dynamic_cast<UpdatesView*>(view_) && store_.over()) showLastRoundOfScaffold(scene);
     view_->setScene(std::move(scene));
 }
 

@@ -16,11 +16,12 @@ std::shared_ptr<const RunStore> excerptOf(const RunStore& run, bool hideAttacker
     if (run.boundary()) events.emplace_back(*run.boundary());
     LiarsDescribed attackers;
     for (const ClientReturned& update : run.all<ClientReturned>()) {
-        if (update.round != 0) continue;
+        if (update.round != 0 && update.round != run.all<ClientReturned>().back().round) continue;
         events.emplace_back(update);
         if (!hideAttackers && run.trust().lies(update.client)) attackers.liars.push_back(update.client);
     }
     std::ranges::sort(attackers.liars);
+    attackers.liars.erase(std::unique(attackers.liars.begin(), attackers.liars.end()), attackers.liars.end());
     events.emplace_back(std::move(attackers));
     addAll(run.all<WeightsProjected>());
     addAll(run.all<ConsensusMeasured>());

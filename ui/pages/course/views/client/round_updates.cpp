@@ -18,7 +18,8 @@ bool aggregatesByPlainMean(const RunSpec& spec) {
 }
 
 /// The aggregate a is the clipped mean m plus noise n, which is all but orthogonal to m. So |a|² = |a| s +
-/// |n|², where s is the component of m along a.
+/// |n|², where s is the component of m along a. The axis then becomes m, so that the noise points away from
+/// it.
 void estimateNoisyMean(RoundUpdates& round, const RunStore& store) {
     const auto* privacy = std::get_if<DifferentialPrivacySpec>(&store.spec().privacy);
     if (!privacy || privacy->at != NoiseAddedBy::Server || round.updates.empty()) return;
@@ -28,7 +29,14 @@ void estimateNoisyMean(RoundUpdates& round, const RunStore& store) {
         along += update.along * std::min(1.0, privacy->clip / update.norm) / clients;
     round.noiseNorm = privacy->multiplier * privacy->clip *
                       std::sqrt(static_cast<double>(store.started()->parameters)) / clients;
-    round.aggregateNorm = (along + std::hypot(along, 2 * round.noiseNorm)) / 2;
+    const double noisy = (along + std::hypot(along, 2 * round.noiseNorm)) / 2;
+    // By chance, a vector has 1/√d of its norm along the noise. A mean that is not far above that is unknown.
+    if (along <= 0 || along / noisy < 25 / static_cast<double>(store.started()->parameters)) return;
+    round.aggregateNorm = std::sqrt(noisy * along);
+    for (auto& update : round.updates) {
+        update.along = std::clamp(update.along * std::sqrt(noisy / along), -update.norm, update.norm);
+        update.across = std::sqrt(update.norm * update.norm - update.along * update.along);
+    }
 }
 
 /// Turns the honest updates to the right, and spreads them and the Byzantine ones evenly around the axis.

@@ -25,7 +25,8 @@ struct RoundUpdates {
     double direction = 1;
     /// Known only if the aggregate is a mean of the accepted updates; the median, for example, is not.
     std::optional<double> aggregateNorm;
-    /// The expected norm of differential privacy's noise in the aggregate, whose norm is then an estimate.
+    /// The expected norm of differential privacy's noise. The aggregate is then an estimate of the mean
+    /// without it.
     double noiseNorm = 0;
 };
 

@@ -74,7 +74,8 @@ QPointF UpdatesView::aggregateTipOf(const RoundUpdates& round) const {
 
 QRectF UpdatesView::extentOf(const RoundUpdates& round) const {
     double left = std::min(0.0, aggregateTipOf(round).x()), right = std::max(0.0, aggregateTipOf(round).x());
-    double height = 0.1 * honestNorm_;
+    double height =
+        std::max(0.1 * honestNorm_, round.aggregateNorm ? round.noiseNorm * shortening(round.noiseNorm) : 0);
     for (const auto& update : round.updates) {
         const double along = update.along * shortening(update.norm),
                      radius = update.across * shortening(update.norm);
@@ -211,6 +212,19 @@ void UpdatesView::paintAggregate(const Cell& cell, const Plane& plane) const {
         paintLineBreak(painter, {plane.origin, tip}, colour, cell.theme);
     cell.addTarget("aggregate", QRectF(base - wing, tip + wing).normalized());
     cell.occupy(QRectF(plane.origin - wing, tip + wing).normalized());
+    if (round.noiseNorm <= 0 || !round.aggregateNorm) return;
+    const QLineF noise(tip, tip - QPointF(0, round.noiseNorm * shortening(round.noiseNorm) * plane.scale));
+    const QColor noiseColour = cell.tint(cell.theme.communication);
+    const double noiseHead = std::min<double>(cell.theme.fontPixels, noise.length());
+    const QPointF neck = noise.p2() + QPointF(0, noiseHead);
+    painter.setBrush(noiseColour);
+    painter.setPen(Qt::NoPen);
+    painter.drawPolygon(
+        QPolygonF({noise.p2(), neck + QPointF(noiseHead / 2, 0), neck - QPointF(noiseHead / 2, 0)}));
+    painter.setPen(QPen(noiseColour, 0.3 * cell.theme.fontPixels, Qt::SolidLine, Qt::FlatCap));
+    painter.drawLine(tip, neck);
+    if (shortening(round.noiseNorm) < 1) paintLineBreak(painter, noise, noiseColour, cell.theme);
+    cell.occupy(squareAt(noise.p2(), noiseHead) | squareAt(tip, noiseHead));
 }
 
 void UpdatesView::paintLabels(const Cell& cell, const Plane& plane) const {
@@ -220,12 +234,19 @@ void UpdatesView::paintLabels(const Cell& cell, const Plane& plane) const {
     painter.setFont(titleFont(cell.theme));
     painter.setPen(cell.theme.forward);
     const QString text =
-        round.noiseNorm > 0   ? tr("Noisy mean\nnoise ≈ %1").arg(numberText(round.noiseNorm, 0.1))
+        round.noiseNorm > 0 && round.aggregateNorm
+            ? tr("Clipped mean\nnorm ≈ %1").arg(numberText(*round.aggregateNorm, 0.1))
+        : round.noiseNorm > 0 ? tr("Noisy mean\nnoise ≈ %1").arg(numberText(round.noiseNorm, 0.1))
         : round.aggregateNorm ? tr("%1\nnorm %2").arg(name, numberText(*round.aggregateNorm, 0.01))
                               : name;
     // An arrow that ends inside the cone is labelled beyond its rim.
     const QPointF end = round.direction > 0 ? QPointF(extentOf(round).right(), 0) : aggregateTipOf(round);
     cell.addTarget("aggregate", writeNear(cell, plane.at(end), {round.direction, 0}, text));
+    if (round.noiseNorm > 0 && round.aggregateNorm) {
+        painter.setPen(cell.theme.communication);
+        writeNear(cell, plane.at({end.x(), round.noiseNorm * shortening(round.noiseNorm)}), {1, 0},
+                  tr("Noise\nnorm ≈ %1").arg(numberText(round.noiseNorm, 0.1)));
+    }
 
     painter.setFont(captionFont(cell.theme));
     painter.setPen(cell.theme.faultText);
