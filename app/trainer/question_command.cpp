@@ -5,8 +5,10 @@
 #include "app/command_line/program.h"
 #include "app/trainer/commands.h"
 #include "app/trainer/sweep_runs.h"
+#include "engine/base/plain_number.h"
 #include "engine/base/text_columns.h"
 #include "engine/data/data_files.h"
+#include "engine/model/learning_rates.h"
 #include "engine/results/answer.h"
 #include "engine/results/demo_file.h"
 #include "engine/settings/run_spec_json.h"
@@ -56,11 +58,14 @@ std::string answerTable(const ExampleQuestion& question, const std::vector<Named
     const ExampleControl& control = question.controls.front();
     std::vector<std::vector<std::string>> lines{{control.label}};
     for (const Metric metric : question.measure) lines[0].push_back(measureTitle(metric, question.baseline));
+    if (!control.learningRates.empty()) lines[0].emplace_back("Learning rate");
     lines[0].emplace_back();
     for (const NamedOutcome& run : runs) {
         lines.push_back({control.nameOf(control.values[lines.size() - 1])});
         for (const Metric metric : question.measure)
             lines.back().push_back(run.outcome[metric] ? measureText(metric, *run.outcome[metric]) : "–");
+        if (!control.learningRates.empty())
+            lines.back().push_back(plainNumber(configuredRate(run.outcome.spec)));
         lines.back().push_back(labelOf(run.outcome.flawFor(question.measure)));
     }
     return inColumns(lines, 1);
@@ -82,6 +87,8 @@ boost::json::object answerJson(const ExampleQuestion& question, const std::vecto
         alternatives.push_back(boost::json::object{{"label", control.nameOf(setting)},
                                                    {"values", std::move(values)},
                                                    {"note", labelOf(run.outcome.flawFor(question.measure))}});
+        if (!control.learningRates.empty())
+            alternatives.back().get_object()["learning_rate"] = configuredRate(run.outcome.spec);
     }
     return {{"question", question.text},
             {"measure", std::move(measure)},

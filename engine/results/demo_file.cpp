@@ -94,6 +94,7 @@ void checkDemoShape(json::value demo, Problems& problems) {
                        {"label"},
                        {"names", Texts},
                        {"phrases", Texts},
+                       {"learning_rates", List, kMaxDemoAlternatives},
                        {"settings", Object}},
                       problems);
 }
@@ -158,6 +159,11 @@ std::optional<Problem> completeControl(const ExampleQuestion& question, ExampleC
         return Problem{"names", "expected one name for each value"};
     if (control.phrases.size() > 1 && control.phrases.size() != count)
         return Problem{"phrases", "expected one pattern, or one phrase for each value"};
+    if (const auto& rates = control.learningRates;
+        !rates.empty() && (rates.size() != count || std::ranges::min(rates) <= 0))
+        return Problem{"learning_rates", "expected one positive rate for each value"};
+    if (!control.learningRates.empty() && control.path == "optimizer.learning_rate")
+        return Problem{"learning_rates", "the values of this control are the learning rates already"};
     std::vector<std::string> names, phrases;
     for (json::value& value : control.values) {
         const auto spec = reachAlternative(question, control, &value);

@@ -1,8 +1,12 @@
 #include "engine/results/example_question.h"
 
 #include <algorithm>
+#include <cmath>
 
+#include "engine/base/format_text.h"
 #include "engine/base/plain_number.h"
+#include "engine/base/typed_input.h"
+#include "engine/model/learning_rates.h"
 #include "engine/settings/form.h"
 #include "engine/settings/released_names.h"
 #include "engine/settings/run_spec_json.h"
@@ -34,6 +38,26 @@ std::vector<std::string> presetTexts(const boost::json::value& entry, std::strin
     return texts;
 }
 
+std::vector<double> presetRates(const boost::json::value& control) {
+    std::vector<double> rates;
+    for (const boost::json::value& rate : presetList(control, "learning_rates"))
+        rates.push_back(rate.is_number() ? rate.to_number<double>() : 0);
+    return rates;
+}
+
+/// Empty unless both the present value and the next one have a rate of their own.
+std::optional<double> rateOfAlternative(const RunSpec& spec, const ExampleControl& control,
+                                        const boost::json::value& next) {
+    const std::vector<double>& rates = control.learningRates;
+    if (rates.size() != control.values.size()) return std::nullopt;
+    const auto from = control.indexOf(control.valueIn(spec)), to = control.indexOf(next);
+    if (!from || !to || rates[*from] <= 0) return std::nullopt;
+    const double scaled = configuredRate(spec) / rates[*from] * rates[*to];
+    // The way back must lead to exactly the rate that the user typed.
+    const double rounded = typedNumber(formatText("%.9e", scaled), false).value();
+    return std::abs(rounded - scaled) < 1e-14 * scaled ? rounded : scaled;
+}
+
 bool isSameSetting(const boost::json::value& a, const boost::json::value& b) {
     return a.is_number() && b.is_number() ? a.to_number<double>() == b.to_number<double>() : a == b;
 }
@@ -63,7 +87,7 @@ bool isSameRun(RunSpec a, const RunSpec& b) {
 
 bool ExampleControl::isSlider() const {
     constexpr std::size_t kMinStops = 4;
-    return values.size() >= kMinStops && names.empty() &&
+    return values.size() >= kMinStops && names.empty() && learningRates.empty() &&
            std::ranges::all_of(values, [](const auto& value) { return value.is_number(); }) &&
            std::ranges::is_sorted(values, {},
                                   [](const boost::json::value& value) { return value.to_number<double>(); });
@@ -111,7 +135,8 @@ ExampleQuestion ExampleQuestion::of(const boost::json::value& entry) {
     for (const boost::json::value& control : presetList(entry, "controls"))
         question.controls.push_back({presetText(control, "path"), presetText(control, "label"),
                                      presetList(control, "values"), presetTexts(control, "names"),
-                                     presetTexts(control, "phrases"), presetMember(control, "settings")});
+                                     presetTexts(control, "phrases"), presetMember(control, "settings"),
+                                     presetRates(control)});
     for (const std::string& key : presetTexts(entry, "measure"))
         if (const auto metric = metricWithKey(key)) question.measure.push_back(*metric);
     return question;
@@ -158,7 +183,10 @@ Result<RunSpec> ExampleQuestion::with(const RunSpec& spec, const ExampleControl&
                 other.path != control.path && other.path.starts_with(group + '.') && !kept.is_null())
                 if (auto changed = withValue(settings, other.path, kept)) settings = std::move(*changed);
     }
-    return withValidValue(settings, control.path, value);
+    auto changed = withValidValue(settings, control.path, value);
+    const auto rate = rateOfAlternative(spec, control, value);
+    return changed && rate ? withValidValue(toStandardJson(*changed), "optimizer.learning_rate", *rate)
+                           : changed;
 }
 
 std::string ExampleQuestion::phraseFor(const RunSpec& spec, RunSpec other) const {

@@ -22,6 +22,9 @@ struct ExampleControl {
     /// The settings that one alternative needs and the others rule out, such as {"compression": {"kind":
     /// "top_k", "density": 0.001}}. Null if the baseline has them.
     boost::json::value settings = {};
+    /// Empty, or the learning rate that each alternative was tuned to. If the user has changed the rate, the
+    /// others change in proportion.
+    std::vector<double> learningRates = {};
 
     bool isSlider() const;
     /// Null if these settings do not have it.

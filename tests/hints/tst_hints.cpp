@@ -210,12 +210,16 @@ class TestHints : public QObject {
             preset_->swept({"algorithm.divide_by=nothing,workers,staleness"});
         QCOMPARE(divided.size(), std::size_t{3});
         QVERIFY(divided[2].algorithm == byStaleness.algorithm);
-        preset_->topology("Parameter server", "Synchronous");
         const double seconds = secondsTo(0.9, reportOf(byStaleness));
         within(seconds, 1, 2);
-        within(secondsTo(0.9, reportOf(preset_->spec())) / seconds, 1.7, 3.4);
+        within(secondsTo(0.9, reportOf(preset_->all().front())) / seconds, 1.2, 2.6);
         QVERIFY(std::isfinite(secondsTo(0.9, reportOf(divided[1]))));
         QVERIFY(std::isinf(secondsTo(0.9, reportOf(divided[0]))));
+        RunSpec fixed = brief(byStaleness);
+        fixed.cluster.link.gbitPerS = 100;
+        QVERIFY(reportOf(fixed).bottleneck.remark.ends_with("finishes alone."));
+        fixed.stop = {.seconds = 0.05};
+        QCOMPARE(reportOf(fixed).bottleneck.remark, "");
     }
 
     void server_or_ring() { compareServerWithRing(2.6); }
@@ -242,7 +246,15 @@ class TestHints : public QObject {
         const RunSpec grouped = brief(preset_->spec());
         preset_->topology("All-reduce", "Ring");
         const double within = reportOf(grouped).seconds, ring = reportOf(brief(preset_->spec())).seconds;
-        about(ring / within, 2.6, 0.05);
+        about(ring / within, 1.3, 0.05);
+        for (const auto& [spec, gradients] : {std::pair(grouped, 1.0), {preset_->spec(), stated().at(0)}}) {
+            const Report report = reportOf(brief(spec, 1));
+            std::int64_t crossing = 0;
+            for (const LinkReport& link : report.links)
+                if (link.from.value < 4 && link.to.value >= 4) crossing += link.traffic.payloadBytes;
+            about(static_cast<double>(crossing) / static_cast<double>(4 * report.parameters), gradients,
+                  0.001);
+        }
         about(within / *predict(grouped).seconds, 1, 0.05);
         about(ring / *predict(brief(preset_->spec())).seconds, 1, 0.05);
     }
@@ -268,7 +280,7 @@ class TestHints : public QObject {
     void zero_hybrid() {
         const std::vector<RunSpec> both = preset_->all();
         const Report all = reportOf(brief(both.at(1), 2)), hybrid = reportOf(brief(both.at(0), 2));
-        about(all.seconds / hybrid.seconds, 3.9, 0.1);
+        about(all.seconds / hybrid.seconds, 1.9, 0.1);
         about(static_cast<double>(all.memory->perRank[0].owned()) /
                   static_cast<double>(hybrid.memory->perRank[0].owned()),
               0.5, 0.001);
@@ -318,13 +330,13 @@ class TestHints : public QObject {
 
     void diloco() {
         const Report nesterov = reportOf(preset_->spec());
-        preset_->set("Outer optimiser", "Local SGD");
-        QVERIFY(preset_->spec().algorithm == AlgorithmSpec(LocalSgdAlgorithm{25}));
-        const Report averaged = reportOf(preset_->spec());
-        percentWithin(nesterov.testAccuracy, 82, 87);
-        percentWithin(averaged.testAccuracy, 78, 83);
-        more(*nesterov.testAccuracy, *averaged.testAccuracy + 0.01);
+        const Report averaged = reportOf(preset_->all().front());
+        QVERIFY(averaged.spec.algorithm == AlgorithmSpec(LocalSgdAlgorithm{25}));
+        more(*averaged.testAccuracy, 0.88);
+        about(*nesterov.testAccuracy, *averaged.testAccuracy, 0.02);
         QCOMPARE(payloadOf(averaged), payloadOf(nesterov));
+        preset_->set("Learning rate", "0.0005", "optimizer");
+        more(*reportOf(preset_->all()[1]).testAccuracy, *reportOf(preset_->all()[0]).testAccuracy + 0.01);
     }
 
     void hand_drawn_gossip() {
@@ -369,6 +381,8 @@ class TestHints : public QObject {
         percentWithin(reportOf(preset_->spec()).testAccuracy, 88, 100);
         preset_->set("Warm-up steps", "0");
         percentWithin(reportOf(preset_->spec()).testAccuracy, 0, 70);
+        preset_->set("Learning rate", "0.03");
+        percentWithin(reportOf(preset_->spec()).testAccuracy, 90, 100);
     }
 
     void accumulation() {
@@ -451,14 +465,15 @@ class TestHints : public QObject {
         QCOMPARE(modelled.report.links.size(), std::size_t{1024});
         QVERIFY(modelled.weights.empty() && std::isnan(modelled.report.testAccuracy.value_or(NAN)));
         about(static_cast<double>(sentBy(modelled.report, 0)) / 2e6, 2 * 1023.0 / 1024 * 100, 0.01);
+        more(2 * stated().at(1) / 1000,
+             modelled.report.seconds / 2);  // more than half of a step is computation
     }
 
     void least_squares() {
         const RunSpec accelerated = preset_->spec();
-        preset_->set("Optimiser", "SGD");
         preset_->set("Steps", "500");
-        const RunSpec plain = preset_->spec();
-        QCOMPARE(std::get<SgdOptimizer>(plain.optimizer).learningRate, 0.015);
+        const RunSpec plain = preset_->all().front();
+        QCOMPARE(std::get<SgdOptimizer>(plain.optimizer).learningRate, 0.045);
         QCOMPARE(*plain.stop.steps, 5 * *accelerated.stop.steps);
         more(*reportOf(plain).trainLoss, *reportOf(accelerated).trainLoss);
     }
@@ -480,7 +495,11 @@ class TestHints : public QObject {
         preset_->set("Compression", "Top-k");
         const RunSpec topK = preset_->spec();
         QCOMPARE(std::get<TopKCompression>(topK.compression).density, 0.001);
-        more(*reportOf(spec).testAccuracy, *reportOf(topK).testAccuracy + 0.02);
+        const double corrected = *reportOf(spec).testAccuracy;
+        more(corrected, *reportOf(topK).testAccuracy + 0.02);
+        RunSpec withoutMomentum = topK;
+        withoutMomentum.optimizer = SgdOptimizer{.learningRate = 0.5};
+        more(*reportOf(withoutMomentum).testAccuracy, corrected - 0.04);
         preset_->set("Compression", "DGC");
         preset_->set("Warm-up", "2");
         RunSpec warm = preset_->spec();
@@ -664,9 +683,11 @@ class TestHints : public QObject {
         const std::vector<RunSpec> runs = preset_->swept(
             {"algorithm.kind=federated,large_batch", "compression.kind=none,dgc,random_mask,quantize"});
         QCOMPARE(runs.size(), std::size_t{8});
-        const Report federated = reportOf(runs[0]), masked = reportOf(runs[2]), large = reportOf(runs[4]);
+        const Report federated = reportOf(runs[0]), masked = reportOf(runs[2]),
+                     large = reportOf(preset_->all().back());
         for (const Report* report : {&federated, &masked, &large}) QVERIFY(*report->testAccuracy >= 0.85);
-        QVERIFY(large.rounds > 4 * federated.rounds && large.seconds > 4 * federated.seconds);
+        more(static_cast<double>(large.rounds) / static_cast<double>(federated.rounds), 2.5);
+        more(large.seconds / federated.seconds, 2.5);
         QVERIFY(masked.seconds < federated.seconds);
     }
 
@@ -693,6 +714,9 @@ class TestHints : public QObject {
         QCOMPARE(runs.size(), std::size_t{6});
         within(static_cast<double>(reportOf(runs[5]).rounds), 3, 6);
         within(static_cast<double>(reportOf(runs[2]).rounds), 11, 18);
+        RunSpec faster = runs[2];
+        faster.optimizer = SgdOptimizer{.learningRate = 0.3};
+        more(10, static_cast<double>(reportOf(faster).rounds));
     }
 
     // Bonawitz et al. 2017.
@@ -766,6 +790,9 @@ class TestHints : public QObject {
         preset_->set("Defence", "Trimmed mean");
         QCOMPARE(preset_->spec().defence, runs[1].defence);
         percent(reportOf(preset_->spec()).testAccuracy, 87, 2);
+        const std::vector<RunSpec> many =
+            preset_->swept({"attack.fraction=0.3", "defence.kind=median,trimmed_mean"});
+        more(*reportOf(many[0]).testAccuracy, *reportOf(many[1]).testAccuracy + 0.3);
     }
 
     void krum_rare() {
@@ -834,8 +861,7 @@ class TestHints : public QObject {
         one.split = IidSplit{};
         one.algorithm = SingleAlgorithm{};
         about(same, *reportOf(one).testAccuracy, 0.2);  // other samples, as few of them
-        preset_->set("Split", "IID");
-        learnsMoreThan(same + 0.3, preset_->spec());
+        learnsMoreThan(same + 0.05, preset_->all().back());
     }
 
     void break_send_first() {

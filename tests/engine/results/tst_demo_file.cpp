@@ -51,6 +51,20 @@ class TestDemoFile : public QObject {
         }
     }
 
+    void ownLearningRates_followTheUsersRate_andLeadBackToIt() {
+        for (const double typed : {0.1, 0.07, 0.000123}) {
+            Problems problems;
+            const auto settings =
+                settingsWith(R"({"path": "workers", "values": [4, 12], "learning_rates": [0.1, 0.3]})");
+            const ExampleQuestion question =
+                questionOf(*withValue(settings, "optimizer.learning_rate", typed), problems);
+            const RunSpec more = *question.with(question.baseline, question.controls[0], 12);
+            QCOMPARE(std::get<SgdOptimizer>(more.optimizer).learningRate, 3 * typed);
+            QVERIFY(*question.with(more, question.controls[0], 4) == question.baseline);
+            QCOMPARE(question.phraseFor(more, question.baseline), "12 workers");
+        }
+    }
+
     void aControl_mayDependOnAnother() {
         Problems problems;
         questionOf(settingsWith(R"({"path": "algorithm.kind", "values": ["parameter_server", "all_reduce"]},
@@ -88,8 +102,8 @@ class TestDemoFile : public QObject {
                                     R"({"path": "algorithm.mode", "values": ["sync", "async"]})"})
             for (const std::string place :
                  {"", ".controls", ".controls.0", ".controls.0.path", ".controls.0.values",
-                  ".controls.0.values.0", ".controls.0.settings", ".controls.0.phrases", ".measure",
-                  ".lesson"})
+                  ".controls.0.values.0", ".controls.0.settings", ".controls.0.phrases",
+                  ".controls.0.learning_rates", ".measure", ".lesson"})
                 for (const boost::json::value& value : junk) {
                     Problems problems;
                     const ExampleQuestion question = questionOf(

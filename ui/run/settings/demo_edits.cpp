@@ -160,12 +160,14 @@ void setAlternatives(SettingsDocument& document, std::size_t index, const json::
     json::object* control = demo["controls"].get_array()[index].if_object();
     if (!control || before.values == values) return;
     (*control)["values"] = values;
-    for (const auto& [key, words] : {std::pair("names", before.names), {"phrases", before.phrases}}) {
-        if (words.size() == 1 && before.names.empty()) continue;  // a pattern
+    for (const char* key : {"names", "phrases", "learning_rates"}) {
+        const json::value list = valueAt(*control, key);
+        const std::size_t count = list.is_array() ? list.get_array().size() : 0;
+        if (count == 1 && before.names.empty()) continue;  // a pattern
         json::array kept;
         for (const json::value& value : values)
-            if (const auto old = before.indexOf(value); old && words.size() == before.values.size())
-                kept.emplace_back(words[*old]);
+            if (const auto old = before.indexOf(value); old && count == before.values.size())
+                kept.push_back(list.get_array()[*old]);
         control->erase(key);
         if (kept.size() == values.size() && kept.size() > 1) (*control)[key] = std::move(kept);
     }

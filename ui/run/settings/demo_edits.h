@@ -22,7 +22,7 @@ void pinControl(SettingsDocument& document, const FormRow& row);
 void unpinControl(SettingsDocument& document, std::size_t index);
 /// The first control is the one whose alternatives are charted.
 void makeFirstControl(SettingsDocument& document, std::size_t index);
-/// Names and phrases are kept if every value had one.
+/// Names, phrases and learning rates are kept if every value had one.
 void setAlternatives(SettingsDocument& document, std::size_t index, const boost::json::array& values);
 /// With `typing`, changes of one key are one undo step.
 void setDemoKey(SettingsDocument& document, const std::string& key, const boost::json::value& value,

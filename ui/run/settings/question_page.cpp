@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/model/learning_rates.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/tab_stops.h"
 #include "ui/kit/widgets.h"
@@ -152,7 +153,15 @@ void QuestionPage::setWarnings(const QStringList& warnings) {
 void QuestionPage::showCaption() {
     const QString problems = document().problemText();
     restyle(*caption_, "problem", !problems.isEmpty());
-    caption_->setText(problems.isEmpty() ? captionText_ : problems);
+    QStringList rates;
+    if (const auto& controls = example_.question.controls;
+        !controls.empty() && !controls.front().learningRates.empty())
+        for (const auto& spec : alternatives())
+            rates << (spec ? QString::number(configuredRate(*spec), 'g', 3) : QStringLiteral("–"));
+    const QString note =
+        rates.isEmpty() ? QString()
+                        : tr("Each has its own learning rate: %1. ").arg(rates.join(QStringLiteral(", ")));
+    caption_->setText(problems.isEmpty() ? (note + captionText_).trimmed() : problems);
     caption_->setVisible(!caption_->text().isEmpty());
 }
 
