@@ -112,7 +112,9 @@ class TestPredict : public QObject {
         QVERIFY(exchange(small, Collective::Tree) < exchange(small, Collective::Ring));
         large.model = MlpModel{{1000, 1000}};
         QVERIFY(exchange(large, Collective::Tree) > exchange(large, Collective::Ring));
-        const RunSpec racks = *loadRunSpec(runs + "two-racks.json");
+        RunSpec racks = *loadRunSpec(runs + "two-racks.json");
+        QVERIFY(exchange(racks, Collective::Hierarchical) < exchange(racks, Collective::Ring));
+        racks.cluster.link.sharing = LinkSharing::Fifo;  // an uplink for each worker
         QVERIFY(exchange(racks, Collective::Hierarchical) < 0.7 * exchange(racks, Collective::Ring));
     }
 
