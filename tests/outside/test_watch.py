@@ -1,5 +1,6 @@
 """rondo_watch.py, `follow` and `launch --real` with real Gloo ranks. PyTorch 2 adds FSDP2, pipelining and torch.compile."""
 import ast
+import contextlib
 import json
 import os
 import re
@@ -42,12 +43,26 @@ def processes_naming(text):
     return found.stdout.split()
 
 
+def kill_processes_in(folder):
+    for process in Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError):
+            if (process / "cwd").samefile(folder):
+                os.kill(int(process.name), signal.SIGKILL)
+
+
 class WatchTest(CommandLineTest):
     def run_job(self, command, code=0, **environment):
         done = subprocess.run(list(map(str, command)), cwd=self.folder, env={**os.environ, **environment}, capture_output=True, text=True,
                               timeout=200)
         self.assertEqual(done.returncode, code, done.stderr)
         return done
+
+    def start_job(self, command):
+        """torchrun does not end a rank's own children, and CTest would wait for any that holds its pipe."""
+        self.addCleanup(kill_processes_in, self.folder)
+        job = self.enterContext(subprocess.Popen(command, cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
+        self.addCleanup(job.terminate)
+        return job
 
     def training(self, body):
         """The body begins at line 6."""
@@ -178,12 +193,10 @@ class Explained(WatchTest):
         script = self.training("""
             train(2)
             for _ in torch.utils.data.DataLoader([0], num_workers=rank, multiprocessing_context="spawn" if rank else None): train(1)""")
-        # The worker's own group never forms, because it has a store to itself. It ends with its rank.
-        start = ('import ctypes; ctypes.CDLL(None).prctl(1, 9); '  # PR_SET_PDEATHSIG, SIGKILL
-                 'dist.init_process_group("gloo", "file://" + os.path.abspath(__name__), rank=int(os.environ["RANK"]), world_size=2)')
+        # The worker's own group never forms, because it has a store to itself.
+        start = 'dist.init_process_group("gloo", "file://" + os.path.abspath(__name__), rank=int(os.environ["RANK"]), world_size=2)'
         script.write_text(script.read_text().replace('dist.init_process_group("gloo")', start))
-        job = self.enterContext(subprocess.Popen([*WATCH, *torchrun(2), script], cwd=self.folder, stderr=subprocess.DEVNULL))
-        self.addCleanup(job.terminate)
+        self.start_job([*WATCH, *torchrun(2), script])
         with subprocess.Popen([CLI, "follow", "job"], cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE,
                               text=True) as follow:
             verdict = next(line for line in follow.stderr if "No progress" in line or "has not started" in line)
@@ -241,9 +254,7 @@ class Explained(WatchTest):
         script.write_text(script.read_text().replace(
             '("gloo")', '("gloo", "file://" + os.path.abspath(os.environ["TORCHELASTIC_RESTART_COUNT"]), '
                         'rank=int(os.environ["RANK"]), world_size=2)'))
-        command = [*WATCH, *torchrun(2, "--max_restarts=1"), script]
-        job = self.enterContext(subprocess.Popen(command, cwd=self.folder, stderr=subprocess.DEVNULL))
-        self.addCleanup(job.terminate)
+        job = self.start_job([*WATCH, *torchrun(2, "--max_restarts=1"), script])
         with subprocess.Popen([CLI, "follow", "job", "--json"], cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                               text=True) as follow:
             pause = next(line for line in follow.stderr if "at train.py:7" in line)
