@@ -126,6 +126,10 @@ void addRun(Grammar& cli) {
     cli.flag("--answer", run.answer,
              "Answer the question of an example or demo: run each alternative of its first control, and "
              "compare them");
+    cli.option("--seeds N", run.seeds,
+               "With --answer, run each alternative with N consecutive seeds, and report the range of its "
+               "results")
+        ->check(CLI::Range(1, 100));
     cli.option("--csv FILE", run.csv, "Write the results of a sweep to a CSV file");
     addOutputs(cli, run.checkpoints, run.output);
     cli.current().option_defaults()->group("Running as one rank of a Gloo job (run_on=gloo)");

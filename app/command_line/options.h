@@ -46,6 +46,7 @@ struct RunOptions {
     std::vector<std::string> sweep;  ///< key=v1,v2,… each; empty: one run
     std::string csv;                 ///< file for the table of a sweep
     bool answer = false;             ///< runs the alternatives of an example's first control
+    std::optional<int> seeds;        ///< with `answer`: how many seeds each alternative runs with
 };
 /// Continues a run from one of its steps with other settings.
 struct BranchOptions {

@@ -8,6 +8,7 @@
 #include "engine/base/plain_number.h"
 #include "engine/base/text_columns.h"
 #include "engine/data/data_files.h"
+#include "engine/lessons/conclusions.h"
 #include "engine/model/learning_rates.h"
 #include "engine/results/answer.h"
 #include "engine/results/demo_file.h"
@@ -44,7 +45,9 @@ std::vector<RunOutcome> trainEach(const std::vector<RunSpec>& specs, const Examp
     runSweep(
         specs,
         [&](std::size_t run) {
-            return withoutCommands(control.label + ": " + control.nameOf(control.values[run]));
+            const std::size_t seeds = specs.size() / control.values.size();
+            return withoutCommands(control.label + ": " + control.nameOf(control.values[run / seeds])) +
+                   (seeds > 1 ? ", seed " + std::to_string(specs[run].seed) : "");
         },
         quiet,
         [&](std::size_t run, const Report& report) {
@@ -52,6 +55,31 @@ std::vector<RunOutcome> trainEach(const std::vector<RunSpec>& specs, const Examp
                 outcomes.push_back(RunOutcome::of(report));
         });
     return outcomes;
+}
+
+/// "88%", or with repeats, "88% (85–89%)".
+std::string answerCell(const RunOutcome& outcome, Metric metric) {
+    const auto value = outcome[metric];
+    const auto range = outcome.rangeOf(metric);
+    const std::string text = value ? measureText(metric, *value) : "–";
+    return range && measureText(metric, *range) != text ? text + " (" + measureText(metric, *range) + ')'
+                                                        : text;
+}
+
+boost::json::value inSiUnits(Metric metric, std::optional<double> value) {
+    if (value && infoOf(metric).unit == MetricUnit::Milliseconds) *value /= 1000;
+    return metricJson(metric, value);
+}
+
+boost::json::array rangesJson(const RunOutcome& outcome, const std::vector<Metric>& measure) {
+    boost::json::array ranges;
+    for (const Metric metric : measure) {
+        const auto range = outcome.rangeOf(metric);
+        ranges.push_back(
+            range ? boost::json::array{inSiUnits(metric, range->min), inSiUnits(metric, range->max)}
+                  : boost::json::array(2));
+    }
+    return ranges;
 }
 
 std::string answerTable(const ExampleQuestion& question, const std::vector<NamedOutcome>& runs) {
@@ -62,8 +90,7 @@ std::string answerTable(const ExampleQuestion& question, const std::vector<Named
     lines[0].emplace_back();
     for (const NamedOutcome& run : runs) {
         lines.push_back({control.nameOf(control.values[lines.size() - 1])});
-        for (const Metric metric : question.measure)
-            lines.back().push_back(run.outcome[metric] ? measureText(metric, *run.outcome[metric]) : "–");
+        for (const Metric metric : question.measure) lines.back().push_back(answerCell(run.outcome, metric));
         if (!control.learningRates.empty())
             lines.back().push_back(plainNumber(configuredRate(run.outcome.spec)));
         lines.back().push_back(labelOf(run.outcome.flawFor(question.measure)));
@@ -72,23 +99,21 @@ std::string answerTable(const ExampleQuestion& question, const std::vector<Named
 }
 
 boost::json::object answerJson(const ExampleQuestion& question, const std::vector<NamedOutcome>& runs,
-                               const std::string& answer) {
+                               const std::string& answer, bool withRanges) {
     const ExampleControl& control = question.controls.front();
     boost::json::array measure, alternatives;
     for (const Metric metric : question.measure) measure.emplace_back(infoOf(metric).key);
     for (const NamedOutcome& run : runs) {
         boost::json::array values;
-        for (const Metric metric : question.measure) {
-            std::optional<double> value = run.outcome[metric];
-            if (value && infoOf(metric).unit == MetricUnit::Milliseconds) *value /= 1000;
-            values.push_back(metricJson(metric, value));
-        }
+        for (const Metric metric : question.measure) values.push_back(inSiUnits(metric, run.outcome[metric]));
         const boost::json::value& setting = control.values[alternatives.size()];
         alternatives.push_back(boost::json::object{{"label", control.nameOf(setting)},
                                                    {"values", std::move(values)},
                                                    {"note", labelOf(run.outcome.flawFor(question.measure))}});
         if (!control.learningRates.empty())
             alternatives.back().get_object()["learning_rate"] = configuredRate(run.outcome.spec);
+        if (withRanges)
+            alternatives.back().get_object()["ranges"] = rangesJson(run.outcome, question.measure);
     }
     return {{"question", question.text},
             {"measure", std::move(measure)},
@@ -102,23 +127,32 @@ int questionCommand(const RunOptions& options) {
     const ExampleQuestion question = valueOrThrow(loadQuestion(settingsFile(options.settings.file)));
     const ExampleControl& control = question.controls.front();
     const RunSpec settings = load(options.settings);
+    const int seeds = options.seeds.value_or(1);
     std::vector<RunSpec> specs;
     for (const boost::json::value& value : control.values) {
-        specs.push_back(valueOrThrow(question.with(settings, control, value)));
-        requireFiles(specs.back().data);
+        const RunSpec spec = valueOrThrow(question.with(settings, control, value));
+        requireFiles(spec.data);
+        for (int repeat = 0; repeat < seeds; ++repeat) specs.push_back(repeatOf(spec, repeat));
     }
 
+    const std::vector<RunOutcome> outcomes = question.measures(Metric::ReconstructionError)
+                                                 ? attackEach(specs)
+                                                 : trainEach(specs, control, options.output.quiet);
     std::vector<NamedOutcome> runs;
-    for (RunOutcome& outcome : question.measures(Metric::ReconstructionError)
-                                   ? attackEach(specs)
-                                   : trainEach(specs, control, options.output.quiet))
-        runs.push_back({control.phraseOf(control.values[runs.size()]), std::move(outcome)});
-    const std::vector<std::string> wordings = answerWordings(question.measure, runs);
+    for (auto first = outcomes.begin(); outcomes.end() - first >= seeds; first += seeds) {
+        runs.push_back({control.phraseOf(control.values[runs.size()]), *first});
+        runs.back().outcome.repeats.assign(first + 1, first + seeds);
+    }
+    std::vector<std::string> wordings = Conclusions::of(question).wordings(runs);
+    const bool isConclusion = !wordings.empty();
+    if (!isConclusion) wordings = answerWordings(question.measure, runs);
     const std::string answer =
-        runs.size() < specs.size() ? "There is no answer, because not all alternatives have run."
+        outcomes.size() < specs.size() ? "There is no answer, because not all alternatives have run."
         : wordings.empty() ? "There is no answer, because these settings do not have the example's measure."
                            : wordings.front();
-    const std::string json = prettyPrint(answerJson(question, runs, answer)) + '\n';
+    boost::json::object result = answerJson(question, runs, answer, options.seeds.has_value());
+    result["is_conclusion"] = isConclusion;
+    const std::string json = prettyPrint(result) + '\n';
     const bool written = options.output.report.empty() || writeFile(options.output.report, json);
     print(options.output.json
               ? json

@@ -29,6 +29,9 @@ void refuseOptionsOfOneRun(const RunOptions& options, const std::string& series)
 }  // namespace
 
 int runCommand(const RunOptions& options) {
+    if (options.seeds && !options.answer)
+        throw BadInput(
+            Problem{"--seeds", "this option needs --answer; to repeat one run, use --sweep seed=1..3"});
     if (!options.sweep.empty()) {
         if (options.answer)
             throw BadInput(Problem{"--answer", "this option chooses the runs itself; omit --sweep"});

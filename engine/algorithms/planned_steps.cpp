@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "engine/algorithms/federated/federated.h"
+#include "engine/algorithms/shared_budget.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/data/batch_shares.h"
 
@@ -12,6 +13,7 @@ namespace rondo {
 std::optional<std::int64_t> plannedSteps(
     const RunSpec& spec, std::optional<std::int64_t> samples,
     FunctionRef<std::optional<std::int64_t>(std::int64_t epochs)> stepsUntil) {
+    if (sharesBudget(spec)) return std::nullopt;
     std::optional<std::int64_t> steps = spec.stop.steps;
     const auto atMost = [&](std::int64_t n) { steps = std::min(steps.value_or(n), n); };
     if (spec.stop.rounds && traitsOf(spec).roundsPerStep > 0)

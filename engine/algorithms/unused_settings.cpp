@@ -172,8 +172,8 @@ void addUnusedOfAlgorithm(const RunSpec& spec, UnusedList& unused) {
     if (traits.layout == RankLayout::Servers) {
         unused.add(traits.synchrony != Synchrony::BoundedStaleness,
                    {"algorithm.staleness", "algorithm.read_my_writes"}, " unless algorithm.mode is stale");
-        unused.add(traits.synchrony != Synchrony::Asynchronous, {"algorithm.divide_by"},
-                   " unless algorithm.mode is async");
+        unused.add(traits.synchrony != Synchrony::Asynchronous,
+                   {"algorithm.divide_by", "algorithm.shared_budget"}, " unless algorithm.mode is async");
     }
     if (const StagesSpec* stages = stagesOf(spec)) {
         unused.add(stages->freezeLayers == 0, {"algorithm.freeze_after"},

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "engine/algorithms/local_sgd.h"
+#include "engine/algorithms/shared_budget.h"
 #include "engine/base/scope_exit.h"
 
 namespace rondo {
@@ -30,7 +31,8 @@ std::function<std::int64_t(int, std::int64_t)> sharedDataSlices(const RunSpec& s
 bool endsBeforeItsSlowestWorker(const RunSpec& spec, std::optional<double> seconds) {
     const auto* server = std::get_if<ParameterServerAlgorithm>(&spec.algorithm);
     return server && server->mode == ServerMode::Async &&
-           (spec.stop.accuracy || (spec.stop.seconds && (!seconds || *spec.stop.seconds < *seconds)));
+           (sharesBudget(spec) || spec.stop.accuracy ||
+            (spec.stop.seconds && (!seconds || *spec.stop.seconds < *seconds)));
 }
 
 DryRun::DryRun(const RunSpec& spec, const ModelPlan& model, std::optional<std::int64_t> trainSamples,

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "engine/algorithms/pipeline/stage_plan.h"
+#include "engine/algorithms/shared_budget.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
 #include "engine/estimate/dry_run.h"
@@ -140,8 +141,13 @@ class WhatIf {
         }
         auto estimate = dryRun_->on(cluster, evenShards);
         if (const auto step =
-                estimate && endsEarly_ ? dryRun_->asynchronousStepSeconds(evenShards) : std::nullopt)
-            estimate->seconds = *step * static_cast<double>(dryRun_->steps());
+                estimate && endsEarly_ ? dryRun_->asynchronousStepSeconds(evenShards) : std::nullopt) {
+            // Even with a shared budget, the run lasts as long as one step of its slowest worker.
+            const double least = sharesBudget(spec_) && spec_.stop.steps
+                                     ? estimate->stepSeconds / static_cast<double>(*spec_.stop.steps)
+                                     : 0;
+            estimate->seconds = std::max(*step, least) * static_cast<double>(dryRun_->steps());
+        }
         return estimate;
     }
     double perStep(double seconds) const {

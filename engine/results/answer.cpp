@@ -51,9 +51,10 @@ class MetricClause {
     MetricClause(Metric metric, std::string lead, std::string noun = {})
         : metric_(metric), lead_(std::move(lead)), noun_(std::move(noun)) {}
 
-    std::string with(double value) const {
-        const bool singular = value == 1 && infoOf(metric_).unit == MetricUnit::Count && !noun_.empty();
-        return lead_ + ' ' + measureText(metric_, value) + noun_.substr(0, noun_.size() - (singular ? 1 : 0));
+    std::string with(double value) const { return with(measureText(metric_, value)); }
+    std::string with(const std::string& value) const {
+        const bool singular = value == "1" && infoOf(metric_).unit == MetricUnit::Count && !noun_.empty();
+        return lead_ + ' ' + value + noun_.substr(0, noun_.size() - (singular ? 1 : 0));
     }
 
   private:
@@ -95,25 +96,10 @@ std::string flawClause(RunFlaw flaw, const RunSpec& spec) {
     return {};
 }
 
-/// One sentence for each flaw, with all runs that have it. Each begins with a space.
-std::string flawSentences(std::span<const Metric> measure, std::span<const NamedOutcome> runs) {
+std::string joinedWithAnd(const std::vector<std::string>& parts) {
     std::string text;
-    for (auto run = runs.begin(); run != runs.end(); ++run) {
-        const RunFlaw flaw = run->outcome.flawFor(measure);
-        const auto hasIt = [&](const NamedOutcome& one) { return one.outcome.flawFor(measure) == flaw; };
-        if (flaw == RunFlaw::None || std::any_of(runs.begin(), run, hasIt)) continue;
-        std::string names;
-        auto left = std::ranges::count_if(runs, hasIt);
-        for (const NamedOutcome& one : runs)
-            if (hasIt(one)) names += withPhrase(one.phrase) + (--left == 0 ? "" : left == 1 ? " and " : ", ");
-        std::string clause = flawClause(flaw, run->outcome.spec);
-        // "Does not fit in every case" would mean that it fits in some.
-        const bool isNegated = flaw == RunFlaw::DoesNotFit || flaw == RunFlaw::MissedTarget;
-        if (std::ranges::all_of(runs, hasIt) && runs.size() > 1)
-            names = runs.size() == 2 ? "in either case" : isNegated ? "in any case" : "in every case";
-        if (runs.size() > 1) clause += ' ' + names;
-        text += ' ' + answerSentence(clause);
-    }
+    for (std::size_t i = 0; i < parts.size(); ++i)
+        text += (i == 0 ? "" : i + 1 == parts.size() ? " and " : ", ") + parts[i];
     return text;
 }
 
@@ -144,17 +130,8 @@ struct MetricPair {
         if (!isApart) return lead + ", about the same as " + against + " (" + other + ")";
         return lead + ", and " + other + ' ' + against + (withFactor ? factorText(metric, a, b) : "");
     }
-    std::string ranking() const {
-        return clause + " at best, " + withPhrase(first.phrase) + ", and " + other + " at worst, " +
-               withPhrase(second.phrase);
-    }
     /// For a sentence that names only the first run.
     std::string change() const { return clause + (isEqual ? " as before" : " instead of " + other); }
-    /// For a sentence that follows the names.
-    std::string brief() const {
-        if (isEqual) return clause + " in both cases";
-        return clause + (isApart ? ", against " + other : ", about the same as " + other);
-    }
 };
 
 std::vector<std::string> wordingsOfOne(std::span<const Metric> measure, const NamedOutcome& run) {
@@ -173,9 +150,10 @@ std::vector<std::string> wordingsOfTwo(std::span<const Metric> measure, const Na
     const MetricPair lead{measure.front(), first, second};
     std::vector<std::string> wordings;
     for (const bool withFactor : {true, false})
-        wordings.push_back(
-            answerSentence(lead.naming(withFactor)) +
-            (measure.size() > 1 ? ' ' + answerSentence(MetricPair{measure[1], first, second}.brief()) : ""));
+        wordings.push_back(answerSentence(lead.naming(withFactor)) +
+                           (measure.size() > 1
+                                ? ' ' + answerSentence(MetricPair{measure[1], first, second}.naming(false))
+                                : ""));
     if (measure.size() > 1)
         wordings.push_back(answerSentence(withPhrase(first.phrase) + ", " + lead.change() + ", and " +
                                           MetricPair{measure[1], first, second}.change()));
@@ -183,31 +161,55 @@ std::vector<std::string> wordingsOfTwo(std::span<const Metric> measure, const Na
     return wordings;
 }
 
-/// Ties in the first metric go by the second.
-void sortBestFirst(std::span<const Metric> measure, std::vector<NamedOutcome>& runs) {
-    std::ranges::stable_sort(runs, [&](const NamedOutcome& a, const NamedOutcome& b) {
-        for (const Metric metric : measure) {
-            const double x = a.outcome[metric].value_or(0), y = b.outcome[metric].value_or(0);
-            if (measureText(metric, x) != measureText(metric, y))
-                return (x < y) == (infoOf(metric).better == MetricInfo::Better::Lower);
-        }
-        return false;
-    });
-}
+/// One metric of several runs that all have it.
+struct MetricList {
+    Metric metric;
+    std::span<const NamedOutcome> runs;
 
-std::vector<std::string> wordingsOfMany(std::span<const Metric> measure, std::vector<NamedOutcome> runs) {
-    sortBestFirst(measure, runs);
-    const MetricPair lead{measure.front(), runs.front(), runs.back()};
-    if (lead.isApart) {
-        std::string text = answerSentence(lead.ranking());
-        if (measure.size() == 1) return {text};
-        return {text + ' ' + answerSentence(MetricPair{measure[1], runs.front(), runs.back()}.brief()), text};
+    MetricRange range(std::size_t run) const {
+        return runs[run].outcome.rangeOf(metric).value_or(MetricRange{});
     }
-    std::string text = answerSentence(lead.isEqual ? lead.clause + " in every case"
-                                                   : lead.clause + " at best and " + lead.other +
-                                                         " at worst, which is about the same");
-    if (measure.size() == 1) return {text};
-    return {text + ' ' + wordingsOfMany(measure.subspan(1), runs).front(), text};
+    MetricClause clause() const { return {metric, runs.front().outcome.spec}; }
+
+    std::string naming() const {
+        std::vector<std::string> parts;
+        bool isConstant = runs.size() > 2;
+        for (std::size_t run = 0; run < runs.size(); ++run) {
+            const std::string value = measureText(metric, range(run));
+            isConstant &= value == measureText(metric, range(0));
+            parts.push_back((run == 0 ? clause().with(value) : value) + ' ' + withPhrase(runs[run].phrase));
+        }
+        return isConstant ? clause().with(measureText(metric, range(0))) + " in every case"
+                          : joinedWithAnd(parts);
+    }
+    std::string overall() const {
+        MetricRange all = range(0);
+        for (std::size_t run = 1; run < runs.size(); ++run)
+            all = {std::min(all.min, range(run).min), std::max(all.max, range(run).max)};
+        return clause().with(measureText(metric, all)) + " across the alternatives";
+    }
+    /// Equal results that no seed changes are not chance.
+    bool overlaps() const {
+        for (std::size_t i = 0; i < runs.size(); ++i)
+            for (std::size_t j = 0; j < i; ++j)
+                if (const MetricRange a = range(i), b = range(j);
+                    a.min <= b.max && b.min <= a.max && (a.min < a.max || b.min < b.max))
+                    return true;
+        return false;
+    }
+};
+
+std::vector<std::string> wordingsOfMany(std::span<const Metric> measure, std::span<const NamedOutcome> runs) {
+    const std::size_t seeds = seedsOfAll(runs);
+    const std::string lead = seeds > 1 ? "over " + std::to_string(seeds) + " seeds, " : "";
+    const auto sentence = [&](const MetricList& list, const std::string& clause) {
+        return answerSentence(clause) + overlapSentence({&list.metric, 1}, runs);
+    };
+    const MetricList first{measure.front(), runs}, second{measure.back(), runs};
+    std::vector wordings{sentence(first, lead + first.naming()), sentence(first, lead + first.overall())};
+    if (measure.size() > 1)
+        wordings.insert(wordings.begin(), wordings.front() + ' ' + sentence(second, second.naming()));
+    return wordings;
 }
 
 }  // namespace
@@ -230,6 +232,26 @@ std::optional<double> RunOutcome::operator[](Metric metric) const {
     return metrics[metric] && std::isfinite(*metrics[metric]) ? metrics[metric] : std::nullopt;
 }
 
+std::vector<const RunOutcome*> RunOutcome::seeds() const {
+    std::vector all{this};
+    for (const RunOutcome& repeat : repeats) all.push_back(&repeat);
+    return all;
+}
+
+std::optional<MetricRange> RunOutcome::rangeOf(Metric metric) const {
+    std::vector<double> values;
+    bool missedTarget = false;
+    for (const RunOutcome* run : seeds()) {
+        if (const auto value = (*run)[metric])
+            values.push_back(*value);
+        else
+            missedTarget = metric == Metric::SecondsToTarget || metric == Metric::StepsToTarget;
+    }
+    if (values.empty()) return std::nullopt;
+    return MetricRange{std::ranges::min(values),
+                       missedTarget ? std::numeric_limits<double>::infinity() : std::ranges::max(values)};
+}
+
 RunOutcome::Flaw RunOutcome::flawFor(std::span<const Metric> measure) const {
     const auto has = [&](Metric metric) { return std::ranges::count(measure, metric) > 0; };
     if (ending.state == RunState::Failed) return ending.deadlocked ? Flaw::Deadlocked : Flaw::Failed;
@@ -240,6 +262,13 @@ RunOutcome::Flaw RunOutcome::flawFor(std::span<const Metric> measure) const {
     if (ending.state != RunState::Finished && !has(Metric::StepSeconds)) return Flaw::Stopped;
     const bool hasTarget = spec.stop.accuracy && (has(Metric::SecondsToTarget) || has(Metric::StepsToTarget));
     return hasTarget && !metrics[Metric::StepsToTarget] ? Flaw::MissedTarget : Flaw::None;
+}
+
+RunSpec repeatOf(RunSpec spec, int repeat) {
+    constexpr std::int64_t kLargeSeed =
+        1'000'000'000;  // counting down from here keeps a seed within its limit
+    spec.seed += spec.seed < kLargeSeed ? repeat : -repeat;
+    return spec;
 }
 
 std::string labelOf(RunOutcome::Flaw flaw) {
@@ -280,6 +309,18 @@ std::string measureText(Metric metric, double value) {
     return quantityText(value, value >= 1000 && value < 1e9 ? Quantity::Count : Quantity::Number);
 }
 
+std::string measureText(Metric metric, MetricRange range) {
+    std::string low = measureText(metric, range.min);
+    const std::string high = measureText(metric, range.max);
+    if (low == high) return low;
+    if (std::isinf(range.max)) return low + " or more";
+    const auto unitOf = [](const std::string& text) {
+        return text.substr(text.find_last_of("0123456789") + 1);
+    };
+    if (unitOf(low) == unitOf(high)) low.resize(low.size() - unitOf(low).size());
+    return low + "–" + high;
+}
+
 bool differsNotably(Metric metric, double a, double b) {
     // Another seed moves an accuracy by a point or two, whereas counts and bytes are exact.
     constexpr double kAccuracyPoints = 0.02, kOtherPoints = 0.005, kExactRatio = 1.01, kRatio = 1.05;
@@ -292,17 +333,69 @@ bool differsNotably(Metric metric, double a, double b) {
     return std::max(a, b) > (isExact ? kExactRatio : kRatio) * std::min(a, b);
 }
 
+std::size_t seedsOfAll(std::span<const NamedOutcome> runs) {
+    std::size_t repeats = runs.empty() ? 0 : runs.front().outcome.repeats.size();
+    for (const NamedOutcome& run : runs) repeats = std::min(repeats, run.outcome.repeats.size());
+    return 1 + repeats;
+}
+
+std::string flawSentences(std::span<const Metric> measure, std::span<const NamedOutcome> runs) {
+    using enum RunOutcome::Flaw;
+    std::string text;
+    for (const RunFlaw flaw :
+         {Deadlocked, Failed, Stopped, Diverged, DoesNotFit, LearntNothing, MissedTarget}) {
+        std::vector<std::string> names;
+        std::string clause;
+        bool isInAll = true;
+        for (const NamedOutcome& run : runs) {
+            const auto seeds = run.outcome.seeds();
+            const auto count =
+                std::ranges::count(seeds, flaw, [&](const RunOutcome* one) { return one->flawFor(measure); });
+            isInAll &= count == std::ssize(seeds);
+            if (count == 0) continue;
+            clause = flawClause(flaw, run.outcome.spec);
+            names.push_back(withPhrase(run.phrase));
+            if (count < std::ssize(seeds))
+                names.back() +=
+                    " for " + std::to_string(count) + " of " + std::to_string(seeds.size()) + " seeds";
+        }
+        if (names.empty()) continue;
+        // "Does not fit in every case" would mean that it fits in some.
+        const bool isNegated = flaw == DoesNotFit || flaw == MissedTarget;
+        if (!isInAll)
+            clause += ' ' + joinedWithAnd(names);
+        else if (runs.size() > 1)
+            clause += runs.size() == 2 ? " in either case" : isNegated ? " in any case" : " in every case";
+        text += ' ' + answerSentence(clause);
+    }
+    return text;
+}
+
+std::string overlapSentence(std::span<const Metric> measure, std::span<const NamedOutcome> runs) {
+    const auto metric = std::ranges::find_if(measure, [&](Metric one) {
+        return MetricList{one, runs}.overlaps();
+    });
+    if (metric == measure.end()) return {};
+    const std::string ranges = measure.size() > 1 ? "ranges of " + infoOf(*metric).lowerLabel() : "ranges";
+    return runs.size() == 2 ? " The " + ranges + " overlap, so any difference may be chance."
+                            : " Where " + ranges + " overlap, a difference may be chance.";
+}
+
 std::vector<std::string> answerWordings(std::vector<Metric> measure, std::vector<NamedOutcome> runs) {
     const std::string flaws = flawSentences(measure, runs);
-    std::erase_if(runs,
-                  [&](const NamedOutcome& run) { return measure.empty() || !run.outcome[measure.front()]; });
+    std::erase_if(runs, [&](const NamedOutcome& run) {
+        return measure.empty() || !run.outcome.rangeOf(measure.front());
+    });
     if (runs.empty()) return flaws.empty() ? std::vector<std::string>() : std::vector{flaws.substr(1)};
     std::erase_if(measure, [&](Metric metric) {
-        return std::ranges::any_of(runs, [&](const NamedOutcome& run) { return !run.outcome[metric]; });
+        return std::ranges::any_of(runs,
+                                   [&](const NamedOutcome& run) { return !run.outcome.rangeOf(metric); });
     });
-    const std::vector<std::string> plain = runs.size() == 1   ? wordingsOfOne(measure, runs[0])
+    const bool isRepeated =
+        std::ranges::any_of(runs, [](const NamedOutcome& run) { return !run.outcome.repeats.empty(); });
+    const std::vector<std::string> plain = isRepeated || runs.size() > 2 ? wordingsOfMany(measure, runs)
                                            : runs.size() == 2 ? wordingsOfTwo(measure, runs[0], runs[1])
-                                                              : wordingsOfMany(measure, runs);
+                                                              : wordingsOfOne(measure, runs[0]);
     std::vector<std::string> wordings;
     wordings.reserve(plain.size() + 1);
     for (const std::string& wording : plain) wordings.push_back(wording + flaws);

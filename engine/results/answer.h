@@ -17,6 +17,10 @@ struct RunEnding {
     static RunEnding of(const Report& report);
 };
 
+struct MetricRange {
+    double min = 0, max = 0;
+};
+
 /// What a run contributes to a comparison.
 struct RunOutcome {
     enum class Flaw { None, Deadlocked, Failed, Stopped, Diverged, DoesNotFit, LearntNothing, MissedTarget };
@@ -24,13 +28,21 @@ struct RunOutcome {
     RunSpec spec;
     MetricValues metrics;
     RunEnding ending = {};
+    std::vector<RunOutcome> repeats = {};  ///< the same settings with other seeds
 
     static RunOutcome of(const Report& report);
     /// Empty if the run failed. Without differential privacy, ε is infinite.
     std::optional<double> operator[](Metric metric) const;
+    /// This run and its repeats.
+    std::vector<const RunOutcome*> seeds() const;
+    /// Over the seeds; empty if none has the metric. The maximum is infinite if one missed its target.
+    std::optional<MetricRange> rangeOf(Metric metric) const;
     /// What a reader of these metrics has to know about the run.
     Flaw flawFor(std::span<const Metric> measure) const;
 };
+
+/// The settings of a run's repeat, counted from 1.
+RunSpec repeatOf(RunSpec spec, int repeat);
 
 /// A word or two to put beside a value: "diverged". Empty for no flaw.
 std::string labelOf(RunOutcome::Flaw flaw);
@@ -38,6 +50,8 @@ std::string labelOf(RunOutcome::Flaw flaw);
 std::string measureTitle(Metric metric, const RunSpec& spec);
 /// A value as an answer quotes it: "88%", "6.8 ms".
 std::string measureText(Metric metric, double value);
+/// "85–88%", or a single value if both ends read the same.
+std::string measureText(Metric metric, MetricRange range);
 /// False if the two values are about the same.
 bool differsNotably(Metric metric, double a, double b);
 
@@ -46,9 +60,16 @@ struct NamedOutcome {
     RunOutcome outcome;
 };
 
-/// The answer in terms of one or two metrics, longest wording first. It describes a single run, compares the
-/// first of two runs with the second, or contrasts the best and the worst of more. Empty if the runs have
-/// neither these metrics nor a flaw.
+/// The number of seeds that every run has had.
+std::size_t seedsOfAll(std::span<const NamedOutcome> runs);
+/// One sentence for each flaw, with all runs that have it. Each begins with a space.
+std::string flawSentences(std::span<const Metric> measure, std::span<const NamedOutcome> runs);
+/// Warns of the first metric in which some ranges overlap. It begins with a space, or is empty.
+std::string overlapSentence(std::span<const Metric> measure, std::span<const NamedOutcome> runs);
+
+/// The plain results in one or two metrics, longest wording first. It compares the first of two runs with the
+/// second, and only lists more runs, or runs with repeats. Empty if the runs have neither these metrics nor a
+/// flaw.
 std::vector<std::string> answerWordings(std::vector<Metric> measure, std::vector<NamedOutcome> runs);
 
 }  // namespace rondo

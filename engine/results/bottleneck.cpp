@@ -9,6 +9,7 @@
 #include <span>
 #include <utility>
 
+#include "engine/algorithms/shared_budget.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/platform/cores.h"
 #include "engine/base/quantity.h"
@@ -131,8 +132,10 @@ class TrainingDiagnosis {
                          effectOf(delay, fraction) + '.'};
         if (delay.kind == BottleneckKind::Worker && !traits_.lockStep() && !traits_.hasClients() &&
             !spec_.stop.accuracy && !spec_.stop.seconds && measured_.faults.empty())
-            found.remark =
-                "Nobody waits for it, but every worker has the same number of steps, so it finishes alone.";
+            found.remark = sharesBudget(spec_)
+                               ? "Nobody waits for it: the faster workers take over some of its steps."
+                               : "Nobody waits for it, but every worker has the same number of steps, so it "
+                                 "finishes alone.";
         if (outrunsSimulation)
             found.remark =
                 "The run is much faster than its simulation, so the measured links may be out of date.";

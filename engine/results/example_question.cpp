@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "engine/algorithms/shared_budget.h"
 #include "engine/base/format_text.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/typed_input.h"
@@ -18,24 +19,6 @@ namespace {
 boost::json::value presetMember(const boost::json::value& entry, std::string_view key) {
     const boost::json::value* found = entry.is_object() ? entry.get_object().if_contains(key) : nullptr;
     return found ? *found : boost::json::value();
-}
-
-std::string presetText(const boost::json::value& entry, std::string_view key) {
-    const boost::json::value text = presetMember(entry, key);
-    return text.is_string() ? std::string(text.get_string()) : std::string();
-}
-
-boost::json::array presetList(const boost::json::value& entry, std::string_view key) {
-    const boost::json::value list = presetMember(entry, key);
-    if (key == "measure" && list.is_string()) return boost::json::array(1, list);
-    return list.is_array() ? list.get_array() : boost::json::array();
-}
-
-std::vector<std::string> presetTexts(const boost::json::value& entry, std::string_view key) {
-    std::vector<std::string> texts;
-    for (const boost::json::value& text : presetList(entry, key))
-        if (text.is_string()) texts.emplace_back(text.get_string());
-    return texts;
 }
 
 std::vector<double> presetRates(const boost::json::value& control) {
@@ -79,6 +62,24 @@ Result<RunSpec> withValidValue(const boost::json::value& settings, const std::st
 }
 
 }  // namespace
+
+std::string presetText(const boost::json::value& entry, std::string_view key) {
+    const boost::json::value text = presetMember(entry, key);
+    return text.is_string() ? std::string(text.get_string()) : std::string();
+}
+
+boost::json::array presetList(const boost::json::value& entry, std::string_view key) {
+    const boost::json::value list = presetMember(entry, key);
+    if (key == "measure" && list.is_string()) return boost::json::array(1, list);
+    return list.is_array() ? list.get_array() : boost::json::array();
+}
+
+std::vector<std::string> presetTexts(const boost::json::value& entry, std::string_view key) {
+    std::vector<std::string> texts;
+    for (const boost::json::value& text : presetList(entry, key))
+        if (text.is_string()) texts.emplace_back(text.get_string());
+    return texts;
+}
 
 bool isSameRun(RunSpec a, const RunSpec& b) {
     a.name = b.name;
@@ -184,6 +185,7 @@ Result<RunSpec> ExampleQuestion::with(const RunSpec& spec, const ExampleControl&
                 if (auto changed = withValue(settings, other.path, kept)) settings = std::move(*changed);
     }
     auto changed = withValidValue(settings, control.path, value);
+    if (changed && control.path == "algorithm.mode") changed = withBudgetForMode(baseline, *changed);
     const auto rate = rateOfAlternative(spec, control, value);
     return changed && rate ? withValidValue(toStandardJson(*changed), "optimizer.learning_rate", *rate)
                            : changed;

@@ -61,6 +61,11 @@ struct ExampleQuestion {
     std::string phraseFor(const RunSpec& spec, RunSpec other) const;
 };
 
+// Members of a `demo` object. They are empty if the member is missing or has another type.
+std::string presetText(const boost::json::value& entry, std::string_view key);
+boost::json::array presetList(const boost::json::value& entry, std::string_view key);
+std::vector<std::string> presetTexts(const boost::json::value& entry, std::string_view key);
+
 /// True if the settings differ at most in their names.
 bool isSameRun(RunSpec a, const RunSpec& b);
 

@@ -1,7 +1,9 @@
 #include "engine/algorithms/compression/gradient_codec.h"
+#include "engine/algorithms/shared_budget.h"
 #include "engine/base/functions.h"
 #include "engine/base/text.h"
 #include "engine/model/large/divisors.h"
+#include "engine/model/learning_rates.h"
 #include "engine/settings/rules.h"
 
 namespace rondo {
@@ -59,6 +61,9 @@ void checkZero(const ZeroAlgorithm& algorithm, const RunSpec& spec, RuleCheck& c
 }
 
 void checkServers(const ParameterServerAlgorithm& algorithm, const RunSpec& spec, RuleCheck& check) {
+    check.require(!sharesBudget(spec) || !annealsUntilEnd(spec), "optimizer.decay_steps",
+                  "with algorithm.shared_budget, the last step is not known beforehand, so a cosine schedule "
+                  "needs its length");
     if (algorithm.readMyWrites && algorithm.mode == ServerMode::Stale) {
         const char* const why = "a worker's own update can be added to the weights only ";
         check.require(std::holds_alternative<SgdOptimizer>(spec.optimizer), "algorithm.read_my_writes", why,

@@ -97,6 +97,11 @@ constexpr std::array kCapabilities{
                    const auto* server = std::get_if<ParameterServerAlgorithm>(&run.algorithm);
                    return server && server->readMyWrites;
                }},
+    Capability{"shared_budget", "the shared budget of asynchronous workers", "algorithm.shared_budget",
+               [](const RunSpec& run) {
+                   const auto* server = std::get_if<ParameterServerAlgorithm>(&run.algorithm);
+                   return server && server->sharedBudget;
+               }},
     Capability{"batch_split", "the batch split by speed", "batch_split",
                [](const RunSpec& run) { return run.batchSplit != BatchSplit::Equal; }},
     Capability{"local_batch_norm", "batch normalisation in data parallelism", "model.norm",

@@ -81,6 +81,14 @@ void ParameterServerAlgorithm::describe(SpecVisitor& v) {
             mode == ServerMode::Async,
             true},
            divideBy);
+    v.boolean({.key = "shared_budget",
+               .label = "Shared budget",
+               .help = "In async mode, the workers share the run's steps or epochs, so fast workers do more "
+                       "of them. Otherwise every worker does the same number",
+               .applies = mode == ServerMode::Async,
+               .newer = true,
+               .unset = !sharedBudget},
+              sharedBudget);
     v.integer({"staleness", "Staleness bound",
                "In stale mode, how many steps a worker may run ahead of the applied updates; 0 is "
                "synchronous",

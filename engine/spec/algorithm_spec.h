@@ -51,6 +51,7 @@ struct ParameterServerAlgorithm {
     std::int64_t backup = 0;                ///< of `sync`: gradients an update does without
     DivideBy divideBy = DivideBy::Nothing;  ///< of `async`
     bool readMyWrites = false;              ///< of `stale`
+    bool sharedBudget = false;              ///< of `async`
     void describe(SpecVisitor&);
     bool operator==(const ParameterServerAlgorithm&) const = default;
 };

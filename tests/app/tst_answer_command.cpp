@@ -29,7 +29,27 @@ class TestAnswerCommand : public QObject {
             QVERIFY(std::abs(valueOf(answer, schedule).toDouble() - 3.0 / 11) < 1e-3);
         QCOMPARE(valueOf(answer, 0, 1).toDouble(), 8);
         QCOMPARE(valueOf(answer, 1, 1).toDouble(), 4);
-        QVERIFY(answer["answer"].toString().contains("the same as"));
+        QVERIFY(answer["answer"].toString().startsWith("No. The bubble is 27%"));
+    }
+
+    void aClaimThatFails_leavesThePlainResults() {
+        const QJsonObject answer =
+            answerOf({"pipeline-gpipe", "--set", "stop.steps=3", "--set", "algorithm.micro_batches=2"});
+        QVERIFY(
+            answer["answer"].toString().startsWith("The bubble is 60% with GPipe, the same as with 1F1B."));
+    }
+
+    void theRanges_areThoseOfSeparateRuns() {
+        const QJsonObject answer =
+            answerOf({"serve-queue", "--set", "requests.count=200", "--set", "seed=7", "--seeds", "3"});
+        std::vector<double> latencies;
+        for (const char* seed : {"seed=7", "seed=8", "seed=9"}) {
+            const QJsonObject plain =
+                call({"run", "serve-queue", "--set", "requests.count=200", "--set", seed, "--json"}).json();
+            latencies.push_back(plain["latency_ms"]["p95"].toDouble() / 1000);
+        }
+        QCOMPARE(answer["alternatives"][1]["ranges"][0][0].toDouble(), std::ranges::min(latencies));
+        QCOMPARE(answer["alternatives"][1]["ranges"][0][1].toDouble(), std::ranges::max(latencies));
     }
 
     void aLatency_isInSeconds() {
@@ -49,7 +69,7 @@ class TestAnswerCommand : public QObject {
         const Outcome text = call({"run", "break-send-first", "--answer", "--set", "stop.steps=3"});
         QCOMPARE(text.code, 0);
         QVERIFY2(
-            text.out.startsWith("Why does this ring hang?") && text.out.contains("The run deadlocks with"),
+            text.out.startsWith("Why does this ring hang?") && text.out.contains("so the run deadlocks."),
             qPrintable(text.out));
         const QJsonObject answer = answerOf({"break-send-first", "--set", "stop.steps=3"});
         QVERIFY(valueOf(answer, 0).isNull());
@@ -60,6 +80,8 @@ class TestAnswerCommand : public QObject {
         for (const QStringList& arguments :
              {QStringList{"run", sourcePath("resources/jobs/busy-cluster.json"), "--answer"},
               QStringList{"run", "top-k", "--answer", "--sweep", "seed=1,2"},
+              QStringList{"run", "top-k", "--seeds", "3"},
+              QStringList{"run", "top-k", "--answer", "--seeds", "0"},
               QStringList{"run", "top-k", "--answer", "--record", "never.rondo"}}) {
             const Outcome outcome = call(arguments);
             QVERIFY2(outcome.code == 2 && outcome.out.isEmpty(), qPrintable(outcome.err));

@@ -4,6 +4,9 @@
 #include <QTest>
 #include <QToolButton>
 
+#include "engine/results/demo_file.h"
+#include "engine/settings/run_spec_json.h"
+#include "tests/support/places.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/form_input.h"
 #include "tests/support/window/keep_picture.h"
@@ -127,6 +130,38 @@ class TestExampleAnswers final : public QObject {
         QCOMPARE(window_->messages().count(), 0);
     }
 
+    void repeats_runInTheBackground_withoutRecordings() {
+        QVERIFY(settles() && choose("Run all"));
+        const QStringList recordings = window_->controller().recordings().newestFirst();
+        QVERIFY(choose("Repeat with 3 seeds"));
+        QCOMPARE(verdict(),
+                 QString("Over 3 seeds, the run completes 3 steps with a few, 5 with some and 8 with many."));
+        QCOMPARE(window_->controller().recordings().newestFirst(), recordings);
+    }
+
+    void aConclusionAndItsWhy_needTheirClaim() {
+        QVERIFY(settles());
+        folder_->write("saved.json",
+                       prettyPrint(*loadDemoJson(sourcePath("resources/runs/pipeline-gpipe.json"))));
+        window_->openFirst(folder_->path("saved.json"));
+        QVERIFY(settles() && choose("1F1B"));
+        QVERIFY2(verdict().startsWith("No. The bubble is 27%") && explains(), qPrintable(verdict()));
+        window_->document().change("algorithm.micro_batches", 2, false);
+        QVERIFY(choose("Run all"));
+        QVERIFY2(verdict().startsWith("The bubble is 60%") && !explains(), qPrintable(verdict()));
+    }
+
+    void switchingToAsync_sharesTheBudget() {
+        QVERIFY(settles());
+        SettingsDocument& document = window_->document();
+        document.chooseAlgorithm(ParameterServerAlgorithm{});
+        const RunSpec synchronous = document.validSpec();
+        document.change("algorithm.mode", "async", false);
+        QVERIFY(std::get<ParameterServerAlgorithm>(document.validSpec().algorithm).sharedBudget);
+        document.change("algorithm.mode", "sync", false);
+        QVERIFY(document.validSpec() == synchronous);
+    }
+
     void runAll_canBeCancelled() {
         QVERIFY(settles());
         const QStringList recordings = window_->controller().recordings().newestFirst();
@@ -137,10 +172,13 @@ class TestExampleAnswers final : public QObject {
         QCOMPARE(window_->controller().recordings().newestFirst(), recordings);
     }
 
-    void anotherControl_clearsTheBars_untilItIsSetBack() {
+    void anotherControl_startsNewBars_besideThePreviousOnes() {
         QVERIFY(settles() && choose("Many") && choose("Two"));
         QCOMPARE(bars(), QStringList({notRun_, notRun_, "8"}));
         QCOMPARE(verdict(), QString("The run completes 8 steps with seed 2, the same as with seed 1."));
+        QVERIFY(std::ranges::any_of(window_->findChildren<QLabel*>(), [](const QLabel* label) {
+            return label->isVisible() && label->text() == "Thin bars: seed 1 (5, 8).";
+        }));
         QVERIFY(choose("One"));
         QCOMPARE(bars(), QStringList({notRun_, "5", "8"}));
     }

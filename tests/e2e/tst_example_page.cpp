@@ -90,7 +90,8 @@ class TestExamplePage final : public QObject {
             QCOMPARE(curves().charts.size(), std::size_t{2});
             for (const CurveChart& chart : curves().charts) QVERIFY(chart.frame.area.height() >= 130);
         }
-        QVERIFY2(verdict().startsWith("Test accuracy is") && verdict().contains("ε is 0.59, against 4.85"),
+        QVERIFY2(verdict().startsWith("Test accuracy is") &&
+                     verdict().contains(QRegularExpression("ε is 0.59.* 4.85")),
                  qPrintable(verdict()));
     }
 

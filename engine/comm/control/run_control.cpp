@@ -16,6 +16,21 @@ void RunControl::makeIndependent() {
     independent_ = true;
 }
 
+void RunControl::shareSteps(std::optional<std::int64_t> steps) {
+    const std::lock_guard lock(mutex_);
+    sharedSteps_ = steps;
+}
+
+std::optional<std::int64_t> RunControl::sharedStepsLeft() const {
+    const std::lock_guard lock(mutex_);
+    return sharedSteps_;
+}
+
+void RunControl::spendSharedStep() {
+    const std::lock_guard lock(mutex_);
+    if (sharedSteps_ && *sharedSteps_ > 0) --*sharedSteps_;
+}
+
 std::int32_t RunControl::nextBorder(std::size_t rank) const {
     // In lock-step, the first that no rank has crossed yet.
     return (independent_ ? crossed_[rank] : *std::max_element(crossed_.begin(), crossed_.end())) + 1;
@@ -184,10 +199,11 @@ RunControl::Gate RunControl::tryEnter(Rank rank, Step step) {
         give(rank, *save);
         lock.lock();
     }
-    if (step.value >= stopAt_[rank.index()]) return Gate::End;
+    if (step.value >= stopAt_[rank.index()] || sharedSteps_ == 0) return Gate::End;
     if (step.value >= pauseAt_[rank.index()]) return Gate::Closed;
     if (holds_ && saves_ && saves_->hasGiven(rank)) return Gate::Closed;
     crossed_[rank.index()] = step.value;
+    if (sharedSteps_ && --*sharedSteps_ == 0) announce();  // a paused rank has nothing left to wait for
     return Gate::Open;
 }
 

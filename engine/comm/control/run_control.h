@@ -39,6 +39,11 @@ class RunControl {
     explicit RunControl(int workers, bool virtualTime);
     /// Ranks are in lock-step unless this says, before the first step, that none waits for another.
     void makeIndependent();
+    /// Independent ranks may begin this many more steps in total. Empty for no limit.
+    void shareSteps(std::optional<std::int64_t> steps);
+    std::optional<std::int64_t> sharedStepsLeft() const;
+    /// Counts a step that a rank has begun without asking, as it does in a replay.
+    void spendSharedStep();
 
     // Commands.
     void pause();  ///< virtual: time freezes at once; elsewhere: at the next border
@@ -120,6 +125,7 @@ class RunControl {
     std::condition_variable changed_;
     std::vector<std::int32_t> crossed_;           // per rank: the latest border it has crossed, −1 = none
     std::vector<std::int32_t> pauseAt_, stopAt_;  // per rank: the border that is closed
+    std::optional<std::int64_t> sharedSteps_;
     bool independent_ = false, holds_ = false;
     const bool virtualTime_;
     std::atomic<bool> frozen_ = false;

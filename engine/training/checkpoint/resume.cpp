@@ -9,6 +9,7 @@
 #include "engine/algorithms/outer_optimizer.h"
 #include "engine/algorithms/pipeline/stage_plan.h"
 #include "engine/algorithms/planned_steps.h"
+#include "engine/algorithms/shared_budget.h"
 #include "engine/base/functions.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/quantity.h"
@@ -17,6 +18,7 @@
 #include "engine/settings/run_spec_json.h"
 #include "engine/training/checkpoint/federated_resume.h"
 #include "engine/training/checkpoint/same_data.h"
+#include "engine/training/checkpoint/server_restart.h"
 
 namespace rondo {
 
@@ -315,6 +317,14 @@ bool hasFinished(const Checkpoint& checkpoint) {
     RunSpec spec = checkpoint.spec;
     const bool knowsSamples = checkpoint.schema && checkpoint.schema->train > 0;
     if (!knowsSamples) spec.stop.epochs.reset();
+    if (sharesBudget(spec) && knowsSamples) {
+        const std::int64_t samples = checkpoint.schema->train;
+        const BatchPlan::Start furthest{Step{static_cast<std::int32_t>(checkpoint.stepsDone)},
+                                        checkpoint.place};
+        // In the last checkpoint of a simulated run, the other workers still have a step in flight.
+        if (sharedStepsLeft(spec, samples, furthest, ownStarts(checkpoint, spec, samples)) < spec.workers)
+            return true;
+    }
     const auto planned =
         plannedSteps(spec, knowsSamples ? checkpoint.schema->train : 0, [&](std::int64_t epochs) {
             return std::optional(checkpoint.place.epoch >= epochs ? checkpoint.stepsDone : kMostSteps);

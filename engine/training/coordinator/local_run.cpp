@@ -3,6 +3,7 @@
 #include <exception>
 
 #include "engine/algorithms/representative.h"
+#include "engine/algorithms/shared_budget.h"
 #include "engine/base/platform/cores.h"
 #include "engine/base/random.h"
 #include "engine/base/text.h"
@@ -188,6 +189,7 @@ bool LocalRun::train(std::int64_t plannedSteps, bool replays) {
                                 .ownStarts = origin_ ? ownStarts(*origin_, spec_, orders_->samples())
                                                      : std::vector<BatchPlan::Start>(),
                                 .gate = timing_ ? &*timing_ : nullptr});
+    control_.shareSteps(sharedStepsLeft(spec_, orders_->samples(), start, shared.ownStarts));
     const ScopeExit destroyRanks([this] { localRanks_ = {}; });  // they use `shared`
     localRanks_.workers.resize(static_cast<std::size_t>(ranks_));
     localRanks_.servers.resize(static_cast<std::size_t>(servers_));
@@ -226,8 +228,8 @@ void LocalRun::watchTiming(bool replays, StepReporter& reporter) {
         if (!options_.checkpoints.file.empty() || control_.owesSave()) checkpoints_->beforeEnd();
     };
     timing_.emplace(TimingReplay::Run{replays ? resumed_ : nullptr,
-                                      origin_ ? replayOriginOf(*origin_) : nullptr, *runtime_, localRanks_,
-                                      *totals_, *monitor_, reporter, sink_, beforeEnd});
+                                      origin_ ? replayOriginOf(*origin_) : nullptr, *runtime_, control_,
+                                      localRanks_, *totals_, *monitor_, reporter, sink_, beforeEnd});
 }
 
 void LocalRun::prepareClients() {

@@ -55,7 +55,11 @@ void StepGrants::leaves(Rank rank) {
 std::int32_t StepGrants::ahead() const {
     constexpr double kSeconds = 0.05;
     if (stepSeconds_ <= 0) return 2;
-    return static_cast<std::int32_t>(std::clamp(std::ceil(kSeconds / stepSeconds_), 2.0, 256.0));
+    double steps = std::ceil(kSeconds / stepSeconds_);
+    // A straggler must not hold much of a shared budget when the others run out.
+    if (const auto left = control_.sharedStepsLeft())
+        steps = std::min(steps, static_cast<double>(*left) / static_cast<double>(16 * ranks_.size()));
+    return static_cast<std::int32_t>(std::clamp(steps, 2.0, 256.0));
 }
 
 std::optional<StepGrants::Grant> StepGrants::next(Rank rank) {

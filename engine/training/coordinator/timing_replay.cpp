@@ -116,6 +116,7 @@ bool TimingReplay::enter(Rank worker, Step step, FunctionRef<bool()> ask) {
         fingerprint_ = (fingerprint_ ^ static_cast<std::uint64_t>(word)) * kPrime;
     ++arrivals_;
     if (replaying_) followTarget(step);
+    if (replaying_) run_.control.spendSharedStep();
     if (replaying_ || ask()) return true;
     if (!std::exchange(ending_, true)) run_.beforeEnd();
     return false;

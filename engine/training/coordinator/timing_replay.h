@@ -42,6 +42,7 @@ class TimingReplay final : public StepGate, public StepReporter, public EventSin
         const Checkpoint* target;  ///< the checkpoint to replay up to, if any
         std::shared_ptr<const Checkpoint> origin;
         const Runtime& runtime;
+        RunControl& control;
         LocalRanks& ranks;
         StepTotals& totals;
         TrainingMonitor& monitor;

@@ -111,7 +111,8 @@ void TrainingFrame::conclude(std::int64_t plannedSteps, const std::exception_ptr
         report.trainLoss = report.history.back().trainLoss;
         report.backdoorAccuracy = report.history.back().backdoorAccuracy;
     }
-    const bool reachedPlan = hasNothingToTrain() || (plannedSteps > 0 && report.steps >= plannedSteps);
+    const bool reachedPlan = hasNothingToTrain() || control_.sharedStepsLeft() == 0 ||
+                             (plannedSteps > 0 && report.steps >= plannedSteps);
     report.status = reachedPlan || monitor_->conditionMet() ? RunState::Finished : RunState::Stopped;
     const auto most = roundsInBudget(spec_, monitor_->earlierPrivacy());
     if (!most || report.steps < *most) return;

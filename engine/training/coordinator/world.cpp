@@ -4,6 +4,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "engine/algorithms/planned_steps.h"
+#include "engine/algorithms/shared_budget.h"
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/base/text.h"
 #include "engine/settings/run_spec_json.h"
@@ -69,6 +70,7 @@ void World::plan(const WorldStart& start) {
     if (start.resumed) ownStarts_ = ownStarts(*start.resumed, spec_, orders.samples());
     for (Rank rank{0}; rank.index() < ownStarts_.size(); ++rank.value)
         grants_->startAt(rank, ownStarts_[rank.index()].step);
+    run_.control.shareSteps(sharedStepsLeft(spec_, orders.samples(), {first_, place_}, ownStarts_));
     validator_.emplace(spec_, run_.model, stages_.get(), run_.initial);
     collector_.emplace(
         workers, serversOf(spec_), overlapsServerSteps(spec_),

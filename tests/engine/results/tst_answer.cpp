@@ -2,6 +2,7 @@
 #include <QTest>
 #include <boost/json/parse.hpp>
 
+#include "engine/lessons/conclusions.h"
 #include "engine/results/answer.h"
 #include "engine/results/demo_file.h"
 #include "engine/results/example_question.h"
@@ -28,6 +29,13 @@ QString answer(const std::vector<Metric>& measure, const std::vector<NamedOutcom
     return wordings.empty() ? QString() : QString::fromStdString(wordings.front()).simplified();
 }
 
+Conclusions oneConclusion() {
+    return Conclusions(boost::json::parse(R"({"measure": ["test_accuracy"], "why": "Because",
+        "controls": [{"path": "n", "values": [1, 2]}],
+        "conclusions": [{"text": "B wins, with {{@b.test_accuracy}}.",
+                         "claims": ["@b.test_accuracy > @a.test_accuracy"]}]})"));
+}
+
 }  // namespace
 
 class TestAnswer : public QObject {
@@ -37,8 +45,8 @@ class TestAnswer : public QObject {
     void anEqualResult_isAnAnswer() {
         QCOMPARE(answer({Bubble, Activations}, {run("1F1B", {{Bubble, 0.27}, {Activations, 4}}),
                                                 run("GPipe", {{Bubble, 0.27}, {Activations, 8}})}),
-                 "The bubble is 27% with 1F1B, the same as with GPipe. A stage stores up to 4 activations, "
-                 "against 8.");
+                 "The bubble is 27% with 1F1B, the same as with GPipe. A stage stores up to 4 activations "
+                 "with 1F1B, and 8 with GPipe.");
         QCOMPARE(answer({TestAccuracy}, {run("a", {{TestAccuracy, 0.88}}), run("b", {{TestAccuracy, 0.89}})}),
                  "Test accuracy is 88% with a, about the same as with b (89%).");
     }
@@ -57,13 +65,44 @@ class TestAnswer : public QObject {
         QCOMPARE(answer({StepSeconds}, {hung}), "The run deadlocks.");
     }
 
-    void manyRuns_areRankedInTheMetricsDirection() {
+    void manyRuns_areAllNamed() {
         const std::vector runs{run("a", {{TestAccuracy, 0.5}, {Seconds, 1}}),
                                run("b", {{TestAccuracy, 0.1}, {Seconds, 2}}, {.diverged = true}),
                                run("c", {{TestAccuracy, 0.9}, {Seconds, 4}})};
         QCOMPARE(answer({TestAccuracy}, runs),
-                 "Test accuracy is 90% at best, with c, and 10% at worst, with b. Training diverges with b.");
-        QVERIFY(answer({Seconds}, runs).startsWith("The run takes 1 s at best, with a, and 4 s at worst"));
+                 "Test accuracy is 50% with a, 10% with b and 90% with c. Training diverges with b.");
+    }
+
+    void overlappingRanges_haveNoWinner() {
+        const Conclusions conclusions = oneConclusion();
+        std::vector runs{run("a", {{TestAccuracy, 0.7}}), run("b", {{TestAccuracy, 0.8}})};
+        QCOMPARE(conclusions.wordings(runs).at(0), "B wins, with 80%.");
+        // B is ahead with each seed, but its worse result is below the better one of A.
+        runs[0].outcome.repeats = {run("", {{TestAccuracy, 0.85}}).outcome};
+        runs[1].outcome.repeats = {run("", {{TestAccuracy, 0.9}}).outcome};
+        QVERIFY(conclusions.wordings(runs).empty());
+        QCOMPARE(answer({TestAccuracy}, runs),
+                 "Over 2 seeds, test accuracy is 70–85% with a and 80–90% with b. The ranges overlap, so any "
+                 "difference may be chance.");
+        runs[0].outcome.repeats = {run("", {{TestAccuracy, 0.1}}, {.diverged = true}).outcome};
+        QCOMPARE(conclusions.wordings(runs).at(2),
+                 "B wins, with 80%. Training diverges with a for 1 of 2 seeds.");
+    }
+
+    void onlyResults_refuteTheExplanation() {
+        std::vector<std::optional<RunOutcome>> runs{run("a", {{TestAccuracy, 0.9}}).outcome, std::nullopt};
+        QVERIFY(!oneConclusion().refute("Because", runs));
+        runs[1] = run("b", {{TestAccuracy, 0.8}}).outcome;
+        QVERIFY(oneConclusion().refute("Because", runs));
+        QVERIFY(!oneConclusion().refute("A lecturer's own words", runs));
+    }
+
+    void anExampleWithOtherAlternatives_hasNoConclusion() {
+        ExampleQuestion question = *loadQuestion(test::sourcePath("resources/runs/break-sum.json"));
+        const std::vector runs{run("a", {{TestAccuracy, 0.3}}), run("b", {{TestAccuracy, 0.9}})};
+        QVERIFY(!Conclusions::of(question).wordings(runs).empty());
+        question.controls.front().values = {true, false};
+        QVERIFY(Conclusions::of(question).wordings(runs).empty());
     }
 
     void aMissedTarget_isNotASlowRun() {

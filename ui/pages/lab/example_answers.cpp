@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/lessons/conclusions.h"
 #include "ui/pages/lab/run_starter.h"
 #include "ui/run/settings/question_page.h"
 #include "ui/run/settings/run_name.h"
@@ -33,8 +34,9 @@ ExampleAnswers::ExampleAnswers(Parts parts, QObject* parent)
     });
     connect(trainer_, &SweepTrainer::finished, this, [this](const RunOutcome& outcome) {
         const QString recording = std::exchange(trainingFile_, {});
+        const bool repeats = isRepeat(outcome.spec);
         add({outcome, recording});
-        Q_EMIT addedInBackground(recording);
+        if (!repeats) Q_EMIT addedInBackground(recording);
     });
     connect(trainer_, &SweepTrainer::failed, this, [this](const QString& why) {
         queue_.clear();
@@ -48,12 +50,14 @@ void ExampleAnswers::reset() {
     cancelTrainer();
     queue_.clear();
     results_.clear();
+    charted_.clear();
+    previous_.clear();
     visited_ = reference_ = std::nullopt;
     refresh();
 }
 
 void ExampleAnswers::setHidesAttack(bool on) {
-    hidesAttack_ = on;
+    if (std::exchange(hidesAttack_, on) != on) previous_.clear();
     refresh();
 }
 
@@ -124,14 +128,48 @@ void ExampleAnswers::runInBackground(const RunSpec& spec) {
     runNext();
 }
 
+std::optional<RunOutcome> ExampleAnswers::seededOutcomeOf(const std::optional<RunSpec>& spec) const {
+    const Result* result = spec ? resultOf(*spec) : nullptr;
+    if (!result) return std::nullopt;
+    RunOutcome outcome = result->outcome;
+    for (int repeat = 1; repeat < QuestionPage::kSeeds; ++repeat) {
+        const Result* other = resultOf(repeatOf(outcome.spec, repeat));
+        if (!other) return result->outcome;
+        outcome.repeats.push_back(other->outcome);
+    }
+    return outcome;
+}
+
+std::vector<RunSpec> ExampleAnswers::missingRuns() const {
+    const auto missing = [this](int seeds) {
+        std::vector<RunSpec> runs;
+        for (const auto& spec : parts_.page.alternatives())
+            for (int repeat = 0; spec && spec->runOn != RunOn::Lab && repeat < seeds; ++repeat)
+                if (!resultOf(repeatOf(*spec, repeat))) runs.push_back(repeatOf(*spec, repeat));
+        return runs;
+    };
+    return missing(missing(1).empty() ? QuestionPage::kSeeds : 1);
+}
+
+bool ExampleAnswers::isAlternative(const RunSpec& spec, int repeat) const {
+    return std::ranges::any_of(parts_.page.alternatives(), [&](const std::optional<RunSpec>& one) {
+        return one && isSameRun(repeatOf(*one, repeat), spec);
+    });
+}
+
+bool ExampleAnswers::isRepeat(const RunSpec& spec) const {
+    for (int repeat = 0; repeat < QuestionPage::kSeeds; ++repeat)
+        if (isAlternative(spec, repeat)) return repeat > 0;
+    return false;
+}
+
 void ExampleAnswers::toggleRunAll() {
     if (isRunning()) {
         cancelTrainer();
         queue_.clear();
         return refresh();
     }
-    for (const auto& spec : parts_.page.alternatives())
-        if (spec && spec->runOn != RunOn::Lab) queue_.push_back(*spec);
+    queue_ = missingRuns();
     visited_ = parts_.document.validSpec();
     reference_.reset();
     runNext();
@@ -148,7 +186,7 @@ void ExampleAnswers::onSettings() {
         const auto isIt = [&](const std::optional<RunSpec>& other) {
             return other && isSameRun(*other, spec);
         };
-        return !isIt(visited_) && !isIt(reference_) && std::ranges::none_of(parts_.page.alternatives(), isIt);
+        return !isIt(visited_) && !isIt(reference_) && !isAlternative(spec) && !isRepeat(spec);
     };
     std::erase_if(queue_, isIdle);
     if (trainer_->running() && isIdle(training_)) cancelTrainer();
@@ -166,6 +204,8 @@ void ExampleAnswers::runNext() {
         training_.name = automaticName(training_).toStdString();
         if (question().measures(Metric::ReconstructionError)) {
             trainer_->attack(training_);
+        } else if (isRepeat(training_)) {
+            trainer_->start(training_);
         } else {
             trainingFile_ = parts_.controller.recordings().newFile(QString::fromStdString(training_.name));
             trainer_->start(training_, trainingFile_);
@@ -174,23 +214,48 @@ void ExampleAnswers::runNext() {
     refresh();
 }
 
+void ExampleAnswers::keepPreviousAlternatives() {
+    const auto& alternatives = parts_.page.alternatives();
+    if (alternatives == charted_) return;
+    // The stops that a drag passes have no results of their own.
+    if (std::ranges::any_of(charted_, [this](const std::optional<RunSpec>& spec) {
+            return spec && resultOf(*spec) && !isAlternative(*spec);
+        }))
+        previous_ = charted_;
+    charted_ = alternatives;
+    previousPhrase_.clear();
+    if (previous_.size() != charted_.size() || question().controls.empty()) return previous_.clear();
+    const ExampleControl& control = question().controls.front();
+    for (std::size_t i = 0; i < charted_.size(); ++i) {
+        const std::optional<RunSpec>&before = previous_[i], &now = charted_[i];
+        if (!before || !now) continue;
+        if (control.valueIn(*before) != control.valueIn(*now))
+            return previous_.clear();  // the demo was edited
+        if (previousPhrase_.isEmpty())
+            previousPhrase_ = differencePhrase(*before, *now, hidesAttack_, question());
+    }
+    if (previousPhrase_.isEmpty()) previous_.clear();
+}
+
 void ExampleAnswers::refresh() {
+    keepPreviousAlternatives();
     std::vector<AnswerChart::Entry> entries;
-    bool anyIsMissing = false;
-    for (const auto& spec : parts_.page.alternatives()) {
-        const Result* result = spec ? resultOf(*spec) : nullptr;
+    for (const auto& spec : charted_) {
         const bool running =
             spec && (runsOnScreen(*spec) || (trainer_->running() && isSameRun(training_, *spec)));
-        entries.push_back({result ? std::optional(result->outcome) : std::nullopt, running});
-        anyIsMissing |= spec && !result && spec->runOn != RunOn::Lab;
+        entries.push_back({seededOutcomeOf(spec), running,
+                           previous_.empty() ? std::nullopt : seededOutcomeOf(previous_[entries.size()])});
     }
     using RunAll = QuestionPage::RunAll;
-    const bool canRun = anyIsMissing && parts_.document.problems().empty() &&
+    const std::vector<RunSpec> missing = missingRuns();
+    const bool canRun = !missing.empty() && parts_.document.problems().empty() &&
                         parts_.document.resolved().data().shapeKnown &&
                         parts_.document.validSpec().runOn != RunOn::Lab;
-    parts_.page.showAnswers(std::move(entries), isRunning() ? RunAll::UnderWay
-                                                : canRun    ? RunAll::Offered
-                                                            : RunAll::Disabled);
+    const RunAll runAll = isRunning()                 ? RunAll::UnderWay
+                          : !canRun                   ? RunAll::Disabled
+                          : isRepeat(missing.front()) ? RunAll::Repeat
+                                                      : RunAll::Offered;
+    parts_.page.showAnswers(std::move(entries), runAll, previous_.empty() ? QString() : previousPhrase_);
     wordAnswer();
     Q_EMIT changed();
 }
@@ -198,21 +263,25 @@ void ExampleAnswers::refresh() {
 void ExampleAnswers::wordAnswer() {
     answer_ = {};
     compares_ = false;
-    const Result* now = current();
-    if (!now || question().controls.empty() || !visited_ || !isSameRun(*visited_, now->outcome.spec)) return;
-    if (const Result* before = reference())
-        answer_ = ChangeOutcome::of(now->outcome, before->outcome, question(), hidesAttack_);
-    compares_ = !answer_.wordings.isEmpty();
+    const auto now = current() ? seededOutcomeOf(parts_.document.validSpec()) : std::nullopt;
+    if (!now || question().controls.empty() || !visited_ || !isSameRun(*visited_, now->spec)) return;
     const ExampleControl& control = question().controls.front();
-    std::vector<NamedOutcome> runs{{control.phraseOf(control.valueIn(now->outcome.spec)), now->outcome}};
-    if (compares_ || runs.front().phrase.empty()) return;
     std::vector<NamedOutcome> all;
-    const auto& alternatives = parts_.page.alternatives();
-    for (std::size_t i = 0; i < alternatives.size(); ++i)
-        if (const Result* result = alternatives[i] ? resultOf(*alternatives[i]) : nullptr)
-            all.push_back({control.phraseOf(control.values[i]), result->outcome});
-    compares_ = all.size() == alternatives.size();
-    answer_ = ChangeOutcome::of(question().measure, compares_ ? all : runs);
+    for (std::size_t i = 0; i < std::min(charted_.size(), control.values.size()); ++i)
+        if (const auto outcome = seededOutcomeOf(charted_[i]))
+            all.push_back({control.phraseOf(control.values[i]), *outcome});
+    if (const auto before = seededOutcomeOf(reference_))
+        answer_ = ChangeOutcome::of(*now, *before, question(), hidesAttack_);
+    const std::vector<std::string> conclusion = Conclusions::of(question()).wordings(all);
+    if (!conclusion.empty() && isAlternative(now->spec)) {
+        answer_.wordings.clear();
+        for (const std::string& wording : conclusion) answer_.wordings << QString::fromStdString(wording);
+    }
+    compares_ = !answer_.wordings.isEmpty();
+    const std::vector<NamedOutcome> alone{{control.phraseOf(control.valueIn(now->spec)), *now}};
+    if (compares_ || alone.front().phrase.empty()) return;
+    compares_ = all.size() == charted_.size();
+    answer_ = ChangeOutcome::of(question().measure, compares_ ? all : alone);
     answer_.alert &= !compares_;
 }
 

@@ -50,7 +50,8 @@ class ExampleAnswers final : public QObject {
     /// The result of the present settings, and the one that it is compared with. Either may be null.
     const Result* current() const;
     const Result* reference() const { return reference_ ? resultOf(*reference_) : nullptr; }
-    /// Compares these two, or else all alternatives, or describes the current result alone.
+    /// The example's conclusion. Failing that, it compares these two, or else all alternatives, or describes
+    /// the current result alone.
     const ChangeOutcome& answer() const { return answer_; }
     bool comparesRuns() const { return compares_; }
     /// The settings of the run on the screen; empty if there is none.
@@ -68,6 +69,13 @@ class ExampleAnswers final : public QObject {
   private:
     const ExampleQuestion& question() const { return parts_.kept.question(); }
     bool runsOnScreen(const RunSpec& spec) const;
+    /// With its repeats, once all of them have run.
+    std::optional<RunOutcome> seededOutcomeOf(const std::optional<RunSpec>& spec) const;
+    /// The alternatives without a result, or else their repeats without one.
+    std::vector<RunSpec> missingRuns() const;
+    bool isAlternative(const RunSpec& spec, int repeat = 0) const;
+    bool isRepeat(const RunSpec& spec) const;
+    void keepPreviousAlternatives();
     void toggleRunAll();
     void cancelTrainer();
     void runNext();
@@ -79,7 +87,9 @@ class ExampleAnswers final : public QObject {
     const Parts parts_;
     SweepTrainer* trainer_;
     std::vector<Result> results_;
-    std::vector<RunSpec> queue_;  ///< includes the run that the trainer has
+    std::vector<RunSpec> queue_;                              ///< includes the run that the trainer has
+    std::vector<std::optional<RunSpec>> charted_, previous_;  ///< now, and before another control moved
+    QString previousPhrase_;
     RunSpec training_;
     QString trainingFile_;
     std::optional<RunSpec> visited_, reference_;

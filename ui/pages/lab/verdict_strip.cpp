@@ -135,8 +135,11 @@ void VerdictStrip::refresh() {
                                 : showsRun && !outcome_.wordings.isEmpty());
     // A predicted gain would give away the answer before the first change.
     const bool spoils = asks && answers.count() < 2 && isAboutSpeed(verdict.kind);
+    // On a projector, the answer for all alternatives needs the whole line.
+    const bool needsRoom =
+        asks && answers.comparesRuns() && !answers.reference() && parts_.lab.theme().sparse;
     const bool hasRemedies =
-        showsRun && !isOutdated && !spoils && bearsOn(parts_.kept.question(), verdict.kind);
+        showsRun && !needsRoom && !isOutdated && !spoils && bearsOn(parts_.kept.question(), verdict.kind);
     // At the time cursor the banner judges a single step, whereas a remedy is for the whole run.
     if (!showsRun || !parts_.focus.cursor())
         button_->setVerdict(hasRemedies ? verdict.kind : VerdictKind::None);

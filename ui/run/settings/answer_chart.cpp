@@ -27,6 +27,39 @@ QColor answerColour(const AnswerChart& chart, std::size_t entry, const Theme& th
     return hasFlaw(chart, entry) ? theme.fault : chart.chosen == entry ? theme.accent : theme.line;
 }
 
+/// A line with a cap at each end; `cap` is half of one.
+void paintWhisker(QPainter& painter, const QLineF& line, QPointF cap, const Theme& theme) {
+    painter.setPen(QPen(theme.text, 1.2));
+    painter.drawLine(line);
+    for (const QPointF end : {line.p1(), line.p2()}) painter.drawLine(end - cap, end + cap);
+}
+
+/// Draws labels along a chart, and leaves out any that would touch an earlier one.
+class StopLabels {
+  public:
+    StopLabels(QPainter& painter, double width, QColor background)
+        : painter_(painter), width_(width), background_(background) {}
+
+    void draw(const QString& text, QPointF topCentre, const QColor& colour) {
+        const QFontMetricsF metrics(painter_.font());
+        QRectF label(0, topCentre.y(), metrics.horizontalAdvance(text) + 1, metrics.height());
+        label.moveLeft(std::max(0.0, std::min(topCentre.x() - label.width() / 2, width_ - label.width())));
+        const auto touches = [&](const QRectF& other) {
+            return other.adjusted(-2, 0, 2, 0).intersects(label);
+        };
+        if (text.isEmpty() || std::ranges::any_of(drawn_, touches)) return;
+        painter_.fillRect(label.adjusted(0, 2, 0, -2), background_);  // it may lie on the previous results
+        painter_.setPen(colour);
+        painter_.drawText(drawn_.emplace_back(label), Qt::AlignCenter, text);
+    }
+
+  private:
+    QPainter& painter_;
+    const double width_;
+    const QColor background_;
+    std::vector<QRectF> drawn_;
+};
+
 /// One metric is written beside the name. Two are written beside their bars, in two columns.
 class AlternativeRow final : public Themed<QAbstractButton> {
   public:
@@ -50,7 +83,7 @@ class AlternativeRow final : public Themed<QAbstractButton> {
             rect().adjusted(theme().space(2), theme().space(1), -theme().space(2), -theme().space(1));
         QRectF line(inside.topLeft(), QSizeF(inside.width(), theme().space(4)));
         const bool hasBars = chart_.value(entry_, chart_.measure.front()).has_value();
-        if (!hasBars) line = inside;
+        if (!hasBars && !chart_.previousValue(entry_, chart_.measure.front())) line = inside;
         painter.setFont(isChecked() ? titleFont(theme()) : bodyFont(theme()));
         painter.setPen(theme().text);
         const QString result = hasColumns() ? chart_.note(entry_) : chart_.summary(entry_);
@@ -71,25 +104,35 @@ class AlternativeRow final : public Themed<QAbstractButton> {
                      width = (inside.width() + gap) / static_cast<double>(chart_.measure.size()) - gap;
         QRectF column(inside.left(), line.bottom(), width, inside.bottom() - line.bottom());
         for (const Metric metric : chart_.measure) {
-            if (const auto value = chart_.value(entry_, metric)) paintBar(painter, column, metric, *value);
+            paintBar(painter, column, metric);
             column.translate(width + gap, 0);
         }
     }
 
-    void paintBar(QPainter& painter, QRectF box, Metric metric, double value) const {
+    void paintBar(QPainter& painter, QRectF box, Metric metric) const {
+        const auto value = chart_.value(entry_, metric), previous = chart_.previousValue(entry_, metric);
         painter.setFont(captionFont(theme()));
-        if (hasColumns()) {
-            painter.setPen(theme().text);
+        painter.setPen(theme().text);
+        if (hasColumns() && value)
             painter.drawText(box, Qt::AlignVCenter | Qt::TextDontClip,
-                             QString::fromStdString(measureText(metric, value)));
-            box.setLeft(box.left() + theme().space(13));
-        }
-        const double height = 0.42 * theme().fontPixels;
+                             QString::fromStdString(measureText(metric, *value)));
+        if (hasColumns()) box.setLeft(box.left() + theme().space(13));
+        const double height = 0.42 * theme().fontPixels, middle = box.center().y() - (previous ? 1 : 0);
+        const auto widthOf = [&](double one) {
+            return std::max(2.0, chart_.length(metric, one) * box.width());
+        };
+        if (previous)
+            painter.fillRect(QRectF(box.left(), middle + height / 2 + 1, widthOf(*previous), 2),
+                             theme().mutedText);
+        if (!value) return;
         painter.setPen(Qt::NoPen);
         painter.setBrush(answerColour(chart_, entry_, theme()));
-        painter.drawRoundedRect(QRectF(box.left(), box.center().y() - height / 2,
-                                       std::max(2.0, chart_.length(metric, value) * box.width()), height),
-                                2, 2);
+        painter.drawRoundedRect(QRectF(box.left(), middle - height / 2, widthOf(*value), height), 2, 2);
+        if (const auto range = chart_.range(entry_, metric))
+            paintWhisker(
+                painter,
+                QLineF(widthOf(range->min), 0, widthOf(range->max), 0).translated(box.left(), middle),
+                {0, 0.7 * height}, theme());
     }
 
     const AnswerChart& chart_;
@@ -103,17 +146,30 @@ std::optional<double> AnswerChart::value(std::size_t entry, Metric metric) const
     return outcome ? (*outcome)[metric] : std::nullopt;
 }
 
+std::optional<double> AnswerChart::previousValue(std::size_t entry, Metric metric) const {
+    const auto& outcome = entries[entry].previous;
+    return outcome ? (*outcome)[metric] : std::nullopt;
+}
+
+std::optional<MetricRange> AnswerChart::range(std::size_t entry, Metric metric) const {
+    const auto& outcome = entries[entry].outcome;
+    const auto range = outcome ? outcome->rangeOf(metric) : std::nullopt;
+    return range && range->min < range->max ? range : std::nullopt;
+}
+
 double AnswerChart::length(Metric metric, double value) const {
     // An accuracy has a natural end, so its bar keeps its length when others arrive.
     double largest = metric == Metric::TestAccuracy || metric == Metric::BackdoorAccuracy ? 1 : 0;
     for (std::size_t entry = 0; entry < entries.size(); ++entry)
-        if (const auto other = this->value(entry, metric); other && std::isfinite(*other))
-            largest = std::max(largest, *other);
+        for (const double other :
+             {this->value(entry, metric).value_or(0), previousValue(entry, metric).value_or(0),
+              range(entry, metric).value_or(MetricRange{}).max})
+            if (std::isfinite(other)) largest = std::max(largest, other);
     return value > 0 ? std::min(1.0, value / largest) : 0;
 }
 
 QString AnswerChart::note(std::size_t entry) const {
-    const auto& [outcome, running] = entries[entry];
+    const auto& [outcome, running, previous] = entries[entry];
     if (outcome && !hasFlaw(*this, entry) && !value(entry, measure.front())) return tr("not measured");
     if (outcome) return QString::fromStdString(labelOf(outcome->flawFor(measure)));
     return running ? tr("Running…") : tr("Not run yet");
@@ -123,7 +179,8 @@ QString AnswerChart::summary(std::size_t entry) const {
     QStringList parts;
     for (const Metric metric : measure)
         if (const auto known = value(entry, metric))
-            parts << QString::fromStdString(measureText(metric, *known));
+            parts << QString::fromStdString(
+                measureText(metric, range(entry, metric).value_or(MetricRange{*known, *known})));
     if (!note(entry).isEmpty()) parts << note(entry);
     return parts.join(QStringLiteral(", "));
 }
@@ -148,7 +205,6 @@ AlternativeBars::AlternativeBars(const FormRow& row, const ExampleControl& contr
         auto* button = new AlternativeRow(chart, entry, this);
         button->setText(QString::fromStdString(control.nameOf(control.values[entry])));
         button->setShortcut({});  // an ampersand is text
-        button->setToolTip(plainTip(button->text()));
         button->setAccessibleName(label + QStringLiteral(": ") + button->text());
         rows_->addButton(button, static_cast<int>(entry));
         column->addWidget(button);
@@ -168,13 +224,14 @@ void AlternativeBars::refresh() {
     rows_->setExclusive(true);
     for (QAbstractButton* row : rows_->buttons()) {
         row->setAccessibleDescription(chart_.summary(static_cast<std::size_t>(rows_->id(row))));
+        row->setToolTip(plainTip(row->text() + QStringLiteral(": ") + row->accessibleDescription()));
         row->setFocusPolicy(row == field() ? Qt::StrongFocus : Qt::ClickFocus);
     }
     update();
 }
 
 void AlternativePoints::themeChanged() {
-    const int one = theme().sparse ? 20 : 28, two = theme().sparse ? 30 : 36;
+    const int one = theme().sparse ? 21 : 30, two = theme().sparse ? 32 : 39;
     setFixedHeight(theme().space(chart_.measure.size() > 1 ? two : one));
 }
 
@@ -182,7 +239,9 @@ void AlternativePoints::paintEvent(QPaintEvent* /*event*/) {
     QPainter painter(this);
     painter.setRenderHint(QPainter::Antialiasing);
     painter.setFont(captionFont(theme()));
-    QRectF box(0, 0, width(), height() / static_cast<double>(chart_.measure.size()));
+    const int plotsHeight = height() - painter.fontMetrics().height();
+    paintStops(painter, plotsHeight);
+    QRectF box(0, 0, width(), plotsHeight / static_cast<double>(chart_.measure.size()));
     for (qsizetype i = 0; const Metric metric : chart_.measure) {
         painter.setPen(theme().mutedText);
         painter.drawText(box, Qt::AlignTop, chart_.titles.value(i++));
@@ -191,44 +250,63 @@ void AlternativePoints::paintEvent(QPaintEvent* /*event*/) {
     }
 }
 
-void AlternativePoints::paintPlot(QPainter& painter, const QRectF& box, Metric metric) const {
-    const QFontMetricsF metrics(painter.font());
-    const double radius = 0.27 * theme().fontPixels, rise = box.height() - metrics.height() - radius;
-    const double apart =
-        (box.width() - 2 * JumpingSlider::kInset) / static_cast<double>(chart_.entries.size() - 1);
-    const auto pointOf = [&](std::size_t entry) {
-        return QPointF(JumpingSlider::kInset + apart * static_cast<double>(entry),
-                       box.bottom() - rise * chart_.length(metric, chart_.value(entry, metric).value_or(0)));
-    };
-    painter.fillRect(QRectF(box.left(), box.bottom(), box.width(), 1), theme().border);
-    painter.setPen(QPen(theme().line, 1));
-    for (std::size_t entry = 1; entry < chart_.entries.size(); ++entry)
-        if (chart_.value(entry - 1, metric) && chart_.value(entry, metric))
-            painter.drawLine(pointOf(entry - 1), pointOf(entry));
-    // The chosen stop comes first, because a label that would touch an earlier one is left out.
+double AlternativePoints::xOf(std::size_t entry) const {
+    return std::lerp(JumpingSlider::kInset, width() - JumpingSlider::kInset,
+                     static_cast<double>(entry) / static_cast<double>(chart_.entries.size() - 1));
+}
+
+std::vector<std::size_t> AlternativePoints::labelOrder() const {
     std::vector<std::size_t> order(chart_.entries.size());
     std::iota(order.begin(), order.end(), std::size_t{0});
     std::ranges::stable_partition(order, [this](std::size_t entry) { return chart_.chosen == entry; });
-    std::vector<QRectF> labels;
-    for (const std::size_t entry : order) {
+    return order;
+}
+
+void AlternativePoints::paintStops(QPainter& painter, double top) const {
+    StopLabels labels(painter, width(), theme().panel);
+    for (const std::size_t entry : labelOrder())
+        labels.draw(chart_.names.value(static_cast<qsizetype>(entry)), {xOf(entry), top},
+                    chart_.chosen == entry ? theme().accent : theme().mutedText);
+}
+
+void AlternativePoints::paintPlot(QPainter& painter, const QRectF& box, Metric metric) const {
+    const double lineHeight = QFontMetricsF(painter.font()).height();
+    const double radius = 0.27 * theme().fontPixels, rise = box.height() - lineHeight - radius;
+    const auto pointOf = [&](std::size_t entry, double value) {
+        return QPointF(xOf(entry), box.bottom() - rise * chart_.length(metric, value));
+    };
+    const auto paintLine = [&](auto valueOf, const QPen& pen) {
+        for (std::size_t entry = 0; entry < chart_.entries.size(); ++entry) {
+            const auto value = (chart_.*valueOf)(entry, metric);
+            if (!value) continue;
+            painter.setPen(pen);
+            if (const auto left = entry > 0 ? (chart_.*valueOf)(entry - 1, metric) : std::nullopt)
+                painter.drawLine(pointOf(entry - 1, *left), pointOf(entry, *value));
+            painter.setPen(QPen(pen.color(), 1.2 * radius, Qt::SolidLine, Qt::RoundCap));
+            painter.drawPoint(pointOf(entry, *value));
+        }
+    };
+    painter.fillRect(QRectF(box.left(), box.bottom(), box.width(), 1), theme().border);
+    paintLine(&AnswerChart::previousValue, QPen(theme().mutedText, 1, Qt::DotLine));
+    paintLine(&AnswerChart::value, QPen(theme().line, 1));
+    StopLabels labels(painter, width(), theme().panel);
+    for (const std::size_t entry : labelOrder()) {
         const auto value = chart_.value(entry, metric);
+        const auto range = chart_.range(entry, metric);
         painter.setPen(answerColour(chart_, entry, theme()));
         painter.setBrush(value ? answerColour(chart_, entry, theme()) : theme().panel);
-        painter.drawEllipse(pointOf(entry), radius, radius);
-        const QString text = value ? QString::fromStdString(measureText(metric, *value))
+        painter.drawEllipse(pointOf(entry, value.value_or(0)), radius, radius);
+        if (range)
+            paintWhisker(painter, {pointOf(entry, range->min), pointOf(entry, range->max)}, {1.5 * radius, 0},
+                         theme());
+        const QString text = range   ? QString::fromStdString(measureText(metric, *range))
+                             : value ? QString::fromStdString(measureText(metric, *value))
                              : chart_.entries[entry].outcome ? QStringLiteral("–")
                              : chart_.entries[entry].running ? tr("running")
                                                              : QString();
-        QRectF label(0, pointOf(entry).y() - radius - metrics.height(), metrics.horizontalAdvance(text) + 1,
-                     metrics.height());
-        label.moveLeft(
-            std::max(0.0, std::min(pointOf(entry).x() - label.width() / 2, box.right() - label.width())));
-        const auto touches = [&](const QRectF& other) {
-            return other.adjusted(-2, 0, 2, 0).intersects(label);
-        };
-        if (text.isEmpty() || std::ranges::any_of(labels, touches)) continue;
-        painter.setPen(chart_.chosen == entry ? theme().accent : theme().text);
-        painter.drawText(labels.emplace_back(label), Qt::AlignCenter, text);
+        labels.draw(text,
+                    pointOf(entry, range ? range->max : value.value_or(0)) - QPointF(0, radius + lineHeight),
+                    chart_.chosen == entry ? theme().accent : theme().text);
     }
 }
 

@@ -17,18 +17,23 @@ struct AnswerChart {
     struct Entry {
         std::optional<RunOutcome> outcome = {};
         bool running = false;
+        std::optional<RunOutcome> previous = {};  ///< before another control moved
     };
     std::vector<Metric> measure;
     QStringList titles;  ///< of the metrics
     std::vector<Entry> entries;
     std::optional<std::size_t> chosen;
+    QStringList names = {};  ///< of the alternatives
 
     std::optional<double> value(std::size_t entry, Metric metric) const;
+    std::optional<double> previousValue(std::size_t entry, Metric metric) const;
+    /// Empty unless the seed changes the value.
+    std::optional<MetricRange> range(std::size_t entry, Metric metric) const;
     /// From 0 to 1: a value as a fraction of the largest. An infinite one is 1.
     double length(Metric metric, double value) const;
     /// The entry's flaw, or why it has no values.
     QString note(std::size_t entry) const;
-    /// "88%, 4.85" or "10%, diverged".
+    /// "88%, 4.85", "85–88%" or "10%, diverged".
     QString summary(std::size_t entry) const;
 };
 
@@ -60,6 +65,10 @@ class AlternativePoints final : public Themed<QWidget> {
     void themeChanged() override;
     void paintEvent(QPaintEvent* event) override;
     void paintPlot(QPainter& painter, const QRectF& box, Metric metric) const;
+    void paintStops(QPainter& painter, double top) const;
+    double xOf(std::size_t entry) const;
+    /// The chosen stop comes first, because a label that would touch an earlier one is left out.
+    std::vector<std::size_t> labelOrder() const;
 
     const AnswerChart& chart_;
 };

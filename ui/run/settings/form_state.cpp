@@ -21,6 +21,7 @@ namespace {
 /// not chosen, and are left out.
 const char* reasonNotToApply(const std::string& path, const RunSpec& spec) {
     static constexpr std::pair<std::string_view, const char*> kTraining[]{
+        {"algorithm.shared_budget", "Applies only in Async mode."},
         {"algorithm.divide_by", "Applies only in Async mode."},
         {"algorithm.chunks", "Applies only to the interleaved schedule."},
         {"algorithm.freeze_after", "Applies only if layers are frozen."},

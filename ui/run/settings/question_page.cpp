@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/lessons/conclusions.h"
 #include "engine/model/learning_rates.h"
 #include "ui/kit/controls.h"
 #include "ui/kit/tab_stops.h"
@@ -99,7 +100,11 @@ void QuestionPage::setExample(const Preset& example, bool isReplaced) {
     chart_ = {question.measure, {}, {}, {}};
     for (const Metric metric : question.measure)
         chart_.titles << QString::fromStdString(measureTitle(metric, question.baseline));
-    if (!question.controls.empty()) chart_.entries.resize(question.controls.front().values.size());
+    if (!question.controls.empty())
+        for (const boost::json::value& value : question.controls.front().values)
+            chart_.names << QString::fromStdString(question.controls.front().nameOf(value));
+    chart_.entries.resize(static_cast<std::size_t>(chart_.names.size()));
+    previousPhrase_.clear();
     showTexts();
 }
 
@@ -109,7 +114,7 @@ void QuestionPage::explain() {
 
 /// A projector has room for the hint or the explanation.
 void QuestionPage::showTexts() {
-    whyBox_->setVisible(explains_ && !example_.why.isEmpty());
+    whyBox_->setVisible(explains_ && !isRefuted_ && !example_.why.isEmpty());
     hint_->setVisible(!example_.hint.isEmpty() && (whyBox_->isHidden() || !theme().sparse));
     for (SummaryRow* row : {edit_, present_}) row->setVisible(!isEditing_ && !theme().sparse);
     restyle(*why_, "textStyle", theme().sparse ? "caption" : "body");
@@ -130,10 +135,19 @@ const std::vector<std::optional<RunSpec>>& QuestionPage::alternatives() const {
     return alternatives_;
 }
 
-void QuestionPage::showAnswers(std::vector<AnswerChart::Entry> entries, RunAll runAll) {
+void QuestionPage::showAnswers(std::vector<AnswerChart::Entry> entries, RunAll runAll,
+                               const QString& previous) {
     chart_.entries = std::move(entries);
     chart_.entries.resize(alternatives().size());
-    runAll_->setText(runAll == RunAll::UnderWay ? tr("Cancel") : tr("Run all"));
+    previousPhrase_ = previous;
+    showCaption();
+    std::vector<std::optional<RunOutcome>> outcomes(chart_.entries.size());
+    std::ranges::transform(chart_.entries, outcomes.begin(), &AnswerChart::Entry::outcome);
+    const bool isRefuted = Conclusions::of(example_.question).refute(example_.why.toStdString(), outcomes);
+    if (std::exchange(isRefuted_, isRefuted) != isRefuted) showTexts();
+    runAll_->setText(runAll == RunAll::UnderWay ? tr("Cancel")
+                     : runAll == RunAll::Repeat ? tr("Repeat with %1 seeds").arg(kSeeds)
+                                                : tr("Run all"));
     runAll_->setEnabled(runAll != RunAll::Disabled);
     for (SettingEditor* one : editors())
         if (auto* bars = qobject_cast<AlternativeBars*>(one)) bars->refresh();
@@ -150,6 +164,18 @@ void QuestionPage::setWarnings(const QStringList& warnings) {
     warnings_->setVisible(!warnings.isEmpty());
 }
 
+QString QuestionPage::previousLegend() const {
+    if (previousPhrase_.isEmpty() || chart_.entries.empty() || chart_.measure.empty()) return {};
+    if (example_.question.controls.front().isSlider()) return tr("Small dots: %1. ").arg(previousPhrase_);
+    QStringList values;
+    for (std::size_t entry = 0; entry < chart_.entries.size(); ++entry)
+        if (const auto value = chart_.previousValue(entry, chart_.measure.front()))
+            values << QString::fromStdString(measureText(chart_.measure.front(), *value));
+    if (values.isEmpty()) return {};
+    if (theme().sparse && values.size() > 2) return tr("Thin bars: %1. ").arg(previousPhrase_);
+    return tr("Thin bars: %1 (%2). ").arg(previousPhrase_, values.join(QStringLiteral(", ")));
+}
+
 void QuestionPage::showCaption() {
     const QString problems = document().problemText();
     restyle(*caption_, "problem", !problems.isEmpty());
@@ -161,7 +187,7 @@ void QuestionPage::showCaption() {
     const QString note =
         rates.isEmpty() ? QString()
                         : tr("Each has its own learning rate: %1. ").arg(rates.join(QStringLiteral(", ")));
-    caption_->setText(problems.isEmpty() ? (note + captionText_).trimmed() : problems);
+    caption_->setText(problems.isEmpty() ? (previousLegend() + note + captionText_).trimmed() : problems);
     caption_->setVisible(!caption_->text().isEmpty());
 }
 

@@ -30,10 +30,12 @@ class QuestionPage final : public FormPage {
     /// The settings of each alternative of the first control, with all others as they are now; empty where
     /// they are invalid. Choosing an alternative does not change them.
     const std::vector<std::optional<RunSpec>>& alternatives() const;
-    enum class RunAll { Disabled, Offered, UnderWay };
-    /// There is an entry for each alternative.
-    void showAnswers(std::vector<AnswerChart::Entry> entries, RunAll runAll);
-    /// Shows why the answer is what it is, until the next example.
+    static constexpr int kSeeds = 3;
+    /// Once every alternative has run, the button repeats them with more seeds.
+    enum class RunAll { Disabled, Offered, Repeat, UnderWay };
+    /// There is an entry for each alternative. `previous` follows "with", and names the earlier settings.
+    void showAnswers(std::vector<AnswerChart::Entry> entries, RunAll runAll, const QString& previous);
+    /// Shows why the answer is what it is, until the next example, unless the results contradict it.
     void explain();
     /// Says below the controls what a change does. A problem with the settings takes its place.
     void setCaption(const QString& text);
@@ -48,7 +50,7 @@ class QuestionPage final : public FormPage {
   Q_SIGNALS:
     /// The user has finished changing a control, and the document has the new value.
     void controlReleased();
-    /// To run the remaining alternatives, or to cancel that.
+    /// To run the remaining alternatives or seeds, or to cancel that.
     void runAllClicked();
     void sweepWanted(const rondo::ui::SweepAxis& axis);
     void lessonWanted(const QString& lesson);
@@ -60,6 +62,7 @@ class QuestionPage final : public FormPage {
     void themeChanged() override;
     SettingEditor* makeEditor(const FormRow& row, ExampleControl control);
     void apply(const std::string& path, const boost::json::value& value, bool typing);
+    QString previousLegend() const;
     void showCaption();
     void showTexts();
     void presentEditor(const FormState& state);
@@ -68,10 +71,10 @@ class QuestionPage final : public FormPage {
     AnswerChart chart_;
     mutable std::vector<std::optional<RunSpec>> alternatives_;
     mutable std::optional<RunSpec> alternativesOf_;
-    bool explains_ = false, isEditing_ = false;
+    bool explains_ = false, isRefuted_ = false, isEditing_ = false;
     DemoEditor::Pictures pictures_ = [] { return DemoEditor::Pictures::result_type(); };
     DemoEditor* editor_ = nullptr;  ///< made when it is first needed
-    QString captionText_;
+    QString captionText_, previousPhrase_;
     std::function<bool(const std::string&)> isIdle_;
     QVBoxLayout *upper_, *controls_;
     QLabel *question_, *hint_, *caption_, *warnings_, *why_;

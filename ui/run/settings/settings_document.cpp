@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/algorithms/shared_budget.h"
 #include "engine/base/json/read_json.h"
 #include "engine/data/data_files.h"
 #include "engine/model/named_models.h"
@@ -218,6 +219,10 @@ void SettingsDocument::change(const std::string& path, const json::value& value,
         for (const std::string& idle : idlePaths(ReadSettings(*after, file_).spec))
             if (!parentPath(path).empty() && parentPath(idle) == parentPath(path))
                 *after = withoutValue(std::move(*after), idle);
+    if (path == "algorithm.mode") {
+        const RunSpec next = ReadSettings(*after, file_).spec;
+        *after = withDifferences(*after, next, withBudgetForMode(readable_.spec(), next));
+    }
     commit(start, std::move(*after), path, typing);
 }
 
@@ -243,6 +248,7 @@ void SettingsDocument::chooseAlgorithm(const AlgorithmSpec& algorithm) {
     RunSpec next = readable_.spec();
     next.task = Task::Train;
     next.algorithm = algorithm;
+    next = withBudgetForMode(readable_.spec(), std::move(next));
     commit(State(state_), withDifferences(json(), readable_.spec(), next), "algorithm", false, true);
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/algorithms/shared_budget.h"
+
 namespace rondo::ui {
 
 namespace {
@@ -11,7 +13,9 @@ std::vector<Metric> comparableMetrics(const RunOutcome& a, const RunOutcome& b) 
     using enum Metric;
     const bool complete = a.ending.state == RunState::Finished && b.ending.state == RunState::Finished;
     const bool serving = serves(a.spec) || serves(b.spec), reached = a[SecondsToTarget] && b[SecondsToTarget];
-    const bool otherBatch = differInBatch(a, b), otherFaults = a.spec.faults != b.spec.faults;
+    // With a shared budget, a step is that of the fastest worker, and has fewer samples.
+    const bool otherBatch = differInBatch(a, b) || sharesBudget(a.spec) || sharesBudget(b.spec);
+    const bool otherFaults = a.spec.faults != b.spec.faults;
     std::vector<Metric> metrics;
     const auto add = [&](Metric metric, bool applies) {
         if (applies && a[metric] && b[metric]) metrics.push_back(metric);

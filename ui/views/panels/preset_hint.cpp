@@ -30,7 +30,7 @@ PresetHint::PresetHint(QWidget* parent)
     rowIn(textArea_, words_);
     rowIn(this, textArea_);
     connect(text_, &FittingLabel::fitted, this,
-            [this] { more_->setVisible(text_->isShortened() && verdict_.isEmpty()); });
+            [this] { more_->setVisible(text_->isShortened() && !verdict_.contains(text_->text())); });
     connect(more_, &QPushButton::clicked, this, &PresetHint::showFullText);
     refresh();
 }
@@ -88,7 +88,7 @@ bool PresetHint::showsNote() const {
 }
 
 QStringList PresetHint::wordings() const {
-    if (!verdict_.isEmpty()) return verdict_;
+    if (!verdict_.isEmpty()) return verdict_ + leadingSentences(verdict_.last());
     if (showsNote()) return leadingSentences(note_);
     if (text().isEmpty()) return leadingSentences(fallback_);
     if (forNextRun_) return leadingSentences(tr("For the next run: %1. %2").arg(preset_.title, text()));

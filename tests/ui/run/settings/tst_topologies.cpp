@@ -152,7 +152,7 @@ class TestTopologies final : public QObject {
                 break;
             }
         RunSpec expected = before;
-        expected.algorithm = ParameterServerAlgorithm{.mode = ServerMode::Async};
+        expected.algorithm = ParameterServerAlgorithm{.mode = ServerMode::Async, .sharedBudget = true};
         expected.name = "Async parameter server · 4 workers";
         QVERIFY(window.document().validSpec() == expected);
         window.document().undoStack().undo();
