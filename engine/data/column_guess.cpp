@@ -101,12 +101,21 @@ ColumnChoices::ColumnChoices(const CsvData& data, const TableFile& file) {
         label = file.columnCalled(name, "data.label");
         ranges = bins;
     }
-    if (!data.use.clientColumn.empty()) client = file.columnCalled(data.use.clientColumn, "split.column");
+    const auto chooseClient = [&](std::size_t column) {
+        if (client && client != column)
+            ignored[*client] = true;  // the overridden one must not become a feature
+        client = column;
+    };
+    if (!file.parts.empty()) chooseClient(file.table.columns().size() - 1);
+    if (!data.client.empty()) chooseClient(file.columnCalled(data.client, "data.client"));
+    if (!data.use.clientColumn.empty())
+        chooseClient(file.columnCalled(data.use.clientColumn, "split.column"));
     const auto refuse = [&](const char* setting, std::size_t column, const char* other) {
         throw BadInput(Problem{setting, file.table.nameOf(column) + " is also named in " + other +
                                             "; remove it from one of them"});
     };
-    if (label && label == client) refuse("split.column", *label, "data.label");
+    if (label && label == client)
+        refuse(data.use.clientColumn.empty() ? "data.client" : "split.column", *label, "data.label");
     if (label && ignored[*label]) refuse("data.ignore", *label, "data.label");
     for (std::size_t i = 0; i < numeric.size(); ++i)
         if (numeric[i] && categorical[i]) refuse("data.numeric", i, "data.categorical");

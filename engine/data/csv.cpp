@@ -4,6 +4,7 @@
 
 #include "engine/base/text.h"
 #include "engine/base/user_path.h"
+#include "engine/data/client_tables.h"
 #include "engine/data/data_files.h"
 #include "engine/data/data_memory.h"
 #include "engine/data/dataset.h"
@@ -94,7 +95,11 @@ DataSchema summarised(const TableReading& reading, const CsvData& data, double t
     schema.summary = (times > 1 ? "About " : "") + counted(estimate(reading.usableRows()), "row") + " with " +
                      featuresText(reading) + notationText(reading.train().file().table) + ". The label is " +
                      plainCell(schema.label) + ", with " + classesText(schema.classes) + ".";
-    if (const auto client = reading.clientColumn())
+    if (const auto client = reading.clientColumn();
+        client && schema.columns[*client].reason == kFromFileNames)
+        schema.summary += " The folder has the tables of " + counted(schema.clients().size(), "client") +
+                          " (" + listOfNames(schema.clients()) + ").";
+    else if (client)
         schema.summary += " The column " + plainCell(schema.columns[*client].title()) + " defines " +
                           counted(schema.columns[*client].categories.size(), "client") + ".";
     const std::int64_t test = estimate(reading.rows().test.size());
@@ -154,9 +159,13 @@ Dataset CsvData::load(const LoadOptions& options) const {
     Dataset data{tableSamples(reading, reading.train(), rows.train, options.watch),
                  tableSamples(reading, reading.test(), rows.test, options.watch),
                  summarised(reading, *this, 1)};
-    if (const auto client = reading.clientColumn())
-        for (const std::uint32_t row : rows.train)
-            data.train.writers.push_back(reading.train().category(*client, row));
+    const auto client = reading.clientColumn();
+    if (!client) return data;
+    for (const std::uint32_t row : rows.train)
+        data.train.writers.push_back(reading.train().category(*client, row));
+    if (reading.test().has(*client))
+        for (const std::uint32_t row : rows.test)
+            data.testClients.push_back(reading.test().category(*client, row));
     return data;
 }
 

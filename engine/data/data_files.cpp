@@ -11,6 +11,7 @@
 #include "engine/base/result.h"
 #include "engine/base/user_path.h"
 #include "engine/data/cifar.h"
+#include "engine/data/client_tables.h"
 #include "engine/data/held_back.h"
 #include "engine/data/idx.h"
 
@@ -120,9 +121,11 @@ FileFacts remembered(const CsvData& data, std::size_t most) {
     };
     static FileCache<Rows> memory;
     // The beginning of a table need not contain every client.
-    if (!data.use.clientColumn.empty()) most = kWhole;
+    if (!data.use.clientColumn.empty() || !data.client.empty()) most = kWhole;
     std::vector<FileStamp> files{fileStampOf(resolvedPath(data.path))};
     if (!data.testPath.empty()) files.push_back(fileStampOf(resolvedPath(data.testPath)));
+    for (const std::string& folder : {data.path, data.testPath})
+        for (const std::string& table : clientTablesIn(folder)) files.push_back(fileStampOf(table));
     auto rows = memory.find(files);
     if (!rows || rows->settings != data || rows->bytes < most)
         memory.keep(files, *(rows = Rows{csvFacts(data, most), data, most}));
@@ -161,7 +164,7 @@ FileFacts remembered(const NpyData& data) {
 /// A pipe can be read only once, which the run itself has to do.
 bool canBeReadAgain(const std::string& path) {
     std::error_code error;
-    return fs::is_regular_file(resolvedPath(path), error);
+    return fs::is_regular_file(resolvedPath(path), error) || fs::is_directory(resolvedPath(path), error);
 }
 
 std::optional<FileFacts> quickLook(const IdxData& data) {

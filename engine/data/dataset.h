@@ -46,6 +46,9 @@ struct Dataset {
     bool asFirstEdition = false;  ///< by readAsFirstEdition()
     /// Of a text: the character of each symbol; kNoCharacter for the one that rare characters share.
     std::u32string alphabet = {};
+    /// Each test sample's index in the schema's clients, or a negative number; empty if the data has none.
+    /// Unlike `writers`, it is not part of the fingerprint that checkpoints store.
+    std::vector<std::int32_t> testClients = {};
 };
 
 /// What the `load` function of every kind of data gets (spec/data_spec.h).

@@ -78,6 +78,12 @@ std::string plainCell(std::string_view cell, std::size_t most) {
     return text.substr(0, end) + "…";
 }
 
+std::string quotedCell(std::string_view text) {
+    std::string cell = "\"";
+    for (const char c : text) cell.append(c == '"' ? 2 : 1, c);
+    return cell + '"';
+}
+
 std::size_t filledWidth(const std::vector<Cell>& row) {
     std::size_t width = row.size();
     while (width > 0 && row[width - 1].text.empty()) --width;

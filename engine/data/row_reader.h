@@ -15,6 +15,9 @@ struct Cell {
 /// On one line, with single quotes, and cut behind `most` bytes.
 std::string plainCell(std::string_view cell, std::size_t most = 40);
 
+/// In quotes, as RFC 4180 writes a cell.
+std::string quotedCell(std::string_view text);
+
 /// How many cells of a row are there, not counting empty ones at its end.
 std::size_t filledWidth(const std::vector<Cell>& row);
 

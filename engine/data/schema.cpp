@@ -67,6 +67,12 @@ std::string DataSchema::className(std::int64_t index) const {
                                                      : std::to_string(index);
 }
 
+const std::vector<std::string>& DataSchema::clients() const {
+    static const std::vector<std::string> none;
+    const auto column = std::ranges::find(columns, ColumnRole::Client, &ColumnSchema::role);
+    return column == columns.end() ? none : column->categories;
+}
+
 bool DataSchema::poolsPrivateRows() const {
     return fromTestRows && !rowsByClient &&
            std::ranges::count(columns, ColumnRole::Client, &ColumnSchema::role) > 0;

@@ -91,6 +91,8 @@ struct DataSchema {
 
     /// The class's name, or its number if the schema has no name for it.
     std::string className(std::int64_t label) const;
+    /// The names of the data's own clients, in order; empty if it has none.
+    const std::vector<std::string>& clients() const;
     /// True if private rows have a client column, but were shuffled together.
     bool poolsPrivateRows() const;
     /// The part that may be published with a model. Under differential privacy this leaves out what describes

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <limits>
 #include <unordered_map>
 
@@ -128,6 +129,24 @@ class ColumnReader {
     std::unordered_map<std::string, std::uint32_t> codes_;
     std::string word_;  ///< kept for its memory
 };
+
+/// A cell that means the same in a comma-separated table with decimal points.
+std::string standardCell(const Cell& cell, const Table::Column& column, const RowReader& reader) {
+    const CellNumber number = column.numbers > column.words ? cellNumber(cell.text) : CellNumber();
+    if (!number.isNumber() || number.date || number.mark == 0) {
+        if (cell.text.find_first_of(",\"\n") == std::string_view::npos) return std::string(cell.text);
+        return cell.quoted ? '"' + std::string(cell.text) + '"' : quotedCell(cell.text);
+    }
+    const Table::Mark mark = number.is == CellNumber::Is::Sure ? Table::Mark::Decimal
+                             : number.mark == '.'              ? column.marks.point
+                                                               : column.marks.comma;
+    if (mark == Table::Mark::Unknown)
+        reader.refuse(plainCell(cell.text) +
+                      " is ambiguous; remove the mark from a whole number, or append 0 to a decimal");
+    std::array<char, 32> digits{};
+    const double value = mark == Table::Mark::Thousands ? number.withThousands() : number.value;
+    return {digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), value).ptr};
+}
 
 /// Counts different values, up to a limit.
 template <class Value>
@@ -360,6 +379,21 @@ std::vector<std::vector<std::string>> Table::beginning(std::size_t count) const 
         for (const Column& column : columns_) all.back().push_back(plainCell(rows.cell(column).text));
     }
     return all;
+}
+
+std::string Table::asCsv(const std::string& lastCell, std::span<const std::size_t> columns,
+                         const LoadWatch& watch) const {
+    std::string text;
+    std::size_t line = 1;
+    for (Rows rows(*this, watch); rows.next();) {
+        std::string row;
+        for (const std::size_t column : columns)
+            row += standardCell(rows.cell(columns_[column]), columns_[column], rows.reader()) + ',';
+        row += lastCell;
+        text.append(rows.reader().line() - line, '\n').append(row);
+        line = rows.reader().line() + static_cast<std::size_t>(std::ranges::count(row, '\n'));
+    }
+    return text + '\n';
 }
 
 std::vector<TableColumn> Table::read(std::span<const Wanted> wanted, const LoadWatch& watch) const {

@@ -90,6 +90,11 @@ class Table {
     /// The first rows as they are written, a text for each column.
     std::vector<std::vector<std::string>> beginning(std::size_t count) const;
 
+    /// These columns with commas between them and with decimal points, and then `lastCell`. Rows keep
+    /// their line numbers, and all other lines are empty.
+    std::string asCsv(const std::string& lastCell, std::span<const std::size_t> columns,
+                      const LoadWatch& watch) const;
+
     /// A column to read.
     struct Wanted {
         std::size_t column = 0;

@@ -13,6 +13,7 @@
 #include "engine/base/user_path.h"
 #include "engine/data/arff.h"
 #include "engine/data/categories.h"
+#include "engine/data/client_tables.h"
 #include "engine/data/column_guess.h"
 #include "engine/data/data_memory.h"
 #include "engine/data/row_reader.h"
@@ -20,8 +21,6 @@
 namespace rondo {
 
 namespace {
-
-constexpr std::size_t kMostTableBytes = 1'000'000'000;
 
 /// Whether a text is in the format of libsvm: "1 3:0.5 7:1.2" in its first lines.
 bool isLibsvm(std::string_view text) {
@@ -81,6 +80,13 @@ class NamedColumns {
 
 }  // namespace
 
+std::string TableFile::lineName(std::size_t line) const {
+    auto part = std::ranges::upper_bound(parts, line, {}, &Part::firstLine);
+    if (part == parts.begin()) return "line " + std::to_string(line);
+    --part;
+    return "line " + std::to_string(line - part->firstLine + 1) + " of " + part->name;
+}
+
 void TableFile::refuse(const std::string& why) const {
     throw BadInput(setting.empty() ? Problem{path, why} : Problem{setting, path + ": " + why});
 }
@@ -136,6 +142,11 @@ std::vector<std::optional<std::size_t>> TableFile::placesOf(const std::vector<Co
             if (!places[i]) places[i] = folded.take(foldedSpelling(columns[i].name));
         return places;
     }
+    if (parts.empty() &&
+        columns.end() - std::ranges::find(columns, kFromFileNames, &ColumnSchema::reason) == 1) {
+        std::ranges::copy(placesOf({columns.begin(), columns.end() - 1}), places.begin());
+        return places;
+    }
     const auto features =
         static_cast<std::size_t>(std::ranges::count(columns, ColumnRole::Feature, &ColumnSchema::role));
     const bool all = own.size() == columns.size(), noLabel = own.size() + 1 == columns.size();
@@ -154,19 +165,20 @@ TableFile openTable(const std::string& setting, const std::string& path, HeaderR
                     const LoadWatch& watch, const std::vector<ColumnSchema>& expected) {
     TableFile file{setting, path, Table(std::string())};
     if (path.empty()) throw BadInput(Problem{setting, "is not set; choose a table"});
+    if (!clientTablesIn(path).empty()) return openClientTables(setting, path, header, watch);
     const std::string place = resolvedPath(path);
-    const std::string tooLarge = "is larger than " + std::to_string(kMostTableBytes / 1'000'000'000) +
+    const std::string tooLarge = "is larger than " + std::to_string(kMaxTableBytes / 1'000'000'000) +
                                  " GB, the limit for a table; remove rows or columns";
     std::error_code unknown;
     const auto size = std::filesystem::file_size(place, unknown);
-    if (!unknown && size > kMostTableBytes && most > kMostTableBytes) file.refuse(tooLarge);
+    if (!unknown && size > kMaxTableBytes && most > kMaxTableBytes) file.refuse(tooLarge);
     // The text and its parsed cells are in memory together.
     if (!unknown) requireMemoryForData(3 * std::min<std::uint64_t>(size, most), "the cells of " + path);
-    auto read = beginningOf(place, std::min(most, kMostTableBytes + 1), watch);
+    auto read = beginningOf(place, std::min(most, kMaxTableBytes + 1), watch);
     watch.at(0);  // else a file that was read in part would be taken for damaged
     if (!read) file.refuse(read.problems()[0].what + windowsPathHint(path));
     std::string bytes = std::move(read).value();
-    if (bytes.size() > kMostTableBytes) file.refuse(tooLarge);
+    if (bytes.size() > kMaxTableBytes) file.refuse(tooLarge);
     const bool cut = bytes.size() == most;
     const std::string kind = bytes.starts_with("PK\3\4") ? "a workbook or a zip archive" : kindOfFile(bytes);
     std::string text = textFrom(std::move(bytes));

@@ -11,12 +11,23 @@
 
 namespace rondo {
 
+inline constexpr std::size_t kMaxTableBytes = 1'000'000'000;
+
 /// A table together with its origin, so that errors can name the setting and the file.
 struct TableFile {
     std::string setting;  ///< empty if the file was named on the command line
     std::string path;
     Table table;
+    /// One of the files that a folder's table was joined from (client_tables.h).
+    struct Part {
+        std::string name;
+        std::size_t firstLine = 1;                   ///< in the joined table
+        std::vector<std::size_t> skippedLines = {};  ///< in the file
+    };
+    std::vector<Part> parts = {};
 
+    /// "line 7", or "line 7 of east.csv".
+    std::string lineName(std::size_t line) const;
     [[noreturn]] void refuse(const std::string& why) const;
     /// The index of the column that `wanted` names: by name, by number, or as "column 3". Throws BadInput for
     /// `forSetting` if there is none.
@@ -30,8 +41,9 @@ struct TableFile {
     bool matchesByName(const std::vector<ColumnSchema>& columns) const;
 };
 
-/// Opens a CSV or ARFF file, or the first `most` bytes of it. A first line with the names of the
-/// `expected` columns is a header, even above too few rows to recognise it by its form. Throws BadInput.
+/// Opens a CSV or ARFF file, or the first `most` bytes of it, or all tables of a folder. A first line with
+/// the names of the `expected` columns is a header, even above too few rows to recognise it by its form.
+/// Throws BadInput.
 TableFile openTable(const std::string& setting, const std::string& path, HeaderRow header, std::size_t most,
                     const LoadWatch& watch, const std::vector<ColumnSchema>& expected = {});
 

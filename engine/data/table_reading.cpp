@@ -10,6 +10,7 @@
 #include "engine/base/text.h"
 #include "engine/data/categories.h"
 #include "engine/data/cell_number.h"
+#include "engine/data/client_tables.h"
 #include "engine/data/row_reader.h"
 #include "engine/data/table_checks.h"
 #include "engine/data/table_classes.h"
@@ -128,6 +129,12 @@ void noteSkippedLines(DataSchema& schema, const TableFile& file) {
     };
     note("Types and units below the header", file.table.typeLines());
     note("Comments, repeated headers and totals", file.table.skippedLines());
+    std::vector<std::string> inParts;
+    for (const TableFile::Part& part : file.parts)
+        for (const std::size_t line : part.skippedLines)
+            inParts.push_back("line " + std::to_string(line) + " of " + part.name);
+    if (!inParts.empty())
+        schema.notes.push_back("Comments, units and totals are skipped: " + listOfNames(inParts, 3));
 }
 
 }  // namespace
@@ -166,6 +173,7 @@ ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
             "has only one column, but needs a label and a feature, separated by a comma, semicolon or tab");
     for (const Table::Column& column : file.table.columns())
         schema_.columns.push_back({column.name, static_cast<std::int64_t>(column.place)});
+    if (!file.parts.empty()) schema_.columns.back().reason = kFromFileNames;
     ColumnChoices choices(data_, file);
     client_ = choices.client;
     // A total number of training or test rows cannot be drawn client by client.
@@ -182,7 +190,8 @@ ColumnChoices TableReading::open(std::size_t most, const LoadWatch& watch) {
         std::vector<bool> heldOut(static_cast<std::size_t>(file.table.rows()));
         for (const std::uint32_t row : holdOutPrivateRows(file.table, watch)) heldOut[row] = true;
         test_ = std::make_unique<TableRows>(
-            TableFile{file.setting, file.path, file.table.select(heldOut, true, watch.part(0.8, 0.9))},
+            TableFile{file.setting, file.path, file.table.select(heldOut, true, watch.part(0.8, 0.9)),
+                      file.parts},
             schema_.columns);
         file.table = file.table.select(heldOut, false, watch.part(0.9, 1));
     }
@@ -210,14 +219,16 @@ void TableReading::guessColumns(const ColumnChoices& choices, const LoadWatch& w
     std::vector<ColumnSchema>& columns = schema_.columns;
     TableRows& first = data_.use.privateRows ? *test_ : *train_;
     const std::vector<Table::Column> surveyed = first.survey();
+    const bool isFolder = !train_->file().parts.empty();
     for (std::size_t i = 0; i < columns.size(); ++i) {
-        guessType(columns[i], i, surveyed[i], choices, data_, i + 1 == columns.size());
+        guessType(columns[i], i, surveyed[i], choices, data_, i + (isFolder ? 2 : 1) == columns.size());
         if (choices.ignored[i]) columns[i].role = ColumnRole::Ignored;
         if (i == client_) columns[i].role = ColumnRole::Client;
     }
     first.require(schema_, ColumnRole::Feature);
     first.read(schema_, watch.part(0, 0.8), kMaxCategories);
     labelOptions_ = guessRoles(schema_, first.cells(), surveyed, choices, data_).options;
+    if (isFolder) ignoreColumnsOfFiles(schema_, first.cells(), choices);
     noteIgnoredColumns(schema_, choices);
     if (std::ranges::count(columns, ColumnRole::Feature, &ColumnSchema::role) == 0)
         train_->file().refuse("has no feature column besides the label" +
@@ -286,13 +297,14 @@ SampleChoice TableReading::dropIncompleteRows() {
         for (std::size_t i = 0; i < schema_.columns.size(); ++i) {
             const ColumnRole role = schema_.columns[i].role;
             const bool needed = role == ColumnRole::Label ||
-                                (role == ColumnRole::Client && &rows == train_.get()) ||
+                                (role == ColumnRole::Client && &rows == train_.get() &&
+                                 schema_.columns[i].reason != kFromFileNames) ||
                                 (role == ColumnRole::Feature && data_.missing == MissingCells::LeaveOut);
             if (const auto& texts = rows.cells()[i].texts; role != ColumnRole::Ignored && texts.count > 0)
                 schema_.warnings.push_back(
                     "In " + plainCell(schema_.columns[i].title()) +
                     ", non-numeric values are treated as missing: " + counted(texts.count, "cell") +
-                    ", such as \"" + texts.text + "\" in line " + std::to_string(texts.line) +
+                    ", such as \"" + texts.text + "\" in " + rows.file().lineName(texts.line) +
                     (rows.file().setting == "data.path" ? "" : " of the test file"));
             for (std::size_t row = 0; needed && row < rows.size(); ++row) {
                 const TableColumn& cells = rows.cells()[i];

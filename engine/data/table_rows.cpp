@@ -61,7 +61,7 @@ void TableRows::refuseCells(const DataSchema& schema, Refused refused) const {
         const auto consider = [&](const TableColumn::Example& cell, const auto& why) {
             if (cell.count == 0 || cell.line >= firstLine) return;
             firstLine = cell.line;
-            problem = "line " + std::to_string(cell.line) + ", " + file_.table.nameOf(*place) + ": " +
+            problem = file_.lineName(cell.line) + ", " + file_.table.nameOf(*place) + ": " +
                       (cell.text.empty() ? "empty" : cell.text) + why();
         };
         const std::string expected = column.hasWords()                            ? ", expected a value"

@@ -111,6 +111,9 @@ constexpr std::array<MetricInfo, kMetrics> kRows{{
          return r.data.majority && r.testAccuracy ? Value(r.data.majority->accuracy) : Value();
      },
      nullptr, kInResults, "The test accuracy of always predicting the most frequent class."},
+    {Metric::WorstClientAccuracy, "worst_client_accuracy", "Worst client accuracy", Unit::Fraction,
+     Better::Higher, field<&Report::worstClientAccuracy>, nullptr, kInResults | kInCompare | kInTerminal,
+     "The final model's lowest test accuracy on any client's data."},
     {Metric::BestAccuracy, "best_accuracy", "Best accuracy", Unit::Fraction, Better::Higher, bestAccuracy,
      nullptr, 0},
     {Metric::BackdoorAccuracy, "backdoor_accuracy", "Backdoor success", Unit::Fraction, Better::Lower,

@@ -15,6 +15,7 @@ namespace rondo {
 enum class Metric {
     TestAccuracy,
     MajorityAccuracy,
+    WorstClientAccuracy,
     BestAccuracy,
     BackdoorAccuracy,
     Epsilon,

@@ -100,6 +100,14 @@ struct ReportFields {
         io("joules", client.joules);
     }
 
+    static void score(Io& io, auto& scores, std::size_t index) {
+        if (!io.has("name", index < scores.size())) return;
+        if constexpr (requires { scores.resize(index); }) scores.resize(index + 1);
+        io("name", scores[index].name);
+        io("test_samples", scores[index].testSamples);
+        io("test_accuracy", scores[index].testAccuracy);
+    }
+
     static void fault(Io& io, auto& fault) {
         io("kind", fault.kind);
         io("worker", fault.stamp.rank.value);
@@ -157,8 +165,12 @@ struct ReportFields {
                 inner("tokens_per_second", r.largeModel->tokensPerSecond);
             });
         if (io.has("clients", !r.clients.empty()))
-            io.objects("clients", r.clients,
-                       [&](Io& item, auto& one) { client(item, one, &one - r.clients.data()); });
+            io.objects("clients", r.clients, [&](Io& item, auto& one) {
+                client(item, one, &one - r.clients.data());
+                score(item, r.clientScores, static_cast<std::size_t>(&one - r.clients.data()));
+            });
+        io.optional("worst_client_accuracy", r.worstClientAccuracy);
+        io.optional("client_scores_are_estimates", r.clientScoresAreEstimates);
         if (hasPart(io, "compression", r.compression))
             io.object("compression", [&](Io& inner) {
                 inner("dense_bytes", r.compression->denseBytes);

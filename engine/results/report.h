@@ -81,6 +81,13 @@ struct LargeModelReport {
     double mfu = 0, tokensPerSecond = 0;
 };
 
+/// How well the final model does for one client.
+struct ClientScore {
+    std::string name;
+    std::int64_t testSamples = 0;
+    std::optional<double> testAccuracy;  ///< empty if no test sample stands for the client's data
+};
+
 /// The result of a run. Scripts read it as JSON, so its keys and their meaning never change.
 /// resources/manual/reference-report.md describes each of them. Its `verdict` is derived from them
 /// (verdict.h).
@@ -111,6 +118,10 @@ struct Report {
     std::optional<LargeModelReport> largeModel;
     std::shared_ptr<const OutsideReport> outside;  ///< set for a script or trace
     std::vector<ClientFigures> clients;
+    std::vector<ClientScore> clientScores;  ///< by client; in JSON they are part of `clients`
+    std::optional<double> worstClientAccuracy;
+    /// True if the scores weight a shared test set by each client's labels.
+    bool clientScoresAreEstimates = false;
     std::optional<CompressionReport> compression;
     std::optional<ServingFigures> serving;
     std::vector<FaultHappened> faults;

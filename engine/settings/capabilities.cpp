@@ -88,6 +88,11 @@ constexpr std::array kCapabilities{
                }},
     Capability{"custom_data", "CSV, image and NumPy datasets", "data.kind",
                [](const RunSpec& run) { return isKind<CsvData, ImagesData, NpyData>(run.data); }},
+    Capability{"named_clients", "data that names its clients", "data.client",
+               [](const RunSpec& run) {
+                   const auto* table = std::get_if<CsvData>(&run.data);
+                   return table && (!table->client.empty() || run.split == SplitSpec(ColumnSplit{}));
+               }},
     Capability{"non_iid_workers", "non-IID data for workers", "split",
                [](const RunSpec& run) { return workersOwnSamples(run); }},
     Capability{"staleness_scaling", "learning-rate scaling for asynchronous updates", "algorithm.divide_by",

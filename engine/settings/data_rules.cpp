@@ -34,14 +34,16 @@ void checkClientColumn(const ResolvedRun& run, const ColumnSplit& split, const O
                        RuleCheck& check) {
     check.require(std::holds_alternative<CsvData>(run.spec().data), "split.kind",
                   "column needs a table, so data.kind must be csv");
-    check.require(!split.column.empty(), "split.column",
+    // A worker knows the shape of the data, but neither its samples nor its clients.
+    check.require(!split.column.empty() || run.data().clients > 0 || !run.data().trainSamples, "split.column",
                   "name the column that says which client a row belongs to");
     check.require(
         run.spec().quantitySkew == 0, "split.quantity_skew",
         "must be 0 with a split by column, because the table decides how many rows each client has");
     const std::int64_t found = run.data().clients;
-    check.require(found == 0 || owners.count == found, owners.path, "is ", owners.count, ", but the column ",
-                  split.column, " defines ", counted(found, owners.word), "; set it to ", found);
+    check.require(found == 0 || owners.count == found, owners.path, "is ", owners.count,
+                  split.column.empty() ? ", but the data" : ", but the column ", split.column, " defines ",
+                  counted(found, owners.word), "; set it to ", found);
 }
 
 /// There must be enough samples and labels for all owners.

@@ -7,6 +7,7 @@
 
 #include "engine/base/typed_input.h"
 #include "engine/base/user_path.h"
+#include "engine/data/client_tables.h"
 #include "engine/data/data_files.h"
 #include "engine/settings/run_spec_json.h"
 
@@ -21,7 +22,7 @@ std::optional<DataSpec> dataAt(const std::string& path) {
     if (std::error_code unknown; std::filesystem::is_directory(path, unknown)) {
         for (const DataSpec& data : {DataSpec(CifarData{path}), DataSpec(IdxData{path}), DataSpec(arrays)})
             if (factsOfFiles(data)) return data;
-        return images;
+        return clientTablesIn(path).size() < 2 || factsOfFiles(images) ? DataSpec(images) : table;
     }
     const std::string ending = std::filesystem::path(path).extension().string();
     const auto endsWith = [&](std::initializer_list<const char*> endings) {
@@ -53,7 +54,7 @@ std::optional<boost::json::value> settingsForData(const std::string& path) {
     RunSpec described;
     described.data = *data;
     const std::filesystem::path file(place);
-    return boost::json::object{
+    boost::json::object settings{
         {"name", (file.has_filename() ? file : file.parent_path()).filename().string()},
         {"workers", kWorkers},
         {"batch", batch},
@@ -64,6 +65,16 @@ std::optional<boost::json::value> settingsForData(const std::string& path) {
         {"optimizer", {{"kind", "adam"}, {"learning_rate", largeImages ? 0.001 : 0.002}}},
         {"stop", boost::json::object{{"steps", steps}}},
         {"evaluate_every", steps / 20}};
+    if (!facts || facts->clients < 2) return settings;
+    constexpr std::int64_t kRounds = 30, kMaxSelected = 20;
+    const double fraction = std::min(1.0, kMaxSelected / static_cast<double>(facts->clients));
+    settings["split"] = boost::json::object{{"kind", "column"}};
+    settings["algorithm"] = {{"kind", "federated"}, {"clients", facts->clients}, {"fraction", fraction}};
+    settings["optimizer"] = {{"kind", "sgd"}, {"learning_rate", 0.05}};
+    settings["batch"] = 16;
+    settings["stop"] = boost::json::object{{"rounds", kRounds}};
+    settings["evaluate_every"] = 1;
+    return settings;
 }
 
 }  // namespace rondo

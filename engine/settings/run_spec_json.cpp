@@ -86,8 +86,10 @@ void chooseRunOn(RunSpec& spec, json::value given) {
 void countClients(RunSpec& spec, std::int64_t count, json::value given) {
     if (count == 0) return;
     ClientsSpec* clients = clientsOf(spec);
+    if (clients && !findSetting(given, "split")) spec.split = ColumnSplit{};
     if (!clients) {
-        if (!findSetting(given, "workers")) spec.workers = std::min(count, RunLimits::workers);
+        if (!findSetting(given, "workers") && std::holds_alternative<ColumnSplit>(spec.split))
+            spec.workers = std::min(count, RunLimits::workers);
         return;
     }
     if (!findSetting(given, "algorithm.clients")) clients->clients = std::min(count, RunLimits::clients);

@@ -94,7 +94,10 @@ void TextData::describe(SpecVisitor& v) {
 }
 
 void CsvData::describe(SpecVisitor& v) {
-    v.file({"path", "File", "Table with one sample per row and the label in one column"}, path);
+    v.file({"path", "File",
+            "Table with one sample per row and the label in one column, or a folder with a table for each "
+            "client"},
+           path);
     v.text({"label", "Label column",
             "Name or number of the column to predict; detected if empty, usually the last one. To bin a "
             "numeric column into classes, write: price in 4 ranges"},
@@ -128,6 +131,12 @@ void CsvData::describe(SpecVisitor& v) {
                {"categorical", "Categorical columns",
                 "Columns to one-hot encode, such as postal codes; their values are taken exactly as written"},
                categorical);
+    v.text({.key = "client",
+            .label = "Clients",
+            .help = "The column that names each row's client, such as a hospital. It is never a feature",
+            .newer = true,
+            .unset = client.empty()},
+           client);
     choose(v,
            {.key = "date_order",
             .label = "Date order",
@@ -174,7 +183,8 @@ void CifarData::describe(SpecVisitor& v) {
 
 void ColumnSplit::describe(SpecVisitor& v) {
     v.text({"column", "Client column",
-            "The column that says which client each row belongs to, such as a hospital or a user"},
+            "The column that says which client each row belongs to, such as a hospital or a user. Leave it "
+            "empty if the data names its clients"},
            column);
 }
 

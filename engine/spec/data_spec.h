@@ -153,6 +153,7 @@ struct CsvData {
     HeaderRow header = HeaderRow::Auto;
     /// Columns, by name or number, whose role or type is not left to the guess.
     std::vector<std::string> ignore = {}, numeric = {}, categorical = {};
+    std::string client = {};  ///< the column that names each row's client, whatever the split does with it
     DateOrder dateOrder = DateOrder::Auto;
     ReadAs readAs = ReadAs::Auto;
     std::optional<double> pixelMax = {};  ///< the pixel value that means white; guessed if not given
@@ -265,7 +266,7 @@ struct WritersSplit {
 /// One client, or worker, for each value in a column of a table, such as a hospital or a user.
 struct ColumnSplit {
     static constexpr std::string_view kind = "column";
-    std::string column;  ///< its name, or its number from 1
+    std::string column;  ///< its name, or its number from 1; empty for the data's own clients
     void describe(SpecVisitor&);
     bool operator==(const ColumnSplit&) const = default;
 };

@@ -84,6 +84,13 @@ class Journey(unittest.TestCase):
     def click(self, text, path=""):
         self.xdotool(*self.point(self.find(text, path)), "click", 1)
 
+    def choose_file(self, dialog, file):
+        self.focus(dialog)
+        self.xdotool("key", "ctrl+a")
+        self.xdotool("type", "--delay", 2, file)
+        self.xdotool("key", "Return")
+        self.focus("Rondo")
+
     def recordings(self):
         return sorted(self.home.rglob("*.rondo"))
 

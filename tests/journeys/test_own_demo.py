@@ -16,14 +16,6 @@ class OwnDemo(Journey):
         self.clicks += arguments.count("click")
         super().xdotool(*arguments)
 
-    def choose_file(self, keys, dialog, file):
-        self.xdotool("key", keys)
-        self.focus(dialog)
-        self.xdotool("key", "ctrl+a")
-        self.xdotool("type", "--delay", 2, file)
-        self.xdotool("key", "Return")
-        self.focus("Rondo")
-
     def make_demo(self, file):
         self.start()
         self.click("New experiment")
@@ -37,7 +29,8 @@ class OwnDemo(Journey):
         self.find("1, 2, 4", "DemoEditor")
         self.click("Done")
         self.find("With 1 server, a step takes.*", "PresetHint")
-        self.choose_file("ctrl+s", "Save settings", file)
+        self.xdotool("key", "ctrl+s")
+        self.choose_file("Save settings", file)
         self.until(file.exists, "saving")
         self.assertLessEqual(self.clicks, 15)
         self.rondo.terminate()
@@ -49,7 +42,8 @@ class OwnDemo(Journey):
         file = self.home.rename(self.folder / "stick") / "demo.json"
         self.home.mkdir()
         self.start()
-        self.choose_file("ctrl+o", "Open settings", file)
+        self.xdotool("key", "ctrl+o")
+        self.choose_file("Open settings", file)
         self.find(re.escape(QUESTION), "exampleQuestion")
         self.find("With 1 server, a step takes.*", "PresetHint")
         self.click("2", "AlternativeBars")

@@ -386,7 +386,7 @@ void SettingsFiles::addOpenEntries(QMenu& menu) {
     menu.addAction(tr("&Open…"), this, &SettingsFiles::openByDialog)->setShortcut(QKeySequence::Open);
     menu.addAction(tr("Open folder…"), this, [this] {
         const QString folder = QFileDialog::getExistingDirectory(
-            &window_, tr("Open a folder of profiler traces or images"), session_.folder());
+            &window_, tr("Open a folder of images, clients' tables or profiler traces"), session_.folder());
         if (!folder.isEmpty()) open(folder);
     });
     QMenu* recent = menu.addMenu(tr("Open &recent"));

@@ -66,7 +66,7 @@ std::vector<AccountingRule> accountingRules() {
         {"data.kind=", "digits spirals moons idx sequences csv images npy cifar"},
         {"data.",
          "path test_path arms noise task length vocab_size label standardise missing header ignore numeric "
-         "categorical date_order read_as pixel_max side colour coarse"},
+         "categorical client date_order read_as pixel_max side colour coarse"},
         {"split.kind=", "iid same shards dirichlet labels writers column"},
         {"split.", "quantity_skew missing per_worker alpha column"},
         {"model.kind=", "logistic mlp cnn lenet least_squares small_cnn transformer resnet20 layers"},

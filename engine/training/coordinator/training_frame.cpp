@@ -6,12 +6,15 @@
 #include "engine/algorithms/updates/private_round.h"
 #include "engine/base/plain_number.h"
 #include "engine/base/text.h"
+#include "engine/results/client_scores.h"
 #include "engine/results/large_model_report.h"
 #include "engine/results/measured_memory.h"
 #include "engine/results/time_split.h"
 #include "engine/training/checkpoint/federated_resume.h"
 #include "engine/training/checkpoint/resume.h"
 #include "engine/training/ranks/shared_run.h"
+#include "engine/training/tensors/evaluator.h"
+#include "engine/training/tensors/machine.h"
 
 namespace rondo {
 
@@ -58,7 +61,10 @@ void TrainingFrame::measure(std::vector<WorldFigures> finished, FiguresOfRanks l
     report.batchSizes = monitor_->batchSizes();
     WorldsMeasured worlds(servers_);
     std::set<std::int64_t> worldSizes{std::ssize(last) - servers_};
+    const auto hasPrivateData = [](const auto& rank) { return rank && !rank->privateWorkers.empty(); };
+    usedPrivateData_ = std::ranges::any_of(last, hasPrivateData);
     for (WorldFigures& world : finished) {
+        usedPrivateData_ |= std::ranges::any_of(world.ranks, hasPrivateData);
         worldSizes.insert(std::ssize(world.ranks) - servers_);
         worlds.add(std::move(world.ranks));
     }
@@ -99,6 +105,17 @@ void TrainingFrame::withdrawVoidEpsilon() {
         if (entry.epsilon) entry.epsilon = kUnboundedEpsilon;
 }
 
+/// The host's data says nothing about clients that have their own.
+void TrainingFrame::evaluateClients() {
+    if (!traits_.hasClients() || result_.weights.empty() || data_->test.shape.isSequence() ||
+        usedPrivateData_ || options_.phones)
+        return;
+    useOneTorchThread();
+    Replica model(result_.model, static_cast<std::uint64_t>(spec_.seed));
+    std::ranges::copy(result_.weights, model.weights().begin());
+    scoreClients(result_.report, *data_, split_, predictedClasses(model, data_->test, data_->test.size()));
+}
+
 void TrainingFrame::conclude(std::int64_t plannedSteps, const std::exception_ptr& failure) {
     Report& report = result_.report;
     report.history = monitor_->takeHistory();
@@ -111,6 +128,7 @@ void TrainingFrame::conclude(std::int64_t plannedSteps, const std::exception_ptr
         report.trainLoss = report.history.back().trainLoss;
         report.backdoorAccuracy = report.history.back().backdoorAccuracy;
     }
+    evaluateClients();
     const bool reachedPlan = hasNothingToTrain() || control_.sharedStepsLeft() == 0 ||
                              (plannedSteps > 0 && report.steps >= plannedSteps);
     report.status = reachedPlan || monitor_->conditionMet() ? RunState::Finished : RunState::Stopped;

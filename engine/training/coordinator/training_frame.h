@@ -33,6 +33,9 @@ class TrainingFrame : public RunFrame {
 
   private:
     void withdrawVoidEpsilon();
+    void evaluateClients();
+
+    bool usedPrivateData_ = false;  ///< some clients trained on their machine's own data
 };
 
 }  // namespace rondo

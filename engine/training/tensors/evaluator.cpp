@@ -89,14 +89,23 @@ std::optional<DecisionBoundary> decisionBoundary(const Replica& replica, const S
     return boundary;
 }
 
-std::vector<std::uint8_t> classifyPreview(const Replica& replica, const Samples& samples) {
-    if (samples.pixels.empty() || samples.shape.dims.size() != 3 || previewedImages(samples) == 0) return {};
+std::vector<std::uint8_t> predictedClasses(const Replica& replica, const Samples& samples,
+                                           std::int64_t count) {
     const torch::NoGradGuard noGrad;
-    std::vector<std::int64_t> chosen(previewedImages(samples));
-    std::iota(chosen.begin(), chosen.end(), 0);
-    const torch::Tensor classes =
-        replica.forward(batchOf(samples, chosen).inputs).argmax(1).to(torch::kUInt8);
-    return {classes.data_ptr<std::uint8_t>(), classes.data_ptr<std::uint8_t>() + classes.numel()};
+    std::vector<std::uint8_t> all(static_cast<std::size_t>(count));
+    for (std::int64_t begin = 0; begin < count; begin += kAtOnce) {
+        std::vector<std::int64_t> chosen(static_cast<std::size_t>(std::min(kAtOnce, count - begin)));
+        std::iota(chosen.begin(), chosen.end(), begin);
+        const torch::Tensor classes =
+            replica.forward(batchOf(samples, chosen).inputs).argmax(1).to(torch::kUInt8);
+        std::copy_n(classes.data_ptr<std::uint8_t>(), chosen.size(), all.begin() + begin);
+    }
+    return all;
+}
+
+std::vector<std::uint8_t> classifyPreview(const Replica& replica, const Samples& samples) {
+    if (samples.pixels.empty() || samples.shape.dims.size() != 3) return {};
+    return predictedClasses(replica, samples, static_cast<std::int64_t>(previewedImages(samples)));
 }
 
 std::optional<DataPreview> previewOf(const Samples& samples) {

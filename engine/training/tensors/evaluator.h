@@ -24,6 +24,9 @@ inline const Samples& previewedSamples(const Dataset& data, bool hasClients) {
     return hasClients ? data.test : data.train;
 }
 
+/// The predicted classes of the first `count` samples. Not for sequences.
+std::vector<std::uint8_t> predictedClasses(const Replica& replica, const Samples& samples,
+                                           std::int64_t count);
 /// The predicted classes of the first images; empty for other data.
 std::vector<std::uint8_t> classifyPreview(const Replica& replica, const Samples& samples);
 

@@ -71,9 +71,10 @@ inline Report fullReport() {
     auto& [status, error, spec, data, steps, rounds, parameters, testAccuracy, testLoss, trainLoss, seconds,
            wallSeconds, samplesPerSecond, slowestStepSeconds, weightsSha256, weightsL2, updateL2, history,
            links, traffic, rankTraffic, phases, timeSplit, staleness, clockSpreadMax, stages, batchSizes,
-           branch, memory, largeModel, outside, clients, compression, serving, faults, secondEigenvalue,
-           backdoorAccuracy, epsilon, secureRounds, machinePrivacy, liars, leftOut, bottleneck, signs,
-           measuredClass, deadlocked, predicted, eventsDropped, notices] = report;
+           branch, memory, largeModel, outside, clients, clientScores, worstClientAccuracy,
+           clientScoresAreEstimates, compression, serving, faults, secondEigenvalue, backdoorAccuracy,
+           epsilon, secureRounds, machinePrivacy, liars, leftOut, bottleneck, signs, measuredClass,
+           deadlocked, predicted, eventsDropped, notices] = report;
     notices = {"The optimiser's momentum was discarded."};
     status = RunState::Stopped;
     batchSizes = {8, 24};
@@ -120,6 +121,7 @@ inline Report fullReport() {
     clockSpreadMax = 2;
     stages = {{2, 1.5}, {2, 1}, {1, 0}, 0.25};
     clients = {{.rounds = 8, .counted = 7, .bytesDown = 800, .bytesUp = 400, .seconds = 0.4, .joules = 1.5}};
+    clientScores = {{"north", 30, 0.7}}, worstClientAccuracy = 0.7, clientScoresAreEstimates = true;
     compression = {4000, 400, 0.6};
     serving = fullServingFigures();
     faults = {

@@ -48,6 +48,7 @@ void setColumnUse(RunSpec& spec, const DataSchema& schema, std::size_t column, C
         std::erase_if(*list, [&](const std::string& listed) {
             return sameName(listed, key) || listed == std::to_string(own.position);
         });
+    if (own.role == ColumnRole::Client || use == ColumnUse::Client) table->client.clear();
     if (own.role == ColumnRole::Client) spec.split = IidSplit{};
     switch (use) {
         case ColumnUse::Label:

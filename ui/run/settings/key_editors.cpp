@@ -233,7 +233,7 @@ std::vector<OptionSegment> segmentsOf(const FormRow& row) {
                 {tr("Class"), {"class"}}};
     if (row.path == "split.kind")
         return {{tr("IID"), {"iid"}},
-                {tr("Non-IID"), {"shards", "dirichlet", "labels", "writers", "column"}}};
+                {tr("Non-IID"), {"non_iid", "shards", "dirichlet", "labels", "writers", "column"}}};
     if (row.path == "serving.kind")
         return {{tr("Replicas"), {"replicas"}}, {tr("Pipeline"), {"pipeline"}}, {tr("Tensor"), {"tensor"}}};
     if (row.path == "algorithm.outer.kind") return {{tr("Local SGD"), {"sgd"}}, {tr("DiLoCo"), {"nesterov"}}};

@@ -140,6 +140,8 @@ void fewerWorkers(RunSpec& spec, Facts data) {
 void partitionsFromData(RunSpec& spec, Facts data) {
     std::int64_t& owners = clientsOf(spec) ? clientsOf(spec)->clients : spec.workers;
     owners = data.clients > 0 ? data.clients : std::min(owners, data.trainSamples.value_or(owners));
+    constexpr std::int64_t kFewClients = 10;
+    if (clientsOf(spec) && data.clients > 0 && data.clients <= kFewClients) clientsOf(spec)->fraction = 1;
 }
 void racksOfEqualSize(RunSpec& spec, Facts) {
     std::int64_t racks = 2;

@@ -205,6 +205,8 @@ void SettingsDocument::change(const std::string& path, const json::value& value,
             if (named) spec.model = modelSpecOf(named->model);
         });
     }
+    if (path == "split.kind" && value == "non_iid")  // the front page leaves the kind to the data
+        return change(path, readable_.data().clients > 0 ? "column" : "shards", typing);
     const auto& kinds = KindsOf<AlgorithmSpec>::names;
     for (std::size_t i = 0; path == "algorithm.kind" && i < kinds.size(); ++i)
         if (value == json::value(kinds[i])) return chooseStrategy(static_cast<Strategy>(i));
@@ -219,6 +221,10 @@ void SettingsDocument::change(const std::string& path, const json::value& value,
         for (const std::string& idle : idlePaths(ReadSettings(*after, file_).spec))
             if (!parentPath(path).empty() && parentPath(idle) == parentPath(path))
                 *after = withoutValue(std::move(*after), idle);
+    // The data keeps its client column when the split no longer names it.
+    if (const auto* split = std::get_if<ColumnSplit>(&readable_.spec().split);
+        split && path == "split.kind" && !split->column.empty() && readable_.data().clients > 0)
+        after = withValue(*after, "data.client", json::value(split->column));
     if (path == "algorithm.mode") {
         const RunSpec next = ReadSettings(*after, file_).spec;
         *after = withDifferences(*after, next, withBudgetForMode(readable_.spec(), next));

@@ -157,6 +157,8 @@ void applyStrategyDefaults(const ResolvedRun& before, RunSpec& next) {
     }
     if (next.workers == 1 && strategy != Strategy::Single) next.workers = kNewWorkers;
     convertRunLength(before.spec(), next);
+    if (clientsOf(next) && !clientsOf(before.spec()) && before.data().clients > 0)
+        next.split = std::holds_alternative<ColumnSplit>(next.split) ? next.split : ColumnSplit{};
     if (stagesOf(next)) preparePipeline(before, next);
     if (strategy == Strategy::Zero) prepareZero(next);
     if (strategy == Strategy::Serving) prepareServing(before, next);

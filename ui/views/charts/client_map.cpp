@@ -51,6 +51,14 @@ QString outcomeWords(const ClientHistory::Client& client) {
     return {};
 }
 
+QString clientName(const RunStore& store, int number) {
+    const auto& report = store.result();
+    const auto index = static_cast<std::size_t>(number);
+    return report && index < report->clientScores.size()
+               ? QString::fromStdString(report->clientScores[index].name)
+               : QString::number(number);
+}
+
 QString clientTip(const RunStore& store, int number, bool secret) {
     const ClientHistory& clients = store.clients();
     const ClientHistory::Client& client = clients.client(number);
@@ -241,13 +249,16 @@ void ClientMap::paintAxes(QPainter& painter, const Bands& bands) const {
         label(bands.rounds, roundNames(bands.firstRound + bands.rows - 1), Qt::AlignBottom);
     label(bands.axis.adjusted(-theme().space(1), 0, 0, 0), {tr("Client")}, Qt::AlignVCenter);
     const int count = store_.clients().count();
-    const double widest = metrics.horizontalAdvance(QString::number(count)) + theme().space(3);
+    const double widest = std::max(bands.axis.width() / count,
+                                   metrics.horizontalAdvance(QString::number(count)) + theme().space(3));
     const int step = std::max(
-        1, static_cast<int>(tickStep(count, std::max(1, static_cast<int>(bands.axis.width() / widest)))));
+        1,
+        static_cast<int>(tickStep(count, std::max(1, static_cast<int>(bands.axis.width() / widest + 1e-6)))));
     for (int client = 0; client < count; client += step) {
         const QRectF box = boxAround(columnIn(bands.axis, client).center(), widest, bands.axis.height());
         if (box.right() <= width() + theme().space(1))
-            painter.drawText(box, Qt::AlignCenter, QString::number(client));
+            paintFittingText(painter, box, {clientName(store_, client), QString::number(client)},
+                             Qt::AlignCenter);
     }
 }
 

@@ -9,6 +9,7 @@
 
 #include "ui/kit/controls.h"
 #include "ui/kit/number_text.h"
+#include "ui/views/charts/client_bars.h"
 #include "ui/views/charts/client_map.h"
 #include "ui/views/charts/trust_marks.h"
 
@@ -48,7 +49,7 @@ QString ClientModel::textOf(int number, int column) const {
     const ClientHistory::Client& client = clients.client(number);
     switch (column) {
         case Number:
-            return QString::number(number);
+            return clientName(store_, number);
         case Device:
             return deviceName(clients.device(number));
         case Samples:
@@ -112,7 +113,7 @@ QVariant ClientModel::headerData(int section, Qt::Orientation orientation, int r
     const struct {
         QString name, meaning;
     } columns[kColumns]{
-        {tr("Client"), tr("The client's number")},
+        {tr("Client"), tr("The client's name or number")},
         {tr("Device"), tr("The kind of device that it trains on")},
         {tr("Samples"), tr("The size of its local data set")},
         {tr("Rounds"), tr("The number of rounds that selected it")},
@@ -149,6 +150,7 @@ ClientPanel::ClientPanel(const RunStore& store, Focus& focus, QWidget* parent)
     : RunPanel(store, tr("Clients"), {.words = 17, .whole = 36}, parent),
       focus_(focus),
       map_(new ClientMap(store, focus)),
+      bars_(new ClientBars),
       model_(new ClientModel(store, focus, this)),
       table_(new QTableView),
       round_(addLine("title")),
@@ -180,6 +182,7 @@ QWidget* ClientPanel::makePicture() {
     auto* picture = new QWidget(this);
     parts_ = new QHBoxLayout(picture);
     parts_->setContentsMargins(0, 0, 0, 0);
+    parts_->addWidget(bars_, 1);
     parts_->addWidget(map_, 1);
     parts_->addWidget(table_, 1);
     return picture;
@@ -194,7 +197,11 @@ void ClientPanel::arrangeParts() {
     const int em = theme().fontPixels;
     const bool stacked = height() >= 24 * em, beside = !stacked && width() >= 64 * em && !theme().sparse;
     parts_->setDirection(stacked ? QBoxLayout::TopToBottom : QBoxLayout::LeftToRight);
-    table_->setVisible(stacked || beside);
+    // Measured accuracies are the result, whereas estimates only take room that is left.
+    const bool isResult = !bars_->isEmpty() && !bars_->showsEstimates();
+    bars_->setVisible(isResult || (!bars_->isEmpty() && (stacked || beside)));
+    map_->setVisible(!isResult || stacked || beside);
+    table_->setVisible(stacked || (beside && !isResult));
     layout()->activate();
     parts_->activate();
     // The most important columns come first, with their widths in multiples of the font size.
@@ -248,7 +255,8 @@ void ClientPanel::refresh() {
     model_->refresh();
     map_->update();
     const bool any = store_.clients().count() > 0;
-    const bool wasShown = map_->isVisible();
+    const bool wasShown = map_->isVisible(), hadBars = !bars_->isEmpty();
+    bars_->present(store_.result());
     showWords(any);
     showPicture(
         any,
@@ -257,7 +265,7 @@ void ClientPanel::refresh() {
                  "own data.")
             : tr("In a federated run, this view shows each client's samples and the rounds that selected "
                  "it."));
-    if (any && !wasShown) arrangeParts();
+    if (any && (!wasShown || hadBars || !bars_->isEmpty())) arrangeParts();
     if (any) sayAll();
 }
 

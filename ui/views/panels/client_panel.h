@@ -38,6 +38,7 @@ class ClientModel final : public Themed<QAbstractTableModel> {
     int rows_ = 0;  ///< that were announced to the views
 };
 
+class ClientBars;
 class ClientMap;
 
 /// The clients of a federated run: their samples, the rounds that selected them, and what became of their
@@ -69,9 +70,10 @@ class ClientPanel final : public RunPanel {
 
     Focus& focus_;
     ClientMap* map_;
+    ClientBars* bars_;
     ClientModel* model_;
     QTableView* table_;
-    QBoxLayout* parts_ = nullptr;  ///< the map and the table
+    QBoxLayout* parts_ = nullptr;  ///< the bars, the map and the table
     QLabel *round_, *trust_, *labels_, *traffic_;
 };
 

@@ -115,7 +115,7 @@ class FederatedDiagram final : public Diagram {
             if (rejectsUpdates(scene_.spec().defence)) parts << tr("cross: rejected");
             return {parts.join(QStringLiteral(" · ")), parts.first()};
         }
-        return {tr("Each device shows the label distribution of its data, which never leaves it"),
+        return {tr("Each device shows the label distribution of its data"),
                 tr("Each device shows its label distribution")};
     }
 

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <QWidget>
+#include <vector>
+
+#include "ui/kit/themed.h"
+#include "ui/run/store/run_store.h"
+
+namespace rondo::ui {
+
+/// The final model's test accuracy for each client, as bars from the worst to the best. Thread: GUI only.
+class ClientBars final : public Themed<QWidget> {
+    Q_OBJECT
+  public:
+    ClientBars();
+    void present(const std::optional<Report>& report);
+    bool isEmpty() const { return scores_.empty(); }
+    bool showsEstimates() const { return estimates_; }
+
+  private:
+    void paintEvent(QPaintEvent* event) override;
+    bool event(QEvent* event) override;
+    QString textOf(const ClientScore& score) const;
+
+    std::vector<ClientScore> scores_;  ///< sorted, and only those with an accuracy
+    bool estimates_ = false;
+};
+
+}  // namespace rondo::ui
