@@ -90,7 +90,7 @@ std::optional<DryTimes> DryRun::trace(std::int64_t count, EventSink& sink, std::
     return runDryRanks(spec_, model_, algorithm_, steps, maxCost);
 }
 
-std::optional<double> DryRun::asynchronousStepSeconds(bool evenShards) const {
+std::optional<DryRun::AsynchronousStep> DryRun::asynchronousStepSeconds(bool evenShards) const {
     const std::int64_t messagesPerStep = 2 * spec_.workers * std::max(1, traitsOf(spec_).servers);
     const std::int64_t count = std::clamp<std::int64_t>(kUsualDryCost / 10 / messagesPerStep, 4, 64);
     NullSink sink;
@@ -106,15 +106,17 @@ std::optional<double> DryRun::asynchronousStepSeconds(bool evenShards) const {
     if (std::ranges::any_of(pushes, &std::vector<double>::empty)) return std::nullopt;
     double allBusyUntil = times->seconds;
     for (const std::vector<double>& own : pushes) allBusyUntil = std::min(allBusyUntil, own.back());
-    double perSecond = 0;
+    double perSecond = 0, highest = 0;
     for (const std::vector<double>& own : pushes) {
         const auto made = std::ranges::upper_bound(own, allBusyUntil) - own.begin();
-        perSecond += made < 2 ? 1 / own.front()
-                              : static_cast<double>(made - 1) /
-                                    (own[static_cast<std::size_t>(made - 1)] - own.front());
+        const double rate = made < 2 ? 1 / own.front()
+                                     : static_cast<double>(made - 1) /
+                                           (own[static_cast<std::size_t>(made - 1)] - own.front());
+        perSecond += rate;
+        highest = std::max(highest, rate);
     }
-    return std::isfinite(perSecond) ? std::optional(static_cast<double>(spec_.workers) / perSecond)
-                                    : std::nullopt;
+    if (!std::isfinite(perSecond)) return std::nullopt;
+    return AsynchronousStep{static_cast<double>(spec_.workers) / perSecond, 1 / highest};
 }
 
 std::optional<DryRun::Estimate> DryRun::on(const ClusterSpec& cluster, bool evenShards) {

@@ -38,9 +38,12 @@ class DryRun {
     /// Simulates the first `count` steps on the run's cluster, and publishes their spans and messages. Empty
     /// if they deadlock or cost more than `maxCost` messages.
     std::optional<DryTimes> trace(std::int64_t count, EventSink& sink, std::int64_t maxCost) const;
-    /// The time in which an asynchronous server receives one gradient per worker on average, while all
-    /// workers are busy. It is for the cluster of the latest estimate, or else the run's own.
-    std::optional<double> asynchronousStepSeconds(bool evenShards) const;
+    struct AsynchronousStep {
+        double mean = 0;     ///< the time in which the server receives one gradient per worker on average
+        double fastest = 0;  ///< a step of the fastest worker
+    };
+    /// While all workers are busy. It is for the cluster of the latest estimate, or else the run's own.
+    std::optional<AsynchronousStep> asynchronousStepSeconds(bool evenShards) const;
     /// The number of steps that an estimate covers.
     std::int64_t steps() const { return steps_; }
 

@@ -103,6 +103,8 @@ class WhatIf {
         auto actual = estimateOn(spec_.cluster);
         if (!actual) return std::nullopt;
         endsEarly_ = endsBeforeItsSlowestWorker(spec_, actual->seconds);
+        if (const auto step = sharesBudget(spec_) ? dryRun_->asynchronousStepSeconds(false) : std::nullopt)
+            batchesPerStep_ = step->fastest / step->mean;
         if (endsEarly_) actual = estimateOn(spec_.cluster);
         if (!actual) return std::nullopt;
         const bool stragglers = (speed_.hasOutliers() && !keepsSpeeds_) || unevenShards_;
@@ -146,7 +148,8 @@ class WhatIf {
             const double least = sharesBudget(spec_) && spec_.stop.steps
                                      ? estimate->stepSeconds / static_cast<double>(*spec_.stop.steps)
                                      : 0;
-            estimate->seconds = std::max(*step, least) * static_cast<double>(dryRun_->steps());
+            estimate->seconds =
+                std::max(step->mean, least) * batchesPerStep_ * static_cast<double>(dryRun_->steps());
         }
         return estimate;
     }
@@ -372,6 +375,7 @@ class WhatIf {
     const bool unevenShards_;
     const WorkerProperty speed_, bandwidth_, latency_;  ///< latencies are negated
     bool endsEarly_ = false;
+    double batchesPerStep_ = 1;  ///< below 1 if a step is the fastest worker's, and the others lag
     double actualSeconds_ = 0, repairedSeconds_ = 0;
     double slowLinkSeconds_ = 0;   ///< what the slow links add to a step
     double stragglerSeconds_ = 0;  ///< what a straggler adds to a step, if that matters

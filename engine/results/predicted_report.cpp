@@ -24,20 +24,17 @@ struct TraceTotals {
     std::map<std::pair<Rank, Rank>, double> payload, wire, messages;
     std::map<std::int64_t, double> staleness;
 
-    explicit TraceTotals(const StepTrace& trace, Nanoseconds until = Nanoseconds::max())
-        : seconds(until == Nanoseconds::max() ? trace.seconds : secondsOf(until)) {
+    explicit TraceTotals(const StepTrace& trace) : seconds(trace.seconds) {
         for (const Event& event : trace.events) {
             if (const auto* span = std::get_if<Span>(&event); span && span->lane == Lane::Compute)
-                phases[{span->stamp.rank, span->phase}] +=
-                    secondsOf(std::min(span->stamp.at, until) - std::min(span->begin, until));
+                phases[{span->stamp.rank, span->phase}] += secondsOf(span->stamp.at - span->begin);
             const auto* message = std::get_if<Message>(&event);
-            if (!message || message->stamp.at > until) continue;
+            if (!message) continue;
             payload[{message->from, message->to}] += static_cast<double>(message->payloadBytes);
             wire[{message->from, message->to}] += static_cast<double>(message->wireBytes);
             messages[{message->from, message->to}] += 1;
         }
-        for (const GradientApplied& applied : trace.applied)
-            if (applied.stamp.at <= until) staleness[applied.staleness] += 1;
+        for (const GradientApplied& applied : trace.applied) staleness[applied.staleness] += 1;
     }
 
     /// Adds `times` the growth since `shorter`.
@@ -53,18 +50,6 @@ struct TraceTotals {
         extend(staleness, shorter.staleness);
     }
 };
-
-/// In a trace, every worker does the same number of steps. Workers that share a budget are all busy to the
-/// end, so the trace stands for them only until its fastest worker has finished.
-TraceTotals steadyTotals(const RunSpec& spec, const StepTrace& trace) {
-    if (!sharesBudget(spec)) return TraceTotals(trace);
-    std::map<Rank, Nanoseconds> lastPush;
-    for (const GradientApplied& applied : trace.applied)
-        lastPush[applied.worker] = std::max(lastPush[applied.worker], applied.stamp.at);
-    Nanoseconds until = Nanoseconds::max();
-    for (const auto& [worker, at] : lastPush) until = std::min(until, at);
-    return TraceTotals(trace, until);
-}
 
 /// The number of steps to trace, given the cost of one in messages.
 std::int64_t tracedSteps(std::int64_t cost) {
@@ -140,8 +125,8 @@ Report reportFromTotals(const ResolvedRun& run, const TraceTotals& totals, const
             report.samplesPerSecond += static_cast<double>(kind.steps * kind.samples) / report.seconds;
     if (sharesBudget(spec)) {
         const DryRun dryRun(spec, run.model(), run.data().trainSamples, {}, steps, 1);
-        const auto meanStep = dryRun.asynchronousStepSeconds(false);
-        report.samplesPerSecond = meanStep ? static_cast<double>(kinds.front().samples) / *meanStep : 0;
+        const auto step = dryRun.asynchronousStepSeconds(false);
+        report.samplesPerSecond = step ? static_cast<double>(kinds.front().samples) / step->mean : 0;
     }
     if (const auto large = largeRunOf(spec)) {
         report.samplesPerSecond *= static_cast<double>(large->plan.data);
@@ -207,8 +192,8 @@ std::optional<PredictedReport> predictReport(const ResolvedRun& run) {
 
     // The difference between the two traces leaves out the start, where a server staggers its workers.
     const auto more = static_cast<double>(traced - half);
-    TraceTotals totals = steadyTotals(spec, *trace);
-    totals.extrapolate(steadyTotals(spec, *shorter), static_cast<double>(steps - traced) / more);
+    TraceTotals totals(*trace);
+    totals.extrapolate(TraceTotals(*shorter), static_cast<double>(steps - traced) / more);
     const double later = (trace->seconds - shorter->seconds) / more;
     const Prediction prediction =
         predictQuickly(run, StepSeconds{trace->seconds - static_cast<double>(traced - 1) * later, later});

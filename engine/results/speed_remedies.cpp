@@ -181,7 +181,7 @@ PredictedPace paceOf(const ResolvedRun& run) {
         const bool fits = !p.memory || p.memory->fits;
         if (endsBeforeItsSlowestWorker(spec, p.seconds)) {
             const DryRun dryRun(spec, run.model(), run.data().trainSamples, {}, p.steps, 1);
-            return {dryRun.asynchronousStepSeconds(false).value_or(0), fits};
+            return {dryRun.asynchronousStepSeconds(false).value_or(DryRun::AsynchronousStep{}).mean, fits};
         }
         const bool whole = p.seconds && p.steps > 0 && (!spec.stop.seconds || !p.stepSeconds);
         return {whole ? *p.seconds / static_cast<double>(*p.steps) : p.stepSeconds.value_or(0), fits};

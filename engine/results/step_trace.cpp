@@ -5,6 +5,7 @@
 #include "engine/algorithms/federated/client_activity.h"
 #include "engine/algorithms/federated/client_timeline.h"
 #include "engine/algorithms/federated/federated.h"
+#include "engine/algorithms/shared_budget.h"
 #include "engine/comm/collectives/collectives.h"
 #include "engine/estimate/dry_run.h"
 #include "engine/serving/virtual_replicas.h"
@@ -39,13 +40,37 @@ class TraceSink final : public EventSink {
 
 }  // namespace
 
+namespace {
+
+/// In a dry run, every worker does the same number of steps. Workers that share a budget all stay busy, so
+/// the trace stands for them only until its fastest worker has finished.
+void endWithFastestWorker(StepTrace& trace, std::int64_t workers) {
+    std::vector<Nanoseconds> lastPush(static_cast<std::size_t>(workers));
+    for (const GradientApplied& applied : trace.applied)
+        lastPush[applied.worker.index()] = std::max(lastPush[applied.worker.index()], applied.stamp.at);
+    const Nanoseconds end = std::ranges::min(lastPush);
+    std::erase_if(trace.applied, [end](const GradientApplied& applied) { return applied.stamp.at > end; });
+    std::erase_if(trace.events, [end](const Event& event) {
+        const auto* span = std::get_if<Span>(&event);
+        const auto* message = std::get_if<Message>(&event);
+        return (span && span->begin >= end) || (message && message->stamp.at > end);
+    });
+    for (Event& event : trace.events)
+        if (auto* span = std::get_if<Span>(&event)) span->stamp.at = std::min(span->stamp.at, end);
+    trace.seconds = secondsOf(end);
+}
+
+}  // namespace
+
 std::optional<StepTrace> traceSteps(const ResolvedRun& run, std::int64_t steps, bool withEvents) {
     constexpr std::int64_t kMaxCost = 250'000;
     TraceSink sink(withEvents);
     const DryRun dryRun(run.spec(), run.model(), run.data().trainSamples, {}, steps, steps);
     const auto times = dryRun.trace(steps, sink, kMaxCost);
     if (!times) return std::nullopt;
-    return StepTrace{sink.take(), steps, times->seconds, times->cost / steps, times->applied};
+    StepTrace trace{sink.take(), steps, times->seconds, times->cost / steps, times->applied};
+    if (sharesBudget(run.spec())) endWithFastestWorker(trace, run.spec().workers);
+    return trace;
 }
 
 std::optional<std::vector<Event>> traceSteadyServerStep(const ResolvedRun& run) {

@@ -22,6 +22,10 @@ class SharedBudget(CommandLineTest):
         self.assertIn("finishes alone", own["verdict"]["text"])
         self.assertNotIn("alone", shared["verdict"]["text"])
 
+    def test_the_stragglers_cost_is_what_a_run_without_it_saves(self):
+        slow, equal = self.train("workers=2", "stop.steps=200"), self.train("workers=2", "stop.steps=200", "cluster.overrides=[]")
+        self.assertAlmostEqual(slow["bottleneck"]["fraction"], 1 - equal["seconds"] / slow["seconds"], delta=0.03)
+
     def test_every_runtime_spends_the_whole_budget(self):
         for runtime in "simulated", "threads", "processes":
             with self.subTest(runtime):

@@ -78,6 +78,10 @@ QStringList describeDifferences(const RunSpec& spec, const RunSpec& other,
     for (const SettingDifference& one : settingDifferences(other, spec)) {
         const std::string& path = one.row.path;
         if (!one.b || path.starts_with("cluster.overrides") || path.starts_with("faults")) continue;
+        // These come with asynchronous updates.
+        if (traitsOf(spec).synchrony != traitsOf(other).synchrony &&
+            (path == "algorithm.shared_budget" || (path == "algorithm.divide_by" && *one.b == "nothing")))
+            continue;
         if (leavesClass && path.starts_with("cluster.")) continue;
         if (!replaced.empty() && path.starts_with(replaced)) continue;
         const bool isKind = one.row.editor == FormRow::Editor::Kind;
