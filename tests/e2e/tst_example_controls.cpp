@@ -3,6 +3,7 @@
 // and logs each answer. If RONDO_SCREENSHOTS names a folder, each example is saved there after one change.
 #include <QTest>
 
+#include "engine/lessons/conclusions.h"
 #include "tests/support/exhaustive.h"
 #include "tests/support/test_main.h"
 #include "tests/support/window/example_input.h"
@@ -53,6 +54,21 @@ class TestExampleControls final : public QObject {
         window_->document().changeTo(spec, "stop");
     }
     QString verdict() const { return window_->findChild<PresetHint*>()->verdict(); }
+    /// A shortened run may contradict the explanation, which must still fit where a full run shows it.
+    void showWithheldExplanation(const Theme& theme) const {
+        const Preset& example = window_->document().example();
+        const QuestionPage& page = window_->setup().questionPage();
+        std::vector<std::optional<RunOutcome>> outcomes;
+        for (const auto& spec : page.alternatives()) {
+            const auto* result = spec ? window_->findChild<ExampleAnswers*>()->resultOf(*spec) : nullptr;
+            outcomes.push_back(result ? std::optional(result->outcome) : std::nullopt);
+        }
+        if (!Conclusions::of(example.question).refute(example.why.toStdString(), outcomes)) return;
+        for (QLabel* label : page.findChildren<QLabel*>()) {
+            if (label->text() == example.why) label->parentWidget()->show();
+            if (label->text() == example.hint && theme.sparse) label->hide();
+        }
+    }
     /// The screen that answers the question, in the theme that has the least room for it.
     QStringList problemsOfAnswer() const {
         QStringList problems;
@@ -63,6 +79,7 @@ class TestExampleControls final : public QObject {
         for (const Theme* theme : {&Theme::light(), &Theme::projector()}) {
             if (!takesPictures_ && !theme->sparse) continue;
             if (takesPictures_) window_->setTheme(*theme);
+            showWithheldExplanation(*theme);
             for (int pass = 0; pass < 8; ++pass) QCoreApplication::processEvents();  // for nested layouts
             test::keepPicture(*window_, QString("answer-%1-%2").arg(theme->name, QTest::currentDataTag()));
             problems << test::textProblems(*window_);

@@ -167,7 +167,7 @@ class TestExamplePage final : public QObject {
         QVERIFY(run());
         QVERIFY(verdict().contains("deadlock", Qt::CaseInsensitive));
         QVERIFY(clickInForm(window_->setup(), "Ring") && ends());
-        QVERIFY2(verdict().contains("completes 5 steps") && verdict().contains("deadlocks with"),
+        QVERIFY2(verdict().contains("completes all 5 steps") && verdict().contains("the run deadlocks"),
                  qPrintable(verdict()));
         QVERIFY2(!button().isVisible(), qPrintable(button().text()));
     }
@@ -204,7 +204,8 @@ class TestExamplePage final : public QObject {
         QVERIFY(!window_->controller().busy());
         QVERIFY(labelsOf(window_->setup()).contains("The last run was slow") && !verdict().isEmpty());
         QVERIFY(run());
-        QVERIFY2(verdict().startsWith("Reaching 90% accuracy takes"), qPrintable(verdict()));
+        QVERIFY2(verdict().startsWith("The ring is") && verdict().contains("reaches 90% accuracy"),
+                 qPrintable(verdict()));
     }
 
     void aNewPipeline_hasOneStepTime() {
